@@ -17,7 +17,7 @@ export interface Barrier {
   readonly durable: number;
 }
 
-interface Released {
+export interface Released {
   readonly barrier: Barrier;
   /** The effects whose turn has come. */
   readonly due: readonly Effect[];
@@ -36,7 +36,8 @@ function overtakes(effect: Effect): effect is Action {
 }
 
 /** The core itself has done the others. */
-function isForCaller({ kind }: Effect): boolean {
+function isForCaller(effect: Effect): effect is Action {
+  const { kind } = effect;
   return kind !== "persist" && kind !== "reset-timer" && kind !== "read-ready";
 }
 
@@ -51,15 +52,20 @@ export function needsRelease({ queue, seen, durable }: Barrier): boolean {
 
 /** All before the first write that is not durable, and what overtakes that write. */
 export function release({ queue, seen, begun, durable }: Barrier): Released {
-  let count = durable;
-  while (count < sizeOf(queue) && at(queue, queue.start + count).kind !== "persist") count += 1;
-  const due = firstOf(queue, count);
-  const inTurn = due.filter((it, k): it is Action => (overtakes(it) ? k >= seen : isForCaller(it)));
+  const inTurn: Action[] = [];
+  let count = 0;
+  while (count < sizeOf(queue)) {
+    const effect = at(queue, queue.start + count);
+    if (effect.kind === "persist" && count >= durable) break;
+    const hasLeft = count < seen && overtakes(effect);
+    if (isForCaller(effect) && !hasLeft) inTurn.push(effect);
+    count += 1;
+  }
   const unseen = slice(queue, queue.start + Math.max(seen, count), queue.length);
   const rest = withoutFirst(queue, count);
   return {
     barrier: { queue: rest, seen: sizeOf(rest), begun: Math.max(0, begun - count), durable: 0 },
-    due,
+    due: firstOf(queue, count),
     actions: inTurn.concat(unseen.filter(overtakes)),
   };
 }

@@ -54,11 +54,10 @@ function afterLease<T>(
   input: Stepping<T>,
   clock: Clock,
 ): HostResult<T> {
-  if (!isDue(settings.timing, host.timers, "lease", clock)) {
-    return dispatch(settings, host, input, clock);
-  }
-  const ended = fire(settings, host, "lease", clock);
-  return joined(ended, dispatch(settings, ended.host, input, clock));
+  const isOver = isDue(settings.timing, host.timers, "lease", clock);
+  const ended = isOver ? fire(settings, host, "lease", clock) : null;
+  const result = dispatch(settings, ended?.host ?? host, input, clock);
+  return ended === null ? result : joined(ended, result);
 }
 
 function dispatch<T>(

@@ -21,3 +21,25 @@ export const ASSUMPTIONS = {
 } as const;
 
 export type Assumption = keyof typeof ASSUMPTIONS;
+
+const { names, founders, messages, snapshots } = ASSUMPTIONS;
+
+/** What is left for a program that runs on `host/`, which is proved to keep the rest. */
+export const ASSUMPTIONS_WITH_HOST = {
+  names,
+  founders,
+  loop:
+    "stepHost gets the state from the last call of stepHost or startHost, and the same settings, " +
+    "whose run is new at each start. No value is changed once the core has taken or given it.",
+  disk:
+    "A persist is atomic, and durable before written. startHost gets what durableAfter gives: " +
+    "no disk is lost or rolled back.",
+  messages,
+  machine:
+    "The state machine is deterministic, starts from the stored snapshot, and does apply and " +
+    "install-snapshot as it gets them. applied, installed and serve-reads report what it did.",
+  snapshots,
+  leases: "For reads: no server sets leaseReads, and no read goes past the core as an event.",
+} as const;
+
+export const ALL_ASSUMPTIONS = { ...ASSUMPTIONS, ...ASSUMPTIONS_WITH_HOST } as const;

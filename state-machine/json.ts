@@ -29,6 +29,17 @@ export function validateJson(value: unknown, path = ""): string | null {
   });
 }
 
+/**
+ * A machine's response, to be stored. It may be a part of a state that a later command changes in
+ * place, so it is copied. Throws TypeError unless it is plain JSON.
+ */
+export function keptResponse<R extends Json>(response: R, isImmutable: boolean): R {
+  const error = validateJson(response);
+  if (error !== null) throw new TypeError(`the machine's response is not plain JSON: ${error}`);
+  if (isImmutable || typeof response !== "object") return response;
+  return JSON.parse(JSON.stringify(response)) as R;
+}
+
 function located(path: string, what: string): string {
   return path === "" ? what : `at ${path}: ${what}`;
 }

@@ -16,8 +16,8 @@ import {
   sessionsByUse,
   useSession,
 } from "./session-table.ts";
-import { differsAt, endOfCharacter } from "./snapshot-parts.ts";
-import { SnapshotError } from "./state-machine.ts";
+import { differsAt, endOfCharacter, snapshotParts } from "./snapshot-parts.ts";
+import { SnapshotError, type StateMachine } from "./state-machine.ts";
 
 const SLICE = 1 << 16;
 
@@ -30,6 +30,20 @@ export interface Sessions<S> {
   /** The numbers up to here belong to the cluster of a backup. Absent if there was none. */
   readonly skipped?: number;
   readonly table: SessionTable;
+}
+
+/** How `machine` with sessions around it writes and reads its snapshots. */
+export function sessionSnapshots<S>(
+  machine: StateMachine<S, unknown>,
+  maxSessions: number,
+): Pick<StateMachine<Sessions<S>, unknown>, "snapshot" | "snapshotParts" | "restore"> {
+  const parts = (state: Sessions<S>): Iterable<string> =>
+    sessionsParts(state, snapshotParts(machine, state.machine), maxSessions);
+  return {
+    snapshot: (state) => [...parts(state)].join(""),
+    snapshotParts: parts,
+    restore: (text) => readSessions(text, maxSessions, (inner) => machine.restore(inner)),
+  };
 }
 
 /** The text of a snapshot in parts. `machineParts` is the snapshot of the machine inside. */

@@ -17,14 +17,16 @@
  * repeats its latest command. All of this is part of the replicated state and of every snapshot.
  * The restore of a backup closes all sessions.
  *
+ * `quorate prove` proves this file: see `spec/clients/session-rules.ts`.
+ *
  * With n sessions, a command costs O(log n) and a snapshot O(n log n), besides the machine's work.
  */
 
 import type { LogIndex } from "../kernel/types.ts";
 import { continuedAbove } from "./continued-above.ts";
-import { type Json, validateJson } from "./json.ts";
+import { type Json, keptResponse } from "./json.ts";
 import { parseSessionCommand } from "./session-command.ts";
-import { readSessions, type Sessions, sessionsParts } from "./session-snapshot.ts";
+import { type Sessions, sessionSnapshots } from "./session-snapshot.ts";
 import {
   emptySessionTable,
   type SessionTable,
@@ -32,7 +34,6 @@ import {
   useSession,
   withoutSession,
 } from "./session-table.ts";
-import { snapshotParts } from "./snapshot-parts.ts";
 import { inheritSource } from "./source.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { innerMachines } from "./wrapped-initial.ts";
@@ -68,8 +69,6 @@ export function withSessions<S, R extends Json>(
   if (!Number.isSafeInteger(maxSessions) || maxSessions < 1) {
     throw new RangeError(`maxSessions: ${maxSessions} is not a whole number from 1`);
   }
-  const parts = (state: Sessions<S>): Iterable<string> =>
-    sessionsParts(state, snapshotParts(machine, state.machine), maxSessions);
   const check = (text: string): string | null => {
     const command = parseSessionCommand(text);
     return command.kind === "command" ? (machine.check?.(command.command) ?? null) : null;
@@ -92,9 +91,7 @@ export function withSessions<S, R extends Json>(
         : state.machine;
       return { machine: inner, opened, skipped: opened, table: emptySessionTable };
     },
-    snapshot: (state) => [...parts(state)].join(""),
-    snapshotParts: parts,
-    restore: (text) => readSessions(text, maxSessions, (inner) => machine.restore(inner)),
+    ...sessionSnapshots(machine, maxSessions),
   };
   innerMachines.set(sessions.initial, machine as StateMachine<unknown, unknown>);
   return inheritSource(sessions, machine);
@@ -144,11 +141,7 @@ function applyOnce<S, R extends Json>(
     index,
     version,
   );
-  const error = validateJson(given);
-  if (error !== null) throw new TypeError(`the machine's response is not plain JSON: ${error}`);
-  // It may be a part of the state, which a later command changes in place.
-  const mayChange = typeof given === "object" && machine.isImmutable !== true;
-  const response = mayChange ? (JSON.parse(JSON.stringify(given)) as R) : given;
+  const response = keptResponse(given, machine.isImmutable === true);
   const table = useSession(state.table, { client, sequence, response });
   return {
     state: { ...state, machine: next, table },

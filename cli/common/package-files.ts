@@ -16,6 +16,7 @@ export const CHECKERS = [
   "spec/*.ts",
   "{cli,model-checker,tla-checker,tables,text}/**/*.ts",
   "spec/{cluster,contract}/*.ts",
+  "spec/clients/*.ts",
   "prover/raft/hints.ts",
   "{lib/*,prover/*,prover/*/!(hints)}.ts",
 ];

@@ -2,11 +2,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isPremise, type Line } from "../../prover/argument/argument.ts";
+import { KEPT_BY_HOST } from "../../prover/argument/formulas.ts";
 import { type Argued, Graph, type Node } from "../../prover/argument/graph.ts";
 import type { Ground } from "../../prover/argument/grounds.ts";
 import { CHAIN, type Texts } from "../../prover/cluster/chain.ts";
 import { Unsupported } from "../../prover/symbolic/values.ts";
-import { ASSUMPTIONS } from "../../spec/assumptions.ts";
+import { ALL_ASSUMPTIONS } from "../../spec/assumptions.ts";
 import { wrapped } from "../../text/format.ts";
 import { type Conclusion, listing } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
@@ -29,10 +30,12 @@ async function graphFor(titles: readonly string[], texts: Texts): Promise<Graph>
   return new Graph(cases);
 }
 
-/** What the ledger of the contract says of each clause. */
+/** What the ledgers of the contracts say of each clause. */
 function ledger(): ReadonlyMap<string, string> {
-  const page = readFileSync(join(ROOT, "spec/contract/README.md"), "utf8");
-  const rows = page.matchAll(/^\| `(\w+)` \|[^|]*\| ([^|]+) \|$/gm);
+  const pages = ["contract", "clients"].map((it) =>
+    readFileSync(join(ROOT, `spec/${it}/README.md`), "utf8"),
+  );
+  const rows = pages.join("\n").matchAll(/^\| `(\w+)` \|[^|]*\| ([^|]+) \|$/gm);
   return new Map([...rows].map(([, name = "", says = ""]) => [name, says.replaceAll("`", "")]));
 }
 
@@ -62,8 +65,12 @@ function groundWords(ground: Ground, cases: Readonly<Record<string, readonly str
       return `one side of a split, where this is ${ground.isTaken}. Another case has the other`;
     case "definition":
       return "a definition: it says which values the case is about";
-    case "assumed":
-      return `ASSUMED: ${ASSUMPTIONS[ground.assumption]}`;
+    case "assumed": {
+      const says = ALL_ASSUMPTIONS[ground.assumption];
+      const goals = KEPT_BY_HOST.get(ground.assumption)?.map(({ name }) => name);
+      if (goals === undefined) return `ASSUMED: ${says}`;
+      return `ASSUMED: ${says} The part of host/ in this is proved: ${goals.join(", ")}`;
+    }
   }
 }
 

@@ -8,6 +8,8 @@ import { answerCases } from "./worker.ts";
 
 const parameters = {
   kernel: textFlag("kernel", "DIR", "A changed copy of the folder kernel/"),
+  host: textFlag("host", "DIR", "A changed copy of the folder host/"),
+  stateMachine: textFlag("state-machine", "DIR", "A changed copy of the folder state-machine/"),
   bug: textFlag("bug", "NAME", "Put a seeded bug into the kernel"),
   cases: Flag.String("case").pipe(
     Flag.withMetavar("TEXT"),
@@ -33,7 +35,8 @@ const ABOUT = `Prove that every cluster of this kernel is safe
 
 It runs the TypeScript of kernel/ on symbolic values, and Z3 shows that every call keeps the
 contract in spec/contract/. Further conditions show that servers which keep it have the safety
-properties of Raft, for any number of servers, terms and entries. It needs the package z3-solver.
+properties of Raft, for any number of servers, terms and entries. So the answers of host/ are true
+and linearizable, and sessions apply a command at most once. It needs the package z3-solver.
 
   Proved    every condition holds; the theorem is printed, with what it assumes
   Refuted   Node ran a call that breaks the contract; it is printed, also as a test

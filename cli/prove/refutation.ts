@@ -2,7 +2,7 @@
 import { isAbsolute } from "node:path";
 import { inspect, isDeepStrictEqual } from "node:util";
 import type { Effect } from "../../kernel/index.ts";
-import type { Refutation } from "../../prover/raft/prove-case.ts";
+import type { LemmaCall, Refutation } from "../../prover/raft/prove-case.ts";
 import type { PlainState } from "../../spec/contract/calls.ts";
 
 const source = (value: unknown, breakLength: number): string =>
@@ -22,8 +22,9 @@ function stateLines(state: PlainState, before: Partial<PlainState> = {}): readon
     .map(([key, it]) => `  ${key}: ${key === "log" ? logText(state.log) : inLine(it)}`);
 }
 
-/** For vitest, in the folder in which the command ran. */
-export function testOf({ call }: Refutation, folder: string | null): string {
+/** For vitest, in the folder in which the command ran. Null for a lemma. */
+export function testOf({ call }: Refutation, folder: string | null): string | null {
+  if (call.name === "lemma") return null;
   const path =
     folder === null || isAbsolute(folder) || /^\.\.?\//.test(folder) ? folder : `./${folder}`;
   const module = path === null ? "quorate" : `${path.replace(/\/$/, "")}/index.ts`;
@@ -39,9 +40,21 @@ export function testOf({ call }: Refutation, folder: string | null): string {
   ].join("\n");
 }
 
+function lemmaLines({ lemma, args }: LemmaCall): readonly string[] {
+  return [
+    `The lemma ${lemma.name} of ${lemma.file}, with these arguments:`,
+    ...Object.entries(args).map(
+      ([name, it]) => `  ${name}: ${source(it, 96).replaceAll("\n", "\n  ")}`,
+    ),
+    "",
+    "Node ran this call. The arguments meet its premises, but need not be reachable.",
+  ];
+}
+
 export function refutationLines(refutation: Refutation, folder: string | null): readonly string[] {
   const { call, result } = refutation;
-  const asTest = ["As a test:", "", testOf(refutation, folder), ""];
+  if (call.name === "lemma") return lemmaLines(call);
+  const asTest = ["As a test:", "", testOf(refutation, folder) as string, ""];
   if (call.name !== "step")
     return [...asTest, `Node ran this call of ${call.name}. It gave ${inLine(result)}`];
   const after = result as { state: PlainState; effects: readonly Effect[] } | undefined;

@@ -10,15 +10,26 @@ import { paintVerdict, STOPPED } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";
 import type { Paint } from "../common/terminal.ts";
 import { refutationLines, testOf } from "./refutation.ts";
-import { ASSUMED, THEOREM, TRUSTED, theoremLines } from "./theorem.ts";
+import {
+  ASSUMED,
+  ASSUMED_WITH_HOST,
+  ASSUMED_WITHOUT_HOST,
+  THEOREM,
+  TRUSTED,
+  theoremLines,
+} from "./theorem.ts";
 import type { CaseAnswer } from "./worker.ts";
 
+interface ProvedFolder {
+  /** Null for that of this package. */
+  readonly folder: string | null;
+  readonly hash: string;
+}
+
 export interface Proof {
-  readonly kernel: {
-    readonly folder: string | null;
-    readonly bug: string | null;
-    readonly hash: string;
-  };
+  readonly kernel: ProvedFolder & { readonly bug: string | null };
+  readonly host: ProvedFolder;
+  readonly stateMachine: ProvedFolder;
   readonly results: readonly CaseAnswer[];
   /** See `faultsOf`. */
   readonly faults: readonly string[];
@@ -46,6 +57,9 @@ const LINKS: Readonly<Record<LinkName, string>> = {
   RaftHosts: "RaftHosts.tla refines RaftCore.tla",
   RaftCore: "RaftCore.tla is safe",
   RaftReads: "RaftReads.tla: a quorum confirms a read",
+  host: "The source of host/ keeps its contract",
+  clients: "The answers of host/ are true of the cluster's log",
+  sessions: "The source of sessions applies a command at most once",
 };
 
 const having = ({ results }: Proof, verdict: Verdict): readonly CaseAnswer[] =>
@@ -82,8 +96,10 @@ const conditionsOf = (results: readonly CaseAnswer[]): number =>
 /** The statements that ran in no case. Null unless all cases have run. */
 function unexecutedOf({ results, all }: Proof): readonly string[] | null {
   if (results.length < all) return null;
-  const ofKernel = results.filter((it) => it.link === "kernel").map((it) => it.unexecuted);
-  return ofKernel.reduce((a, b) => a.filter((it) => b.includes(it)));
+  return ["kernel", "host"].flatMap((link) => {
+    const lists = results.filter((it) => it.link === link).map((it) => it.unexecuted);
+    return lists.reduce((a, b) => a.filter((it) => b.includes(it)));
+  });
 }
 
 export function proofSentence(proof: Proof): string {
@@ -119,6 +135,7 @@ export function proofData(proof: Proof): object {
     links: linksOf(proof),
     theorem: hasTheorem(proof) ? THEOREM : null,
     assumed: ASSUMED,
+    assumedWithHost: ASSUMED_WITH_HOST,
     trusted: TRUSTED,
     refutation: last?.refutation
       ? { ...last.refutation, test: testOf(last.refutation, proof.kernel.folder) }
@@ -135,17 +152,30 @@ function listed(title: string, items: readonly string[]): readonly string[] {
   return [`${title}:`, ...items.flatMap((it) => wrapped(it, 2, 100, 2)), ""];
 }
 
+function conclusionLines(): readonly string[] {
+  return [
+    ...theoremLines(),
+    "",
+    ...listed("Assumed of hosts that run on host/", ASSUMED_WITH_HOST),
+    ...listed("A host that calls the kernel itself must also keep", ASSUMED_WITHOUT_HOST),
+  ];
+}
+
+function adviceFor(link: LinkName | undefined): string {
+  if (link === "kernel") return "A changed loop may need a hint in prover/raft/hints.ts.";
+  if (link === "host") return "A changed loop may need a hint in spec/clients/host-hints.ts.";
+  if (link === "sessions") return "spec/clients/session-rules.ts has the rules of sessions.";
+  return "The contract may be too weak, or a module wrong.";
+}
+
 export function proofLines(proof: Proof, paint: Paint): readonly string[] {
   const { results, kernel, seconds } = proof;
   const last = results.at(-1);
   const open = having(proof, "unknown").flatMap(({ title, open }) =>
     open.map((it) => `  ${title}: ${it}`),
   );
-  const isOfKernel = having(proof, "unknown").some((it) => it.link === "kernel");
   const advice = [
-    isOfKernel
-      ? "A changed loop may need a hint in prover/raft/hints.ts."
-      : "The contract may be too weak, or a module wrong.",
+    adviceFor(having(proof, "unknown")[0]?.link),
     "To try harder: --steps N or --seed N. See docs/proof.md.",
     "",
   ];
@@ -161,7 +191,7 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
     ...(open.length > 0 ? ["Neither proved nor refuted:", ...open, ...advice] : []),
     ...(links.length > 0 ? [...links, ""] : []),
     ...(proof.faults.length > 0 ? listed("The cases do not join", proof.faults) : []),
-    ...(hasTheorem(proof) ? [...theoremLines(), "", ...listed("Assumed of hosts", ASSUMED)] : []),
+    ...(hasTheorem(proof) ? conclusionLines() : []),
     ...listed("Trusted", TRUSTED),
     `Kernel ${kernel.hash.slice(0, 12)}: ${counts}${solver}, ${duration(seconds)}`,
     paintVerdict(proofSentence(proof), EXIT_CODES[verdictOf(proof)], paint),

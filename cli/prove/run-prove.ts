@@ -12,7 +12,7 @@ import { bugGiven } from "../check/seeded-bugs.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
 import { type Conclusion, listing, type Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { hashOf, ROOT, sha256 } from "../common/package-files.ts";
+import { BUILT_HOST_CORE, HOST_CORE, hashOf, ROOT, sha256 } from "../common/package-files.ts";
 import { duration } from "../common/progress.ts";
 import { explain } from "./explain.ts";
 import {
@@ -33,6 +33,8 @@ const MODULE_FILES = "tla/Raft{Core,Hosts,Reads}.*";
 
 export interface ProveSettings extends Session {
   readonly kernel: string | undefined;
+  readonly host: string | undefined;
+  readonly stateMachine: string | undefined;
   readonly bug: string | undefined;
   /** A case is selected if its title has one of these. None: all. */
   readonly cases: readonly string[];
@@ -53,13 +55,27 @@ function titlesOf(words: readonly string[], flag = "--case"): readonly string[] 
   return all.filter((title) => words.length === 0 || words.some((word) => title.includes(word)));
 }
 
-function sourcesFor({ kernel, bug }: ProveSettings): Sources {
-  if (kernel !== undefined && !existsSync(join(kernel, "index.ts"))) {
-    throw new UsageError(`--kernel: ${kernel} has no index.ts: give a copy of the folder kernel/`);
+/** The cases that read a given copy come first, so that a wrong one gets its verdict soon. */
+function inOrder(
+  titles: readonly string[],
+  { host, stateMachine }: ProveSettings,
+): readonly string[] {
+  const isUrgent = (title: string): boolean =>
+    (host !== undefined && title.startsWith("host: ")) ||
+    (stateMachine !== undefined && title.startsWith("sessions: "));
+  return [...titles.filter(isUrgent), ...titles.filter((it) => !isUrgent(it))];
+}
+
+function sourcesFor({ kernel, host, stateMachine, bug }: ProveSettings): Sources {
+  for (const [name, copy] of Object.entries({ kernel, host, "state-machine": stateMachine })) {
+    if (copy !== undefined && !existsSync(join(copy, "index.ts")))
+      throw new UsageError(
+        `--${name}: ${copy} has no index.ts: give a copy of the folder ${name}/`,
+      );
   }
   let sources: Sources;
   try {
-    sources = sourcesOf(kernel);
+    sources = sourcesOf(kernel, { host, stateMachine });
     if (bug !== undefined) sources = withBug(sources, bugGiven(bug));
   } catch (error) {
     const isOfInput =
@@ -74,9 +90,9 @@ function sourcesFor({ kernel, bug }: ProveSettings): Sources {
   );
 }
 
-/** As `sha256sum kernel/*.ts | sha256sum` in the C locale. */
-function hashOfKernel(sources: Sources): string {
-  const paths = [...sources.keys()].filter((it) => it.startsWith("kernel/")).sort();
+/** As `sha256sum NAME/*.ts | sha256sum` in the C locale. */
+function hashOfFolder(sources: Sources, name: string): string {
+  const paths = [...sources.keys()].filter((it) => it.startsWith(`${name}/`)).sort();
   return sha256(paths.map((path) => `${sha256(sources.get(path) as string)}  ${path}\n`).join(""));
 }
 
@@ -110,9 +126,9 @@ export async function runProve(settings: ProveSettings): Promise<Conclusion> {
     maxSeconds,
     workers = Math.min(8, availableParallelism()),
   } = settings;
-  const titles = titlesOf(settings.cases);
+  const titles = inOrder(titlesOf(settings.cases), settings);
   if (settings.list) return listing(titles, titles);
-  assertFreshBuild();
+  assertFreshBuild([HOST_CORE, BUILT_HOST_CORE]);
   const sources = sourcesFor(settings);
   if (settings.explain !== undefined) return explainCase(settings.explain, sources);
   if (smt !== undefined) forSmt(() => makeDirectory(smt));
@@ -141,7 +157,12 @@ export async function runProve(settings: ProveSettings): Promise<Conclusion> {
       kernel: {
         folder: settings.kernel ?? null,
         bug: settings.bug ?? null,
-        hash: hashOfKernel(sources),
+        hash: hashOfFolder(sources, "kernel"),
+      },
+      host: { folder: settings.host ?? null, hash: hashOfFolder(sources, "host") },
+      stateMachine: {
+        folder: settings.stateMachine ?? null,
+        hash: hashOfFolder(sources, "state-machine"),
       },
       results,
       faults: faultsOf(results),

@@ -1,5 +1,5 @@
-/** The theorem of `spec/cluster/theorem.ts` in plain words, with all that it assumes. */
-import { ASSUMPTIONS } from "../../spec/assumptions.ts";
+/** The theorem of `spec/cluster/` and `spec/clients/` in plain words, with all that it assumes. */
+import { ASSUMPTIONS, ASSUMPTIONS_WITH_HOST } from "../../spec/assumptions.ts";
 import { wrapped } from "../../text/format.ts";
 
 export const THEOREM = {
@@ -16,23 +16,61 @@ export const THEOREM = {
     "Once and in order": "Since its last start, a server has applied each entry once, in order.",
     "Linearizable reads": "A read's index covers all that was committed when it was asked.",
   },
+  clients: {
+    about:
+      "If its servers run on host/, and sessions are those of withSessions, it also has these.",
+    properties: {
+      Validity:
+        "Each applied command and configuration was proposed, but for the kernel's own entries.",
+      "Answers are true":
+        '"Done" is committed, with the response of its index. "Did not happen" is never applied. ' +
+        "No request has two answers.",
+      "At most once":
+        "A command of a session takes effect at most once, and a retry gets its first response " +
+        "or a refusal.",
+      Linearizability:
+        "The order of the log explains all answers to commands and reads, and respects real time.",
+    },
+  },
   notProved: "Leases and liveness are not proved. They are model-checked, within bounds.",
 } as const;
 
-export function theoremLines(): readonly string[] {
-  const { about, properties, notProved } = THEOREM;
-  const rows = Object.entries(properties).map(([name, says]) => `  ${name.padEnd(22)}${says}`);
-  return [...wrapped(`Theorem. ${about}`, 0, 96), "", ...rows, "", notProved];
+const NAME_COLUMN = 24;
+
+function rowsOf(properties: Readonly<Record<string, string>>): readonly string[] {
+  return Object.entries(properties).flatMap(([name, says]) => {
+    const [first = "", ...rest] = wrapped(says, NAME_COLUMN, 100);
+    return [`  ${name}`.padEnd(NAME_COLUMN) + first.trimStart(), ...rest];
+  });
 }
 
+export function theoremLines(): readonly string[] {
+  const { about, properties, clients, notProved } = THEOREM;
+  const paragraphs = [
+    wrapped(`Theorem. ${about}`, 0, 96),
+    rowsOf(properties),
+    [clients.about],
+    rowsOf(clients.properties),
+  ];
+  return [...paragraphs.flatMap((it) => [...it, ""]), notProved];
+}
+
+/** Of any host of the kernel. */
 export const ASSUMED: readonly string[] = Object.values(ASSUMPTIONS);
+export const ASSUMED_WITH_HOST: readonly string[] = Object.values(ASSUMPTIONS_WITH_HOST);
+export const ASSUMED_WITHOUT_HOST: readonly string[] = ASSUMED.filter(
+  (it) => !ASSUMED_WITH_HOST.includes(it),
+);
 
 export const TRUSTED: readonly string[] = [
-  "spec/cluster/ says what these words say, of the theorem and of hosts.",
-  "The induction that joins the conditions is argued, and tested: spec/cluster/README.md.",
+  "spec/cluster/ and spec/clients/ say what these words say, of the theorem and of hosts.",
+  "The inductions that join the conditions, and the step to linearizability, are on paper: " +
+    "spec/cluster/README.md and spec/clients/README.md.",
   "The provers' models of JavaScript and TLA+ are right, and so are Z3 and Node.",
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
+  "So are the tables of sessions, in memory and on disk, and their commands and snapshots as text.",
   "Arguments have their declared types, numbers are integers, and no list has a hole.",
+  "Times are taken for integers. They decide only when a timer runs out, and any time is safe.",
   "That step and recover refuse other events, settings and disks is tested, not proved.",
   "Terms and indexes stay below 2^53.",
   "Every call ends, within Node's stack and memory. That is not proved.",

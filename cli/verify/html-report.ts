@@ -91,9 +91,13 @@ function problems({ parts }: Report): readonly string[] {
 function theorem({ theorem, parts }: Report): readonly string[] {
   if (theorem === null) return [];
   const findings = parts.find(({ id }) => id === THEOREM_PART)?.findings ?? {};
+  const rowsOf = (properties: Readonly<Record<string, string>>): string =>
+    definitions(Object.entries(properties).map(([name, says]) => [name, escaped(says)]));
   return [
     `<h2>The theorem</h2><p>${escaped(theorem.about)}</p>`,
-    definitions(Object.entries(theorem.properties).map(([name, says]) => [name, escaped(says)])),
+    rowsOf(theorem.properties),
+    `<p>${escaped(theorem.clients.about)}</p>`,
+    rowsOf(theorem.clients.properties),
     `<p>${escaped(theorem.notProved)}</p>`,
     definitions(Object.entries(findings).map(([name, items]) => [name, list(items)])),
   ];

@@ -27,7 +27,8 @@ export const LINKS = {
     title: "The theorem",
     shows:
       "Every cluster of the kernel's TypeScript has the safety properties of Raft, applies each " +
-      "entry once and in order, and has linearizable reads.",
+      "entry once and in order, and has linearizable reads. With host/ and sessions, its " +
+      "answers are true and linearizable, and a command takes effect at most once.",
     limits:
       "Any number of servers, terms, entries and messages, for hosts that keep its assumptions. " +
       "No leases or liveness.",
@@ -131,11 +132,11 @@ export type LinkName = keyof typeof LINKS;
 
 /** What no plan shows. */
 export const NOT_COVERED: readonly string[] = [
-  "Anything beyond the bounds of a claim. The theorem leaves out leases and client sessions.",
+  "Anything beyond the bounds of a claim. The theorem leaves out leases.",
   "Liveness of the kernel, but for possible progress where a claim names it, and recovery in " +
     "random schedules.",
-  "The host: disk, network, timers and the service. The checks assume that it keeps the order of " +
-    "the kernel's effects. Simulation, fault injection and mutation testing are separate commands.",
+  "The server around host/: disk, network, timers and the service. Simulation, fault injection " +
+    "and mutation testing are separate commands.",
   "Byzantine servers, forged messages, and disks that lose or corrupt fsynced data.",
   "Lease reads under unbounded clock drift.",
   "Bugs in the tools: the checkers, the SMT solver, the compilers and Node.",

@@ -13,6 +13,7 @@ interface Proved {
   readonly theorem: object | null;
   readonly conditions: number;
   readonly assumed: readonly string[];
+  readonly assumedWithHost: readonly string[];
   readonly trusted: readonly string[];
   readonly refutation: { readonly test: string } | null;
   readonly cases: readonly { title: string; verdict: string; open: readonly string[] }[];
@@ -25,7 +26,7 @@ export function sourceParts(variant: Variant): readonly Part[] {
   const part: Part = {
     id: THEOREM_PART,
     link: "source",
-    claim: "Every cluster of this kernel is safe: see spec/cluster/theorem.ts.",
+    claim: "Every cluster of this kernel is safe: see spec/cluster/ and spec/clients/.",
     bounds: ["none: any number of servers, terms, entries and messages"],
     assumptions: [],
     details: [commandOf(args)],
@@ -39,6 +40,7 @@ export function sourceParts(variant: Variant): readonly Part[] {
       return outcome(result, `${data.summary} ${counts}`, {
         findings: {
           "Assumed of hosts": data.assumed,
+          "Assumed of those that run on host/": data.assumedWithHost,
           Trusted: data.trusted,
           "Not proved": cases.flatMap(({ title, open }) => open.map((it) => `${title}: ${it}`)),
         },

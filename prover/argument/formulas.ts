@@ -2,6 +2,16 @@
  * Cases name a formula by importing its function, so that `tsc` and editors follow it. The prover
  * never calls that function: it reads the one of the same file and name in the given sources.
  */
+
+import * as answerRules from "../../spec/clients/answer-rules.ts";
+import * as hostInvariant from "../../spec/clients/host-invariant.ts";
+import * as hostLemmas from "../../spec/clients/host-lemmas.ts";
+import * as hostRules from "../../spec/clients/host-rules.ts";
+import * as joints from "../../spec/clients/joints.ts";
+import * as life from "../../spec/clients/life.ts";
+import * as sessionLemmas from "../../spec/clients/session-lemmas.ts";
+import * as sessionRules from "../../spec/clients/session-rules.ts";
+import * as told from "../../spec/clients/theorem.ts";
 import * as history from "../../spec/cluster/history.ts";
 import * as link from "../../spec/cluster/link.ts";
 import * as members from "../../spec/cluster/members.ts";
@@ -22,6 +32,17 @@ import type { Value } from "../symbolic/values.ts";
 import type { Formula, Sentence } from "./argument.ts";
 
 const FOLDERS = {
+  "spec/clients": {
+    "answer-rules": answerRules,
+    "host-invariant": hostInvariant,
+    "host-lemmas": hostLemmas,
+    "host-rules": hostRules,
+    joints,
+    life,
+    "session-lemmas": sessionLemmas,
+    "session-rules": sessionRules,
+    theorem: told,
+  },
   "spec/contract": { effects, invariant, reads, requests, rules, storage, terms },
   "spec/cluster": {
     history,
@@ -63,8 +84,18 @@ export function restated(f: Imported, holds?: Term, label = nameOf(f).name): Sen
   return { ...nameOf(f), clauses: holds === undefined ? [] : [[label, holds]] };
 }
 
+/** The goals by which `host/` keeps its part of an assumption of the cluster. */
+export const KEPT_BY_HOST: ReadonlyMap<string, readonly Place[]> = new Map([
+  ["states", [hostRules.settingsRules, hostRules.callRules].map(nameOf)],
+  ["order", [hostRules.turnRules].map(nameOf)],
+  ["writes", [hostRules.actionRules, hostRules.eventRules, hostRules.recoverRules].map(nameOf)],
+  ["reads", [hostRules.settingsRules, hostRules.eventRules].map(nameOf)],
+]);
+
+const STATEMENTS = [theorem, clusterRequests, told].flatMap((it) => Object.values<Imported>(it));
+
 /** What the theorem says. Each must be a goal. */
 export const CONCLUSIONS: readonly Place[] = [
-  ...Object.values(theorem),
-  ...Object.values(clusterRequests),
-].map(nameOf);
+  ...[...STATEMENTS, sessionRules.atMostOnce, sessionRules.passesItOn].map(nameOf),
+  ...[...KEPT_BY_HOST.values()].flat(),
+];

@@ -2,7 +2,7 @@
  * The graph of the proof: a goal rests on the premises before it in its case, and a premise on the
  * goals that its grounds name. It compares names and clauses, not arguments.
  */
-import { ASSUMPTIONS } from "../../spec/assumptions.ts";
+import { ALL_ASSUMPTIONS } from "../../spec/assumptions.ts";
 import { isPremise, type Line } from "./argument.ts";
 import type { Ground, Name } from "./grounds.ts";
 
@@ -65,7 +65,9 @@ export class Graph {
         return { "other side": alike.filter((it) => it.line.grounds.some(isOther)) };
       }
       case "assumed":
-        return Object.hasOwn(ASSUMPTIONS, ground.assumption) ? {} : { "printed assumption": [] };
+        return Object.hasOwn(ALL_ASSUMPTIONS, ground.assumption)
+          ? {}
+          : { "printed assumption": [] };
       case "definition":
         return {};
     }

@@ -1,5 +1,7 @@
 /** Why a case may take a premise. `graph.ts` checks each kind. */
-import type { Assumption } from "../../spec/assumptions.ts";
+import type { ALL_ASSUMPTIONS } from "../../spec/assumptions.ts";
+
+type Assumption = keyof typeof ALL_ASSUMPTIONS;
 
 /** A function or a definition of TLA+ with its file, or without one a sentence of the prover. */
 export interface Name {

@@ -7,6 +7,11 @@ import { vacuityOf } from "../../tla-checker/proof/vacuity.ts";
 import { TlaError } from "../../tla-checker/syntax/tree.ts";
 import type { Line } from "../argument/argument.ts";
 import { discharge } from "../discharge.ts";
+import { HOST_LEMMAS } from "../lemmas/host-cases.ts";
+import { JOINT_LEMMAS } from "../lemmas/joint-cases.ts";
+import { type Lemma, LemmaRun } from "../lemmas/lemma.ts";
+import { proveLemma } from "../lemmas/prove-lemma.ts";
+import { SESSION_LEMMAS } from "../lemmas/session-cases.ts";
 import { CASES } from "../raft/cases.ts";
 import {
   type CaseResult,
@@ -33,7 +38,7 @@ export interface ChainProver extends Prover {
   readonly solver: () => Promise<Solver>;
 }
 
-export type LinkName = "kernel" | "link" | ModuleName;
+export type LinkName = "kernel" | "link" | ModuleName | "host" | "clients" | "sessions";
 
 /** What the cases read. */
 export type Texts = Pick<ChainProver, "sources" | "modules">;
@@ -61,9 +66,13 @@ export function exploreLink(
   return link.lines;
 }
 
+/** The refusal of a case, if a trusted text has changed. */
+function unpinned({ sources }: Prover, title: string): CaseResult | null {
+  const refusal = changedSource(sources);
+  return refusal && { ...emptyResult(title), verdict: "refused", refusal };
+}
+
 async function decideLink(prover: ChainProver, title: string, it: LinkCase): Promise<CaseResult> {
-  const refusal = changedSource(prover.sources);
-  if (refusal !== null) return { ...emptyResult(title), verdict: "refused", refusal };
   const run = new Execution();
   const modules = await prover.modules();
   let lines: readonly Line[];
@@ -147,6 +156,17 @@ function caseOf(
   return { title, link, argue, decide: (prover) => decide(prover, title).catch(ofModules) };
 }
 
+function lemmaCases(link: LinkName, lemmas: readonly Lemma[]): readonly ChainCase[] {
+  return lemmas.map((it) =>
+    caseOf(
+      link,
+      `${link}: ${it.title}`,
+      async (prover, title) => unpinned(prover, title) ?? proveLemma(prover, title, it),
+      async ({ sources }) => new LemmaRun(sources, it, new Execution()).argument.lines,
+    ),
+  );
+}
+
 export const CHAIN: readonly ChainCase[] = [
   ...CASES.map((it) => ({
     ...caseOf(
@@ -157,11 +177,14 @@ export const CHAIN: readonly ChainCase[] = [
     ),
     family: it.family,
   })),
+  ...lemmaCases("sessions", SESSION_LEMMAS),
+  ...lemmaCases("host", HOST_LEMMAS),
+  ...lemmaCases("clients", JOINT_LEMMAS),
   ...LINK_CASES.map((it) =>
     caseOf(
       "link",
       `link: ${it.title}`,
-      (prover, title) => decideLink(prover, title, it),
+      async (prover, title) => unpinned(prover, title) ?? decideLink(prover, title, it),
       async (texts) => exploreLink(texts, await texts.modules(), it, new Execution()),
     ),
   ),

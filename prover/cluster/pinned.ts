@@ -1,7 +1,7 @@
 /**
  * The sources that say what the theorem means: its statement, the words in it, and which events and
  * messages the link takes for possible. No condition can show these right. So each is pinned to a
- * digest of its code, and whoever changes it must read `spec/cluster/README.md` again.
+ * digest of its code, and whoever changes it must read the README of its folder again.
  */
 import { createHash } from "node:crypto";
 import { parseModule, type Sources } from "../interpreter/syntax.ts";
@@ -17,6 +17,26 @@ const PINNED: Readonly<Record<string, string>> = {
   "spec/cluster/reads.ts": "b4d253510597d329",
   "spec/cluster/requests.ts": "3e6b2bc5191b0d8f",
   "spec/cluster/theorem.ts": "b2da885f66e5e685",
+  "spec/clients/answer-rules.ts": "cf895d0e98dfccaa",
+  "spec/clients/books.ts": "19f7d2d32ecf307b",
+  "spec/clients/host-lemmas.ts": "0a082fa09aeb1a31",
+  "spec/clients/host-rules.ts": "f0f02fdd9bb98135",
+  "spec/clients/joints.ts": "0753d9a5a5d1e510",
+  "spec/clients/life.ts": "00706ec03849d6de",
+  "spec/clients/plain-table.ts": "f6a8b6a6595a8f54",
+  "spec/clients/session-lemmas.ts": "1ef81d68b38c1e62",
+  "spec/clients/session-rules.ts": "373c21395c21eb2f",
+  "spec/clients/theorem.ts": "b2fa13a3c6afc9a2",
+  // The prover does not read these. Tests compare them with its models.
+  "kernel/vector.ts": "0db1b2260ede1a54",
+  "state-machine/json.ts": "b976de5ca88cac7c",
+  "state-machine/number-map.ts": "26d8059c3f6a92f1",
+  "state-machine/session-command.ts": "8845fa360f4b6c39",
+  "state-machine/session-snapshot.ts": "f76652ecd3580fb2",
+  "state-machine/session-table.ts": "a69ace9106893b0b",
+  "state-machine/source.ts": "3013b0546a6d2dfa",
+  "state-machine/stored-sessions.ts": "2ba52b285b2bf331",
+  "state-machine/wrapped-initial.ts": "2510002bce9bc595",
 };
 
 /** Comments, types and layout do not count. */
@@ -33,7 +53,7 @@ export function changedSource(sources: Sources): CaseResult["refusal"] {
   for (const [file, digest] of Object.entries(PINNED)) {
     const found = digestOf(file, sources.get(file) ?? "");
     if (found === digest) continue;
-    const advice = `if the induction still holds, pin ${found} in prover/cluster/pinned.ts`;
+    const advice = `if induction and tests still hold, pin ${found} in prover/cluster/pinned.ts`;
     return { place: file, reason: `this trusted text has changed: ${advice}` };
   }
   return null;

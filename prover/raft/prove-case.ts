@@ -26,8 +26,15 @@ export interface Prover {
   readonly onOpen?: (label: string) => void;
 }
 
+/** A call of a lemma of `spec/clients/`, with its arguments by name. */
+export interface LemmaCall {
+  readonly name: "lemma";
+  readonly lemma: { readonly file: string; readonly name: string };
+  readonly args: Readonly<Record<string, unknown>>;
+}
+
 export interface Refutation {
-  readonly call: ContractCall;
+  readonly call: ContractCall | LemmaCall;
   readonly broken: readonly string[];
   /** Absent if the call throws. */
   readonly result?: unknown;
@@ -83,7 +90,7 @@ export function explore(sources: Sources, { explore }: Case, run: Execution): Ex
   return { run, subject, assumptions, result: end?.value, callIn };
 }
 
-const isRefusal = (error: unknown): error is Error =>
+export const isRefusal = (error: unknown): error is Error =>
   error instanceof Unsupported || error instanceof InexactNumber;
 
 export function emptyResult(title: string): Omit<CaseResult, "verdict"> {

@@ -1,5 +1,5 @@
 /** The files that the prover reads. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { importSources } from "../../lib/import-sources.ts";
@@ -26,14 +26,39 @@ export const CLUSTER = [
   "theorem",
 ].map((name) => `spec/cluster/${name}.ts`);
 
+/** The lemmas, and the modules that only Node reads when it replays one. */
+function lemmaFiles(): readonly string[] {
+  const names = readdirSync(join(ROOT, "spec/clients")).filter((it) => it.endsWith(".ts"));
+  return [
+    ...names.map((it) => `spec/clients/${it}`),
+    "spec/contract/logic.ts",
+    "spec/cluster/voters.ts",
+  ];
+}
+
+/** Changed copies of the other folders that the proof reads. */
+export interface Copies {
+  readonly host?: string | undefined;
+  readonly stateMachine?: string | undefined;
+}
+
 /**
- * The kernel in `folder`, under `kernel/`, with this package's contract and hints.
+ * The kernel in `folder`, under `kernel/`, the host core and the sessions, with this package's
+ * contracts and hints.
  * @throws SourceRefused
  */
-export function sourcesOf(folder = join(ROOT, "kernel")): Sources {
-  const sources = new Map(readFolder(folder, "kernel"));
-  demandSameInputs(sources, readFolder(join(ROOT, "kernel"), "kernel"));
-  for (const path of [...CONTRACT, ...CLUSTER, HINTS])
+export function sourcesOf(folder = join(ROOT, "kernel"), copies: Copies = {}): Sources {
+  const kernel = readFolder(folder, "kernel");
+  const own = readFolder(join(ROOT, "kernel"), "kernel");
+  demandSameInputs(kernel, own);
+  const beside = (name: string, copy: string | undefined): Sources =>
+    copy === undefined ? readFolder(join(ROOT, name), name, own) : readFolder(copy, name, kernel);
+  const sources = new Map([
+    ...kernel,
+    ...beside("host", copies.host),
+    ...beside("state-machine", copies.stateMachine),
+  ]);
+  for (const path of [...CONTRACT, ...CLUSTER, ...lemmaFiles(), HINTS])
     sources.set(path, readFileSync(join(ROOT, path), "utf8"));
   return sources;
 }

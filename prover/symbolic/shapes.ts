@@ -181,12 +181,16 @@ export function open<T>(shape: Shape<T>): Shape<T> {
   };
 }
 
-/** A field of such an argument that may be absent, or `undefined`. */
-export function omissible<T>(shape: Shape<T>): Shape<T | undefined> {
+export function orUndefined<T>(shape: Shape<T>): Shape<T | undefined> {
   return oneOf(
-    optional(shape),
+    shape,
     exactly<undefined>(() => undefined),
   ) as Shape<T | undefined>;
+}
+
+/** A field of such an argument that may be absent, or `undefined`. */
+export function omissible<T>(shape: Shape<T>): Shape<T | undefined> {
+  return orUndefined(optional(shape));
 }
 
 type OfKind<T, K> = T extends { readonly kind: infer Own } ? (K extends Own ? T : never) : never;

@@ -43,7 +43,7 @@ it.each([
     'effect.kind === "send-snapshot"',
     '["apply", "send-snapshot"].includes(effect.kind)',
   ],
-  ["an early message leaves twice", "barrier", "k >= seen", "true"],
+  ["an early message leaves twice", "barrier", "count < seen", "false"],
   ["two writes are in flight", "barrier", "begun === 0 && ", ""],
   [
     "a merged write loses a snapshot",
@@ -66,7 +66,7 @@ it.each([
   ["queued reads are forgotten", "flush", "!needsRound(result.host.reads)", "true"],
   ["a joint change is done", "change", "!isJoint(payload.configuration)", "true"],
   ["any leader completes a transfer", "transfer", "leaderId === to", "true"],
-  ["a lease ends only at a tick", "step", "if (!isDue(", 'if (input.kind !== "tick" || !isDue('],
+  ["a lease ends only at a tick", "step", "= isDue(", '= input.kind === "tick" && isDue('],
   ["elections have no jitter", "timers", "? clock.jitterMs", "? 0"],
 ])("finds that %s", async (_, name, find, replace) => {
   const edit = { file: `host/${name}.ts`, find, replace };

@@ -12,7 +12,6 @@ import { randomNumbers } from "../../tables/random-numbers.ts";
 import { type Input, Model } from "./model.ts";
 
 const IDS = ["n1", "n2", "n3"];
-const MOVES = 1500;
 
 interface Server {
   readonly settings: Core.HostSettings;
@@ -25,7 +24,7 @@ interface Server {
 }
 
 /** Throws `AssertionError` if a core differs from its model, or lies. Returns what it answered. */
-export function randomRun(core: typeof Core, seed: number): readonly string[] {
+export function randomRun(core: typeof Core, seed: number, moves = 1500): readonly string[] {
   const random = randomNumbers(seed);
   const below = (limit: number): number => Math.floor(random() * limit);
   const network: Message[] = [];
@@ -121,7 +120,7 @@ export function randomRun(core: typeof Core, seed: number): readonly string[] {
     while (core.needsFlush(server.host)) feed(server, { kind: "flush" });
   }
 
-  for (let move = 0; move < MOVES; move++) {
+  for (let move = 0; move < moves; move++) {
     const server = servers[below(3)]!;
     now += below(12);
     if (below(200) === 0) cutOff = IDS[below(4)];

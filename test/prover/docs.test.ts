@@ -2,7 +2,7 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { ASSUMED, THEOREM } from "../../cli/prove/theorem.ts";
+import { ASSUMED_WITH_HOST, ASSUMED_WITHOUT_HOST, THEOREM } from "../../cli/prove/theorem.ts";
 import { CHAIN } from "../../prover/cluster/chain.ts";
 import { rowsUnder } from "../tools/pages.ts";
 
@@ -11,36 +11,72 @@ const read = (path: string) => readFileSync(root + path, "utf8");
 const PAGE = "docs/proof.md";
 
 it("the page has the theorem that the command prints", () => {
+  const table = (properties: object) => {
+    const rows = Object.entries(properties).map(([name, says]) => `| ${name} | ${says} |`);
+    return ["| Property | Says |", "| --- | --- |", ...rows].join("\n");
+  };
+  const list = (items: readonly string[]) => items.map((it) => `- ${it}`).join("\n");
   const text = [
-    ...["<!-- theorem -->", "", THEOREM.about, "", "| Property | Says |", "| --- | --- |"],
-    ...Object.entries(THEOREM.properties).map(([name, says]) => `| ${name} | ${says} |`),
-    ...["", `${THEOREM.notProved} The theorem assumes this of hosts:`, ""],
-    ...ASSUMED.map((it) => `- ${it}`),
-    ...["", "<!-- end of theorem -->"],
-  ].join("\n");
+    "<!-- theorem -->",
+    THEOREM.about,
+    table(THEOREM.properties),
+    THEOREM.clients.about,
+    table(THEOREM.clients.properties),
+    `${THEOREM.notProved} The theorem assumes this of a program that runs on host/:`,
+    list(ASSUMED_WITH_HOST),
+    "A host that calls the kernel itself gets the first table, if it also keeps this:",
+    list(ASSUMED_WITHOUT_HOST),
+    "<!-- end of theorem -->",
+  ].join("\n\n");
   const renewed = read(PAGE).replace(/<!-- theorem -->.*<!-- end of theorem -->/s, text);
   if (process.env["QUORATE_REWRITE"]) writeFileSync(root + PAGE, renewed);
   expect(read(PAGE)).toContain(text);
   expect(read(PAGE)).toContain(`${CHAIN.length} *cases*`);
 });
 
+const sizedRows = rowsUnder(read(PAGE), "Trusted").filter(([, lines]) => lines !== "");
+const linesOf = (files: readonly string[]) => files.map(read).join("").split("\n").length;
+
+function filesNamedBy(cell = ""): string[] {
+  const patterns = [...cell.matchAll(/`(.+?)`/g)].map(([, it = ""]) => it.replace(/\/$/, "/*.ts"));
+  return globSync(patterns, { cwd: root });
+}
+
 it("the sizes of what is trusted are right within a tenth", () => {
-  const rows = rowsUnder(read(PAGE), "Trusted").filter(([, lines]) => lines !== "");
-  expect(rows.length).toBeGreaterThan(5);
-  for (const [what = "", lines = ""] of rows) {
-    const patterns = [...what.matchAll(/`(.+?)`/g)].map(([, it = ""]) =>
-      it.replace(/\/$/, "/*.ts"),
-    );
-    const count = globSync(patterns, { cwd: root }).map(read).join("").split("\n").length;
+  expect(sizedRows.length).toBeGreaterThan(5);
+  for (const [what, lines = ""] of sizedRows) {
+    const count = linesOf(filesNamedBy(what));
     const ratio = Number(lines.replace(",", "")) / count;
-    expect(Math.abs(ratio - 1), `${what} has ${count} lines`).toBeLessThan(0.1);
+    expect.soft(Math.abs(ratio - 1), `${what} has ${count} lines`).toBeLessThan(0.1);
   }
 });
 
-it("the induction uses every case of the link, and names no other", () => {
-  const named = [...read("spec/cluster/README.md").matchAll(/"([^"]+)"/g)].map(([, it = ""]) =>
-    it.replaceAll("\n", " "),
+it("their sum has all of the prover, and stands on the page and in the README", () => {
+  const files = [...new Set(sizedRows.flatMap(([what]) => filesNamedBy(what)))];
+  const own = globSync("{prover,cli/prove,spec/cluster,spec/clients}/**/*.ts", { cwd: root });
+  expect(own.filter((it) => !files.includes(it))).toEqual([]);
+  const sum = `${Math.round(linesOf(files) / 1000)},000 lines`;
+  expect(
+    [PAGE, "README.md"].filter((it) => !read(it).includes(sum)),
+    sum,
+  ).toEqual([]);
+});
+
+it("the ledger of the clients has each clause of their contracts, and no other", () => {
+  const clauses = globSync("spec/clients/*-rules.ts", { cwd: root }).flatMap((file) =>
+    [...read(file).matchAll(/^export function (?:\w+Rules|atMostOnce)\(.*?^}/gms)].flatMap(
+      ([text]) => [...text.matchAll(/^ {4}(\w+):/gm)].map(([, name]) => name),
+    ),
   );
+  const rows = rowsUnder(read("spec/clients/README.md"), "Clause").map(([name]) =>
+    name?.slice(1, -1),
+  );
+  expect(rows.sort()).toEqual(clauses.sort());
+});
+
+it("the inductions use every case beyond the kernel, and name no other", () => {
+  const pages = read("spec/cluster/README.md") + read("spec/clients/README.md");
+  const named = [...pages.matchAll(/"([^"]+)"/g)].map(([, it = ""]) => it.replaceAll("\n", " "));
   expect(named.filter((it) => !CHAIN.some(({ title }) => title.includes(it)))).toEqual([]);
   const unused = CHAIN.filter(
     ({ link, title }) => link !== "kernel" && !named.some((it) => title.includes(it)),

@@ -14,6 +14,7 @@ const SOURCES = [
   "spec/a.ts",
   "cli/a.ts",
   "shell/a.ts",
+  "spec/clients/a.ts",
   "spec/contract/a.ts",
   "prover/raft/hints.ts",
   "prover/raft/a.ts",

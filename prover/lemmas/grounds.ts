@@ -1,0 +1,64 @@
+/** Why a lemma may take each of its premises. Any other premise is refused. */
+import { answerRules } from "../../spec/clients/answer-rules.ts";
+import { hostInvariant } from "../../spec/clients/host-invariant.ts";
+import { isOtherInput } from "../../spec/clients/host-lemmas.ts";
+import { reportsItsMachine, ticketIsNew } from "../../spec/clients/host-rules.ts";
+import { hasDecided, isRead, roundIsFresh, storesTheSame } from "../../spec/clients/joints.ts";
+import { hasBounds, hasEffects, hasStep, leadsTo, ofEffects } from "../../spec/clients/life.ts";
+import { hasNotRun, sessionInvariant } from "../../spec/clients/session-rules.ts";
+import {
+  appendsWhatIsNew,
+  committedTerms,
+  givesCommitted,
+  isCommittedAsItIs,
+  requesting,
+} from "../../spec/cluster/requests.ts";
+import { reading } from "../../spec/cluster/theorem.ts";
+import { invariant } from "../../spec/contract/invariant.ts";
+import { writeRules } from "../../spec/contract/rules.ts";
+import type { Premise } from "../argument/argument.ts";
+import { nameOf } from "../argument/formulas.ts";
+import {
+  assumed,
+  BEFORE,
+  BY_STEP,
+  DEFINITION,
+  hypothesis,
+  type Name,
+  proved,
+} from "../argument/grounds.ts";
+import { refuse } from "../symbolic/values.ts";
+
+/** The inductions of `spec/clients/README.md`. */
+export const LIFE = "the life of a process";
+export const COMMANDS = "the commands of the log";
+
+interface Row {
+  readonly formulas: readonly ((...args: never[]) => unknown)[];
+  readonly grounds: Premise["grounds"];
+}
+
+const TABLE: readonly Row[] = [
+  { formulas: [invariant], grounds: [BEFORE] },
+  { formulas: [writeRules], grounds: [BY_STEP] },
+  {
+    formulas: [requesting, committedTerms, givesCommitted, appendsWhatIsNew, isCommittedAsItIs],
+    grounds: [proved("link: ")],
+  },
+  { formulas: [roundIsFresh], grounds: [proved("link: ", nameOf(reading))] },
+  { formulas: [hasBounds, leadsTo, answerRules], grounds: [proved()] },
+  { formulas: [hostInvariant], grounds: [hypothesis(LIFE), assumed("loop")] },
+  { formulas: [ofEffects, storesTheSame], grounds: [hypothesis(LIFE)] },
+  { formulas: [reportsItsMachine], grounds: [assumed("machine")] },
+  { formulas: [sessionInvariant], grounds: [hypothesis(COMMANDS), assumed("snapshots")] },
+  {
+    formulas: [hasEffects, hasStep, ticketIsNew, isOtherInput, hasDecided, isRead, hasNotRun],
+    grounds: [DEFINITION],
+  },
+];
+
+export function groundsOf({ file, name }: Name): Premise["grounds"] {
+  const isIt = (it: Name): boolean => it.file === file && it.name === name;
+  const row = TABLE.find(({ formulas }) => formulas.map(nameOf).some(isIt));
+  return row?.grounds ?? refuse(`the premise ${name}, which has no grounds,`);
+}

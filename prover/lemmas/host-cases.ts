@@ -1,0 +1,92 @@
+/** The cases of `host/`: its start, and each kind of input in any state. */
+import type { State, StepResult } from "../../kernel/index.ts";
+import type { Input } from "../../spec/clients/books.ts";
+import { makesSettings, starts, takes, takesAnother } from "../../spec/clients/host-lemmas.ts";
+import type { Settings } from "../../spec/clients/host-rules.ts";
+import * as kernel from "../raft/shapes.ts";
+import { FALSE, str } from "../smt/terms.ts";
+import { boolean, integer, open, record, type Shape, text } from "../symbolic/shapes.ts";
+import { list } from "../symbolic/values.ts";
+import { LIFE } from "./grounds.ts";
+import {
+  barrier,
+  books,
+  clock,
+  disk,
+  host,
+  inputs,
+  life,
+  released,
+  settings,
+  state,
+  timing,
+} from "./host-shapes.ts";
+import type { Lemma } from "./lemma.ts";
+
+/** A call that throws gives no action and no answer, and leaves its caller with the old state. */
+const mayThrow = (calls: readonly string[]): boolean =>
+  ["hostSettings", "startHost", "stepHost"].some((it) => calls.includes(it));
+
+const SITUATIONS: Readonly<Record<Input["kind"], readonly string[]>> = {
+  event: ["step", "done"],
+  propose: ["rejected"],
+  read: ["step"],
+  "propose-configuration": ["rejected", "unknown"],
+  "transfer-leadership": ["rejected", "unknown"],
+  written: ["step"],
+  tick: ["step"],
+  flush: ["persist", "apply", "done", "displaced", "rejected"],
+  applied: ["applied", "displaced"],
+  installed: ["unknown", "displaced"],
+  "serve-reads": ["readable"],
+  abandon: ["unknown"],
+  "abandon-reads": ["unknown"],
+};
+
+function taking(kind: string, input: Shape): Lemma {
+  return {
+    title: `takes ${kind}`,
+    proves: takes,
+    parameters: { life, settings, books, host, input: open(input), clock },
+    result: record<{ host: never; books: never }>({ host, books }),
+    // No answer may depend on when a timer runs out.
+    forgets: { isDue: boolean, earliestDeadline: integer, addEffects: barrier, release: released },
+    mayThrow,
+  };
+}
+
+const another = taking("any other input", record<{ kind: string }>({ kind: text }));
+const known: Shape = { any: () => list(Object.keys(SITUATIONS).map(str)), fits: () => FALSE };
+
+export const HOST_LEMMAS: readonly Lemma[] = [
+  {
+    title: "makes its settings",
+    proves: makesSettings,
+    parameters: { asked: record<Settings>({ config: kernel.config, run: text, timing }) },
+    result: record<Settings>({ config: kernel.config, run: text, timing }),
+    mayThrow,
+  },
+  {
+    title: "starts",
+    proves: starts,
+    parameters: {
+      life,
+      settings,
+      disk,
+      recovered: record<StepResult<State>>({ state, effects: kernel.effectList }),
+      clock,
+    },
+    result: host,
+    baseOf: LIFE,
+    mayThrow,
+  },
+  ...Object.entries(SITUATIONS).map(([kind, situations]) => {
+    return { ...taking(kind, inputs[kind as Input["kind"]]), situations };
+  }),
+  {
+    ...another,
+    proves: takesAnother,
+    parameters: { known, ...another.parameters },
+    mustThrow: true,
+  },
+];

@@ -1,0 +1,161 @@
+/** A lemma of `spec/clients/`, run on all arguments of some shapes. */
+import { Argument, type Formula, named } from "../argument/argument.ts";
+import { nameOf } from "../argument/formulas.ts";
+import { ABOVE } from "../argument/grounds.ts";
+import { Program } from "../interpreter/program.ts";
+import type { Hooks } from "../interpreter/scope.ts";
+import type { Sources } from "../interpreter/syntax.ts";
+import { logicModel } from "../raft/logic.ts";
+import { vectorModel } from "../raft/vector.ts";
+import type { Model } from "../smt/search.ts";
+import { and, bool, forgetTerms, ite, num, type Term, within, ZERO } from "../smt/terms.ts";
+import type { Execution } from "../symbolic/execution.ts";
+import { areIdentical, identityIn, Listing } from "../symbolic/identities.ts";
+import type { Shape } from "../symbolic/shapes.ts";
+import { type Callable, type Rec, rec, refuse, type Value } from "../symbolic/values.ts";
+import { groundsOf } from "./grounds.ts";
+
+export const WORDS = "spec/clients/words.ts";
+
+export type Models = NonNullable<Hooks["models"]>;
+
+export interface Lemma {
+  readonly title: string;
+  /** The prover reads the function of this file and name in the given sources. */
+  readonly proves: (...args: never[]) => unknown;
+  /** Its arguments, in order. */
+  readonly parameters: Readonly<Record<string, Shape>>;
+  /** Of what it returns: the state from which the next lemma goes on. */
+  readonly result?: Shape;
+  /** The induction whose base it is. */
+  readonly baseOf?: string;
+  /** Node must reach each of these situations. Without any, it must reach the lemma's end. */
+  readonly situations?: readonly string[];
+  /** The code must refuse all these arguments. */
+  readonly mustThrow?: true;
+  readonly mayThrow?: Hooks["mayThrow"];
+  /** Of the results of these functions the proof keeps the shape, and what a hint shows. */
+  readonly forgets?: Readonly<Record<string, Shape>>;
+  /** Trusted: modules that the prover does not read. */
+  readonly models?: (run: Execution) => Models;
+  /** Trusted: texts in the place of modules, also in a replay. */
+  readonly standIns?: Readonly<Record<string, string>>;
+  /** The arguments of a replay that the solver cannot spell. */
+  readonly forNode?: (args: Rec, model: Model) => object;
+}
+
+const IDENTITY_MODEL: Readonly<Record<string, Callable>> = {
+  isSame: (a, b) => (typeof a === "function" ? bool(a === b) : areIdentical(a, b)),
+  positionOf(list, object) {
+    if (!(list instanceof Listing)) return refuse("a position in this list");
+    const found = identityIn(list.family, object);
+    if (found === null) return num(-1);
+    return ite(and(found.when, within(ZERO, found.number, list.length)), found.number, num(-1));
+  },
+};
+
+export function sourcesFor({ standIns = {} }: Lemma, sources: Sources): Sources {
+  return new Map([...sources, ...Object.entries(standIns)]);
+}
+
+export class LemmaRun {
+  readonly run: Execution;
+  readonly argument: Argument;
+  readonly program: Program;
+  readonly args: Rec;
+  /** When each situation is reached. Only a run that unrolls its loops has them. */
+  readonly situations = new Map<string, Term>();
+  readonly #lemma: Lemma;
+  readonly #places = new Map<Value, Pick<Formula, "file" | "name">>();
+  #hints = rec({});
+
+  /** @throws Unsupported or InexactNumber, whose place is that of `run`. */
+  constructor(sources: Sources, lemma: Lemma, run: Execution) {
+    forgetTerms();
+    this.run = run;
+    this.#lemma = lemma;
+    this.argument = new Argument(run, (file, name) => this.program.function(file, name));
+    this.program = new Program(run, sourcesFor(lemma, sources), {
+      models: {
+        "kernel/vector.ts": vectorModel(run),
+        "spec/contract/logic.ts": logicModel(run),
+        "spec/cluster/voters.ts": {},
+        "spec/clients/identity.ts": IDENTITY_MODEL,
+        [WORDS]: this.#words(),
+        ...lemma.models?.(run),
+      },
+      replace: (name, declared, _, file) => this.#declare(file, name, declared),
+      invariantOf: (loop) => this.#hint(loop.replace(/^\S+ /, "")),
+      mayThrow: (calls) => lemma.mayThrow?.(calls) ?? false,
+    });
+    const { file, name } = nameOf(lemma.proves);
+    this.program.load(file);
+    const args: Record<string, Value> = {};
+    for (const [key, shape] of Object.entries(lemma.parameters))
+      args[key] = named(key, shape.any(key, []));
+    this.args = rec(args);
+    run.attempt(() => {
+      const result = this.program.function(file, name)(...Object.values(args));
+      if (lemma.mustThrow) run.fail("it accepts what it must refuse");
+      if (lemma.result) run.require(lemma.result.fits(result), "the next state has its type");
+      return undefined;
+    });
+  }
+
+  #words(): Readonly<Record<string, Callable>> {
+    const { run, argument } = this;
+    const { baseOf } = this.#lemma;
+    return {
+      given: (callable, ...args) => {
+        const formula = this.#formula(callable, args);
+        return void argument.given(formula, ...groundsOf(formula));
+      },
+      show: (callable, ...args) =>
+        void argument.show(this.#formula(callable, args), baseOf ? { baseOf } : {}),
+      reach: (callable, ...args) => {
+        if (run.unrolling === null) return;
+        const { clauses } = argument.evaluate(this.#formula(callable, args));
+        for (const [name, holds] of clauses) this.situations.set(name, holds);
+      },
+      useHints: (hintsOf, scene) => {
+        const { value } = run.formula("assumption", () => (hintsOf as Callable)(scene));
+        this.#hints = run.expect(value, "Rec");
+        return undefined;
+      },
+    };
+  }
+
+  /** Only the pinned text of the lemma states anything: not the code, and no hint. */
+  #formula(callable: Value, args: readonly Value[]): Formula {
+    const { place, mode, binders } = this.run;
+    const isOfLemma = place.startsWith(`${nameOf(this.#lemma.proves).file}:`);
+    if (!isOfLemma || mode !== "code" || binders.length > 0)
+      refuse("a premise or a goal in this place");
+    const declared = this.#places.get(callable) ?? refuse("a formula that is no declared function");
+    return { ...declared, args, callable: callable as Callable };
+  }
+
+  #hint(key: string): Callable | undefined {
+    const hint = this.#hints.raw(key);
+    return typeof hint === "function" ? hint : undefined;
+  }
+
+  #declare(file: string, name: string, declared: Callable): Callable {
+    const { run, argument } = this;
+    this.#places.set(declared, { file, name });
+    const shape = new Map(Object.entries(this.#lemma.forgets ?? {})).get(name);
+    if (shape === undefined || !file.startsWith("host/") || run.unrolling !== null) return declared;
+    return (...args) => {
+      const result = declared(...args);
+      if (run.mode !== "code") return result;
+      run.require(shape.fits(result), `the result of ${name} has its type`);
+      const any = shape.any(run.newName(name), run.bound);
+      const callable = this.#hint(name);
+      if (callable === undefined) return any;
+      const hint = { file, name: `hint of ${name}`, callable };
+      argument.show({ ...hint, args: [result, ...args] });
+      argument.given({ ...hint, args: [any, ...args] }, ABOVE);
+      return any;
+    };
+  }
+}

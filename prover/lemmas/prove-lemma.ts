@@ -1,0 +1,122 @@
+import { nameOf } from "../argument/formulas.ts";
+import { discharge } from "../discharge.ts";
+import { findInputs, toBreak } from "../inputs.ts";
+import {
+  type CaseResult,
+  emptyResult,
+  isRefusal,
+  type Prover,
+  type Refutation,
+  refused,
+} from "../raft/prove-case.ts";
+import type { Budget, Model } from "../smt/search.ts";
+import { FALSE, TRUE } from "../smt/terms.ts";
+import { concrete } from "../symbolic/concrete.ts";
+import { Execution } from "../symbolic/execution.ts";
+import { type Lemma, LemmaRun } from "./lemma.ts";
+import { type PlainArguments, type Replay, replayOf } from "./replay.ts";
+import { TOPICS } from "./topics.ts";
+
+/** All searches for a refutation get the steps of so many attempts. */
+const SEARCH_ATTEMPTS = 3;
+/** The longest list of each search for a refutation, and of that for witnesses. */
+const SIZES = [1, 2, 3];
+const WITNESS_SIZE = 1;
+
+interface Task {
+  readonly prover: Prover;
+  readonly lemma: Lemma;
+  readonly replay: Replay;
+}
+
+export async function proveLemma(prover: Prover, title: string, lemma: Lemma): Promise<CaseResult> {
+  const run = new Execution();
+  let explored: LemmaRun;
+  try {
+    explored = new LemmaRun(prover.sources, lemma, run);
+  } catch (error) {
+    return refused(title, run, error);
+  }
+  const { open, ...spent } = discharge(prover.z3, run, { ...prover, topics: TOPICS, mostOpen: 1 });
+  const result = {
+    ...emptyResult(title),
+    ...spent,
+    lines: explored.argument.lines,
+    conditions: run.conditions.length,
+    unexecuted: explored.program.unexecuted("host/"),
+  };
+  const task = { prover, lemma, replay: await replayOf(lemma, prover.sources) };
+  if (open.length === 0) {
+    const missing = missingWitnesses(task).map((it) => `a witness in Node: ${it}`);
+    return { ...result, verdict: missing.length === 0 ? "proved" : "unknown", open: missing };
+  }
+  const most = SEARCH_ATTEMPTS * prover.steps;
+  const budget = { left: most };
+  const refutation = refute(task, budget);
+  return {
+    ...result,
+    verdict: refutation === null ? "unknown" : "refuted",
+    open: open.map(({ label }) => label),
+    refutation,
+    lostSteps: spent.lostSteps + most - budget.left,
+  };
+}
+
+function argumentsIn({ lemma }: Task, { args }: LemmaRun, model: Model): PlainArguments {
+  return { ...(concrete(args, model) as PlainArguments), ...lemma.forNode?.(args, model) };
+}
+
+/** Null if the prover refuses what it meets without the hints. */
+function unrolled({ prover, lemma }: Task, size: number): LemmaRun | null {
+  try {
+    return new LemmaRun(prover.sources, lemma, new Execution(size));
+  } catch (error) {
+    if (isRefusal(error)) return null;
+    throw error;
+  }
+}
+
+/** A witness shows that the premises can be met, and that Node agrees with the proof there. */
+function missingWitnesses(task: Task): readonly string[] {
+  const { prover, lemma, replay } = task;
+  if (lemma.mustThrow) return [];
+  const end = "the end of the lemma";
+  const missing = new Set(lemma.situations ?? [end]);
+  const explored = unrolled(task, WITNESS_SIZE);
+  if (explored === null) return [...missing];
+  const { run, situations } = explored;
+  for (const name of [...missing]) {
+    if (!missing.has(name)) continue;
+    const wish = {
+      term: name === end ? TRUE : (situations.get(name) ?? FALSE),
+      facts: run.facts.length,
+    };
+    findInputs(prover.z3, run, [wish], { ...prover, size: WITNESS_SIZE }, (model) => {
+      const trial = replay(argumentsIn(task, explored, model));
+      if (trial === null || trial.unmet.length + trial.broken.length > 0) return null;
+      for (const it of [end, ...trial.reached]) missing.delete(it);
+      return missing.has(name) ? null : trial;
+    });
+  }
+  return [...missing];
+}
+
+function refute(task: Task, budget: Budget): Refutation | null {
+  const { prover, lemma, replay } = task;
+  for (const size of SIZES) {
+    const explored = budget.left > 0 ? unrolled(task, size) : null;
+    if (explored === null) continue;
+    const { run } = explored;
+    const wishes = run.conditions.map((it) => toBreak(run, it));
+    const options = { size, steps: prover.steps / 4, seed: prover.seed, budget };
+    const found = findInputs(prover.z3, run, wishes, options, (model): Refutation | null => {
+      const args = argumentsIn(task, explored, model);
+      const broken = replay(args)?.broken ?? [];
+      return broken.length > 0
+        ? { call: { name: "lemma", lemma: nameOf(lemma.proves), args }, broken }
+        : null;
+    });
+    if (found !== null) return found;
+  }
+  return null;
+}

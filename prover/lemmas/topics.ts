@@ -1,0 +1,15 @@
+/** Which conditions get which costly facts at the first attempt. This only saves time. */
+import type { Topic } from "../discharge.ts";
+
+export const TOPICS: readonly Topic[] = [
+  { facts: /^writes/, conditions: /nextFollows|merge.*at first| writes|inside.*mergeWrites$/ },
+  { facts: /mergeWrites/, conditions: /merge|actionRules is defined/ },
+  { facts: /^machineGets|^committedTerms/, conditions: /displaced|doneIs|changeHas|machineGets/ },
+  { facts: /IsOnce|IsInOne/, conditions: /[pP]roposal|[rR]ead|Once|vector/ },
+  { facts: /release 1 machineMisses/, conditions: /release.*machineMisses/ },
+  { facts: /release 1/, conditions: /release/ },
+  { facts: /handOut release$/, conditions: /of release (?!machine)/ },
+  { facts: /settleChange/, conditions: /displaced|doneIs|changeHas|settleChange/ },
+  { facts: /^(machineMisses|keepsTheOrder|waitsFor)/, conditions: /^turnRules/ },
+  { facts: /^taken|^rejectedLeaves/, conditions: /^toldOf/ },
+];

@@ -1,0 +1,119 @@
+/** The contract of `host/` towards the watched request: what each answer to it means. */
+import type { Answer } from "../../host/index.ts";
+import type { Effect, LogIndex, Payload, ServerId } from "../../kernel/index.ts";
+import { all, at, some } from "../contract/logic.ts";
+import { type Clauses, each, leads } from "../contract/terms.ts";
+import type { Answers, Books, Input } from "./books.ts";
+import { isSame } from "./identity.ts";
+import { isCommitted, type Life } from "./life.ts";
+
+export type AnyAnswer = Answer<unknown, unknown>;
+
+/** Whether it `holds` of each answer to the watched request. */
+export function ofWatched(
+  { ticket }: Life,
+  answers: Answers,
+  holds: (it: AnyAnswer) => boolean,
+): boolean {
+  return each(answers, (it) => !isSame(it.ticket, ticket) || holds(it));
+}
+
+/** Whether the kernel has answered the round of the watched read with `index`. */
+export function isConfirmed({ effects }: Life, books: Books, index: LogIndex): boolean {
+  const confirms = (effect: Effect): boolean =>
+    effect.kind === "read-ready" && effect.read === books.request.name && effect.index === index;
+  return some(0, books.effects, (p) => confirms(at(effects, p)));
+}
+
+export function wasAccepted({ request }: Books, kind: Input["kind"]): boolean {
+  return request.kind === kind && request.fate === "accepted";
+}
+
+/** Whether the state machine has reported `response` for the entry at `index`. */
+export function isResponseAt(input: Input, index: LogIndex, response: unknown): boolean {
+  if (input.kind !== "applied") return false;
+  return !each(input.entries, (it) => it.index !== index || !isSame(it.response, response));
+}
+
+function isFinal(payload: Payload): boolean {
+  return payload.kind === "configuration" && payload.configuration.outgoingVoters.length === 0;
+}
+
+function isChanged({ log }: Life, books: Books): boolean {
+  const { index, term } = books.request;
+  return (
+    wasAccepted(books, "propose-configuration") &&
+    isCommitted(log, index, term) &&
+    some(index - 1, log.length, (k) => isFinal(at(log, k).value))
+  );
+}
+
+function isTransferred(id: ServerId, books: Books): boolean {
+  const { state, request } = books;
+  return (
+    wasAccepted(books, "transfer-leadership") &&
+    state.currentTerm !== request.term &&
+    request.name === (leads(state) ? id : state.leaderId)
+  );
+}
+
+const KINDS = ["applied", "readable", "done", "rejected", "displaced", "unknown"];
+
+/** For the answers of one call at server `id`. `unknown` says nothing. */
+export function answerRules(
+  life: Life,
+  id: ServerId,
+  books: Books,
+  input: Input,
+  answers: Answers,
+): Clauses {
+  const { kind, fate, index, term, isAnswered } = books.request;
+  const isOwn = (it: AnyAnswer): boolean => isSame(it.ticket, life.ticket);
+  const ofOwn = (holds: (it: AnyAnswer) => boolean): boolean => ofWatched(life, answers, holds);
+  const isInLog = isCommitted(life.log, index, term);
+  const hasEntry = wasAccepted(books, "propose") || wasAccepted(books, "propose-configuration");
+  return {
+    answersWhatIsOpen: ofOwn((it) => kind !== "none" && !isAnswered && KINDS.includes(it.kind)),
+    answersOnce: all(0, answers.length, (j) =>
+      all(0, j, (i) => !isOwn(at(answers, i)) || !isOwn(at(answers, j))),
+    ),
+    appliedIsCommitted: ofOwn(
+      (it) => it.kind !== "applied" || (wasAccepted(books, "propose") && isInLog),
+    ),
+    responseIsItsOwn: ofOwn(
+      (it) => it.kind !== "applied" || isResponseAt(input, index, it.response),
+    ),
+    rejectedHasNoEntry: ofOwn(
+      (it) => it.kind !== "rejected" || kind === "read" || fate === "rejected",
+    ),
+    displacedNeverCommits: ofOwn(
+      (it) =>
+        it.kind !== "displaced" || (hasEntry && !isInLog && it.index === index && it.term === term),
+    ),
+    readIsOfALaterRound: ofOwn(
+      (it) =>
+        it.kind !== "readable" ||
+        (wasAccepted(books, "read") && isConfirmed(life, books, it.index)),
+    ),
+    readWaitsForTheMachine: ofOwn(
+      (it) =>
+        it.kind !== "readable" || (input.kind === "serve-reads" && input.appliedIndex >= it.index),
+    ),
+    doneIsDone: ofOwn(
+      (it) => it.kind !== "done" || isChanged(life, books) || isTransferred(id, books),
+    ),
+  };
+}
+
+/** Which answers the watched request gets. For `reach`. */
+export function answered(life: Life, answers: Answers): Clauses {
+  const has = (kind: string): boolean => !ofWatched(life, answers, (it) => it.kind !== kind);
+  return {
+    applied: has("applied"),
+    readable: has("readable"),
+    done: has("done"),
+    rejected: has("rejected"),
+    displaced: has("displaced"),
+    unknown: has("unknown"),
+  };
+}

@@ -1,0 +1,139 @@
+/**
+ * The books of an observer who sees what goes into `stepHost`, each call of the kernel, and what
+ * comes out. The contract of the core is stated in them, and never reads the core's own state.
+ */
+import type { Action, Answer, HostInput } from "../../host/index.ts";
+import type { Event, LogIndex, State, Term } from "../../kernel/index.ts";
+import { at, first } from "../contract/logic.ts";
+import { last } from "../contract/terms.ts";
+import { isSame } from "./identity.ts";
+import type { Life } from "./life.ts";
+
+export type Input = HostInput<unknown, unknown>;
+export type Answers = readonly Answer<unknown, unknown>[];
+
+/** The watched request. */
+export interface Watched {
+  /** The kind of its input, or "none" before it comes. */
+  readonly kind: string;
+  /** "waiting" until the kernel has "accepted" or "rejected" it. A read's round accepts it. */
+  readonly fate: string;
+  /** Of the entry that the kernel appended for it. A transfer has only the term. */
+  readonly index: LogIndex;
+  readonly term: Term;
+  /** Of a read: the name of the first round that began after it came. Of a transfer: its target. */
+  readonly name: string;
+  readonly isAnswered: boolean;
+}
+
+export interface Books {
+  /** The kernel's last state, and how many steps, effects and rounds of reads there were. */
+  readonly state: State;
+  readonly steps: number;
+  readonly effects: number;
+  readonly rounds: number;
+  /** So many effects have had their turn. */
+  readonly done: number;
+  /** The writes among so many effects were given to the disk. */
+  readonly begun: number;
+  /** The writes among so many effects are durable. */
+  readonly durable: number;
+  /** How many requests of the present input the kernel has decided. */
+  readonly taken: number;
+  readonly request: Watched;
+}
+
+/** One call of `stepHost`. */
+export interface Call {
+  readonly input: Input;
+  /** Where the input has the watched request; -1 if nowhere. */
+  readonly position: number;
+}
+
+/** One call of the kernel's `step`. */
+export interface SeenStep {
+  readonly event: Event;
+  readonly state: State;
+  readonly end: number;
+  readonly isRejected: boolean;
+}
+
+export function firstBooks(state: State): Books {
+  const request = { kind: "none", fate: "waiting", index: 0, term: 0, name: "", isAnswered: false };
+  const ofEffects = { effects: 0, done: 0, begun: 0, durable: 0 };
+  return { state, steps: 0, rounds: 0, taken: 0, request, ...ofEffects };
+}
+
+export function ticketsOf(input: Input): readonly unknown[] {
+  if (input.kind === "propose") return input.proposals.map(({ ticket }) => ticket);
+  if (input.kind === "read") return input.tickets;
+  const hasOne = input.kind === "propose-configuration" || input.kind === "transfer-leadership";
+  return hasOne ? [input.ticket] : [];
+}
+
+export function callOf({ ticket }: Life, input: Input): Call {
+  const tickets = ticketsOf(input);
+  const found = first(0, tickets.length, (k) => isSame(at(tickets, k), ticket));
+  return { input, position: found < tickets.length ? found : -1 };
+}
+
+export function afterInput(books: Books, { input, position }: Call): Books {
+  const durable = input.kind === "written" ? books.begun : books.durable;
+  const request = position < 0 ? books.request : { ...books.request, kind: input.kind };
+  return { ...books, durable, request, taken: 0 };
+}
+
+/** Whether the caller has made `event`, and not the core. */
+export function isPassedOn(input: Input, event: Event): boolean {
+  return input.kind === "event" && isSame(input.event, event);
+}
+
+/** The commands of a rejected batch are still open: each may be proposed again. */
+function decidedBy({ event, isRejected }: SeenStep): number {
+  const { kind } = event;
+  if (kind === "propose-batch") return isRejected ? 0 : event.commands.length;
+  const isRequest =
+    kind === "propose" || kind === "propose-configuration" || kind === "transfer-leadership";
+  return isRequest ? 1 : 0;
+}
+
+/** `request` after the step from `s` whose event has it at `offset`. */
+export function decided(request: Watched, s: State, step: SeenStep, offset: number): Watched {
+  const { event, state, isRejected } = step;
+  return {
+    ...request,
+    fate: isRejected ? "rejected" : "accepted",
+    index: last(s) + 1 + offset,
+    term: state.currentTerm,
+    name: event.kind === "transfer-leadership" ? event.to : "",
+  };
+}
+
+export function afterStep(books: Books, { input, position }: Call, step: SeenStep): Books {
+  const { event } = step;
+  const { request, taken } = books;
+  const next = { ...books, state: step.state, steps: books.steps + 1, effects: step.end };
+  if (isPassedOn(input, event)) return { ...next, taken: taken + 1 };
+  if (event.kind === "read") {
+    const waits = request.kind === "read" && request.fate === "waiting";
+    const asked = waits ? { ...request, fate: "accepted", name: event.read } : request;
+    return { ...next, rounds: books.rounds + 1, request: asked };
+  }
+  const end = taken + decidedBy(step);
+  if (position < taken || position >= end) return { ...next, taken: end };
+  return { ...next, taken: end, request: decided(request, books.state, step, position - taken) };
+}
+
+/** `done` effects have had their turn now. No write among them is open: `waitsForWrites`. */
+export function afterActions(books: Books, actions: readonly Action[], done: number): Books {
+  const writes = actions.some(({ kind }) => kind === "persist");
+  const begun = writes ? books.effects : Math.max(books.begun, done);
+  return { ...books, done, begun, durable: Math.max(books.durable, done) };
+}
+
+export function afterAnswers({ ticket }: Life, books: Books, answers: Answers): Books {
+  const { request } = books;
+  const isAmong =
+    first(0, answers.length, (k) => isSame(at(answers, k).ticket, ticket)) < answers.length;
+  return { ...books, request: { ...request, isAnswered: request.isAnswered || isAmong } };
+}

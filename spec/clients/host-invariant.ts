@@ -1,0 +1,124 @@
+/** How the state of the core stands to the books. If this is wrong, a case fails. */
+
+import type { Barrier } from "../../host/barrier.ts";
+import type { HostState } from "../../host/index.ts";
+import type { Proposals } from "../../host/proposals.ts";
+import { at as elementAt, type Vector } from "../../kernel/vector.ts";
+import { all, at } from "../contract/logic.ts";
+import { type Clauses, each } from "../contract/terms.ts";
+import { isConfirmed, wasAccepted } from "./answer-rules.ts";
+import type { Books, Input } from "./books.ts";
+import { isSame } from "./identity.ts";
+import { hasBounds, hasEffects, isCommitted, type Life } from "./life.ts";
+
+export type Host = HostState<unknown>;
+
+export const sizeOf = (queue: Vector<unknown>): number => queue.length - queue.start;
+
+export function inAll<T>(queue: Vector<T>, holds: (it: T, position: number) => boolean): boolean {
+  return all(queue.start, queue.length, (k) => holds(elementAt(queue, k), k));
+}
+
+function hasAtMostOne<T>(queue: Vector<T>, isIt: (it: T) => boolean): boolean {
+  const isFirst = (it: T, j: number): boolean =>
+    !isIt(it) || all(queue.start, j, (i) => !isIt(elementAt(queue, i)));
+  return sizeOf(queue) >= 0 && inAll(queue, isFirst);
+}
+
+function waitsAs(books: Books, kind: Input["kind"]): boolean {
+  return wasAccepted(books, kind) && !books.request.isAnswered;
+}
+
+export function hostInvariant(life: Life, books: Books, host: Host): Clauses {
+  const { kind, fate, isAnswered } = books.request;
+  return {
+    kernelIsTheLast: isSame(host.kernel, books.state) && hasBounds(books.state),
+    requestIsUntouched: kind !== "none" || (fate === "waiting" && !isAnswered),
+    ...ofBarrier(life, books, host),
+    ...ofProposals(life, books, host.proposals),
+    ...ofReads(life, books, host),
+    ...ofOthers(life, books, host),
+  };
+}
+
+function ofBarrier(life: Life, books: Books, host: Host): Clauses {
+  const { queue, seen, begun, durable } = host.barrier;
+  const { done } = books;
+  const isInside = hasEffects(life, done, books.effects) && done === books.effects - sizeOf(queue);
+  return {
+    barrierCounts: isInside && books.begun === done + begun && books.durable === done + durable,
+    barrierBounds: durable >= 0 && durable <= begun && begun <= seen && seen <= sizeOf(queue),
+    ...ofQueue(life, books, host.barrier),
+  };
+}
+
+export function ofQueue({ effects }: Life, books: Books, { queue, seen }: Barrier): Clauses {
+  const done = books.effects - sizeOf(queue);
+  const isInside = done >= 0 && books.effects <= effects.length;
+  return {
+    queueHasTheRest:
+      isInside && inAll(queue, (it, k) => isSame(it, at(effects, done + k - queue.start))),
+    queueWaitsForAWrite:
+      seen === 0 || (isInside && sizeOf(queue) > 0 && at(effects, done).kind === "persist"),
+  };
+}
+
+/** Whether the proposals of one term lack the watched one. */
+export function lacksIt({ ticket }: Life, { queue }: Proposals<unknown>[number]): boolean {
+  return inAll(queue, (it) => !isSame(it.ticket, ticket));
+}
+
+export function ofProposals(life: Life, books: Books, proposals: Proposals<unknown>): Clauses {
+  const { index, term } = books.request;
+  const isIt = (it: { readonly ticket: unknown }): boolean => isSame(it.ticket, life.ticket);
+  const waits = waitsAs(books, "propose");
+  return {
+    proposalHasItsPlace: each(proposals, (group) =>
+      inAll(group.queue, (it) => !isIt(it) || (waits && it.index === index && group.term === term)),
+    ),
+    proposalIsOnceInATerm: each(proposals, ({ queue }) => hasAtMostOne(queue, isIt)),
+    proposalIsInOneTerm: all(0, proposals.length, (j) =>
+      all(0, j, (i) => lacksIt(life, at(proposals, i)) || lacksIt(life, at(proposals, j))),
+    ),
+  };
+}
+
+function ofReads(life: Life, books: Books, { reads }: Host): Clauses {
+  const { queued, asked, confirmed, round } = reads;
+  const { kind, fate, name, isAnswered } = books.request;
+  const isIt = (ticket: unknown): boolean => isSame(ticket, life.ticket);
+  const waits = waitsAs(books, "read");
+  const isUnasked = kind === "read" && fate === "waiting" && !isAnswered;
+  return {
+    roundsAreCounted: reads.rounds === books.rounds,
+    queuedReadIsUnasked: inAll(queued, (it) => !isIt(it) || isUnasked),
+    askedReadHasItsRound: inAll(asked, (it) => !isIt(it) || (waits && round === name)),
+    confirmedReadHasItsIndex: inAll(
+      confirmed,
+      ({ ticket, index }) => !isIt(ticket) || (waits && isConfirmed(life, books, index)),
+    ),
+    readIsOnceInAQueue:
+      hasAtMostOne(queued, isIt) &&
+      hasAtMostOne(asked, isIt) &&
+      hasAtMostOne(confirmed, ({ ticket }) => isIt(ticket)),
+    readIsInOneQueue:
+      inAll(asked, (it) => !isIt(it)) || inAll(confirmed, ({ ticket }) => !isIt(ticket)),
+  };
+}
+
+function ofOthers({ ticket, log }: Life, books: Books, { change, transfer }: Host): Clauses {
+  const { index, term, name } = books.request;
+  return {
+    changeHasItsPlace:
+      change === null ||
+      !isSame(change.ticket, ticket) ||
+      (waitsAs(books, "propose-configuration") &&
+        change.index === index &&
+        change.term === term &&
+        (!change.isCommitted || isCommitted(log, index, term))),
+    transferHasItsTarget:
+      transfer === null ||
+      !isSame(transfer.ticket, ticket) ||
+      (waitsAs(books, "transfer-leadership") && transfer.to === name && transfer.term === term),
+  };
+}

@@ -1,0 +1,153 @@
+/**
+ * `host/` keeps its contract. These lemmas call the functions that users import, with an observer
+ * in the place of the kernel. It checks each call, and gives any result that the kernel may give.
+ */
+import {
+  type Clock,
+  type HostResult,
+  type HostSettings,
+  hostSettings,
+  startHost,
+  stepHost,
+} from "../../host/index.ts";
+import { type Durable, recover, type State, type StepResult, step } from "../../kernel/index.ts";
+import { committedTerms, requesting } from "../cluster/requests.ts";
+import { at } from "../contract/logic.ts";
+import { type Clauses, each, rejects } from "../contract/terms.ts";
+import { answered, answerRules } from "./answer-rules.ts";
+import {
+  afterActions,
+  afterAnswers,
+  afterInput,
+  afterStep,
+  type Books,
+  callOf,
+  firstBooks,
+  type Input,
+} from "./books.ts";
+import { hostHints } from "./host-hints.ts";
+import { type Host, hostInvariant } from "./host-invariant.ts";
+import {
+  actionRules,
+  callRules,
+  eventRules,
+  recoverRules,
+  reportsItsMachine,
+  type Settings,
+  settingsRules,
+  showsItsKernel,
+  ticketIsNew,
+  turnRules,
+} from "./host-rules.ts";
+import {
+  committedOf,
+  effectsBetween,
+  hasBounds,
+  hasEffects,
+  hasStep,
+  type Life,
+  ofEffects,
+} from "./life.ts";
+import { given, reach, show, useHints } from "./words.ts";
+
+export function makesSettings(asked: Settings): Settings {
+  const made = hostSettings(asked.config, asked.run, asked.timing);
+  show(settingsRules, { ...asked, step, recover }, made);
+  return { config: made.config, run: made.run, timing: made.timing };
+}
+
+export function starts(
+  life: Life,
+  settings: Settings,
+  disk: Durable,
+  recovered: StepResult<State>,
+  clock: Clock,
+): Host {
+  const observed: typeof recover = (config, durable) => {
+    show(recoverRules, settings, disk, config, durable);
+    given(hasBounds, recovered.state);
+    return recovered;
+  };
+  given(hasEffects, life, 0, 0);
+  const host = startHost({ ...settings, recover: observed } as HostSettings, disk, clock);
+  const books = firstBooks(recovered.state);
+  show(showsItsKernel, books, host.kernel);
+  show(hostInvariant, life, books, host);
+  return host;
+}
+
+export function takes(
+  life: Life,
+  settings: Settings,
+  before: Books,
+  host: Host,
+  input: Input,
+  clock: Clock,
+): { readonly host: Host; readonly books: Books } {
+  const { id } = settings.config;
+  const call = callOf(life, input);
+  given(hostInvariant, life, before, host);
+  given(committedTerms, committedOf(life.log, life.log.length));
+  given(ofEffects, life, 0, before.effects);
+  given(reportsItsMachine, life, input);
+  given(ticketIsNew, life, before, call);
+
+  let books = afterInput(before, call);
+  const observed: typeof step = (config, s, event) => {
+    show(callRules, settings, books, config, s);
+    show(eventRules, life, settings, books, input, event);
+    given(hasStep, life, books.steps);
+    const { state, end } = at(life.steps, books.steps);
+    given(hasEffects, life, books.effects, end);
+    const effects = effectsBetween(life, books.effects, end);
+    const isRejected = effects.some((effect) => rejects(event, effect));
+    given(hasBounds, state);
+    given(requesting, s, event, state, isRejected);
+    given(ofEffects, life, books.effects, end);
+    books = afterStep(books, call, { event, state, end, isRejected });
+    return { state, effects };
+  };
+  useHints(hostHints, { life, id, call, books: () => books });
+  const result = stepHost({ ...settings, step: observed } as HostSettings, host, input, clock);
+
+  // The rules say that there is such a number. This only tells the prover which.
+  const { queue } = result.host.barrier;
+  const done = books.effects - (queue.length - queue.start);
+  show(showsItsKernel, books, result.host.kernel);
+  show(turnRules, life, books, result.actions, done);
+  show(actionRules, life, books, input, result.actions);
+  show(answerRules, life, id, books, input, result.answers);
+  const after = afterAnswers(life, afterActions(books, result.actions, done), result.answers);
+  show(hostInvariant, life, after, result.host);
+  reach(situations, life, result);
+  return { host: result.host, books: after };
+}
+
+function situations(life: Life, result: HostResult<unknown, unknown>): Clauses {
+  const does = (kind: string): boolean => !each(result.actions, (it) => it.kind !== kind);
+  const step = result.steps.length > 0;
+  return {
+    ...answered(life, result.answers),
+    step,
+    persist: does("persist"),
+    apply: does("apply"),
+  };
+}
+
+/** Defines the last case. Each of the `known` kinds has one of its own. */
+export function isOtherInput(known: readonly string[], input: Input): boolean {
+  return !known.includes(input.kind);
+}
+
+export function takesAnother(
+  known: readonly string[],
+  life: Life,
+  settings: Settings,
+  books: Books,
+  host: Host,
+  input: Input,
+  clock: Clock,
+): void {
+  given(isOtherInput, known, input);
+  takes(life, settings, books, host, input, clock);
+}

@@ -1,0 +1,186 @@
+/** The contract of `host/` towards kernel, disk and network: what the theorem assumes of hosts. */
+import type { Action, HostSettings } from "../../host/index.ts";
+import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/index.ts";
+import { all, at, sameNames, some } from "../contract/logic.ts";
+import { isWriteOf } from "../contract/rules.ts";
+import { type Clauses, each } from "../contract/terms.ts";
+import { type Books, type Call, type Input, isPassedOn, ticketsOf } from "./books.ts";
+import { isSame, positionOf } from "./identity.ts";
+import { isCommitted, type Life } from "./life.ts";
+
+export type Settings = Omit<HostSettings, "step" | "recover">;
+
+/** Assumed: the caller reports the index and term of what its state machine was given. */
+export function reportsItsMachine({ log }: Life, input: Input): boolean {
+  if (input.kind === "installed") return isCommitted(log, input.lastIndex, input.lastTerm);
+  if (input.kind !== "applied") return true;
+  return each(input.entries, ({ index, term }) => isCommitted(log, index, term));
+}
+
+/** Defines the ticket. The core cannot compare tickets, so it takes equal ones as different. */
+export function ticketIsNew({ ticket }: Life, books: Books, { input, position }: Call): boolean {
+  const tickets = ticketsOf(input);
+  const isOther = (k: number): boolean => !isSame(at(tickets, k), ticket);
+  return (
+    position < 0 || (books.request.kind === "none" && all(position + 1, tickets.length, isOther))
+  );
+}
+
+/** For each call of the kernel's `step`. */
+export function callRules(
+  settings: Settings,
+  books: Books,
+  config: KernelConfig,
+  state: State,
+): Clauses {
+  return {
+    givesItsSettings: isSame(config, settings.config),
+    givesTheLastState: isSame(state, books.state),
+  };
+}
+
+/** The core makes these events. Any timer may run out at any time. */
+const OWN_EVENTS: readonly Event["kind"][] = [
+  "election-timeout",
+  "heartbeat-timeout",
+  "minimum-election-timeout",
+  "lease-timeout",
+  "persisted",
+  "read",
+  "propose",
+  "propose-batch",
+  "propose-configuration",
+  "transfer-leadership",
+];
+
+/** For the event of each call of `step`. */
+export function eventRules(
+  life: Life,
+  { run }: Settings,
+  books: Books,
+  input: Input,
+  event: Event,
+): Clauses {
+  const isOfCaller = isPassedOn(input, event);
+  const isReported = (effect: Effect): boolean =>
+    event.kind === "persisted" &&
+    effect.kind === "persist" &&
+    effect.currentTerm === event.currentTerm &&
+    effect.lastIndex === event.lastIndex &&
+    effect.lastTerm === event.lastTerm;
+  return {
+    inventsNoEvent: isOfCaller ? books.taken === 0 : OWN_EVENTS.includes(event.kind),
+    reportsOnlyDurableWrites:
+      event.kind !== "persisted" || some(0, books.durable, (p) => isReported(at(life.effects, p))),
+    namesEachRoundAnew:
+      isOfCaller || event.kind !== "read" || event.read === `${run}.${books.rounds + 1}`,
+    asksWhatItWasAsked: isOfCaller || isNextRequest(input, books.taken, event),
+  };
+}
+
+/** So the kernel gets the requests of an input in order, and accepts each at most once. */
+function isNextRequest(input: Input, taken: number, event: Event): boolean {
+  const areNext = (commands: readonly string[]): boolean =>
+    input.kind === "propose" &&
+    taken + commands.length <= input.proposals.length &&
+    all(0, commands.length, (k) => at(commands, k) === at(input.proposals, taken + k).command);
+  switch (event.kind) {
+    case "propose":
+      return areNext([event.command]);
+    case "propose-batch":
+      return areNext(event.commands);
+    case "propose-configuration":
+      return (
+        input.kind === "propose-configuration" &&
+        taken === 0 &&
+        sameNames(event.voters, input.voters) &&
+        sameNames(event.learners, input.learners) &&
+        event.force === input.force
+      );
+    case "transfer-leadership":
+      return input.kind === "transfer-leadership" && taken === 0 && event.to === input.to;
+    default:
+      return true;
+  }
+}
+
+/** A write has its own rules. */
+function keepsItsTurn(action: Action): boolean {
+  if (action.kind === "send") return !action.early;
+  return action.kind !== "send-snapshot" && action.kind !== "persist";
+}
+
+/** For the actions of a call, after which `done` effects have had their turn. */
+export function turnRules(
+  { effects }: Life,
+  books: Books,
+  actions: readonly Action[],
+  done: number,
+): Clauses {
+  const placeOf = (action: Action): number => positionOf(effects, action);
+  const isBetween = (from: number, to: number, action: Action): boolean =>
+    from <= placeOf(action) && placeOf(action) < to;
+  const areInOrder = (a: Action, b: Action): boolean =>
+    !keepsItsTurn(a) || !keepsItsTurn(b) || placeOf(a) < placeOf(b);
+  const isKept = (effect: Effect): boolean =>
+    (effect.kind !== "apply" && effect.kind !== "install-snapshot") ||
+    some(0, actions.length, (k) => isSame(at(actions, k), effect));
+  return {
+    turnsGoOn: books.done <= done && done <= books.effects,
+    waitsForWrites: all(books.durable, done, (p) => at(effects, p).kind !== "persist"),
+    inventsNoAction: each(
+      actions,
+      (it) => it.kind === "persist" || isBetween(0, books.effects, it),
+    ),
+    waitsForItsTurn: each(actions, (it) => !keepsItsTurn(it) || isBetween(books.done, done, it)),
+    keepsTheOrder: all(0, actions.length, (j) =>
+      all(0, j, (i) => areInOrder(at(actions, i), at(actions, j))),
+    ),
+    machineMissesNothing: all(books.done, done, (p) => isKept(at(effects, p))),
+  };
+}
+
+/** For the actions of a call, and a write among them. */
+export function actionRules(
+  { stored }: Life,
+  books: Books,
+  input: Input,
+  actions: readonly Action[],
+): Clauses {
+  const isWhole = (action: Action): boolean =>
+    action.kind !== "persist" ||
+    isWriteOf(at(stored, books.durable), at(stored, books.effects), action);
+  const isDiskFree = actions.length === 1 && books.begun === books.durable;
+  return {
+    actsOnlyInAFlush: input.kind === "flush" || actions.length === 0,
+    oneWriteAtATime: each(actions, (it) => it.kind !== "persist" || isDiskFree),
+    mergedWriteDoesAll: each(actions, isWhole),
+  };
+}
+
+/** Callers read `host.kernel`. */
+export function showsItsKernel(books: Books, kernel: State): boolean {
+  return isSame(kernel, books.state);
+}
+
+/** For each call of `recover`. */
+export function recoverRules(
+  settings: Settings,
+  disk: Durable,
+  config: KernelConfig,
+  durable: Durable,
+): Clauses {
+  return {
+    recoversWithItsSettings: isSame(config, settings.config),
+    recoversFromItsDisk: isSame(durable, disk),
+  };
+}
+
+/** `hostSettings` gave `made` for these arguments. */
+export function settingsRules(asked: HostSettings, made: HostSettings): Clauses {
+  return {
+    runsTheKernel: isSame(made.step, asked.step) && isSame(made.recover, asked.recover),
+    keepsItsNames: made.config.id === asked.config.id && made.run === asked.run,
+    addsNoLeases: !made.config.leaseReads || asked.config.leaseReads,
+  };
+}

@@ -1,0 +1,78 @@
+/** The life of one process of a server, from `startHost` to its end, and what is known of it. */
+import type { Effect, LogIndex, Payload, State, Term } from "../../kernel/index.ts";
+import { appendAll, emptyVector, slice } from "../../kernel/vector.ts";
+import { type Committed, givesCommitted } from "../cluster/requests.ts";
+import { all, at } from "../contract/logic.ts";
+import { isWriteOf } from "../contract/rules.ts";
+import { base, type Clauses, last } from "../contract/terms.ts";
+import { isSame } from "./identity.ts";
+
+/** The entries that the cluster has committed by any later time. The first has index 1. */
+export type CommittedLog = readonly { readonly term: Term; readonly value: Payload }[];
+
+export interface Life {
+  /** All effects that the kernel gives, in order. */
+  readonly effects: readonly Effect[];
+  /** The result of each step. Its effects are those before `end` that no earlier step gave. */
+  readonly steps: readonly { readonly state: State; readonly end: number }[];
+  /** By the position of an effect: the state that the last write before it stores. */
+  readonly stored: readonly State[];
+  readonly log: CommittedLog;
+  /** The ticket of the request that the proof watches, which may be any. */
+  readonly ticket: unknown;
+}
+
+/** `log` in the words of the cluster, when it had `length` entries. */
+export function committedOf(log: CommittedLog, length: number): Committed {
+  return { committed: (index) => ({ ...at(log, index - 1), config: "" }), lastCommitted: length };
+}
+
+export function isCommitted(log: CommittedLog, index: LogIndex, term: Term): boolean {
+  return index >= 1 && index <= log.length && at(log, index - 1).term === term;
+}
+
+/** All that the core needs of the kernel's invariant. */
+export function hasBounds(s: State): boolean {
+  return (
+    base(s) >= 0 &&
+    base(s) <= s.commitIndex &&
+    s.commitIndex <= last(s) &&
+    s.configurations.length > 0
+  );
+}
+
+/** Whether `effect` leaves a disk that held `before` with `after`. */
+export function leadsTo(before: State, effect: Effect, after: State): boolean {
+  if (effect.kind !== "persist") return isSame(before, after);
+  return hasBounds(before) && hasBounds(after) && isWriteOf(before, after, effect);
+}
+
+/** Defines `life`: it is long enough for these effects. */
+export function hasEffects({ effects, stored }: Life, from: number, to: number): boolean {
+  return from >= 0 && from <= to && to <= effects.length && to < stored.length;
+}
+
+/** As `effects.slice`, whose rules for other ranges would cost the solver much. */
+export function effectsBetween({ effects }: Life, from: number, to: number): readonly Effect[] {
+  return slice(appendAll(emptyVector<Effect>(), effects), from, to);
+}
+
+/** Defines `life`: it has this step. */
+export function hasStep({ steps }: Life, position: number): boolean {
+  return position >= 0 && position < steps.length;
+}
+
+/** Of effects that the kernel has given. */
+export function ofEffects({ effects, stored, log }: Life, from: number, to: number): Clauses {
+  // With `p + 1` in the place of `q`, the solver would follow the chain for ever.
+  const isLink = (p: number, q: number): boolean =>
+    q > p + 1 || leadsTo(at(stored, p), at(effects, p), at(stored, q));
+  const hasIndex = (effect: Effect): boolean => effect.kind !== "persist" || effect.replaceFrom > 0;
+  return {
+    writesHaveAnIndex: all(from, to, (p) => hasIndex(at(effects, p))),
+    writesFollowEachOther: all(from, to, (p) => all(p + 1, to + 1, (q) => isLink(p, q))),
+    machineGetsTheLog: all(from, to, (p) =>
+      givesCommitted(committedOf(log, log.length), at(effects, p)),
+    ),
+  };
+}

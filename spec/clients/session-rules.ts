@@ -1,0 +1,174 @@
+/** The contract of `state-machine/sessions.ts`. One command is watched, which may be any. */
+import type { SessionCommand } from "../../state-machine/session-command.ts";
+import type { SessionResponse } from "../../state-machine/sessions.ts";
+import { at, some } from "../contract/logic.ts";
+import { type Clauses, each } from "../contract/terms.ts";
+import { isSame } from "./identity.ts";
+import type { PlainTable } from "./plain-table.ts";
+
+export interface PlainSessions {
+  readonly machine: unknown;
+  readonly opened: number;
+  readonly skipped?: number;
+  readonly table: PlainTable;
+}
+
+export interface WatchedCommand {
+  readonly client: number;
+  readonly sequence: number;
+  /** How often the machine inside has applied it. */
+  readonly runs: number;
+  /** What that machine responded the first time. */
+  readonly response: unknown;
+}
+
+/** The arguments of an `apply`. */
+export interface Application {
+  readonly state: unknown;
+  readonly command: string;
+  readonly index: number;
+  readonly version: number | undefined;
+}
+
+/** One call of the `apply` of sessions, from the state `s` to `n`. */
+export interface SessionStep {
+  readonly maxSessions: number;
+  readonly s: PlainSessions;
+  readonly command: SessionCommand;
+  readonly n: PlainSessions;
+  readonly response: SessionResponse<unknown>;
+  /** How often it called the machine inside, and that machine's last state. */
+  readonly calls: number;
+  readonly inner: unknown;
+}
+
+export function isWatched({ client, sequence }: WatchedCommand, command: SessionCommand): boolean {
+  return command.kind === "command" && command.client === client && command.sequence === sequence;
+}
+
+/** Defines the watched command before the first one: `parseSessionCommand` gives no other. */
+export function hasNotRun({ client, sequence, runs }: WatchedCommand): boolean {
+  return client >= 1 && sequence >= 1 && runs === 0;
+}
+
+export function sessionInvariant(
+  { opened, table }: PlainSessions,
+  watched: WatchedCommand,
+): Clauses {
+  const { client, sequence, runs, response } = watched;
+  return {
+    watchIsRight: client >= 1 && sequence >= 1 && (runs === 0 || runs === 1),
+    sessionWasOpened: client <= opened || (runs === 0 && isClosed(table, client)),
+    runIsRemembered: each(
+      table.sessions,
+      (it) => it.client !== client || runs === 0 || it.sequence >= sequence,
+    ),
+    responseIsRemembered: each(
+      table.sessions,
+      (it) =>
+        it.client !== client ||
+        it.sequence !== sequence ||
+        (runs === 1 && isSame(it.response, response)),
+    ),
+  };
+}
+
+function isClosed({ sessions }: PlainTable, client: number): boolean {
+  return !some(0, sessions.length, (k) => at(sessions, k).client === client);
+}
+
+/** For each call of the machine inside, with `made`. The sessions were called with `asked`. */
+export function passesItOn(
+  command: SessionCommand,
+  asked: Omit<Application, "command">,
+  made: Application,
+): boolean {
+  return (
+    command.kind === "command" &&
+    made.command === command.command &&
+    isSame(made.state, asked.state) &&
+    made.index === asked.index &&
+    made.version === asked.version
+  );
+}
+
+/** `watched` counts this step too. */
+export function atMostOnce(step: SessionStep, watched: WatchedCommand): Clauses {
+  const { maxSessions, s, command, n, response, calls } = step;
+  const isIt = isWatched(watched, command);
+  const isEvicted =
+    command.kind === "open" && s.table.size >= maxSessions && s.table.oldest === watched.client;
+  return {
+    takesEffectAtMostOnce: watched.runs <= 1,
+    getsItsFirstResponse:
+      !isIt ||
+      response.kind === "refused" ||
+      (response.kind === "answered" &&
+        watched.runs === 1 &&
+        isSame(response.response, watched.response)),
+    keepsItsEffect: isSame(n.machine, step.inner),
+    refusalRunsNothing: response.kind === "answered" || calls === 0,
+    refusalIsTrue: !isIt || response.kind !== "refused" || isReason(s, watched, response.reason),
+    malformedIsRefused: command.kind !== "malformed" || response.kind === "refused",
+    numberIsNew:
+      command.kind !== "open" ||
+      (response.kind === "opened" && response.client > s.opened && response.client <= n.opened),
+    numbersNeverFall: n.opened >= s.opened,
+    closesOnlyForRoom:
+      isClosed(s.table, watched.client) || isEvicted || !isClosed(n.table, watched.client),
+  };
+}
+
+function isReason(
+  { opened, table }: PlainSessions,
+  watched: WatchedCommand,
+  reason: string,
+): boolean {
+  const { client, sequence, runs } = watched;
+  if (reason === "unknown-session") return client > opened && runs === 0;
+  if (reason === "expired") return isClosed(table, client);
+  return (
+    reason === "stale" &&
+    !each(table.sessions, (it) => it.client !== client || it.sequence <= sequence)
+  );
+}
+
+export interface Declared {
+  readonly initial: unknown;
+  readonly isImmutable?: boolean | undefined;
+  readonly version?: number | undefined;
+}
+
+/** What a server reads of a machine, beside its functions. */
+export function declaresTheSame(inner: Declared, outer: Declared): boolean {
+  const { machine } = outer.initial as PlainSessions;
+  return (
+    isSame(machine, inner.initial) &&
+    outer.isImmutable === inner.isImmutable &&
+    outer.version === inner.version
+  );
+}
+
+/** A backup lacks what came after it, so no session of the old cluster may go on. */
+export function restoreRules(
+  s: PlainSessions,
+  floor: number,
+  inner: unknown,
+  n: PlainSessions,
+): Clauses {
+  return {
+    closesAllSessions: n.table.sessions.length === 0,
+    skipsTheOldNumbers: n.opened > s.opened && n.opened >= floor,
+    keepsTheMachine: isSame(n.machine, inner),
+  };
+}
+
+/** For each call of the `afterRestore` of the machine inside. */
+export function restoresItsMachine(
+  s: PlainSessions,
+  floor: number,
+  state: unknown,
+  given: number,
+): boolean {
+  return isSame(state, s.machine) && given === floor;
+}

@@ -1,0 +1,54 @@
+/**
+ * The words of a lemma, as Node runs them. The prover does not read this file: it gives each word
+ * its logical meaning. A lemma is a function, and is proved for all its arguments.
+ */
+import type { Clauses } from "../contract/terms.ts";
+
+type Formula<A extends unknown[]> = (...args: A) => Clauses | boolean;
+
+/** What a lemma has met in Node. It ends at the first false premise or goal. */
+export interface Trial {
+  readonly unmet: string[];
+  readonly broken: string[];
+  readonly reached: string[];
+}
+
+class EndOfTrial extends Error {}
+
+let trial: Trial = { unmet: [], broken: [], reached: [] };
+
+function note<A extends unknown[]>(list: string[], formula: Formula<A>, args: A): void {
+  const result = formula(...args);
+  const clauses = typeof result === "boolean" ? { [formula.name]: result } : result;
+  list.push(...Object.keys(clauses).filter((name) => !clauses[name]));
+  if (list.length > 0) throw new EndOfTrial();
+}
+
+/** A premise. */
+export function given<A extends unknown[]>(formula: Formula<A>, ...args: A): void {
+  note(trial.unmet, formula, args);
+}
+
+/** A goal. */
+export function show<A extends unknown[]>(formula: Formula<A>, ...args: A): void {
+  note(trial.broken, formula, args);
+}
+
+/** Situations. A case names some, and holds only if Node reaches them with true premises. */
+export function reach<A extends unknown[]>(situations: (...args: A) => Clauses, ...args: A): void {
+  const clauses = situations(...args);
+  trial.reached.push(...Object.keys(clauses).filter((name) => clauses[name]));
+}
+
+/** `hintsOf(scene)` has the invariants of loops. The prover shows each before it uses it. */
+export function useHints<S>(_hintsOf: (scene: S) => object, _scene: S): void {}
+
+export function tryLemma(lemma: () => unknown): Trial {
+  trial = { unmet: [], broken: [], reached: [] };
+  try {
+    lemma();
+  } catch (error) {
+    if (!(error instanceof EndOfTrial)) throw error;
+  }
+  return trial;
+}

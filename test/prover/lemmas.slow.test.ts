@@ -1,0 +1,126 @@
+/** A wrong host core and a wrong rule of sessions get no proof. `bench/proof-edits/` has more. */
+import { afterAll, expect, it } from "vitest";
+import { caseNamed, close, edited, prover } from "./chain.ts";
+
+afterAll(close);
+
+const SESSIONS = "state-machine/sessions.ts";
+const COMMAND = "sessions: any command";
+
+const decide = (title: string, file: string, find: string, replace: string) =>
+  caseNamed(title).decide({ ...prover, sources: edited(file, find, replace) });
+
+it.each([
+  [
+    "appliedIsCommitted",
+    "host: takes applied",
+    "host/proposals.ts",
+    "entry?.term !== term",
+    "!entry",
+  ],
+  [
+    "readWaitsForTheMachine",
+    "host: takes serve-reads",
+    "host/reads.ts",
+    ", appliedIndex)",
+    ", appliedIndex + 1)",
+  ],
+  ["proposalHasItsPlace", "host: takes abandon", "host/step.ts", "proposals: [], ", ""],
+  [
+    "recoversFromItsDisk",
+    "host: starts",
+    "host/state.ts",
+    "(config, durable)",
+    "(config, { ...durable, votedFor: null })",
+  ],
+  ["takesEffectAtMostOnce", COMMAND, SESSIONS, "sequence === session.sequence", "false"],
+  [
+    "closesAllSessions",
+    "sessions: the restore of a backup",
+    SESSIONS,
+    "opened, table: emptySessionTable",
+    "opened, table: state.table",
+  ],
+])("Node breaks %s", async (clause, title, file, find, replace) => {
+  const { verdict, refutation } = await decide(title, file, find, replace);
+  expect(verdict).toBe("refuted");
+  expect(refutation?.broken).toContain(clause);
+});
+
+it.each([
+  "entry.response ?? null",
+  "entry.response || null",
+  "entry.response === 0 ? 1 : entry.response",
+  'typeof entry.response === "bigint" ? 1 : entry.response',
+  "Array.isArray(entry.response) ? 1 : entry.response",
+  "[].concat(entry.response)[0]",
+  "{ ...entry.response }",
+  "entry.other ? 1 : entry.response",
+])("refuses to look into what may have any type: %s", async (code) => {
+  const { refusal } = await decide(
+    "host: takes applied",
+    "host/proposals.ts",
+    "entry.response",
+    code,
+  );
+  expect(refusal?.place).toContain("host/proposals.ts:");
+});
+
+it.each([
+  [
+    "an input of a new kind",
+    "host: takes any other input",
+    "host/step.ts",
+    'case "abandon":',
+    'case "abandon": case "forget":',
+    "must refuse",
+  ],
+  [
+    "a new field of the state",
+    "host: starts",
+    "host/state.ts",
+    "change: null,",
+    "change: null, isHasty: true,",
+    "has its type",
+  ],
+  [
+    "a core that always throws",
+    "host: takes serve-reads",
+    "host/step.ts",
+    "input.appliedIndex >= 0",
+    "false",
+    "a witness",
+  ],
+  [
+    "a false hint",
+    "host: takes serve-reads",
+    "spec/clients/host-hints.ts",
+    ".index <= index",
+    ".index < index",
+    "countUpTo 1",
+  ],
+])("does not prove %s", async (_, title, file, find, replace, label) => {
+  const { verdict, open } = await decide(title, file, find, replace);
+  expect(verdict).toBe("unknown");
+  expect(open.join()).toContain(label);
+});
+
+it("lets no hint take a premise", async () => {
+  const find = "export function hostHints(scene: Scene): object {";
+  const replace = `import { given } from "./words.ts"; ${find} given(hasBounds, scene.books().state);`;
+  const { refusal } = await decide(
+    "host: takes abandon",
+    "spec/clients/host-hints.ts",
+    find,
+    replace,
+  );
+  expect(refusal?.reason).toContain("a premise or a goal in this place");
+});
+
+it.each([
+  ["spec/clients/answer-rules.ts", "!isInLog &&", ""],
+  ["state-machine/session-table.ts", "size + 1", "size"],
+])("refuses a change of the trusted %s", async (file, find, replace) => {
+  const { refusal } = await decide(COMMAND, file, find, replace);
+  expect(refusal?.place).toBe(file);
+});
