@@ -6,9 +6,11 @@ import { KEPT_BY_HOST } from "../../prover/argument/formulas.ts";
 import { type Argued, Graph, type Node } from "../../prover/argument/graph.ts";
 import type { Ground } from "../../prover/argument/grounds.ts";
 import { CHAIN, type Texts } from "../../prover/cluster/chain.ts";
+import { InexactNumber } from "../../prover/smt/terms.ts";
 import { Unsupported } from "../../prover/symbolic/values.ts";
 import { ALL_ASSUMPTIONS } from "../../spec/assumptions.ts";
 import { wrapped } from "../../text/format.ts";
+import { TlaError } from "../../tla-checker/syntax/tree.ts";
 import { type Conclusion, listing } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { ROOT } from "../common/package-files.ts";
@@ -22,7 +24,7 @@ async function graphFor(titles: readonly string[], texts: Texts): Promise<Graph>
     try {
       if (!known.has(key)) known.set(key, await argue(texts));
     } catch (error) {
-      if (!(error instanceof Unsupported)) throw error;
+      if (![Unsupported, InexactNumber, TlaError].some((it) => error instanceof it)) throw error;
       throw new UsageError(`--explain: "${title}" is refused: --case says where and why`);
     }
     cases.push({ title, lines: known.get(key) ?? [] });

@@ -109,12 +109,12 @@ function writeScript(folder: string, title: string, script: string): void {
 }
 
 /** The case with this title, or else all with it in theirs. */
-async function explainCase(text: string, sources: Sources): Promise<Conclusion> {
+function explainCase(text: string, sources: Sources): Promise<Conclusion> {
   const titles = titlesOf([text], "--explain");
-  const modules = await Modules.read(join(ROOT, "tla"));
+  let modules: Promise<Modules> | undefined;
   return explain(titles.includes(text) ? [text] : titles, {
     sources,
-    modules: async () => modules,
+    modules: () => (modules ??= Modules.read(join(ROOT, "tla"))),
   });
 }
 
