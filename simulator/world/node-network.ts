@@ -41,7 +41,8 @@ class Server extends EventEmitter {
 
   accept(socket: Socket): void {
     if (this.process.resources.has(this)) this.emit("connection", socket);
-    else socket.destroy();
+    // The program never gets this socket, so it hears of no reset that is under way.
+    else socket.on("error", () => {}).destroy();
   }
 
   close(done: () => void): void {
