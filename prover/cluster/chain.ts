@@ -157,14 +157,15 @@ function caseOf(
 }
 
 function lemmaCases(link: LinkName, lemmas: readonly Lemma[]): readonly ChainCase[] {
-  return lemmas.map((it) =>
-    caseOf(
+  return lemmas.map((it) => ({
+    ...caseOf(
       link,
       `${link}: ${it.title}`,
       async (prover, title) => unpinned(prover, title) ?? proveLemma(prover, title, it),
       async ({ sources }) => new LemmaRun(sources, it, new Execution()).argument.lines,
     ),
-  );
+    family: it.family,
+  }));
 }
 
 export const CHAIN: readonly ChainCase[] = [

@@ -81,7 +81,7 @@ export const HOST_LEMMAS: readonly Lemma[] = [
     mayThrow,
   },
   ...Object.entries(SITUATIONS).map(([kind, situations]) => {
-    return { ...taking(kind, inputs[kind as Input["kind"]]), situations };
+    return { ...taking(kind, inputs[kind as Input["kind"]]), situations, family: "stepHost" };
   }),
   {
     ...another,

@@ -27,6 +27,8 @@ export interface Lemma {
   readonly parameters: Readonly<Record<string, Shape>>;
   /** Of what it returns: the state from which the next lemma goes on. */
   readonly result?: Shape;
+  /** As `ChainCase.family`. */
+  readonly family?: string | undefined;
   /** The induction whose base it is. */
   readonly baseOf?: string;
   /** Node must reach each of these situations. Without any, it must reach the lemma's end. */

@@ -63,10 +63,10 @@ it("their sum has all of the prover, and stands on the page and in the README", 
 });
 
 it("the ledger of the clients has each clause of their contracts, and no other", () => {
-  const clauses = globSync("spec/clients/*-rules.ts", { cwd: root }).flatMap((file) =>
-    [...read(file).matchAll(/^export function (?:\w+Rules|atMostOnce)\(.*?^}/gms)].flatMap(
-      ([text]) => [...text.matchAll(/^ {4}(\w+):/gm)].map(([, name]) => name),
-    ),
+  const clauses = globSync("spec/clients/{*-rules,theorem}.ts", { cwd: root }).flatMap((file) =>
+    [
+      ...read(file).matchAll(/^export function (?:\w+Rules|toldOf\w+|atMostOnce)\(.*?^}/gms),
+    ].flatMap(([text]) => [...text.matchAll(/^ {4}(\w+):/gm)].map(([, name]) => name)),
   );
   const rows = rowsUnder(read("spec/clients/README.md"), "Clause").map(([name]) =>
     name?.slice(1, -1),
