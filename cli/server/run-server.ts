@@ -7,6 +7,7 @@ import { runService, type Service } from "../../service/service.ts";
 import { successorOf } from "../../shell/driver/leadership-transfer.ts";
 import { messageOf } from "../../shell/interfaces/error-message.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../../shell/interfaces/log.ts";
+import { isLoopback } from "../../shell/transport/index.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { onInterruption } from "../common/interrupt.ts";
 import type { ServeSettings } from "./serve-settings.ts";
@@ -51,6 +52,7 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
     url,
     peer,
   });
+  warnOfPlainTokens(options.api, log);
   process.send?.("ready");
   hangUp?.begin();
   const failure = Effect.runPromise(failed).then(({ message }) => ({ message }));
@@ -64,6 +66,13 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
   if (typeof end === "string") log("info", "stopped", "has stopped");
   done(interruption, hangUp);
   return typeof end === "string" ? EXIT.ok : EXIT.failed;
+}
+
+/** It is no error, because a proxy or the network may encrypt. */
+export function warnOfPlainTokens(api: ServeSettings["options"]["api"], log: LogFunction): void {
+  if (api.tls || !api.tokens?.length || isLoopback(api.listen.host)) return;
+  const what = `takes tokens without TLS at ${api.listen.host}, so the network can read them`;
+  log("warn", "plain-tokens", `${what}: give --client-cert and --client-key`);
 }
 
 /** Reads certificates and tokens again. If one cannot be used, all old ones stay. */

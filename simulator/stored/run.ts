@@ -16,6 +16,7 @@ import { textOf } from "../../state-machine/text-of.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { diffExcerpts, quoted } from "../format.ts";
 import { crashDuring } from "./crash-image.ts";
+import type { Deadline } from "./deadline.ts";
 
 /** What a stored machine must keep. */
 export type StoredRule =
@@ -35,6 +36,7 @@ export class Broken extends Error {
 export interface Subject<M> {
   readonly machineIn: (folder: string) => M;
   readonly stateOf: (machine: M) => unknown;
+  readonly deadline: Deadline;
 }
 
 interface Server<M> {
@@ -108,7 +110,8 @@ export class StoredRun<M extends StoredMachine<unknown, unknown>> {
           );
       }
     } finally {
-      for (const machine of this.#open) await close(machine);
+      for (const machine of this.#open) await this.#close(machine);
+      this.#subject.deadline.assertKept();
     }
   }
 
@@ -133,13 +136,14 @@ export class StoredRun<M extends StoredMachine<unknown, unknown>> {
     makeDirectory(folder);
     const machine = this.#subject.machineIn(folder);
     this.#open.add(machine);
+    const { deadline } = this.#subject;
     const open: M["open"] = async (owner) => {
-      const found = await machine.open(owner);
+      const found = await deadline.within("open", machine.open(owner));
       const index = typeof found === "object" ? found.index : found;
       this.#compare({ id, machine, index }, rule, "opens at");
       return found;
     };
-    const replica = new StoredReplica(withOpen(machine, open));
+    const replica = new StoredReplica(withCalls(machine, { ...deadline.callsOf(machine), open }));
     const durable = {
       snapshot: snapshotAt(base?.index ?? 0),
       entries: this.#log.slice(base?.index),
@@ -172,9 +176,16 @@ export class StoredRun<M extends StoredMachine<unknown, unknown>> {
 
   async #restart(server: Server<M>, rule: StoredRule, meanwhile?: () => void): Promise<void> {
     this.#open.delete(server.machine);
-    await close(server.machine);
+    await this.#close(server.machine);
     meanwhile?.();
     Object.assign(server, await this.#started(server.id, server.base, rule));
+  }
+
+  /** A server ignores an error of `close`, too. Here it would hide why `open` has failed. */
+  async #close(machine: M): Promise<void> {
+    try {
+      await this.#subject.deadline.within("close", machine.close?.());
+    } catch {}
   }
 
   #apply(server: Server<M>, most: number): void {
@@ -329,18 +340,11 @@ async function* chunksOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);
 }
 
-/** A server ignores an error of `close`, too. Here it would hide why `open` has failed. */
-async function close(machine: StoredMachine<unknown, unknown>): Promise<void> {
-  try {
-    await machine.close?.();
-  } catch {}
-}
-
-/** `machine` with another `open`. Its methods keep their own `this`. */
-function withOpen<M extends object>(machine: M, open: unknown): M {
+/** `machine` with other `calls`. Its methods keep their own `this`. */
+function withCalls<M extends object>(machine: M, calls: object): M {
   return new Proxy({} as M, {
     get: (_, name) => {
-      const value: unknown = name === "open" ? open : Reflect.get(machine, name);
+      const value: unknown = Reflect.get(Object.hasOwn(calls, name) ? calls : machine, name);
       return typeof value === "function" ? value.bind(machine) : value;
     },
   });

@@ -10,6 +10,7 @@ import { randomNumbers } from "../../tables/random-numbers.ts";
 import type { Counts } from "../fault-injector.ts";
 import { assertCommands, assertInteger } from "../options.ts";
 import type { Commands } from "../plan.ts";
+import { Deadline } from "./deadline.ts";
 import { Broken, type StoredRule, StoredRun } from "./run.ts";
 
 export interface StoredSimulationOptions<M> {
@@ -23,6 +24,8 @@ export interface StoredSimulationOptions<M> {
   readonly runs?: number;
   /** The entries of the last run's log: 30. */
   readonly length?: number;
+  /** How long to wait for a promise of the machine, in milliseconds: 30,000. */
+  readonly callTimeout?: number;
 }
 
 /** The summary of a simulation that found no violation. */
@@ -59,6 +62,7 @@ export async function simulateStored<M extends StoredMachine<unknown, unknown>>(
     seed: 0,
     runs: 0,
     length: 0,
+    callTimeout: 0,
   });
   const {
     commands,
@@ -66,10 +70,12 @@ export async function simulateStored<M extends StoredMachine<unknown, unknown>>(
     seed = Math.floor(Math.random() * 2 ** 31),
     runs = 30,
     length = 30,
+    callTimeout = 30_000,
   } = options;
   assertInteger("seed", seed, 0);
   assertInteger("runs", runs, 1);
   assertInteger("length", length, 1);
+  assertInteger("callTimeout", callTimeout, 1);
   assertCommands(commands);
   if (typeof machineIn !== "function")
     throw new TypeError("expected a function that makes a machine in a folder");
@@ -83,13 +89,14 @@ export async function simulateStored<M extends StoredMachine<unknown, unknown>>(
   const count = (name: string): void => {
     counts[name] = (counts[name] ?? 0) + 1;
   };
+  const subject = { machineIn: checked, stateOf, deadline: new Deadline(callTimeout) };
   let hasChanged = false;
   const seeds = randomNumbers(seed);
   for (let at = 1; at <= runs; at++) {
     const random = randomNumbers(Math.floor(seeds() * 2 ** 31));
     const log = logOf(commands, Math.ceil((length * at) / runs), random);
     const folder = mkdtempSync(join(tmpdir(), "quorate-simulation-"));
-    const run = new StoredRun({ machineIn: checked, stateOf }, folder, log, random, count);
+    const run = new StoredRun(subject, folder, log, random, count);
     try {
       await run.run();
       hasChanged ||= run.hasChanged;

@@ -3,6 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { warnOfPlainTokens } from "../../../cli/server/run-server.ts";
 import { readIdentity, readServe, readSettings } from "../../../cli/server/serve-settings.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { identityUri } from "../../../shell/transport/index.ts";
@@ -19,6 +20,18 @@ function file(name: string, text: string): string {
   writeFileSync(path, text);
   return path;
 }
+
+it.each([
+  ["10.0.0.1", {}, ["warn"]],
+  ["10.0.0.1", { tls: { cert: "", key: "" } }, []],
+  ["127.0.0.1", {}, []],
+])("tokens at %s with %j log %j", (host, more, expected) => {
+  const tokens = file("plain.json", JSON.stringify([{ sha256: "CD".repeat(32), role: "read" }]));
+  const { api } = readSettings({ ...FLAGS, tokens, "client-listen": `${host}:8101` }, {}, null);
+  const levels: string[] = [];
+  warnOfPlainTokens({ ...api, ...more }, (level) => levels.push(level));
+  expect(levels).toEqual(expected);
+});
 
 describe("settings of a server", () => {
   it("come from flags, then the environment, then the file", () => {

@@ -2,38 +2,12 @@
 
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { sqliteMachine } from "../../../shell/index.ts";
 import { isLocal } from "../../../shell/replica/shared-failure.ts";
 import { newFolder } from "../../tools/folders.ts";
+import { opened, type Work } from "./opened.ts";
 
-type Work = string | ((db: DatabaseSync) => unknown);
-
-async function opened() {
-  let [work, index]: [Work, number] = ["", 0];
-  const machine = sqliteMachine({
-    file: join(newFolder(), "db"),
-    schema: "CREATE TABLE t (n INTEGER PRIMARY KEY AUTOINCREMENT, x UNIQUE)",
-    apply: (db) => (typeof work === "string" ? db.exec(work) : work(db)),
-  });
-  await machine.open("n1");
-  onTestFinished(() => machine.close?.());
-  const view = () => machine.view?.() as DatabaseSync;
-  const apply = (given: Work) => {
-    work = given;
-    return machine.apply("", ++index, 0);
-  };
-  const values = () => view().prepare("SELECT x FROM t").all().flatMap(Object.values);
-  const failureOf = (given: Work) => {
-    try {
-      apply(given);
-    } catch (error) {
-      return error as Error;
-    }
-    throw new Error("it has not failed");
-  };
-  return { machine, view, apply, values, failureOf };
-}
 const insert = (x: number) => `INSERT INTO t (x) VALUES (${x})`;
 const fts = "CREATE VIRTUAL TABLE f USING fts5(x, content=t, content_rowid=n)";
 

@@ -155,3 +155,30 @@ it("refuses what would test nothing", async () => {
   ).rejects.toThrow("stateOf: it never changed");
   await expect(simulateStored(() => ({}) as never, options)).rejects.toThrow("no function `open`");
 });
+
+const never = () => new Promise<never>(() => {});
+
+it.each(["open", "sync", "capture", "install", "close"])("names `%s` if it hangs", async (name) => {
+  const hanging =
+    name === "capture" ? () => ({ [Symbol.asyncIterator]: () => ({ next: never }) }) : never;
+  const machineIn = () => {
+    let last = 0;
+    const sound = {
+      view: () => last,
+      open: async () => 0,
+      apply(_: string, index: number) {
+        last = index;
+      },
+      async *capture() {
+        yield Uint8Array.of(last);
+      },
+      async install(bytes: AsyncIterable<Uint8Array>) {
+        for await (const chunk of bytes) last = chunk[0] ?? last;
+      },
+    };
+    return { ...sound, [name]: hanging } as typeof sound;
+  };
+  const options = { commands: ["tea"], seed: 1, callTimeout: 20 };
+  const run = simulateStored(machineIn, { ...options, stateOf: (it) => it.view() });
+  await expect(run).rejects.toThrow(`\`${name}\` has not ended`);
+});

@@ -1,0 +1,68 @@
+/** SQL on whole servers: when its rules begin, and typed commands. */
+import * as Schema from "effect/Schema";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { sqliteMachine, startServer } from "../../../shell/index.ts";
+import { Monitor } from "../../../shell/replica/monitor.ts";
+import { hosts } from "./hosts.ts";
+
+const schema = "CREATE TABLE t (x)";
+const machineOf = (file: string) =>
+  sqliteMachine({ file, schema, apply: (db, sql) => db.exec(sql) });
+
+it("the clock is refused while no member runs 0.2.0, and earlier commands replay", async () => {
+  const isUpgraded = vi.spyOn(Monitor.prototype, "takesNotices").mockReturnValue(false);
+  onTestFinished(() => isUpgraded.mockRestore());
+  const shop = await hosts(machineOf);
+  const ask = () => shop.all.n1.propose("SELECT date('now')").then(() => "allowed", String);
+  const becomes = (text: string) => expect.poll(ask, { timeout: 20_000 }).toContain(text);
+  await shop.found();
+  expect(await ask()).toContain("clock");
+  await shop.start("n2");
+  await shop.add("n2");
+  await becomes("allowed");
+  await shop.all.n1.propose("INSERT INTO t VALUES (length(date('now')))");
+  isUpgraded.mockRestore();
+  await becomes("clock");
+  const joiner = await shop.start("n3");
+  await shop.add("n2", "n3");
+  await joiner.ready();
+  expect((await joiner.read()).prepare("SELECT x FROM t").all()).toEqual([{ x: 10 }]);
+  await shop.compact("n1");
+  await shop.all.n2.crash();
+  await shop.found();
+  expect(await ask()).toContain("clock");
+}, 60_000);
+
+const command = Schema.toStandardSchemaV1(Schema.Struct({ x: Schema.Number }));
+
+it("commands may be typed", async () => {
+  const shop = await hosts(machineOf);
+  const machine = sqliteMachine({
+    file: shop.fileOf("n1"),
+    schema,
+    command,
+    check: ({ x }) => (x < 0 ? "it is negative" : null),
+    apply: (db, { x }) => x + Number(db.prepare("INSERT INTO t VALUES (?)").run(x).changes),
+  });
+  await using server = await startServer({ ...shop.optionsOf("n1"), machine });
+  await server.ready();
+  expect(await server.propose({ x: 2 })).toBe(3);
+  await expect(server.propose({ x: -1 })).rejects.toThrow("negative");
+  // @ts-expect-error
+  await expect(server.propose({ x: "2" })).rejects.toThrow("x:");
+});
+
+it("a typed command in a session may be a migration", async () => {
+  const machine = sqliteMachine({
+    file: (await hosts(machineOf)).fileOf("n1"),
+    command,
+    sessions: { maxSessions: 1 },
+    isMigration: ({ x }) => x === 1,
+    apply: (db, { x }) => [x, Number(db.prepare("PRAGMA foreign_keys").get()?.["foreign_keys"])],
+  });
+  await machine.open("n1");
+  machine.apply("open-session", 1, 0);
+  const send = (x: number) => machine.apply(`session 1 ${x} ${machine.encode({ x })}`, x + 1, 0);
+  expect([send(1), send(2)]).toMatchObject([{ response: [1, 0] }, { response: [2, 1] }]);
+  await machine.close?.();
+});
