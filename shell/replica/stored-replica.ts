@@ -6,7 +6,7 @@ import { SnapshotError, type StateMachine, type StoredMachine } from "../../stat
 import { inheritSource } from "../../state-machine/source.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { applyEntry, haltText, type Restored } from "./apply-entry.ts";
-import { emptyLedger, type Ledger } from "./ledger.ts";
+import { emptyLedger, type Ledger, verdictOf } from "./ledger.ts";
 import { assertVersion, type ImageInfo, preambleOf, splitPreamble } from "./snapshot-contents.ts";
 
 /** A snapshot of a stored machine, of which only the first line was read. */
@@ -87,6 +87,10 @@ export class StoredReplica<V, R> {
       throw new Error(
         `${what}: give it the machine's files and the data directory that belong together`,
       );
+    }
+    if (entries.map(verdictOf).some((it) => it?.upTo === index && it.failure?.isStrict)) {
+      const what = `entry ${index} has succeeded here, but a later leader has recorded its failure`;
+      throw new Error(`${what}: 0.2.0 has applied it; replace this server under a new name`);
     }
     this.#lastCommand = index;
     opened.set(this.#own, this as StoredReplica<unknown, unknown>);

@@ -27,7 +27,9 @@ function computed(name: string, given: readonly SQLOutputValue[]): SQLOutputValu
     statement.setReadBigInts(true);
     statements.set(sql, statement);
   }
-  return statement.get(...given)?.["value"] ?? null;
+  // Node 24.10 would bind an empty blob as NULL.
+  const bound = given.map((it) => (ArrayBuffer.isView(it) && it.length === 0 ? "" : it));
+  return statement.get(...bound)?.["value"] ?? null;
 }
 
 function usesClock(name: string, given: readonly SQLOutputValue[]): boolean {

@@ -162,7 +162,7 @@ describe("a command", () => {
     [`${insert(2)}; ${insert(1)}`, "UNIQUE"],
     [insert("random()"), "differs between servers"],
     [`${insert(2)}; COMMIT`, "must not begin or end a transaction"],
-    [`${insert(2)}; DELETE FROM quorate_machine`, "changed quorate_machine"],
+    [`${insert(2)}; DELETE FROM quorate_machine`, "must not change quorate_machine"],
   ])("that fails changes nothing, and stays failed: %s", async (command, why) => {
     const h = await hosts(sql);
     const n1 = await h.found();

@@ -1,4 +1,5 @@
 /** SQL on whole servers: when its rules begin, and typed commands. */
+import { DatabaseSync } from "node:sqlite";
 import * as Schema from "effect/Schema";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { sqliteMachine, startServer } from "../../../shell/index.ts";
@@ -32,6 +33,17 @@ it("the clock is refused while no member runs 0.2.0, and earlier commands replay
   await shop.found();
   expect(await ask()).toContain("clock");
 }, 60_000);
+
+it("a file in which 0.2.0 has applied a refused command does not start", async () => {
+  const shop = await hosts(machineOf);
+  const server = await shop.found();
+  const refusal = await server.propose("SELECT date('now')").catch(String);
+  await server.stop();
+  const db = new DatabaseSync(shop.fileOf("n1"));
+  db.exec(`UPDATE quorate_machine SET applied = ${/entry (\d+)/.exec(`${refusal}`)?.[1]}`);
+  db.close();
+  await expect(shop.start("n1")).rejects.toThrow("replace this server");
+});
 
 const command = Schema.toStandardSchemaV1(Schema.Struct({ x: Schema.Number }));
 
