@@ -4,13 +4,16 @@
  *
  *   npm run bench:stored                        200 and 2,000 MB
  *   npm run bench:stored -- --megabytes 200 --kills
+ *   npm run bench:stored -- --inserts --against DIR
  *
+ * `--inserts` only counts small inserts a second, in turns with the built checkout in `--against`.
+ * `--pass` also waits for a whole pass of digests.
  * `--kills` then kills each server during an install, and restores a new cluster from a backup.
  * It needs ten times the size on the disk of the temporary folder.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { tableLines } from "../cli/common/table.ts";
@@ -19,6 +22,9 @@ import type { Place } from "./stored/server.ts";
 
 const IDS = ["n1", "n2", "n3"];
 const FIRST_PORT = 19_400;
+const WARM_UP_MS = 2000;
+const INSERT_MS = 5000;
+const TURNS = 3;
 
 const membersOf = (ids: readonly string[]): Place["members"] =>
   Object.fromEntries(ids.map((id) => [id, `127.0.0.1:${FIRST_PORT + Number(id.slice(1))}`]));
@@ -108,7 +114,38 @@ async function measure(run: Run, megabytes: number): Promise<void> {
     await leader.call("changeMembers", { voters: IDS, learners: ["n4"] });
     await joiner.call("ready");
   });
+  if (values.pass) {
+    await run.measure(`${megabytes} MB: rest of a pass`, (leader) => leader.call("nextPass"));
+    await run.measure(`${megabytes} MB: pass of digests`, (leader) => leader.call("nextPass"));
+  }
   await run.contents();
+}
+
+async function withRun<A>(work: (run: Run) => Promise<A>): Promise<A> {
+  const run = new Run();
+  try {
+    return await work(run);
+  } finally {
+    await run.end();
+    rmSync(run.folder, { recursive: true });
+  }
+}
+
+async function insertRate(run: Run, checkout?: string): Promise<number> {
+  const servers = await Promise.all(IDS.map((id) => run.start(id, { checkout })));
+  await Promise.all(servers.map((it) => it.call("ready")));
+  const leader = await run.leader();
+  await leader.call("insert", WARM_UP_MS);
+  return leader.call("insert", INSERT_MS);
+}
+
+async function compareInserts(against: string | undefined): Promise<void> {
+  for (let turn = 0; turn < TURNS; turn++) {
+    const own = await withRun(insertRate);
+    const other = against && (await withRun((run) => insertRate(run, resolve(against))));
+    const ratio = other ? `, ${(own / other).toFixed(2)} of ${against}` : "";
+    console.log(`${own.toFixed(0)} small inserts a second${ratio}`);
+  }
 }
 
 async function survive(run: Run): Promise<void> {
@@ -133,18 +170,21 @@ async function survive(run: Run): Promise<void> {
 }
 
 const { values } = parseArgs({
-  options: { megabytes: { type: "string", default: "200,2000" }, kills: { type: "boolean" } },
+  options: {
+    megabytes: { type: "string", default: "200,2000" },
+    kills: { type: "boolean" },
+    pass: { type: "boolean" },
+    inserts: { type: "boolean" },
+    against: { type: "string" },
+  },
 });
 const head = ["", "seconds", "peak MB", "longest stall, ms", "new terms", "failed writes"];
-for (const megabytes of values.megabytes.split(",").map(Number)) {
+await compareInserts(values.against);
+for (const megabytes of values.inserts ? [] : values.megabytes.split(",").map(Number)) {
   if (!(megabytes > 0)) throw new RangeError("--megabytes: expected numbers, such as 200,2000");
-  const run = new Run();
-  try {
+  await withRun(async (run) => {
     await measure(run, megabytes);
     console.log(tableLines([head, ...run.rows]).join("\n"));
     if (values.kills) await survive(run);
-  } finally {
-    await run.end();
-    rmSync(run.folder, { recursive: true });
-  }
+  });
 }

@@ -28,6 +28,7 @@ export interface StoredBytesMachine<R, V = null>
 const PASSED_ON = [
   ...["snapshot", "snapshotParts", "restore", "afterRestore", "isImmutable"],
   ...["open", "capture", "install", "sync", "view", "close", "storesOnlySuccesses"],
+  "rangeDigests",
 ];
 const NOT_BYTES = "the command is not base64, so it is not one of a machine of bytes";
 

@@ -18,7 +18,7 @@ export {
 } from "./sessions.ts";
 export { differsAt, endOfCharacter, snapshotParts } from "./snapshot-parts.ts";
 export * from "./state-machine.ts";
-export type { OpenedMachine, StoredMachine } from "./stored-machine.ts";
+export type { OpenedMachine, RangeDigest, RangeDigests, StoredMachine } from "./stored-machine.ts";
 export { type SessionStore, type StoredSessions, storedSessions } from "./stored-sessions.ts";
 export {
   type CommandSchema,

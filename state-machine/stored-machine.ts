@@ -41,12 +41,28 @@ export interface StoredMachine<R, V = null> {
    * image, and one is captured only for a server that needs it.
    */
   sync?(): Promise<void>;
+  /** With it, replicas compare their states, and raise an alarm if they differ. */
+  readonly rangeDigests?: RangeDigests | undefined;
   /** What `read` and `stale` give, such as a connection that cannot write. */
   view?(): V;
   /** As `StateMachine.afterRestore`. It stores `index` as `apply` does. */
   afterRestore?(floor: number, index: LogIndex): void;
   /** Called last, when the server has stopped. */
   close?(): void | Promise<void>;
+}
+
+/** How a state on disk is hashed: one range at a time, which takes a few milliseconds. */
+export interface RangeDigests {
+  /** Names this way of hashing. Replicas with different schemes are not compared. */
+  readonly scheme: string;
+  /** `from` is "" for the first range, or a `next` that any replica gave for an earlier state. */
+  of(from: string): RangeDigest;
+}
+
+export interface RangeDigest {
+  readonly digest: string;
+  /** Where the next range begins, as a short text; "" after the last one. */
+  readonly next: string;
 }
 
 /** Where a machine stands, and the `owner` that it was first opened with. */

@@ -14,23 +14,35 @@ export interface Place {
   readonly join: boolean;
   /** A backup from which the directory is made first. */
   readonly restore?: string;
+  /** A built checkout to run in the place of this one. */
+  readonly checkout?: string | undefined;
 }
 
 const ROW_BYTES = 16_000;
 const IN_FLIGHT = 16;
 
+const { folder, restore, checkout, ...place } = JSON.parse(process.argv[2] ?? "") as Place;
 // The build, because the type stripper would add to the memory.
-const built = pathToFileURL(join(import.meta.dirname, "../../dist/shell/index.js")).href;
-const shell = (await import(built)) as typeof Shell;
-const { folder, restore, ...place } = JSON.parse(process.argv[2] ?? "") as Place;
+const built = join(checkout ?? join(import.meta.dirname, "../.."), "dist/shell/index.js");
+const shell = (await import(pathToFileURL(built).href)) as typeof Shell;
 const own = shell.sqliteMachine({
   file: join(folder, "machine", "rows.sqlite"),
   schema: "CREATE TABLE rows (id INTEGER PRIMARY KEY, data TEXT)",
   apply: (db, data, index) => void db.prepare("INSERT INTO rows VALUES (?, ?)").run(index, data),
 });
 let isInstalling = false;
+/** How many passes of digests have begun. */
+let passes = 0;
+const { rangeDigests } = own;
 const machine: typeof own = {
   ...own,
+  rangeDigests: rangeDigests && {
+    scheme: rangeDigests.scheme,
+    of(from) {
+      if (from === "") passes++;
+      return rangeDigests.of(from);
+    },
+  },
   install: (bytes) => {
     isInstalling = true;
     return own.install(bytes).finally(() => {
@@ -59,6 +71,20 @@ const CALLS = {
       while (left-- > 0) await server.propose(randomBytes(ROW_BYTES / 2).toString("hex"));
     };
     await Promise.all(Array.from({ length: IN_FLIGHT }, write));
+  },
+  /** Inserts small rows for so many milliseconds, and gives how many in a second. */
+  async insert(ms: number) {
+    const began = performance.now();
+    let count = 0;
+    const write = async (): Promise<void> => {
+      for (; performance.now() - began < ms; count++) await server.propose("small");
+    };
+    await Promise.all(Array.from({ length: IN_FLIGHT }, write));
+    return (1000 * count) / (performance.now() - began);
+  },
+  /** Ends when the next pass of digests begins. */
+  async nextPass() {
+    for (const count = passes; passes === count; ) await sleep(20);
   },
   /** Writes a small row every 10 ms, until `rest`. */
   trickle() {

@@ -8,7 +8,7 @@ import { recordOf } from "../identity/record.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
 import { takeInitial } from "./initial-state.ts";
-import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf } from "./ledger.ts";
+import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf, type Range } from "./ledger.ts";
 import { isExhaustion, isLocal, isStrictRefusal } from "./shared-failure.ts";
 
 /** The machine's state after the entry (`index`, `term`). */
@@ -31,6 +31,8 @@ export interface Step<S, R> {
   readonly outcome?: Outcome<R>;
   /** The entry asks for a digest, or is a command that failed without a record. */
   readonly mark?: "checkpoint" | "unrecorded";
+  /** Of a checkpoint. */
+  readonly range?: Range | undefined;
   /** The command has failed for lack of stack or memory. */
   readonly isExhausted?: boolean;
   /** The command has failed by a `StrictRefusal`. */
@@ -124,7 +126,8 @@ function applyRecord<S, R>(own: number, at: Restored<S>, entry: Entry): Step<S, 
     const what = `entry ${at.index} is a record of a later release`;
     return { at, halt: { what, needs: "the release of quorate that the others run" } };
   }
-  if (record.kind === "checkpoint") return record.verdict ? { at } : { at, mark: "checkpoint" };
+  if (record.kind === "checkpoint")
+    return record.verdict ? { at } : { at, mark: "checkpoint", range: record.range };
   if (record.kind === "failure") return failedStep(at, record.command, record.message);
   const ledger = afterOpening(at.ledger, record, entry);
   const halt = versionShortfall(own, ledger);

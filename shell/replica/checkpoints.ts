@@ -3,9 +3,12 @@ import type { LogIndex } from "../../kernel/index.ts";
 import type { CheckpointReport } from "../interfaces/replica-report.ts";
 import type { Restored, Step } from "./apply-entry.ts";
 import { type DigestList, MAX_DIGESTS } from "./digests.ts";
+import type { Range } from "./ledger.ts";
 
 /** After a digest, the next waits so many times as long as it took. */
 const REST_FACTOR = 50;
+/** A range that one replica skips is not compared in this pass, so it rests less for that. */
+const RANGE_REST_FACTOR = 4;
 
 /** A digest that the host has made; `digest` is null if the machine gave no text. */
 export interface Digested {
@@ -13,6 +16,8 @@ export interface Digested {
   readonly digest: string | null;
   /** The time that it took from the event loop. */
   readonly ms: number;
+  /** Of a range: as `RangeDigest.next`. */
+  readonly next?: string;
 }
 
 export interface Digesting<S> {
@@ -20,8 +25,16 @@ export interface Digesting<S> {
   readonly scheme: () => string | null;
   /** The program has chosen the digest, so a quorum that has another one stops this replica. */
   readonly isBinding: boolean;
+  /** Each digest has one range of the state. A *pass* has them all. */
+  readonly hasRanges?: true;
   /** Begins a digest, for `digested`. */
-  readonly begin: (at: Restored<S>) => void;
+  readonly begin: (at: Restored<S>, from: string) => void;
+}
+
+interface Due<S> {
+  readonly at: Restored<S>;
+  /** Null if the leader has named no range of this scheme: then the first one is a whole pass. */
+  readonly from: string | null;
 }
 
 export class Checkpoints<S> {
@@ -31,9 +44,15 @@ export class Checkpoints<S> {
   readonly #keepsStates: boolean;
   #own: DigestList = [];
   /** The latest checkpoint, until its digest begins. A replica that is short of time skips some. */
-  #due: Restored<S> | null = null;
-  /** When the next digest may begin; never while one is being made. */
+  #due: Due<S> | null = null;
+  /** When it wants the next digest; never while one is being made. */
   #restsUntil = Number.NEGATIVE_INFINITY;
+  /** When it takes one that the leader has asked for. */
+  #skipsUntil = Number.NEGATIVE_INFINITY;
+  /** The `from` of each own digest, and of the one that is being made. */
+  readonly #ranges = new Map<LogIndex, string | null>();
+  #next = "";
+  /** Since the beginning of the last pass. */
   #hasChanged: boolean;
   /** The last checkpoint that was applied. */
   last: LogIndex = 0;
@@ -50,12 +69,29 @@ export class Checkpoints<S> {
     this.#hasChanged = start > 0;
   }
 
-  applied({ at, outcome, mark }: Step<S, unknown>): void {
+  applied({ at, outcome, mark, range }: Step<S, unknown>): void {
     if (outcome !== undefined) this.#hasChanged = true;
     if (mark !== "checkpoint") return;
     this.last = at.index;
-    this.#hasChanged = false;
-    this.#due = this.#digesting && at;
+    this.#skip();
+    const isOwn = range?.scheme === this.#digesting?.scheme() && typeof range?.from === "string";
+    const from = isOwn ? range.from : null;
+    if (!from) this.#hasChanged = false;
+    this.#due = this.#digesting && { at, from };
+  }
+
+  #skip(): void {
+    if (this.#due !== null) this.#hasChanged = true;
+    this.#due = null;
+  }
+
+  readonly rangeAt = (index: LogIndex): string => this.#ranges.get(index) ?? "";
+
+  /** For a leader's next checkpoint. It stays at a range that differs, so that the alarm stays. */
+  nextRange(differsAt: LogIndex | undefined): Range | null {
+    const scheme = this.#digesting?.hasRanges && this.#digesting.scheme();
+    if (!scheme) return null;
+    return { scheme, from: differsAt === undefined ? this.#next : this.rangeAt(differsAt) };
   }
 
   /** A snapshot has replaced the state. */
@@ -72,8 +108,8 @@ export class Checkpoints<S> {
   freeState(now: number): boolean {
     if (this.#keepsStates) return true;
     // It is now or never, and the leader's rest has ended a little earlier than this one.
-    this.work(now + this.#leastRest / 2);
-    this.#due = null;
+    this.work(now + (this.#digesting?.hasRanges ? 0 : this.#leastRest / 2));
+    this.#skip();
     return this.#restsUntil !== Number.POSITIVE_INFINITY;
   }
 
@@ -84,23 +120,31 @@ export class Checkpoints<S> {
   /** Begins the digest of the latest checkpoint, if it is time to. */
   work(now: number): void {
     const due = this.#due;
-    if (due === null || !this.isRested(now)) return;
+    if (due === null || now < this.#skipsUntil) return;
     this.#due = null;
     if (!this.#digesting?.scheme()) return;
     this.#restsUntil = Number.POSITIVE_INFINITY;
-    this.#digesting.begin(due);
+    this.#skipsUntil = Number.POSITIVE_INFINITY;
+    this.#ranges.set(due.at.index, due.from);
+    this.#digesting.begin(due.at, due.from ?? "");
   }
 
-  digested({ index, digest, ms }: Digested, now: number): void {
+  digested({ index, digest, ms, next = "" }: Digested, now: number): void {
     this.#restsUntil = now + Math.max(this.#leastRest, REST_FACTOR * ms);
     if (digest !== null) this.#own = [...this.#own, [index, digest] as const].slice(-MAX_DIGESTS);
+    this.#skipsUntil = this.#digesting?.hasRanges ? now + RANGE_REST_FACTOR * ms : this.#restsUntil;
+    this.#next = this.#ranges.get(index) === null ? "" : next;
+    for (const at of this.#ranges.keys()) {
+      if (!this.#own.some(([kept]) => kept === at)) this.#ranges.delete(at);
+    }
   }
 
   /** Null if this replica takes no digests. */
   report(now: number): CheckpointReport | null {
     const scheme = this.#digesting?.scheme() ?? null;
     if (scheme === null) return null;
-    const wantsNext = this.#hasChanged && this.#due === null && this.isRested(now);
+    const hasMore = this.#hasChanged || this.#next !== "";
+    const wantsNext = hasMore && this.#due === null && this.isRested(now);
     return { scheme, digests: this.#own, wantsNext };
   }
 }

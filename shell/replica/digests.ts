@@ -17,7 +17,7 @@ type Taken = Pick<CheckpointReport, "scheme" | "digests">;
 export interface Comparison {
   /** The members whose digests are of another scheme. */
   readonly incomparable: readonly ServerId[];
-  /** The members that differ at the last checkpoint that they share with this replica. */
+  /** The members that differ at the last checkpoint of some range that they share with it. */
   readonly differing: readonly (readonly [ServerId, LogIndex])[];
   /**
    * The last checkpoint at which a quorum has one digest, and whether it is this replica's. Null if
@@ -33,14 +33,20 @@ export function compareDigests(
   configuration: Configuration,
   /** Replicas that cannot follow the log must not stop the last one that can. */
   halted: readonly ServerId[] = [],
+  /** The range of the state at each own checkpoint. A match elsewhere says nothing of it. */
+  rangeAt: (index: LogIndex) => string = () => "",
 ): Comparison {
   const incomparable = reports.flatMap(([id, it]) => (it.scheme === scheme ? [] : [id]));
   const others = reports.flatMap(([id, it]) =>
     it.scheme === scheme ? [[id, it.digests] as const] : [],
   );
   const differing = others.flatMap(([id, digests]) => {
-    const last = own.findLast(([index]) => digestAt(digests, index) !== undefined);
-    return last && last[1] !== digestAt(digests, last[0]) ? [[id, last[0]] as const] : [];
+    const shared = own.filter(([index]) => digestAt(digests, index) !== undefined);
+    const latest = new Map(shared.map((it) => [rangeAt(it[0]), it]));
+    const found = [...latest.values()].find(
+      ([index, digest]) => digest !== digestAt(digests, index),
+    );
+    return found ? [[id, found[0]] as const] : [];
   });
   const all = [...others.filter(([id]) => !halted.includes(id)), [self, own] as const];
   for (const [index, ownDigest] of own.toReversed()) {

@@ -62,12 +62,18 @@ export interface Opening {
   readonly isInSnapshots: boolean;
 }
 
+/** A part of a state on disk: see `RangeDigests`. */
+export interface Range {
+  readonly scheme: string;
+  readonly from: string;
+}
+
 export type LedgerRecord =
   | Opening
   /** Only in logs of 0.2.0: stands in the place of a command at which the leader threw. */
   | { readonly kind: "failure"; readonly command: string; readonly message: string }
-  /** Without a verdict, each replica takes a digest of its state here. */
-  | { readonly kind: "checkpoint"; readonly verdict?: Verdict };
+  /** Without a verdict, each replica takes a digest of its state here, or of one `range`. */
+  | { readonly kind: "checkpoint"; readonly verdict?: Verdict; readonly range?: Range };
 
 /** What the records up to some entry have fixed. It is part of the replicated state. */
 export interface Ledger extends Omit<Opening, "kind"> {

@@ -16,12 +16,20 @@ import type { Timing } from "../interfaces/timers.ts";
 import type { Step } from "./apply-entry.ts";
 import { Checkpoints, type Digested, type Digesting } from "./checkpoints.ts";
 import { compareDigests } from "./digests.ts";
+import type { Range } from "./ledger.ts";
 import type { Replica } from "./replica.ts";
 
 /** The most failures that an earlier release puts into one report. */
 export const MAX_REPORTED = 1024;
 /** The intervals between two reports. On a slow link they compete with votes and entries. */
 const REPORT_HEARTBEATS = 3;
+
+const ADVICE =
+  "restart the wrong server with the right code, or replace it under a new name; " +
+  "if only the snapshots differ, set the option `digest`";
+const ADVICE_ON_DISK =
+  "see that all have one schema and a deterministic `apply`; " +
+  "then take a snapshot on the others, and replace the wrong server under a new name";
 
 export interface MonitorHost<S> {
   readonly id: ServerId;
@@ -61,6 +69,8 @@ export class Monitor<S, R> {
   #start: LogIndex;
   #alarm: string | null = null;
   #differing = "";
+  /** A checkpoint at which a member differs. */
+  #differsAt: LogIndex | undefined;
   #incomparable = "";
 
   constructor(replica: Replica<S, R>, host: MonitorHost<S>) {
@@ -185,6 +195,11 @@ export class Monitor<S, R> {
     );
   }
 
+  /** For the next checkpoint of this leader. Null if a digest has the whole state. */
+  get nextRange(): Range | null {
+    return this.#checkpoints.nextRange(this.#differsAt);
+  }
+
   /** Called after each batch of inputs. Returns true once in a heartbeat interval. */
   settle(state: State, now: number): boolean {
     this.#checkpoints.work(now);
@@ -261,7 +276,9 @@ export class Monitor<S, R> {
       reports,
       configurationOf(state),
       halted,
+      this.#checkpoints.rangeAt,
     );
+    this.#differsAt = differing[0]?.[1];
     if (decided?.agrees) this.#outvotedAt = null;
     else if (decided && digesting?.isBinding) this.#outvotedAt ??= decided.index;
     if (own === null) this.#agreedAt = Number.POSITIVE_INFINITY;
@@ -276,9 +293,7 @@ export class Monitor<S, R> {
     this.#differing = peers.join();
     const index = Math.max(...differing.map(([, at]) => at));
     const what = `its state after entry ${index} differs from that of ${peers.join(", ")}`;
-    const advice =
-      "restart the wrong server with the right code, or replace it under a new name; " +
-      "if only the snapshots differ, set the option `digest`";
+    const advice = this.#host.digesting?.hasRanges ? ADVICE_ON_DISK : ADVICE;
     this.#alarm = peers.length === 0 ? null : `${what}: ${advice}`;
     const { log } = this.#host;
     if (this.#alarm === null) log("info", "state-differs", "sees no difference of states any more");

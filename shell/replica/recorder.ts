@@ -110,7 +110,13 @@ export class Recorder<S, R> {
       (opening !== null && JSON.stringify(wanted.judge) !== JSON.stringify(opening.judge));
     if (isChanged) this.#open(wanted);
     if (!this.#monitor.wantsCheckpoint(this.#host.state(), checkpoint, now)) return;
-    if (this.#propose({ kind: "checkpoint" })) this.#led.checkpoint = this.#led.record;
+    if (this.#propose(this.#checkpoint())) this.#led.checkpoint = this.#led.record;
+  }
+
+  #checkpoint(): LedgerRecord {
+    const kind = "checkpoint";
+    const range = this.#monitor.nextRange;
+    return range !== null && this.#canCarry({ kind, range }) ? { kind, range } : { kind };
   }
 
   #leads(): boolean {

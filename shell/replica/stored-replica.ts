@@ -2,7 +2,12 @@
 
 import { randomUUID } from "node:crypto";
 import type { Durable, Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
-import { SnapshotError, type StateMachine, type StoredMachine } from "../../state-machine/index.ts";
+import {
+  type RangeDigests,
+  SnapshotError,
+  type StateMachine,
+  type StoredMachine,
+} from "../../state-machine/index.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { applyEntry, haltText, type Restored } from "./apply-entry.ts";
@@ -33,6 +38,7 @@ export class StoredReplica<V, R> {
   /** The last entry that has changed the machine. It never sees Raft's own, which may follow. */
   #lastCommand: LogIndex = 0;
   #isOpen = false;
+  #isInstalling = false;
   /** The machine for a `Replica`. Its state is the view. */
   readonly machine: StateMachine<V, R>;
 
@@ -65,6 +71,15 @@ export class StoredReplica<V, R> {
 
   get view(): V {
     return this.#own.view?.() ?? (null as V);
+  }
+
+  get rangeDigests(): RangeDigests | undefined {
+    return this.#own.rangeDigests;
+  }
+
+  /** Whether the machine still has the state that it had after the entry `index`. */
+  isStillAt(index: LogIndex): boolean {
+    return !this.#isInstalling && this.#lastCommand <= index;
   }
 
   /**
@@ -127,10 +142,12 @@ export class StoredReplica<V, R> {
       yield* rest;
       isWhole = true;
     };
+    this.#isInstalling = true;
     await this.#own.install(bytes());
     // Only the end shows that the bytes were not damaged.
     if (!isWhole) throw new Error("`install` has ended before the end of its bytes");
     this.#lastCommand = image.lastCommand;
+    this.#isInstalling = false;
     return this.#at(snapshot, source);
   }
 

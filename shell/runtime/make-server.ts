@@ -159,7 +159,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
     offer,
     log,
     isCancelled,
-    isStored: !!stored,
+    stored: stored?.replica,
   });
   const applied = snapshotState ?? { index: 0, state: options.stateMachine.initial };
   const subscriptions = new Subscriptions<S, R>(applied, machine.isImmutable === true);
@@ -209,7 +209,8 @@ function assertValid<S, R>(options: ServerOptions<S, R>, timing: Timing): void {
     : validateMachine(options.stateMachine);
   if (machineError !== null) throw new TypeError(machineError);
   const { digest = false } = options;
-  if (digest !== false && isStored) throw new TypeError("digest: a stored machine takes none");
+  if (digest !== false && isStored)
+    throw new TypeError("digest: a stored machine takes none but its own `rangeDigests`");
   if (digest !== false && typeof digest !== "function") {
     throw new TypeError("digest: expected a function that gives the text of a state, or false");
   }

@@ -7,6 +7,8 @@ import type { Transport } from "../interfaces/services.ts";
 import type { Digesting } from "../replica/checkpoints.ts";
 import { Digester } from "../replica/digester.ts";
 import { readInitial } from "../replica/initial-state.ts";
+import { rangeDigesting } from "../replica/range-digester.ts";
+import type { StoredReplica } from "../replica/stored-replica.ts";
 
 interface Options<S, R> {
   readonly stateMachine: StateMachine<S, R>;
@@ -18,8 +20,7 @@ interface Wiring<S, R> {
   readonly offer: (input: Input<S, R>) => boolean;
   readonly log: LogFunction;
   readonly isCancelled: () => boolean;
-  /** A machine on disk takes no digests. */
-  readonly isStored: boolean;
+  readonly stored: StoredReplica<S, R> | undefined;
 }
 
 /** Undefined if the transport carries no reports. */
@@ -46,9 +47,11 @@ export function reportingOf<S, R>(
 
 function digestingOf<S, R>(
   { stateMachine, digest }: Options<S, R>,
-  { offer, log, isCancelled, isStored }: Wiring<S, R>,
+  { offer, log, isCancelled, stored }: Wiring<S, R>,
 ): Digesting<S> | null {
-  if (digest === false || isStored) return null;
+  if (digest === false) return null;
+  if (stored)
+    return rangeDigesting(stored, log, (digested) => offer({ kind: "digested", digested }));
   const textOf = (state: S): Iterable<string> => {
     if (digest === undefined) return snapshotParts(stateMachine, state);
     const text = digest(state);

@@ -21,6 +21,7 @@ import {
   type StoredTypedMachine,
 } from "../../state-machine/typed-machine.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
+import { DIGEST_SCHEME, digestRange } from "./sqlite-digest.ts";
 import { SqliteFile } from "./sqlite-file.ts";
 import { capture, install } from "./sqlite-image.ts";
 
@@ -159,6 +160,7 @@ function machineOf(
     capture: () => capture(file),
     install: (bytes) => install(file, bytes),
     sync: () => file.sync(),
+    rangeDigests: { scheme: DIGEST_SCHEME, of: (from) => digestRange(file.path, from) },
     view: () => file.reader,
     close: () => file.close(),
   };

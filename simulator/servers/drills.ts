@@ -140,13 +140,15 @@ function* damageFile(blow: Blow): Script {
 
 function* skewState(blow: Blow): Script {
   const { stage, site, target, lasts } = blow;
-  if (!isSpare(blow) || site.program.digest === "none") return skip(blow);
+  const { digest, form } = site.program;
+  const isCompared = digest !== "none" && !(form === "stored" && site.hasEarlierMachine);
+  if (!isSpare(blow) || !isCompared) return skip(blow);
   stage.trace(`the state of ${target.id} goes wrong`, "wrong states");
   target.faults.skews = true;
   site.blame(target, { kind: "state", noticedAt: Number.POSITIVE_INFINITY });
   yield* stage.expect(() => {
     const status = target.run?.status;
-    const said = site.program.digest === "function" ? status?.trouble : status?.alarms?.join();
+    const said = digest === "function" ? status?.trouble : status?.alarms?.join();
     return (
       !(said ?? status?.trouble)?.includes("differs") && `${target.id} goes on as if it agreed`
     );

@@ -190,9 +190,9 @@ export class ServerRun implements Replica {
       },
     };
     // Two releases of the machine under test may write one state in two ways.
-    const { digest } = site.program;
+    const { digest, form } = site.program;
     if (digest === "snapshot" && !site.hasEarlierMachine) return options;
-    return { ...options, digest: digest !== "none" && ownText };
+    return { ...options, digest: digest !== "none" && form !== "stored" && ownText };
   }
 
   #start(options: SimpleOptions<OuterMachine>): Promise<Server> {

@@ -42,7 +42,7 @@ export function drawProgram({ plan }: Stage, chance: Chance): Program {
   return {
     form,
     isMostlyPure: chance.happens(0.4),
-    digest: form === "stored" ? "none" : digest,
+    digest: form === "stored" && digest === "function" ? "snapshot" : digest,
     ballast:
       chance.happens(hasBackup && form === "in-place" ? 0.5 : 0.04) && form !== "stored"
         ? CHUNK

@@ -1,0 +1,70 @@
+/** Servers compare their SQLite databases, one range at a time. */
+import { expect, it } from "vitest";
+import { sqliteMachine } from "../../../shell/index.ts";
+import { until } from "../../tools/until.ts";
+import { hosts } from "./hosts.ts";
+
+const SCHEMA = "CREATE TABLE t (n INTEGER PRIMARY KEY, owner, data)";
+/** Each row fills a range. */
+const FILL = "INSERT INTO t SELECT value, '', zeroblob(2100000) FROM json_each('[1, 2, 3]')";
+
+async function pair(schemaOfSecond = SCHEMA) {
+  const ranges: string[] = [];
+  const h = await hosts((file) => {
+    const isSecond = file.endsWith("n2");
+    const own = sqliteMachine({
+      file,
+      schema: isSecond ? schemaOfSecond : SCHEMA,
+      apply: (db, sql) => db.exec(sql.replace("$server", `${isSecond}`)),
+    });
+    const of = (from: string) => {
+      if (isSecond) ranges.push(from);
+      return own.rangeDigests!.of(from);
+    };
+    return { ...own, rangeDigests: { scheme: "counted", of } };
+  });
+  const n1 = await h.found();
+  const join = async () => {
+    await h.start("n2");
+    await h.add("n2");
+  };
+  const alarms = () => [n1, h.all.n2].flatMap((it) => it.status().alarms ?? []);
+  const taken = (count: number, goal = ranges.length + count) => until(() => ranges.length >= goal);
+  return { h, n1, join, alarms, ranges, taken };
+}
+
+it("equal databases raise no alarm through an install, writes, failures and a restart", async () => {
+  const { h, n1, join, ranges, taken } = await pair(SCHEMA.replaceAll(" ", "\n"));
+  await n1.propose(FILL);
+  await h.compact("n1");
+  await join();
+  await until(() => new Set(ranges).size === 4);
+  await h.start("n2");
+  for (const goal = ranges.length + 4; ranges.length < goal; ) {
+    const both = [n1.propose("INSERT INTO t (owner) VALUES (1)"), n1.propose("nonsense")];
+    await Promise.allSettled(both);
+  }
+  await n1.propose("DELETE FROM t");
+  await taken(1);
+  expect(h.errors.filter((it) => /differs|compare/.test(it))).toEqual([]);
+});
+
+it("a row that differs in a later range raises an alarm, until it is mended", async () => {
+  const { h, n1, join, alarms, taken } = await pair();
+  await join();
+  await n1.propose(`${FILL}; UPDATE t SET owner = $server WHERE n = 2`);
+  await until(() => alarms().length === 2);
+  await taken(10);
+  expect(alarms()).toHaveLength(2);
+  expect(h.errors.filter((it) => it.includes("differs from that of"))).toHaveLength(2);
+  await n1.propose("UPDATE t SET owner = ''");
+  await until(() => alarms().length === 0);
+});
+
+it("a server that joins with another schema raises an alarm", async () => {
+  const { n1, join, alarms } = await pair(SCHEMA.replace("owner", "owner UNIQUE"));
+  await n1.propose("INSERT INTO t (owner) VALUES (1)");
+  await join();
+  await until(() => alarms().length === 2);
+  expect(alarms()[0]).toContain("one schema");
+});
