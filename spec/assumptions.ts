@@ -37,7 +37,8 @@ export const ASSUMPTIONS_WITH_HOST = {
   messages,
   machine:
     "The state machine is deterministic, starts from the stored snapshot, and does apply and " +
-    "install-snapshot as it gets them. applied, installed and serve-reads report what it did.",
+    "install-snapshot as it gets them. applied, installed and serve-reads report what it did. " +
+    "A read gets its state at readable. Its apply returns, in a session with plain JSON.",
   snapshots,
   leases: "For reads: no server sets leaseReads, and no read goes past the core as an event.",
 } as const;

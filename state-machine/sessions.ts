@@ -71,7 +71,8 @@ export function withSessions<S, R extends Json>(
   }
   const check = (text: string): string | null => {
     const command = parseSessionCommand(text);
-    return command.kind === "command" ? (machine.check?.(command.command) ?? null) : null;
+    if (command.kind !== "command" || !machine.check) return null;
+    return machine.check(command.command) ?? null;
   };
   const sessions: StateMachine<Sessions<S>, SessionResponse<R>> = {
     isImmutable: machine.isImmutable,

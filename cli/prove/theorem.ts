@@ -70,7 +70,7 @@ export const TRUSTED: readonly string[] = [
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
   "So are the tables of sessions, in memory and on disk, and their commands and snapshots as text.",
   "Arguments have their declared types, numbers are integers, and no list has a hole.",
-  "Times are taken for integers. They decide only when a timer runs out, and any time is safe.",
+  "Times are taken for integers: host/ must use their fractions only to run timers.",
   "That step and recover refuse other events, settings and disks is tested, not proved.",
   "Terms and indexes stay below 2^53.",
   "Every call ends, within Node's stack and memory. That is not proved.",

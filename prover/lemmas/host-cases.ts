@@ -1,7 +1,13 @@
 /** The cases of `host/`: its start, and each kind of input in any state. */
 import type { State, StepResult } from "../../kernel/index.ts";
 import type { Input } from "../../spec/clients/books.ts";
-import { makesSettings, starts, takes, takesAnother } from "../../spec/clients/host-lemmas.ts";
+import {
+  isAsked,
+  makesSettings,
+  starts,
+  takes,
+  takesAnother,
+} from "../../spec/clients/host-lemmas.ts";
 import type { Settings } from "../../spec/clients/host-rules.ts";
 import * as kernel from "../raft/shapes.ts";
 import { FALSE, str } from "../smt/terms.ts";
@@ -62,7 +68,10 @@ export const HOST_LEMMAS: readonly Lemma[] = [
   {
     title: "makes its settings",
     proves: makesSettings,
-    parameters: { asked: record<Settings>({ config: kernel.config, run: text, timing }) },
+    parameters: {
+      asked: record<Settings>({ config: kernel.config, run: text, timing }),
+      hasTiming: boolean,
+    },
     result: record<Settings>({ config: kernel.config, run: text, timing }),
     mayThrow,
   },
@@ -80,6 +89,7 @@ export const HOST_LEMMAS: readonly Lemma[] = [
     baseOf: LIFE,
     mayThrow,
   },
+  { title: "is asked what is due", proves: isAsked, parameters: { settings, host, now: integer } },
   ...Object.entries(SITUATIONS).map(([kind, situations]) => {
     return { ...taking(kind, inputs[kind as Input["kind"]]), situations, family: "stepHost" };
   }),

@@ -12,12 +12,17 @@ import { and, bool, forgetTerms, ite, num, type Term, within, ZERO } from "../sm
 import type { Execution } from "../symbolic/execution.ts";
 import { areIdentical, identityIn, Listing } from "../symbolic/identities.ts";
 import type { Shape } from "../symbolic/shapes.ts";
-import { type Callable, type Rec, rec, refuse, type Value } from "../symbolic/values.ts";
+import { Arr, type Callable, CONTENT, Rec, rec, refuse, type Value } from "../symbolic/values.ts";
 import { groundsOf } from "./grounds.ts";
 
 export const WORDS = "spec/clients/words.ts";
 
-export type Models = NonNullable<Hooks["models"]>;
+export interface Surroundings {
+  /** Modules that the prover does not read. */
+  readonly models: Hooks["models"];
+  /** The function to run for a declared one. */
+  readonly call: (file: string, name: string, declared: Callable) => Callable;
+}
 
 export interface Lemma {
   readonly title: string;
@@ -38,8 +43,8 @@ export interface Lemma {
   readonly mayThrow?: Hooks["mayThrow"];
   /** Of the results of these functions the proof keeps the shape, and what a hint shows. */
   readonly forgets?: Readonly<Record<string, Shape>>;
-  /** Trusted: modules that the prover does not read. */
-  readonly models?: (run: Execution) => Models;
+  /** Trusted. */
+  readonly surroundings?: (run: Execution) => Surroundings;
   /** Trusted: texts in the place of modules, also in a replay. */
   readonly standIns?: Readonly<Record<string, string>>;
   /** The arguments of a replay that the solver cannot spell. */
@@ -48,6 +53,16 @@ export interface Lemma {
 
 const IDENTITY_MODEL: Readonly<Record<string, Callable>> = {
   isSame: (a, b) => (typeof a === "function" ? bool(a === b) : areIdentical(a, b)),
+  sealed(fields, content) {
+    if (!(fields instanceof Rec)) return refuse("these fields");
+    return new Rec([...fields.keys, CONTENT], (key) =>
+      key === CONTENT ? content : fields.raw(key),
+    );
+  },
+  contentOf(value) {
+    const content = value instanceof Rec && !value.keys.includes("start") && value.raw(CONTENT);
+    return content instanceof Arr ? content : refuse("a table that its module did not make");
+  },
   positionOf(list, object) {
     if (!(list instanceof Listing)) return refuse("a position in this list");
     const found = identityIn(list.family, object);
@@ -77,6 +92,7 @@ export class LemmaRun {
     this.run = run;
     this.#lemma = lemma;
     this.argument = new Argument(run, (file, name) => this.program.function(file, name));
+    const around = lemma.surroundings?.(run);
     this.program = new Program(run, sourcesFor(lemma, sources), {
       models: {
         "kernel/vector.ts": vectorModel(run),
@@ -84,9 +100,10 @@ export class LemmaRun {
         "spec/cluster/voters.ts": {},
         "spec/clients/identity.ts": IDENTITY_MODEL,
         [WORDS]: this.#words(),
-        ...lemma.models?.(run),
+        ...around?.models,
       },
-      replace: (name, declared, _, file) => this.#declare(file, name, declared),
+      replace: (name, declared, _, file) =>
+        this.#declare(file, name, around?.call(file, name, declared) ?? declared),
       invariantOf: (loop) => this.#hint(loop.replace(/^\S+ /, "")),
       mayThrow: (calls) => lemma.mayThrow?.(calls) ?? false,
     });

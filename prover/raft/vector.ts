@@ -28,7 +28,8 @@ export function vectorOf(start: Term, length: Term, at: Content["at"]): Rec {
 
 export function contentOf(vector: Rec): Content {
   const content = vector.raw(CONTENT);
-  if (!(content instanceof Arr)) return refuse("a vector that vector.ts did not make");
+  if (!(content instanceof Arr) || !vector.keys.includes("start"))
+    return refuse("a vector that vector.ts did not make");
   return {
     start: vector.raw("start") as Term,
     length: vector.raw("length") as Term,

@@ -14,7 +14,7 @@ import {
   type Value,
 } from "./values.ts";
 
-/** What `value` is in `model`. A record with a content is `{ start, items }`. */
+/** What `value` is in `model`. A vector is `{ start, items }`. */
 export function concrete(value: Value, model: Model): unknown {
   const itemsOf = ({ length, at }: Arr, from: number): unknown[] =>
     Array.from({ length: (model(length) as number) - from }, (_, k) =>
@@ -25,13 +25,16 @@ export function concrete(value: Value, model: Model): unknown {
   if (value instanceof Arr) return itemsOf(value, 0);
   if (value instanceof Union)
     return concrete(value.cases.find(([when]) => model(when))?.[1], model);
-  if (value instanceof Rec && value.keys.includes(CONTENT)) {
+  if (value instanceof Rec && value.keys.includes(CONTENT) && value.keys.includes("start")) {
     const start = concrete(value.raw("start"), model) as number;
     return { start, items: itemsOf(value.raw(CONTENT) as Arr, start) };
   }
   if (value instanceof Rec) {
     const keys = value.keys.filter((it) => it !== OTHER_FIELDS);
-    const fields = keys.map((key) => [key, concrete(value.raw(key), model)]);
+    const fields = keys.map((key) => [
+      key === CONTENT ? "content" : key,
+      concrete(value.raw(key), model),
+    ]);
     return Object.fromEntries(fields.filter(([, it]) => it !== ABSENT));
   }
   return value === INFINITY ? Number.POSITIVE_INFINITY : value === FRACTION ? Number.NaN : value;

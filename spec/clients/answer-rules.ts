@@ -73,6 +73,8 @@ export function answerRules(
   const isInLog = isCommitted(life.log, index, term);
   const hasEntry = wasAccepted(books, "propose") || wasAccepted(books, "propose-configuration");
   return {
+    // For the prover, only what the caller gave has an identity.
+    inventsNoTicket: each(answers, (it) => isSame(it.ticket, it.ticket)),
     answersWhatIsOpen: ofOwn((it) => kind !== "none" && !isAnswered && KINDS.includes(it.kind)),
     answersOnce: all(0, answers.length, (j) =>
       all(0, j, (i) => !isOwn(at(answers, i)) || !isOwn(at(answers, j))),

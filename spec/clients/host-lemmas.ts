@@ -7,6 +7,8 @@ import {
   type HostResult,
   type HostSettings,
   hostSettings,
+  needsFlush,
+  nextTick,
   startHost,
   stepHost,
 } from "../../host/index.ts";
@@ -50,8 +52,8 @@ import {
 } from "./life.ts";
 import { given, reach, show, useHints } from "./words.ts";
 
-export function makesSettings(asked: Settings): Settings {
-  const made = hostSettings(asked.config, asked.run, asked.timing);
+export function makesSettings(asked: Settings, hasTiming: boolean): Settings {
+  const made = hostSettings(asked.config, asked.run, hasTiming ? asked.timing : undefined);
   show(settingsRules, { ...asked, step, recover }, made);
   return { config: made.config, run: made.run, timing: made.timing };
 }
@@ -74,6 +76,12 @@ export function starts(
   show(showsItsKernel, books, host.kernel);
   show(hostInvariant, life, books, host);
   return host;
+}
+
+/** The prover refuses a function that changes its arguments. Any result of these is safe. */
+export function isAsked(settings: Settings, host: Host, now: number): void {
+  needsFlush(host);
+  nextTick(settings as HostSettings, host, now);
 }
 
 export function takes(

@@ -1,4 +1,4 @@
-/** The identity of values, which only a specification may ask for. The prover has its own model. */
+/** What only a specification may ask of a value. The prover has its own model of this file. */
 
 /** The very same value, and no copy. */
 export function isSame(a: unknown, b: unknown): boolean {
@@ -8,4 +8,17 @@ export function isSame(a: unknown, b: unknown): boolean {
 /** In a list of different objects. -1 if it is none of them. */
 export function positionOf(list: readonly object[], object: object): number {
   return list.indexOf(object);
+}
+
+/** A stand-in for a trusted value. Code may read its other fields, but not copy or build one. */
+export interface Sealed<T> {
+  readonly content: readonly T[];
+}
+
+export function sealed<F extends object, T>(fields: F, content: readonly T[]): F & Sealed<T> {
+  return { ...fields, content };
+}
+
+export function contentOf<T>({ content }: Sealed<T>): readonly T[] {
+  return content;
 }

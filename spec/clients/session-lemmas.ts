@@ -10,6 +10,7 @@ import type { Applied, StateMachine } from "../../state-machine/state-machine.ts
 import type { Clauses } from "../contract/terms.ts";
 import {
   type Application,
+  asksItsMachine,
   atMostOnce,
   type Declared,
   declaresTheSame,
@@ -17,6 +18,7 @@ import {
   isWatched,
   type PlainSessions,
   passesItOn,
+  refusesAsItsMachine,
   restoreRules,
   restoresItsMachine,
   type SessionStep,
@@ -40,20 +42,25 @@ function mustNotRun(): never {
   throw new Error("sessions call this function of the machine inside");
 }
 
-function around(setup: Setup, apply: Inner["apply"], afterRestore: Inner["afterRestore"]): Outer {
+function around(setup: Setup, observers: Partial<Inner>): Outer {
+  const { apply = mustNotRun, check = mustNotRun, afterRestore = mustNotRun } = observers;
   const machine = {
     ...setup.declared,
     apply,
-    check: setup.hasCheck ? mustNotRun : undefined,
+    check: setup.hasCheck ? check : undefined,
     afterRestore: setup.hasAfterRestore ? afterRestore : undefined,
   };
-  // The prover and its replays put `plain-table.ts` in the place of the table.
-  return withSessions(machine as unknown as Inner, setup.options) as unknown as Outer;
+  return sessionsOf(machine as unknown as Inner, setup.options);
+}
+
+/** The prover watches this call, and puts `plain-table.ts` in the place of the table. */
+export function sessionsOf(machine: Inner, options: SessionOptions): Outer {
+  return withSessions(machine, options) as unknown as Outer;
 }
 
 export function begins(setup: Setup, watched: WatchedCommand): PlainSessions {
   given(hasNotRun, watched);
-  const sessions = around(setup, mustNotRun, mustNotRun);
+  const sessions = around(setup, {});
   show(declaresTheSame, setup.declared, sessions);
   show(sessionInvariant, sessions.initial, watched);
   return sessions.initial;
@@ -80,7 +87,7 @@ export function applies(
     calls += 1;
     return result;
   };
-  const sessions = around(setup, observed, mustNotRun);
+  const sessions = around(setup, { apply: observed });
   const { state: n, response } = sessions.apply(s, entry.command, entry.index, entry.version);
 
   const kept = keptResponse(result.response, setup.declared.isImmutable === true);
@@ -104,6 +111,19 @@ function situations({ command, response, calls }: SessionStep, watched: WatchedC
   };
 }
 
+/** `result` is what the `check` of the machine inside returns, if it has one. */
+export function checks(setup: Setup, text: string, result: string | null): string | null {
+  const command = parseSessionCommand(text);
+  const observed = (asked: string): string | null => {
+    show(asksItsMachine, command, asked);
+    return result;
+  };
+  const { check }: Partial<Outer> = around(setup, { check: observed });
+  const answer = check ? check(text) : null;
+  show(refusesAsItsMachine, command, setup.hasCheck ? result : null, answer);
+  return answer;
+}
+
 /** `result` is what the `afterRestore` of the machine inside returns, if it has one. */
 export function restores(
   setup: Setup,
@@ -114,11 +134,13 @@ export function restores(
   result: unknown,
 ): PlainSessions {
   given(sessionInvariant, s, watched);
+  let calls = 0;
   const observed: Inner["afterRestore"] = (state, told) => {
-    show(restoresItsMachine, s, floor, state, told);
+    show(restoresItsMachine, s, floor, state, told, calls);
+    calls += 1;
     return result;
   };
-  const n = around(setup, mustNotRun, observed).afterRestore(s, floor, index);
+  const n = around(setup, { afterRestore: observed }).afterRestore(s, floor, index);
   show(restoreRules, s, floor, setup.hasAfterRestore ? result : s.machine, n);
   show(sessionInvariant, n, watched);
   return n;

@@ -3,7 +3,7 @@ import type { SessionCommand } from "../../state-machine/session-command.ts";
 import type { SessionResponse } from "../../state-machine/sessions.ts";
 import { at, some } from "../contract/logic.ts";
 import { type Clauses, each } from "../contract/terms.ts";
-import { isSame } from "./identity.ts";
+import { contentOf, isSame } from "./identity.ts";
 import type { PlainTable } from "./plain-table.ts";
 
 export interface PlainSessions {
@@ -60,11 +60,11 @@ export function sessionInvariant(
     watchIsRight: client >= 1 && sequence >= 1 && (runs === 0 || runs === 1),
     sessionWasOpened: client <= opened || (runs === 0 && isClosed(table, client)),
     runIsRemembered: each(
-      table.sessions,
+      contentOf(table),
       (it) => it.client !== client || runs === 0 || it.sequence >= sequence,
     ),
     responseIsRemembered: each(
-      table.sessions,
+      contentOf(table),
       (it) =>
         it.client !== client ||
         it.sequence !== sequence ||
@@ -73,7 +73,8 @@ export function sessionInvariant(
   };
 }
 
-function isClosed({ sessions }: PlainTable, client: number): boolean {
+function isClosed(table: PlainTable, client: number): boolean {
+  const sessions = contentOf(table);
   return !some(0, sessions.length, (k) => at(sessions, k).client === client);
 }
 
@@ -112,8 +113,8 @@ export function atMostOnce(step: SessionStep, watched: WatchedCommand): Clauses 
     malformedIsRefused: command.kind !== "malformed" || response.kind === "refused",
     numberIsNew:
       command.kind !== "open" ||
-      (response.kind === "opened" && response.client > s.opened && response.client <= n.opened),
-    numbersNeverFall: n.opened >= s.opened,
+      (response.kind === "opened" && response.client > s.opened && response.client === n.opened),
+    onlyOpeningCounts: command.kind === "open" || n.opened === s.opened,
     closesOnlyForRoom:
       isClosed(s.table, watched.client) || isEvicted || !isClosed(n.table, watched.client),
   };
@@ -129,7 +130,7 @@ function isReason(
   if (reason === "expired") return isClosed(table, client);
   return (
     reason === "stale" &&
-    !each(table.sessions, (it) => it.client !== client || it.sequence <= sequence)
+    !each(contentOf(table), (it) => it.client !== client || it.sequence <= sequence)
   );
 }
 
@@ -157,7 +158,7 @@ export function restoreRules(
   n: PlainSessions,
 ): Clauses {
   return {
-    closesAllSessions: n.table.sessions.length === 0,
+    closesAllSessions: contentOf(n.table).length === 0,
     skipsTheOldNumbers: n.opened > s.opened && n.opened >= floor,
     keepsTheMachine: isSame(n.machine, inner),
   };
@@ -169,6 +170,20 @@ export function restoresItsMachine(
   floor: number,
   state: unknown,
   given: number,
+  earlierCalls: number,
 ): boolean {
-  return isSame(state, s.machine) && given === floor;
+  return isSame(state, s.machine) && given === floor && earlierCalls === 0;
+}
+
+/** For each call of its `check`. */
+export function asksItsMachine(command: SessionCommand, asked: string): boolean {
+  return command.kind === "command" && asked === command.command;
+}
+
+export function refusesAsItsMachine(
+  command: SessionCommand,
+  inner: string | null,
+  outer: string | null,
+): boolean {
+  return outer === (command.kind === "command" ? inner : null);
 }

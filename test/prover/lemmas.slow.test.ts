@@ -92,6 +92,14 @@ it.each([
     "a witness",
   ],
   [
+    "a ticket that nobody gave",
+    "host: takes serve-reads",
+    "host/reads.ts",
+    '"readable", ticket,',
+    '"readable", ticket: count > 3 ? index : ticket,',
+    "inventsNoTicket",
+  ],
+  [
     "a false hint",
     "host: takes serve-reads",
     "spec/clients/host-hints.ts",
@@ -103,6 +111,25 @@ it.each([
   const { verdict, open } = await decide(title, file, find, replace);
   expect(verdict).toBe("unknown");
   expect(open.join()).toContain(label);
+});
+
+it.each([
+  [
+    "outlives a call",
+    "  const check =",
+    "let calls = 0; const open = () => calls++; const check =",
+  ],
+  ["its own restore", "maxSessions),\n  };", "maxSessions), restore: () => sessions.initial };"],
+  ["another machine", "Snapshots(machine,", "Snapshots({ ...machine },"],
+  ["a copy of a value", "sessionOf(state.table,", "sessionOf({ ...state.table, byClient: null },"],
+  [
+    "the field byClient",
+    "=== session.sequence",
+    "=== session.sequence && !emptySessionTable.byClient",
+  ],
+])("refuses sessions that a lemma would take for others: %s", async (reason, find, replace) => {
+  const { refusal } = await decide(COMMAND, SESSIONS, find, replace);
+  expect(refusal?.reason).toContain(reason);
 });
 
 it("lets no hint take a premise", async () => {

@@ -110,7 +110,7 @@ function proposedIn(
 
 /** Runs the lemmas along the life of `process`, until the request of `ticket` is answered. */
 function follow(process: Process, log: CommittedLog, ticket: unknown): void {
-  const settings = makesSettings(process.settings);
+  const settings = makesSettings(process.settings, true);
   const { id } = settings.config;
   const recovered = recover(settings.config, process.disk);
   const life = lifeOf(process, recovered.state, log, ticket);

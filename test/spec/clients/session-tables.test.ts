@@ -26,7 +26,7 @@ const NUMBERS = [0, 31, 1023, 2 ** 31 - 2, 2 ** 32 - 2, 2 ** 40, 2 ** 53 - 4].fl
 
 function asPlain(table: real.SessionTable): plain.PlainTable {
   const { size, oldest, newest } = table;
-  return { size, oldest, newest, sessions: [...real.sessionsByUse(table)] };
+  return { size, oldest, newest, content: [...real.sessionsByUse(table)] };
 }
 
 it("the table of sessions is a list in the order of use", () => {
