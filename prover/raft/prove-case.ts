@@ -182,17 +182,18 @@ function breaking(
 }
 
 /**
- * The longest list of each search, and whether it unrolls loops. The condition of a loop or a lemma
- * may fail though the contract holds, so some searches run the case without hints.
+ * The longest list of each search, and how often it unrolls loops. The condition of a loop or a
+ * lemma may fail though the contract holds, so some searches run the case without hints.
  */
-const SEARCHES: readonly (readonly [size: number, isUnrolled: boolean])[] = [
-  [1, true],
-  [2, false],
-  [2, true],
-  [3, false],
-  [3, true],
-  [5, false],
-  [7, false],
+const SEARCHES: readonly (readonly [size: number, rounds: number | null])[] = [
+  [1, 1],
+  [2, null],
+  [3, 1],
+  [2, 2],
+  [3, null],
+  [3, 3],
+  [5, null],
+  [7, null],
 ];
 
 /** The labels of the conditions that are not proved, by their positions. */
@@ -217,10 +218,10 @@ function refute(
 ): Refutation | null {
   // One hard question must not take the whole budget.
   const brief = { ...prover, steps: prover.steps / 4 };
-  for (const [size, isUnrolled] of SEARCHES) {
+  for (const [size, rounds] of SEARCHES) {
     if (budget.left <= 0) break;
     try {
-      const run = new Execution(isUnrolled ? size : null);
+      const run = new Execution(rounds);
       // Nested loops unroll exponentially, and the solver counts none of that work.
       const explored = withTermLimit(prover.steps, () => explore(prover.sources, it, run));
       const conditions = suspects(run, open);
