@@ -8,7 +8,8 @@
  * 4. A successor never overrules other code that may have revealed a success. So that it seldom
  *    has to stop for that, a success waits for its verdict while members run different code.
  * 5. So that the other code can still go on, a successor records none of its open commands before
- *    it has tried them all, or has met a failure that it may record.
+ *    it has tried them all, or has met a failure that it may record. A machine on disk records
+ *    its successes at once: the other code resumes after them.
  *
  * `test/shell/replica/model.ts` model-checks it.
  */

@@ -220,8 +220,14 @@ export class Replica<S, R> {
    * one, and could not get past its recorded success. So the verdict waits for the term's end.
    */
   get #isAmidForeignTerm(): boolean {
+    if (!this.#canLeaveHeld) return false;
     const last = this.state.held.at(-1);
     return last?.entry.term === this.state.foreignTerm && !last.step.outcome?.failure;
+  }
+
+  /** A machine on disk keeps a held success through a rollback, so that must be recorded. */
+  get #canLeaveHeld(): boolean {
+    return this.settings.kind !== "stored";
   }
 
   /** Null if the entry has no command. */
@@ -289,6 +295,7 @@ export class Replica<S, R> {
 
   /** A judge that must leave an entry to other code leaves it the held ones before that too. */
   #haltIfLastMust(leadership: Leadership): null {
+    if (!this.#canLeaveHeld) return null;
     const last = this.state.held.at(-1) as Tried<S, R>;
     const ruling = this.#ruling(last, leadership);
     return typeof ruling === "string" ? null : this.#halt(ruling, last.step);

@@ -1,7 +1,7 @@
 /** A leader has crashed with open commands, and its successors run other code. */
 import { describe, expect, it } from "vitest";
 import type { Entry, Payload } from "../../../kernel/index.ts";
-import { beginningOf } from "../../../shell/replica/apply-entry.ts";
+import { beginningOf, type Restored } from "../../../shell/replica/apply-entry.ts";
 import { type LedgerRecord, ledgerCommand } from "../../../shell/replica/ledger.ts";
 import { Replica } from "../../../shell/replica/replica.ts";
 import type { Tried } from "../../../shell/replica/replica-state.ts";
@@ -41,10 +41,14 @@ const logOf = (items: readonly (string | LedgerRecord)[]): Entry[] =>
   items.map((item, at) => ({ index: at + 1, term: 1, payload: payloadOf(item) }));
 
 /** Leads the next term of `log` as far as it can, and tries `slice` entries at a time. */
-function lead(log: Entry[], code: Code, slice: number) {
+function lead(log: Entry[], code: Code, slice: number, disk?: Restored<string>) {
   const machine = machineOf(code);
-  const settings = { kind: "immutable", source: code, mayLackLedger: false } as const;
-  const replica = new Replica(machine, settings, beginningOf(machine));
+  const settings = {
+    kind: disk ? "stored" : "immutable",
+    source: code,
+    mayLackLedger: false,
+  } as const;
+  const replica = new Replica(machine, settings, disk ?? beginningOf(machine));
   const term = log.at(-1)!.term + 1;
   const leadership = { term, isOwn: true, canJudge: true, appliedByPeers: 0 };
   const released: Tried<string, null>[] = [];
@@ -66,7 +70,7 @@ function lead(log: Entry[], code: Code, slice: number) {
     log.push({ index: log.length + 1, term, payload: payloadOf({ kind: "checkpoint", verdict }) });
     replica.appended(verdict, term);
   }
-  return { halt: replica.halt, state: replica.at.state, released };
+  return { halt: replica.halt, state: replica.at.state, released, disk: replica.reached };
 }
 
 describe.each([1, 20])("in slices of %i entries, new code", (slice) => {
@@ -79,6 +83,16 @@ describe.each([1, 20])("in slices of %i entries, new code", (slice) => {
     const log = logOf([...items, "last"]);
     expect(lead(log, "new", slice).halt).toMatch(/may have answered|is in force/);
     expect(lead(log, "old", slice)).toMatchObject({ halt: null, state: "last;" });
+  });
+
+  it("on disk records a success that a rollback keeps, so that no replica fails it", () => {
+    const log = logOf([PROMPT, "mended", "bad", "last"]);
+    const blank = beginningOf(machineOf("new"));
+    const { halt, disk } = lead(log, "new", slice, blank);
+    expect(halt).toContain("entry 3: a bug, but a leader with other code");
+    expect(lead(log, "old", slice, disk)).toMatchObject({ halt: null, state: "mended;last;" });
+    expect(lead(log, "old", slice, blank).halt).toContain("the log has that command as a success");
+    expect(lead(log, "new", slice, blank)).toMatchObject({ halt: null, state: "mended;last;" });
   });
 
   it("decides all that follows a failure which the old leader never got past", () => {
