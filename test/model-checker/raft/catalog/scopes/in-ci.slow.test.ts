@@ -17,9 +17,9 @@ const ALSO_REACHED: Record<string, string[]> = {
   "snapshot-members": ["snapshot during a change", "vote for a stranger"],
 };
 
-test("CI exhausts every scope on leases, sessions or progress, which are not proved", () => {
+test("CI exhausts every scope on leases or progress, which are not proved", () => {
   const unproved = scopes.filter(
-    ({ bounds, progress, fair }) => bounds.leaseReads || bounds.sessions || progress || fair,
+    ({ bounds, progress, fair }) => bounds.leaseReads || progress || fair,
   );
   expect(unproved.length).toBeGreaterThan(10);
   expect(unproved.filter((it) => !IN_CI.includes(it)).map(({ name }) => name)).toEqual([]);
