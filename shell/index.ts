@@ -51,6 +51,8 @@ export { defaultTiming, type Timing } from "./interfaces/timers.ts";
 export { fileJournal } from "./journal/journal.ts";
 export type { JournalOptions } from "./journal/writer.ts";
 export { makeServer, type ServerOptions, type WithStoredMachine } from "./runtime/make-server.ts";
+export { exportSqlite } from "./sqlite-machine/sqlite-export.ts";
+export { importSqlite } from "./sqlite-machine/sqlite-import.ts";
 export { type SqliteMachineOptions, sqliteMachine } from "./sqlite-machine/sqlite-machine.ts";
 export * from "./storage/index.ts";
 export type { SnapshotFile, SnapshotHeader } from "./storage/snapshot-file.ts";

@@ -27,7 +27,17 @@ export interface StoredBytesMachine<R, V = null>
 /** The members that take no command. */
 const PASSED_ON = [
   ...["snapshot", "snapshotParts", "restore", "afterRestore", "isImmutable"],
-  ...["open", "capture", "install", "sync", "view", "close", "storesOnlySuccesses"],
+  ...[
+    "open",
+    "capture",
+    "install",
+    "checkImage",
+    "installFolder",
+    "sync",
+    "view",
+    "close",
+    "storesOnlySuccesses",
+  ],
   "rangeDigests",
 ];
 const NOT_BYTES = "the command is not base64, so it is not one of a machine of bytes";

@@ -37,6 +37,13 @@ export interface StoredMachine<R, V = null> {
    */
   install(bytes: AsyncIterable<Uint8Array>): Promise<void>;
   /**
+   * Rejects if an image is damaged. With it, `capture` must reject instead of giving such a one.
+   * So it is called only for the image of a peer that lacks it, before that replaces the log.
+   */
+  checkImage?(bytes: AsyncIterable<Uint8Array>): Promise<void>;
+  /** Where `install` writes its copy. The server takes no image that would not fit there. */
+  installFolder?(): string;
+  /**
    * Makes durable all that was applied before the call. With it, the log is compacted without an
    * image, and one is captured only for a server that needs it.
    */

@@ -89,6 +89,7 @@ export class Applier<S, R> {
       {
         policy: options.snapshots,
         canSkipImage: disk?.canSkipImage ?? false,
+        mayServe: (peer) => disk?.images.mayServe(peer) ?? true,
         save: (snapshot, isForPeer) => this.#save(snapshot, isForPeer),
       },
       host,
@@ -256,7 +257,7 @@ export class Applier<S, R> {
     const parts = function* (): Generator<string> {
       yield* snapshotParts(machine, state);
     };
-    if (disk) disk.save(snapshot, this.replica.reached, isForPeer || !disk.canSkipImage);
+    if (disk) disk.save(snapshot, this.replica.reached, isForPeer);
     else this.#host.saveSnapshot(snapshot, this.pin(parts()), preambleOf(ledger));
     this.#host.count("snapshots_taken");
   }

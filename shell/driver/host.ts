@@ -107,15 +107,27 @@ export interface KernelCode {
   readonly recover: typeof recover;
 }
 
+/** What keeps a server from giving or taking images. */
+export interface ImageHealth {
+  readonly alarms: readonly string[];
+  /** Its machine gives none, so a peer that needs one needs another leader. */
+  readonly isBroken: boolean;
+  /** If not, `peer` gets no image for now, and the log need not wait for it. */
+  mayServe(peer: ServerId): boolean;
+  /** Renews `alarms`. Returns whether the room of the stored image is needed. */
+  look(): boolean;
+}
+
 /** The I/O of a machine that keeps its state on disk. */
 export interface MachineDisk<S> {
   /** The log may be compacted behind a snapshot without an image. */
   readonly canSkipImage: boolean;
   /** As `StoredMachine.storesOnlySuccesses`. */
   readonly storesOnlySuccesses: boolean;
+  readonly images: ImageHealth;
   readonly view: () => S;
   /** In the place of `Host.saveSnapshot`. The machine is `at` that snapshot, or ahead of it. */
-  readonly save: (snapshot: Snapshot, at: Restored<S>, hasImage: boolean) => void;
+  readonly save: (snapshot: Snapshot, at: Restored<S>, isForPeer: boolean) => void;
   readonly install: (snapshot: Snapshot) => void;
 }
 

@@ -1,5 +1,5 @@
-/** Lets the replica compare and report, and acts if it has diverged. */
-import type { Event } from "../../kernel/index.ts";
+/** Lets the replica compare and report, and acts if it has diverged or can give no image. */
+import { baseIndex, configurationOf, type Event } from "../../kernel/index.ts";
 import { Stopped } from "../interfaces/server.ts";
 import type { Judge } from "./judge.ts";
 import { successorOf } from "./leadership-transfer.ts";
@@ -7,15 +7,21 @@ import type { ParticipantHost } from "./participant.ts";
 import { fullStatus, type StatusSources } from "./status.ts";
 
 export interface ReplicaWatchHost<S, R> extends ParticipantHost<S, R>, StatusSources<S, R> {
+  readonly hears: (peer: string) => boolean;
   readonly judge: Judge<S, R>;
   readonly step: (event: Event) => unknown;
 }
+
+/** In election timeouts. */
+const LONGEST_PAUSE = 256;
 
 export class ReplicaWatch<S, R> {
   readonly #host: ReplicaWatchHost<S, R>;
   #isAnnounced = false;
   /** When a leader that has diverged may next try a leadership transfer. */
   #nextTransferAt = 0;
+  #transfersForImages = 0;
+  #isMakingRoom = false;
 
   constructor(host: ReplicaWatchHost<S, R>) {
     this.#host = host;
@@ -31,6 +37,34 @@ export class ReplicaWatch<S, R> {
     if (this.#isAnnounced !== (why !== null)) this.#announce(why);
     if (why !== null) this.#handOver();
     else if (monitor.takeSealing()) applier.snapshots.request(() => {});
+    const images = this.#host.options.disk?.images;
+    if (images?.look()) this.#makeRoom();
+    if (images?.isBroken) this.#handOverForImage();
+  }
+
+  /** A snapshot without an image replaces the one that has it. */
+  #makeRoom(): void {
+    if (this.#isMakingRoom) return;
+    this.#isMakingRoom = true;
+    this.#host.applier.snapshots.request(() => {
+      this.#isMakingRoom = false;
+    });
+  }
+
+  /** The others may give no image either. So it tries them in turn, and ever more rarely. */
+  #handOverForImage(): void {
+    const { state, options, now, step, hears } = this.#host;
+    if (state.role.kind !== "leader" || now < this.#nextTransferAt) return;
+    const peers = state.role.peers.filter(({ id }) => id !== options.config.id && hears(id));
+    const base = baseIndex(state.log);
+    if (!peers.some((it) => it.mode === "snapshot" || it.nextIndex <= base)) return;
+    const { voters } = configurationOf(state);
+    const able = peers.filter((it) => it.matchIndex >= base && voters.includes(it.id));
+    const to = able[this.#transfersForImages % able.length]?.id;
+    if (to === undefined) return;
+    const timeouts = Math.min(2 ** ++this.#transfersForImages, LONGEST_PAUSE);
+    this.#nextTransferAt = now + timeouts * options.timing.electionTimeout;
+    step({ kind: "transfer-leadership", to });
   }
 
   #announce(why: string | null): void {

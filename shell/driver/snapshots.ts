@@ -36,6 +36,8 @@ export interface SnapshotsHost extends Pick<Host, "snapshotFiles"> {
 export interface SnapshotsOptions {
   readonly policy: SnapshotPolicy;
   readonly canSkipImage: boolean;
+  /** As `ImageHealth.mayServe`. */
+  readonly mayServe?: (peer: ServerId) => boolean;
   /** Begins to store the machine's present state. */
   readonly save: (snapshot: Snapshot, isForPeer: boolean) => void;
   /** Replaces the decision, so that tests can run seeded bugs. */
@@ -202,7 +204,9 @@ export class Snapshots {
     if (role.kind !== "leader") return [];
     // A peer is silent while it restores a snapshot. If it dies, the transfer fails.
     const live = role.peers.filter(({ id, mode }) => mode === "snapshot" || this.#host.hears(id));
-    return live.map((peer) => (peer.mode === "replicate" ? peer.matchIndex : peer.nextIndex - 1));
+    const { mayServe = () => true } = this.#options;
+    const served = live.filter(({ id, mode }) => mode === "replicate" || mayServe(id));
+    return served.map((peer) => (peer.mode === "replicate" ? peer.matchIndex : peer.nextIndex - 1));
   }
 
   /** Null if the kernel knows no voters there, as before a joiner's first configuration. */

@@ -32,6 +32,7 @@ export function fullStatus<S, R>(sources: StatusSources<S, R>): Status {
   if (admission?.clusterId !== undefined) status.clusterId = admission.clusterId;
   if (admission?.awaits !== undefined) status.awaits = admission.awaits;
   const alarms = [...(admission?.alarms ?? []), ...applier.monitor.alarms];
+  if (options.disk) alarms.push(...options.disk.images.alarms);
   if (alarms.length > 0) status.alarms = alarms;
   if (ledger.version > 0) status.machineVersion = ledger.version;
   if (participant.is("stopped")) return { ...status, role: "stopped", leaderId: null, peers: [] };

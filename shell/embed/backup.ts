@@ -22,15 +22,16 @@ import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
 import { emptyLedger } from "../replica/ledger.ts";
 import { type Replayed, replay } from "../replica/replay.ts";
 import { preambleOf, restored } from "../replica/snapshot-contents.ts";
-import { StoredReplica } from "../replica/stored-replica.ts";
+import { replicaOf, StoredReplica } from "../replica/stored-replica.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
-import { fail } from "../storage/errors.ts";
+import { Damaged, fail } from "../storage/errors.ts";
 import { readStored } from "../storage/inspect.ts";
+import { NoRoom } from "../storage/room.ts";
 import { wholeOf } from "../storage/snapshot-file.ts";
 import { machineMismatch } from "./machine-mismatch.ts";
 import { checkSimple, type SimpleOptions } from "./options.ts";
 import type { PromiseServer } from "./start-server.ts";
-import { backupStoredDirectory, saveImage } from "./stored-backup.ts";
+import { backupStoredDirectory, isForeign, saveImage } from "./stored-backup.ts";
 
 /** The options of `startServer`. Each function of a backup takes some of them. */
 export type BackupOptions<S, R, I, O extends Json> = SimpleOptions<
@@ -69,6 +70,8 @@ function withMachine<A>(where: string, what: string, work: () => A): A {
 function rethrown(where: string, what: string): (error: unknown) => never {
   return (error) => {
     if (error instanceof StorageError) throw error;
+    if (error instanceof Damaged || error instanceof NoRoom)
+      throw new StorageError({ message: error.message });
     return fail(where, `${what}: ${messageOf(error)}`, ITS_MACHINE);
   };
 }
@@ -121,6 +124,12 @@ export async function backupServer<S, R, I, O extends Json>(
   if (typeof cluster !== "string" || cluster === "")
     throw new TypeError("cluster: expected a text");
   const machine = overText<S, R>(given);
+  if (isForeign(machine, server)) {
+    const what = replicaOf(machine)
+      ? "another server runs this machine"
+      : "no server has opened this object";
+    fail(file, what, "give the very machine that this server runs");
+  }
   // It fixes the state before its first `await`, so that the index is that of the state.
   const begin = async (pin: Pin): Promise<BackupSummary> => {
     const { appliedIndex, term, configuration, machineVersion: version = 0 } = server.status();

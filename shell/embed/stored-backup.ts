@@ -1,6 +1,8 @@
 /** Backups of a server whose machine is on disk. They stream, whatever their size. */
 
 import type { StoredMachine } from "../../state-machine/index.ts";
+import { internals } from "../interfaces/internals.ts";
+import type { Status } from "../interfaces/server.ts";
 import { emptyLedger } from "../replica/ledger.ts";
 import { type Replayed, replayLog } from "../replica/replay.ts";
 import { settingsOf } from "../replica/replica-state.ts";
@@ -12,6 +14,22 @@ import { readIdentityFile } from "../storage/peer-registry.ts";
 
 type Saved = { readonly lastIndex: number; readonly bytes: number };
 type Machine = StoredMachine<unknown, unknown>;
+
+/** Whether `machine` is that of another server than this one. */
+export function isForeign(
+  machine: object,
+  server: { readonly read: object; status(): Status },
+): boolean {
+  const replica = replicaOf(machine);
+  const own = internals.get(server.read);
+  if (own !== undefined) return own.stored !== replica;
+  // A server that a program has wrapped is known only by what it says.
+  const said = server.status();
+  const known = replica?.status?.() ?? said;
+  return (["id", "clusterId", "role", "appliedIndex"] as const).some(
+    (it) => known[it] !== said[it],
+  );
+}
 
 /** Writes the image that `machine` has at this moment, which is that after `snapshot`. */
 export async function saveImage(

@@ -12,6 +12,8 @@ export interface Route extends Pick<Status, "id" | "term" | "leaderId" | "config
 }
 
 export interface Internals {
+  /** The replica of its stored machine, if it has one. */
+  readonly stored?: object | undefined;
   readonly route: Effect.Effect<Route>;
   /** Why the server must not do this now; null if it may. */
   readonly whyNot: (activity: Activity) => string | null;

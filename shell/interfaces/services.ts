@@ -78,6 +78,8 @@ export interface PeerRegistry {
 
 /** Snapshots that need not fit in memory, for machines on disk. */
 export interface SnapshotStreams {
+  /** Where they are stored. With it, an image for or from a peer leaves room for the log. */
+  readonly folder?: string;
   /** As `saveSnapshot`, but it replaces a stored one. It stores nothing if `chunks` throws. */
   readonly save: (
     snapshot: Snapshot,
@@ -208,11 +210,12 @@ export interface Receiver {
   ) => Effect.Effect<void, TransportError>;
   /**
    * Present if the server takes a snapshot while it arrives, whatever its size. `chunks` must throw
-   * instead of ending if they are incomplete or damaged.
+   * instead of ending if they are incomplete or damaged. `bytes` is their length, if it is known.
    */
   readonly receiveSnapshotStream?: (
     message: InstallSnapshotRequest,
     chunks: AsyncIterable<Uint8Array>,
+    bytes?: number,
   ) => Effect.Effect<void, TransportError>;
 }
 

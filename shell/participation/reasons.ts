@@ -253,6 +253,18 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
         advice: "restart the wrong server with the right code, or replace it",
       },
       {
+        fragments: ["too little room for an image"],
+        cause: "it cannot give or take an [image](stored-machines.md#room-and-damage)",
+        waysOut: ["make-room"],
+        advice: "free what is missing. A leader can also transfer to a server with more room",
+      },
+      {
+        fragments: ["the database is damaged"],
+        cause: "an image has failed its check",
+        waysOut: ["replace"],
+        advice: "replace the server that has made it",
+      },
+      {
         fragments: ["may have succeeded before a later leader recorded its failure"],
         cause: "a command that may have succeeded threw on a later leader",
         waysOut: ["check-clients", "replace"],

@@ -58,6 +58,8 @@ export type WayOut =
   | "upgrade"
   /** Then start the server again. */
   | "mend-disk"
+  /** The server goes on by itself then. */
+  | "make-room"
   | "check-clients"
   | "stop-and-delete";
 

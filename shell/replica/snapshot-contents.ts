@@ -24,6 +24,8 @@ export interface ImageInfo {
   readonly lastCommand: LogIndex;
   /** If not, nothing follows: the machine has made that state durable itself. */
   readonly hasBytes: boolean;
+  /** Its machine has `checkImage`, and so has found no damage. */
+  readonly isChecked?: true | undefined;
   /** A random name of the image. */
   readonly id: string;
   /** The image and the ledger are those after this committed entry, which follows the snapshot. */

@@ -10,6 +10,7 @@ import {
 } from "../../state-machine/index.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import { versionOf } from "../../state-machine/version.ts";
+import type { Status } from "../interfaces/server.ts";
 import { applyEntry, haltText, type Restored } from "./apply-entry.ts";
 import { emptyLedger, type Ledger, verdictOf } from "./ledger.ts";
 import { assertVersion, type ImageInfo, preambleOf, splitPreamble } from "./snapshot-contents.ts";
@@ -41,8 +42,11 @@ export class StoredReplica<V, R> {
   #isInstalling = false;
   /** The machine for a `Replica`. Its state is the view. */
   readonly machine: StateMachine<V, R>;
+  /** That of the server that runs it. */
+  readonly status: (() => Status) | undefined;
 
-  constructor(own: StoredMachine<R, V>) {
+  constructor(own: StoredMachine<R, V>, status?: () => Status) {
+    this.status = status;
     this.#own = own;
     const inMemory = (): never => {
       throw new SnapshotError("a stored machine has no snapshot in memory");
@@ -158,6 +162,7 @@ export class StoredReplica<V, R> {
       hasBytes: true,
       id: randomUUID(),
       ahead,
+      isChecked: this.#own.checkImage && true,
     });
     const iterator = this.#own.capture()[Symbol.asyncIterator]();
     // The body of a generator runs only when it is asked.

@@ -193,7 +193,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }), log };
   yield* Scope.provide(startTransport(transport, options, timing, members), runtime.scope);
   startFibers(runtime, clock, timing, admission);
-  const server = serverOf(options.id, driver, timing, inbox, runtime.failed, subscriptions);
+  const server = serverOf(options.id, driver, timing, runtime, subscriptions, stored?.replica);
   if (options.forwardProposals !== true) return server;
   const fits = (command: string): boolean => oversizeReason(command, transport) === null;
   return yield* forwardingProposals(server, fits, 2 * timing.electionTimeout);

@@ -61,10 +61,11 @@ export function receiverOf<S, R>(
     Effect.fnUntraced(function* (
       message: InstallSnapshotRequest,
       chunks: AsyncIterable<Uint8Array>,
+      bytes = 0,
     ) {
       yield* admitted(message);
       const saved = stored
-        .receive(message.snapshot, chunks)
+        .receive(message.snapshot, chunks, bytes)
         .pipe(Effect.mapError((error) => unrestorable(message, error.message)));
       yield* handOver(driver, inbox, { message, restored: null, saved });
     });
@@ -77,7 +78,8 @@ export function receiverOf<S, R>(
     },
     ...(receiveStream && { receiveSnapshotStream: receiveStream }),
     receiveSnapshot: Effect.fnUntraced(function* (message, data) {
-      if (receiveStream) return yield* receiveStream(message, sourceOfBytes(data).read(0));
+      if (receiveStream)
+        return yield* receiveStream(message, sourceOfBytes(data).read(0), data.length);
       yield* admitted(message);
       const state = yield* Effect.try({
         try: () => restored(machine, message.snapshot, data),

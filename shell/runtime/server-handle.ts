@@ -3,24 +3,24 @@ import * as Effect from "effect/Effect";
 import * as Queue from "effect/Queue";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Driver } from "../driver/driver.ts";
-import type { Input } from "../driver/host.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
 import { copyOf } from "../interfaces/copies.ts";
 import { internals } from "../interfaces/internals.ts";
-import type { RequestError, Server, Stopped } from "../interfaces/server.ts";
+import type { RequestError, Server } from "../interfaces/server.ts";
 import { proposeBy } from "../interfaces/submit.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import { changeMembers } from "./change-members.ts";
+import type { Runtime } from "./runtime.ts";
 
 /** The server whose driver takes its inputs from `inbox`. */
 export function serverOf<S, R>(
   id: ServerId,
   driver: Driver<S, R>,
   { electionTimeout }: Timing,
-  inbox: Queue.Queue<Input<S, R>>,
-  failed: Deferred.Deferred<Stopped>,
+  { inbox, failed }: Pick<Runtime<S, R>, "inbox" | "failed">,
   subscriptions: Subscriptions<S, R>,
+  stored: object | undefined,
 ): Server<S, R> {
   const enqueue = (request: ServerRequest<S, R>): void => {
     if (driver.hasStopped) driver.refuseAll([{ kind: "request", request }]);
@@ -32,6 +32,7 @@ export function serverOf<S, R>(
     Effect.callback<A, RequestError>((resume) => enqueue(make(resume)));
   const read = ask<S>((answer) => ({ kind: "read", answer }));
   internals.set(read, {
+    stored,
     route: Effect.sync(() => driver.route),
     whyNot: (activity) => driver.permissions.whyNot(activity),
     whileRead: (use) =>

@@ -23,11 +23,12 @@ import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
 import { collected, sourceOfBytes, untilAborted } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../replica/apply-entry.ts";
 import type { Ledger } from "../replica/ledger.ts";
+import type { ImageInfo } from "../replica/snapshot-contents.ts";
 import { StoredReplica } from "../replica/stored-replica.ts";
+import { assertRoomInEach, NoRoom, TOO_LITTLE_ROOM } from "../storage/room.ts";
+import { ImageWatch } from "./image-watch.ts";
 import { type Runtime, withAdvice } from "./runtime.ts";
-
-/** After a capture has failed, no peer gets another for so many milliseconds. */
-const REST_MS = 5_000;
+import { type SavedImage, saveImage } from "./save-image.ts";
 
 /** `work` calls the machine, so any error may come. */
 function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
@@ -55,14 +56,20 @@ export class StoredHost<V, R> {
   readonly #runtime: Runtime<V, R>;
   /** Ends when the machine makes no snapshot. */
   #saving: Promise<void> = Promise.resolve();
-  #restsUntil = 0;
+  /** The latest snapshot without an image. */
+  #lastMark = 0;
+  readonly #canSkipImage: boolean;
+  readonly #images: ImageWatch;
 
   constructor(own: StoredMachine<R, V>, storage: typeof Storage.Service, runtime: Runtime<V, R>) {
-    this.replica = new StoredReplica(own);
+    this.replica = new StoredReplica(own, () => runtime.driver().status);
     this.#own = own;
     this.#storage = storage;
     this.#streams = streamsOf(storage);
     this.#runtime = runtime;
+    // Only a storage that streams can replace a snapshot without an image.
+    this.#canSkipImage = own.sync !== undefined && storage.snapshotStreams !== undefined;
+    this.#images = new ImageWatch(this.#canSkipImage ? this.#streams.folder : undefined);
   }
 
   /** Opens the machine until the scope closes. `data` stands for the bytes of the snapshot. */
@@ -79,6 +86,7 @@ export class StoredHost<V, R> {
     const resumed = Effect.flatMap(source, (it) =>
       attempt(async (signal) => {
         const base = it && (await this.replica.opened(untilAborted(it.read(0), signal)));
+        if (it && base?.image.hasBytes) this.#images.stored(it.bytes);
         return {
           at: await this.replica.resume(owner, durable, base),
           data: base?.preamble ?? null,
@@ -94,13 +102,11 @@ export class StoredHost<V, R> {
   }
 
   get disk(): MachineDisk<V> {
-    // Only a storage that streams can replace a snapshot without an image.
-    const canSkipImage =
-      this.#own.sync !== undefined && this.#storage.snapshotStreams !== undefined;
     return {
-      canSkipImage,
+      canSkipImage: this.#canSkipImage,
+      images: this.#images,
       view: () => this.replica.view,
-      save: (snapshot, at, hasImage) => this.#save(copyOf(snapshot), at, hasImage),
+      save: (snapshot, at, isForPeer) => this.#save(copyOf(snapshot), at, isForPeer),
       install: (snapshot) => this.#runtime.fork(this.#install(copyOf(snapshot))),
       storesOnlySuccesses: this.#own.storesOnlySuccesses === true,
     };
@@ -110,20 +116,55 @@ export class StoredHost<V, R> {
   receive(
     snapshot: Snapshot,
     chunks: AsyncIterable<Uint8Array>,
+    expected: number,
   ): Effect.Effect<number, StorageError> {
     const opened = attempt((signal) => this.replica.opened(untilAborted(chunks, signal)));
     return Effect.flatMap(opened, ({ image, preamble, rest }) => {
       if (!image.hasBytes) return Effect.fail(new StorageError({ message: "it has no image" }));
       let bytes = preamble.length;
+      const assertRoom = (): void => this.#assertRoom(Math.max(expected, bytes), bytes);
       const whole = async function* (): AsyncGenerator<Uint8Array> {
         yield preamble;
         for await (const chunk of rest) {
+          assertRoom();
           bytes += chunk.length;
           yield chunk;
         }
       };
-      return Effect.map(this.#streams.save(snapshot, whole()), () => bytes);
+      return this.#streams.save(snapshot, whole()).pipe(
+        Effect.andThen(this.#isUnchecked(image) ? this.#check(snapshot) : Effect.void),
+        Effect.map(() => {
+          this.#images.stored(bytes);
+          return bytes;
+        }),
+      );
     });
+  }
+
+  /** Once the kernel has accepted an image, a failed install stops the server. */
+  #assertRoom(bytes: number, written: number): void {
+    const { folder } = this.#streams;
+    const folders = [folder, this.#own.installFolder?.()].filter((it) => it !== undefined);
+    try {
+      assertRoomInEach(folders, bytes, folder === undefined ? 0 : written);
+    } catch (error) {
+      if (error instanceof NoRoom) this.#images.cannotReceive(error);
+      throw error;
+    }
+  }
+
+  #isUnchecked(image: ImageInfo): boolean {
+    return this.#own.checkImage !== undefined && image.isChecked !== true;
+  }
+
+  #check(snapshot: Snapshot): Effect.Effect<void, StorageError> {
+    const checked = Effect.flatMap(this.#streams.open(snapshot), (source) =>
+      attempt(async (signal) => {
+        const { rest } = await this.replica.opened(untilAborted(source.read(0), signal));
+        await this.#own.checkImage?.(rest);
+      }),
+    );
+    return Effect.scoped(checked);
   }
 
   /** Fails with null if there is no image yet. Then one is captured, and the kernel tries again. */
@@ -131,23 +172,33 @@ export class StoredHost<V, R> {
     transport: typeof Transport.Service,
     message: InstallSnapshotRequest,
   ): Effect.Effect<void, TransportError | null> {
+    const images = this.#images;
+    if (images.isFull(message.to)) return Effect.fail(null);
+    const beganAt = performance.now();
     const needsImage = (): void => {
-      if (performance.now() < this.#restsUntil) return;
+      if (!images.mayCapture) return;
       this.#runtime.offer({
         kind: "image-needed",
         peer: message.to,
         after: message.snapshot.lastIndex,
       });
     };
+    const isDeleted = (): boolean => this.#lastMark > message.snapshot.lastIndex;
     const sent = Effect.gen({ self: this }, function* () {
       const stored = yield* this.#streams.open(message.snapshot);
       const { image } = yield* attempt(() => this.replica.opened(stored.read(0)));
       if (!image.hasBytes) return yield* Effect.fail(null);
+      if (this.#canSkipImage && this.#isUnchecked(image)) return yield* Effect.fail(null);
       const read = async function* (from: number): AsyncGenerator<Uint8Array> {
         try {
-          yield* stored.read(from);
+          for await (const chunk of stored.read(from)) {
+            // A deleted file keeps its room while it is open.
+            if (isDeleted() && images.isInTheWay(stored.bytes))
+              throw new Error("the log needs the room of the image");
+            yield chunk;
+          }
         } catch (error) {
-          // The file is damaged, and the machine can make another.
+          // The file is damaged or gone, and the machine can make another.
           needsImage();
           throw error;
         }
@@ -157,24 +208,34 @@ export class StoredHost<V, R> {
       yield* transport.sendSnapshot(message, yield* attempt(() => collected(read(0))));
     });
     return Effect.mapError(Effect.scoped(sent), (error) => {
+      if (error?.message.includes(TOO_LITTLE_ROOM)) images.peerIsFull(message.to, beganAt);
       if (error instanceof TransportError) return error;
       needsImage();
       return error && new TransportError({ message: error.message });
     });
   }
 
-  #save(snapshot: Snapshot, at: Restored<V>, hasImage: boolean): void {
+  #save(snapshot: Snapshot, at: Restored<V>, isForPeer: boolean): void {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#saving = promise;
-    const made = { bytes: 0, failure: null as MachineFailed | null };
-    const saved = hasImage
-      ? this.#saveImage(snapshot, at, made)
-      : this.#saveMark(snapshot, at.ledger);
+    const beganAt = performance.now();
+    let made: SavedImage = { bytes: 0 };
+    const saved =
+      isForPeer || !this.#canSkipImage
+        ? Effect.map(this.#saveImage(snapshot, at, isForPeer), (it) => {
+            made = it;
+          })
+        : this.#saveMark(snapshot, at.ledger);
     this.#runtime.whenStored(Effect.ensuring(saved, Effect.sync(resolve)), () => {
-      const { bytes, failure } = made;
-      if (failure === null) return { kind: "snapshot-saved", snapshot, bytes };
-      this.#restsUntil = performance.now() + REST_MS;
-      return { kind: "snapshot-impossible", failure };
+      if ("error" in made) {
+        this.#images.captureFailed(made.error, beganAt);
+        const message = `the state machine gives no snapshot: ${messageOf(made.error)}`;
+        return { kind: "snapshot-impossible", failure: new MachineFailed({ message }) };
+      }
+      this.#images.stored(made.bytes);
+      if (made.bytes > 0) this.#images.provedSound();
+      else this.#lastMark = snapshot.lastIndex;
+      return { kind: "snapshot-saved", snapshot, bytes: made.bytes };
     });
   }
 
@@ -191,33 +252,19 @@ export class StoredHost<V, R> {
   #saveImage(
     snapshot: Snapshot,
     { index, term, ledger, openAfter }: Restored<V>,
-    made: { bytes: number; failure: MachineFailed | null },
-  ): Effect.Effect<void, StorageError> {
-    const failed = (error: unknown): void => {
-      const message = `the state machine gives no snapshot: ${messageOf(error)}`;
-      made.failure = new MachineFailed({ message });
-    };
-    let image: AsyncIterable<Uint8Array>;
+    isForPeer: boolean,
+  ): Effect.Effect<SavedImage, StorageError> {
+    this.#images.captureBegins();
     try {
       const ahead = index > snapshot.lastIndex ? { index, term, openAfter } : undefined;
-      image = this.replica.capture(ledger, ahead);
+      return saveImage(this.replica.capture(ledger, ahead), {
+        save: (chunks) => this.#streams.save(snapshot, chunks),
+        folder: this.#streams.folder,
+        isOptional: isForPeer,
+      });
     } catch (error) {
-      return Effect.sync(() => failed(error));
+      return Effect.succeed({ error });
     }
-    const counted = async function* (): AsyncGenerator<Uint8Array> {
-      try {
-        for await (const chunk of image) {
-          made.bytes += chunk.length;
-          yield chunk;
-        }
-      } catch (error) {
-        failed(error);
-        throw error;
-      }
-    };
-    return Effect.catchCause(this.#streams.save(snapshot, counted()), (cause) =>
-      made.failure === null ? Effect.failCause(cause) : Effect.void,
-    );
   }
 
   #install(snapshot: Snapshot): Effect.Effect<boolean> {
@@ -225,7 +272,9 @@ export class StoredHost<V, R> {
       attempt(async (signal) => {
         await this.#saving;
         const opened = await this.replica.opened(untilAborted(source.read(0), signal));
-        return this.replica.install(snapshot, opened);
+        const at = await this.replica.install(snapshot, opened);
+        this.#images.provedSound();
+        return at;
       }),
     );
     const { offer } = this.#runtime;

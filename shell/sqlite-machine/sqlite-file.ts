@@ -37,6 +37,12 @@ interface Connections {
   readonly statements: Map<string, StatementSync>;
 }
 
+const byReader = new WeakMap<DatabaseSync, SqliteFile>();
+
+export function fileOfReader(reader: DatabaseSync): SqliteFile | undefined {
+  return byReader.get(reader);
+}
+
 export class SqliteFile {
   readonly #given: string;
   /** Without links, once it is open. */
@@ -85,10 +91,16 @@ export class SqliteFile {
       reader.prepare("SELECT applied FROM quorate_machine").get()?.["applied"] === unseen;
     if (!reader.isOpen || (unseen !== null && !sees())) {
       if (reader.isOpen) reader.close();
-      opened.reader = new DatabaseSync(this.#path, { readOnly: true });
+      opened.reader = this.#newReader();
     }
     opened.unseen = null;
     return opened.reader;
+  }
+
+  #newReader(): DatabaseSync {
+    const reader = new DatabaseSync(this.#path, { readOnly: true });
+    byReader.set(reader, this);
+    return reader;
   }
 
   /** A statement of the writer, which is compiled once. */
@@ -259,7 +271,7 @@ export class SqliteFile {
       writer.exec("PRAGMA wal_autocheckpoint = 250");
       writer.exec("PRAGMA journal_size_limit = 16777216; SELECT 1 FROM sqlite_schema");
       const guard = new SqliteGuard(writer);
-      const reader = new DatabaseSync(this.#path, { readOnly: true });
+      const reader = this.#newReader();
       this.#connections = { writer, guard, reader, unseen: null, statements: new Map() };
     } catch (error) {
       writer.close();

@@ -1,54 +1,93 @@
-/** Images of the database of `sqliteMachine`: whole SQLite files. */
-import { createReadStream } from "node:fs";
+/** Images of the database of `sqliteMachine`: whole SQLite files, which are checked. */
 import { open, rm } from "node:fs/promises";
+import { dirname } from "node:path";
 import { backup, DatabaseSync } from "node:sqlite";
-import { CHUNK } from "../interfaces/snapshot-chunks.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { drainFile } from "../storage/drain-file.ts";
+import { Damaged } from "../storage/errors.ts";
 import { Flusher } from "../storage/files.ts";
+import { assertRoom } from "../storage/room.ts";
+import { assertSound, isDamage } from "./sqlite-check.ts";
 import type { SqliteFile } from "./sqlite-file.ts";
 import { positionOf, SET_OWNER } from "./sqlite-tables.ts";
 
-const PAGES_A_STEP = 1024;
+const BYTES_A_STEP = 1 << 22;
+const REPLACE_THIS = "replace this server by one with a new name and empty directories";
+const REPLACE_MAKER = "replace the server that has made it, or use another backup";
 
-/** A read transaction fixes the image. SQLite copies it to a file, off the main thread. */
 export async function* capture(file: SqliteFile): AsyncGenerator<Uint8Array> {
   const copy = file.temporary();
-  const flushed = new Flusher();
-  const source = new DatabaseSync(file.path, { readOnly: true });
   try {
-    const copying = async (): Promise<void> => {
-      try {
-        source.exec("BEGIN; SELECT applied FROM quorate_machine");
-        await using written = await open(copy, "wx", 0o600);
-        const progress = (): void => void flushed.add(written, PAGES_A_STEP * 4096).catch(() => {});
-        await backup(source, copy, { rate: PAGES_A_STEP, progress });
-      } finally {
-        source.close();
-      }
-    };
-    await file.holding(copying());
-    yield* createReadStream(copy, { highWaterMark: CHUNK });
+    await copyChecked(file, copy);
+    yield* drainFile(copy);
   } finally {
-    for (const end of ["", "-wal", "-shm"]) await rm(copy + end, { force: true });
+    await removeDatabase(copy);
   }
+}
+
+/** Makes `copy` of the database as it is at the call. */
+export async function copyChecked(file: SqliteFile, copy: string): Promise<void> {
+  try {
+    await file.holding(copyPages(file.path, copy));
+  } catch (error) {
+    throw isDamage(error) ? new Damaged(file.path, messageOf(error), REPLACE_THIS) : error;
+  }
+  await assertSound(copy, file.path, REPLACE_THIS);
+}
+
+/** A read transaction fixes the image. SQLite copies it off the main thread. */
+async function copyPages(path: string, copy: string): Promise<void> {
+  using source = new DatabaseSync(path, { readOnly: true });
+  source.exec("BEGIN; SELECT applied FROM quorate_machine");
+  const pages = source.prepare("SELECT * FROM pragma_page_size, pragma_page_count").get();
+  const pageBytes = Number(pages?.["page_size"]);
+  const bytes = pageBytes * Number(pages?.["page_count"]);
+  assertRoom(dirname(copy), bytes);
+  await using written = await open(copy, "wx", 0o600);
+  const flushed = new Flusher();
+  await backup(source, copy, {
+    rate: BYTES_A_STEP / pageBytes,
+    progress: ({ remainingPages }) => {
+      assertRoom(dirname(copy), bytes, bytes - remainingPages * pageBytes);
+      flushed.add(written, BYTES_A_STEP).catch(() => {});
+    },
+  });
 }
 
 export async function install(file: SqliteFile, bytes: AsyncIterable<Uint8Array>): Promise<void> {
   const copy = file.temporary();
   try {
-    {
-      await using written = await open(copy, "wx", 0o600);
-      const flushed = new Flusher();
-      for await (const chunk of bytes) {
-        await written.writeFile(chunk);
-        await flushed.add(written, chunk.length);
-      }
-      await written.sync();
-    }
+    await writeChecked(copy, bytes);
     adopt(copy, file.owner);
     await file.replaceBy(copy);
   } finally {
-    for (const end of ["", "-wal", "-shm"]) await rm(copy + end, { force: true });
+    await removeDatabase(copy);
   }
+}
+
+export async function checkImage(
+  file: SqliteFile,
+  bytes: AsyncIterable<Uint8Array>,
+): Promise<void> {
+  const copy = file.temporary();
+  try {
+    await writeChecked(copy, bytes);
+  } finally {
+    await removeDatabase(copy);
+  }
+}
+
+async function writeChecked(copy: string, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  {
+    await using written = await open(copy, "wx", 0o600);
+    const flushed = new Flusher();
+    for await (const chunk of bytes) {
+      await written.writeFile(chunk);
+      await flushed.add(written, chunk.length);
+    }
+    await written.sync();
+  }
+  await assertSound(copy, "the image", REPLACE_MAKER);
 }
 
 /** Checks that the image is a machine's, and makes it this server's. */
@@ -56,4 +95,8 @@ function adopt(copy: string, owner: string): void {
   using image = new DatabaseSync(copy);
   positionOf(image, copy);
   image.prepare(SET_OWNER).run(owner);
+}
+
+export async function removeDatabase(path: string): Promise<void> {
+  for (const end of ["", "-wal", "-shm", "-journal"]) await rm(path + end, { force: true });
 }

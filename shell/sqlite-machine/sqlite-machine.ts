@@ -1,4 +1,5 @@
 /** A replicated SQLite database: a `StoredMachine` around the program's `apply(db, command)`. */
+import { dirname } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import type { LogIndex } from "../../kernel/index.ts";
 import {
@@ -23,7 +24,7 @@ import {
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { DIGEST_SCHEME, digestRange } from "./sqlite-digest.ts";
 import { SqliteFile } from "./sqlite-file.ts";
-import { capture, install } from "./sqlite-image.ts";
+import { capture, checkImage, install } from "./sqlite-image.ts";
 
 export interface SqliteMachineOptions<R, C = string> {
   /** The database. It and its folder are made if they do not exist. Nothing else may write it. */
@@ -159,6 +160,8 @@ function machineOf(
       }),
     capture: () => capture(file),
     install: (bytes) => install(file, bytes),
+    checkImage: (bytes) => checkImage(file, bytes),
+    installFolder: () => dirname(file.path),
     sync: () => file.sync(),
     rangeDigests: { scheme: DIGEST_SCHEME, of: (from) => digestRange(file.path, from) },
     view: () => file.reader,

@@ -14,7 +14,12 @@ export function positionOf(database: OwnConnection, path: string): OpenedMachine
   const has = "SELECT 1 FROM sqlite_schema WHERE name = 'quorate_machine'";
   const row =
     database.prepare(has).get() && database.prepare("SELECT * FROM quorate_machine").get();
-  if (!row) fail(path, "it has data that no log has made", "give the name of a new file");
+  if (!row)
+    fail(
+      path,
+      "it has data that no log has made",
+      "give the name of a new file, and bring this one in by `importSqlite`",
+    );
   if (row["format"] !== FORMAT) {
     fail(path, `its format is ${row["format"]}, not ${FORMAT}`, "use the version that wrote it");
   }

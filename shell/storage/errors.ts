@@ -7,6 +7,13 @@ export function fail(where: string, what: string, advice: string): never {
   throw new StorageError({ message: `${where}: ${what}; ${advice}` });
 }
 
+/** A machine's files, or an image of them, have failed a check. */
+export class Damaged extends Error {
+  constructor(where: string, finding: string, advice: string) {
+    super(`${where}: the database is damaged (${finding}); ${advice}`);
+  }
+}
+
 /** For a server whose durable state cannot be trusted, because it may have lost a vote. */
 export const REPLACE: string =
   "do not start this server from it: remove the server from its cluster, " +

@@ -8,13 +8,13 @@
 
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, readdirSync, rmSync } from "node:fs";
-import { type FileHandle, open, rename, rm } from "node:fs/promises";
+import { open, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { checksumOf, digest } from "../interfaces/checksum.ts";
 import { type SnapshotSource, untilAborted } from "../interfaces/snapshot-source.ts";
 import { fail, storageError } from "./errors.ts";
-import { Flusher, syncDirectoryAsync } from "./files.ts";
+import { Flusher, syncDirectoryAsync, writeAll } from "./files.ts";
 
 export interface SnapshotOwner {
   readonly cluster: string;
@@ -135,18 +135,13 @@ export async function writeSnapshotFile(
   }
 }
 
-async function claim(path: string): Promise<void> {
+/** Makes the empty file `path`, unless the name is taken. */
+export async function claim(path: string): Promise<void> {
   try {
     await (await open(path, "wx", 0o600)).close();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw storageError(path, error);
     fail(path, "the file exists", "give the name of a new file");
-  }
-}
-
-async function writeAll(file: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
-  for (let at = 0; at < bytes.length; ) {
-    at += (await file.write(bytes, at, bytes.length - at, position + at)).bytesWritten;
   }
 }
 

@@ -7,6 +7,7 @@ import { abortable } from "../interfaces/abortable.ts";
 import { withAliases } from "../interfaces/deprecated-members.ts";
 import { Storage, StorageError } from "../interfaces/services.ts";
 import { storageError } from "./errors.ts";
+import { snapshotsFolder } from "./snapshot-file.ts";
 import { type StorageOptions, Store } from "./store.ts";
 
 export type { StorageOptions } from "./store.ts";
@@ -37,6 +38,7 @@ export function openStorage(
         attempt((signal) => store.saveSnapshot(snapshot, chunks, signal)),
       readSnapshot: (snapshot) => attempt(() => store.readSnapshot(snapshot)),
       snapshotStreams: {
+        folder: snapshotsFolder(options.directory),
         save: (snapshot, chunks) =>
           attempt((signal) => store.replaceSnapshot(snapshot, chunks, signal)),
         open: (snapshot) =>

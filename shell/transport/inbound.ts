@@ -246,9 +246,12 @@ export class Inbound {
 const MAX_REASON = 600;
 
 export function refuse(socket: Socket, why: string, more: object = {}): false {
-  const reason = why.slice(0, MAX_REASON);
-  socket.end(frame(FRAME.refusal, encode({ reason, ...more })), () => socket.destroy());
+  socket.end(refusalFrame(why, more), () => socket.destroy());
   return false;
+}
+
+export function refusalFrame(why: string, more: object = {}): Uint8Array {
+  return frame(FRAME.refusal, encode({ reason: why.slice(0, MAX_REASON), ...more }));
 }
 
 /** Passes messages to the receiver. An invalid one is dropped, and the connection stays. */

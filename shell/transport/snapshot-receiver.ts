@@ -12,7 +12,7 @@ import { LogThrottle } from "../interfaces/log.ts";
 import type { Receiver } from "../interfaces/services.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, frame } from "./frames.ts";
-import { type ConnectionHandler, type FrameHandler, refuse } from "./inbound.ts";
+import { type ConnectionHandler, type FrameHandler, refusalFrame, refuse } from "./inbound.ts";
 import type { MessageFilter } from "./message-filter.ts";
 import { type SnapshotHeader, SnapshotHeaderSchema } from "./schema.ts";
 import type { Settings } from "./settings.ts";
@@ -111,7 +111,14 @@ export class SnapshotReceiver {
   ): FrameHandler {
     socket.on("close", () => this.keepForAWhile(peer, partial));
     socket.write(frame(FRAME.snapshotOffset, encode({ offset: partial.received })));
-    partial.refuse = (reason) => refused("snapshot", reason);
+    // The sender closes. With unread chunks, a close here would be a reset that loses the reason.
+    let isRefused = false;
+    partial.refuse = (reason) => {
+      isRefused = true;
+      this.settings.counts.add("refused_snapshot");
+      socket.end(refusalFrame(reason));
+      socket.resume();
+    };
     const onRoom = (): void => void socket.resume();
     const finish = (): boolean => {
       this.partials.delete(peer);
@@ -129,6 +136,10 @@ export class SnapshotReceiver {
         return refused("malformed", `a frame of type ${type} and ${body.length} bytes`);
       }
       if (body.length === 0) return refused("malformed", "an empty chunk");
+      if (isRefused) {
+        partial.received += body.length;
+        return true;
+      }
       if (this.partials.get(peer) !== partial) return refused("snapshot", "another one has begun");
       if (!partial.sink.write(body, partial.received, onRoom)) socket.pause();
       partial.hash.update(body);
@@ -176,7 +187,7 @@ export class SnapshotReceiver {
       partial.refuse(reason);
     };
     const sink = receive
-      ? streamSink((chunks) => receive(header.message, chunks), this.fork, onRefusal)
+      ? streamSink((chunks) => receive(header.message, chunks, header.bytes), this.fork, onRefusal)
       : memorySink(this.receiver, header.bytes);
     if (sink === null) return null;
     const hash = createHash("sha256");

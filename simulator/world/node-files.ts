@@ -70,7 +70,8 @@ const fs = {
   readFileSync: (path: string, encoding?: BufferEncoding) =>
     encoding ? bytesAt(path).toString(encoding) : bytesAt(path),
   writeFileSync: writeFile,
-  createReadStream: (path: string) => [bytesAt(path)],
+  // A simulated disk fills up without warning.
+  statfsSync: () => ({ blocks: 2 ** 30, bavail: 2 ** 30, bsize: 4096 }),
   openSync: (path: string, flags: string) => new Descriptor(path, flags),
   closeSync: (file: Descriptor) => file.close(),
   fstatSync: (file: Descriptor) => statsOf(file.inode),
@@ -96,6 +97,7 @@ function handleOf(Inside: PromiseConstructor, file: Descriptor): object {
         return { bytesWritten: file.write(bytes.subarray(offset, offset + taken), position) };
       }),
     writeFile: (data: Data) => promised(Inside, () => writeFile(file, data)),
+    truncate: (length: number) => promised(Inside, () => file.truncate(length)),
     stat: () => promised(Inside, () => statsOf(file.inode)),
     sync,
     datasync: sync,

@@ -40,6 +40,13 @@ const SHARED_GLOBALS = [
   "structuredClone",
 ];
 
+/** As under Node's permission model, where the shell does without threads. */
+class ForbiddenWorker {
+  constructor() {
+    throw Object.assign(new Error("threads are not simulated"), { code: "ERR_ACCESS_DENIED" });
+  }
+}
+
 let made: Sandbox | undefined;
 
 export function sandbox(): Sandbox {
@@ -56,6 +63,7 @@ function makeSandbox(): Sandbox {
     ...fileModules(inside.Promise),
     ...networkModules(),
     "node:sqlite": sqliteModule(inside.Promise),
+    "node:worker_threads": { Worker: ForbiddenWorker },
     // Only the number of the release is loaded so.
     "node:module": { createRequire: () => () => ({ version: "0.0.0" }) },
   };

@@ -75,6 +75,12 @@ export class Descriptor {
     return bytes.length;
   }
 
+  truncate(length: number): void {
+    const file = this.#file("ftruncate");
+    access("write", "ftruncate", this.#path);
+    file.bytes = Buffer.from(file.bytes.subarray(0, length));
+  }
+
   /** Returns the completion of the fsync, which may throw. */
   beginSync(): () => void {
     const { events, drive } = this.#process.around;

@@ -47,6 +47,8 @@ const wait = (ms: number): Promise<void> => new Promise((done) => setTimeout(don
 
 /** The cluster. */
 export class Cluster {
+  /** The servers whose stored machine was harmed, so that an alarm about them is right. */
+  readonly damagedMachines = new Set<string>();
   readonly directory: string;
   readonly network: Namespaces = new Namespaces(HOSTS);
   readonly client: PromiseClient;
@@ -245,12 +247,26 @@ export class Cluster {
     });
   }
 
-  /** While all have run one machine, no replica has a reason to stop. @throws Violation */
+  /** While all have run one machine, no replica differs or must stop. @throws Violation */
   #assertNoneHasDiverged(): void {
     if (this.runs.some(({ release }) => release > 0)) return;
+    this.#assertNoFalseAlarm();
     const stopped = this.servers.find((it) => it.hasOwnData && it.disk.isSound && it.complaint);
     if (stopped === undefined) return;
     throw new Violation(`${stopped.id} stops, although release 0 should do: ${stopped.complaint}`);
+  }
+
+  #assertNoFalseAlarm(): void {
+    for (const { id, hasOwnData, process } of this.servers) {
+      if (!hasOwnData || this.damagedMachines.has(id)) continue;
+      const alarms = process?.said.filter((it) =>
+        /differs from that of|database is damaged/.test(it),
+      );
+      const alarm = alarms?.find(
+        (it) => !it.split(/[\s,:]+/).some((word) => this.damagedMachines.has(word)),
+      );
+      if (alarm !== undefined) throw new Violation(`${id} raises a false alarm: ${alarm}`);
+    }
   }
 
   /** A server stores a snapshot, and deletes what its log has before that. */
@@ -407,6 +423,7 @@ export class Cluster {
 
   /** Ends all. @throws Broken where a server does not end well. */
   async stop(): Promise<void> {
+    this.#assertNoneHasDiverged();
     for (const { id, process: it } of this.servers) {
       const ending = it === null ? null : await this.soon(`${id} stops`, it.end("SIGTERM"));
       if (ending?.code !== 0) throw new Violation(`${id} ended with ${JSON.stringify(ending)}`);

@@ -94,10 +94,13 @@ export const directoryFaults: readonly Fault[] = [
       const server = await random.server(cluster);
       await server.process?.end(random.oneOf(["SIGKILL", "SIGTERM"]));
       const done = damage(server.disk.data, random);
+      // SQLite has no checksums, so such damage may show only later.
+      const isMachine = done.startsWith("machine/");
+      if (isMachine) cluster.damagedMachines.add(server.id);
       sync(server.disk.data);
       const outcome = await cluster.startOutcome(server, true);
       const heal = async (): Promise<void> => {
-        if (outcome.kind === "refused") await cluster.replace(server);
+        if (outcome.kind === "refused" || isMachine) await cluster.replace(server);
       };
       const end = outcome.kind === "well" ? "changes nothing" : `refused: ${outcome.why}`;
       return { what: `${server.id}: ${done}: ${end}`, heal };

@@ -29,7 +29,7 @@ export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
   ],
 };
 
-/** Puts the service on the machine of `stored-machine.ts`, which takes no digests. */
+/** Puts the service on the machine of `stored-machine.ts`, which has its own digests. */
 const ON_DISK: Edit = [
   "service/service.ts",
   "    stateMachine,\n    digest: (state) => snapshotParts(stateMachine, state),",
