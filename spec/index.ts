@@ -12,6 +12,7 @@ import { peerInvariants } from "./peer-invariants.ts";
 import type { Always } from "./property.ts";
 import { readsAreLinearizable } from "./reads.ts";
 import { readsInvariants } from "./reads-invariants.ts";
+import { requestsKeepTheContract } from "./request-invariants.ts";
 import {
   electionSafety,
   leaderAppendOnly,
@@ -79,4 +80,6 @@ export const always: readonly Always[] = [
   ...membershipInvariants,
   ...hostInvariants,
   ...peerInvariants,
+  // Last, because the others explain a violation with its values.
+  requestsKeepTheContract,
 ];

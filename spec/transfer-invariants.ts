@@ -3,7 +3,6 @@
  * `tla/Raft.tla`.
  */
 import { baseIndex, type LeaderRole, lastIndex, type State } from "../kernel/index.ts";
-import { samePrefix } from "./logs.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
 import { changesRole, isIgnored, received, sends } from "./steps.ts";
 import { SERVER } from "./violation-message.ts";
@@ -148,24 +147,5 @@ export const transferInvariants: readonly Always[] = [
       const what = isTaken ? "does what it rejects" : "ignores what it is asked for";
       return isTaken !== isRejected || fail`${SERVER} ${what} (${event.kind})`;
     },
-  ),
-  invariant(
-    "step",
-    "What Is Rejected Is Not Taken",
-    "A server rejects a proposal or a change of members in the step that asks for it, or never. " +
-      "The log then stays as it was, so a rejected request never happens later.",
-    (fail, { before, event, after, effects }) =>
-      effects.every((effect) => {
-        if (effect.kind !== "reject") return true;
-        if (!effect.request.startsWith("propose")) return true;
-        const isSameLog =
-          lastIndex(before.log) === lastIndex(after.log) &&
-          samePrefix(before.log, after.log, lastIndex(before.log));
-        const but = isSameLog ? "in a later step" : "and changes its log";
-        return (
-          (event.kind === effect.request && isSameLog) ||
-          fail`${SERVER} rejects a request (${effect.request}) ${but}`
-        );
-      }),
   ),
 ];

@@ -15,7 +15,7 @@ import {
   propose,
   server,
 } from "../kernel/build.ts";
-import { bareStep, reasonsOf, receiptOf, sending, stepOf, tampered } from "./build.ts";
+import { reasonsOf, receiptOf, sending, stepOf, tampered } from "./build.ts";
 
 const transfer: Event = { kind: "transfer-leadership", to: "n2" };
 const campaign: Event = { kind: "campaign" };
@@ -75,8 +75,6 @@ const bad: readonly (readonly [string, KernelStep])[] = [
   ["Every Request Is Taken Or Rejected", tampered(stepOf(follower, campaign), {}, [])],
   ["Every Request Is Taken Or Rejected", tampered(stepOf(told, transfer), {}, [])],
   ["Every Request Is Taken Or Rejected", tampered(stepOf(follower, change), {}, [])],
-  ["What Is Rejected Is Not Taken", tampered(proposed, {}, [rejection])],
-  ["What Is Rejected Is Not Taken", { ...bareStep(leader, {}), effects: [rejection] }],
 ];
 
 function brokenBy(step: KernelStep): readonly string[] {
@@ -118,9 +116,6 @@ describe("the invariants of transfers and refusals", () => {
         n1 ignores what it is asked for (campaign).
         n1 ignores what it is asked for (transfer-leadership).
         n1 ignores what it is asked for (propose-configuration).
-      What Is Rejected Is Not Taken
-        n1 rejects a request (propose) and changes its log.
-        n1 rejects a request (propose) in a later step.
       "
     `);
   });

@@ -53,7 +53,7 @@ export const TITLES: ReadonlyMap<string, string> = new Map([
   ["A Transfer Ends In Time", "A Leadership Transfer Times Out"],
   ["A Leader's Wish Is Obeyed", "TimeoutNow Starts An Election"],
   ["Every Request Is Taken Or Rejected", "Every Request Is Accepted Or Rejected"],
-  ["What Is Rejected Is Not Taken", "A Rejected Request Has No Effect"],
+  ["What Is Rejected Is Not Taken", "Requests Keep The Contract"],
   ["A Removed Leader Hands Over", "A Removed Leader Transfers Leadership"],
   ["A Majority Of Each Half Elects", "An Election Needs A Joint Quorum"],
   ["Enough Votes Win", "A Quorum Of Votes Wins"],
