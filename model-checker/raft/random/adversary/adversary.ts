@@ -9,6 +9,12 @@ import { realKernel } from "../../model/kernel.ts";
 import { type Action, enabledActions } from "../../model/world.ts";
 import { checkLiveness } from "./liveness.ts";
 import { act, type Simulation, startSimulation } from "./simulate.ts";
+import {
+  knownPlaces,
+  snapshotOfInherited,
+  snapshotOfKnown,
+  snapshotOverStale,
+} from "./snapshot-tactics.ts";
 import { stabilize } from "./stabilize.ts";
 import {
   alternateLeaders,
@@ -89,6 +95,9 @@ export const tacticNames = [
   "diverge-and-repair",
   "request-during-transfer",
   "interrupt-election",
+  "snapshot-of-known",
+  "snapshot-of-inherited",
+  "snapshot-over-stale",
 ] as const;
 export type TacticName = (typeof tacticNames)[number];
 
@@ -230,6 +239,22 @@ function otherTacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
     case "interrupt-election":
       if (!bounds.preVote) return [];
       return pairs(run).map(([leader, other]) => interruptElection(leader, other));
+    case "snapshot-of-known":
+      return pairs(run).flatMap(([leader, other]) =>
+        knownPlaces.flatMap((place) =>
+          [false, true].map((isRepeated) => snapshotOfKnown(leader, other, place, isRepeated)),
+        ),
+      );
+    case "snapshot-of-inherited":
+      return pairs(run).flatMap(([leader, other]) =>
+        names
+          .filter((id) => id !== leader && id !== other)
+          .map((heir) => snapshotOfInherited(leader, other, heir)),
+      );
+    case "snapshot-over-stale":
+      return pairs(run).flatMap(([leader, heir]) =>
+        [0, 0, 1, 2].map((commands) => snapshotOverStale(leader, heir, commands)),
+      );
     default:
       return single(run, (action) => action.kind === kind);
   }

@@ -21,23 +21,23 @@ import { stabilize, stabilizeWithDuplicates } from "./stabilize.ts";
 export type Tactic = (run: Simulation) => void;
 
 /** A limit of actions that lets most exchanges finish. */
-const LONG = 60;
+export const LONG = 60;
 
 function isVoting({ kind }: Message): boolean {
   return kind.includes("vote");
 }
 
 /** TimeoutNow is left for `deliverTimeoutNow`: the later it arrives, the more it tests. */
-function isReplicating(message: Message): boolean {
+export function isReplicating(message: Message): boolean {
   return !isVoting(message) && message.kind !== "timeout-now-request";
 }
 
-function stateOf(run: Simulation, id: ServerId): State | null {
+export function stateOf(run: Simulation, id: ServerId): State | null {
   const process = run.world.processes.find((it) => it.id === id);
   return process?.kind === "up" ? process.state : null;
 }
 
-function allBut(run: Simulation, server: ServerId | undefined): readonly ServerId[] {
+export function allBut(run: Simulation, server: ServerId | undefined): readonly ServerId[] {
   return serverNames(run.world.bounds).filter((id) => id !== server);
 }
 

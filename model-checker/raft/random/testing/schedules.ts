@@ -63,6 +63,9 @@ const WEIGHTS: Readonly<Record<TacticName, number>> = {
   "diverge-and-repair": 3,
   "request-during-transfer": 2,
   "interrupt-election": 3,
+  "snapshot-of-known": 8,
+  "snapshot-of-inherited": 2,
+  "snapshot-over-stale": 3,
 };
 
 /** Most membership changes in one run. */
@@ -184,6 +187,19 @@ const FOCUSES: readonly Focus[] = [
       "lose-write",
     ],
     bounds: { snapshots: UNBOUNDED },
+  },
+  // A snapshot meets a log that goes on behind it (§5.1).
+  {
+    tactics: ["elect", "snapshot-of-known", "snapshot-of-inherited", "snapshot-over-stale"],
+    bounds: {
+      snapshots: UNBOUNDED,
+      disconnections: UNBOUNDED,
+      transfers: UNBOUNDED,
+      uncommitted: UNBOUNDED,
+      chars: UNBOUNDED,
+      window: 4,
+      batch: 4,
+    },
   },
   {
     tactics: ["elect", "read-twice", "depose", "delay-responses", "change"],
