@@ -1,4 +1,5 @@
 import type { Message } from "../../../kernel/index.ts";
+import { requestsKeepTheContract } from "../../../spec/request-invariants.ts";
 import { expectedCollisions } from "../../../tables/visited.ts";
 import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
 import type { Planned } from "../../engine/plan.ts";
@@ -19,7 +20,7 @@ import type { PossibleEvent } from "../model/possible-events.ts";
 import type { PropertySelection } from "../model/property-selection.ts";
 import { type Action, perform, serverActionOf } from "../model/world.ts";
 import type { Start } from "../trace/prefix.ts";
-import { replay } from "../trace/replay.ts";
+import { firstViolation, replay } from "../trace/replay.ts";
 import { formatAction } from "../trace/schedule.ts";
 import type { Counterexample } from "../trace/trace.ts";
 import { optionsOf } from "./check-options.ts";
@@ -186,6 +187,7 @@ function counterexample(
   properties: PropertySelection,
 ): Counterexample | null {
   let { world } = start;
+  let violated = violatedProperty(property);
   const schedule = [...start.schedule];
   for (const { action } of path) {
     const inWorld = actionOf(action);
@@ -193,10 +195,12 @@ function counterexample(
     if ("refused" in outcome) return null;
     schedule.push(formatAction(world, inWorld));
     world = outcome.world;
+    // The engine judges a step before its state, whose properties explain more than a clause does.
+    if (violated === requestsKeepTheContract.name) violated = firstViolation(outcome) ?? violated;
   }
   return {
     bounds: start.replayBounds,
-    property: violatedProperty(property),
+    property: violated,
     ...(properties === "all" ? {} : { properties }),
     schedule,
   };
