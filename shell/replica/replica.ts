@@ -167,10 +167,13 @@ export class Replica<S, R> {
     const { at, held, recorded, verdicts, lastCommand } = state;
     const isOfTerm = recorded.term === leadership.term;
     const covered = Math.max(verdicts.closedUpTo, isOfTerm ? recorded.upTo : 0);
-    const { after } = this.notice;
+    const hasKept = this.#hasKeptSuccessAfter(covered);
+    const after = hasKept ? state.succeededAfter : this.notice.after;
     if (occasion === "last") {
       return isOfTerm && recorded.isLast ? null : { after, upTo: at.index, isLast: true };
     }
+    // Apart from inherited commands, so that a halt names the code of the earlier term.
+    if (hasKept) return { after, upTo: at.index };
     const last =
       covered > at.index || state.halt !== null || this.#isAmidForeignTerm
         ? undefined
@@ -228,6 +231,12 @@ export class Replica<S, R> {
   /** A machine on disk keeps a held success through a rollback, so that must be recorded. */
   get #canLeaveHeld(): boolean {
     return this.settings.kind !== "stored";
+  }
+
+  /** Whether its disk has kept, through a restart, successes that still wait for a verdict. */
+  #hasKeptSuccessAfter(covered: LogIndex): boolean {
+    const { resumed, judgedAfter, succeededAfter } = this.state;
+    return judgedAfter === resumed?.upTo && Math.max(covered, succeededAfter) < judgedAfter;
   }
 
   /** Null if the entry has no command. */

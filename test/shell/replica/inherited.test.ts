@@ -1,10 +1,10 @@
 /** A leader has crashed with open commands, and its successors run other code. */
 import { describe, expect, it } from "vitest";
 import type { Entry, Payload } from "../../../kernel/index.ts";
-import { beginningOf, type Restored } from "../../../shell/replica/apply-entry.ts";
+import { applyEntry, beginningOf, type Restored } from "../../../shell/replica/apply-entry.ts";
 import { type LedgerRecord, ledgerCommand } from "../../../shell/replica/ledger.ts";
 import { Replica } from "../../../shell/replica/replica.ts";
-import type { Tried } from "../../../shell/replica/replica-state.ts";
+import { resumeStored, type Tried } from "../../../shell/replica/replica-state.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 
 type Code = "old" | "new";
@@ -41,7 +41,7 @@ const logOf = (items: readonly (string | LedgerRecord)[]): Entry[] =>
   items.map((item, at) => ({ index: at + 1, term: 1, payload: payloadOf(item) }));
 
 /** Leads the next term of `log` as far as it can, and tries `slice` entries at a time. */
-function lead(log: Entry[], code: Code, slice: number, disk?: Restored<string>) {
+function lead(log: Entry[], code: Code, slice: number, disk?: Restored<string>, id = "n2") {
   const machine = machineOf(code);
   const settings = {
     kind: disk ? "stored" : "immutable",
@@ -49,6 +49,7 @@ function lead(log: Entry[], code: Code, slice: number, disk?: Restored<string>) 
     mayLackLedger: false,
   } as const;
   const replica = new Replica(machine, settings, disk ?? beginningOf(machine));
+  if (disk) resumeStored(replica.state, id, log);
   const term = log.at(-1)!.term + 1;
   const leadership = { term, isOwn: true, canJudge: true, appliedByPeers: 0 };
   const released: Tried<string, null>[] = [];
@@ -65,7 +66,7 @@ function lead(log: Entry[], code: Code, slice: number, disk?: Restored<string>) 
       if (entry && replica.mayTry(entry, leadership)) replica.try(entry, leadership);
     }
     release();
-    const verdict = replica.dueVerdict(leadership, "paused");
+    const verdict = replica.dueVerdict(leadership, id === "n1" ? "periodic" : "paused");
     if (verdict === null) continue;
     log.push({ index: log.length + 1, term, payload: payloadOf({ kind: "checkpoint", verdict }) });
     replica.appended(verdict, term);
@@ -111,4 +112,15 @@ describe.each([1, 20])("in slices of %i entries, new code", (slice) => {
     expect(state).toBe("mended;last;");
     expect(released.filter(({ step }) => step.mark)).toEqual([]);
   });
+});
+
+it.each([[[]], [["last"]]])("a leader records what its disk held at a crash, before %j", (rest) => {
+  const log = logOf([DEFERRED, "mended", ...rest]);
+  const machine = machineOf("new");
+  const blank = beginningOf(machine);
+  const disk = log.slice(0, 2).reduce((at, entry) => applyEntry(machine, at, entry).at, blank);
+  const { state, halt } = lead(log, "old", 20, disk, "n1");
+  expect(halt).toBeNull();
+  expect(lead(log, "old", 20, blank).halt).toContain("with the code that n1 ran in term 1");
+  expect(lead(log, "new", 20, blank)).toMatchObject({ halt: null, state });
 });

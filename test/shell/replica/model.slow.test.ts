@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { checkProtocol, formatCounterexample } from "../../../model-checker/index.ts";
 import { digests } from "./digest-model.ts";
 import { outcomes } from "./model.ts";
-import { HEALTHY, NOTICED, PAST, SCOPES } from "./scopes.ts";
+import { AGREED, HEALTHY, NOTICED, PAST, SCOPES } from "./scopes.ts";
 
 const DIGESTS = {
   "three voters": { voters: ["a", "b", "c"], learners: [] },
@@ -147,6 +147,14 @@ const bugs: readonly Bug[] = [
     to: "true",
     scope: "a hidden change on disk",
     breaks: NOTICED,
+  },
+  {
+    what: "a leader closes what it held on disk without a verdict",
+    file: "replica.ts",
+    from: "hasKept ? state.succeededAfter :",
+    to: "hasKept ? at.index :",
+    scope: "a rollback on disk",
+    breaks: AGREED,
   },
   {
     what: "followers skip a command that changed the state before it threw",

@@ -126,6 +126,10 @@ const PROPERTIES = {
     it.servers.every(
       (server) => CODES[server.code].throws || !server.state.halt?.includes("threw"),
     ),
+  // A restart reveals what a disk has, although no command is released.
+  "replicas that have applied the log agree, or one says so": ({ servers, log }: World) =>
+    new Set(servers.map(({ state }) => state.at.state.text)).size === 1 ||
+    servers.some((it) => it.state.at.index < log.length || (troubleOf(it) ?? it.state.alarm)),
   "a replica that has a failed command says so": (it: World) =>
     it.servers.every(
       (server) =>

@@ -4,6 +4,7 @@ import type { Scope } from "./model.ts";
 export const PAST = "the past never changes";
 export const HEALTHY = "no server stops or raises an alarm";
 export const NOTICED = "a replica that has a failed command says so";
+export const AGREED = "replicas that have applied the log agree, or one says so";
 const PROGRESS = "a leader that has committed its log has applied it";
 
 const left = { terms: 2, restarts: 1, snapshots: 0, verdicts: 0, commands: "b" };
@@ -77,7 +78,7 @@ export const SCOPES = {
     kind: "stored",
     modes: ["prompt", "deferred"],
     left: { ...left, verdicts: 1 },
-    always: [...twoCodes.always, NOTICED],
+    always: [...twoCodes.always, NOTICED, AGREED],
     witnesses: ["a replica is overruled", "a successor does not overrule"],
   },
   "a hidden change on disk": {
