@@ -20,8 +20,8 @@ export function assertForeignKeys(database: Connection): void {
 /** `DROP TABLE` first deletes all rows, and so runs the `ON DELETE` of other tables. */
 export class DropWatch {
   #dropping: string | null = null;
-  /** A table whose drop has reached another. */
-  #parent: string | null = null;
+  /** The drops that have reached another table. */
+  readonly #reached: { readonly parent: string; readonly child: string }[] = [];
 
   /** Takes all that an authorizer is asked. A drop ends with a change of SQLite's own tables. */
   saw(action: number, about: About): void {
@@ -30,20 +30,36 @@ export class DropWatch {
     const table = changedTable(action, about);
     if (table === "sqlite_master") this.#dropping = null;
     else if (table !== "" && table !== this.#dropping && !table.startsWith("sqlite_")) {
-      this.#parent = this.#dropping;
+      this.#reached.push({ parent: this.#dropping, child: table });
     }
   }
 
   /** Compares the tables that are left `after` a command with what they were `before` it. */
   assertNoLoss(before: () => Connection, after: Connection): void {
-    if (this.#parent === null) return;
-    for (const { child, field } of before().prepare(CHILDREN).all()) {
+    const last = this.#reached.at(-1);
+    if (last === undefined) return;
+    const links = before().prepare(CHILDREN).all();
+    for (const { child, field } of links) {
       const count = (database: Connection): number => references(database, `${child}`, `${field}`);
-      if (count(after) >= count(before())) continue;
-      const what = `drop ${this.#parent}, since ON DELETE changes rows of ${child}`;
-      throw new StrictRefusal(`a command must not ${what}: ${TO_MIGRATE}`);
+      if (count(after) < count(before())) refuseDrop(last.parent, `${child}`);
+    }
+    // A child that the command has made, renamed or linked has nothing to be compared with.
+    for (const { parent, child } of this.#reached) {
+      const isNew = links.every((it) => it["child"] !== child);
+      if (isNew && hasRows(before(), parent)) refuseDrop(parent, child);
     }
   }
+}
+
+function refuseDrop(parent: string, child: string): never {
+  const what = `drop ${parent}, since ON DELETE changes rows of ${child}`;
+  throw new StrictRefusal(`a command must not ${what}: ${TO_MIGRATE}`);
+}
+
+function hasRows(database: Connection, table: string): boolean {
+  if (database.prepare("SELECT 1 FROM pragma_table_xinfo(?)").get(table) === undefined)
+    return false;
+  return database.prepare(`SELECT 1 FROM ${quoted(table)}`).get() !== undefined;
 }
 
 /** How many rows have neither NULL nor the default in `field`; infinite without the table. */

@@ -108,6 +108,18 @@ it.each(["CASCADE", "SET NULL", "SET DEFAULT"])(
   },
 );
 
+const CHILD = "CREATE TABLE c (x REFERENCES users ON DELETE CASCADE); INSERT INTO c VALUES (1)";
+
+it.each([
+  ["makes", `DROP TABLE t; ${CHILD}`],
+  ["renames", "ALTER TABLE t RENAME TO c"],
+])("a rebuild does not empty a child that the same command %s", async (_, first) => {
+  const { apply, failureOf, values } = await opened(shop("CASCADE"));
+  expect(failureOf(`${first}; ${REBUILD}`).message).toContain("changes rows of c");
+  apply(`/* migration */ ${first}; ${REBUILD}`);
+  expect(values("SELECT x FROM c")).toEqual([1]);
+});
+
 it("a drop that loses nothing needs no migration, and an old one still cascades", async () => {
   const { apply, values } = await opened(shop("CASCADE"));
   apply("CREATE TABLE z (x); DROP TABLE z; DELETE FROM t");
