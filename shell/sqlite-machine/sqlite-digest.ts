@@ -6,7 +6,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
 import type { RangeDigest } from "../../state-machine/stored-machine.ts";
-import { type Cell, rowsAfter, textOfCell } from "./sqlite-rows.ts";
+import { type Cell, endOf, rowsAfter, textOfCell } from "./sqlite-rows.ts";
 
 /** A range ends with the row that fills it. A value and a table count as what they cost. */
 const RANGE_BYTES = 1 << 21;
@@ -33,6 +33,8 @@ interface Cursor {
   readonly table: number;
   /** The key of the row before. Empty at the beginning of the table. */
   readonly after: readonly string[];
+  /** Where the table ended when the pass came to it. It may grow faster than it is hashed. */
+  readonly end?: string;
 }
 
 export const DIGEST_SCHEME = "sqlite 1";
@@ -69,10 +71,15 @@ function hashRange(database: DatabaseSync, hash: Hash, from: Cursor): Cursor | n
     if (bytes >= RANGE_BYTES) return { table, after: [] };
     bytes += TABLE_BYTES;
     hash.update(`table ${table}\n`);
-    const after = table === from.table ? from.after : [];
-    for (const { key, cells } of rowsAfter(database, String(names[table]?.["name"]), after)) {
+    const name = String(names[table]?.["name"]);
+    const { after, end }: Cursor = table === from.table ? from : { table, after: [] };
+    for (const { key, cells } of rowsAfter(database, name, after, end)) {
       bytes += hashRow(hash, cells);
-      if (bytes >= RANGE_BYTES) return { table, after: key.map(textOfCell) };
+      if (bytes < RANGE_BYTES) continue;
+      // No range has the rows that only a follower has beyond the leader's end.
+      const ownEnd = endOf(database, name);
+      hash.update(ownEnd);
+      return { table, after: key.map(textOfCell), end: end ?? ownEnd };
     }
   }
   return null;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, describe, expect, it } from "vitest";
 import { digestRange } from "../../../shell/sqlite-machine/sqlite-digest.ts";
-import { rowsAfter, textOfCell } from "../../../shell/sqlite-machine/sqlite-rows.ts";
+import { endOf, rowsAfter, textOfCell } from "../../../shell/sqlite-machine/sqlite-rows.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-digests-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -71,6 +71,28 @@ it("each row of a large database is in one range", () => {
   expect([1, 3, 4, 6, 7, 8].map(differing)).toEqual([[0], [0], [1], [1], [2], [2]]);
 });
 
+it.each(["(a, b)", "(a TEXT PRIMARY KEY, b) WITHOUT ROWID"])(
+  "a pass ends although a table %s outgrows it",
+  (definition) => {
+    const path = join(folder, randomUUID());
+    using database = new DatabaseSync(path);
+    database.exec(`PRAGMA synchronous = OFF; CREATE TABLE t ${definition}`);
+    const growAndHash = (round: number, from: string) => {
+      database.exec(`${counting(4)} INSERT INTO t SELECT ${round} || i, zeroblob(800000) FROM n`);
+      return digestRange(path, from).next;
+    };
+    const second = growAndHash(1, "");
+    expect(second).not.toBe("");
+    expect(growAndHash(2, second)).toBe("");
+  },
+);
+
+it("a row beyond the end of the leader's table shows", () => {
+  const firstRange = (rows: number) =>
+    passOver(`${TABLE} ${counting(rows)} INSERT INTO t SELECT i, zeroblob(800000) FROM n`)[0];
+  expect(firstRange(5)).not.toBe(firstRange(4));
+});
+
 describe.each(["UTF-8", "UTF-16le"])("in %s", (encoding) => {
   it.each([
     "(a, b)",
@@ -84,7 +106,7 @@ describe.each(["UTF-8", "UTF-16le"])("in %s", (encoding) => {
       WITH v (x) AS (VALUES (-9007199254740993), (1.5), (1e999), (''), ('1'), ('a'), ('B'), (x''), (x'ff'))
       INSERT OR IGNORE INTO t SELECT * FROM v, v AS w`);
     const keysAfter = (key: readonly string[]) =>
-      [...rowsAfter(database, "t", key)].map((it) => it.key.map(textOfCell));
+      [...rowsAfter(database, "t", key, endOf(database, "t"))].map((it) => it.key.map(textOfCell));
     const all = keysAfter([]);
     expect(all).toHaveLength(81);
     for (const [at, key] of all.entries())
