@@ -22,6 +22,8 @@ export class Attempt {
   fatal: unknown = null;
   /** Why the authorizer has first denied something. */
   denial: string | null = null;
+  /** Only a judge notes it. */
+  hasChangedSchema = false;
   hasChangedStatistics = false;
   /** One that is left unfinished would hold up the commit, until it is collected as garbage. */
   readonly iterators: Iterator<unknown>[] = [];

@@ -18,7 +18,7 @@ import { fail, withErrorContext } from "../storage/errors.ts";
 import { makeDirectory, syncDirectory, syncDirectoryAsync } from "../storage/files.ts";
 import { Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
-import { assertForeignKeys } from "./sqlite-migration.ts";
+import { assertForeignKeys, assertNoKeyToPosition } from "./sqlite-migration.ts";
 import { keepTemporaryFilesIn, privateFile } from "./sqlite-place.ts";
 import { isWorthShrinking, shrink } from "./sqlite-shrink.ts";
 import { FORMAT, positionOf, SET_OWNER, TABLES } from "./sqlite-tables.ts";
@@ -194,6 +194,7 @@ export class SqliteFile {
       this.#resetCounters();
       const result = work();
       if (this.#attempt.isMigration) assertForeignKeys(this.#writer);
+      if (this.#attempt.hasChangedSchema) assertNoKeyToPosition(this.#writer);
       this.#attempt.drops.assertNoLoss(() => this.reader, this.#writer);
       if (store.run(index).changes !== 1)
         throw new Error("the command has changed quorate_machine");

@@ -136,6 +136,7 @@ export class SqliteGuard {
         attempt.refuse(refusal);
         return constants.SQLITE_DENY;
       }
+      attempt.hasChangedSchema ||= changedTable(action, about) === "sqlite_master";
       if (!this.#isPreparing) attempt.drops.saw(action, about);
     }
     attempt.hasChangedStatistics ||=

@@ -17,6 +17,14 @@ export function assertForeignKeys(database: Connection): void {
   throw new Error(`the migration leaves a row of ${table} whose FOREIGN KEY is not in ${parent}`);
 }
 
+/** With a foreign key to the table that holds the index, every later command would fail. */
+export function assertNoKeyToPosition(database: Connection): void {
+  const keys = `SELECT 1 FROM sqlite_schema AS it, pragma_foreign_key_list(it.name) AS link
+    WHERE it.type = 'table' AND link."table" = 'quorate_machine' COLLATE NOCASE`;
+  if (database.prepare(keys).get() === undefined) return;
+  throw new StrictRefusal("a command must not make a FOREIGN KEY to quorate_machine");
+}
+
 /** `DROP TABLE` first deletes all rows, and so runs the `ON DELETE` of other tables. */
 export class DropWatch {
   #dropping: string | null = null;

@@ -66,6 +66,16 @@ it("the clock and other local facts are refused, but not in an old log", async (
   expect(failureOf("INSERT INTO t VALUES ('now')", "lax").message).toContain("non-deterministic");
 });
 
+it.each([
+  "CREATE TABLE z (k REFERENCES Quorate_Machine)",
+  "ALTER TABLE t ADD k REFERENCES quorate_machine (applied)",
+])("no command makes all later ones fail: %s", async (sql) => {
+  const { apply, failureOf, values } = await opened();
+  expect(isStrictRefusal(failureOf(sql))).toBe(true);
+  apply("INSERT INTO t (x) VALUES (1)");
+  expect(values("SELECT x FROM t")).toEqual([1]);
+});
+
 it("a program's authorizer holds beside the rules, and alone in an old log", async () => {
   const { apply, failureOf, values } = await opened();
   const { SQLITE_DROP_TABLE, SQLITE_DENY, SQLITE_OK } = constants;
