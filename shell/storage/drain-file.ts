@@ -1,6 +1,8 @@
 import { type FileHandle, open } from "node:fs/promises";
-import { CHUNK } from "../interfaces/snapshot-chunks.ts";
 import { Flusher, writeAll } from "./files.ts";
+
+/** As large as the pieces in which an image is sent. Each step waits for a busy event loop. */
+export const CHUNK: number = 1 << 20;
 
 /**
  * Reads a scratch file, which shrinks by each chunk, so that it and its copy take the room of one.
@@ -17,14 +19,11 @@ export async function* drainFile(path: string): AsyncGenerator<Uint8Array> {
   for (let next = 0; next < count; next++) {
     const last = count - 1 - next;
     const chunk = Buffer.allocUnsafeSlow(lengthOf(next));
-    await fill(chunk, file, Math.min(next, last) * CHUNK);
-    if (next < last) {
-      const moved = spare.subarray(0, lengthOf(last));
-      await fill(moved, file, last * CHUNK);
-      await writeAll(file, moved, next * CHUNK);
-      await flushed.add(file, moved.length);
-    }
-    await file.truncate(last * CHUNK);
+    const moved = spare.subarray(0, next < last ? lengthOf(last) : 0);
+    const place = Math.min(next, last) * CHUNK;
+    await Promise.all([fill(chunk, file, place), fill(moved, file, last * CHUNK)]);
+    await Promise.all([writeAll(file, moved, place), file.truncate(last * CHUNK)]);
+    await flushed.add(file, moved.length);
     yield chunk;
   }
 }

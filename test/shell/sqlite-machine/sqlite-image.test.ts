@@ -3,9 +3,8 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
-import { CHUNK } from "../../../shell/interfaces/snapshot-chunks.ts";
 import { collected } from "../../../shell/interfaces/snapshot-source.ts";
-import { drainFile } from "../../../shell/storage/drain-file.ts";
+import { CHUNK, drainFile } from "../../../shell/storage/drain-file.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { opened } from "./opened.ts";
 
