@@ -33,6 +33,7 @@ function* startNew(site: Site, count: number, joins: boolean): Script<readonly C
   const added = Array.from({ length: count }, () => site.add());
   for (const computer of added) {
     computer.joins = joins;
+    if (!joins) site.forgotJoinAt = site.stage.now;
     computer.start();
     site.stage.trace(`${computer.id} is new, and starts ${joins ? "with" : "without"} join`);
   }

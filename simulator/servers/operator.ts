@@ -86,13 +86,16 @@ export class Operator {
   }
 
   #mayWait({ mistake, run }: Computer, message: string): boolean {
-    const { mistakes, stage } = this.#site;
+    const { mistakes, stage, forgotJoinAt } = this.#site;
     const reason = rowOf(message)?.reason;
     if (reason === undefined) return false;
     if (mistake !== null) return stage.now < mistake.noticedAt;
     // A healthy server complains of its peer, or is left without a quorum by it.
     const isAccused = reason === "excluded" && !run?.wasExcluded;
     if (reason !== "alarm" && reason !== "isolated" && !isAccused) return false;
+    // Servers without `join` take each other for founders, until the cluster reaches them.
+    const isOfFounders = message.includes("different bootstrap members");
+    if (isOfFounders && stage.now < forgotJoinAt + AFTERMATH_MS) return true;
     const isOfState = message.includes("its state after entry");
     const recent = [...mistakes].filter(([, at]) => stage.now < at + AFTERMATH_MS);
     return recent.some(([kind]) => (kind === "state") === isOfState);

@@ -11,6 +11,8 @@ export class Site extends Cluster {
   computers: readonly Computer[];
   /** When each kind was last present. Healthy servers may have had to refuse a peer for it. */
   readonly mistakes: Map<Mistake["kind"] | "stray", number> = new Map();
+  /** When a new server was last started without `join`. */
+  forgotJoinAt = Number.NEGATIVE_INFINITY;
   #isBusy = false;
 
   constructor(options: ClusterOptions) {
