@@ -1,5 +1,12 @@
 /** The answer to a change of members (thesis §4.3). It does not wait for the state machine. */
-import { type Effect, type Entry, isJoint, type LogIndex, type Term } from "../kernel/index.ts";
+import {
+  type Effect,
+  type Entry,
+  isJoint,
+  type LogIndex,
+  type Snapshot,
+  type Term,
+} from "../kernel/index.ts";
 import type { Answer, Settled } from "./inputs.ts";
 
 /** A change that the kernel has accepted, and its first entry. */
@@ -12,6 +19,10 @@ export interface Change<T> {
 
 function commits(effects: readonly Effect[], isSought: (entry: Entry) => boolean): boolean {
   return effects.some((effect) => effect.kind === "apply" && effect.entries.some(isSought));
+}
+
+function installs(effects: readonly Effect[], isSought: (it: Snapshot) => boolean): boolean {
+  return effects.some((effect) => effect.kind === "install-snapshot" && isSought(effect.snapshot));
 }
 
 function displaces<T>(entry: Entry, { index, term }: Change<T>): boolean {
@@ -29,10 +40,9 @@ function answerTo<T>(change: Change<T>, due: readonly Effect[]): Answer<T> | nul
   const displaced: Answer<T> = { kind: "displaced", ticket, index, term };
   if (commits(due, (it) => displaces(it, change))) return displaced;
   if (isCommitted && commits(due, (it) => completes(it, change))) return { kind: "done", ticket };
-  const snapshot = due.findLast((it) => it.kind === "install-snapshot")?.snapshot;
-  if (snapshot === undefined) return null;
-  if (index <= snapshot.lastIndex) return { kind: "unknown", ticket, reason: "skipped" };
-  return term < snapshot.lastTerm ? displaced : null;
+  if (installs(due, (it) => index <= it.lastIndex))
+    return { kind: "unknown", ticket, reason: "skipped" };
+  return installs(due, (it) => term < it.lastTerm) ? displaced : null;
 }
 
 export function settleChange<T>(

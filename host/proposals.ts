@@ -27,7 +27,7 @@ export function addProposals<T>(
   const places = added.map(({ ticket }, offset) => ({ index: first + offset, ticket }));
   const latest = proposals.at(-1);
   if (latest?.term !== term) return [...proposals, { term, queue: appendAll(emptyQueue, places) }];
-  return proposals.with(-1, { term, queue: appendAll(latest.queue, places) });
+  return [...proposals.slice(0, -1), { term, queue: appendAll(latest.queue, places) }];
 }
 
 /**

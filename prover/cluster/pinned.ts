@@ -22,7 +22,7 @@ const PINNED: Readonly<Record<string, string>> = {
   "spec/clients/host-lemmas.ts": "34c2c18e19f2316b",
   "spec/clients/host-rules.ts": "f0f02fdd9bb98135",
   "spec/clients/joints.ts": "0753d9a5a5d1e510",
-  "spec/clients/life.ts": "00706ec03849d6de",
+  "spec/clients/life.ts": "e4745d8d720750ad",
   "spec/clients/plain-table.ts": "bfe6b44c48569e37",
   "spec/clients/session-lemmas.ts": "e963b5c494ecaaf2",
   "spec/clients/session-rules.ts": "3eec2a8ceca4e2a7",

@@ -67,9 +67,10 @@ export function ofEffects({ effects, stored, log }: Life, from: number, to: numb
   // With `p + 1` in the place of `q`, the solver would follow the chain for ever.
   const isLink = (p: number, q: number): boolean =>
     q > p + 1 || leadsTo(at(stored, p), at(effects, p), at(stored, q));
-  const hasIndex = (effect: Effect): boolean => effect.kind !== "persist" || effect.replaceFrom > 0;
+  const isBounded = (effect: Effect, before: State): boolean =>
+    effect.kind !== "persist" || (effect.replaceFrom > 0 && hasBounds(before));
   return {
-    writesHaveAnIndex: all(from, to, (p) => hasIndex(at(effects, p))),
+    writesHaveBounds: all(from, to, (p) => isBounded(at(effects, p), at(stored, p))),
     writesFollowEachOther: all(from, to, (p) => all(p + 1, to + 1, (q) => isLink(p, q))),
     machineGetsTheLog: all(from, to, (p) =>
       givesCommitted(committedOf(log, log.length), at(effects, p)),
