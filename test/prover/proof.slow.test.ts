@@ -16,17 +16,12 @@ const UNEXECUTED = {
     'validate-durable.ts: return "snapshot is not a record";',
     'validate-durable.ts: return " is not a record";',
     'validate-message.ts: return "not a record";',
-    'validate-message.ts: return "unknown kind";',
     'validate-message.ts: return "it has an unknown field";',
     "validate-message.ts: return false;",
     'validate-message.ts: return "an entry is not a record";',
     'validate-message.ts: return "a malformed payload";',
   ],
-  "every kind is handled before": [
-    "assert.ts: throw new InvariantError(",
-    "step.ts: return unreachable(event);",
-    "step.ts: return unreachable(message);",
-  ],
+  "any other kind is refused before": ["step.ts: return unreachable(message);"],
 };
 
 function statementAt(place: string): string {
