@@ -82,7 +82,11 @@ describe("startServer", () => {
     await until(() => first.status().role === "leader");
     expect(await first.propose("a")).toBe(1);
     expect(await first.read()).toEqual(["a"]);
-    expect((await first.takeSnapshot()).lastIndex).toBe(first.status().appliedIndex);
+    // The server's own verdict may be applied meanwhile.
+    const { appliedIndex } = first.status();
+    const { lastIndex } = await first.takeSnapshot();
+    expect(lastIndex).toBeGreaterThanOrEqual(appliedIndex);
+    expect(lastIndex).toBeLessThanOrEqual(first.status().appliedIndex);
     expect(first.counters()["snapshots_taken"]).toBe(1);
     expect(await first.propose("b")).toBe(2);
     await first.stop();
