@@ -108,7 +108,9 @@ it.each([
     "countUpTo 1",
   ],
 ])("does not prove %s", async (_, title, file, find, replace, label) => {
-  const { verdict, open } = await decide(title, file, find, replace);
+  // Four times what these cases need. More would only prolong the search for a refutation.
+  const brief = { ...prover, steps: 300_000, sources: edited(file, find, replace) };
+  const { verdict, open } = await caseNamed(title).decide(brief);
   expect(verdict).toBe("unknown");
   expect(open.join()).toContain(label);
 });

@@ -99,7 +99,7 @@ it("writes the same conditions for a case, whatever ran before it", async () => 
 it("refuses bad input", async () => {
   const vector = edited("vector.ts", "const BITS = 5", "const BITS = 4");
   for (const [args, message] of [
-    [["--case", "nothing"], 'no title has "nothing"'],
+    [["--case", "nonsense"], 'no title has "nonsense"'],
     [["--kernel", tmpdir()], "has no index.ts"],
     [["--kernel", vector], "kernel/vector.ts is not that of this package"],
   ] as const) {
