@@ -28,7 +28,7 @@ const ROOT = join(SITE, "../..");
 const PAGES = join(SITE, "pages");
 const TEXTS = [
   ...["*.md", "docs/*.md", "*/README.md"],
-  ...["spec/*/README.md", "model-checker/*/**/README.md"],
+  ...["spec/*/*.md", "prover/*/README.md", "model-checker/*/**/README.md"],
 ];
 
 function run(command: string, ...words: readonly string[]): void {
