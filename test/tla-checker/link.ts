@@ -12,10 +12,17 @@ const configsOf = (module: string): readonly string[] =>
   readdirSync(FOLDERS.raft).filter((name) => name.startsWith(module) && name.endsWith(".cfg"));
 
 export const INSTANCES = configsOf("RaftImplementsCore");
-/** The smallest, whose states `Batch` has too, and those that take about a minute, or more. */
-export const NIGHTLY = ["", "Three", "Minority", "Membership", "Failover", "AllFeatures"].map(
-  (it) => `RaftImplementsCore${it}.cfg`,
-);
+/** The smallest, whose states `Batch` has too, and the largest. */
+export const NIGHTLY = [
+  "",
+  "Three",
+  "Minority",
+  "Membership",
+  "Failover",
+  "SlowDisk",
+  "Compaction",
+  "AllFeatures",
+].map((it) => `RaftImplementsCore${it}.cfg`);
 export const WALKS = configsOf("RaftWalks");
 /** Enough for a walk to use all its terms. */
 export const DEPTH = 600;
