@@ -1,3 +1,4 @@
+/** Decides one lemma: proves it, or finds arguments on which Node breaks one of its goals. */
 import { nameOf } from "../argument/formulas.ts";
 import { discharge } from "../discharge.ts";
 import { findInputs, toBreak } from "../inputs.ts";
@@ -8,6 +9,7 @@ import {
   type Prover,
   type Refutation,
   refused,
+  SEARCH_ATTEMPTS,
 } from "../raft/prove-case.ts";
 import type { Budget, Model } from "../smt/search.ts";
 import { FALSE, TRUE } from "../smt/terms.ts";
@@ -17,8 +19,6 @@ import { type Lemma, LemmaRun } from "./lemma.ts";
 import { type PlainArguments, type Replay, replayOf } from "./replay.ts";
 import { TOPICS } from "./topics.ts";
 
-/** All searches for a refutation get the steps of so many attempts. */
-const SEARCH_ATTEMPTS = 3;
 /** The longest list of each search for a refutation, and of that for witnesses. */
 const SIZES = [1, 2, 3];
 const WITNESS_SIZE = 1;

@@ -73,7 +73,7 @@ export interface Explored {
 /** Conditions that stay open cost most, and a few are enough to look for a refutation. */
 const MOST_OPEN = 3;
 /** All searches for a refutation of one case get the steps of so many attempts. */
-const SEARCH_ATTEMPTS = 3;
+export const SEARCH_ATTEMPTS = 3;
 const WITNESS = "a witness: arguments that meet the assumptions";
 
 /** @throws Unsupported or InexactNumber, whose place is that of `run`. */

@@ -1,6 +1,7 @@
 /** Foreign keys while tables are rebuilt. */
 import { constants, type DatabaseSync } from "node:sqlite";
 import { StrictRefusal } from "../replica/strictness.ts";
+import { quoted } from "./sqlite-rows.ts";
 import { type About, changedTable, TO_MIGRATE } from "./sqlite-rules.ts";
 
 type Connection = Pick<DatabaseSync, "prepare">;
@@ -82,8 +83,4 @@ function references(database: Connection, table: string, field: string): number 
   return Number(
     database.prepare(`SELECT count(${counted}) AS n FROM ${quoted(table)}`).get()?.["n"],
   );
-}
-
-function quoted(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`;
 }

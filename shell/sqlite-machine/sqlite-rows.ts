@@ -18,7 +18,7 @@ interface KeyColumn {
   readonly isDescending: boolean;
 }
 
-const quoted = (name: unknown): string => `"${String(name).replaceAll('"', '""')}"`;
+export const quoted = (name: unknown): string => `"${String(name).replaceAll('"', '""')}"`;
 
 /** A letter for the type, and the value. */
 export function textOfCell(cell: KeyCell): string {
