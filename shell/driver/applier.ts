@@ -58,7 +58,11 @@ export class Applier<S, R> {
     const mayLackLedger = Boolean(
       reporting?.keepsPlainSnapshots || reporting?.mayMeetEarlierReleases,
     );
-    const settings = { ...settingsOf(machine, disk !== undefined), mayLackLedger };
+    const settings = {
+      ...settingsOf(machine, disk !== undefined),
+      mayLackLedger,
+      storesOnlySuccesses: disk?.storesOnlySuccesses,
+    };
     this.replica = new Replica(machine, settings, restored ?? beginningOf(machine));
     if (disk?.storesOnlySuccesses)
       resumeStored(this.replica.state, config.id, boot.durable.entries);

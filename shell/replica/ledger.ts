@@ -42,6 +42,8 @@ export interface Verdict {
   readonly failure?: Failure | undefined;
   /** It decides commands that an earlier leader has left open. */
   readonly isInherited?: boolean | undefined;
+  /** The commands that are open up to `after` were on the leader's disk, which keeps no failure. */
+  readonly hasKept?: boolean | undefined;
   /** The leader stops: it reveals no further success of its term at once. */
   readonly isLast?: boolean | undefined;
 }

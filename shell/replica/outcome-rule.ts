@@ -10,13 +10,15 @@
  * 5. So that the other code can still go on, a successor records none of its open commands before
  *    it has tried them all, or has met a failure that it may record. A machine on disk records
  *    its successes at once: the other code resumes after them.
+ * 6. A disk keeps a success through a crash. A judge says so of the open commands that it finds
+ *    there, so that no replica fails them.
  *
  * `test/shell/replica/model.ts` model-checks it.
  */
 import type { LogIndex, Term } from "../../kernel/index.ts";
 import type { Halt, Restored, Step } from "./apply-entry.ts";
 import { isRehearsedIn, type Judge, judgeIn, type Ledger } from "./ledger.ts";
-import { rangeOf, type Verdicts } from "./verdicts.ts";
+import { type Range, rangeOf, type Verdicts } from "./verdicts.ts";
 
 /** What a server knows of the leader of its current `term`. */
 export interface Leadership {
@@ -123,9 +125,20 @@ function followsOpenFailure({ verdicts }: Knowledge, { index, term }: Place): bo
 function haltAt({ verdicts }: Knowledge, step: Step<unknown, unknown>, but: string): Halt {
   const { at, outcome, isExhausted } = step;
   const what = `${outcome?.failure?.message}, but ${but}`;
-  const heir = verdicts.inherited.find(({ after, upTo }) => after < at.index && at.index <= upTo);
-  const code = codeOf(at.ledger, heir?.term ?? at.term);
+  const code = decidingCode(verdicts, at);
   return { what, needs: isExhausted ? `more memory or \`node --stack-size\`, and ${code}` : code };
+}
+
+/** A disk does not say which of the leaders before has tried a command. */
+function decidingCode({ inherited, kept }: Verdicts, at: Place): string {
+  const covers = ({ after, upTo }: Range): boolean => after < at.index && at.index <= upTo;
+  const keeper = kept.find(covers);
+  if (keeper === undefined) {
+    const heir = inherited.find(covers);
+    return codeOf(at.ledger, heir?.term ?? at.term);
+  }
+  if (keeper.term <= at.term + 1) return codeOf(at.ledger, at.term);
+  return `the other code that a leader ran in one of the terms ${at.term} to ${keeper.term - 1}`;
 }
 
 function codeOf(ledger: Ledger, term: Term): string {

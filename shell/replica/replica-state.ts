@@ -18,6 +18,8 @@ export interface ReplicaSettings {
   readonly source: string;
   /** A snapshot without a ledger may be of a term that has a judge. */
   readonly mayLackLedger: boolean;
+  /** As `StoredMachine.storesOnlySuccesses`. */
+  readonly storesOnlySuccesses?: boolean | undefined;
 }
 
 export function settingsOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): ReplicaSettings {
@@ -42,6 +44,8 @@ export interface ReplicaState<S, R> extends Knowledge {
   judgedAfter: LogIndex;
   /** The commands after this entry, up to `at`, have succeeded here unless a verdict said no. */
   succeededAfter: LogIndex;
+  /** The last command whose failure it has decided for itself since it began. */
+  failedAlone: LogIndex;
   /** The last entry up to `at` that may be a command. */
   lastCommand: LogIndex;
   /** The last committed term whose leader ran other code, and revealed successes at once. */
@@ -78,12 +82,13 @@ export function replicaStateAt<S, R>(
   const isUnknown = index > 0 && (ledger.term === term || (mayLackLedger && ledger.index === 0));
   return {
     source,
-    verdicts: noVerdicts(index, term),
+    verdicts: noVerdicts(index, term, judgeIn(ledger, term)),
     unknownTerm: isUnknown ? term : null,
     at,
     held: [],
     judgedAfter: index,
     succeededAfter: at.openAfter ?? index,
+    failedAlone: 0,
     lastCommand: index,
     foreignTerm: isForeign(ledger.judge, source) ? ledger.term : null,
     recorded: { term: 0, upTo: 0, isLast: false },

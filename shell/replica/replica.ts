@@ -164,16 +164,24 @@ export class Replica<S, R> {
   dueVerdict(leadership: Leadership, occasion: Occasion): Verdict | null {
     const { state } = this;
     if (!isJudge(state, leadership) || state.contradiction !== null) return null;
-    const { at, held, recorded, verdicts, lastCommand } = state;
+    const { recorded, verdicts, failedAlone } = state;
     const isOfTerm = recorded.term === leadership.term;
+    if (occasion === "last" && isOfTerm && recorded.isLast) return null;
     const covered = Math.max(verdicts.closedUpTo, isOfTerm ? recorded.upTo : 0);
-    const hasKept = this.#hasKeptSuccessAfter(covered);
-    const after = hasKept ? state.succeededAfter : this.notice.after;
-    if (occasion === "last") {
-      return isOfTerm && recorded.isLast ? null : { after, upTo: at.index, isLast: true };
-    }
+    const verdict = this.#verdictAfter(covered, leadership, occasion);
+    if (verdict === null || verdict.after <= covered) return verdict;
+    const hasKept = this.settings.storesOnlySuccesses && failedAlone <= covered;
+    return hasKept ? { ...verdict, hasKept } : verdict;
+  }
+
+  #verdictAfter(covered: LogIndex, leadership: Leadership, occasion: Occasion): Verdict | null {
+    const { state } = this;
+    const { at, held, lastCommand } = state;
+    const hasOwn = this.#hasOwnSuccessAfter(covered);
+    const after = hasOwn ? state.succeededAfter : this.notice.after;
+    if (occasion === "last") return { after, upTo: at.index, isLast: true };
     // Apart from inherited commands, so that a halt names the code of the earlier term.
-    if (hasKept) return { after, upTo: at.index };
+    if (hasOwn) return { after, upTo: at.index };
     const last =
       covered > at.index || state.halt !== null || this.#isAmidForeignTerm
         ? undefined
@@ -233,8 +241,8 @@ export class Replica<S, R> {
     return this.settings.kind !== "stored";
   }
 
-  /** Whether its disk has kept, through a restart, successes that still wait for a verdict. */
-  #hasKeptSuccessAfter(covered: LogIndex): boolean {
+  /** Whether successes of the term that it led until a restart still wait for a verdict. */
+  #hasOwnSuccessAfter(covered: LogIndex): boolean {
     const { resumed, judgedAfter, succeededAfter } = this.state;
     return judgedAfter === resumed?.upTo && Math.max(covered, succeededAfter) < judgedAfter;
   }
@@ -333,6 +341,7 @@ export class Replica<S, R> {
     this.state.judgedAfter = entry.index;
     if (!step.outcome?.failure) return this.#pass(tried);
     this.state.succeededAfter = entry.index;
+    this.state.failedAlone = entry.index;
     return this.#pass({ ...tried, step: { ...step, mark: "unrecorded" } });
   }
 

@@ -4,12 +4,13 @@
  */
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import type { Notice } from "../interfaces/replica-report.ts";
-import { type Failure, type Verdict, verdictOf } from "./ledger.ts";
+import { commandOf } from "./apply-entry.ts";
+import { type Failure, type Judge, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
 
 /** Notices that may wait for the log. The verdicts in the log replace those that are dropped. */
 const MAX_WAITING = 64;
 
-type Range = Pick<Notice, "after" | "upTo">;
+export type Range = Pick<Notice, "after" | "upTo">;
 
 export interface RecordedFailure extends Failure {
   /** The term of the leader that recorded it. */
@@ -30,13 +31,19 @@ export interface Verdicts {
   settled: readonly Range[];
   /** The commands that the leader of a later `term` has decided. Only the last can have failed. */
   inherited: readonly (Range & { readonly term: Term; readonly hasFailure: boolean })[];
+  /** The successes that the leader of a later `term` has found on its disk. */
+  kept: readonly (Range & { readonly term: Term })[];
+  /** The term of the last opening, if all members waited for verdicts then. */
+  strictTerm: Term | null;
+  /** A command up to here may have met a server that decides for itself, as one of 0.2.0 does. */
+  laxUpTo: LogIndex;
   waiting: readonly Notice[];
   /** The terms whose leaders have given their last verdict. */
   endedTerms: readonly Term[];
 }
 
-/** For a replica that begins after the entry (`index`, `term`). */
-export function noVerdicts(index: LogIndex, term: Term): Verdicts {
+/** For a replica that begins after the entry (`index`, `term`), which has this `judge`. */
+export function noVerdicts(index: LogIndex, term: Term, judge: Judge | undefined): Verdicts {
   return {
     index,
     term,
@@ -45,6 +52,9 @@ export function noVerdicts(index: LogIndex, term: Term): Verdicts {
     lastNeeded: index,
     settled: [],
     inherited: [],
+    kept: [],
+    strictTerm: judge?.isStrict ? term : null,
+    laxUpTo: index,
     waiting: [],
     endedTerms: [],
   };
@@ -56,7 +66,9 @@ export function readEntry(known: Verdicts, entry: Entry): Verdict | undefined {
   known.index = index;
   known.term = term;
   const verdict = verdictOf(entry);
-  if (verdict !== undefined) {
+  if (verdict === undefined) readStrictness(known, entry);
+  else {
+    if (verdict.hasKept) readKept(known, verdict.after, term);
     if (verdict.isInherited) {
       const hasFailure = verdict.failure !== undefined;
       const decided = { after: known.closedUpTo, upTo: verdict.upTo, term, hasFailure };
@@ -72,6 +84,22 @@ export function readEntry(known: Verdicts, entry: Entry): Verdict | undefined {
   }
   if (known.waiting.length > 0) takeWaiting(known);
   return verdict;
+}
+
+function readStrictness(known: Verdicts, entry: Entry): void {
+  const record = ledgerRecordOf(entry);
+  if (record !== "unknown" && record?.kind === "opening") {
+    known.strictTerm = record.judge?.isStrict ? entry.term : null;
+  } else if (commandOf(entry) === null) return;
+  if (known.strictTerm !== entry.term) known.laxUpTo = entry.index;
+}
+
+/** No server passes a failure before its verdict is committed, and that would have closed it. */
+function readKept(known: Verdicts, upTo: LogIndex, term: Term): void {
+  const after = Math.max(known.closedUpTo, known.laxUpTo);
+  if (after >= upTo) return;
+  known.kept = [...known.kept, { after, upTo, term }];
+  settle(known, { after, upTo });
 }
 
 export function readNotice(known: Verdicts, { after, upTo, needs }: Notice): void {
@@ -101,6 +129,7 @@ export function settle(known: Verdicts, { after, upTo }: Range): void {
 export function forgetBefore(known: Verdicts, index: LogIndex, term: Term): void {
   known.settled = known.settled.filter(({ upTo }) => upTo >= index);
   known.inherited = known.inherited.filter((it) => it.term >= term);
+  known.kept = known.kept.filter((it) => it.term >= term);
   known.endedTerms = known.endedTerms.filter((it) => it >= term);
 }
 

@@ -151,8 +151,8 @@ const bugs: readonly Bug[] = [
   {
     what: "a leader closes what it held on disk without a verdict",
     file: "replica.ts",
-    from: "hasKept ? state.succeededAfter :",
-    to: "hasKept ? at.index :",
+    from: "hasOwn ? state.succeededAfter :",
+    to: "hasOwn ? at.index :",
     scope: "a rollback on disk",
     breaks: AGREED,
   },
@@ -187,6 +187,22 @@ const bugs: readonly Bug[] = [
     to: "at.term",
     scope: "three leaders",
     breaks: "no replica has the code that it asks for",
+  },
+  {
+    what: "each replica decides what a successor has kept through a crash",
+    file: "verdicts.ts",
+    from: "if (verdict.hasKept)",
+    to: "if (false)",
+    scope: "a successor crashes on disk",
+    breaks: AGREED,
+  },
+  {
+    what: "a disk vouches for what 0.2.0 has stored",
+    file: "verdicts.ts",
+    from: "known.laxUpTo = entry.index;",
+    to: ";",
+    scope: "a server of 0.2.0, on disk",
+    breaks: HEALTHY,
   },
   {
     what: "a snapshot lacks the ledger",

@@ -92,6 +92,8 @@ export interface Scope {
   readonly modes: readonly ("prompt" | "deferred")[];
   /** The verdicts that a leader may append without being paused. */
   readonly occasions: readonly Occasion[];
+  /** A leader knows the releases of all members, so its opening may be strict. */
+  readonly hearsAll?: boolean;
   readonly left: World["left"];
   readonly always: readonly (keyof typeof PROPERTIES)[];
   readonly witnesses: readonly (keyof typeof WITNESSES)[];
@@ -230,11 +232,13 @@ function inputsOf(scope: Scope, world: World, on: number): readonly Input[] {
 /** What the server `on` can do. Each method changes the world. */
 class Actions {
   readonly #kind: MachineKind;
+  readonly #hearsAll: boolean;
   readonly #world: World;
   readonly #on: number;
   readonly #self: Server;
 
-  constructor({ kind }: Scope, world: World, on: number) {
+  constructor({ kind, hearsAll = false }: Scope, world: World, on: number) {
+    this.#hearsAll = hearsAll;
     this.#kind = kind;
     this.#world = world;
     this.#on = on;
@@ -269,7 +273,8 @@ class Actions {
     const isRehearsed = !world.canJudge && this.#kind !== "stored";
     if (world.opened === null || world.opened < version) {
       const { source } = this.#settings();
-      const judge = world.canJudge ? { source, isPrompt: mode === "prompt" } : undefined;
+      const isStrict = this.#hearsAll && world.servers.every((it) => it.code !== "0.2.0");
+      const judge = world.canJudge ? { source, isPrompt: mode === "prompt", isStrict } : undefined;
       const rules = { version, by: `n${this.#on}`, code: 0, isInSnapshots: true };
       this.#record({ kind: "opening", ...rules, isRehearsed, judge });
       world.opened = version;
@@ -427,7 +432,12 @@ class Actions {
   }
 
   #settings() {
-    return { kind: this.#kind, source: CODES[this.#self.code].source, mayLackLedger: false };
+    return {
+      kind: this.#kind,
+      source: CODES[this.#self.code].source,
+      mayLackLedger: false,
+      storesOnlySuccesses: this.#kind === "stored",
+    };
   }
 
   #replica({ state } = this.#self) {

@@ -39,6 +39,7 @@ export const SCOPES = {
   },
   "one code on disk": {
     ...oneCode,
+    hearsAll: true,
     kind: "stored",
     first: ["buggy", "buggy"],
     codes: ["buggy"],
@@ -81,6 +82,15 @@ export const SCOPES = {
     always: [...twoCodes.always, NOTICED, AGREED],
     witnesses: ["a replica is overruled", "a successor does not overrule"],
   },
+  "a successor crashes on disk": {
+    ...twoCodes,
+    kind: "stored",
+    first: ["buggy", "fixed"],
+    hearsAll: true,
+    left: { ...left, terms: 3, verdicts: 1 },
+    always: [...twoCodes.always, NOTICED, AGREED],
+    witnesses: ["a replica cannot reproduce a success"],
+  },
   "a hidden change on disk": {
     ...oneCode,
     kind: "stored",
@@ -100,6 +110,7 @@ export const SCOPES = {
   },
   "a server of 0.2.0, on disk": {
     ...oneCode,
+    hearsAll: true,
     kind: "stored",
     first: ["buggy", "0.2.0"],
     codes: ["buggy", "0.2.0"],
