@@ -29,6 +29,8 @@ interface Task {
   readonly replay: Replay;
 }
 
+type Judgement = Pick<CaseResult, "verdict" | "open" | "refutation">;
+
 export async function proveLemma(prover: Prover, title: string, lemma: Lemma): Promise<CaseResult> {
   const run = new Execution();
   let explored: LemmaRun;
@@ -46,10 +48,7 @@ export async function proveLemma(prover: Prover, title: string, lemma: Lemma): P
     unexecuted: explored.program.unexecuted("host/"),
   };
   const task = { prover, lemma, replay: await replayOf(lemma, prover.sources) };
-  if (open.length === 0) {
-    const missing = missingWitnesses(task).map((it) => `a witness in Node: ${it}`);
-    return { ...result, verdict: missing.length === 0 ? "proved" : "unknown", open: missing };
-  }
+  if (open.length === 0) return { ...result, ...judgeWitnesses(task) };
   const most = SEARCH_ATTEMPTS * prover.steps;
   const budget = { left: most };
   const refutation = refute(task, budget);
@@ -76,14 +75,17 @@ function unrolled({ prover, lemma }: Task, size: number): LemmaRun | null {
   }
 }
 
-/** A witness shows that the premises can be met, and that Node agrees with the proof there. */
-function missingWitnesses(task: Task): readonly string[] {
+/**
+ * A witness shows that the premises can be met, and that Node agrees with the proof there. One that
+ * breaks a goal would show a fault of the prover. It is a refutation too.
+ */
+function judgeWitnesses(task: Task): Judgement {
   const { prover, lemma, replay } = task;
-  if (lemma.mustThrow) return [];
+  if (lemma.mustThrow) return judgementOf([]);
   const end = "the end of the lemma";
   const missing = new Set(lemma.situations ?? [end]);
   const explored = unrolled(task, WITNESS_SIZE);
-  if (explored === null) return [...missing];
+  if (explored === null) return judgementOf([...missing]);
   const { run, situations } = explored;
   for (const name of [...missing]) {
     if (!missing.has(name)) continue;
@@ -91,14 +93,30 @@ function missingWitnesses(task: Task): readonly string[] {
       term: name === end ? TRUE : (situations.get(name) ?? FALSE),
       facts: run.facts.length,
     };
-    findInputs(prover.z3, run, [wish], { ...prover, size: WITNESS_SIZE }, (model) => {
-      const trial = replay(argumentsIn(task, explored, model));
-      if (trial === null || trial.unmet.length + trial.broken.length > 0) return null;
+    const options = { ...prover, size: WITNESS_SIZE };
+    const witness = findInputs(prover.z3, run, [wish], options, (model): Refutation | null => {
+      const args = argumentsIn(task, explored, model);
+      const trial = replay(args);
+      if (trial === null || trial.unmet.length > 0) return null;
+      const judged = { call: callOf(lemma, args), broken: trial.broken };
+      if (trial.broken.length > 0) return judged;
       for (const it of [end, ...trial.reached]) missing.delete(it);
-      return missing.has(name) ? null : trial;
+      return missing.has(name) ? null : judged;
     });
+    if (witness !== null && witness.broken.length > 0) {
+      return { ...judgementOf([name]), verdict: "refuted", refutation: witness };
+    }
   }
-  return [...missing];
+  return judgementOf([...missing]);
+}
+
+function judgementOf(missing: readonly string[]): Judgement {
+  const open = missing.map((it) => `a witness in Node: ${it}`);
+  return { verdict: open.length === 0 ? "proved" : "unknown", open, refutation: null };
+}
+
+function callOf(lemma: Lemma, args: PlainArguments): Refutation["call"] {
+  return { name: "lemma", lemma: nameOf(lemma.proves), args };
 }
 
 function refute(task: Task, budget: Budget): Refutation | null {
@@ -112,9 +130,7 @@ function refute(task: Task, budget: Budget): Refutation | null {
     const found = findInputs(prover.z3, run, wishes, options, (model): Refutation | null => {
       const args = argumentsIn(task, explored, model);
       const broken = replay(args)?.broken ?? [];
-      return broken.length > 0
-        ? { call: { name: "lemma", lemma: nameOf(lemma.proves), args }, broken }
-        : null;
+      return broken.length > 0 ? { call: callOf(lemma, args), broken } : null;
     });
     if (found !== null) return found;
   }

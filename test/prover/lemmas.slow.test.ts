@@ -1,5 +1,7 @@
 /** A wrong host core and a wrong rule of sessions get no proof. `bench/proof-edits/` has more. */
 import { afterAll, expect, it } from "vitest";
+import { HOST_LEMMAS } from "../../prover/lemmas/host-cases.ts";
+import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
 import { caseNamed, close, edited, prover } from "./chain.ts";
 
 afterAll(close);
@@ -132,6 +134,17 @@ it.each([
 ])("refuses sessions that a lemma would take for others: %s", async (reason, find, replace) => {
   const { refusal } = await decide(COMMAND, SESSIONS, find, replace);
   expect(refusal?.reason).toContain(reason);
+});
+
+it("one witness that breaks a goal in Node refutes a proof, though the next would not", async () => {
+  // Only Node runs `tryLemma`, so it disagrees with the prover, and only once.
+  const find = "  return trial;\n}";
+  const replace = `if (trial.unmet.length === 0) trial.broken.push(...planted.splice(0));
+    ${find} const planted = ["planted"];`;
+  const sources = edited("spec/clients/words.ts", find, replace);
+  const lemma = HOST_LEMMAS.find(({ title }) => title === "takes abandon")!;
+  const { verdict, refutation } = await proveLemma({ ...prover, sources }, lemma.title, lemma);
+  expect([verdict, refutation?.broken]).toEqual(["refuted", ["planted"]]);
 });
 
 it("lets no hint take a premise", async () => {
