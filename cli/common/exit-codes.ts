@@ -111,7 +111,7 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
 /** Of all subcommands together. */
 const ALL: Meanings = {
   0: "success; every checked property holds",
-  1: "a property is violated; get: the key is absent; status: the cluster is unhealthy",
+  1: "a property is violated; get: no such key; status: unhealthy; serve: a busy address",
   2: "bad usage or input, or a trace that does not replay exactly",
   3: "stopped at a limit before everything was visited or decided",
   4: "a server could not start, or stopped by itself; a request definitely failed",

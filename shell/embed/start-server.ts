@@ -20,6 +20,7 @@ import type {
 } from "../../state-machine/index.ts";
 import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
 import { type Internals, internals } from "../interfaces/internals.ts";
+import type { Logger } from "../interfaces/log.ts";
 import type { Counters, MembersWanted, Server, Status, Stopped } from "../interfaces/server.ts";
 import {
   Storage,
@@ -33,6 +34,7 @@ import { type CallOptions, proposer, runChange, runQuery } from "./abort.ts";
 import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
 import { startEncoding } from "./encoded-commands.ts";
 import { checkSimple, generalOptions, type SimpleOptions, type StartOptions } from "./options.ts";
+import { ready } from "./ready.ts";
 import { stepDown } from "./step-down.ts";
 import { warnOfUnknownOptions } from "./unknown-options.ts";
 import { type LeaderWork, withLeadership } from "./while-leader.ts";
@@ -52,7 +54,7 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly id: ServerId;
   /**
    * Resolves when this server knows a leader and has applied all that was committed before. Rejects
-   * with `Stopped` if the server stops before that.
+   * with `Stopped` if the server stops before that. After five seconds, it warns for whom it waits.
    */
   readonly ready: Abortable<[], void>;
   /** Returns the machine's response once the command is committed and applied. */
@@ -189,7 +191,7 @@ async function start<S, R, A = string>(
       Effect.sync(() => leadership.close()),
       stepDown(server, options),
     );
-    const promises = withPromises(server, setPeers, leave, close, decode);
+    const promises = withPromises(server, setPeers, leave, close, decode, options.logger);
     internals.set(promises.read, internals.get(server.read) as Internals);
     const catchUp = (signal: AbortSignal): Promise<void> => promises.ready({ signal });
     return { ...promises, whileLeader: (work) => leadership.add(work, catchUp) };
@@ -199,29 +201,13 @@ async function start<S, R, A = string>(
   }
 }
 
-const POLL_INTERVAL = "10 millis";
-
-/** A read is answered only when all that was committed before is applied. */
-function ready<S, R>(server: Server<S, R>): Effect.Effect<void, Stopped> {
-  return server.read.pipe(
-    Effect.asVoid,
-    Effect.catchIf(
-      (error) => error._tag !== "Stopped",
-      () =>
-        Effect.andThen(
-          Effect.sleep(POLL_INTERVAL),
-          Effect.suspend(() => ready(server)),
-        ),
-    ),
-  );
-}
-
 function withPromises<S, R, A>(
   server: Server<S, R>,
   setPeers: PromiseServer<S, R>["setPeers"],
   leave: Effect.Effect<void>,
   crash: () => Promise<void>,
   decode: (text: string) => A,
+  logger: Logger | undefined,
 ): PromiseServer<S, R, string, A> {
   const decoded = (event: AppliedEvent<S, R>): AppliedEvent<S, R, A> =>
     event.kind === "applied" ? { ...event, command: decode(event.command) } : event;
@@ -232,7 +218,7 @@ function withPromises<S, R, A>(
   };
   return {
     id: server.id,
-    ready: (call?: CallOptions) => runQuery(ready(server), call),
+    ready: (call?: CallOptions) => runQuery(ready(server, logger), call),
     propose: proposer(server.propose),
     read: (call?: CallOptions) => runQuery(server.read, call),
     stale: () => Effect.runSync(server.stale),

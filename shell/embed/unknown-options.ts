@@ -4,7 +4,7 @@
  */
 import { kernelConfig } from "../../kernel/index.ts";
 import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
-import { logFunctionOf, processLogger } from "../interfaces/log.ts";
+import { logFunctionOf, warningLogger } from "../interfaces/log.ts";
 import { defaultTiming } from "../interfaces/timers.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
 import { defaultLimits, type TlsOptions } from "../transport/options.ts";
@@ -45,10 +45,7 @@ export function warnOfUnknownOptions(
   options: Pick<General, "id" | "logger">,
   form: keyof typeof FORMS,
 ): void {
-  const log = logFunctionOf(
-    options.id,
-    options.logger ?? { ...processLogger, warn: processLogger.error },
-  );
+  const log = logFunctionOf(options.id, options.logger ?? warningLogger);
   const check = (given: unknown, known: readonly string[], prefix: string): void => {
     if (typeof given !== "object" || given === null) return;
     for (const [name, value] of Object.entries(given)) {

@@ -36,6 +36,9 @@ export const processLogger: Logger = {
   error: (text) => process.emitWarning(text, "QuorateWarning"),
 };
 
+/** For the warnings that a program without a logger must see too. */
+export const warningLogger: Logger = { ...processLogger, warn: processLogger.error };
+
 export function logFunctionOf(server: ServerId, logger: Logger = processLogger): LogFunction {
   return (level, event, text, facts = {}) => {
     // Strips control characters, against log injection.

@@ -21,8 +21,14 @@ export interface Program {
   readonly output: string | null;
 }
 
+/** A block marked `ts recipe` is a program of its own, which `recipes.slow.test.ts` runs. */
 export function programsOf(page: string): readonly Program[] {
-  return page.split(/^(?=```ts new)/m).flatMap((part) => programOf(part) ?? []);
+  const recipes = blocksOf(page).filter(({ info }) => info === "ts recipe");
+  const parts = page.replaceAll("```ts recipe", "```recipe").split(/^(?=```ts new)/m);
+  return [
+    ...parts.flatMap((part) => programOf(part) ?? []),
+    ...recipes.map(({ text }) => ({ source: text, output: null })),
+  ];
 }
 
 /** The program of a part of a page, or null where there is none. */
