@@ -6,6 +6,7 @@ import { randomInt } from "node:crypto";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { inspect, parseArgs } from "node:util";
+import { filesOfPart, NIGHTLY_PARTS, NIGHTLY_STEPS, type NightlyStep } from "./nightly-parts.ts";
 import { finish, type Outcome, outcomeOfCommand } from "./outcome.ts";
 import { type FileReport, runTests } from "./run-tests.ts";
 import { filesNamed, type Tier } from "./tiers.ts";
@@ -26,6 +27,7 @@ After --:
   FILE       only this test file, whatever its tier
   FOLDER     only the command's test files in this folder
   --seed N   draw the same samples as a run that printed this seed
+  --part P   only this part of test:nightly: ${NIGHTLY_PARTS.map(({ name }) => name).join(", ")}
 `;
 
 /** A command of this project; its samples are drawn by `seed` if there is one. */
@@ -105,13 +107,19 @@ const slow: readonly Step[] = [
   // The tests of real servers mostly wait, so one more worker keeps every core busy.
   tests("slow tests", filesOf("slow"), availableParallelism() + 1),
 ];
-const nightly: readonly Step[] = [
-  ...quick,
-  ...slow,
-  command("coverage of the product", "npm run coverage"),
-  tests("nightly tests", filesOf("nightly")),
-  command("every scope", "node cli/main.ts check --all"),
-];
+const NAMED: Readonly<Record<NightlyStep, readonly Step[]>> = {
+  quick,
+  slow,
+  coverage: [command("coverage of the product", "npm run coverage")],
+  "every scope": [command("every scope", "node cli/main.ts check --all")],
+};
+
+function nightlySteps(names: readonly NightlyStep[], files: readonly string[]): readonly Step[] {
+  const steps = names.flatMap((name) => NAMED[name]);
+  return files.length === 0 ? steps : [...steps, tests("nightly tests", files)];
+}
+
+const nightly = nightlySteps(NIGHTLY_STEPS, filesOf("nightly"));
 /** What each command runs if it is given no path, and the tiers that it looks at in a folder. */
 const COMMANDS = new Map<string, { steps: readonly Step[]; tiers: readonly Tier[] }>([
   ["quick", { steps: quick, tiers: ["quick"] }],
@@ -131,6 +139,13 @@ function stepsFor(words: readonly string[]): readonly Step[] {
     return named;
   });
   return [tests("tests", [...new Set(files)])];
+}
+
+function stepsOfPart(name: string, words: readonly string[]): readonly Step[] {
+  if (words.join() !== "nightly") throw new Error("--part needs test:nightly, and takes no path");
+  const part = NIGHTLY_PARTS.find((it) => it.name === name);
+  if (part === undefined) throw new Error(`there is no part ${name}`);
+  return nightlySteps(part.steps ?? [], filesOfPart(part));
 }
 
 /** Runs a step; one that throws has failed. */
@@ -174,13 +189,18 @@ function printSeconds(files: readonly FileReport[]): void {
 }
 
 async function main(): Promise<number> {
-  const options = { seed: { type: "string" }, help: { type: "boolean" } } as const;
+  const options = {
+    seed: { type: "string" },
+    part: { type: "string" },
+    help: { type: "boolean" },
+  } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   const seed = Number(values.seed ?? process.env["QUORATE_SEED"] ?? randomInt(2 ** 31));
   if (values.help) console.log(HOW);
   if (values.help) return 0;
   if (!Number.isSafeInteger(seed)) throw new Error("the seed must be a whole number");
-  const steps = stepsFor(positionals);
+  const steps =
+    values.part === undefined ? stepsFor(positionals) : stepsOfPart(values.part, positionals);
   process.env["QUORATE_SEED"] = String(seed);
   console.log(`seed ${seed}: --seed ${seed} draws the same samples`);
   const files: FileReport[] = [];

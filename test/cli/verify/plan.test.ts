@@ -109,9 +109,17 @@ describe("the workflow", () => {
     expect(strategy.matrix.shard).toEqual(strategy.matrix.shard.map((_: 0, at: number) => at + 1));
   });
 
-  it.skipIf(actionlint("--version").error)("passes actionlint, unlike one with a typo", () => {
-    expect(actionlint(path)).toMatchObject({ status: 0, stdout: "" });
-    const broken = file("broken.yml", read(path).replace("matrix.shard", "matrix.chard"));
-    expect(actionlint(broken).stdout).toContain("chard");
-  });
+  it.skipIf(actionlint("--version").error)(
+    "passes actionlint like the others, unlike a typo",
+    () => {
+      for (const name of ["verify", "ci", "nightly"]) {
+        expect(actionlint(`.github/workflows/${name}.yml`)).toMatchObject({
+          status: 0,
+          stdout: "",
+        });
+      }
+      const broken = file("broken.yml", read(path).replace("matrix.shard", "matrix.chard"));
+      expect(actionlint(broken).stdout).toContain("chard");
+    },
+  );
 });

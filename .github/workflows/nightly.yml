@@ -1,0 +1,54 @@
+# `npm run test:nightly`, in the parts of test/tools/nightly-parts.ts.
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  part:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    # The tests expect the packages of Debian 12. The nemesis needs namespaces and loop devices.
+    container:
+      image: node:24-bookworm
+      options: --init --privileged --volume /dev:/dev
+    strategy:
+      fail-fast: false
+      matrix:
+        # Without its packages, a part skips tests.
+        include:
+          - part: suite
+            packages: chromium python3-pysyncobj iproute2 wrk
+          - part: coverage
+          - part: check-all
+          - part: scopes
+          - part: harmless
+          - part: unbounded
+          - part: searches
+          - part: tla
+            packages: z3 cvc5
+          - part: proof
+            packages: cvc5
+          - part: proof-mutants
+          - part: proof-bugs
+          - part: simulator
+          - part: compatibility
+            packages: golang-go golang-etcd-server-dev
+          - part: nemesis
+            packages: iproute2 e2fsprogs
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Earlier releases are built from the history.
+          fetch-depth: 0
+      - run: git config --global --add safe.directory '*'
+      - if: ${{ matrix.packages }}
+        run: apt-get update && apt-get install -y --no-install-recommends ${{ matrix.packages }}
+      - run: npm ci
+      - run: npm run test:nightly -- --part ${{ matrix.part }}

@@ -1,0 +1,23 @@
+/** The schedule runs all of the nightly tier. */
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { read } from "./all-pages.ts";
+import { filesOfPart, NIGHTLY_PARTS, NIGHTLY_STEPS } from "./nightly-parts.ts";
+import { filesNamed } from "./tiers.ts";
+
+test("each nightly file and step is in exactly one part, and no part is empty", () => {
+  const contents = NIGHTLY_PARTS.map((part) => [...(part.steps ?? []), ...filesOfPart(part)]);
+  const all = [...NIGHTLY_STEPS, ...filesNamed("test/", ["nightly"])];
+  expect(contents.flat().sort()).toEqual(all.sort());
+  expect(contents).not.toContainEqual([]);
+});
+
+test("the schedule runs every part to its end", () => {
+  const { on, jobs } = parse(read(".github/workflows/nightly.yml") ?? "");
+  const { strategy, steps } = jobs.part;
+  expect(on.schedule).toHaveLength(1);
+  expect(strategy["fail-fast"]).toBe(false);
+  const scheduled = strategy.matrix.include.map(({ part }: { part: string }) => part);
+  expect(scheduled).toEqual(NIGHTLY_PARTS.map(({ name }) => name));
+  expect(steps.at(-1).run).toMatch(/^npm run test:nightly -- --part \$\{\{ matrix.part }}$/);
+});
