@@ -251,7 +251,8 @@ function detectOwnMismatch(self: Admission, peer: Peer): string | null {
     ? peerHash === undefined && isVoter
     : (peer.data?.found ?? 0) > 1;
   if (!mayHaveVoted || blank?.bootstrapMembers.includes(peer.id) !== true) return null;
-  const advice = `start it with its data directory; if it has none, ${replaceAdvice(id)}`;
+  const isNew = "if it was just added by force and never took part, start it empty and with join";
+  const advice = `start it with its data directory; ${isNew}; if it has none, ${replaceAdvice(id)}`;
   return `${peer.id} belongs to a cluster that ${id} has not founded: ${advice}`;
 }
 

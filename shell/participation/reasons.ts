@@ -75,8 +75,10 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
       {
         fragments: ["belongs to a cluster that … has not founded"],
         cause: "an empty directory under a voter's name",
-        waysOut: ["own-directory", "replace"],
-        advice: "start it with its own, or replace it",
+        waysOut: ["own-directory", "join", "replace"],
+        advice:
+          "start it with its own, or replace it. If it is new, and was made a voter by force, " +
+          "empty its directory and start it with `--join`",
       },
       {
         fragments: ["is an old copy, which lacks"],

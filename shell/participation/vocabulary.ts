@@ -38,6 +38,8 @@ export type WayOut =
   | "restart"
   | "start-others"
   | "add-member"
+  /** Empty its directory, and start it with `join`: only if it never took part. */
+  | "join"
   /** Empty the directories of the servers that differ, and give all the same `members`. */
   | "same-members"
   | "same-backup"

@@ -94,7 +94,9 @@ export class Operator {
     const isAccused = reason === "excluded" && !run?.wasExcluded;
     if (reason !== "alarm" && reason !== "isolated" && !isAccused) return false;
     // Servers without `join` take each other for founders, until the cluster reaches them.
-    const isOfFounders = message.includes("different bootstrap members");
+    const isOfFounders = /different bootstrap members|has not founded|its status says why/.test(
+      message,
+    );
     if (isOfFounders && stage.now < forgotJoinAt + AFTERMATH_MS) return true;
     const isOfState = message.includes("its state after entry");
     const recent = [...mistakes].filter(([, at]) => stage.now < at + AFTERMATH_MS);
@@ -104,6 +106,7 @@ export class Operator {
   readonly #remedies: Partial<Record<WayOut, Remedy>> = {
     wait: ({ drive }) => drive.wasSlow,
     "add-member": ({ id }) => !this.#site.options.founders.includes(id),
+    join: (computer) => this.#join(computer),
     "ask-peer": ({ mistake }) => mistake !== null,
     restart: (computer) => this.#restart(computer),
     "mend-disk": (computer) => this.#mendDisk(computer),
@@ -113,6 +116,17 @@ export class Operator {
     "right-code": (computer, message) => this.#runRightCode(computer, message),
     replace: (computer) => this.#replace(computer),
   };
+
+  #join(computer: Computer): boolean {
+    const { options, stage } = this.#site;
+    if (computer.joins || computer.mistake || options.founders.includes(computer.id)) return false;
+    stage.trace(`${computer.id} refuses, and is started with join`);
+    computer.end("kill");
+    computer.volume = emptyVolume();
+    computer.joins = true;
+    this.#site.forgotJoinAt = stage.now;
+    return true;
+  }
 
   #restart(computer: Computer): boolean {
     if (!computer.run?.lacksInitial) return false;
