@@ -7,6 +7,7 @@ export type {
   Action,
   Answer,
   AppliedEntry,
+  Hint,
   HostInput,
   KernelInput,
   KernelStep,

@@ -39,10 +39,21 @@ export type KernelInput<T> =
       readonly force?: boolean;
     }
   | { readonly kind: "transfer-leadership"; readonly ticket: T; readonly to: ServerId }
+  | Hint
   /** The last `persist` action is durable. */
   | { readonly kind: "written" }
   /** Fires the timers that are due. With `mayCampaign: false`, the election timer only restarts. */
   | { readonly kind: "tick"; readonly mayCampaign?: boolean };
+
+/**
+ * A guess of the network, which may begin an election early. `isUp`: a connection with `peer` was
+ * just made. Otherwise it has none left, and refuses new ones. No answer rests on a hint.
+ */
+export interface Hint {
+  readonly kind: "hint";
+  readonly peer: ServerId;
+  readonly isUp: boolean;
+}
 
 /** A command for the log. */
 export interface Proposal<T> {

@@ -2,17 +2,12 @@
 import type { Event, Timer } from "../kernel/index.ts";
 import { assert } from "./assert.ts";
 import { addEffects, endWrite, inFlight } from "./barrier.ts";
-import type { KernelStep } from "./inputs.ts";
+import { endsContact, nextRound, turnsAfterHint, turnsAfterStep } from "./early-election.ts";
+import { earlyHeartbeatAfter } from "./early-heartbeat.ts";
+import type { Hint, KernelStep } from "./inputs.ts";
 import type { HostSettings } from "./settings.ts";
-import { type HostResult, type HostState, joined, none, resultOf } from "./state.ts";
-import {
-  type Clock,
-  earliestDeadline,
-  isDue,
-  resetTimer,
-  resetTimers,
-  stopTimer,
-} from "./timers.ts";
+import { type HostResult, type HostState, joined, nextTick, none, resultOf } from "./state.ts";
+import { type Clock, isDue, resetTimer, resetTimers, stopTimer } from "./timers.ts";
 
 /** The only call of the kernel's `step`. */
 export function stepOf<T>(
@@ -33,7 +28,9 @@ export function afterStep<T>(
 ): HostResult<T> {
   const barrier = addEffects(host.barrier, step.effects);
   const timers = resetTimers(settings.timing, host.timers, step.effects, clock);
-  const next = { ...host, kernel: step.state, barrier, timers };
+  const turns = turnsAfterStep(settings.timing, host.turns, host.kernel, step, clock.now);
+  const earlyHeartbeat = earlyHeartbeatAfter(host.earlyHeartbeat, host.kernel, step, clock.now);
+  const next = { ...host, kernel: step.state, barrier, timers, turns, earlyHeartbeat };
   return { host: next, actions: none, answers: none, steps: [step] };
 }
 
@@ -82,6 +79,20 @@ export function fire<T>(
   return onEvent(settings, { ...host, timers }, timeoutOf(timer), clock);
 }
 
+export function onHint<T>(
+  settings: HostSettings,
+  host: HostState<T>,
+  hint: Hint,
+  clock: Clock,
+): HostResult<T> {
+  // A follower that is back should hear its leader before its turn comes.
+  if (hint.isUp && host.kernel.role.kind === "leader")
+    return resultOf({ ...host, earlyHeartbeat: clock.now });
+  const turns = turnsAfterHint(settings, host.turns, host.kernel, hint, clock.now);
+  if (!endsContact(settings.config, host.kernel, hint)) return resultOf({ ...host, turns });
+  return fire(settings, { ...host, turns }, "minimum-election", clock);
+}
+
 /** The lease timer does not wait for a tick. */
 const TICKING: readonly Timer[] = ["heartbeat", "minimum-election", "election"];
 
@@ -93,7 +104,7 @@ export function onTick<T>(
 ): HostResult<T> {
   let result = resultOf(host);
   const { now } = clock;
-  if (now < earliestDeadline(settings.timing, host.timers, now)) return result;
+  if (now < nextTick(settings, host, now)) return result;
   for (const timer of TICKING) {
     if (!isDue(settings.timing, result.host.timers, timer, clock)) continue;
     if (timer === "election" && !mayCampaign) {
@@ -101,5 +112,22 @@ export function onTick<T>(
       result = { ...result, host: { ...result.host, timers } };
     } else result = joined(result, fire(settings, result.host, timer, clock));
   }
-  return result;
+  return joined(result, actEarly(settings, result.host, mayCampaign, clock));
+}
+
+/** Unlike a timeout, the event `campaign` cannot end a promise: the kernel would refuse it. */
+function actEarly<T>(
+  settings: HostSettings,
+  host: HostState<T>,
+  mayCampaign: boolean,
+  clock: Clock,
+): HostResult<T> {
+  const { now } = clock;
+  const { earlyHeartbeat, kernel } = host;
+  if (earlyHeartbeat !== null && earlyHeartbeat <= now)
+    return fire(settings, host, "heartbeat", clock);
+  if (host.turns.next === null || now < host.turns.next) return resultOf(host);
+  const next = { ...host, turns: nextRound(settings.timing, host.turns, kernel, now) };
+  if (!mayCampaign || kernel.leaderContact) return resultOf(next);
+  return onEvent(settings, next, { kind: "campaign" }, clock);
 }

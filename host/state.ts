@@ -3,6 +3,7 @@ import type { Durable, State } from "../kernel/index.ts";
 import { assert } from "./assert.ts";
 import { type Barrier, canWrite, emptyBarrier, needsRelease } from "./barrier.ts";
 import type { Change } from "./change.ts";
+import { noTurns, type Turns } from "./early-election.ts";
 import type { Action, Answer, KernelStep } from "./inputs.ts";
 import type { Proposals } from "./proposals.ts";
 import { noReads, type Reads } from "./reads.ts";
@@ -17,6 +18,10 @@ export interface HostState<T> {
   readonly barrier: Barrier;
   /** @hidden */
   readonly timers: Timers;
+  /** @hidden */
+  readonly turns: Turns;
+  /** @hidden */
+  readonly earlyHeartbeat: number | null;
   /** @hidden */
   readonly proposals: Proposals<T>;
   /** @hidden */
@@ -51,6 +56,8 @@ export function startHost<T>(settings: HostSettings, durable: Durable, clock: Cl
     kernel: state,
     barrier: emptyBarrier,
     timers,
+    turns: noTurns,
+    earlyHeartbeat: null,
     proposals: [],
     reads: noReads,
     change: null,
@@ -63,9 +70,13 @@ export function needsFlush<T>({ barrier }: HostState<T>): boolean {
   return needsRelease(barrier) || canWrite(barrier);
 }
 
-/** When the next `tick` is due. No timer runs out earlier, whichever inputs come meanwhile. */
+/**
+ * When the next `tick` is due. No timer runs out earlier, whichever inputs come meanwhile. Ask
+ * again after each batch of inputs, or early elections and early heartbeats come late.
+ */
 export function nextTick<T>(settings: HostSettings, host: HostState<T>, now: number): number {
-  return earliestDeadline(settings.timing, host.timers, now);
+  const timer = earliestDeadline(settings.timing, host.timers, now);
+  return Math.min(timer, host.turns.next ?? timer, host.earlyHeartbeat ?? timer);
 }
 
 export const none: readonly never[] = [];

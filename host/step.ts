@@ -4,7 +4,7 @@ import { baseIndex, type LogIndex, type State, type Term, termAt } from "../kern
 import { assert } from "./assert.ts";
 import { onFlush } from "./flush.ts";
 import type { Answer, AppliedEntry, HostInput, KernelInput, Settled } from "./inputs.ts";
-import { fire, onEvent, onTick, onWritten } from "./kernel-steps.ts";
+import { fire, onEvent, onHint, onTick, onWritten } from "./kernel-steps.ts";
 import { type Proposals, settleProposals, ticketsOf } from "./proposals.ts";
 import { abandonReads, addReads, type Reads, serveReads } from "./reads.ts";
 import { askForReads, onChange, onPropose, onTransfer } from "./requests.ts";
@@ -74,6 +74,8 @@ function dispatch<T>(
       return onEvent(settings, host, input.event, clock);
     case "tick":
       return onTick(settings, host, input.mayCampaign ?? true, clock);
+    case "hint":
+      return onHint(settings, host, input, clock);
     case "written":
       return onWritten(settings, host, clock);
     case "propose":

@@ -11,7 +11,7 @@ import {
 import type { Settings } from "../../spec/clients/host-rules.ts";
 import * as kernel from "../raft/shapes.ts";
 import { FALSE, str } from "../smt/terms.ts";
-import { boolean, integer, open, record, type Shape, text } from "../symbolic/shapes.ts";
+import { boolean, integer, nullable, open, record, type Shape, text } from "../symbolic/shapes.ts";
 import { list } from "../symbolic/values.ts";
 import { LIFE } from "./grounds.ts";
 import {
@@ -26,6 +26,7 @@ import {
   settings,
   state,
   timing,
+  turns,
 } from "./host-shapes.ts";
 import type { Lemma } from "./lemma.ts";
 
@@ -39,6 +40,7 @@ const SITUATIONS: Readonly<Record<Input["kind"], readonly string[]>> = {
   read: ["step"],
   "propose-configuration": ["rejected", "unknown"],
   "transfer-leadership": ["rejected", "unknown"],
+  hint: ["step"],
   written: ["step"],
   tick: ["step"],
   flush: ["persist", "apply", "done", "displaced", "rejected"],
@@ -56,7 +58,16 @@ function taking(kind: string, input: Shape): Lemma {
     parameters: { life, settings, books, host, input: open(input), clock },
     result: record<{ host: never; books: never }>({ host, books }),
     // No answer may depend on when a timer runs out.
-    forgets: { isDue: boolean, earliestDeadline: integer, addEffects: barrier, release: released },
+    forgets: {
+      isDue: boolean,
+      earliestDeadline: integer,
+      turnsAfterStep: turns,
+      turnsAfterHint: turns,
+      nextRound: turns,
+      earlyHeartbeatAfter: nullable(integer),
+      addEffects: barrier,
+      release: released,
+    },
     mayThrow,
   };
 }

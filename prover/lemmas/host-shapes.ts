@@ -1,6 +1,7 @@
 /** The types of `host/` and its contract as shapes. The compiler checks each. */
 import type { Barrier, Released } from "../../host/barrier.ts";
 import type { Change } from "../../host/change.ts";
+import type { Turns } from "../../host/early-election.ts";
 import type { AppliedEntry, Clock, Proposal, Timing } from "../../host/index.ts";
 import type { Proposals } from "../../host/proposals.ts";
 import type { Reads } from "../../host/reads.ts";
@@ -87,6 +88,12 @@ export const barrier = record<Barrier>({
 
 export const released = record<Released>({ barrier, due: array(effect), actions: array(effect) });
 
+export const turns = record<Turns>({
+  next: nullable(integer),
+  until: integer,
+  quietUntil: nullable(integer),
+});
+
 export const host = record<Host>({
   kernel: state,
   barrier,
@@ -97,6 +104,8 @@ export const host = record<Host>({
     election: countdown,
     leaseStart: integer,
   }),
+  turns,
+  earlyHeartbeat: nullable(integer),
   proposals: array(record<Proposals<unknown>[number]>({ term: integer, queue: places })),
   reads: record<Reads<unknown>>({
     queued: vector(ticket),
@@ -117,6 +126,7 @@ export const inputs = variants<Input>({
   read: { tickets: array(ticket) },
   "propose-configuration": { ticket, voters: names, learners: names, force: omissible(boolean) },
   "transfer-leadership": { ticket, to: text },
+  hint: { peer: text, isUp: boolean },
   written: {},
   tick: { mayCampaign: omissible(boolean) },
   flush: {},

@@ -74,7 +74,7 @@ export class Driver<S, R> {
     }
   }
 
-  /** When `handle` is due even without input. */
+  /** When `handle` is due even without input. Each call of `handle` may bring that forward. */
   nextDeadline(now: number): number {
     return this.#parts.stepper.nextTick(now);
   }
@@ -171,6 +171,8 @@ export class Driver<S, R> {
         if (isTaken && input.restored !== null) applier.expect(input.restored);
         return applier.snapshots.arrived(input.message.snapshot, input.bytes ?? 0);
       }
+      case "hint":
+        return void this.#parts.stepper.take(input);
       case "written":
         return this.#written();
       case "excluded":
@@ -217,6 +219,7 @@ export class Driver<S, R> {
       }
     }
     judge.stepped(state);
+    this.#parts.lastHeard.stepped(state, this.#parts.now);
     membershipWatch.stepped(state);
   }
 

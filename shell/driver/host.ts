@@ -1,5 +1,6 @@
 /** The driver's inputs and options, and the interface of its host. */
 
+import type { Hint } from "../../host/index.ts";
 import type {
   Durable,
   Event,
@@ -45,6 +46,7 @@ export type Input<S, R> =
   | { readonly kind: "excluded"; readonly why: string }
   /** The server is about to stop. `done` is called when a successor needs nothing more of it. */
   | { readonly kind: "stopping"; readonly done: () => void }
+  | Hint
   /** A timer may have run out. */
   | { readonly kind: "wake" }
   | MachineInput<S>;

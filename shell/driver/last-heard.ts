@@ -1,5 +1,5 @@
 /** When a server last heard each peer, so that leadership goes to one that answers. */
-import type { ServerId } from "../../kernel/index.ts";
+import type { ServerId, State } from "../../kernel/index.ts";
 import type { PeerStatus } from "../interfaces/server.ts";
 import type { Timing } from "../interfaces/timers.ts";
 
@@ -10,14 +10,40 @@ export class LastHeard {
   readonly #times = new Map<ServerId, number>();
   readonly #usualMs: number;
   readonly #startedAt: number;
+  readonly #electionTimeout: number;
+  /** The last leader that this server has followed, unless it has led since. */
+  #followed: ServerId | null = null;
+  #silentLeader: ServerId | undefined;
 
-  constructor({ heartbeatInterval }: Timing, now: number) {
+  constructor({ heartbeatInterval, electionTimeout }: Timing, now: number) {
+    this.#electionTimeout = electionTimeout;
     this.#usualMs = HEARTBEATS * heartbeatInterval;
     this.#startedAt = now;
   }
 
   heard(peer: ServerId, now: number): void {
     this.#times.set(peer, now);
+  }
+
+  stepped({ leaderId, role }: State, now: number): void {
+    const last = this.#followed;
+    const followed = role.kind === "leader" ? null : (leaderId ?? last);
+    if (followed === last) return;
+    this.#followed = followed;
+    const isSilent = last !== null && this.silentMs(last, now) >= this.#electionTimeout;
+    this.#silentLeader = isSilent ? last : undefined;
+  }
+
+  /** As `Route.silentLeader`. */
+  get silentLeader(): ServerId | undefined {
+    return this.#silentLeader;
+  }
+
+  /** As `Route.expectsLeader`. */
+  expectsLeader(now: number): boolean {
+    const last = this.#followed;
+    const silentMs = last === null ? now - this.#startedAt : this.silentMs(last, now);
+    return silentMs < this.#electionTimeout;
   }
 
   silentMs(peer: ServerId, now: number): number {

@@ -41,10 +41,14 @@ export function fullStatus<S, R>(sources: StatusSources<S, R>): Status {
   return status;
 }
 
-export function currentRoute<S, R>({ options, state, participant }: StatusSources<S, R>): Route {
+export function currentRoute<S, R>(sources: StatusSources<S, R>): Route {
+  const { options, state, participant, lastHeard, now } = sources;
   return {
     id: options.config.id,
     term: state.currentTerm,
+    role: participant.is("stopped") ? "stopped" : state.role.kind,
+    silentLeader: lastHeard.silentLeader,
+    expectsLeader: lastHeard.expectsLeader(now),
     leaderId: participant.is("stopped") ? null : state.leaderId,
     configuration: configurationOf(state),
     trouble: participant.whyNot("forward") ?? undefined,

@@ -7,8 +7,12 @@ import type { RequestError, Server, Status } from "./server.ts";
 export type Pin = (parts: Iterable<string>) => Iterable<string>;
 
 /** The part of a status that says where a request goes. Its configuration is the kernel's own. */
-export interface Route extends Pick<Status, "id" | "term" | "leaderId" | "configuration"> {
+export interface Route extends Pick<Status, "id" | "term" | "role" | "leaderId" | "configuration"> {
   readonly trouble?: string | undefined;
+  /** The leader before this one, if it was replaced because it had fallen silent. */
+  readonly silentLeader?: string | undefined;
+  /** It has heard a leader, or has started, less than an election timeout ago. */
+  readonly expectsLeader?: boolean;
 }
 
 export interface Internals {

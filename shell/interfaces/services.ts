@@ -182,6 +182,11 @@ export interface PeerAdmission {
 export interface Receiver {
   /** Returns false under backpressure: the transport then counts the event as dropped. */
   readonly receive: (arrival: Received) => boolean;
+  /**
+   * Optional for a transport: it makes elections early. `isUp`: a connection with `peer` was just
+   * made. Otherwise it has none left, and refuses new ones. A wrong hint harms no data.
+   */
+  readonly hint?: (peer: ServerId, isUp: boolean) => void;
   /** A transport that uses it needs neither `peerRegistry.meet`, `onExcluded` nor `welcomed`. */
   readonly admission?: PeerAdmission;
   /** Takes the report of a peer's replica. Null: the peer runs a release that sends none. */

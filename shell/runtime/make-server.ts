@@ -40,6 +40,7 @@ import {
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
 import { withProperties } from "../interfaces/with-properties.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
+import { alarmOf } from "./alarm.ts";
 import { fittedTo, oversizeReason } from "./message-limits.ts";
 import { type ServerMachine, serverMachineOf } from "./open-machine.ts";
 import { receiverOf } from "./receiver.ts";
@@ -280,8 +281,22 @@ function startFibers<S, R>(
     const tick = Effect.sync(() => admission.tick());
     fork(Effect.forever(Effect.delay(tick, Math.min(heartbeatInterval, CREDENTIALS_INTERVAL_MS))));
   }
-  fork(work(driver(), inbox, clock).pipe(Effect.catchCause((cause) => stop(failureIn(cause)))));
-  fork(runTimers(driver(), clock, offer));
+  const wakeBy = alarmOf({ offer, fork });
+  const handle = (inputs: readonly Input<S, R>[]): void => {
+    driver().handle(inputs, monotonicMs(clock));
+    setAlarm();
+  };
+  const setAlarm = (): void => {
+    const now = monotonicMs(clock);
+    wakeBy(driver().nextDeadline(now), now);
+  };
+  // All queued inputs are one batch.
+  const work = Queue.takeAll(inbox).pipe(
+    Effect.map(handle),
+    Effect.forever({ disableYield: true }),
+  );
+  fork(Effect.catchCause(work, (cause) => stop(failureIn(cause))));
+  setAlarm();
 }
 
 /** Throws RangeError if a service belongs to another server, or two belong to two clusters. */
@@ -295,31 +310,4 @@ function checkOwners(id: ServerId, owners: Readonly<Record<string, Owner | undef
     if (cluster === known) continue;
     throw new RangeError(`${name}: it is of cluster ${cluster}, but the storage of ${known}`);
   }
-}
-
-/** Feeds the driver all queued inputs as one batch. */
-function work<S, R>(
-  driver: Driver<S, R>,
-  inbox: Queue.Queue<Input<S, R>>,
-  clock: Clock.Clock,
-): Effect.Effect<never> {
-  return Queue.takeAll(inbox).pipe(
-    Effect.map((inputs) => driver.handle(inputs, monotonicMs(clock))),
-    Effect.forever({ disableYield: true }),
-  );
-}
-
-function runTimers<S, R>(
-  driver: Driver<S, R>,
-  clock: Clock.Clock,
-  offer: (input: Input<S, R>) => boolean,
-): Effect.Effect<never> {
-  return Effect.suspend(() => {
-    const now = monotonicMs(clock);
-    // Rounded up, so that the timer has run out by then.
-    return Effect.sleep(Math.max(1, Math.ceil(driver.nextDeadline(now) - now)));
-  }).pipe(
-    Effect.andThen(Effect.sync(() => offer({ kind: "wake" }))),
-    Effect.forever({ disableYield: true }),
-  );
 }

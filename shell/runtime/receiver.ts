@@ -28,7 +28,7 @@ export function receiverOf<S, R>(
   inbox: Queue.Queue<Input<S, R>>,
   stored: StoredHost<S, R> | null,
   log: LogFunction,
-): Pick<Receiver, "receive" | "receiveSnapshot" | "receiveSnapshotStream"> &
+): Pick<Receiver, "receive" | "hint" | "receiveSnapshot" | "receiveSnapshotStream"> &
   Required<Pick<Receiver, "reported">> {
   const { stateMachine: machine, maxArrivals = 10_000 } = options;
   const { permissions } = driver;
@@ -72,6 +72,9 @@ export function receiverOf<S, R>(
   return {
     receive: (event) =>
       hasRoom() && Queue.offerUnsafe(inbox, { kind: "event", event: copyOfReceived(event) }),
+    hint: (peer, isUp) => {
+      if (hasRoom()) Queue.offerUnsafe(inbox, { kind: "hint", peer, isUp });
+    },
     reported: (from, report) => {
       // That a peer sends no reports is said only once.
       if (report === null || hasRoom()) Queue.offerUnsafe(inbox, { kind: "report", from, report });

@@ -23,7 +23,7 @@ export interface Runtime<S, R> {
   readonly failed: Deferred.Deferred<Stopped>;
   readonly offer: (input: Input<S, R>) => boolean;
   /** Starts a fiber that ends with the scope. */
-  readonly fork: <A, E>(effect: Effect.Effect<A, E>) => void;
+  readonly fork: <A, E>(effect: Effect.Effect<A, E>) => Fiber.Fiber<A, E>;
   /** Starts a fiber that may outlive the scope. */
   readonly run: (effect: Effect.Effect<void>) => void;
   /** Gives `input` to the driver when the storage has done `work`. A failure stops the server. */
@@ -38,9 +38,8 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
 ): Effect.fn.Return<Runtime<S, R>, never, Scope.Scope> {
   const scope = yield* Scope.fork(yield* Effect.scope);
   const run = Effect.runForkWith(yield* Effect.context<never>());
-  const fork = <A, E>(effect: Effect.Effect<A, E>): void => {
+  const fork = <A, E>(effect: Effect.Effect<A, E>): Fiber.Fiber<A, E> =>
     Fiber.runIn(run(effect), scope);
-  };
   const inbox = yield* Queue.unbounded<Input<S, R>>();
   const failed = yield* Deferred.make<Stopped>();
   let closing: Fiber.Fiber<void> | null = null;
@@ -54,7 +53,7 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
     });
   const offer = (input: Input<S, R>): boolean => Queue.offerUnsafe(inbox, input);
   const whenStored = (work: Effect.Effect<void, StorageError>, input: () => Input<S, R>): void =>
-    fork(
+    void fork(
       work.pipe(
         Effect.andThen(Effect.sync(() => offer(input()))),
         Effect.catch(({ message }) => stop(`the storage failed: ${message}`)),

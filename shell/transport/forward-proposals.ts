@@ -53,7 +53,7 @@ export function forwardingProposals<S, R>(
       // This server refuses what is no text or too large, and says why.
       if (leaderId === null || typeof command !== "string" || !fits(command))
         return server.propose(command);
-      return askLeader(server.status, peers, leaderId, { propose: command }).pipe(
+      return askLeader(routeOf(server), peers, leaderId, { propose: command }).pipe(
         // It was not sent, so nothing happened.
         Effect.catchTag("TransportError", () => Effect.fail(new NotLeader({ leaderId }))),
         Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),

@@ -2,12 +2,12 @@
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
 import type { Route } from "../interfaces/internals.ts";
-import { OutcomeUnknown, type Status } from "../interfaces/server.ts";
+import { OutcomeUnknown } from "../interfaces/server.ts";
 import { TransportError } from "../interfaces/services.ts";
 import { NotServed, type PeerRequests } from "./requests.ts";
 
 /** How often a waiting request checks who leads. */
-const POLL_MS = 100;
+const POLL_MS = 25;
 /** After a transfer of leadership, the answers of the old leader may still be on their way. */
 const GRACE_MS = 500;
 /** While no leader is known, the old one may well be alive. */
@@ -23,7 +23,7 @@ export function leaderToAsk({ id, leaderId, trouble }: Route): ServerId | null {
  * keeps its connections, so the outcome is also unknown once this server has lost that leader.
  */
 export function askLeader(
-  status: Effect.Effect<Status>,
+  route: Effect.Effect<Route>,
   peers: typeof PeerRequests.Service,
   leaderId: ServerId,
   request: unknown,
@@ -31,20 +31,23 @@ export function askLeader(
   const asked = Effect.mapError(peers.ask(leaderId, request), (error) =>
     error instanceof NotServed ? new TransportError({ message: error.message }) : error,
   );
-  return Effect.raceFirst(asked, whenLost(status, leaderId));
+  return Effect.raceFirst(asked, whenLost(route, leaderId));
 }
 
-const whenLost = Effect.fnUntraced(function* (status: Effect.Effect<Status>, asked: ServerId) {
+const whenLost = Effect.fnUntraced(function* (route: Effect.Effect<Route>, asked: ServerId) {
   let replacedMs = 0;
   let leaderlessMs = 0;
   while (replacedMs < GRACE_MS && leaderlessMs < LEADERLESS_MS) {
     yield* Effect.sleep(POLL_MS);
-    const { leaderId, role } = yield* status;
+    const { leaderId, role, silentLeader } = yield* route;
     if (role === "stopped") {
       return yield* new OutcomeUnknown({ message: `the server stopped before ${asked} answered` });
     }
-    if (leaderId === asked) [replacedMs, leaderlessMs] = [0, 0];
-    else if (leaderId === null) leaderlessMs += POLL_MS;
+    if (silentLeader === asked) break;
+    if (leaderId === asked) {
+      replacedMs = 0;
+      leaderlessMs = 0;
+    } else if (leaderId === null) leaderlessMs += POLL_MS;
     else replacedMs += POLL_MS;
   }
   return yield* new OutcomeUnknown({ message: `the leader ${asked} was lost before it answered` });

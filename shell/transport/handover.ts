@@ -8,8 +8,9 @@ const POLL_MS = 10;
 /** Whether a proposal that began at `before` certainly had no effect, and a leader may be near. */
 function isHandover(error: RequestError, before: Route, now: Status): boolean {
   if (error._tag === "Refused") return error.reason === "transferring";
-  // A pre-candidate has waited for an election timeout already.
-  if (error._tag !== "NotLeader" || now.role === "pre-candidate") return false;
+  if (error._tag !== "NotLeader") return false;
+  // An early election may end soon. Any other pre-candidate has waited for a timeout already.
+  if (now.role === "pre-candidate" && !before.expectsLeader) return false;
   if (now.removedAt !== null || now.lastIndex === 0) return false;
   return now.leaderId === null || now.term !== before.term || error.leaderId !== before.leaderId;
 }

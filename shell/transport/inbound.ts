@@ -92,6 +92,11 @@ export class Inbound {
     for (const socket of this.sockets) socket.destroy();
   }
 
+  /** Whether `peer` has a connection on which it sends messages. */
+  hears(peer: ServerId): boolean {
+    return this.current.has(`messages ${peer}`);
+  }
+
   /** Ends the connection on which `peer` sends messages. It may connect again. */
   drop(peer: ServerId): void {
     this.current.get(`messages ${peer}`)?.destroy();

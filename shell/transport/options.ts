@@ -22,13 +22,16 @@ export interface TransportLimits {
   /** Bytes of a snapshot in one frame: 64 KiB. */
   readonly snapshotChunkBytes: number;
   /**
-   * Milliseconds that a connection may stall with unsent bytes: 10,000. It may be silent for as
-   * long, or for three election timeouts if that is longer.
+   * Milliseconds that a connection may stall with unsent bytes: 10,000. It may be silent for two
+   * election timeouts, and at least for a second, or for this time if it is given.
    */
   readonly stallMs: number;
-  /** Milliseconds before the first new attempt to connect: 50. The wait doubles, with jitter. */
+  /**
+   * Milliseconds before the first new attempt to connect: 50, or a fortieth of the election timeout
+   * if that is less. The wait doubles, with jitter.
+   */
   readonly backoffMs: number;
-  /** The longest such wait, in milliseconds: 2,000. */
+  /** The longest such wait, in milliseconds: 2,000, or the election timeout if that is less. */
   readonly maxBackoffMs: number;
 }
 

@@ -4,7 +4,6 @@
  */
 import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
-import * as Random from "effect/Random";
 import type { Message, ServerId } from "../../kernel/index.ts";
 import { LogThrottle } from "../interfaces/log.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
@@ -14,6 +13,7 @@ import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FRAME_OVERHEAD, FrameReader, frame, frameHead } from "./frames.ts";
 import { frameOf } from "./message-frame.ts";
 import { maxMessageBytesOf } from "./options.ts";
+import { backoffOfMessages } from "./patience.ts";
 import { endIfSilent } from "./pings.ts";
 import type { Greeting } from "./schema.ts";
 import type { Settings } from "./settings.ts";
@@ -25,11 +25,12 @@ const NOTICE_MS = 5;
 /** Credentials grow to 2 kB. If the same were repeated more often, they could fill a slow link. */
 const REPEAT_MS = 225;
 
-/** Exponential backoff with jitter, after `failures` failed attempts. */
-export function backoff(settings: Settings, failures: number): Effect.Effect<void> {
-  const { backoffMs, maxBackoffMs } = settings.limits;
-  const longest = Math.min(maxBackoffMs, backoffMs * 2 ** Math.min(failures, 30));
-  return Effect.flatMap(Random.next, (jitter) => Effect.sleep(longest * (0.5 + jitter / 2)));
+export interface OutboundEvents {
+  readonly connected: () => void;
+  /** An established connection broke. */
+  readonly lost: () => void;
+  /** The peer's process seems to take no connections. */
+  readonly refused: () => void;
 }
 
 export class Outbound {
@@ -39,8 +40,7 @@ export class Outbound {
   /** The address that is in use or tried. */
   at = "";
   private readonly settings: Settings;
-  /** Called when an established connection broke. */
-  private readonly onLost: () => void;
+  private readonly events: OutboundEvents;
   private socket: Socket | null = null;
   private welcome: Greeting = {};
   /** The connection errors that were logged since the peer was last connected. */
@@ -59,11 +59,11 @@ export class Outbound {
   /** Ends the present attempt, or the wait before the next. */
   private wake: () => void = () => {};
 
-  constructor(settings: Settings, peer: ServerId, address: string, onLost: () => void) {
+  constructor(settings: Settings, peer: ServerId, address: string, events: OutboundEvents) {
     this.settings = settings;
     this.peer = peer;
     this.address = address;
-    this.onLost = onLost;
+    this.events = events;
   }
 
   get isConnected(): boolean {
@@ -138,14 +138,14 @@ export class Outbound {
       this.at = addresses[turn % addresses.length] as string;
       const end = yield* Effect.scoped(this.connection()).pipe(
         Effect.as("lost" as const),
-        Effect.catch((error) => Effect.sync(() => this.failed(error))),
+        Effect.catch((error) => Effect.sync(() => this.failed(error, failures))),
         Effect.raceFirst(Effect.as(this.woken, "given up" as const)),
       );
       this.dialledAt = null;
       if (end !== "lost") turn++;
       if (end === "given up") continue;
       failures = end === "lost" ? 0 : failures + 1;
-      yield* Effect.race(backoff(this.settings, failures), this.woken);
+      yield* Effect.race(backoffOfMessages(this.settings, failures), this.woken);
     }
   });
 
@@ -160,13 +160,17 @@ export class Outbound {
   }
 
   /** Logs why the peer is unreachable, each reason once. */
-  private failed({ message }: TransportError): "failed" {
+  private failed({ message }: TransportError, earlierFailures: number): "failed" {
     if (!this.logged.has(message)) {
       this.logged.add(message);
       this.settings.log("warn", "peer-unreachable", `cannot reach ${message}`, {
         peer: this.peer,
       });
     }
+    // A proxy closes the connection if nobody listens behind it, but so does a single reset.
+    const isRefused = message.includes("ECONNREFUSED") || earlierFailures > 0;
+    // A release without pongs may hold a lease for which it has asked no promise.
+    if (isRefused && this.welcome.pongs === true) this.events.refused();
     return "failed";
   }
 
@@ -198,7 +202,8 @@ export class Outbound {
 
   /** Connects, and completes when the connection is lost. */
   private connection = Effect.fnUntraced({ self: this }, function* () {
-    this.dialledAt = performance.now();
+    const dialledAt = performance.now();
+    this.dialledAt = dialledAt;
     const { peer, at } = this;
     const socket = yield* dial(this.settings, peer, at, "messages", (welcome) => {
       this.welcome = welcome;
@@ -206,18 +211,19 @@ export class Outbound {
     this.settings.log("info", "peer-found", `reaches ${peer} at ${at}`, { peer, address: at });
     this.logged.clear();
     yield* Effect.addFinalizer(() => Effect.sync(() => this.detach()));
-    this.attach(socket);
+    this.attach(socket, dialledAt);
     this.introduce();
+    this.events.connected();
     yield* Effect.callback<void>((resume) => {
       // It may be closed already.
       if (socket.closed) resume(Effect.void);
       else socket.once("close", () => resume(Effect.void));
     });
     this.settings.log("warn", "peer-lost", `lost the connection to ${this.peer}`, { peer });
-    this.onLost();
+    this.events.lost();
   });
 
-  private attach(socket: Socket): void {
+  private attach(socket: Socket, dialledAt: number): void {
     this.socket = socket;
     this.introduced = null;
     this.attachedAt = performance.now();
@@ -233,7 +239,7 @@ export class Outbound {
         socket.destroy();
       }
     });
-    if (this.welcome.pongs === true) endIfSilent(socket, this.settings, this.peer);
+    if (this.welcome.pongs === true) endIfSilent(socket, this.settings, this.peer, dialledAt);
     endIfStalled(socket, this.settings);
   }
 

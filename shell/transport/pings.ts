@@ -6,35 +6,42 @@
 import type { Socket } from "node:net";
 import type { ServerId } from "../../kernel/index.ts";
 import { FRAME, frame } from "./frames.ts";
+import { silenceMs } from "./patience.ts";
 import type { Settings } from "./settings.ts";
 
 /** A connection is silent after so many pings in a row without a byte in return. */
 const PINGS = 5;
-/** A peer that is too busy to answer for so many election timeouts is lost to Raft anyway. */
-const ELECTION_TIMEOUTS = 3;
+/** On a slow link, it may be silent for so many times as long as its handshake took. */
+const HANDSHAKES = 2;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 const [PING, PONG] = [frame(FRAME.ping), frame(FRAME.pong)];
 
-export function pingIntervalMs({ limits, timeouts }: Settings): number {
-  const silenceMs = Math.max(limits.stallMs, ELECTION_TIMEOUTS * (timeouts?.own ?? 0));
-  return Math.min(Math.ceil(silenceMs / PINGS), LONGEST_TIMER_MS);
+export function pingIntervalMs(settings: Settings): number {
+  return Math.min(Math.ceil(silenceMs(settings) / PINGS), LONGEST_TIMER_MS);
 }
 
 /** Pings `peer`, which has agreed to answer, and closes the connection if it does not. */
-export function endIfSilent(socket: Socket, settings: Settings, peer: ServerId): void {
+export function endIfSilent(
+  socket: Socket,
+  settings: Settings,
+  peer: ServerId,
+  dialledAt: number,
+): void {
   if (socket.destroyed) return;
   const intervalMs = pingIntervalMs(settings);
+  const handshakeMs = performance.now() - dialledAt;
+  const pings = Math.max(PINGS, Math.ceil((HANDSHAKES * handshakeMs) / intervalMs));
   // A count and not a time: while this event loop is blocked, the answers wait unread.
   let unanswered = 0;
   const timer = setInterval(() => {
-    if (unanswered++ < PINGS) {
+    if (unanswered++ < pings) {
       // Bytes that wait do the work of a ping.
       if (socket.writableLength === 0) socket.write(PING);
       return;
     }
     settings.counts.add("silent");
-    const text = `closes a connection on which ${peer} was silent for ${PINGS * intervalMs} ms`;
+    const text = `closes a connection on which ${peer} was silent for ${pings * intervalMs} ms`;
     settings.log("warn", "peer-silent", text, { peer });
     socket.destroy();
   }, intervalMs);

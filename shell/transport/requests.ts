@@ -58,6 +58,7 @@ class RequestChannel {
   readonly #settings: Settings;
   readonly #waiting = new Map<number, (outcome: Outcome) => void>();
   readonly #unsent = new Map<number, Buffer>();
+  readonly #dialledAt = performance.now();
   #socket: Socket | null = null;
   /** How all requests end once there is no connection any more. */
   #ended: Outcome | null = null;
@@ -130,7 +131,7 @@ class RequestChannel {
         resume(Effect.void);
       };
       endIfStalled(socket, this.#settings);
-      if (this.#answersPings) endIfSilent(socket, this.#settings, peer);
+      if (this.#answersPings) endIfSilent(socket, this.#settings, peer, this.#dialledAt);
       if (socket.closed) return ended();
       socket.once("close", ended);
       this.#socket = socket;

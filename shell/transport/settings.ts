@@ -19,6 +19,8 @@ export interface Settings {
   readonly id: ServerId;
   readonly cluster: string;
   readonly limits: TransportLimits;
+  /** Those that are no defaults. */
+  readonly givenLimits: Partial<TransportLimits>;
   /** For new connections. It changes when certificates are replaced. */
   tls: TlsSettings | null;
   readonly counts: Counts;
@@ -44,6 +46,7 @@ export function settingsOf(options: TransportOptions): Settings {
     id,
     cluster,
     limits: { ...defaultLimits, ...options.limits },
+    givenLimits: { ...options.limits },
     tls: tls && tlsSettingsOf(tls, cluster, id),
     counts: new Counts(),
     peerRegistry: null,

@@ -11,7 +11,7 @@ import type { SnapshotSource } from "../interfaces/snapshot-source.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { dial, MAX_HANDSHAKE_BYTES, refusalReason } from "./dial.ts";
 import { FRAME, FrameReader, frame } from "./frames.ts";
-import { backoff } from "./outbound.ts";
+import { backoff } from "./patience.ts";
 import { type SnapshotHeader, SnapshotOffsetSchema } from "./schema.ts";
 import type { Settings } from "./settings.ts";
 
@@ -55,7 +55,7 @@ export const transferSnapshot = Effect.fnUntraced(function* (
       settings.counts.add("snapshots_failed");
       return yield* new TransportError({ message: `snapshot to ${message.to}: ${ended.why}` });
     }
-    yield* backoff(settings, stalled);
+    yield* backoff(settings.limits, stalled);
   }
 });
 

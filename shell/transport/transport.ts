@@ -126,6 +126,7 @@ class TcpTransport {
         if (end) socket.once("close", end);
         this.claimed.heard(peer, socket, hello.address ?? null);
         this.outbound.get(peer)?.[0].heard();
+        receiver.hint?.(peer, true);
         return messages(peer, socket, reader, hello);
       },
       snapshots: snapshots.handler,
@@ -231,7 +232,7 @@ class TcpTransport {
   /** Opens and closes connections, so that there is one to each peer with a known address. */
   private connect(): void {
     if (this.running === null) return;
-    const { receiver, fork } = this.running;
+    const { receiver, inbound, fork } = this.running;
     const addresses = this.claimed.beside(this.addresses);
     const drop = (peer: ServerId): void => {
       const [, fiber] = this.outbound.get(peer) ?? [];
@@ -245,11 +246,14 @@ class TcpTransport {
       if (this.addresses.get(peer) !== address) this.settings.counts.add("addresses_claimed");
       if (present?.retarget(address)) continue;
       drop(peer);
-      const onLost = (): void => {
-        receiver.receive({ kind: "peer-unreachable", peer });
-      };
       this.unaddressed.delete(peer);
-      const outbound = new Outbound(this.settings, peer, address, onLost);
+      const outbound = new Outbound(this.settings, peer, address, {
+        connected: () => receiver.hint?.(peer, true),
+        lost: () => receiver.receive({ kind: "peer-unreachable", peer }),
+        refused: () => {
+          if (!inbound.hears(peer)) receiver.hint?.(peer, false);
+        },
+      });
       this.outbound.set(peer, [outbound, fork(outbound.run)]);
     }
   }

@@ -96,7 +96,7 @@ export class KernelWatch implements KernelCode {
     if (state !== this.state) this.#takeBack(state);
     const isChange = event.kind === "propose-configuration";
     this.#beforeChange = isChange ? { state, barriers: this.#barriers.length } : null;
-    const mistimed = this.#timers.fault(event);
+    const mistimed = this.#timers.fault(event, config, state);
     if (mistimed !== null) this.#breaks(mistimed);
     if (event.kind === "persisted") this.#persisted(event);
     if (event.kind === "message") this.#takesPart();

@@ -77,9 +77,9 @@ export function drawSettings({ plan, bugs }: Stage, program: Program, chance: Ch
     },
     limits: {
       snapshotChunkBytes: chance.pick([isLarge ? 4096 : 100, 1 << 16]),
-      stallMs: chance.pick([1500, 10_000]),
+      ...chance.pick([{ stallMs: 1500 }, {}]),
       handshakeMs: chance.pick([1000, 5000]),
-      maxBackoffMs: chance.pick([300, 2000]),
+      ...chance.pick([{}, { maxBackoffMs: 2000 }]),
     },
     maxRequests: chance.pick([16, 10_000, 10_000]),
     maxArrivals: chance.pick([8, 10_000, 10_000]),

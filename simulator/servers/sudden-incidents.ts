@@ -49,6 +49,10 @@ export function* resetConnections({ stage, site, lasts, chance }: Blow): Script 
   stage.trace(`connections break for ${lasts} ms`, "times of broken connections");
   site.network.resetChance = chance.pick([0, 0.02, 0.1, 0.3]);
   site.network.lastResetChance = 0.6;
+  if (chance.happens(0.15)) {
+    stage.trace("all open connections fall silent", "times of silent connections");
+    site.network.silentBefore = stage.now;
+  }
   yield* stage.suffer(lasts);
   site.network.resetChance = 0;
   site.network.lastResetChance = 0;

@@ -1,5 +1,5 @@
 /** The assumptions of leases: no promise ends early, and no lease ends late. */
-import type { Event, Timer } from "../../kernel/index.ts";
+import type { Event, KernelConfig, State, Timer } from "../../kernel/index.ts";
 import type { Timing } from "../../shell/index.ts";
 import { currentProcess } from "../world/process.ts";
 
@@ -28,11 +28,14 @@ export class TimerWatch {
   }
 
   /** What is wrong with `event` at this time; null if nothing is. */
-  fault({ kind }: Event): string | null {
+  fault({ kind }: Event, config: KernelConfig, before: State): string | null {
     const { monotonic, around } = currentProcess();
     if (kind === "lease-timeout") this.#leaseEnd = Number.POSITIVE_INFINITY;
     const late = around.clock.wall(around.events.now) - this.#leaseEnd;
     if (kind === "read" && late > TOLERANCE_MS) return `reads ${late} ms after its lease's end`;
+    // A hint may end a contact on which no lease rests.
+    const isUnbound = config.preVote && !config.leaseReads && before.leasePromise === undefined;
+    if (kind === "minimum-election-timeout" && isUnbound) return null;
     const early = Math.floor((this.#earliest.get(kind) ?? 0) - monotonic);
     return early > TOLERANCE_MS ? `has its ${kind} ${early} ms too early` : null;
   }

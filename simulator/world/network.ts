@@ -38,6 +38,8 @@ export class Network {
   resetChance = 0;
   /** The chance that it breaks with its last bytes on their way, such as an acknowledgement. */
   lastResetChance = 0;
+  /** A proxy has forgotten the connections that were made before: they pass nothing any more. */
+  silentBefore = 0;
   nextPort = 30_000;
   readonly random: () => number;
   readonly #injector: FaultInjector;

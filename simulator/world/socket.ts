@@ -29,6 +29,7 @@ export class Socket extends EventEmitter {
   #segments: Segment[] = [];
   #queuedBytes = 0;
   #whenFlushed: (() => void)[] = [];
+  readonly #madeAt: number;
   #isPumping = false;
   #isPaused = false;
   #idle: Timer | undefined;
@@ -37,6 +38,7 @@ export class Socket extends EventEmitter {
   constructor(process: Process) {
     super();
     this.process = process;
+    this.#madeAt = process.around.events.now;
     this.remotePort = process.around.network.nextPort++;
     process.resources.add(this);
   }
@@ -140,7 +142,9 @@ export class Socket extends EventEmitter {
     const peer = this.peer as Socket;
     this.#isPumping = false;
     if (this.#segments.length === 0 || (this.destroyed && peer.destroyed)) return;
-    if (network.isCut(name, peer.process.around.name)) return this.#pumpAfter(RETRANSMIT_MS);
+    const isSilent = Math.max(this.#madeAt, peer.#madeAt) < network.silentBefore;
+    if (isSilent || network.isCut(name, peer.process.around.name))
+      return this.#pumpAfter(RETRANSMIT_MS);
     if (peer.destroyed || network.random() < network.resetChance) return this.#reset(peer);
     if (peer.#isPaused) return this.#pumpAfter(network.latency());
     const waiting = this.#segments.findIndex(({ due }) => due > events.now);

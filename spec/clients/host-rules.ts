@@ -45,6 +45,7 @@ const OWN_EVENTS: readonly Event["kind"][] = [
   "heartbeat-timeout",
   "minimum-election-timeout",
   "lease-timeout",
+  "campaign",
   "persisted",
   "read",
   "propose",
@@ -56,7 +57,7 @@ const OWN_EVENTS: readonly Event["kind"][] = [
 /** For the event of each call of `step`. */
 export function eventRules(
   life: Life,
-  { run }: Settings,
+  { run, config }: Settings,
   books: Books,
   input: Input,
   event: Event,
@@ -75,7 +76,16 @@ export function eventRules(
     namesEachRoundAnew:
       isOfCaller || event.kind !== "read" || event.read === `${run}.${books.rounds + 1}`,
     asksWhatItWasAsked: isOfCaller || isNextRequest(input, books.taken, event),
+    hintKeepsPromises: input.kind !== "hint" || keepsPromises(config, books.state, event),
+    campaignsOnlyUnbound: isOfCaller || event.kind !== "campaign" || !books.state.leaderContact,
   };
+}
+
+/** A hint ends the contact with a leader only under PreVote, and if no lease can rest on it. */
+function keepsPromises(config: KernelConfig, state: State, event: Event): boolean {
+  if (event.kind === "lease-timeout") return true;
+  const isUnbound = !config.leaseReads && state.leasePromise === undefined;
+  return event.kind === "minimum-election-timeout" && config.preVote && isUnbound;
 }
 
 /** So the kernel gets the requests of an input in order, and accepts each at most once. */

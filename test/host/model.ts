@@ -51,6 +51,8 @@ export class Model {
   #answers: Answer<number, string>[] = [];
   #held: Pending[] = [];
   #hasNews = false;
+  #mayBeatEarly = false;
+  #hintedAt = -Infinity;
   #begun = 0;
   #durable = 0;
   #round: string | null = null;
@@ -110,7 +112,10 @@ export class Model {
   }
 
   #take(input: Input, clock: Clock): void {
-    if (input.kind === "read") {
+    if (input.kind === "hint") {
+      this.#hintedAt = clock.now;
+      this.#mayBeatEarly ||= input.isUp;
+    } else if (input.kind === "read") {
       for (const ticket of input.tickets)
         this.#open.push({ kind: "read", ticket, index: Infinity, term: 0 });
     } else if (input.kind === "applied") {
@@ -145,7 +150,7 @@ export class Model {
 
   #step(step: KernelStep, input: Input, clock: Clock): void {
     const { event, state, effects } = step;
-    this.#event(step, clock);
+    this.#event(step, input, clock);
     const refusal = effects.find((it) => it.kind === "reject" && it.request === event.kind);
     if (refusal === undefined) this.#accepted(step, input);
     // In these tests, a command is the text of its ticket.
@@ -167,9 +172,18 @@ export class Model {
     else this.#unknown([transfer], "other-leader");
   }
 
-  #event({ event }: KernelStep, { now }: Clock): void {
+  #event({ event, state }: KernelStep, input: Input, { now }: Clock): void {
+    const isAcknowledgement =
+      event.kind === "message" && event.message.kind === "append-entries-accepted";
+    if (isAcknowledgement || event.kind === "persisted") this.#mayBeatEarly = true;
+    if (event.kind === "campaign") ok(now < this.#hintedAt + 3 * timing.electionTimeout, "no hint");
     if (event.kind.endsWith("-timeout")) {
-      ok(this.#deadlines.get(event.kind)! <= now, "early timer");
+      let mayBeEarly = input.kind === "hint" && !input.isUp && input.peer === state.leaderId;
+      if (event.kind === "heartbeat-timeout") {
+        mayBeEarly = this.#mayBeatEarly;
+        this.#mayBeatEarly = false;
+      }
+      ok(mayBeEarly || this.#deadlines.get(event.kind)! <= now, "early timer");
       this.#deadlines.delete(event.kind);
     } else if (event.kind === "persisted") {
       ok(this.#durable < this.#begun, "an unwritten write is reported");

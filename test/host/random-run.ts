@@ -134,6 +134,7 @@ export function randomRun(core: typeof Core, seed: number, moves = 1500): readon
     if (below(3) === 0) write(server);
     if (below(3) === 0) apply(server);
     if (below(2) === 0) feed(server, { kind: "tick", mayCampaign: below(10) > 0 });
+    if (move % 61 === 0) feed(server, { kind: "hint", peer: IDS[move % 3]!, isUp: move % 4 === 0 });
     if (below(5) > 0) flush(server);
   }
 

@@ -1,0 +1,100 @@
+/**
+ * When to campaign before the election timeout: after a hint that the leader is gone, or that a
+ * quorum may be back. A wrong hint costs rounds of PreVote (thesis §9.6), which change no term.
+ */
+import {
+  configurationOf,
+  type Effect,
+  type KernelConfig,
+  type ServerId,
+  type State,
+} from "../kernel/index.ts";
+import type { Hint, KernelStep } from "./inputs.ts";
+import type { HostSettings, Timing } from "./settings.ts";
+
+/** Voters take turns in the order of the configuration, so that they do not split the vote. */
+export interface Turns {
+  /** When this server campaigns next. Null if it waits for its timeout. */
+  readonly next: number | null;
+  /** No turn comes later. */
+  readonly until: number;
+  /** An election is under way, and may take until then. */
+  readonly quietUntil: number | null;
+}
+
+export const noTurns: Turns = { next: null, until: 0, quietUntil: null };
+
+/** So many turns make an election timeout. */
+const TURNS = 25;
+
+function turnMs({ electionTimeout }: Timing): number {
+  return Math.floor(electionTimeout / TURNS) + 1;
+}
+
+/** Whether the hint lets a follower vote for others. A lease may forbid that (§6.4.1). */
+export function endsContact(config: KernelConfig, state: State, hint: Hint): boolean {
+  if (config.leaseReads || state.leasePromise !== undefined) return false;
+  return config.preVote && state.leaderContact && !hint.isUp && hint.peer === state.leaderId;
+}
+
+export function turnsAfterHint(
+  { config, timing }: HostSettings,
+  turns: Turns,
+  state: State,
+  hint: Hint,
+  now: number,
+): Turns {
+  if (!config.preVote || state.role.kind === "leader") return turns;
+  if (hint.peer === state.leaderId) {
+    if (hint.isUp) return { ...turns, next: null };
+    if (turns.next !== null) return turns;
+  } else if (!hint.isUp || state.leaderId !== null || now < (turns.quietUntil ?? now)) return turns;
+  const next = firstTurn(timing, state, config.id, now);
+  return { ...turns, next, until: now + 2 * timing.electionTimeout };
+}
+
+/** Null if `id` is no voter. The leader has no turn. */
+function firstTurn(timing: Timing, state: State, id: ServerId, now: number): number | null {
+  let time = now;
+  for (const voter of configurationOf(state).voters) {
+    if (voter !== state.leaderId) time += turnMs(timing);
+    if (voter === id) return time;
+  }
+  return null;
+}
+
+/** Each other voter has a turn before this one's next. */
+export function nextRound(timing: Timing, turns: Turns, state: State, now: number): Turns {
+  // The prover reads no product of variables.
+  let next = now;
+  for (const _ of configurationOf(state).voters) next += turnMs(timing);
+  return { ...turns, next: next <= turns.until ? next : null };
+}
+
+/** Turns end at a leader or a vote, so random timeouts settle a split vote (§3.4). */
+export function turnsAfterStep(
+  timing: Timing,
+  turns: Turns,
+  before: State,
+  { event, state, effects }: KernelStep,
+  now: number,
+): Turns {
+  const isSameVote = state.currentTerm === before.currentTerm && state.votedFor === before.votedFor;
+  if (!isSameVote && state.votedFor !== null) {
+    return { ...turns, next: null, quietUntil: now + timing.electionTimeout };
+  }
+  if (turns.next === null || event.kind !== "message") return turns;
+  if (effects.some(hearsLeader)) return { ...turns, next: null };
+  if (isSameVote && !effects.some(grantsPreVote)) return turns;
+  // The other server must store its vote before it asks for this one's.
+  return nextRound(timing, turns, state, turns.next);
+}
+
+function hearsLeader(effect: Effect): boolean {
+  return effect.kind === "reset-timer" && effect.timer === "minimum-election";
+}
+
+function grantsPreVote(effect: Effect): boolean {
+  if (effect.kind !== "send") return false;
+  return effect.message.kind === "pre-vote-response" && effect.message.voteGranted;
+}

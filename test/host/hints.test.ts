@@ -1,0 +1,60 @@
+/** A hint brings an election forward, unless a lease may rest on the server. */
+import { expect, it } from "vitest";
+import { type HostInput, hostSettings, nextTick, startHost, stepHost } from "../../host/index.ts";
+import { initialDurable, type KernelConfig, kernelConfig } from "../../kernel/index.ts";
+
+type Input = HostInput<never, never>;
+
+const hint = (peer: string, isUp: boolean): Input => ({ kind: "hint", peer, isUp });
+const message = (fields: object): Input => ({
+  kind: "event",
+  event: { kind: "message", message: { to: "c", term: 1, ...fields } as never },
+});
+const heartbeat = (...reads: string[]) => {
+  const context = reads.map((read) => ({ origin: "a", read }));
+  return message({ kind: "heartbeat-request", from: "a", leaderCommit: 0, context });
+};
+const candidate = { from: "b", term: 2, lastLogIndex: 0, lastLogTerm: 0 };
+const preVote = message({ kind: "pre-vote-request", ...candidate });
+const vote = message({ kind: "request-vote-request", ...candidate, leadershipTransfer: false });
+const down = hint("a", false);
+
+/** When server c first campaigns after `inputs`. Its timeout is 700 ms, and a turn 17. */
+function firstCampaign(inputs: Input[], own: Partial<KernelConfig> = {}, mayCampaign = true) {
+  const settings = hostSettings(kernelConfig("c", own), "run");
+  const at = (now: number) => ({ now, wall: now, jitterMs: 300 });
+  let host = startHost<never>(
+    settings,
+    initialDurable({ voters: ["a", "b", "c"], outgoingVoters: [], learners: [] }),
+    at(0),
+  );
+  for (const input of inputs) host = stepHost(settings, host, input, at(0)).host;
+  for (let now = 0; now < 9000; now = nextTick(settings, host, now)) {
+    host = stepHost(settings, host, { kind: "tick", mayCampaign }, at(now)).host;
+    if (host.kernel.role.kind !== "follower") return now;
+  }
+  return null;
+}
+
+it.each([
+  ["no hint", [heartbeat()], 700],
+  ["the loss of its leader", [heartbeat(), down], 34],
+  ["the loss of a follower", [heartbeat(), hint("b", false)], 700],
+  ["a follower's return", [heartbeat(), hint("b", true)], 700],
+  ["its leader's return", [heartbeat(), down, hint("a", true)], 700],
+  ["another heartbeat", [heartbeat(), down, heartbeat()], 700],
+  ["a connection at its start", [hint("b", true)], 51],
+  ["a pre-vote for another", [heartbeat(), down, preVote], 85],
+  ["a vote for another", [heartbeat(), down, vote, hint("b", true)], 700],
+  ["a promise", [heartbeat("round", "lease 400"), down], 442],
+  ["a long promise", [heartbeat("round", "lease 5000"), down], 5300],
+])("the first campaign after %s", (_, inputs, expected) => {
+  expect(firstCampaign(inputs)).toBe(expected);
+});
+
+it("settings and its host hold a server back", () => {
+  expect(firstCampaign([heartbeat(), down], { preVote: false })).toBe(700);
+  expect(firstCampaign([heartbeat(), down], { leaseReads: true })).toBe(442);
+  expect(firstCampaign([hint("b", true)], { leaseReads: true })).toBe(408);
+  expect(firstCampaign([heartbeat(), down], {}, false)).toBeNull();
+});

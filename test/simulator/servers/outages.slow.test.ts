@@ -1,0 +1,142 @@
+/** What a fault costs, in virtual time, and that no hint deposes a leader that works. */
+import { describe, expect, it } from "vitest";
+import { changeMembers, propose, read } from "../../../simulator/servers/calls.ts";
+import type { Computer } from "../../../simulator/servers/computer.ts";
+import { type Attempt, commitNote, healthy } from "../../../simulator/servers/health.ts";
+import { Operator } from "../../../simulator/servers/operator.ts";
+import type { Site } from "../../../simulator/servers/site.ts";
+import type { Script } from "../../../simulator/servers/stage.ts";
+import { play, T } from "./scenario.ts";
+
+const write: Attempt = (run, done) => propose(run, { kind: "note" }, done);
+const followersOf = (site: Site) => site.computers.filter((it) => it !== site.leader);
+const termOf = (site: Site) => site.leader?.run?.status?.term;
+
+/** Repeats a call at `computer` until it succeeds. Returns how long that took, in timeouts. */
+function* gap(computer: Computer, attempt = write): Script<number> {
+  const { stage } = computer.site;
+  const began = stage.now;
+  let state = "idle";
+  while (state !== "served" && stage.now < began + 20 * T) {
+    if (state === "idle" && computer.run?.server) {
+      state = "waiting";
+      attempt(computer.run, (it) => {
+        state = "value" in it ? "served" : "idle";
+      });
+    }
+    yield 5;
+  }
+  return (stage.now - began) / T;
+}
+
+describe.each([
+  { servers: 3, seed: 1 },
+  { servers: 5, seed: 2 },
+])("$servers voters", (scenario) => {
+  it("serve writes and reads a fifth of a timeout after their leader is killed", () =>
+    play(scenario, function* (site) {
+      for (const attempt of [write, read, write]) {
+        const follower = followersOf(site).at(-1)!;
+        yield* site.leader!.downFor("kill", function* () {
+          expect(yield* gap(follower, attempt)).toBeLessThan(0.2);
+        });
+        yield* healthy(site);
+      }
+    }));
+
+  it("serve soon after all have restarted, however far apart", () =>
+    play(scenario, function* (site) {
+      for (const computer of site.computers) computer.end("lost");
+      for (const computer of site.computers.slice(scenario.servers >> 1)) {
+        yield 2.5 * T;
+        computer.start();
+      }
+      expect(yield* gap(site.computers.at(-1)!)).toBeLessThan(0.3);
+    }));
+
+  it("end a write that a frozen leader holds as soon as another leads", () =>
+    play(scenario, function* (site) {
+      const [follower] = followersOf(site);
+      const frozen = site.leader!;
+      yield* gap(follower!);
+      frozen.run!.process.spend(10 * T);
+      let endedAt = Infinity;
+      write(follower!.run!, () => {
+        endedAt = site.stage.now;
+      });
+      yield* site.stage.expect(() => site.leader === frozen && "no other leader");
+      const electedAt = site.stage.now;
+      yield T;
+      expect(endedAt - electedAt).toBeLessThan(50);
+    }));
+
+  it("serve within three timeouts after all connections fell silent", () =>
+    play(scenario, function* (site) {
+      const [follower] = followersOf(site);
+      yield* gap(follower!);
+      site.network.silentBefore = site.stage.now;
+      expect(yield* gap(follower!)).toBeLessThan(3);
+    }));
+
+  it("apply a lone write within round trips, and are quiet afterwards", () =>
+    play(scenario, function* (site) {
+      for (const pause of [310, 420, 530]) {
+        yield pause;
+        yield* gap(site.leader!);
+        const { appliedIndex } = site.leader!.run!.status!;
+        yield 20;
+        for (const { status } of site.runs)
+          expect(status!.appliedIndex).toBeGreaterThanOrEqual(appliedIndex);
+      }
+      const { process, server } = site.leader!.run!;
+      const steps = () => process.peek(() => server!.counters()["kernel_steps"]!)!;
+      yield 3 * T;
+      const before = steps();
+      yield T;
+      expect(steps() - before).toBeLessThanOrEqual(5 * scenario.servers);
+    }));
+
+  it("keep their leader through resets, restarts of followers and a link that fails one way", () =>
+    play(scenario, function* (site) {
+      const term = termOf(site);
+      for (const pause of [3, 15, 20, 25, 40, 70, 100, 300]) {
+        for (const { process } of site.runs) process.dropConnections();
+        yield pause;
+      }
+      for (const follower of followersOf(site)) {
+        yield* follower.downFor("kill", () => undefined);
+        yield* healthy(site);
+      }
+      const ends = [site.leader!.id, followersOf(site)[0]!.id];
+      for (const [cutFrom, cutTo] of [ends, ends.toReversed()]) {
+        site.network.isCut = (from, to) => from === cutFrom && to === cutTo;
+        site.leader!.run!.process.dropConnections();
+        yield 3 * T;
+        yield* commitNote(site);
+      }
+      expect(termOf(site)).toBe(term);
+    }));
+});
+
+it("with leases, the next leader comes just after the promises have run out", () =>
+  play({ servers: 3, seed: 3, kernel: { leaseReads: true } }, function* (site) {
+    const [follower] = followersOf(site);
+    yield* gap(site.leader!);
+    site.leader!.end("kill");
+    const took = yield* gap(follower!);
+    expect(took).toBeGreaterThan(0.98);
+    expect(took).toBeLessThan(1.2);
+  }));
+
+it("a server without `join` that was made a voter by force names a way out that works", () =>
+  play({ servers: 1, seed: 4 }, function* (site) {
+    const { id } = site.add();
+    const wanted = { voters: ["n1", id], learners: [], force: true };
+    site.stage.spawn(changeMembers(site.leader!.run!, wanted) as Script<never>);
+    yield 100;
+    site.forgotJoinAt = site.stage.now;
+    site.stage.spawn(new Operator(site).rounds());
+    yield* healthy(site);
+    expect(site.stage.lines.map((it) => it.text)).toContain("n2 refuses, and is started with join");
+    expect(site.members.voters).toEqual(wanted.voters);
+  }));
