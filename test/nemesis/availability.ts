@@ -3,14 +3,27 @@
  * injected faults. Whether it serves follows from writes that are sent to its servers by turns,
  * without waiting for earlier ones.
  */
+import { setTimeout as wait } from "node:timers/promises";
+import { defaultTiming } from "../../host/index.ts";
 import { request } from "../e2e/load.ts";
 import { TOKEN } from "../e2e/partitions/servers.ts";
 import type { Cluster } from "./cluster.ts";
+import { causeOf, type Sighting } from "./outage-cause.ts";
 import type { Server } from "./server.ts";
 
 const PROBE_MS = 100;
 /** A shorter time without an acknowledged write cannot be told from the pause between probes. */
 const THRESHOLD_MS = 300;
+/** The report names the causes of each longer outage. */
+const LONG_MS = 3 * defaultTiming.electionTimeout;
+
+export interface Outage {
+  readonly ms: number;
+  /** The fault during which it ended. */
+  readonly fault: string;
+  /** In the order in which they first showed. */
+  readonly causes: readonly string[];
+}
 
 export interface AvailabilityReport {
   /** How long there was a healthy majority. */
@@ -23,16 +36,20 @@ export interface AvailabilityReport {
   /** The fault during which the longest outage ended. */
   readonly longestDuring: string | null;
   readonly refusedMsByFault: Readonly<Record<string, number>>;
+  /** Those of more than three election timeouts. */
+  readonly long: readonly Outage[];
 }
 
 export class Availability {
   readonly #cluster: Cluster;
-  readonly #outages: { readonly ms: number; readonly fault: string }[] = [];
+  readonly #outages: Outage[] = [];
   readonly #timer: NodeJS.Timeout;
   #tickedAt = performance.now();
   #probes = 0;
   #healthyMs = 0;
   #unservedMs = 0;
+  #causes = new Set<string>();
+  #isLooking = false;
   /** The name of the present fault. */
   fault = "";
 
@@ -51,10 +68,22 @@ export class Availability {
     if (server === undefined) return this.#endOutage();
     this.#healthyMs += elapsed;
     this.#unservedMs += elapsed;
+    if (this.#unservedMs > THRESHOLD_MS && !this.#isLooking) void this.#look(majority);
     void this.#cluster.unlessPaused(async () => {
       const url = `${server.place.client}/v1/kv/probe`;
       if ((await request("PUT", url, { value: "" }, TOKEN)).status === 200) this.#endOutage();
     });
+  }
+
+  async #look(servers: readonly Server[]): Promise<void> {
+    const causes = this.#causes;
+    const sight = async (server: Server): Promise<Sighting> => {
+      const status = await Promise.race([this.#cluster.status(server), wait(THRESHOLD_MS, null)]);
+      return { id: server.id, status, said: server.process?.said ?? [] };
+    };
+    this.#isLooking = true;
+    causes.add(causeOf(await Promise.all(servers.map(sight))));
+    this.#isLooking = false;
   }
 
   /** The voters that belong to a majority whose servers are healthy, and all reach each other. */
@@ -75,7 +104,10 @@ export class Availability {
 
   #endOutage(): void {
     const ms = Math.round(this.#unservedMs);
-    if (ms > THRESHOLD_MS + PROBE_MS / 2) this.#outages.push({ ms, fault: this.fault });
+    if (ms > THRESHOLD_MS + PROBE_MS / 2) {
+      this.#outages.push({ ms, fault: this.fault, causes: [...this.#causes] });
+    }
+    this.#causes = new Set();
     this.#unservedMs = 0;
   }
 
@@ -94,6 +126,7 @@ export class Availability {
       longestMs: longest?.ms ?? 0,
       longestDuring: longest?.fault ?? null,
       refusedMsByFault: byFault,
+      long: this.#outages.filter(({ ms }) => ms > LONG_MS),
     };
   }
 }

@@ -27,6 +27,7 @@ export interface Status {
   readonly term: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
+  readonly lastIndex: number;
   readonly leader: { readonly id: string } | null;
   readonly trouble?: string;
 }

@@ -52,11 +52,20 @@ export function textOf({ faults, operations, starts, availability, releases }: R
       const lost = seconds(availability.refusedMsByFault[name] ?? 0).padStart(8);
       return `${String(count).padStart(6)}${lost}  ${name}${count === 0 ? ": DID NOT COME" : ""}`;
     }),
+    ...longOutageLines(availability),
     `\n${number(succeeded)} operations of clients succeeded, ${number(refused)} were refused, ` +
       `and of ${number(unknown)} nobody knows; servers were started ${starts} times`,
     ...(releases === null ? [] : releaseLines(releases)),
     `${availabilityLine(availability)}\n`,
   ].join("\n");
+}
+
+function longOutageLines({ long }: AvailabilityReport): readonly string[] {
+  if (long.length === 0) return [];
+  const lines = long.map(({ ms, fault, causes }) => {
+    return `${seconds(ms).padStart(14)}  ${fault}: ${causes.join("; then ") || "no cause was seen"}`;
+  });
+  return ["\nOutages of more than three election timeouts, with their causes:", ...lines];
 }
 
 function releaseLines({ payments, ...it }: NonNullable<Report["releases"]>): readonly string[] {

@@ -191,7 +191,8 @@ describe("startServer", () => {
 
     cluster.network.isolate(leader.id);
     const unknown = failureOf(leader.propose("c"));
-    await until(() => leader.status().lastIndex > leader.status().commitIndex);
+    // A longer log would not show that: the server appends records of its own.
+    await until(() => leader.counters()["requests_pending"] === 1);
     await leader.crash();
     expect(await unknown).toBeInstanceOf(OutcomeUnknown);
     expect(await failureOf(leader.propose("d"))).toBeInstanceOf(Stopped);
