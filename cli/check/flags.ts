@@ -9,7 +9,6 @@ import { type Scope, scopeNamed, scopes } from "../../model-checker/raft/catalog
 import type { CheckOptions } from "../../model-checker/raft/check/result.ts";
 import { propertySelections } from "../../model-checker/raft/model/property-selection.ts";
 import {
-  boundFlags,
   countFlag,
   definedOnly,
   limitFlag,
@@ -19,8 +18,8 @@ import {
   textFlag,
   toggleFlag,
 } from "../common/flags.ts";
-
 import { adapterFlags } from "./adapter-flags.ts";
+import { boundFlags } from "./bound-flags.ts";
 import { kernelFlag } from "./kernel-file.ts";
 
 /** The ending of a file that exports a protocol. */

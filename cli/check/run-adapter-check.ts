@@ -22,10 +22,10 @@ import { counted } from "../../text/format.ts";
 import { ADAPTER_ERROR, asUsageError } from "../common/adapter-error.ts";
 import type { Conclusion, ProgressHandle, Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { givenBounds } from "../common/flags.ts";
 import { duration, progressLine } from "../common/progress.ts";
 import { assertWritable, writeUserFile } from "../common/user-files.ts";
 import { type AdapterCheck, adapterConclusion } from "./adapter-report.ts";
+import { givenBounds } from "./bound-flags.ts";
 import { type Input, searchOptions } from "./flags.ts";
 
 function randomOptions(input: Input): RandomOptions {

@@ -44,17 +44,20 @@ function parametersOf({ path, query, inSession }: Operation): readonly object[] 
 }
 
 const FAILURES = Map.groupBy(Object.entries(PROBLEMS), ([, { status }]) => `${status}`);
-const problem = schemaOf(ProblemDetails);
 
 /** One description for each status that a problem can have. */
-const responses = Object.fromEntries(
-  [...FAILURES].map(([status, problems]) => {
-    const description = problems.map(([code, { title }]) => `\`${code}\`: ${title}.`).join(" ");
-    return [status, { description, content: { "application/problem+json": { schema: problem } } }];
-  }),
-);
+function problemResponses(): object {
+  const content = { "application/problem+json": { schema: schemaOf(ProblemDetails) } };
+  return Object.fromEntries(
+    [...FAILURES].map(([status, problems]) => {
+      const description = problems.map(([code, { title }]) => `\`${code}\`: ${title}.`).join(" ");
+      return [status, { description, content }];
+    }),
+  );
+}
+
 const failures = Object.fromEntries(
-  Object.keys(responses).map((status) => [status, { $ref: `#/components/responses/${status}` }]),
+  [...FAILURES.keys()].map((status) => [status, { $ref: `#/components/responses/${status}` }]),
 );
 
 function described({ tag, name, operation }: Described): object {
@@ -74,22 +77,30 @@ function described({ tag, name, operation }: Described): object {
   };
 }
 
-const paths: Record<string, Record<string, object>> = {};
-for (const it of ALL) {
-  paths[it.path] = { ...paths[it.path], [it.operation.method.toLowerCase()]: described(it) };
+/** Not at the start, of which it would take a tenth, and only once, because anybody may ask. */
+function onDemand<A>(make: () => A): () => A {
+  let made: A | undefined;
+  return () => (made ??= make());
 }
 
-export const openApi = {
-  openapi: "3.1.0",
-  info: { title: "quorate", version: "1" },
-  tags: Object.keys(operations).map((name) => ({ name })),
-  paths,
-  components: {
-    schemas: shared,
-    responses,
-    securitySchemes: { token: { type: "http", scheme: "bearer" } },
-  },
-} as const;
+export const openApi = onDemand(() => {
+  const responses = problemResponses();
+  const paths: Record<string, Record<string, object>> = {};
+  for (const it of ALL) {
+    paths[it.path] = { ...paths[it.path], [it.operation.method.toLowerCase()]: described(it) };
+  }
+  return {
+    openapi: "3.1.0",
+    info: { title: "quorate", version: "1" },
+    tags: Object.keys(operations).map((name) => ({ name })),
+    paths,
+    components: {
+      schemas: shared,
+      responses,
+      securitySchemes: { token: { type: "http", scheme: "bearer" } },
+    },
+  } as const;
+});
 
 function escaped(text: string): string {
   return text.replace(/[&<>"]/g, (it) => `&#${it.charCodeAt(0)};`);
@@ -120,18 +131,20 @@ function section(operation: Operation, example: Example): string {
   ].join("");
 }
 
-/** The page with an example of each operation. Anybody may ask for it, so it is made only once. */
-export const documentPage: string = pageOf(
-  "quorate: API",
-  [
-    `<header><h1>API</h1><nav class="soft"><a href="/">Cluster</a></nav></header>`,
-    '<p>If your servers have tokens, add <code>-H "authorization: Bearer $TOKEN"</code>. ',
-    'Programs find every field in <a href="/openapi.json">openapi.json</a>.</p>',
-    ...Object.entries(examples).flatMap(([tag, group]) => {
-      const known = operations[tag as keyof typeof operations] as Record<string, Operation>;
-      return Object.entries<Example>(group).map(([name, example]) =>
-        section(known[name] as Operation, example),
-      );
-    }),
-  ].join("\n"),
+/** The page with an example of each operation. */
+export const documentPage = onDemand(() =>
+  pageOf(
+    "quorate: API",
+    [
+      `<header><h1>API</h1><nav class="soft"><a href="/">Cluster</a></nav></header>`,
+      '<p>If your servers have tokens, add <code>-H "authorization: Bearer $TOKEN"</code>. ',
+      'Programs find every field in <a href="/openapi.json">openapi.json</a>.</p>',
+      ...Object.entries(examples).flatMap(([tag, group]) => {
+        const known = operations[tag as keyof typeof operations] as Record<string, Operation>;
+        return Object.entries<Example>(group).map(([name, example]) =>
+          section(known[name] as Operation, example),
+        );
+      }),
+    ].join("\n"),
+  ),
 );

@@ -4,6 +4,7 @@
  */
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
+import { Int, String as Text } from "effect/Schema";
 
 /** What a token allows. `write` includes `read`, and `admin` includes both. */
 export type Role = "read" | "write" | "admin";
@@ -45,7 +46,6 @@ export type Parameters<O extends Operation> = Readonly<Record<Parameter<O["path"
 export type AnswerTo<O extends Operation> =
   O["answer"] extends Schema.Decoder<infer A> ? A : string | Iterable<string>;
 
-const { String: Text, Int } = Schema;
 const Names = Schema.Array(Text);
 const optional = Schema.optionalKey;
 

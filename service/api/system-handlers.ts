@@ -31,8 +31,8 @@ export const systemHandlers: Handlers<typeof operations.system> = {
       metricsText({ status, counters, disk: disk(), http, writes, expiry: expiry() }),
     ),
   page: () => Effect.succeed(clusterPage),
-  openapi: () => Effect.succeed(openApi),
-  docs: () => Effect.succeed(documentPage),
+  openapi: () => Effect.sync(openApi),
+  docs: () => Effect.sync(documentPage),
 };
 
 function health({ server, stopped }: ApiContext): Answer<typeof done> {

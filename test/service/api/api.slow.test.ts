@@ -403,7 +403,7 @@ describe("a server of its own", () => {
       "POST /v1/transfer",
     ];
     expect([...answers.keys()].filter((it) => !tested.has(it)).sort()).toEqual(needPeers);
-    expect(Object.keys(openApi.paths)).toContain("/v1/kv/{key}/increment");
+    expect(Object.keys(openApi().paths)).toContain("/v1/kv/{key}/increment");
   });
 });
 

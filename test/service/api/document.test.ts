@@ -15,7 +15,7 @@ import { PROBLEMS } from "../../../service/api/problem.ts";
 import { committing, host } from "./host.ts";
 
 it("the OpenAPI document has every operation, and defines all that it refers to", () => {
-  const document = JSON.parse(JSON.stringify(openApi));
+  const document = JSON.parse(JSON.stringify(openApi()));
   const described = Object.values(document.paths).flatMap((path) => Object.values(path as object));
   const count = Object.values(operations).flatMap((group) => Object.keys(group)).length;
   expect(described).toHaveLength(count);
@@ -28,7 +28,7 @@ it("the OpenAPI document has every operation, and defines all that it refers to"
 });
 
 it("the OpenAPI document says for every operation how it can fail", () => {
-  const get = openApi.paths["/v1/kv/{key}"]?.["get"] as { responses: Record<string, unknown> };
+  const get = openApi().paths["/v1/kv/{key}"]?.["get"] as { responses: Record<string, unknown> };
   const statuses = new Set(Object.values(PROBLEMS).map(({ status }) => String(status)));
   expect(Object.keys(get.responses).sort()).toEqual(["200", ...statuses].sort());
 });
