@@ -3,7 +3,8 @@ import * as Clock from "effect/Clock";
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import type { Endpoints } from "./endpoints.ts";
-import { Failed, type Repeat, Unknown, verdictOf } from "./outcome.ts";
+import type { Failover } from "./failover.ts";
+import { type Attempt, Failed, type Repeat, Unknown, verdictOf } from "./outcome.ts";
 import type { Outgoing, Send } from "./send.ts";
 
 export interface CallOptions {
@@ -14,11 +15,15 @@ export interface CallOptions {
   /** For one attempt. If it takes longer, another server is tried. */
   readonly attemptTimeout: number;
   readonly once?: boolean;
+  /** Finds a second server for a request that is late; null if it must not go to two. */
+  readonly failover: Failover | null;
 }
 
 interface Progress {
   /** An attempt may have taken effect. */
   isUnknown: boolean;
+  /** A second copy of an attempt may have taken effect, whatever becomes of the first. */
+  isHedged: boolean;
   isAnswered: boolean;
   /** Why the latest attempt has not succeeded; null before the first attempt. */
   latest: string | null;
@@ -39,6 +44,9 @@ const RETRY_SAME_SERVER: ReadonlySet<string> = new Set([
   "transferring",
 ]);
 
+/** The refusals that are the result of a command or a read, so that every server gives the same. */
+const ANSWERS: ReadonlySet<string> = new Set(["conflict", "not-found"]);
+
 /** Short waits, because an election takes only a few hundred milliseconds. */
 const backOff = Schedule.min([
   Schedule.exponential("10 millis"),
@@ -57,6 +65,7 @@ export function call(
   return Effect.flatMap(Clock.currentTimeMillis, (startedAt) => {
     const progress: Progress = {
       isUnknown: false,
+      isHedged: false,
       isAnswered: false,
       latest: null,
       untrusted: new Set(),
@@ -105,26 +114,25 @@ function attemptOnce(
   return Effect.gen(function* () {
     const { endpoints } = options;
     const now = yield* Clock.currentTimeMillis;
-    const url = endpoints.pick(now);
+    const picked = endpoints.pick(now);
     const wasUnknown = progress.isUnknown;
     // If the attempt is interrupted, its outcome is unknown.
     progress.isUnknown = wasUnknown || repeat !== "harmless";
-    progress.latest = `${url}: no answer yet`;
+    progress.latest = `${picked}: no answer yet`;
     // A little less than the rest, so that the server's answer arrives in time.
     const remaining = progress.startedAt + options.deadline - now;
     const wait = Math.max(1, Math.floor((0.95 * remaining) / 1000));
     const outgoing = repeat === "harmful" ? { ...request, wait } : request;
-    const attempt = yield* options.send(url, outgoing).pipe(
-      Effect.timeoutOrElse({
-        // A request that must not be sent twice gains nothing from an early end.
-        duration: repeat === "harmful" ? options.deadline : options.attemptTimeout,
-        orElse: () => Effect.succeed({ kind: "broken", detail: "no answer in time" } as const),
-      }),
+    const { url, attempt } = yield* Effect.raceFirst(
+      replyOf(options, picked, outgoing),
+      whenLate(options, picked, outgoing, repeat, progress),
     );
+    const endedAt = yield* Clock.currentTimeMillis;
     if (attempt.kind === "answer") {
       progress.isAnswered = true;
       endpoints.answered(url);
-    } else endpoints.failed(url, yield* Clock.currentTimeMillis);
+      if (url === picked) options.failover?.answeredAfter(endedAt - now);
+    } else endpoints.failed(url, endedAt);
     const verdict = verdictOf(attempt);
     if (verdict.kind === "success") {
       const leader = attempt.kind === "answer" ? attempt.leader : undefined;
@@ -136,7 +144,7 @@ function attemptOnce(
       if (repeat !== "harmful") return yield* Effect.fail(new Again());
       return yield* new Unknown({ message: progress.latest });
     }
-    progress.isUnknown = wasUnknown;
+    progress.isUnknown = wasUnknown || progress.isHedged;
     if (verdict.kind === "refused") return yield* refused(progress, verdict);
     if (attempt.kind === "untrusted") progress.untrusted.add(url);
     // A later attempt finds the same certificates.
@@ -147,6 +155,52 @@ function attemptOnce(
     if (!isElsewhere || hops >= 3) return yield* Effect.fail(new Again());
     return yield* attemptOnce(options, request, repeat, progress, hops + 1);
   });
+}
+
+interface Reply {
+  readonly url: string;
+  readonly attempt: Attempt;
+}
+
+function replyOf({ send }: CallOptions, url: string, request: Outgoing): Effect.Effect<Reply> {
+  return Effect.map(send(url, request), (attempt) => ({ url, attempt }));
+}
+
+/**
+ * What ends an attempt that `url` does not answer: its timeout, or the answer of a substitute. The
+ * first request stays open meanwhile, so a wrong suspicion fails no call.
+ */
+function whenLate(
+  options: CallOptions,
+  url: string,
+  request: Outgoing,
+  repeat: Repeat,
+  progress: Progress,
+): Effect.Effect<Reply> {
+  const { failover } = options;
+  // A request that must not be sent twice gains nothing from an early end.
+  const timeout = repeat === "harmful" ? options.deadline : options.attemptTimeout;
+  const timedOut: Reply = { url, attempt: { kind: "broken", detail: "no answer in time" } };
+  const timeOutIn = (ms: number): Effect.Effect<Reply> => Effect.as(Effect.sleep(ms), timedOut);
+  if (failover === null || failover.patience >= timeout) return timeOutIn(timeout);
+  const hedge = function* (): Effect.fn.Return<Reply> {
+    for (;;) {
+      const substitute = yield* failover.substituteFor(url);
+      const wasHedged = progress.isHedged;
+      progress.isHedged = repeat !== "harmless";
+      const reply = yield* replyOf(options, substitute, request);
+      const verdict = verdictOf(reply.attempt);
+      if (verdict.kind === "success") return reply;
+      if (verdict.kind === "refused" && ANSWERS.has(verdict.code)) return reply;
+      if (verdict.kind !== "unknown") progress.isHedged = wasHedged;
+      if (verdict.kind !== "again") return yield* Effect.never;
+      yield* Effect.sleep(failover.patience);
+    }
+  };
+  const { patience } = failover;
+  return Effect.flatMap(Effect.sleep(patience), () =>
+    Effect.raceFirst(Effect.gen(hedge), timeOutIn(timeout - patience)),
+  );
 }
 
 /**

@@ -10,6 +10,7 @@ import { type AnswerTo, type Operation, operations, type Parameters } from "../a
 import { inBatches } from "./batches.ts";
 import { call } from "./call.ts";
 import { Endpoints } from "./endpoints.ts";
+import { Failover } from "./failover.ts";
 import { Failed, type Repeat, Unknown } from "./outcome.ts";
 import { makeSend, type Outgoing, type Send } from "./send.ts";
 import { makeSessions } from "./sessions.ts";
@@ -122,6 +123,7 @@ export function clientOver(send: Send, options: ClientOptions): Client {
   const { deadline = 10_000, maxSessions = 32, retry = true } = options;
   const attemptTimeout = retry ? (options.attemptTimeout ?? 3000) : deadline;
   const endpoints = new Endpoints(options.endpoints);
+  const failover = new Failover(send, endpoints);
   /** Asks for an operation; `more` goes with the request. */
   const ask = <O extends Operation>(
     operation: O,
@@ -130,7 +132,16 @@ export function clientOver(send: Send, options: ClientOptions): Client {
     { timeout = attemptTimeout, ...more }: { timeout?: number; idempotencyKey?: string } = {},
   ): Outcome<AnswerTo<O>> => {
     const request = { ...outgoingOf(operation, given), ...more };
-    const how = { send, endpoints, deadline, attemptTimeout: timeout, once: !retry };
+    // Snapshots and backups are too costly to be made twice.
+    const mayHedge = retry && repeat !== "harmful" && operation.role !== "admin";
+    const how = {
+      send,
+      endpoints,
+      deadline,
+      attemptTimeout: timeout,
+      once: !retry,
+      failover: mayHedge ? failover : null,
+    };
     return Effect.flatMap(call(how, request, repeat), (body) => answerIn(operation, body));
   };
   const openSession = Effect.suspend(() => ask(keys.openSession, {})).pipe(

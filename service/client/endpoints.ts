@@ -57,6 +57,13 @@ export class Endpoints {
     circuit.openUntil = now + Math.min(maxOpenMs, openMs);
   }
 
+  /** Opens the circuit at once: the cluster is known to work without this server. */
+  avoid(url: string, now: number): void {
+    const circuit = this.#circuits.get(url) as Circuit;
+    circuit.failures = Math.max(circuit.failures, threshold);
+    this.failed(url, now);
+  }
+
   /**
    * `from` says that `url` is the leader; null if it does not know. Returns true if there is
    * another server to ask at once. A token never goes from https to http.
