@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
 import type { Configuration, ServerId } from "../kernel/index.ts";
-import { settleAndTransfer } from "../shell/driver/leadership-transfer.ts";
+import { stepDown } from "../shell/embed/step-down.ts";
 import { memberOf } from "../shell/interfaces/deprecated-members.ts";
 import { type Logger, logFunctionOf, processLogger } from "../shell/interfaces/log.ts";
 import type { Stopped } from "../shell/interfaces/server.ts";
@@ -18,7 +18,7 @@ import {
   Transport,
   TransportError,
 } from "../shell/interfaces/services.ts";
-import type { Timing } from "../shell/interfaces/timers.ts";
+import { type Timing, timingOf } from "../shell/interfaces/timers.ts";
 import { fileJournal } from "../shell/journal/journal.ts";
 import { makeServer } from "../shell/runtime/make-server.ts";
 import { diskUsage, openStorage } from "../shell/storage/index.ts";
@@ -83,6 +83,7 @@ export interface ServiceOptions {
     | "peers"
     | "events"
     | "leases"
+    | "handoverMs"
     | "disk"
     | "writes"
     | "expiry"
@@ -142,6 +143,7 @@ export const runService = Effect.fnUntraced(function* (
     };
     const expiry = (): number | null => expiryOf(certificates);
     yield* Effect.forkScoped(watchExpiry(expiry, logFunctionOf(id, logger)));
+    const timing = timingOf(options.timing);
     const api = yield* serveApi({
       ...options.api,
       server: withCounters(server, counters),
@@ -150,11 +152,12 @@ export const runService = Effect.fnUntraced(function* (
       peers,
       events: () => events.latest,
       leases: options.leaseReads,
+      handoverMs: 2 * timing.electionTimeout,
       disk: () => diskUsage(options.dataDir),
       writes,
       expiry,
     });
-    yield* Effect.addFinalizer(() => settleAndTransfer(server));
+    yield* Effect.addFinalizer(() => stepDown(server, { forwardProposals: true, timing }));
     const replace = replacing(yield* TransportCertificates, api);
     const replaceCertificates: Service["replaceCertificates"] = ({ peer, client }) =>
       Effect.map(replace({ peer, client }), () => {

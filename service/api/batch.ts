@@ -13,8 +13,8 @@ import { type AnswerTo, MAX_BATCH, type Operation, operations } from "./operatio
 import { Problem, problemDetails, problemIn } from "./problem.ts";
 import { proposalOf, putOperation, type Written, writtenIn } from "./writes.ts";
 
-type Results = AnswerTo<typeof operations.keys.batch>;
-type Result = Results["results"][number];
+export type Results = AnswerTo<typeof operations.keys.batch>;
+export type Result = Results["results"][number];
 type Fields = Readonly<Record<string, unknown>>;
 
 const isSingle = (value: unknown): boolean => typeof value !== "object" || value === null;
@@ -45,7 +45,7 @@ function proposalIn(context: ApiContext, given: Fields): string | Problem {
   return proposalOf(command, idempotencyKey, context.keyValueLimits);
 }
 
-function resultOf(context: ApiContext, outcome: Written | Problem): Result {
+export function resultOf(context: ApiContext, outcome: Written | Problem): Result {
   if (outcome instanceof Problem) return problemDetails(...explained(context, outcome));
   return { status: 200, ...outcome };
 }

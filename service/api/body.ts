@@ -1,5 +1,6 @@
 /** Reads the body of a request, which must be JSON of limited length. */
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Turn } from "./connections.ts";
 import { Problem } from "./problem.ts";
 
 const JSON_TYPE = "application/json";
@@ -28,6 +29,7 @@ export function readBody(
   request: IncomingMessage,
   response: ServerResponse,
   maxBytes: number,
+  schedule: Turn["schedule"],
   use: (body: unknown) => void,
 ): void {
   if (!hasBody(request)) return use(undefined);
@@ -55,8 +57,14 @@ export function readBody(
     isOver = true;
     use(tooLarge());
   });
+  const parse = (): void =>
+    use(parsed(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)));
+  // A body that is here already is part of the work that has just got its time.
+  const isHere = request.complete;
   request.on("end", () => {
-    if (!isOver) use(parsed(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)));
+    if (isOver) return;
+    if (isHere) parse();
+    else schedule(parse);
   });
 }
 

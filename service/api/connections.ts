@@ -5,20 +5,119 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { ConnectionSlots, clientKeyOf } from "../../shell/transport/connection-slots.ts";
+import { FairQueue } from "./fair-queue.ts";
 
-/** The maximum number of pipelined requests on one connection. */
-const MAX_PIPELINED = 16;
+/**
+ * The most requests that may wait on one connection. Nothing is read while any waits, so only those
+ * count that arrive together.
+ */
+const MAX_PIPELINED = 32;
 
-interface Connection {
+export interface Turn {
+  readonly client: string;
+  /** Called when the client has the answer, or has left. */
+  readonly atEnd: (() => void)[];
+  /** Runs further work for this request in the client's share of the time, unless it has left. */
+  readonly schedule: (task: () => void) => void;
+}
+
+type Begin = (turn: Turn) => void;
+
+interface Exchange {
+  readonly response: ServerResponse;
+  readonly begin: Begin;
+}
+
+class Connection {
   readonly client: string;
   readonly port: number;
-  readonly pipelined: (() => void)[];
-  isBusy: boolean;
+  readonly #socket: Socket;
+  readonly #queue: FairQueue;
+  /** The requests that are not answered yet. Only the first can have begun. */
+  readonly #open: Exchange[] = [];
+  /** Nothing is read until the last open request begins. */
+  #hasBacklog = false;
+  #isHeld = false;
+
+  constructor(socket: Socket, queue: FairQueue) {
+    this.client = clientKeyOf(socket.remoteAddress);
+    this.port = socket.remotePort ?? 0;
+    this.#socket = socket;
+    this.#queue = queue;
+    // Node resumes a socket after each request that it has parsed.
+    socket.on("resume", () => {
+      if (this.#hasBacklog || this.#isHeld) this.#regulate();
+    });
+  }
+
+  add(exchange: Exchange): void {
+    const waiting = this.#open.push(exchange) - 1;
+    if (waiting === 0) return this.#schedule(this.#begin);
+    if (waiting > MAX_PIPELINED) return abort(this.#socket);
+    this.#hasBacklog = true;
+    this.#regulate();
+  }
+
+  /** Nothing is read from a connection while it is held. */
+  hold(isHeld: boolean): void {
+    // Node may have paused it, for a body that nobody reads yet. Then Node resumes it, too.
+    if (isHeld ? this.#socket.isPaused() : !this.#isHeld) return;
+    this.#isHeld = isHeld;
+    this.#regulate();
+  }
+
+  /** The last open request is answered with `Connection: close`. */
+  drain(): void {
+    const response = this.#open.at(-1)?.response;
+    if (response?.headersSent === false) response.shouldKeepAlive = false;
+  }
+
+  readonly #schedule = (task: () => void): void => {
+    this.#queue.run(this.client, () => {
+      if (!this.#socket.destroyed) task();
+    });
+  };
+
+  readonly #begin = (): void => {
+    // Nobody would hear the answer, and after `Connection: close` the client may send it again.
+    if (!this.#socket.writable) return;
+    const { response, begin } = this.#open[0] as Exchange;
+    const atEnd: (() => void)[] = [];
+    response.once("close", () => {
+      for (const end of atEnd) end();
+      this.#open.shift();
+      if (this.#open.length > 0) this.#schedule(this.#begin);
+    });
+    if (this.#hasBacklog && this.#open.length === 1) {
+      this.#hasBacklog = false;
+      this.#regulate();
+    }
+    begin({ client: this.client, atEnd, schedule: this.#schedule });
+  };
+
+  #regulate(): void {
+    if (!this.#hasBacklog && !this.#isHeld) return void this.#socket.resume();
+    // Node's parser obeys the event, and a late `resume` restarts it although the stream is paused.
+    if (this.#socket.isPaused()) this.#socket.emit("pause");
+    else this.#socket.pause();
+  }
+}
+
+/**
+ * Closes a connection, and stops its parser. Node has no public way to do so, and would make a
+ * request, a response and an error for each of the thousands of requests that one read can hold.
+ */
+function abort(socket: Socket & { parser?: { onIncoming: () => number } | null }): void {
+  if (socket.parser) socket.parser.onIncoming = () => -1;
+  socket.destroy();
 }
 
 export class Connections {
   readonly #slots: ConnectionSlots;
-  readonly #known = new WeakMap<Socket, Connection>();
+  readonly #queue = new FairQueue();
+  readonly #known = new Map<Socket, Connection>();
+  #isDraining = false;
+  #isHolding = false;
 
   /** At most `max` connections, and at most half of the files that this process may open. */
   constructor(max: number) {
@@ -30,39 +129,40 @@ export class Connections {
     this.#slots.enter(socket)?.destroy();
   };
 
-  /** Calls `begin` when all earlier requests of this connection are answered. */
+  /** Takes over a connection that is about to carry HTTP: with TLS, after its handshake. */
+  readonly open = (socket: Socket): Connection => {
+    const connection = new Connection(socket, this.#queue);
+    this.#known.set(socket, connection);
+    socket.once("close", () => this.#known.delete(socket));
+    return connection;
+  };
+
+  /** Calls `begin` when all earlier requests of this connection are answered, and there is time. */
   inTurn({ socket }: IncomingMessage, response: ServerResponse, begin: Begin): void {
-    let connection = this.#known.get(socket);
-    if (connection === undefined) {
-      const [client, port] = [clientKeyOf(socket.remoteAddress), socket.remotePort ?? 0];
-      connection = { client, port, pipelined: [], isBusy: false };
-      this.#known.set(socket, connection);
-    }
-    const { pipelined, client, port } = connection;
-    const start = (): void => {
-      const atEnd: (() => void)[] = [];
-      response.once("close", () => {
-        for (const end of atEnd) end();
-        connection.isBusy = false;
-        if (!socket.destroyed) pipelined.shift()?.();
-      });
-      connection.isBusy = true;
-      this.#slots.used(client, port);
-      begin({ client, atEnd });
+    if (socket.destroyed) return;
+    const connection = this.#known.get(socket) ?? this.open(socket);
+    this.#slots.used(connection.client, connection.port);
+    if (this.#isDraining) response.shouldKeepAlive = false;
+    connection.add({ response, begin });
+    if (!this.#isHolding && this.#queue.isOverrun) this.#holdAll();
+  }
+
+  /** Parsing alone can take seconds, so the other connections are read in the next turn. */
+  #holdAll(): void {
+    const hold = (isHeld: boolean): void => {
+      this.#isHolding = isHeld;
+      for (const connection of this.#known.values()) connection.hold(isHeld);
     };
-    if (!connection.isBusy) return start();
-    pipelined.push(start);
-    if (pipelined.length > MAX_PIPELINED) socket.destroy();
+    hold(true);
+    setImmediate(hold, false);
+  }
+
+  /** From now on connections end with an answer, so that none is cut under a request. */
+  drain(): void {
+    this.#isDraining = true;
+    for (const connection of this.#known.values()) connection.drain();
   }
 }
-
-export interface Turn {
-  readonly client: string;
-  /** Called when the client has the answer, or has left. */
-  readonly atEnd: (() => void)[];
-}
-
-type Begin = (turn: Turn) => void;
 
 /** Closes the connection if the client reads nothing of its response for `timeout` ms. */
 export function endIfUnread(response: ServerResponse, timeout: number): void {

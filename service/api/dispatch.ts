@@ -50,9 +50,20 @@ export type Dispatch = (request: IncomingMessage, response: ServerResponse) => v
 
 export function makeDispatch(options: DispatchOptions): Dispatch {
   return (request, response) =>
-    options.connections.inTurn(request, response, (turn) =>
-      handle(options, turn, request, response),
-    );
+    options.connections.inTurn(request, response, (turn) => {
+      const status = protocolError(request);
+      if (status === null) return handle(options, turn, request, response);
+      if (status === 400) response.shouldKeepAlive = false;
+      response.writeHead(status).end();
+      endIfUnread(response, options.timeout);
+    });
+}
+
+/** The status for a request that HTTP/1.1 refuses. Node would answer it past all limits. */
+function protocolError({ httpVersion, headers }: IncomingMessage): 400 | 417 | null {
+  if (httpVersion !== "1.1") return null;
+  if (headers.host === undefined) return 400;
+  return headers.expect === undefined || /\b100-continue\b/i.test(headers.expect) ? null : 417;
 }
 
 function handle(
@@ -81,7 +92,7 @@ function handle(
   if (refusal !== null || match instanceof Problem) {
     return refuse(options, response, refusal ?? (match as Problem));
   }
-  readBody(request, response, maxBodyBytes, (body) => {
+  readBody(request, response, maxBodyBytes, turn.schedule, (body) => {
     const fields = body instanceof Problem ? body : fieldsOf(match.operation, body);
     if (fields instanceof Problem) return refuse(options, response, fields);
     const served = match.operation === BATCH ? asBatch(options, turn, request, match) : match;
@@ -249,15 +260,23 @@ function serve(
     progressAfter,
     timeout: milliseconds,
     // Lets the client send its next request straight to the leader.
-    atLeader: (url) => void response.setHeader(LEADER_HEADER, url),
+    atLeader: (url) => {
+      if (url) response.setHeader(LEADER_HEADER, url);
+      else if (response.hasHeader(LEADER_HEADER)) response.removeHeader(LEADER_HEADER);
+    },
   };
   let timer: NodeJS.Timeout | undefined;
   const cancel = Effect.runCallback(handler(context, asked), {
     onExit: (exit) => {
       clearTimeout(timer);
       if (response.headersSent || response.destroyed) return;
-      if (Exit.isSuccess(exit)) return answer(options, turn, response, operation, exit.value);
-      answerProblem(context, response, problemIn(exit.cause, operation), timeout);
+      if (Exit.isFailure(exit)) {
+        return answerProblem(context, response, problemIn(exit.cause, operation), timeout);
+      }
+      const send = (): void => answer(options, turn, response, operation, exit.value);
+      // One round of ReadIndex ends a thousand reads at once, and their answers may be long.
+      if (timer !== undefined && operation.method === "GET") turn.schedule(send);
+      else send();
     },
   });
   // An operation that does not wait has answered already.

@@ -1,19 +1,27 @@
 /**
  * Forwards what only the leader can do. A follower first checks token, role and limits, and then
- * asks the leader once. So clients may use any server, as they do behind a load balancer.
+ * asks the leader. So clients may use any server, as they do behind a load balancer.
  */
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
+import { Finite, String as Text, Unknown } from "effect/Schema";
 import { isMember } from "../../kernel/index.ts";
-import { routeOf } from "../../shell/interfaces/internals.ts";
+import { type Route, routeOf } from "../../shell/interfaces/internals.ts";
 import type { RequestError } from "../../shell/interfaces/server.ts";
 import { askLeader, leaderToAsk } from "../../shell/transport/forwarder.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
 import { limited } from "./batch.ts";
 import type { ClientQuota } from "./client-quota.ts";
-import { type ApiContext, type ApiRequest, type Handler, leaderHint } from "./handler.ts";
+import {
+  type Answer,
+  type ApiContext,
+  type ApiRequest,
+  type Handler,
+  leaderHint,
+} from "./handler.ts";
+import { patientBatch, patientWrite, Unreached } from "./handover.ts";
 import { type AnswerTo, type Operation, operations } from "./operations.ts";
 import { PROBLEMS, Problem, type ProblemCode, problemIn } from "./problem.ts";
 
@@ -23,8 +31,6 @@ export interface Named {
   readonly operation: Operation;
   readonly handler: Handler<Operation>;
 }
-
-const { String: Text, Finite, Unknown } = Schema;
 
 /** A request that a follower forwards. Times are in milliseconds from now. */
 const Forwarded = Schema.Struct({
@@ -51,29 +57,45 @@ const readForwarded = Schema.decodeUnknownResult(Forwarded);
 const readAnswered = Schema.decodeUnknownResult(Answered);
 
 /** The same operation on any server: one that follows a leader asks it. */
-export function forwarding({ name, handler }: Named): Handler<Operation> {
+export function forwarding(named: Named): Handler<Operation> {
+  const { operation, handler } = named;
   return (context, request) => {
     const { server, peers } = context;
     if (peers === null) return handler(context, request);
-    return Effect.flatMap(routeOf(server), (route) => {
-      const { id } = route;
-      const leaderId = leaderToAsk(route);
-      if (leaderId === null) return handler(context, request);
-      const { query, idempotencyKey, atLeader, progressAfter: patience, ...rest } = request;
-      const leader = leaderHint(context, Effect.runSync(server.stale), leaderId);
-      if (leader?.url) atLeader?.(leader.url);
-      const key = idempotencyKey === undefined ? {} : { idempotencyKey };
-      const asked: typeof Forwarded.Type = { name, query: `${query}`, patience, ...rest, ...key };
-      return askLeader(server.status, peers, leaderId, asked).pipe(
-        // It was not sent, so nothing happened.
-        Effect.catchTag("TransportError", ({ message }) => {
-          const detail = `${leaderId} leads, but does not take requests from ${id}: ${message}`;
-          return Effect.fail(new Problem({ code: "not-leader", detail }));
-        }),
-        Effect.flatMap((answer) => outcomeOf(answer, leaderId)),
-      );
-    });
+    const attempt = (route: Route, asked = request) => askOnce(named, context, peers, route, asked);
+    // A change of the members has several steps, and a transfer is a handover itself.
+    if (operation.role === "admin") return Effect.flatMap(routeOf(server), (it) => attempt(it));
+    if (operation !== operations.keys.batch) return patientWrite(context, request, attempt);
+    const ofBatch = attempt as (route: Route, asked: ApiRequest) => Answer<never>;
+    return patientBatch(context, request, ofBatch) as Answer<never>;
   };
+}
+
+function askOnce(
+  { name, handler }: Named,
+  context: ApiContext,
+  peers: NonNullable<ApiContext["peers"]>,
+  route: Route,
+  request: ApiRequest,
+): Answer<AnswerTo<Operation>> {
+  const { server } = context;
+  const leaderId = leaderToAsk(route);
+  if (leaderId === null) {
+    request.atLeader?.(null);
+    return handler(context, request);
+  }
+  const { query, idempotencyKey, atLeader, progressAfter: patience, ...rest } = request;
+  atLeader?.(leaderHint(context, Effect.runSync(server.stale), leaderId)?.url ?? null);
+  const key = idempotencyKey === undefined ? {} : { idempotencyKey };
+  const asked: typeof Forwarded.Type = { name, query: `${query}`, patience, ...rest, ...key };
+  return askLeader(server.status, peers, leaderId, asked).pipe(
+    // It was not sent, so nothing happened.
+    Effect.catchTag("TransportError", ({ message }) => {
+      const detail = `${leaderId} leads, but does not take requests from ${route.id}: ${message}`;
+      return Effect.fail(new Unreached({ code: "not-leader", detail }));
+    }),
+    Effect.flatMap((answer) => outcomeOf(answer, leaderId)),
+  );
 }
 
 /** The timeout of a direct request to a peer. */

@@ -21,6 +21,8 @@ export interface ApiContext extends Pick<MetricSources, "http" | "writes"> {
   readonly knownAddresses: ReadonlyMap<ServerId, Address>;
   /** Whether the kernel was configured with leaseReads. */
   readonly leases: boolean;
+  /** How long a request on keys waits for the next leader, in milliseconds. */
+  readonly handoverMs: number;
   /** The disk space that the storage uses; null if it is not known. */
   readonly disk: () => MetricSources["disk"];
   /** When the first certificate of this server expires, in milliseconds; null if it has none. */
@@ -45,8 +47,8 @@ export interface ApiRequest<O extends Operation = Operation> {
   readonly progressAfter: number;
   /** Milliseconds after which nobody waits for the answer any more. */
   readonly timeout: number;
-  /** Called with the leader's URL if the request is forwarded to it. */
-  readonly atLeader?: (url: string) => void;
+  /** Called for each attempt: with the leader's URL if it is forwarded there, or else null. */
+  readonly atLeader?: (url: string | null) => void;
 }
 
 export type Answer<A> = Effect.Effect<A, Problem | RequestError>;

@@ -14,6 +14,7 @@ import {
   type KeyValueServer,
   malformed,
 } from "./handler.ts";
+import { patientRead } from "./handover.ts";
 import type { AnswerTo, operations } from "./operations.ts";
 import { Problem } from "./problem.ts";
 import { proposalOf, putOperation, unexpected, type Written, writtenIn } from "./writes.ts";
@@ -74,17 +75,14 @@ function staleOf(server: KeyValueServer): Answer<ClusterState<KeyValueState>> {
   );
 }
 
-function stateFor(
-  { server, leases }: ApiContext,
-  { query }: ApiRequest,
-): Answer<ClusterState<KeyValueState>> {
-  const consistency = query.get("consistency") ?? "linearizable";
-  if (consistency === "linearizable") return server.read;
-  if (consistency === "stale") return staleOf(server);
+function stateFor(context: ApiContext, request: ApiRequest): Answer<ClusterState<KeyValueState>> {
+  const consistency = request.query.get("consistency") ?? "linearizable";
+  if (consistency === "linearizable") return patientRead(context, request);
+  if (consistency === "stale") return staleOf(context.server);
   if (consistency !== "lease") {
     return malformed("consistency: expected linearizable, lease or stale");
   }
-  if (leases) return server.read;
+  if (context.leases) return patientRead(context, request);
   const detail = "this server runs without leaseReads: ask for linearizable";
   return Effect.fail(new Problem({ code: "lease-unavailable", detail }));
 }

@@ -91,7 +91,7 @@ export function problemIn(
   return new Problem({ code: "internal", detail: String(Cause.squash(cause)) });
 }
 
-function problemOf(error: Problem | RequestError, { method }: Operation): Problem {
+export function problemOf(error: Problem | RequestError, { method }: Operation): Problem {
   switch (error._tag) {
     case "Problem":
       return error;

@@ -2,9 +2,9 @@
  * The HTTP API of a server. It runs on Node's own HTTP server, because that is most of what a read
  * or write of a key costs.
  */
-import { createServer, type Server as HttpServer } from "node:http";
+import type { Server as HttpServer } from "node:http";
 import { createServer as createTlsServer, Server as TlsServer } from "node:https";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, Server as TcpServer } from "node:net";
 import { createSecureContext } from "node:tls";
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
@@ -25,6 +25,9 @@ import { HttpMetrics } from "./metrics.ts";
 import { makeRateLimit, type RateLimit } from "./rate-limit.ts";
 import { named } from "./router.ts";
 import { makeUpToDate } from "./system-handlers.ts";
+
+// An import would read each export, and `WebSocket` loads all of undici: a tenth of the start.
+const { createServer } = process.getBuiltinModule("node:http");
 
 export interface ApiLimits {
   /** Bytes of a request's body; 1 MiB. */
@@ -93,6 +96,11 @@ export interface ApiOptions {
   readonly peers?: typeof PeerRequests.Service;
   /** Whether the kernel was configured with leaseReads. */
   readonly leases?: boolean;
+  /**
+   * Milliseconds for which a request on keys waits for the next leader; 0. At the end, an idle
+   * connection may bring a last request for so long, but at most for 250.
+   */
+  readonly handoverMs?: number;
   /** The disk space that the server's storage uses. */
   readonly disk?: ApiContext["disk"];
   /** How long durable writes took, for the metrics. */
@@ -138,10 +146,16 @@ export function serveApi(options: ApiOptions): Effect.Effect<ServedApi, ApiError
     const dispatch = yield* dispatchOf(options, connections, (...asked) => authorize(...asked));
     const http = yield* Effect.acquireRelease(
       Effect.try({
-        try: () => httpServer(options, dispatch).on("connection", connections.accept),
+        try: () =>
+          httpServer(options)
+            .on("connection", connections.accept)
+            .on(options.tls === undefined ? "connection" : "secureConnection", connections.open)
+            .on("request", dispatch)
+            .on("checkContinue", dispatch)
+            .on("checkExpectation", dispatch),
         catch: (error) => new ApiError({ message: `tls: ${(error as Error).message}` }),
       }),
-      close,
+      (it) => close(it, connections, Math.min(IDLE_MS, options.handoverMs ?? 0)),
     );
     const bound = yield* listen(http, host, port);
     const scheme = options.tls === undefined ? "http" : "https";
@@ -189,6 +203,7 @@ function dispatchOf(
       knownAddresses,
       peers: options.peers ?? null,
       leases: options.leases ?? false,
+      handoverMs: options.handoverMs ?? 0,
       disk: options.disk ?? (() => null),
       writes: options.writes ?? null,
       expiry: options.expiry ?? (() => null),
@@ -224,15 +239,16 @@ const server = {
   headersTimeout: 10_000,
   keepAliveTimeout: 60_000,
   connectionsCheckingInterval: 1_000,
+  // The dispatch checks it.
+  requireHostHeader: false,
 };
 
-function httpServer({ tls }: ApiOptions, dispatch: Dispatch): HttpServer {
-  if (tls === undefined) return createServer(server, dispatch).on("checkContinue", dispatch);
+function httpServer({ tls }: ApiOptions): HttpServer {
+  if (tls === undefined) return createServer(server);
   const error = validatePem(tls);
   if (error !== null) throw new Error(`${error.part}: ${error.what}`);
   const handshakeTimeout = server.headersTimeout;
-  const options = { ...server, ...tls, handshakeTimeout };
-  return createTlsServer(options, dispatch).on("checkContinue", dispatch);
+  return createTlsServer({ ...server, ...tls, handshakeTimeout });
 }
 
 function readyCertificate(
@@ -266,15 +282,22 @@ function listen(
   });
 }
 
-/** Accepts no more connections. Open requests have a second to end. */
-function close(http: HttpServer): Effect.Effect<void> {
+/** A connection that has been idle for so long is hardly about to carry a request. */
+const IDLE_MS = 250;
+
+/** Accepts no more connections, and drains the open ones for a second at most. */
+function close(http: HttpServer, connections: Connections, idleMs: number): Effect.Effect<void> {
   return Effect.callback((resume) => {
     if (!http.listening) return resume(Effect.void);
+    const idle = setTimeout(() => http.closeIdleConnections(), idleMs);
     const gracePeriod = setTimeout(() => http.closeAllConnections(), 1000);
-    http.close(() => {
+    connections.drain();
+    // `http.close` would at once cut the connections whose next request is on its way.
+    TcpServer.prototype.close.call(http, () => {
+      clearTimeout(idle);
       clearTimeout(gracePeriod);
+      http.close();
       resume(Effect.void);
     });
-    http.closeIdleConnections();
   });
 }

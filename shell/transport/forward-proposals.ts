@@ -1,6 +1,7 @@
 /** The option `forwardProposals`: a follower sends a proposal to its leader, which answers it. */
 import { deserialize, serialize } from "node:v8";
 import * as Effect from "effect/Effect";
+import { identity } from "effect/Function";
 import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
@@ -60,7 +61,7 @@ export function forwardingProposals<S, R>(
       );
     };
     const propose: Server<S, R>["propose"] = (command) =>
-      outlastingHandover(server, (route) => attempt(command, route), handoverMs);
+      outlastingHandover(server, (route) => attempt(command, route), handoverMs, identity);
     return { ...server, propose };
   });
 }

@@ -4,6 +4,8 @@ import { type Route, routeOf } from "../interfaces/internals.ts";
 import type { RequestError, Server, Status } from "../interfaces/server.ts";
 
 const POLL_MS = 10;
+/** An attempt costs far more than a poll, and thousands may wait during an election. */
+const RETRY_MS = 100;
 
 /** Whether a proposal that began at `before` certainly had no effect, and a leader may be near. */
 function isHandover(error: RequestError, before: Route, now: Status): boolean {
@@ -15,19 +17,36 @@ function isHandover(error: RequestError, before: Route, now: Status): boolean {
   return now.leaderId === null || now.term !== before.term || error.leaderId !== before.leaderId;
 }
 
-/** Repeats `attempt` while leadership changes hands, with pauses of `ms` in all. */
-export function outlastingHandover<S, R>(
+/**
+ * Repeats `attempt` while leadership changes hands, with pauses of `ms` in all. `causeOf` gives the
+ * server's error that a failure stands for, if any.
+ */
+export function outlastingHandover<S, R, A, E>(
   server: Server<S, R>,
-  attempt: (route: Route) => Effect.Effect<R, RequestError>,
+  attempt: (route: Route) => Effect.Effect<A, E>,
   ms: number,
-): Effect.Effect<R, RequestError> {
+  causeOf: (error: E, route: Route) => RequestError | null,
+): Effect.Effect<A, E> {
   return Effect.flatMap(routeOf(server), (before) =>
-    Effect.catch(attempt(before), (error) =>
-      Effect.flatMap(server.status, (now) =>
-        ms > 0 && isHandover(error, before, now)
-          ? Effect.delay(outlastingHandover(server, attempt, ms - POLL_MS), POLL_MS)
-          : Effect.fail(error),
-      ),
-    ),
+    Effect.catch(attempt(before), (error) => {
+      const cause = causeOf(error, before);
+      if (ms <= 0 || cause === null) return Effect.fail(error);
+      return Effect.flatMap(server.status, (now) => {
+        if (!isHandover(cause, before, now)) return Effect.fail(error);
+        return Effect.flatMap(pause(routeOf(server), before, Math.min(ms, RETRY_MS)), (paused) =>
+          outlastingHandover(server, attempt, ms - paused, causeOf),
+        );
+      });
+    }),
   );
 }
+
+/** Waits for another leader than that of `before`, at most `ms`. Returns how long it has waited. */
+const pause = Effect.fnUntraced(function* (route: Effect.Effect<Route>, before: Route, ms: number) {
+  for (let paused = POLL_MS; ; paused += POLL_MS) {
+    yield* Effect.sleep(POLL_MS);
+    const { leaderId, term } = yield* route;
+    const isNew = leaderId !== null && (leaderId !== before.leaderId || term !== before.term);
+    if (isNew || paused >= ms) return paused;
+  }
+});

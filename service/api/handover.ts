@@ -1,0 +1,86 @@
+/** Requests on keys wait for the next leader, so that a deploy fails none. */
+import * as Effect from "effect/Effect";
+import type { Route } from "../../shell/interfaces/internals.ts";
+import { NotLeader, Refused, type RequestError } from "../../shell/interfaces/server.ts";
+import { outlastingHandover } from "../../shell/transport/handover.ts";
+import { type Result, type Results, resultOf } from "./batch.ts";
+import type { Answer, ApiContext, ApiRequest } from "./handler.ts";
+import { operations } from "./operations.ts";
+import { Problem, type ProblemCode, problemOf } from "./problem.ts";
+
+const NO_LEADER = new NotLeader({ leaderId: null });
+
+/** The codes that a handover causes, in the shell's terms. Each means that nothing has happened. */
+const CAUSES = new Map<string, RequestError>([
+  ["transferring", new Refused({ reason: "transferring", leaderId: null, detail: "" })],
+  ["not-leader", NO_LEADER],
+]);
+
+/** The leader did not get the request. If it still leads, the client should soon hear where. */
+export class Unreached extends Problem {}
+
+function causeOf(error: Problem | RequestError, { leaderId }: Route): RequestError | null {
+  if (error instanceof Unreached) return new NotLeader({ leaderId });
+  return error instanceof Problem ? (CAUSES.get(error.code) ?? null) : error;
+}
+
+/** Leaves time for the last attempt, so that a certain refusal does not become a timeout. */
+function patienceOf({ handoverMs }: ApiContext, { progressAfter }: ApiRequest): number {
+  return Math.min(handoverMs, progressAfter / 2);
+}
+
+/** Repeats a write while it is refused because leadership changes hands. */
+export function patientWrite<A>(
+  context: ApiContext,
+  request: ApiRequest,
+  attempt: (route: Route) => Answer<A>,
+): Answer<A> {
+  return outlastingHandover(context.server, attempt, patienceOf(context, request), causeOf);
+}
+
+/** A linearizable read. Unlike a write, it may also be repeated if its leader was lost. */
+export function patientRead(
+  context: ApiContext,
+  request: ApiRequest,
+): ApiContext["server"]["read"] {
+  const { server } = context;
+  return outlastingHandover(
+    server,
+    () => server.read,
+    patienceOf(context, request),
+    (error) => (error._tag === "Refused" && error.reason === "leader-lost" ? NO_LEADER : error),
+  );
+}
+
+/** Repeats only the commands of a batch that were refused: the others may have taken effect. */
+export function patientBatch(
+  context: ApiContext,
+  request: ApiRequest,
+  attempt: (route: Route, request: ApiRequest) => Answer<Results>,
+): Answer<Results> {
+  const commands = request.body["commands"] as readonly unknown[];
+  const results: Result[] = [];
+  /** The positions of the commands that have no final result. */
+  let open = [...commands.keys()];
+  const record = (answer: Results): Answer<Results> => {
+    for (const [nth, at] of open.entries()) results[at] = answer.results[nth] as Result;
+    open = open.filter((at) => isRefused(results[at] as Result));
+    const refusal = results.find(isRefused);
+    if (refusal === undefined) return Effect.succeed({ results });
+    return Effect.fail(new Problem({ code: refusal.code as ProblemCode, detail: refusal.detail }));
+  };
+  const answered = patientWrite(context, request, (route) => {
+    const body = { commands: open.map((at) => commands[at]) };
+    return Effect.flatMap(attempt(route, { ...request, body }), record);
+  });
+  return Effect.catch(answered, (error) => {
+    if (results.length === 0) return Effect.fail(error);
+    const result = resultOf(context, problemOf(error, operations.keys.batch));
+    for (const at of open) results[at] = result;
+    return Effect.succeed({ results });
+  });
+}
+
+function isRefused(result: Result): result is Extract<Result, { code: string }> {
+  return "code" in result && CAUSES.has(result.code);
+}
