@@ -7,9 +7,10 @@ import { ask, type GrpcCall, KEY_DIGITS, type System, VALUE } from "./system.ts"
 const PORT = 18_411;
 const PEER_PORT = 19_411;
 const SERVERS = [0, 1, 2];
-const STATUS = { method: "POST", path: "/v3/maintenance/status", body: "{}" };
+export const ETCD_STATUS = { method: "POST", path: "/v3/maintenance/status", body: "{}" };
 
-interface Status {
+export interface EtcdStatus {
+  readonly raftTerm?: string;
   readonly header?: { readonly member_id?: string };
   readonly leader?: string;
 }
@@ -81,8 +82,8 @@ export function startEtcd(place: string): System {
     ready: "/health",
     async leader() {
       for (const at of SERVERS) {
-        const answer = await ask(clientUrl(at), STATUS);
-        const { header, leader } = (answer?.body ?? {}) as Status;
+        const answer = await ask(clientUrl(at), ETCD_STATUS);
+        const { header, leader } = (answer?.body ?? {}) as EtcdStatus;
         if (leader !== undefined && leader === header?.member_id) return at;
       }
       return null;
