@@ -11,12 +11,14 @@ const [root = "", port, options = ""] = process.argv.slice(2);
 const { startServer }: typeof import("../../shell/index.ts") = await import(
   pathToFileURL(join(root, "dist/compat/shell.js")).href
 );
-const server = await startServer<number, number>({
-  ...JSON.parse(options),
+const place: { id: string; cluster: string; dataDir: string; members: Record<string, string> } =
+  JSON.parse(options);
+const server = await startServer({
+  ...place,
   forwardProposals: true,
   machine: {
     initial: 0,
-    apply: (count: number) => ({ state: count + 1, response: count + 1 }),
+    apply: (count: number, _: string) => ({ state: count + 1, response: count + 1 }),
     snapshot: String,
     restore: Number,
   },

@@ -17,7 +17,7 @@ async function bestRate(call: () => Promise<boolean>): Promise<number> {
   let best = 0;
   for (const inFlight of [8, 4, 14]) {
     let failed = 0;
-    const { done, perSecond } = await closedLoop({ inFlight, seconds: 1, keys: 0 }, async () => {
+    const { done, perSecond } = await closedLoop({ inFlight, seconds: 1 }, async () => {
       if (!(await call())) failed++;
     });
     best = Math.max(best, perSecond * (1 - failed / done));
@@ -41,7 +41,6 @@ export async function overload(cluster: Cluster, leader: Place): Promise<Figure>
   }
   const done = (await Promise.all(calls)).filter(Boolean).length;
   const value = done / (SECONDS - UNCOUNTED_SECONDS) / best;
-  if (process.env["DBG"]) console.error({ best, value, calls: calls.length });
   const stays = (await cluster.product.leadsIn(leader.url)) === term;
   return stays ? { value } : { value, note: "leader lost" };
 }

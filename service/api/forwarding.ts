@@ -88,7 +88,7 @@ function askOnce(
   atLeader?.(leaderHint(context, Effect.runSync(server.stale), leaderId)?.url ?? null);
   const key = idempotencyKey === undefined ? {} : { idempotencyKey };
   const asked: typeof Forwarded.Type = { name, query: `${query}`, patience, ...rest, ...key };
-  return askLeader(server.status, peers, leaderId, asked).pipe(
+  return askLeader(routeOf(server), peers, leaderId, asked).pipe(
     // It was not sent, so nothing happened.
     Effect.catchTag("TransportError", ({ message }) => {
       const detail = `${leaderId} leads, but does not take requests from ${route.id}: ${message}`;
