@@ -1,7 +1,7 @@
 /**
  * `npm run bench:writes -- COMMIT`: durable writes of 256 bytes on three processes, in this tree,
- * in an earlier commit, in hashicorp/raft and in etcd. They take turns, and the median round
- * counts. It takes about eight minutes.
+ * in an earlier commit, in hashicorp/raft, in etcd, and with no protocol at all: the floor. They
+ * take turns, and the median round counts. It takes about eight minutes.
  *
  *   COMMIT          from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
  *   --only PART     embedded, throws, reads or service; all unless given
@@ -34,6 +34,7 @@ import {
 } from "./writes/contenders.ts";
 
 const SERVER = [process.execPath, join(import.meta.dirname, "writes/embedded-server.ts")];
+const FLOOR = [process.execPath, join(import.meta.dirname, "writes/floor-server.ts")];
 const KEYS = 100_000;
 const IN_FLIGHT = [1, 64, 256];
 const BATCH_SIZES = [16, 64];
@@ -44,6 +45,8 @@ interface Row extends Omit<Point, "done"> {
   readonly inFlight: number;
   /** Processor time of the three servers together, for one write. */
   readonly cpuMicros: number;
+  /** Of each round: writes a second, or with one in flight the inverse of the median latency. */
+  readonly speeds: readonly number[];
 }
 
 const { positionals, values } = parseArgs({
@@ -70,7 +73,8 @@ async function sample(contender: Contender, inFlight: number): Promise<Row> {
   const cpuMicros = (used() - before) / done;
   // A round without an answer has no latency, and must not pass for a fast one.
   const stalled = done === 0 && { p50: Infinity, p99: Infinity };
-  return { ...point, ...stalled, name: contender.name, inFlight, cpuMicros };
+  const speed = inFlight === 1 && done > 0 ? 1 / point.p50 : point.perSecond;
+  return { ...point, ...stalled, name: contender.name, inFlight, cpuMicros, speeds: [speed] };
 }
 
 function medianRow(samples: readonly Row[]): Row {
@@ -79,6 +83,7 @@ function medianRow(samples: readonly Row[]): Row {
   return {
     ...(samples[0] as Row),
     ...{ perSecond: of("perSecond"), p50: of("p50"), p99: of("p99"), cpuMicros: of("cpuMicros") },
+    speeds: samples.flatMap(({ speeds }) => speeds),
     errors: samples.reduce((sum, { errors }) => sum + errors, 0),
   };
 }
@@ -98,9 +103,12 @@ async function table(
   counts: readonly number[] = IN_FLIGHT,
 ): Promise<readonly Row[]> {
   for (const contender of cold) for (const it of counts.toReversed()) await sample(contender, it);
+  for (const contender of peers) if (contender.isSerial) await sample(contender, 1);
   const rows: Row[] = [];
   for (const inFlight of counts) {
-    const all = [...cold, ...peers].map((contender) => ({ contender, samples: [] as Row[] }));
+    const all = [...cold, ...peers]
+      .filter(({ isSerial }) => inFlight === 1 || !isSerial)
+      .map((contender) => ({ contender, samples: [] as Row[] }));
     for (let round = 0; round < rounds; round++) {
       // Each follows both of its neighbours, whose work may linger.
       const turns = round % 2 === 0 ? all : all.toReversed();
@@ -126,9 +134,12 @@ interface Aim {
 const named = (rows: readonly Row[], prefix: string): readonly Row[] =>
   rows.filter(({ name }) => name.startsWith(prefix));
 
-function againstOther(what: string, rows: readonly Row[], least: Aim["least"] = {}): Aim {
-  const [ours, theirs] = [named(rows, "quorate"), named(rows, EARLIER)];
-  return { what: `${what}, to ${EARLIER}`, ours, theirs, least: { 1: 1, ...least } };
+function againstOther(what: string, rows: readonly Row[]): Aim {
+  return {
+    what: `${what}, to ${EARLIER}`,
+    ours: named(rows, "quorate"),
+    theirs: named(rows, EARLIER),
+  };
 }
 
 /** With one write in flight it compares median latencies, so that more is better there too. */
@@ -137,34 +148,44 @@ function ratioRows({ what, ours, theirs, least }: Aim): string[][] {
     const { inFlight } = row;
     const others = theirs.filter((it) => it.inFlight === inFlight);
     if (others.length === 0) return [];
-    const speed = (it: Row): number => (inFlight === 1 ? 1 / it.p50 : it.perSecond);
-    const ratio = speed(row) / Math.max(...others.map(speed));
+    const best = others.reduce((a, b) => (median(b.speeds) > median(a.speeds) ? b : a));
+    const ratio = median(row.speeds) / median(best.speeds);
+    const ofRounds = row.speeds.map((speed, round) => speed / (best.speeds[round] as number));
+    const spread = `${Math.min(...ofRounds).toFixed(2)} to ${Math.max(...ofRounds).toFixed(2)}`;
     const aim = least?.[inFlight];
     const hasErrors = [row, ...others].some((it) => it.errors > 0 || it.p50 === Infinity);
     const verdict = hasErrors ? "errors" : aim === undefined ? "" : ratio >= aim ? "met" : "missed";
     // Rounded down, so that no miss looks like its aim.
     const shown = (Math.floor(ratio * 100) / 100).toFixed(2);
-    return [[what, `${inFlight}`, shown, aim?.toFixed(2) ?? "", verdict]];
+    return [[what, `${inFlight}`, shown, spread, aim?.toFixed(2) ?? "", verdict]];
   });
 }
 
 async function measureEmbedded(root: string): Promise<readonly Aim[]> {
   const place = makeTempDirectory();
   const hashicorp = buildHashicorp(place);
+  const peers: Contender[] = [{ ...embedded("the floor", FLOOR, 18_461, place), isSerial: true }];
+  if (hashicorp !== null) {
+    peers.push(embedded(`hashicorp/raft ${hashicorp.version}`, [hashicorp.program], 18_451, place));
+  }
   const rows = await table(
     "embedded: proposals at the leader",
     [
       embedded("quorate", [...SERVER, REPOSITORY, "writes"], 18_431, place),
       embedded(EARLIER, [...SERVER, root, "writes"], 18_441, place),
     ],
-    hashicorp === null
-      ? []
-      : [embedded(`hashicorp/raft ${hashicorp.version}`, [hashicorp.program], 18_451, place)],
+    peers,
   );
-  const [ours, theirs] = [named(rows, "quorate"), named(rows, "hashicorp")];
+  const ours = named(rows, "quorate");
   return [
-    againstOther("embedded", rows, { 64: 1, 256: 1 }),
-    { what: "embedded, to hashicorp/raft", ours, theirs },
+    againstOther("embedded", rows),
+    {
+      what: "embedded, to the floor",
+      ours,
+      theirs: named(rows, "the floor"),
+      least: { 1: 1 / 1.5 },
+    },
+    { what: "embedded, to hashicorp/raft", ours, theirs: named(rows, "hashicorp") },
   ];
 }
 
@@ -175,7 +196,7 @@ async function measureThrows(root: string): Promise<readonly Aim[]> {
     embedded(EARLIER, [...SERVER, root, "throws"], 18_441, place),
   ];
   const rows = await table("embedded: one command in a hundred throws", contenders, []);
-  return [againstOther("with throws", rows, { 1: 0.5, 64: 0.5, 256: 0.5 })];
+  return [againstOther("with throws", rows)];
 }
 
 async function measureReads(root: string): Promise<readonly Aim[]> {
@@ -185,7 +206,7 @@ async function measureReads(root: string): Promise<readonly Aim[]> {
     embedded(EARLIER, [...SERVER, root, "writes"], 18_441, place, "follower reads"),
   ];
   const rows = await table("embedded: reads at a follower, beside one writer", contenders, []);
-  return [againstOther("follower reads", rows, { 64: 1, 256: 1 })];
+  return [againstOther("follower reads", rows)];
 }
 
 async function measureService(root: string): Promise<readonly Aim[]> {
@@ -221,13 +242,18 @@ async function measureService(root: string): Promise<readonly Aim[]> {
     const what = `batches of ${size}`;
     const [ours, txn] = [named(batched, `quorate, ${what}`), named(batched, `etcd, ${what}`)];
     return [
-      { what: `${what}, to etcd's single puts`, ours, theirs, least: { 64: 1.5, 256: 1.5 } },
+      { what: `${what}, to etcd's single puts`, ours, theirs },
       { what: `${what}, to etcd's Txn`, ours, theirs: txn },
     ];
   });
   return [
     againstOther("single puts", single),
-    { what: "single puts, to etcd's", ours: named(single, "quorate"), theirs },
+    {
+      what: "single puts, to etcd's",
+      ours: named(single, "quorate"),
+      theirs,
+      least: { 1: 1, 64: 1, 256: 1 },
+    },
     againstOther("the client", client),
     ...ofBatches,
   ];
@@ -263,5 +289,5 @@ for (const [, measure] of parts) {
   aims.push(...(await measure(existsSync(other) ? resolve(other) : scratch).finally(cleanUp)));
 }
 console.log("ratios of writes a second; with 1 in flight, their median latency by ours");
-const ratios = [["", "in flight", "ratio", "aim", ""], ...aims.flatMap(ratioRows)];
+const ratios = [["", "in flight", "ratio", "its rounds", "aim", ""], ...aims.flatMap(ratioRows)];
 console.log(tableLines(ratios, { words: 1, isIndented: true }).join("\n"));

@@ -17,6 +17,8 @@ export interface Contender {
   readonly name: string;
   /** The processes of its three servers. */
   readonly pids: () => readonly number[];
+  /** It takes only one write at a time. */
+  readonly isSerial?: boolean;
   /** Counts writes, not requests. */
   readonly load: (run: Run) => Promise<Point>;
 }
