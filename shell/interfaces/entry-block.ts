@@ -26,7 +26,7 @@ interface Encoded {
 
 /**
  * A leader sends the same entries to each follower and then writes them, and a follower writes what
- * it has just received. Entries never change, so the same objects have the same bytes.
+ * it has just received. Each gets its own copy, but copies share their strings.
  */
 let latest: Encoded | null = null;
 
@@ -42,12 +42,17 @@ export function fitsBlock(entries: readonly Entry[]): boolean {
 
 /** Only for entries that fit a block. */
 export function encodeBlock({ label, entries }: EntryBlock): Buffer {
-  const isSame = (it: Entry, at: number): boolean => it === entries[at];
+  const isSame = (it: Entry, at: number): boolean => isSameCommand(it, entries[at] as Entry);
   if (latest?.entries.length !== entries.length || !latest.entries.every(isSame)) {
     latest = encodeEntries(entries);
   }
   const line = `[${JSON.stringify(label)},${latest.numbers}]\n`;
   return Buffer.concat([Buffer.from(line), latest.bodies]);
+}
+
+function isSameCommand(a: Entry, b: Entry): boolean {
+  if (a.payload.kind !== "command" || b.payload.kind !== "command") return false;
+  return a.index === b.index && a.term === b.term && a.payload.command === b.payload.command;
 }
 
 function encodeEntries(entries: readonly Entry[]): Encoded {

@@ -6,11 +6,13 @@ import type { Host } from "../driver/host.ts";
 import { copyOf, copyOfMessage, copyOfWrite } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
-import { nextTurn } from "../interfaces/next-turn.ts";
 import type { Storage, Transport, TransportError } from "../interfaces/services.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
 import type { Runtime } from "./runtime.ts";
 import type { StoredHost } from "./stored-host.ts";
+
+/** Followers should write to their disks while the leader writes to its own (thesis §10.2.1). */
+const afterSends: Effect.Effect<void> = Effect.promise(() => Promise.resolve());
 
 export function hostOf<S, R>(
   { driver, offer, fork, run, whenStored, stop }: Runtime<S, R>,
@@ -44,10 +46,8 @@ export function hostOf<S, R>(
     },
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => transport.send(copyOfMessage(message)),
-    // After the sends of this turn: followers should write to their disks meanwhile (thesis
-    // §10.2.1).
     write: (write) =>
-      whenStored(Effect.andThen(nextTurn, storage.write(copyOfWrite(write))), () => ({
+      whenStored(Effect.andThen(afterSends, storage.write(copyOfWrite(write))), () => ({
         kind: "written",
       })),
     saveSnapshot: (snapshot, parts, preamble) => {

@@ -3,7 +3,7 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
-import { abortable } from "../interfaces/abortable.ts";
+import { abortable, awaited } from "../interfaces/abortable.ts";
 import { withAliases } from "../interfaces/deprecated-members.ts";
 import { Storage, StorageError } from "../interfaces/services.ts";
 import { storageError } from "./errors.ts";
@@ -12,10 +12,12 @@ import { type StorageOptions, Store } from "./store.ts";
 
 export type { StorageOptions } from "./store.ts";
 
+function failure(error: unknown): Effect.Effect<never, StorageError> {
+  return error instanceof StorageError ? Effect.fail(error) : Effect.die(error);
+}
+
 function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
-  return abortable(work, (error) =>
-    error instanceof StorageError ? Effect.fail(error) : Effect.die(error),
-  );
+  return abortable(work, failure);
 }
 
 /**
@@ -33,7 +35,7 @@ export function openStorage(
     withAliases<Storage["Service"]>({
       owner: { cluster: options.cluster, server: options.server },
       load: sync(() => store.load()),
-      write: (write) => attempt(() => store.write(write)),
+      write: (write) => awaited(() => store.write(write), failure),
       saveSnapshot: (snapshot, chunks) =>
         attempt((signal) => store.saveSnapshot(snapshot, chunks, signal)),
       readSnapshot: (snapshot) => attempt(() => store.readSnapshot(snapshot)),

@@ -266,9 +266,9 @@ export class Store {
       const what = "the log was to begin at it, but it is not stored";
       fail(snapshotPath(this.directory, snapshot), what, "report this as a bug");
     }
-    this.#database.exec("BEGIN IMMEDIATE");
+    this.#statements.begin.run();
     const meta = this.#change(write);
-    this.#database.exec("COMMIT");
+    this.#statements.commit.run();
     return meta;
   }
 
@@ -370,7 +370,13 @@ export class Store {
     const meta: Meta = {
       ...old,
       sequence: old.sequence + 1,
-      ...{ currentTerm, votedFor, snapshot, baseChecksum, lastChecksum, lastIndex, lastTerm },
+      currentTerm,
+      votedFor,
+      snapshot,
+      baseChecksum,
+      lastChecksum,
+      lastIndex,
+      lastTerm,
       ...promiseOf(write),
     };
     const { changes } = this.#statements.meta.run(...encodeMeta(meta));
@@ -391,6 +397,8 @@ export class Store {
 
 function prepare(database: DatabaseSync) {
   return {
+    begin: database.prepare("BEGIN IMMEDIATE"),
+    commit: database.prepare("COMMIT"),
     meta: database.prepare("UPDATE meta SET record = ?, checksum = ? WHERE id = 1"),
     checkpoint: database.prepare("PRAGMA wal_checkpoint(PASSIVE)"),
   };

@@ -20,7 +20,10 @@ import type { Settings } from "./settings.ts";
 
 /** An attempt hangs if it has taken this part of the time for a handshake. */
 const HANGING = 0.1;
-/** A notice waits so long for a message: a write of its own would slow a commit by a fifth. */
+/**
+ * A notice waits so long for a heartbeat or the answer to a read. If it went with the next entries,
+ * a follower would apply each command alone, and before it stores them.
+ */
 const NOTICE_MS = 5;
 /** Credentials grow to 2 kB. If the same were repeated more often, they could fill a slow link. */
 const REPEAT_MS = 225;
@@ -53,6 +56,7 @@ export class Outbound {
   private pendingBytes = 0;
   /** The latest notice that is not written yet. It goes ahead of the pending messages. */
   private notice: ReplicaReport | null = null;
+  private isNoticeDue = false;
   private noticeTimer: NodeJS.Timeout | undefined;
   /** When the present attempt to connect began; null if there is none. */
   private dialledAt: number | null = null;
@@ -70,7 +74,7 @@ export class Outbound {
     return this.socket !== null;
   }
 
-  /** Sends a message at the end of this turn of the event loop, with all others; or drops it. */
+  /** Sends a message with all others of this batch; or drops it. */
   send(message: Message): void {
     const { counts, limits } = this.settings;
     const { socket } = this;
@@ -82,7 +86,8 @@ export class Outbound {
     if (this.pendingBytes + socket.writableLength + bytes > limits.maxQueuedBytes) {
       return counts.add("dropped_queue_full");
     }
-    if (this.pending.length === 0) setImmediate(() => this.flush());
+    if (this.pending.length === 0) void Promise.resolve().then(this.flush);
+    if (message.kind !== "append-entries-request") this.isNoticeDue = true;
     this.pending.push(frameHead(type, body.length), body);
     this.pendingBytes += bytes;
   }
@@ -104,7 +109,7 @@ export class Outbound {
     if (socket === null || this.welcome.reports !== true) return;
     if (socket.writableLength > this.settings.limits.maxQueuedBytes) return;
     if (!report.outcomes?.isBrief) return void socket.write(frame(FRAME.report, encode(report)));
-    this.noticeTimer ??= setTimeout(() => this.flush(), NOTICE_MS).unref();
+    this.noticeTimer ??= setTimeout(() => this.flushNotice(), NOTICE_MS).unref();
     if (this.notice === null) this.noticeTimer.refresh();
     this.notice = report;
   }
@@ -244,7 +249,7 @@ export class Outbound {
   }
 
   private detach(): void {
-    if (this.notice !== null && this.socket?.writable) this.flush();
+    if (this.notice !== null && this.socket?.writable) this.flushNotice();
     this.notice = null;
     this.socket = null;
     if (this.pending.length > 0) {
@@ -254,10 +259,17 @@ export class Outbound {
     this.pendingBytes = 0;
   }
 
-  private flush(): void {
-    const { socket, pending, pendingBytes, notice } = this;
+  private flushNotice(): void {
+    this.isNoticeDue = true;
+    this.flush();
+  }
+
+  private readonly flush = (): void => {
+    const { socket, pending, pendingBytes } = this;
+    const notice = this.isNoticeDue ? this.notice : null;
+    this.isNoticeDue = false;
     if (socket === null || (pending.length === 0 && notice === null)) return;
-    this.notice = null;
+    if (notice !== null) this.notice = null;
     this.pending = [];
     this.pendingBytes = 0;
     this.settings.counts.add("messages_sent", pending.length / 2);
@@ -265,5 +277,5 @@ export class Outbound {
     this.settings.counts.add("writes");
     if (notice !== null) pending.unshift(frame(FRAME.report, encode(notice)));
     socket.write(Buffer.concat(pending));
-  }
+  };
 }
