@@ -1,5 +1,22 @@
 /** Imports TypeScript modules from their text. */
-import { registerHooks } from "node:module";
+import { registerHooks, stripTypeScriptTypes } from "node:module";
+
+/** By text: the variants of a kernel differ in a file or two. */
+const stripped = new Map<string, string>();
+
+/** Types are replaced by spaces, as Node does it. */
+export function withoutTypes(text: string): string {
+  // Node warns that this function of its own is experimental.
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  try {
+    const code = stripped.get(text) ?? stripTypeScriptTypes(text);
+    stripped.set(text, code);
+    return code;
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+}
 
 /**
  * The modules at `paths`. They and all that they import from `sources` have addresses of their own,
@@ -19,7 +36,7 @@ export async function importSources(
     load(url, context, next) {
       const source = url.startsWith(root) ? sources.get(url.slice(root.length)) : undefined;
       if (source === undefined) return next(url, context);
-      return { format: "module-typescript", source, shortCircuit: true };
+      return { format: "module", source: withoutTypes(source), shortCircuit: true };
     },
   });
   try {

@@ -1,4 +1,7 @@
 /** Z3 from the package z3-solver, an optional peer dependency. Both provers load it here. */
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
 
 /** The solver cannot be started: the message says what to do. */
 export class SolverMissing extends Error {
@@ -14,6 +17,54 @@ export interface Z3Package extends Pick<Loaded, "Z3" | "em"> {
   readonly close: () => Promise<void>;
 }
 
+interface FunctionTable {
+  get: (index: number) => unknown;
+  set: (index: number, value: unknown) => void;
+}
+
+/** Node's types lack it. */
+declare const WebAssembly: {
+  readonly Module: new (bytes: Uint8Array) => object;
+  readonly Instance: new (
+    module: object,
+    imports: object,
+  ) => {
+    readonly exports: { readonly __indirect_function_table?: FunctionTable };
+  };
+};
+
+/** The package looks a function up for each call that may throw: a quarter of a proof's time. */
+function cacheLookups(table: FunctionTable): void {
+  const { get, set } = table;
+  const known = new Map<number, unknown>();
+  table.get = (index) => known.get(index) ?? known.set(index, get.call(table, index)).get(index);
+  table.set = (index, value) => {
+    known.delete(index);
+    set.call(table, index, value);
+  };
+}
+
+/** The solvers of a process share their code, so that V8 optimizes it once. They share no state. */
+let compiled: object | undefined;
+
+/** Emscripten's hook. A release of the package with other files loads itself. */
+function instantiation(): object {
+  const file = join(createRequire(import.meta.url).resolve("z3-solver"), "../z3-built.wasm");
+  if (!existsSync(file)) return {};
+  return {
+    instantiateWasm(imports: object, receive: (instance: object, module: object) => void): object {
+      compiled ??= new WebAssembly.Module(readFileSync(file));
+      const module = compiled;
+      const instance = new WebAssembly.Instance(module, imports);
+      const table = instance.exports.__indirect_function_table;
+      if (table !== undefined) cacheLookups(table);
+      // The package has not set itself up yet.
+      queueMicrotask(() => receive(instance, module));
+      return {};
+    },
+  };
+}
+
 /** @throws SolverMissing, with `alternative` after the advice to install the package. */
 export async function loadZ3(alternative = ""): Promise<Z3Package> {
   const { init, killThreads } = await import("z3-solver").catch((error: Error) => {
@@ -22,7 +73,7 @@ export async function loadZ3(alternative = ""): Promise<Z3Package> {
     throw new SolverMissing(`the package z3-solver is not installed${reason}: ${advice}`);
   });
   // Its threads complain when they are ended.
-  const { Z3, em } = await init({ printErr: () => {} });
+  const { Z3, em } = await init({ ...instantiation(), printErr: () => {} });
   // On a busy machine it gives up waiting for them.
   const close = async (): Promise<void> => void (await killThreads(em).catch(() => {}));
   return { Z3, em, name: `Z3 ${Z3.get_full_version().replace(/^Z3 /, "")}`, close };

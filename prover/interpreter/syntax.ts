@@ -1,6 +1,6 @@
 /** Reads TypeScript, and answers the questions about its syntax that the interpreter has. */
-import { stripTypeScriptTypes } from "node:module";
 import { type AnyNode, type Program, parse } from "acorn";
+import { withoutTypes } from "../../lib/import-sources.ts";
 import { refuse } from "../symbolic/values.ts";
 
 /** The text of each file, by its path. */
@@ -19,17 +19,6 @@ export function parseModule(path: string, text: string): Program {
     return program;
   } catch (error) {
     return refuse(`text that does not parse (${(error as Error).message.split("\n")[0]})`);
-  }
-}
-
-/** Node warns that this function of its own is experimental. */
-function withoutTypes(text: string): string {
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  try {
-    return stripTypeScriptTypes(text);
-  } finally {
-    process.emitWarning = emitWarning;
   }
 }
 
