@@ -18,8 +18,8 @@ type Edit = readonly [file: string, from: string, to: string];
 export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
   "failures-settled": [
     "shell/replica/replica.ts",
-    "last.entry.index, failure }",
-    "last.entry.index }",
+    "last.entry.index, failure,",
+    "last.entry.index,",
   ],
   "failures-unrecorded": ["shell/replica/recorder.ts", "judge: { source,", "unread: { source,"],
   "version-ignored": [
@@ -41,6 +41,8 @@ const FREQUENT_SNAPSHOTS: Edit = [
   "onApplied: updatePeers,",
   "onApplied: updatePeers, snapshots: { every: 100, trailing: 20, expansion: 0 },",
 ];
+
+export const EDITS: readonly Edit[] = [ON_DISK, FREQUENT_SNAPSHOTS, ...Object.values(LEDGER_BUGS)];
 
 function substitutions(root: string, style: Style, edits: readonly Edit[]): Plugin {
   const machine = `import { machineOf } from "../${MACHINES}/machine.ts";
