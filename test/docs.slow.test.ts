@@ -31,7 +31,12 @@ describe.concurrent("the programs of the pages", () => {
     };
     writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
     const compiler = join(ROOT, "node_modules/typescript/bin/tsc");
-    const { stdout } = await run(process.execPath, [compiler, "-p", folder]).catch((it) => it);
+    const { stdout } = await run(process.execPath, [
+      compiler,
+      "--singleThreaded",
+      "-p",
+      folder,
+    ]).catch((it) => it);
     expect(stdout).toBe("");
   });
 

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import {
   appendFileSync,
   cpSync,
+  existsSync,
   globSync,
   mkdirSync,
   mkdtempDisposableSync,
@@ -17,8 +18,18 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { inspectStorage, migrateStorage, readStored } from "../../shell/storage/index.ts";
+import { fileFolder } from "../tools/folders.ts";
 import { PRODUCT } from "../tools/tidy.ts";
-import { checkoutAt, clientFlags, freePort, memberAt, output, serve, urlOf } from "./checkout.ts";
+import {
+  type Checkout,
+  checkoutAt,
+  clientFlags,
+  freePort,
+  memberAt,
+  output,
+  serve,
+  urlOf,
+} from "./checkout.ts";
 import {
   ITEMS,
   increment,
@@ -70,6 +81,24 @@ async function expectReplayed(at: At, trace: string): Promise<void> {
   const replayed = await json(["replay", at(trace)], 1);
   expect(replayed).toMatchObject({ violation, property, steps: actions });
 }
+
+/** A checkpoint holds a hash of the sources. One more comment makes them a later release. */
+function laterRelease(): Checkout {
+  const root = join(fileFolder(), "later");
+  if (existsSync(root)) return checkoutAt(root);
+  const copied = new Set<string>([...PRODUCT, "tla", "package.json"]);
+  mkdirSync(root);
+  for (const name of readdirSync(today.root)) {
+    const from = join(today.root, name);
+    if (copied.has(name)) cpSync(from, join(root, name), { recursive: true });
+    else symlinkSync(from, join(root, name));
+  }
+  appendFileSync(join(root, "kernel/index.ts"), "// A later release.\n");
+  return checkoutAt(root);
+}
+
+/** The searches without an old checkpoint, by their bounds, which releases share. */
+const newSearches = new Map<string, ReturnType<typeof searchWithCheckpoint>>();
 
 const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
   database: async (at) => {
@@ -190,21 +219,15 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
     expect(await playPeers(today, recorded, "with reports")).toEqual(recorded);
   },
   checkpoint: async (at) => {
-    // A checkpoint holds a hash of the sources. One more comment makes them a later release.
-    const copied = new Set<string>([...PRODUCT, "tla", "package.json"]);
-    mkdirSync(at("later"));
-    for (const name of readdirSync(today.root)) {
-      const [from, to] = [join(today.root, name), at(`later/${name}`)];
-      if (copied.has(name)) cpSync(from, to, { recursive: true });
-      else symlinkSync(from, to);
-    }
-    appendFileSync(at("later/kernel/index.ts"), "// A later release.\n");
-    const later = checkoutAt(at("later"));
+    const later = laterRelease();
     cpSync(at("checkpoint"), at("copy"));
     await output(later, [...SEARCH, "--checkpoint", at("copy")]);
     // Its states are those of the release's kernel, so the result must be that of a new search.
     const { bounds, verdict } = read(at("checkpoint.json"));
-    const { distinct, depth } = await searchWithCheckpoint(later, bounds, at("unused"));
+    const key = JSON.stringify(bounds);
+    const search = newSearches.get(key) ?? searchWithCheckpoint(later, bounds, at("unused"));
+    newSearches.set(key, search);
+    const { distinct, depth } = await search;
     const resumed = await searchWithCheckpoint(later, bounds, at("checkpoint"));
     expect(resumed).toMatchObject({ verdict, distinct, depth });
   },

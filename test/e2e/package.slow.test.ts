@@ -7,6 +7,8 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
+  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -59,20 +61,34 @@ function importAll(entries: readonly string[]): string {
 
 /** Type-checks the project's `main.ts` down into the packages' own types. */
 function compile(...how: readonly string[]): string {
-  const strict = ["--strict", "--noEmit", "--target", "es2023", "--skipLibCheck", "false"];
+  const strict = [
+    "--singleThreaded",
+    "--strict",
+    "--noEmit",
+    "--target",
+    "es2023",
+    "--skipLibCheck",
+    "false",
+  ];
   return run(project, process.execPath, join(MODULES, "typescript/bin/tsc"), ...strict, ...how);
 }
 
 beforeAll(() => {
   cpSync(ROOT, copy, { recursive: true, filter: (from) => !LEFT_OUT.includes(basename(from)) });
   symlinkSync(MODULES, join(copy, "node_modules"));
-  run(copy, "npm", "run", "build");
+  // `.ci/run` has just built these sources. Elsewhere `dist/` may be old.
+  if (process.env["QUORATE_BUILT"])
+    cpSync(join(ROOT, "dist"), join(copy, "dist"), { recursive: true });
+  else run(copy, "npm", "run", "build");
   run(copy, "npm", "pack", "--ignore-scripts", "--pack-destination", folder);
   // No registry is asked: the dependencies are packed from this checkout, too.
   const binaries = readdirSync(join(MODULES, "@esbuild")).map((name) => `@esbuild/${name}`);
-  const others = [...DEPENDENCIES, ...binaries].map((name) => join(MODULES, name));
-  run(folder, "npm", "pack", "--ignore-scripts", ...others);
-  const files = readdirSync(folder).filter((name) => name.endsWith(".tgz"));
+  for (const name of [...DEPENDENCIES, ...binaries]) {
+    // They are as npm packed them once. `npm pack` would select and compress their files again.
+    const archive = join(folder, `${basename(name)}.tar`);
+    run(dirname(join(MODULES, name)), "tar", "-cf", archive, basename(name));
+  }
+  const files = readdirSync(folder).filter((name) => /\.(?:tgz|tar)$/.test(name));
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
   run(
@@ -232,14 +248,17 @@ describe("the package quorate-kernel", () => {
 });
 
 describe("a built clone whose kernel was edited since", () => {
-  const quorate = (...args: string[]) => run(copy, process.execPath, "dist/cli/main.js", ...args);
+  // A URL would escape this name.
+  const clone = join(folder, "Zoë's 100% #1");
+  const quorate = (...args: string[]) => run(clone, process.execPath, "dist/cli/main.js", ...args);
   const edit = (path: string, find: string, replace: string): void => {
-    const text = readFileSync(join(copy, path), "utf8");
+    const text = readFileSync(join(clone, path), "utf8");
     expect(text).toContain(find);
-    writeFileSync(join(copy, path), text.replace(find, replace));
+    writeFileSync(join(clone, path), text.replace(find, replace));
   };
   beforeAll(() => {
-    writeFileSync(join(copy, "a.txt"), "timeout n1\n");
+    renameSync(copy, clone);
+    writeFileSync(join(clone, "a.txt"), "timeout n1\n");
     edit("kernel/commit.ts", "(log, commitIndex + 1, index)", "(log, 1 + commitIndex, index)");
   });
 
@@ -258,9 +277,9 @@ describe("a built clone whose kernel was edited since", () => {
   });
 
   it("refuses a kernel file that imports the old build, also when run from the sources", () => {
-    writeFileSync(join(copy, "mine.ts"), 'export { step } from "quorate/kernel";');
+    writeFileSync(join(clone, "mine.ts"), 'export { step } from "quorate/kernel";');
     const words = ["cli/main.ts", "replay", "a.txt", "--kernel", "mine.ts"];
-    expect(() => run(copy, process.execPath, ...words)).toThrow("mine.ts imports dist/");
+    expect(() => run(clone, process.execPath, ...words)).toThrow("mine.ts imports dist/");
   });
 
   it("runs commands that do not judge the kernel", () => {
@@ -270,10 +289,13 @@ describe("a built clone whose kernel was edited since", () => {
   });
 
   it("builds again, though seeded bugs no longer fit, but not around an old dist/kernel", () => {
-    const build = () => run(copy, process.execPath, "build.ts");
+    const build = () => run(clone, process.execPath, "build.ts");
     expect(build).toThrow("dist/kernel/commit.js is not compiled from kernel/commit.ts");
     edit("dist/kernel/commit.js", "(log, commitIndex + 1, index)", "(log, 1 + commitIndex, index)");
+    const page = join(clone, "dist/explorer/index.html.gz");
+    rmSync(page);
     build();
+    expect(existsSync(page)).toBe(true);
     expect(quorate("replay", "a.txt")).toMatch(/^Replayed/);
     edit("dist/kernel/commit.js", "1 + commitIndex", "2 + commitIndex");
     expect(() => quorate("check", "smoke")).toThrow("dist/{kernel,state-machine}/*.js changed");

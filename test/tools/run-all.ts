@@ -57,8 +57,9 @@ function tests(name: string, paths: readonly string[], workers?: number): Step {
  */
 const ORDER = [
   /\/(?:prover\/proof|matrix-even)\.slow/,
-  /^test\/(?:e2e|service|shell)\//,
+  /^test\/(?:e2e|service|shell|recipes)\b/,
   /\/(?:catalog|random|prover|tla-checker|tla|site|compatibility|explorer|examples|engine)\//,
+  /^test\/(?:simulator|spec)\//,
   /./,
 ];
 
@@ -71,7 +72,11 @@ function filesOf(tier: Tier): readonly string[] {
 function types(name: string, folder: string): Step {
   const record = join("node_modules/.cache/types", folder, "tsconfig.tsbuildinfo");
   const config = join(folder, "tsconfig.json");
-  return command(name, `tsc -p ${config} --incremental --tsBuildInfoFile ${record}`);
+  // Each further thread would work out the types that the files share once more.
+  return command(
+    name,
+    `tsc -p ${config} --singleThreaded --incremental --tsBuildInfoFile ${record}`,
+  );
 }
 
 const quick: readonly Step[] = [

@@ -1,5 +1,6 @@
 /** The random steps of the quick plan pass, and catch bugs that need inputs which no scope makes. */
-import { fuzzSteps, kernelWith, realKernel } from "quorate/testing";
+import fc from "fast-check";
+import { kernelWith, realKernel, StepViolation, stepProperty } from "quorate/testing";
 import { expect, it } from "vitest";
 import { step } from "../../../../../kernel/index.ts";
 import { messageKinds } from "../../../../../spec/stale-messages.ts";
@@ -13,7 +14,35 @@ it.each(parts)("$id passes, and reaches its witnesses", async ({ compute }) => {
 });
 
 /** As in the quick plan. */
-const PUBLISHED = { runs: 100, seed: 20140522 };
+const PUBLISHED = { numRuns: 100, seed: 20140522 };
+
+/** The run that catches a bug. Those before it repeat the real kernel's steps, so they come last. */
+const CAUGHT_BY: Readonly<Record<string, number>> = {
+  "a quorum of at most four": 14,
+  "reads told apart by name alone": 8,
+  "a position of 32 bits": 70,
+  "a stored promise of 0 ms dropped": 6,
+  "request-vote-request": 2,
+  "request-vote-response": 2,
+  "append-entries-rejected": 4,
+  "heartbeat-response": 3,
+  "read-index-response": 20,
+};
+
+/** A violation in one of the published runs, which do not depend on each other. */
+async function violationOf(kernel: typeof realKernel, name: string): Promise<StepViolation | null> {
+  const property = await stepProperty(kernel);
+  const runs = fc.sample(property, PUBLISHED);
+  const first = CAUGHT_BY[name] ?? 0;
+  for (const run of [...runs.slice(first), ...runs.slice(0, first)]) {
+    const failure = property.run(run);
+    if (failure === null) continue;
+    const { error } = failure as fc.PropertyFailure;
+    if (error instanceof StepViolation) return error;
+    throw error;
+  }
+  return null;
+}
 
 it.each([
   [
@@ -49,7 +78,7 @@ it.each([
   ["a stored promise of 0 ms dropped", "leasePromise === undefined ? {} :", "!leasePromise ? {} :"],
   ["a list of the caller sorted in place", "[...voters].sort()", "voters.sort()"],
 ])("%s is caught", async (name, find, replace) => {
-  const { violation } = await fuzzSteps(await kernelWith({ name, find, replace }), PUBLISHED);
+  const violation = await violationOf(await kernelWith({ name, find, replace }), name);
   expect(violation?.message).toContain("is violated by one step");
 });
 
@@ -68,6 +97,6 @@ it.each(kinds)("a kernel that takes a stale %s for a current one is caught", asy
       message: { ...event.message, term: state.currentTerm },
     });
   };
-  const { violation } = await fuzzSteps({ ...realKernel, step: lenient }, PUBLISHED);
+  const violation = await violationOf({ ...realKernel, step: lenient }, kind);
   expect(violation?.event).toMatchObject({ message: { kind } });
 });
