@@ -27,6 +27,13 @@ it.each([
     ", appliedIndex)",
     ", appliedIndex + 1)",
   ],
+  [
+    "hintKeepsPromises",
+    "host: takes hint",
+    "host/early-election.ts",
+    " || state.leasePromise !== undefined",
+    "",
+  ],
   ["proposalHasItsPlace", "host: takes abandon", "host/step.ts", "proposals: [], ", ""],
   [
     "recoversFromItsDisk",
