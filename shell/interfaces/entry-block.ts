@@ -16,6 +16,8 @@ export interface EntryBlock {
 
 /** A block is read and deleted whole, so this bounds the latency. */
 export const MAX_BLOCK_ENTRIES = 1024;
+/** Shorter bodies are joined, to be encoded in one call. Joining longer ones only takes memory. */
+const LONG_TEXT = 1 << 13;
 
 interface Encoded {
   readonly entries: readonly Entry[];
@@ -57,8 +59,13 @@ function isSameCommand(a: Entry, b: Entry): boolean {
 
 function encodeEntries(entries: readonly Entry[]): Encoded {
   const numbers: number[] = [(entries[0] as Entry).index];
+  const texts: string[] = [];
   let bodies = "";
   for (const { term, payload } of entries) {
+    if (bodies.length >= LONG_TEXT) {
+      texts.push(bodies);
+      bodies = "";
+    }
     if (payload.kind === "command") {
       numbers.push(term, payload.command.length);
       bodies += payload.command;
@@ -68,7 +75,14 @@ function encodeEntries(entries: readonly Entry[]): Encoded {
       bodies += body;
     }
   }
-  return { entries: [...entries], numbers: numbers.join(), bodies: Buffer.from(bodies) };
+  return { entries: [...entries], numbers: numbers.join(), bodies: bytesOf([...texts, bodies]) };
+}
+
+function bytesOf(texts: readonly string[]): Buffer {
+  const bytes = Buffer.allocUnsafe(texts.reduce((sum, it) => sum + Buffer.byteLength(it), 0));
+  let at = 0;
+  for (const text of texts) at += bytes.write(text, at);
+  return bytes;
 }
 
 /** Null if `bytes` are no block. It does not validate the label, terms or configurations. */

@@ -6,6 +6,7 @@ import { messageOf } from "../interfaces/error-message.ts";
 import { drainFile } from "../storage/drain-file.ts";
 import { Damaged } from "../storage/errors.ts";
 import { Flusher } from "../storage/files.ts";
+import { gathered } from "../storage/pieces.ts";
 import { assertRoom } from "../storage/room.ts";
 import { assertSound, isDamage } from "./sqlite-check.ts";
 import type { SqliteFile } from "./sqlite-file.ts";
@@ -81,7 +82,7 @@ async function writeChecked(copy: string, bytes: AsyncIterable<Uint8Array>): Pro
   {
     await using written = await open(copy, "wx", 0o600);
     const flushed = new Flusher();
-    for await (const chunk of bytes) {
+    for await (const chunk of gathered(bytes)) {
       await written.writeFile(chunk);
       await flushed.add(written, chunk.length);
     }

@@ -1,8 +1,6 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { Flusher, writeAll } from "./files.ts";
-
-/** As large as the pieces in which an image is sent. Each step waits for a busy event loop. */
-export const CHUNK: number = 1 << 20;
+import { CHUNK, piecesOf } from "./pieces.ts";
 
 /**
  * Reads a scratch file, which shrinks by each chunk, so that it and its copy take the room of one.
@@ -14,17 +12,18 @@ export async function* drainFile(path: string): AsyncGenerator<Uint8Array> {
   const { size } = await file.stat();
   const count = Math.ceil(size / CHUNK);
   const lengthOf = (chunk: number): number => Math.min(CHUNK, size - chunk * CHUNK);
+  const buffer = Buffer.allocUnsafeSlow(lengthOf(0));
   const spare = Buffer.allocUnsafeSlow(lengthOf(0));
   const flushed = new Flusher();
   for (let next = 0; next < count; next++) {
     const last = count - 1 - next;
-    const chunk = Buffer.allocUnsafeSlow(lengthOf(next));
+    const chunk = buffer.subarray(0, lengthOf(next));
     const moved = spare.subarray(0, next < last ? lengthOf(last) : 0);
     const place = Math.min(next, last) * CHUNK;
     await Promise.all([fill(chunk, file, place), fill(moved, file, last * CHUNK)]);
     await Promise.all([writeAll(file, moved, place), file.truncate(last * CHUNK)]);
     await flushed.add(file, moved.length);
-    yield chunk;
+    yield* piecesOf(chunk);
   }
 }
 

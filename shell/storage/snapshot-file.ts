@@ -15,6 +15,7 @@ import { checksumOf, digest } from "../interfaces/checksum.ts";
 import { type SnapshotSource, untilAborted } from "../interfaces/snapshot-source.ts";
 import { fail, storageError } from "./errors.ts";
 import { Flusher, syncDirectoryAsync, writeAll } from "./files.ts";
+import { CHUNK, gathered, piecesOf } from "./pieces.ts";
 
 export interface SnapshotOwner {
   readonly cluster: string;
@@ -39,8 +40,6 @@ export interface SnapshotFile {
 const FORMAT = 1;
 const MAGIC = "quorate-snapshot";
 const NAME = /^(\d{16})-(\d{16})\.snapshot$/;
-/** Bytes that are read at a time. The header is shorter. */
-const PIECE = 1 << 20;
 
 export function snapshotsFolder(directory: string): string {
   return join(directory, "snapshots");
@@ -115,8 +114,9 @@ export async function writeSnapshotFile(
     const start = headerLine(owner, snapshot, 0, checksumOf("")).length;
     const flushed = new Flusher();
     let bytes = 0;
-    const isStream = signal !== undefined && Symbol.asyncIterator in chunks;
-    for await (const chunk of isStream ? untilAborted(chunks, signal) : chunks) {
+    const isStream = Symbol.asyncIterator in chunks;
+    const toWrite = isStream ? gathered(signal ? untilAborted(chunks, signal) : chunks) : chunks;
+    for await (const chunk of toWrite) {
       signal?.throwIfAborted();
       hash.update(chunk);
       await io(writeAll(file, chunk, start + bytes));
@@ -171,28 +171,29 @@ export async function openSnapshotFile(path: string, advice: string): Promise<Op
   const rethrown = (error: unknown): Promise<never> => Promise.reject(storageError(path, error));
   if (!existsSync(path)) fail(path, "there is no such file", advice);
   const file = await open(path, "r").catch(rethrown);
-  const pieceAt = async (position: number, size: number): Promise<Buffer> => {
-    const piece = Buffer.allocUnsafeSlow(Math.min(PIECE, size - position));
-    const { bytesRead } = await file.read(piece, 0, piece.length, position).catch(rethrown);
-    return piece.subarray(0, bytesRead);
+  const chunkAt = async (position: number, into: Buffer): Promise<Buffer> => {
+    const { bytesRead } = await file.read(into, 0, into.length, position).catch(rethrown);
+    return into.subarray(0, bytesRead);
   };
   try {
     const { size } = await file.stat();
-    const { header, start } = readHeader(path, await pieceAt(0, size), advice);
+    const newBuffer = (): Buffer => Buffer.allocUnsafeSlow(Math.min(CHUNK, size));
+    const { header, start } = readHeader(path, await chunkAt(0, newBuffer()), advice);
     const cutShort = (end: number): never =>
       fail(path, `it holds ${end - start} bytes, not ${header.bytes}`, advice);
     if (size - start !== header.bytes) cutShort(size);
     const read = async function* (from: number): AsyncGenerator<Uint8Array> {
       const hash = from === 0 ? createHash("sha256") : null;
       let at = start + from;
+      const buffer = newBuffer();
       do {
-        const piece = await pieceAt(at, size);
-        if (piece.length === 0 && at < size) cutShort(at);
-        hash?.update(piece);
-        at += piece.length;
+        const chunk = await chunkAt(at, buffer.subarray(0, size - at));
+        if (chunk.length === 0 && at < size) cutShort(at);
+        hash?.update(chunk);
+        at += chunk.length;
         const isWrong = at === size && hash !== null && digest(hash) !== header.checksum;
         if (isWrong) fail(path, "the checksum does not match", advice);
-        if (piece.length > 0) yield piece;
+        yield* piecesOf(chunk);
       } while (at < size);
     };
     return { header, bytes: header.bytes, read, [Symbol.asyncDispose]: () => file.close() };

@@ -4,7 +4,8 @@ import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import { collected } from "../../../shell/interfaces/snapshot-source.ts";
-import { CHUNK, drainFile } from "../../../shell/storage/drain-file.ts";
+import { drainFile } from "../../../shell/storage/drain-file.ts";
+import { CHUNK, gathered } from "../../../shell/storage/pieces.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { opened } from "./opened.ts";
 
@@ -13,11 +14,23 @@ it.each([0, 0.5, 1, 1.5, 2, 4.5, 5.5])("a file of %d chunks shrinks as it is rea
   const bytes = Buffer.alloc(n * CHUNK, "eleven long");
   writeFileSync(path, bytes);
   const chunks: Uint8Array[] = [];
+  let read = 0;
   for await (const chunk of drainFile(path)) {
+    read += chunk.length;
+    expect(chunk.buffer.byteLength).toBeLessThan(CHUNK / 8);
     chunks.push(chunk);
-    expect(statSync(path).size + chunks.length * CHUNK).toBeLessThan(bytes.length + CHUNK);
+    expect(statSync(path).size + read).toBeLessThanOrEqual(bytes.length + CHUNK / 2);
   }
   expect(Buffer.concat(chunks).equals(bytes)).toBe(true);
+});
+
+it("small pieces are gathered, and keep their place among large ones", async () => {
+  const sizes = [1, 0, CHUNK + 1, ...Array(20).fill(60_000), 70_000, 5];
+  const pieces = sizes.map((size, at) => Buffer.alloc(size, at));
+  const chunks: Buffer[] = [];
+  for await (const chunk of gathered(Readable.from(pieces))) chunks.push(Buffer.from(chunk));
+  expect(chunks).toHaveLength(6);
+  expect(Buffer.concat(chunks).equals(Buffer.concat(pieces))).toBe(true);
 });
 
 const HARMS: Record<string, (bytes: Buffer) => void> = {
