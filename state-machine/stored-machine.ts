@@ -70,6 +70,8 @@ export interface RangeDigest {
   readonly digest: string;
   /** Where the next range begins, as a short text; "" after the last one. */
   readonly next: string;
+  /** Why this range cannot be compared. The server logs it, and the pass goes on at `next`. */
+  readonly failure?: string;
 }
 
 /** Where a machine stands, and the `owner` that it was first opened with. */

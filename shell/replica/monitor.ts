@@ -72,6 +72,7 @@ export class Monitor<S, R> {
   /** A checkpoint at which a member differs. */
   #differsAt: LogIndex | undefined;
   #incomparable = "";
+  #hasCutPass = false;
 
   constructor(replica: Replica<S, R>, host: MonitorHost<S>) {
     this.#replica = replica;
@@ -196,8 +197,15 @@ export class Monitor<S, R> {
   }
 
   /** For the next checkpoint of this leader. Null if a digest has the whole state. */
-  get nextRange(): Range | null {
-    return this.#checkpoints.nextRange(this.#differsAt);
+  nextRange(fitsRecord: (range: Range) => boolean): Range | null {
+    const range = this.#checkpoints.nextRange(this.#differsAt);
+    if (range === null || fitsRecord(range)) return range;
+    if (!this.#hasCutPass) {
+      const why = `a position of ${range.from.length} characters exceeds the limit of a command`;
+      this.#host.log("error", "digest", `cannot compare all of its state: ${why}`);
+    }
+    this.#hasCutPass = true;
+    return null;
   }
 
   /** Called after each batch of inputs. Returns true once in a heartbeat interval. */

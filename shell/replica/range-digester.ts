@@ -3,9 +3,12 @@ import { createHash } from "node:crypto";
 import type { LogIndex } from "../../kernel/index.ts";
 import { digest as textOf } from "../interfaces/checksum.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import type { LogFunction } from "../interfaces/log.ts";
+import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import type { Digested, Digesting } from "./checkpoints.ts";
 import type { StoredReplica } from "./stored-replica.ts";
+
+/** A range that throws so often in a row ends its pass: nobody knows where the next begins. */
+const MOST_THROWS = 3;
 
 /** A report has room only for short texts. */
 const short = (text: string): string => textOf(createHash("sha256").update(text));
@@ -19,18 +22,25 @@ export function rangeDigesting<V, R>(
   const { rangeDigests } = replica;
   if (rangeDigests === undefined) return null;
   const scheme = short(`ranges ${rangeDigests.scheme}`);
-  let lastError = "";
+  const throttle = new LogThrottle();
+  let throws = 0;
+  const complain = (kind: string, why: string): void => {
+    if (throttle.missed(kind, performance.now()) !== null) {
+      log("error", "digest", `cannot compare its state with other servers: ${why}`);
+    }
+  };
   const take = (index: LogIndex, from: string): Pick<Digested, "digest" | "next"> => {
+    if (!replica.isStillAt(index)) return { digest: null, next: from };
     try {
-      if (!replica.isStillAt(index)) return { digest: null };
-      const { digest, next } = rangeDigests.of(from);
+      const { digest, next, failure } = rangeDigests.of(from);
       if (typeof next !== "string") throw new TypeError("`rangeDigests.of` gave no `next`");
-      return { digest: short(digest), next };
+      const taken = { digest: failure === undefined ? short(digest) : null, next };
+      if (failure !== undefined) complain(failure, failure);
+      throws = 0;
+      return taken;
     } catch (error) {
-      const text = `cannot compare its state with other servers: ${messageOf(error)}`;
-      if (text !== lastError) log("error", "digest", text);
-      lastError = text;
-      return { digest: null };
+      complain("throw", messageOf(error));
+      return { digest: null, next: ++throws < MOST_THROWS ? from : "" };
     }
   };
   return {

@@ -115,8 +115,8 @@ export class Recorder<S, R> {
 
   #checkpoint(): LedgerRecord {
     const kind = "checkpoint";
-    const range = this.#monitor.nextRange;
-    return range !== null && this.#canCarry({ kind, range }) ? { kind, range } : { kind };
+    const range = this.#monitor.nextRange((it) => this.#canCarry({ kind, range: it }));
+    return range !== null ? { kind, range } : { kind };
   }
 
   #leads(): boolean {

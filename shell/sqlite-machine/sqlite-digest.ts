@@ -6,12 +6,16 @@
 import { createHash, type Hash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
 import type { RangeDigest } from "../../state-machine/stored-machine.ts";
-import { type Cell, endOf, rowsAfter, textOfCell } from "./sqlite-rows.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { type Cell, countOf, endOf, quoted, rowsAfter, textOfCell } from "./sqlite-rows.ts";
+import { nameOf, tokensOf } from "./sqlite-tokens.ts";
 
 /** A range ends with the row that fills it. A value and a table count as what they cost. */
 const RANGE_BYTES = 1 << 21;
 const VALUE_BYTES = 256;
 const TABLE_BYTES = 1 << 15;
+/** A cursor must fit into a record. Rows with longer keys are counted, which is slower. */
+const KEY_CHARS = 1 << 12;
 
 const SCHEMA = `
   SELECT sql FROM sqlite_schema
@@ -25,27 +29,27 @@ const TABLES = `
     AND (name NOT GLOB 'sqlite_*' OR name = 'sqlite_sequence') AND name <> 'quorate_machine'
   ORDER BY name COLLATE NOCASE`;
 
-const TOKEN = /--.*|\/\*[\s\S]*?(?:\*\/|$)|'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|[\w$\P{ASCII}]+|\S/gu;
-
 /** Where a range begins. A change of this, or of what is hashed, needs a new scheme. */
 interface Cursor {
   /** The position of a table among `TABLES`. */
   readonly table: number;
-  /** The key of the row before. Empty at the beginning of the table. */
+  /** The key of an earlier row. Empty for the beginning of the table. */
   readonly after: readonly string[];
+  /** The rows between `after` and the range. */
+  readonly skip?: number;
   /** Where the table ended when the pass came to it. It may grow faster than it is hashed. */
   readonly end?: string;
+  /** The same as a number of rows, if no key can say it. */
+  readonly left?: number;
+  /** The range ends before this table, which cannot be read. */
+  readonly before?: number;
 }
 
-export const DIGEST_SCHEME = "sqlite 1";
+export const DIGEST_SCHEME = "sqlite 2";
 
 /** The tokens of `sql`, without comments, and with names in one spelling. */
 function wordsOf(sql: string): readonly string[] {
-  const tokens = (sql.match(TOKEN) ?? []).filter((it) => !/^(--|\/\*)/.test(it));
-  return tokens.map((it) => {
-    if (it.startsWith("'")) return it;
-    return (/^["`[]/.test(it) ? it.slice(1, -1) : it).replace(/[A-Z]+/g, (s) => s.toLowerCase());
-  });
+  return Array.from(tokensOf(sql), ({ text }) => (text.startsWith("'") ? text : nameOf(text)));
 }
 
 /** Returns what the row counts. */
@@ -63,26 +67,60 @@ function hashRow(hash: Hash, cells: readonly Cell[]): number {
   return bytes;
 }
 
-/** Returns where the next range begins; null after the last one. */
-function hashRange(database: DatabaseSync, hash: Hash, from: Cursor): Cursor | null {
+const fitsCursor = (key: string): boolean => key !== "" && key.length <= KEY_CHARS;
+
+/** Hashes rows until they fill `room`. `next` is null if the pass is done with this table. */
+function hashTable(
+  database: DatabaseSync,
+  hash: Hash,
+  name: string,
+  from: Cursor,
+  room: number,
+): { readonly bytes: number; readonly next: Cursor | null } {
+  const { table, after, end, skip = 0 } = from;
+  let bytes = TABLE_BYTES;
+  let count = 0;
+  for (const { key, cells } of rowsAfter(database, name, after, end, skip)) {
+    bytes += hashRow(hash, cells);
+    count++;
+    if (bytes < room) continue;
+    // No range has the rows that only a follower has beyond the leader's end.
+    const ownEnd = endOf(database, name);
+    hash.update(ownEnd);
+    const last = key.map(textOfCell);
+    const next = fitsCursor(last.join())
+      ? { table, after: last }
+      : { table, after, skip: skip + count };
+    if (from.left === undefined && next.after.length > 0 && fitsCursor(end ?? ownEnd)) {
+      return { bytes, next: { ...next, end: end ?? ownEnd } };
+    }
+    const left = (from.left ?? countOf(database, quoted(name))) - count;
+    return { bytes, next: left < 0 ? null : { ...next, left } };
+  }
+  return { bytes, next: null };
+}
+
+function hashRange(database: DatabaseSync, hash: Hash, from: Cursor): Omit<RangeDigest, "digest"> {
   const names = database.prepare(TABLES).all();
-  let bytes = 0;
+  const startOf = (table: number): Cursor => ({ table, after: [] });
+  const textOf = (it: Cursor): string => (it.table < names.length ? JSON.stringify(it) : "");
+  let room = RANGE_BYTES;
   for (let table = from.table; table < names.length; table++) {
-    if (bytes >= RANGE_BYTES) return { table, after: [] };
-    bytes += TABLE_BYTES;
+    if (room <= 0 || table === from.before) return { next: textOf(startOf(table)) };
     hash.update(`table ${table}\n`);
     const name = String(names[table]?.["name"]);
-    const { after, end }: Cursor = table === from.table ? from : { table, after: [] };
-    for (const { key, cells } of rowsAfter(database, name, after, end)) {
-      bytes += hashRow(hash, cells);
-      if (bytes < RANGE_BYTES) continue;
-      // No range has the rows that only a follower has beyond the leader's end.
-      const ownEnd = endOf(database, name);
-      hash.update(ownEnd);
-      return { table, after: key.map(textOfCell), end: end ?? ownEnd };
+    const start = table === from.table ? from : startOf(table);
+    try {
+      const { bytes, next } = hashTable(database, hash, name, start, room);
+      if (next !== null) return { next: textOf(next) };
+      room -= bytes;
+    } catch (error) {
+      // The tables before it get a range of their own, and then the pass goes on behind it.
+      const next = start === from ? startOf(table + 1) : { ...from, before: table };
+      return { next: textOf(next), failure: `table ${name}: ${messageOf(error)}` };
     }
   }
-  return null;
+  return { next: "" };
 }
 
 /** On a connection of its own, which the program has not changed. */
@@ -93,6 +131,6 @@ export function digestRange(path: string, from: string): RangeDigest {
   const header = database.prepare("SELECT * FROM pragma_user_version, pragma_application_id").get();
   const schema = database.prepare(SCHEMA).all();
   hash.update(JSON.stringify([header, schema.map(({ sql }) => wordsOf(String(sql)))]));
-  const next = hashRange(database, hash, from === "" ? { table: 0, after: [] } : JSON.parse(from));
-  return { digest: hash.digest("hex"), next: next === null ? "" : JSON.stringify(next) };
+  const range = hashRange(database, hash, from === "" ? { table: 0, after: [] } : JSON.parse(from));
+  return { digest: hash.digest("hex"), ...range };
 }

@@ -18,6 +18,9 @@ interface KeyColumn {
   readonly isDescending: boolean;
 }
 
+/** SQLite gives at most 2,000 values in a row, and a table may have so many beside its key. */
+const FIELDS_A_QUERY = 1000;
+
 export const quoted = (name: unknown): string => `"${String(name).replaceAll('"', '""')}"`;
 
 /** A letter for the type, and the value. */
@@ -55,9 +58,10 @@ const selectedInKey = ({ name }: KeyColumn): string =>
   `iif(typeof(${name}) = 'text', hex(${name}), ${name})`;
 const collated = ({ name, collation }: KeyColumn): string => `${name} COLLATE ${collation}`;
 
-/** The `textOfCell` of the key's first column in the last row. The table must have given a row. */
+/** The `textOfCell` of the key's first column in the last row; empty without a key. */
 export function endOf(database: DatabaseSync, table: string): string {
-  const first = keyOf(database, table)[0] as KeyColumn;
+  const [first] = keyOf(database, table);
+  if (first === undefined) return "";
   const order = `${collated(first)} ${first.isDescending ? "ASC" : "DESC"}`;
   const statement = database.prepare(
     `SELECT ${selectedInKey(first)} FROM ${quoted(table)} ORDER BY ${order} LIMIT 1`,
@@ -68,28 +72,56 @@ export function endOf(database: DatabaseSync, table: string): string {
 
 /**
  * `after` has a `textOfCell` for each column of the key, and `end` is an earlier `endOf`. With any
- * other length of `after`, all rows come.
+ * other length of `after`, all rows come. The first `skip` of them are left out.
  */
 export function* rowsAfter(
   database: DatabaseSync,
   table: string,
   after: readonly string[],
   end?: string,
+  skip = 0,
 ): Generator<Row> {
   const columns = database.prepare("SELECT name, hidden FROM pragma_table_xinfo(?)").all(table);
   const key = keyOf(database, table);
-  if (key.length === 0) return;
   // A generated column follows from the others, perhaps by a function of the program.
   const stored = columns.filter(({ hidden }) => hidden === 0).map(({ name }) => quoted(name));
   const fields = [...key.map(selectedInKey), ...stored.map(selected)];
-  const select = `SELECT ${fields} FROM ${quoted(table)}`;
   const order = key.map((it) => `${collated(it)} ${it.isDescending ? "DESC" : "ASC"}`);
+  let offset = skip;
   for (const { where, values, equal } of seeks(key, after, end)) {
-    const statement = database.prepare(`${select} WHERE ${where} ORDER BY ${order.slice(equal)}`);
-    statement.setReadBigInts(true);
-    statement.setReturnArrays(true);
-    for (const row of statement.iterate(...values) as Iterable<unknown> as Iterable<Cell[]>)
+    // Without an index, rows come in the order of the rowid.
+    const which =
+      key.length === 0 ? "NOT INDEXED" : `WHERE ${where} ORDER BY ${order.slice(equal)}`;
+    const from = `FROM ${quoted(table)} ${which}`;
+    for (const row of select(database, fields, `${from} LIMIT -1 OFFSET ${offset}`, values)) {
+      offset = 0;
       yield { key: row.slice(0, key.length), cells: row.slice(key.length) };
+    }
+    if (offset > 0) offset -= countOf(database, `(SELECT 1 ${from})`, values);
+  }
+}
+
+export function countOf(
+  database: DatabaseSync,
+  rows: string,
+  values: readonly SQLInputValue[] = [],
+): number {
+  return Number(database.prepare(`SELECT count(*) AS n FROM ${rows}`).get(...values)?.["n"]);
+}
+
+function* select(
+  database: DatabaseSync,
+  fields: readonly string[],
+  from: string,
+  values: readonly SQLInputValue[],
+): Generator<Cell[]> {
+  const statement = database.prepare(`SELECT ${fields.slice(0, FIELDS_A_QUERY)} ${from}`);
+  statement.setReadBigInts(true);
+  statement.setReturnArrays(true);
+  const more = fields.slice(FIELDS_A_QUERY);
+  using rest = more.length > 0 ? select(database, more, from, values) : null;
+  for (const row of statement.iterate(...values) as Iterable<unknown> as Iterable<Cell[]>) {
+    yield rest === null ? row : row.concat(rest.next().value);
   }
 }
 
@@ -102,7 +134,8 @@ interface Seek {
 
 /** What follows a key: first the rows that differ only in its last column, and so on. */
 function seeks(key: readonly KeyColumn[], after: readonly string[], end?: string): readonly Seek[] {
-  if (after.length !== key.length) return [{ where: "1", values: [], equal: 0 }];
+  if (after.length !== key.length || key.length === 0)
+    return [{ where: "1", values: [], equal: 0 }];
   const seekAt = (last: KeyColumn, equal: number): Seek => {
     const operands = after.slice(0, equal + 1).map(operandOf);
     const terms = operands.map(({ sql }, at) => {

@@ -13,12 +13,13 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 function passOver(sql: string): readonly string[] {
   const path = join(folder, randomUUID());
-  using database = new DatabaseSync(path);
+  using database = new DatabaseSync(path, { defensive: false });
   database.function("own", { deterministic: true }, (it) => it);
   database.exec(`PRAGMA synchronous = OFF; ${sql}`);
   const ranges = [digestRange(path, "")];
   while (ranges.at(-1)!.next !== "") ranges.push(digestRange(path, ranges.at(-1)!.next));
-  return ranges.map(({ digest }) => digest);
+  for (const { next } of ranges) expect(next.length).toBeLessThan(10_000);
+  return ranges.map(({ digest, failure }) => failure ?? digest);
 }
 
 const TABLE = "CREATE TABLE t (a, b);";
@@ -71,7 +72,36 @@ it("each row of a large database is in one range", () => {
   expect([1, 3, 4, 6, 7, 8].map(differing)).toEqual([[0], [0], [1], [1], [2], [2]]);
 });
 
-it.each(["(a, b)", "(a TEXT PRIMARY KEY, b) WITHOUT ROWID"])(
+const NO_ROWID = "(a, b, rowid AS (0), _rowid_ AS (0), oid AS (0))";
+const LONG_KEYS = "(a, b, PRIMARY KEY (b, a)) WITHOUT ROWID";
+
+it.each([NO_ROWID, LONG_KEYS])("so it is in a table %s", (definition) => {
+  const withOdd = (row: number) =>
+    passOver(`CREATE TABLE t ${definition};
+      ${counting(7)} INSERT INTO t SELECT 2 * i + (i = ${row}), zeroblob(800000) FROM n`);
+  const plain = withOdd(0);
+  const differing = (row: number) => withOdd(row).flatMap((it, at) => (it === plain[at] ? [] : at));
+  expect([3, 4, 7].map(differing)).toEqual([[0], [1], [2]]);
+});
+
+it("the last of 2,000 columns is compared", () => {
+  const table = `CREATE TABLE t (${Array.from({ length: 2000 }, (_, at) => `c${at}`)})`;
+  const ending = (value: number) =>
+    passOver(`${table}; INSERT INTO t (c1999) VALUES (0), (${value})`);
+  expect(ending(1)).not.toEqual(ending(2));
+});
+
+it("a table that cannot be read is named, and those around it are compared", () => {
+  const around = (value: number) =>
+    passOver(`CREATE TABLE a AS SELECT ${value} AS x; CREATE TABLE z AS SELECT * FROM a;
+      CREATE TABLE m (x COLLATE NOCASE PRIMARY KEY) WITHOUT ROWID; PRAGMA writable_schema = ON;
+      UPDATE sqlite_schema SET sql = replace(sql, 'NOCASE', 'unknown')`);
+  const other = around(2);
+  const found = around(1).map((it, at) => (it === other[at] ? it.split(":")[0] : "differs"));
+  expect(found).toEqual(["table m", "differs", "table m", "differs"]);
+});
+
+it.each(["(a, b)", "(a TEXT PRIMARY KEY, b) WITHOUT ROWID", NO_ROWID, LONG_KEYS])(
   "a pass ends although a table %s outgrows it",
   (definition) => {
     const path = join(folder, randomUUID());
@@ -105,10 +135,14 @@ describe.each(["UTF-8", "UTF-16le"])("in %s", (encoding) => {
     database.exec(`PRAGMA encoding = '${encoding}'; CREATE TABLE t ${definition};
       WITH v (x) AS (VALUES (-9007199254740993), (1.5), (1e999), (''), ('1'), ('a'), ('B'), (x''), (x'ff'))
       INSERT OR IGNORE INTO t SELECT * FROM v, v AS w`);
-    const keysAfter = (key: readonly string[]) =>
-      [...rowsAfter(database, "t", key, endOf(database, "t"))].map((it) => it.key.map(textOfCell));
+    const keysAfter = (key: readonly string[], skip = 0) =>
+      [...rowsAfter(database, "t", key, endOf(database, "t"), skip)].map((it) =>
+        it.key.map(textOfCell),
+      );
     const all = keysAfter([]);
     expect(all).toHaveLength(81);
+    for (const skip of [1, 7, 8, 30, 90])
+      expect(keysAfter(all[1]!, skip)).toEqual(all.slice(2 + skip));
     for (const [at, key] of all.entries())
       expect(keysAfter(key).join(" ")).toBe(all.slice(at + 1).join(" "));
   });

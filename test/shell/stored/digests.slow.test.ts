@@ -68,3 +68,25 @@ it("a server that joins with another schema raises an alarm", async () => {
   await until(() => alarms().length === 2);
   expect(alarms()[0]).toContain("one schema");
 });
+
+it("a pass outlasts a throw and a failure, and says what it leaves out", async () => {
+  const asked: string[] = [];
+  const h = await hosts((file) => {
+    const of = (from: string) => {
+      const isLeader = file.endsWith("n1");
+      if (isLeader && asked.push(from) === 2) throw new Error("a passing fault");
+      if (from === "a") return { digest: file, next: "b", failure: "a lasting fault" };
+      return { digest: "", next: from === "" ? "a" : "c".repeat(2e6) };
+    };
+    return { ...sqliteMachine({ file, apply() {} }), rangeDigests: { scheme: "faulty", of } };
+  });
+  const n1 = await h.found({ kernel: { maxCommandChars: 2000 } });
+  await n1.propose("x");
+  await h.start("n2");
+  await h.add("n2");
+  await until(() => asked.length >= 5);
+  expect(asked.slice(0, 5)).toEqual(["", "a", "a", "b", ""]);
+  for (const text of ["passing", "lasting", "2000000 characters"])
+    expect(h.errors.join()).toContain(text);
+  expect(h.errors.join()).not.toContain("differs");
+});
