@@ -1,7 +1,8 @@
 /** What is known of one run of a command of `sqliteMachine`. */
+import type { StatementSync } from "node:sqlite";
 import { localCauseOf } from "../replica/shared-failure.ts";
 import { type Strictness, StrictRefusal } from "../replica/strictness.ts";
-import { DropWatch } from "./sqlite-migration.ts";
+import { DropWatch } from "./sqlite-drops.ts";
 
 const SQLITE_FULL = 13;
 
@@ -24,9 +25,13 @@ export class Attempt {
   denial: string | null = null;
   /** Only a judge notes it. */
   hasChangedSchema = false;
+  /** Likewise. An authorizer is not told whether that table is SQLite's or the program's. */
+  hasReadDbstat = false;
   hasChangedStatistics = false;
   /** One that is left unfinished would hold up the commit, until it is collected as garbage. */
   readonly iterators: Iterator<unknown>[] = [];
+  /** Each keeps a copy of a large parameter, which the garbage collector does not count. */
+  readonly laden: StatementSync[] = [];
 
   constructor(strictness: Strictness, isMigration = false, isInMemory = false) {
     this.strictness = strictness;

@@ -13,7 +13,10 @@ export const DATE_FUNCTIONS: readonly string[] = [
   "unixepoch",
 ];
 const NOW = /^(now|subsec|subsecond)(\0|$)/i;
-const ZONE = /^(localtime|utc)(\0|$)/i;
+const TO_LOCAL = /^localtime(\0|$)/i;
+const TO_UTC = /^utc(\0|$)/i;
+/** 'utc' does nothing to such a time. For +00:00, that depends on the version of SQLite. */
+const WITH_ZONE = /^\d{4}-\d\d-\d\d[ T][\d:.]+ *([Zz]|[+-](?!00:00)\d\d:\d\d) *$/;
 
 let calculator: DatabaseSync | undefined;
 const statements = new Map<string, StatementSync>();
@@ -33,24 +36,49 @@ function computed(name: string, given: readonly SQLOutputValue[]): SQLOutputValu
 }
 
 function usesClock(name: string, given: readonly SQLOutputValue[]): boolean {
-  if (given.length === 0) return false;
+  if (given.length === 0 || given[0] === null) return false;
   const texts = given.map((it) => String(ArrayBuffer.isView(it) ? Buffer.from(it) : it));
   if (name === "timediff") return texts.some((it) => NOW.test(it));
   const [time = "now", ...modifiers] = name === "strftime" ? texts.slice(1) : texts;
-  return NOW.test(time) || modifiers.some((it) => ZONE.test(it));
+  if (NOW.test(time) || modifiers.some((it) => TO_LOCAL.test(it))) return true;
+  return modifiers.some((it) => TO_UTC.test(it)) && !WITH_ZONE.test(time);
 }
 
-/** This lasts as long as the connection. The functions in `spared` are the program's own. */
+interface DateRules {
+  /** The program's own functions. */
+  readonly spared: ReadonlySet<string>;
+  readonly isUtf8: boolean;
+  readonly refuse: (what: string) => never;
+}
+
+/** Other replicas run SQLite's own function, so this gives exactly its result, or none. */
+function resultOf(
+  name: string,
+  given: readonly SQLOutputValue[],
+  rules: DateRules,
+): SQLOutputValue {
+  if (usesClock(name, given))
+    rules.refuse(`use the clock or the time zone, as ${name}() does here`);
+  if (!rules.isUtf8 && given.some(ArrayBuffer.isView)) {
+    rules.refuse(`give ${name}() a blob in a database of UTF-16`);
+  }
+  const result = computed(name, given);
+  // Node has put it in the place of bytes that it cannot decode.
+  if (typeof result === "string" && result.includes("\ufffd")) {
+    rules.refuse(`give ${name}() a format with invalid UTF-8 or U+FFFD`);
+  }
+  return result;
+}
+
+/** This lasts as long as the connection. */
 export function replaceDateFunctions(
   database: Pick<DatabaseSync, "function">,
-  spared: ReadonlySet<string>,
-  onClock: (name: string) => never,
+  rules: DateRules,
 ): void {
   const options = { deterministic: true, useBigIntArguments: true };
   for (const name of [...DATE_FUNCTIONS, "strftime", "timediff"]) {
-    if (spared.has(name)) continue;
-    const call = (...given: SQLOutputValue[]): SQLOutputValue =>
-      usesClock(name, given) ? onClock(name) : computed(name, given);
+    if (rules.spared.has(name)) continue;
+    const call = (...given: SQLOutputValue[]): SQLOutputValue => resultOf(name, given, rules);
     if (name === "timediff") database.function(name, options, (to, from) => call(to, from));
     else database.function(name, { ...options, varargs: true }, call);
   }

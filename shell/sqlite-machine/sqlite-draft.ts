@@ -1,6 +1,6 @@
 /** The temporary database from which an import or an export makes its new file. */
 import { randomUUID } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { messageOf } from "../interfaces/error-message.ts";
 import { StorageError } from "../interfaces/services.ts";
@@ -20,6 +20,10 @@ export async function withDraft(
   // SQLite would play the log of an earlier database onto the new one.
   for (const path of [file, `${file}-wal`, `${file}-journal`]) {
     if (existsSync(path)) fail(path, "the file exists", "give the name of a new file");
+  }
+  const database = /^(.+)-(wal|shm|journal)$/.exec(file)?.[1];
+  if (database !== undefined && statSync(database, { throwIfNoEntry: false })?.isFile()) {
+    fail(file, `SQLite would take it for a part of ${database}`, "give another name");
   }
   if (!existsSync(dirname(file))) fail(file, "its folder does not exist", "check the path");
   const draft = resolve(dirname(file), `.${randomUUID()}.tmp`);

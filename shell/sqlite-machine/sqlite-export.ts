@@ -10,7 +10,7 @@ import { copyChecked } from "./sqlite-image.ts";
 
 const MAKE_PLAIN = `
   PRAGMA synchronous = OFF; PRAGMA journal_mode = DELETE; PRAGMA secure_delete = ON;
-  DROP TABLE quorate_machine; DROP TABLE quorate_sessions`;
+  PRAGMA foreign_keys = OFF; DROP TABLE quorate_machine; DROP TABLE quorate_sessions`;
 
 /**
  * Writes the database of a server with a `sqliteMachine` to the new `file`. It has every command

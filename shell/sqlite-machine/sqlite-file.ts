@@ -17,10 +17,12 @@ import { strictness } from "../replica/strictness.ts";
 import { fail, withErrorContext } from "../storage/errors.ts";
 import { makeDirectory, syncDirectory, syncDirectoryAsync } from "../storage/files.ts";
 import { Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
+import { hasTable } from "./sqlite-drops.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
 import { assertForeignKeys, assertNoKeyToPosition } from "./sqlite-migration.ts";
 import { keepTemporaryFilesIn, privateFile } from "./sqlite-place.ts";
-import { isWorthShrinking, shrink } from "./sqlite-shrink.ts";
+import { readOfLocal } from "./sqlite-rules.ts";
+import { isWorthShrinking, pagesIn, shrink } from "./sqlite-shrink.ts";
 import { FORMAT, positionOf, SET_OWNER, TABLES } from "./sqlite-tables.ts";
 
 /** A database of this size may be tried in memory, however little room its disk has. */
@@ -195,7 +197,8 @@ export class SqliteFile {
       const result = work();
       if (this.#attempt.isMigration) assertForeignKeys(this.#writer);
       if (this.#attempt.hasChangedSchema) assertNoKeyToPosition(this.#writer);
-      this.#attempt.drops.assertNoLoss(() => this.reader, this.#writer);
+      this.#attempt.drops.assertNoLoss(this.#writer);
+      if (this.#attempt.hasReadDbstat) this.#assertOwnDbstat();
       if (store.run(index).changes !== 1)
         throw new Error("the command has changed quorate_machine");
       this.prepared("COMMIT").run();
@@ -205,6 +208,12 @@ export class SqliteFile {
       if (this.#writer.isTransaction) this.prepared("ROLLBACK").run();
       throw error;
     }
+  }
+
+  /** The reader has the tables from before the command. */
+  #assertOwnDbstat(): void {
+    if (hasTable(this.#writer, "dbstat") || hasTable(this.reader, "dbstat")) return;
+    throw this.#attempt.refuse(readOfLocal("dbstat"));
   }
 
   /**
@@ -269,7 +278,7 @@ export class SqliteFile {
       writer.exec(`PRAGMA synchronous = NORMAL; ${shrinks} PRAGMA journal_mode = WAL`);
       keepTemporaryFilesIn(dirname(this.#path), writer);
       // A checkpoint blocks the thread until its pages are on the disk, so it gets only 1 MB.
-      writer.exec("PRAGMA wal_autocheckpoint = 250");
+      writer.exec(`PRAGMA wal_autocheckpoint = ${pagesIn(writer, 1_024_000)}`);
       writer.exec("PRAGMA journal_size_limit = 16777216; SELECT 1 FROM sqlite_schema");
       const guard = new SqliteGuard(writer);
       const reader = this.#newReader();

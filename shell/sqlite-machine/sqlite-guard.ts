@@ -6,6 +6,7 @@ import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
 import { localCauseOf } from "../replica/shared-failure.ts";
 import { type Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { DATE_FUNCTIONS, replaceDateFunctions } from "./sqlite-clock.ts";
+import { cutAtDrops, reachedBy } from "./sqlite-drops.ts";
 import { type About, changedTable, isPragma, refusalOf, strictRefusalOf } from "./sqlite-rules.ts";
 
 /** These give each server another value. */
@@ -21,6 +22,7 @@ const UNSTEADY = [
 const ACTS_IN_COMPILER = /\b(pragma\b(?!\s+user_version)|drop\b|analyze\b|sqlite_stat)/i;
 /** The releases of Node that may need `allRows`. */
 const COUNTS_COLUMNS_EARLY = /^v(24\.(1\d|20)|2[56])\./;
+const LARGE_PARAMETER = 1 << 12;
 const SQLITE_READONLY = 8;
 const SQLITE_CORRUPT = 11;
 
@@ -89,6 +91,9 @@ export class SqliteGuard {
       running = outer;
       this.#attempt = null;
       for (const it of attempt.iterators.splice(0)) it.return?.();
+      for (const it of attempt.laden.splice(0)) unbind(it);
+      // The authorizer must see a kept statement again.
+      if (attempt.hasReadDbstat) this.#compiledFor = null;
     }
   }
 
@@ -96,16 +101,19 @@ export class SqliteGuard {
     const rules = isMigration ? `${strictness} migration` : strictness;
     if (rules === this.#compiledFor) return;
     if (strictness === "judging" && this.#hasNativeDates) {
-      replaceDateFunctions(this.#native, this.#functions, (name) => this.#onClock(name));
+      replaceDateFunctions(this.#native, {
+        spared: this.#functions,
+        isUtf8: this.own.prepare("PRAGMA encoding").get()?.["encoding"] === "UTF-8",
+        refuse: (what) => this.#refuseDate(what),
+      });
       this.#hasNativeDates = false;
     }
     this.#expireStatements();
     this.#compiledFor = rules;
   }
 
-  #onClock(name: string): never {
+  #refuseDate(what: string): never {
     const attempt = this.#attempt;
-    const what = `use the clock or the time zone, as ${name}() does here`;
     if (attempt === null) throw new Error(`the schema must not ${what}`);
     if (attempt.strictness !== "judging") attempt.fatal ??= new NeedsClock();
     throw attempt.refuse(`${what}. That differs between servers: put the value into the command`);
@@ -137,7 +145,8 @@ export class SqliteGuard {
         return constants.SQLITE_DENY;
       }
       attempt.hasChangedSchema ||= changedTable(action, about) === "sqlite_master";
-      if (!this.#isPreparing) attempt.drops.saw(action, about);
+      attempt.hasReadDbstat ||=
+        action === constants.SQLITE_READ && about[0]?.toLowerCase() === "dbstat";
     }
     attempt.hasChangedStatistics ||=
       action === constants.SQLITE_ANALYZE || changedTable(action, about).startsWith("sqlite_stat");
@@ -167,9 +176,13 @@ export class SqliteGuard {
         this.#isPreparing = false;
       }
     });
-    this.#wrap(database, ["exec"], (call) => {
-      this.#assertInTransaction();
-      return call();
+    this.#wrap(database, ["exec"], (call, [sql]) => {
+      const attempt = this.#assertInTransaction();
+      if (!mayDrop(attempt, sql)) return call();
+      for (const part of cutAtDrops(sql)) {
+        this.#dropping(attempt, part.drops, () => this.own.exec(part.sql));
+      }
+      return undefined;
     });
     this.#wrap(database, ["applyChangeset"], (call, [changeset]) => {
       this.#assertInTransaction();
@@ -182,6 +195,22 @@ export class SqliteGuard {
     database.createTagStore = (): never => {
       throw new TypeError("a command must not use a tag store: use `prepare`");
     };
+  }
+
+  /** Looks at the rows right before `call` drops `table`: other statements may hide the loss. */
+  #dropping(attempt: Attempt, table: string | undefined, call: () => unknown): unknown {
+    if (table === undefined) return call();
+    let children: readonly string[];
+    // The program's authorizer must not see what only a judge asks.
+    this.#attempt = null;
+    try {
+      children = reachedBy(this.own, table);
+    } finally {
+      this.#attempt = attempt;
+    }
+    const result = call();
+    attempt.drops.dropped(table, children);
+    return result;
   }
 
   #guardSettings(): void {
@@ -213,19 +242,26 @@ export class SqliteGuard {
       if (actsInCompiler && attempt.strictness !== "lax") this.#expireStatements();
       return attempt;
     };
-    this.#wrap(prototype, ["run", "get"], (call) => {
-      begin();
-      return call();
+    const step = (self: StatementSync, call: () => unknown): unknown => {
+      const attempt = this.#attempt;
+      if (!actsInCompiler || attempt === null || !mayDrop(attempt, self.sourceSQL)) return call();
+      const part = [...cutAtDrops(self.sourceSQL)].find((it) => it.drops !== undefined);
+      return this.#dropping(attempt, part?.drops, call);
+    };
+    this.#wrap(prototype, ["run", "get"], (call, given, self) => {
+      const { laden } = begin();
+      if (given.some(isLarge)) laden.push(self);
+      return step(self, call);
     });
     this.#wrap(prototype, ["all"], (call, given, self) => {
-      if (begin().strictness === "lax" || !countsColumnsEarly) return call();
-      return allRows(Reflect.apply(native.iterate, self, given));
+      if (begin().strictness === "lax" || !countsColumnsEarly) return step(self, call);
+      return step(self, () => allRows(Reflect.apply(native.iterate, self, given)));
     });
-    this.#wrap(prototype, ["iterate"], (call) => {
+    this.#wrap(prototype, ["iterate"], (call, _, self) => {
       const { iterators } = begin();
       const iterator = this.#wrap(call() as Iterator<unknown>, ["next"], (next) => {
         if (this.#attempt?.fatal) throw this.#attempt.fatal;
-        return next();
+        return step(self, next);
       });
       iterators.push(iterator);
       return iterator;
@@ -274,6 +310,27 @@ export class SqliteGuard {
     if (isWanted) return new Error(cause.message);
     running.fatal ??= error;
     return error;
+  }
+}
+
+function mayDrop({ strictness, isMigration }: Attempt, sql: unknown): sql is string {
+  return (
+    strictness === "judging" && !isMigration && typeof sql === "string" && /\bdrop\b/i.test(sql)
+  );
+}
+
+function isLarge(value: unknown): boolean {
+  if (typeof value === "string") return value.length >= LARGE_PARAMETER;
+  return ArrayBuffer.isView(value) && value.byteLength >= LARGE_PARAMETER;
+}
+
+/** `iterate` binds anew, and runs nothing until it is asked for a row. */
+function unbind(statement: StatementSync): void {
+  const native = Object.getPrototypeOf(Object.getPrototypeOf(statement)) as StatementSync;
+  try {
+    Reflect.apply(native.iterate, statement, []);
+  } catch {
+    // The program has closed it, which has freed more.
   }
 }
 

@@ -14,11 +14,13 @@ import { fail } from "../storage/errors.ts";
 import { assertRoom } from "../storage/room.ts";
 import { damageOf } from "./sqlite-check.ts";
 import { assertPath, withDraft } from "./sqlite-draft.ts";
+import { KEYS_TO_POSITION } from "./sqlite-migration.ts";
 import { FORMAT, TABLES } from "./sqlite-tables.ts";
 import { literal, type SlowReader, slowReader, withFunctions } from "./sqlite-thread.ts";
 
 /** The whole database counts as the first command. */
 const INDEX = 1;
+const SQLITE_READONLY_ROLLBACK = 776;
 const OWN_NAMES = `SELECT name FROM sqlite_schema
   WHERE lower(name) IN ('quorate_machine', 'quorate_sessions', 'quorate_sessions_used')`;
 
@@ -52,8 +54,9 @@ async function copyRows(from: string, draft: string): Promise<void> {
   const before = statSync(from, { throwIfNoEntry: false });
   if (!before?.isFile()) fail(from, "there is no such file", "give a SQLite database");
   if (before.size === 0) fail(from, "it is empty", "give a SQLite database");
-  assertRoom(dirname(draft), before.size);
   const real = realpathSync(from);
+  const logged = statSync(`${real}-wal`, { throwIfNoEntry: false })?.size ?? 0;
+  assertRoom(dirname(draft), before.size + logged);
   // Even a reader would make files beside a database in WAL mode, unless it takes no locks.
   const isAtRest = !existsSync(`${real}-wal`) && !existsSync(`${real}-journal`);
   const location = isAtRest ? `${pathToFileURL(real)}?immutable=1` : real;
@@ -61,6 +64,10 @@ async function copyRows(from: string, draft: string): Promise<void> {
   try {
     await assertImportable(source, from, before.size);
     await vacuumInto(source, draft);
+  } catch (error) {
+    if (Object(error).errcode !== SQLITE_READONLY_ROLLBACK) throw error;
+    const advice = "keep its journal, and read it once with `sqlite3`, which rolls that back";
+    fail(from, "a crash has left it in the middle of a transaction", advice);
   } finally {
     if (isAtRest && statSync(real).mtimeMs !== before.mtimeMs) {
       fail(from, "it has changed meanwhile", "stop the program that writes it");
@@ -72,6 +79,10 @@ async function assertImportable(source: SlowReader, from: string, bytes: number)
   const damage = await damageOf(source, bytes);
   if (damage !== null)
     fail(from, `it is damaged, or no SQLite database (${damage})`, "give a sound one");
+  const [child] = await source.all(KEYS_TO_POSITION);
+  if (child !== undefined) {
+    fail(from, `"${child["name"]}" has a FOREIGN KEY to quorate_machine`, "remove that key");
+  }
   const [own] = await source.all(OWN_NAMES);
   if (own === undefined) return;
   fail(

@@ -34,6 +34,10 @@ export function refusalOf(action: number, about: About): string | null {
   return isPragma(action, about, "foreign_keys") ? `${what}: ${TO_MIGRATE}` : what;
 }
 
+export function readOfLocal(table: string): string {
+  return `read ${table}, which differs between servers`;
+}
+
 /** The rules of `strictness.ts`. */
 export function strictRefusalOf(action: number, about: About): string | null {
   const [name, detail, schema] = about;
@@ -43,8 +47,10 @@ export function strictRefusalOf(action: number, about: About): string | null {
     return isDataVersion || LOCAL_PRAGMAS.test(`${name}`) ? `use PRAGMA ${name}` : null;
   }
   if (action === constants.SQLITE_READ) {
-    const isLocal = name === "dbstat" || (name === "quorate_machine" && detail === "owner");
-    return isLocal ? `read ${name}, which differs between servers` : null;
+    return name === "quorate_machine" && detail === "owner" ? readOfLocal(name) : null;
+  }
+  if (action === constants.SQLITE_CREATE_VTABLE && detail?.toLowerCase() === "dbstat") {
+    return readOfLocal("dbstat");
   }
   const table = changedTable(action, about);
   return OWN_TABLES.test(table) ? `change ${table}` : null;

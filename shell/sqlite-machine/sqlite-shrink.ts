@@ -2,16 +2,21 @@
 import { setImmediate } from "node:timers/promises";
 import type { OwnConnection } from "./sqlite-guard.ts";
 
-const PAGES_A_STEP = 256;
+const BYTES_A_STEP = 1 << 20;
 const INCREMENTAL = 2;
 
 function pragma(database: OwnConnection, name: string): number {
   return Number(database.prepare(`PRAGMA ${name}`).get()?.[name]);
 }
 
+/** The pages of an imported database have any size up to 64 kB. */
+export function pagesIn(database: OwnConnection, bytes: number): number {
+  return Math.ceil(bytes / pragma(database, "page_size"));
+}
+
 /** New rows soon take up less than a tenth. */
 export function isWorthShrinking(database: OwnConnection): boolean {
-  const least = Math.max(PAGES_A_STEP, pragma(database, "page_count") / 10);
+  const least = Math.max(pagesIn(database, BYTES_A_STEP), pragma(database, "page_count") / 10);
   return (
     pragma(database, "freelist_count") > least && pragma(database, "auto_vacuum") === INCREMENTAL
   );
@@ -21,7 +26,7 @@ export function isWorthShrinking(database: OwnConnection): boolean {
 export async function shrink(database: OwnConnection): Promise<void> {
   try {
     while (pragma(database, "freelist_count") > 0) {
-      database.exec(`PRAGMA incremental_vacuum(${PAGES_A_STEP})`);
+      database.exec(`PRAGMA incremental_vacuum(${pagesIn(database, BYTES_A_STEP)})`);
       const moved = database.prepare("PRAGMA wal_checkpoint(PASSIVE)").get();
       // While a reader holds the write-ahead log, each step would take room.
       if (moved?.["log"] !== moved?.["checkpointed"]) return;

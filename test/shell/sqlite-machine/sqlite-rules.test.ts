@@ -24,6 +24,9 @@ it("fixed dates give what SQLite gives, also in indexes, checks and generated co
     `timediff(${time}, '2001-01-01')`,
     `strftime(${time}, '2001-01-01')`,
   ]);
+  calls.push("strftime(NULL)", "strftime(NULL, 'now')", "date(NULL, 'localtime')");
+  for (const zone of ["Z", ".5 z", "-03:30"])
+    calls.push(`datetime('2020-02-29T10:00:00${zone}', 'start of day', 'utc')`);
   const ask = (db: DatabaseSync) => db.prepare(`SELECT ${calls.map((it) => `quote(${it})`)}`).get();
   apply("INSERT INTO t VALUES ('1970-01-01')", "lax");
   expect(apply(ask)).toEqual(ask(plain));
@@ -56,6 +59,12 @@ it("the clock and other local facts are refused, but not in an old log", async (
     "PRAGMA data_version",
     "SELECT * FROM pragma_page_count",
     "SELECT count(*) FROM dbstat",
+    "SELECT count(*) FROM DBSTAT",
+    "CREATE VIRTUAL TABLE pages USING dbstat",
+    "SELECT datetime('2020-01-01 10:00Z', 'localtime', 'utc')",
+    "SELECT datetime('2020-01-01 10:00' || char(0) || 'Z', 'utc')",
+    "SELECT strftime(CAST(x'ff' AS TEXT), 0)",
+    "SELECT strftime(x'ff', 0)",
     "DELETE FROM quorate_sessions",
   ];
   for (const work of works) {
@@ -64,6 +73,31 @@ it("the clock and other local facts are refused, but not in an old log", async (
   }
   expect(isStrictRefusal(failureOf((db) => db.close()))).toBe(true);
   expect(failureOf("INSERT INTO t VALUES ('now')", "lax").message).toContain("non-deterministic");
+});
+
+it("a former judge gives the bytes that SQLite gives", async () => {
+  const { apply, values } = await opened();
+  apply("SELECT 1");
+  apply("INSERT INTO t (x) VALUES (hex(strftime(x'ff', 0)))", "settled");
+  expect(values()).toEqual(["FF"]);
+});
+
+it("a program may have a table named dbstat, but no kept statement reads SQLite's", async () => {
+  const { apply, failureOf, values } = await opened();
+  apply("CREATE TABLE dbstat (name UNIQUE); INSERT INTO dbstat SELECT count(*) FROM dbstat");
+  const kept = apply((db) => db.prepare("SELECT name FROM dbstat")) as StatementSync;
+  expect(apply(() => kept.all())).toEqual([{ name: 0 }]);
+  apply("INSERT INTO t (x) SELECT name FROM dbstat; DROP TABLE dbstat");
+  for (const _ of [1, 2]) expect(isStrictRefusal(failureOf(() => kept.all()))).toBe(true);
+  expect(values()).toEqual([0]);
+});
+
+it("a statement lets go of a large parameter, and runs only once", async () => {
+  const { apply, values } = await opened();
+  const kept = apply((db) => db.prepare("INSERT INTO t (x) VALUES (?)")) as StatementSync;
+  for (const length of [5000, 6000]) apply(() => kept.run("x".repeat(length)));
+  expect(kept.expandedSQL).toContain("(NULL)");
+  expect(values("SELECT length(x) FROM t")).toEqual([5000, 6000]);
 });
 
 it.each([
@@ -128,6 +162,29 @@ it.each([
   expect(failureOf(`${first}; ${REBUILD}`).message).toContain("changes rows of c");
   apply(`/* migration */ ${first}; ${REBUILD}`);
   expect(values("SELECT x FROM c")).toEqual([1]);
+});
+
+it("no other statement of the command hides a cascade", async () => {
+  const { apply, failureOf, values } = await opened(shop("CASCADE"));
+  const refuses = (work: Work) =>
+    expect(failureOf(work).message, String(work)).toContain("ON DELETE changes rows");
+  refuses(`${REBUILD}; INSERT INTO t VALUES (2), (2)`);
+  refuses(`${REBUILD}; ALTER TABLE t RENAME TO c`);
+  refuses(`${REBUILD}; CREATE TABLE c AS SELECT * FROM t; DROP TABLE t; ALTER TABLE c RENAME TO t`);
+  refuses(`CREATE UNIQUE INDEX xs ON t (x); ${CHILD.replace("users", "t (x)")};
+    DROP TABLE users; DROP TABLE t`);
+  for (const drop of [
+    "\ufeffdrop/**/table if exists main.'USERS' /* ;",
+    "; DROP TABLE [users]--",
+  ]) {
+    refuses(drop);
+    refuses((db) => db.prepare(drop).all());
+    refuses((db) => [...db.prepare(drop).iterate()]);
+  }
+  apply(`SELECT ';DROP TABLE users;' -- \r;DROP TABLE users;\n; SELECT 1\0; DROP TABLE users`);
+  expect(values()).toEqual([1]);
+  apply(`DELETE FROM t; ${REBUILD}`);
+  refuses(`INSERT INTO t VALUES (1); ${REBUILD}`);
 });
 
 it("a drop that loses nothing needs no migration, and an old one still cascades", async () => {

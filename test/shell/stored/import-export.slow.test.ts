@@ -1,5 +1,5 @@
 /** A plain SQLite file founds a cluster, and comes out of it again. */
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, it } from "vitest";
@@ -72,6 +72,22 @@ it.each([
   60_000,
 );
 
+it("UTF-16 hides no clock, large pages keep the log short, and no export cascades", async () => {
+  const from = join(newFolder(), "from");
+  const setUp = `PRAGMA encoding = 'UTF-16'; PRAGMA page_size = 65536; PRAGMA foreign_keys = OFF;
+    CREATE TABLE c (x REFERENCES quorate_sessions ON DELETE CASCADE); INSERT INTO c VALUES (1)`;
+  plain(from, setUp).close();
+  const { all, fileOf } = await founded(from);
+  await expect(all.n1.propose("SELECT date(CAST('now' AS BLOB))")).rejects.toThrow("UTF-16");
+  for (let n = 0; n < 30; n++) await all.n1.propose("INSERT INTO t VALUES (date('2020-01-01'))");
+  expect(statSync(`${fileOf("n1")}-wal`).size).toBeLessThan(2e6);
+  using live = new DatabaseSync(fileOf("n1"));
+  live.exec("INSERT INTO quorate_sessions (key) VALUES (1)");
+  await exportSqlite(`${from}.out`, all.n1);
+  using exported = new DatabaseSync(`${from}.out`);
+  expect(values(exported, "SELECT x FROM c")).toEqual([1]);
+});
+
 it("bad input is named, and leaves no file", async () => {
   const folder = newFolder();
   const at = (name: string) => join(folder, name);
@@ -80,6 +96,10 @@ it("bad input is named, and leaves no file", async () => {
   writeFileSync(at("text"), "no database ".repeat(100));
   writeFileSync(at("empty"), "");
   writeFileSync(at("short"), readFileSync(at("good")).subarray(0, -1));
+  plain(at("linked"), "CREATE TABLE c (x REFERENCES quorate_machine)").close();
+  using writer = plain(at("written"), "PRAGMA cache_size = 1");
+  writer.exec("BEGIN; UPDATE t SET x = zeroblob(100000)");
+  for (const end of ["", "-journal"]) copyFileSync(at(`written${end}`), at(`hot${end}`));
   const before = readdirSync(folder);
   for (const [file, from, why] of [
     ["new", "none", "no such file"],
@@ -88,6 +108,9 @@ it("bad input is named, and leaves no file", async () => {
     ["new", "empty", "it is empty"],
     ["new", "short", "damaged"],
     ["new", "ours", "use `exportSqlite`"],
+    ["new", "linked", "FOREIGN KEY"],
+    ["new", "hot", "keep its journal"],
+    ["good-journal", "good", "a part of"],
     ["text", "good", "the file exists"],
     ["none/new", "good", "folder does not exist"],
   ] as const) {
