@@ -25,6 +25,8 @@ const FIRST_PORT = 19_400;
 const WARM_UP_MS = 2000;
 const INSERT_MS = 5000;
 const TURNS = 3;
+/** After a change of the leader, at most so many bytes are loaded again. */
+const LOAD_STEP = 2e7;
 
 const membersOf = (ids: readonly string[]): Place["members"] =>
   Object.fromEntries(ids.map((id) => [id, `127.0.0.1:${FIRST_PORT + Number(id.slice(1))}`]));
@@ -105,13 +107,17 @@ class Run {
 async function measure(run: Run, megabytes: number): Promise<void> {
   const servers = await Promise.all(IDS.map((id) => run.start(id)));
   await Promise.all(servers.map((it) => it.call("ready")));
-  await run.measure(`${megabytes} MB: load`, (leader) => leader.call("load", megabytes * 1e6));
+  await run.measure(`${megabytes} MB: load`, async () => {
+    for (let left = megabytes * 1e6; left > 0; left -= LOAD_STEP) {
+      await run.atLeader((it) => it.call("load", Math.min(left, LOAD_STEP)));
+    }
+  });
   await run.measure(`${megabytes} MB: restart`, async ({ place }) => {
     await (await run.start(IDS.find((id) => id !== place.id) as string)).call("ready");
   });
-  await run.measure(`${megabytes} MB: new server`, async (leader) => {
+  await run.measure(`${megabytes} MB: new server`, async () => {
     const joiner = await run.start("n4");
-    await leader.call("changeMembers", { voters: IDS, learners: ["n4"] });
+    await (await run.leader()).call("changeMembers", { voters: IDS, learners: ["n4"] });
     await joiner.call("ready");
   });
   if (values.pass) {
@@ -131,20 +137,32 @@ async function withRun<A>(work: (run: Run) => Promise<A>): Promise<A> {
   }
 }
 
-async function insertRate(run: Run, checkout?: string): Promise<number> {
+interface Inserts {
+  readonly rate: number;
+  /** Of all servers for one insert. It depends less on what else the machine does. */
+  readonly cpuMicroseconds: number;
+}
+
+async function insertRate(run: Run, checkout?: string): Promise<Inserts> {
   const servers = await Promise.all(IDS.map((id) => run.start(id, { checkout })));
   await Promise.all(servers.map((it) => it.call("ready")));
   const leader = await run.leader();
   await leader.call("insert", WARM_UP_MS);
-  return leader.call("insert", INSERT_MS);
+  const cpu = async (): Promise<number> =>
+    (await Promise.all(servers.map((it) => it.call("cpu")))).reduce((sum, it) => sum + it);
+  const before = await cpu();
+  const { count, seconds } = await leader.call("insert", INSERT_MS);
+  return { rate: count / seconds, cpuMicroseconds: ((await cpu()) - before) / count };
 }
 
 async function compareInserts(against: string | undefined): Promise<void> {
   for (let turn = 0; turn < TURNS; turn++) {
     const own = await withRun(insertRate);
     const other = against && (await withRun((run) => insertRate(run, resolve(against))));
-    const ratio = other ? `, ${(own / other).toFixed(2)} of ${against}` : "";
-    console.log(`${own.toFixed(0)} small inserts a second${ratio}`);
+    const text = ({ rate, cpuMicroseconds }: Inserts): string =>
+      `${rate.toFixed(0)} small inserts a second, ${cpuMicroseconds.toFixed(0)} µs of CPU each`;
+    const ratio = other && `: ${(own.rate / other.rate).toFixed(2)} of ${against} (${text(other)})`;
+    console.log(text(own) + (ratio ?? ""));
   }
 }
 

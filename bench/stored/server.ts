@@ -72,7 +72,7 @@ const CALLS = {
     };
     await Promise.all(Array.from({ length: IN_FLIGHT }, write));
   },
-  /** Inserts small rows for so many milliseconds, and gives how many in a second. */
+  /** Inserts small rows for so many milliseconds. */
   async insert(ms: number) {
     const began = performance.now();
     let count = 0;
@@ -80,7 +80,11 @@ const CALLS = {
       for (; performance.now() - began < ms; count++) await server.propose("small");
     };
     await Promise.all(Array.from({ length: IN_FLIGHT }, write));
-    return (1000 * count) / (performance.now() - began);
+    return { count, seconds: (performance.now() - began) / 1000 };
+  },
+  cpu() {
+    const { user, system } = process.cpuUsage();
+    return user + system;
   },
   /** Ends when the next pass of digests begins. */
   async nextPass() {
