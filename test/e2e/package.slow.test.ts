@@ -22,6 +22,7 @@ import {
   KERNEL,
 } from "../../cli/common/package-files.ts";
 import { suiteFolder } from "../tools/folders.ts";
+import { freePort } from "../tools/free-port.ts";
 import { writeProject } from "../tools/typescript-project.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -132,6 +133,23 @@ describe("the package", () => {
     writeFileSync(join(project, "One.tla"), module.join("\n"));
     writeFileSync(join(project, "One.cfg"), "INIT Init\nNEXT Next");
     expect(run(project, command, "tla", "check", "One.tla")).toContain("all 1 reachable states");
+  });
+
+  it("starts a server without loading a checker, or a library that it does not use", async () => {
+    const port = await freePort();
+    const members = `n1=127.0.0.1:${port}@http://127.0.0.1:${port + 1}`;
+    const spy = ["--import", join(import.meta.dirname, "print-loaded.mjs")];
+    const flags = ["--id", "n1", "--data-dir", "served", "--insecure", "--members", members];
+    const main = join(installed, "dist/cli/main.js");
+    const loaded: { files: string[]; builtins: string[] } = JSON.parse(
+      run(folder, process.execPath, ...spy, main, "serve", ...flags),
+    );
+    const code = loaded.files.map((url) => readFileSync(new URL(url), "utf8")).join("");
+    const marks = ["serves clients at", "One Vote Per Term", "BigDecimal"];
+    expect(marks.filter((it) => code.includes(it))).toEqual(["serves clients at"]);
+    expect(code.length).toBeLessThan(1_000_000);
+    const builtins = loaded.builtins.filter((it) => / http2?$|undici/.test(it));
+    expect(builtins).toEqual(["NativeModule http"]);
   });
 
   it("verifies, and skips the parts whose optional packages are missing", () => {
