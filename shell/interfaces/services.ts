@@ -184,7 +184,8 @@ export interface Receiver {
   readonly receive: (arrival: Received) => boolean;
   /**
    * Optional for a transport: it makes elections early. `isUp`: a connection with `peer` was just
-   * made. Otherwise it has none left, and refuses new ones. A wrong hint harms no data.
+   * made. Otherwise it has none left and refuses new ones, or it asks for pre-votes. A wrong hint
+   * harms no data.
    */
   readonly hint?: (peer: ServerId, isUp: boolean) => void;
   /** A transport that uses it needs neither `peerRegistry.meet`, `onExcluded` nor `welcomed`. */

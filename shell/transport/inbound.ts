@@ -287,7 +287,11 @@ export function messagesTo(
       if (typeof message === "string") counts.add(`refused_${message}`);
       // A snapshot's bytes come before its message, on a connection of their own.
       else if (message.kind === "install-snapshot-request") counts.add("refused_bare_snapshot");
-      else if (!receiver.receive({ kind: "message", message })) counts.add("dropped_no_room");
+      else {
+        // Who campaigns leads no more, though a partition may have held its heartbeats until now.
+        if (message.kind === "pre-vote-request") receiver.hint?.(peer, false);
+        if (!receiver.receive({ kind: "message", message })) counts.add("dropped_no_room");
+      }
       return true;
     };
   };

@@ -78,6 +78,15 @@ describe.each([
       expect(yield* gap(follower!)).toBeLessThan(3);
     }));
 
+  it("serve soon after a partition that has held back the heartbeats of their last leader", () =>
+    play(scenario, function* (site) {
+      const [follower] = followersOf(site);
+      site.network.isCut = () => true;
+      yield 4 * T;
+      site.network.isCut = () => false;
+      expect(yield* gap(follower!)).toBeLessThan(0.5);
+    }));
+
   it("apply a lone write within round trips, and are quiet afterwards", () =>
     play(scenario, function* (site) {
       for (const pause of [310, 420, 530]) {
