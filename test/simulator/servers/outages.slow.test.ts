@@ -80,11 +80,15 @@ describe.each([
 
   it("serve soon after a partition that has held back the heartbeats of their last leader", () =>
     play(scenario, function* (site) {
-      const [follower] = followersOf(site);
-      site.network.isCut = () => true;
-      yield 4 * T;
-      site.network.isCut = () => false;
-      expect(yield* gap(follower!)).toBeLessThan(0.5);
+      // The old connections must deliver before new ones replace them, which is a race.
+      for (const ms of [3200, 3230, 3260]) {
+        const [follower] = followersOf(site);
+        yield 50;
+        site.network.isCut = () => true;
+        yield ms;
+        site.network.isCut = () => false;
+        expect(yield* gap(follower!)).toBeLessThan(0.5);
+      }
     }));
 
   it("apply a lone write within round trips, and are quiet afterwards", () =>
