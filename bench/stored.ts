@@ -139,7 +139,7 @@ async function withRun<A>(work: (run: Run) => Promise<A>): Promise<A> {
 
 interface Inserts {
   readonly rate: number;
-  /** Of all servers for one insert. It depends less on what else the machine does. */
+  /** Of all servers for one insert. */
   readonly cpuMicroseconds: number;
 }
 

@@ -141,7 +141,7 @@ export class Applier<S, R> {
   install(snapshot: Snapshot, leadership: Leadership): void {
     const { disk } = this.#options;
     if (this.#installing === null) this.#loop.run(leadership);
-    this.#answer();
+    this.#endBatch();
     this.#loop.queue.clear();
     if (disk) {
       if (this.#installing === null) disk.install(snapshot);
@@ -194,7 +194,7 @@ export class Applier<S, R> {
 
   /** Gives the state to all who wait for it. Returns whether a read was among them. */
   #serveState(): boolean {
-    this.#answer();
+    this.#endBatch();
     if (this.replica.isPaused) {
       if (this.#options.disk && this.mayReveal()) this.snapshots.considerAhead();
       return false;
@@ -214,9 +214,17 @@ export class Applier<S, R> {
     const { outcome } = step;
     this.monitor.applied(step);
     if (outcome?.failure) this.#host.count("commands_failed");
-    this.#options.subscriptions?.applied(entry, outcome, this.#at);
+    const { disk, subscriptions } = this.#options;
+    // The view of a database costs a query, so without subscribers it is taken once in a batch.
+    if (!disk || !subscriptions?.isEmpty) subscriptions?.applied(entry, outcome, this.#at);
     this.#host.count("entries_applied");
     this.#unanswered.push({ index: entry.index, term: entry.term, response: outcome });
+  }
+
+  #endBatch(): void {
+    const { disk, subscriptions } = this.#options;
+    if (disk && this.#unanswered.length > 0) subscriptions?.reached(this.#at);
+    this.#answer();
   }
 
   /** The transport gets a notice before the answers that it covers. */

@@ -135,6 +135,15 @@ export class Subscriptions<S, R> {
     this.#at = at;
   }
 
+  get isEmpty(): boolean {
+    return this.#all.size === 0;
+  }
+
+  /** While it is empty, this may stand for the calls of `applied` of one turn. */
+  reached(at: At<S>): void {
+    this.#at = at;
+  }
+
   applied({ index, term, payload }: Entry, outcome: Outcome<R> | undefined, at: At<S>): void {
     this.#at = at;
     if (this.#all.size === 0 || payload.kind !== "command") return;

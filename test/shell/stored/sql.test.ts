@@ -45,6 +45,19 @@ it("a file in which 0.2.0 has applied a refused command does not start", async (
   await expect(shop.start("n1")).rejects.toThrow("replace this server");
 });
 
+it("a batch takes one view, and a later subscriber begins behind it", async () => {
+  let views = 0;
+  const shop = await hosts((file) => ({ ...machineOf(file), view: () => ++views }));
+  const server = await shop.found();
+  const before = views;
+  await Promise.all(Array.from({ length: 200 }, () => server.propose("SELECT 1")));
+  expect(views - before).toBeLessThan(200);
+  const events = server.subscribe({ after: 0 })[Symbol.asyncIterator]();
+  const { value } = await events.next();
+  expect(value).toMatchObject({ kind: "gap", reason: "late" });
+  expect(value.index).toBeGreaterThan(200);
+});
+
 const command = Schema.toStandardSchemaV1(Schema.Struct({ x: Schema.Number }));
 
 it("commands may be typed", async () => {
