@@ -5,6 +5,7 @@
 import {
   configurationOf,
   type Effect,
+  type Event,
   type KernelConfig,
   type ServerId,
   type State,
@@ -20,9 +21,11 @@ export interface Turns {
   readonly until: number;
   /** An election is under way, and may take until then. */
   readonly quietUntil: number | null;
+  /** In its last turn it has granted a pre-vote to a voter whose turn comes before. */
+  readonly hasYielded: boolean;
 }
 
-export const noTurns: Turns = { next: null, until: 0, quietUntil: null };
+export const noTurns: Turns = { next: null, until: 0, quietUntil: null, hasYielded: false };
 
 /** So many turns make an election timeout. */
 const TURNS = 25;
@@ -83,11 +86,25 @@ export function turnsAfterStep(
   if (!isSameVote && state.votedFor !== null) {
     return { ...turns, next: null, quietUntil: now + timing.electionTimeout };
   }
+  if (event.kind === "campaign" || event.kind === "election-timeout") {
+    return { ...turns, hasYielded: false };
+  }
   if (turns.next === null || event.kind !== "message") return turns;
   if (effects.some(hearsLeader)) return { ...turns, next: null };
   if (isSameVote && !effects.some(grantsPreVote)) return turns;
+  const hasYielded = turns.hasYielded || comesBefore(state, event.message.from, event.message.to);
   // The other server must store its vote before it asks for this one's.
-  return nextRound(timing, turns, state, turns.next);
+  return nextRound(timing, { ...turns, hasYielded }, state, turns.next);
+}
+
+function comesBefore(state: State, one: ServerId, other: ServerId): boolean {
+  return configurationOf(state).voters.find((id) => id === one || id === other) === one;
+}
+
+/** Turns overlap on a slow link. If both counted their pre-votes, they would split the vote. */
+export function isYielded({ hasYielded }: Turns, event: Event): boolean {
+  if (!hasYielded || event.kind !== "message") return false;
+  return event.message.kind === "pre-vote-response" && event.message.voteGranted;
 }
 
 function hearsLeader(effect: Effect): boolean {

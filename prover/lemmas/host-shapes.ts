@@ -92,6 +92,7 @@ export const turns = record<Turns>({
   next: nullable(integer),
   until: integer,
   quietUntil: nullable(integer),
+  hasYielded: boolean,
 });
 
 export const host = record<Host>({

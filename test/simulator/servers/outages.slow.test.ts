@@ -131,6 +131,18 @@ describe.each([
     }));
 });
 
+it.each([3, 4])("%i voters split no vote on links that are slower than a turn", (servers) =>
+  play({ servers, seed: 5 }, function* (site) {
+    const [follower] = followersOf(site);
+    const term = termOf(site)!;
+    yield T;
+    site.network.latency = () => 60;
+    site.leader!.end("kill");
+    yield* gap(follower!);
+    expect(termOf(site)).toBe(term + 1);
+  }),
+);
+
 it("with leases, the next leader comes just after the promises have run out", () =>
   play({ servers: 3, seed: 3, kernel: { leaseReads: true } }, function* (site) {
     const [follower] = followersOf(site);
