@@ -104,7 +104,8 @@ function comesBefore(state: State, one: ServerId, other: ServerId): boolean {
 /** Turns overlap on a slow link. If both counted their pre-votes, they would split the vote. */
 export function isYielded({ hasYielded }: Turns, event: Event): boolean {
   if (!hasYielded || event.kind !== "message") return false;
-  return event.message.kind === "pre-vote-response" && event.message.voteGranted;
+  // A message may be malformed.
+  return event.message?.kind === "pre-vote-response" && event.message.voteGranted;
 }
 
 function hearsLeader(effect: Effect): boolean {

@@ -19,7 +19,7 @@ export function earlyHeartbeatAfter(
   // A heartbeat names no commit beyond what its receiver has acknowledged.
   const hasCaughtUp =
     event.kind === "message" &&
-    event.message.kind === "append-entries-accepted" &&
+    event.message?.kind === "append-entries-accepted" &&
     event.message.matchIndex === commitIndex;
   return due ?? (hasCaughtUp || commitIndex > before.commitIndex ? now + LINGER_MS : null);
 }

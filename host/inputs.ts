@@ -47,7 +47,8 @@ export type KernelInput<T> =
 
 /**
  * A guess of the network, which may begin an election early. `isUp`: a connection with `peer` was
- * just made. Otherwise it has none left, and refuses new ones. No answer rests on a hint.
+ * just made. Otherwise it has none left and refuses new ones, or it asks for pre-votes.
+ * No answer rests on a hint.
  */
 export interface Hint {
   readonly kind: "hint";

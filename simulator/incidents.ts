@@ -6,7 +6,7 @@ const SUDDEN = {
   "full-disk": "a disk has no room left",
   "disk-error": "a write or an fsync fails",
   "power-cut": "all servers lose their power at once",
-  "connection-reset": "connections break",
+  "connection-reset": "connections break, or fall silent",
   pause: "the event loop of a server is blocked",
   restarts: "a server is stopped or killed, and started again, several times in quick succession",
   snapshot: "the operator takes a snapshot, and may stop the server right after it",

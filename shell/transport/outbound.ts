@@ -42,6 +42,8 @@ export class Outbound {
   address: string;
   /** The address that is in use or tried. */
   at = "";
+  /** When the peer last answered on this connection. */
+  heardAt = 0;
   private readonly settings: Settings;
   private readonly events: OutboundEvents;
   private socket: Socket | null = null;
@@ -232,12 +234,14 @@ export class Outbound {
     this.socket = socket;
     this.introduced = null;
     this.attachedAt = performance.now();
+    this.heardAt = this.attachedAt;
     // After the welcome, a peer sends nothing but pongs on this connection.
     const reader = new FrameReader(0, false, (type) => {
       if (type !== FRAME.pong) socket.destroy();
       return !socket.destroyed;
     });
     socket.on("data", (piece: Buffer) => {
+      this.heardAt = performance.now();
       try {
         reader.push(piece);
       } catch {

@@ -21,12 +21,17 @@ export function pingIntervalMs(settings: Settings): number {
   return Math.min(Math.ceil(silenceMs(settings) / PINGS), LONGEST_TIMER_MS);
 }
 
-/** Pings `peer`, which has agreed to answer, and closes the connection if it does not. */
+/**
+ * Pings `peer`, which has agreed to answer, and closes the connection if it does not. `heardAt` is
+ * for one that awaits answers: it says when the peer last answered on another. A peer that is
+ * silent on all may only be busy, and gets `stallMs`.
+ */
 export function endIfSilent(
   socket: Socket,
   settings: Settings,
   peer: ServerId,
   dialledAt: number,
+  heardAt?: () => number,
 ): void {
   if (socket.destroyed) return;
   const intervalMs = pingIntervalMs(settings);
@@ -35,13 +40,15 @@ export function endIfSilent(
   // A count and not a time: while this event loop is blocked, the answers wait unread.
   let unanswered = 0;
   const timer = setInterval(() => {
-    if (unanswered++ < pings) {
+    const silentMs = unanswered * intervalMs;
+    const mayBeBusy = heardAt !== undefined && performance.now() - heardAt() > silentMs / 2;
+    if (unanswered++ < pings || (mayBeBusy && silentMs < settings.limits.stallMs)) {
       // Bytes that wait do the work of a ping.
       if (socket.writableLength === 0) socket.write(PING);
       return;
     }
     settings.counts.add("silent");
-    const text = `closes a connection on which ${peer} was silent for ${pings * intervalMs} ms`;
+    const text = `closes a connection on which ${peer} was silent for ${silentMs} ms`;
     settings.log("warn", "peer-silent", text, { peer });
     socket.destroy();
   }, intervalMs);

@@ -56,6 +56,7 @@ function write(socket: Socket, bytes: Buffer): void {
 /** The requests to one peer that wait for an answer, and their connection. */
 class RequestChannel {
   readonly #settings: Settings;
+  readonly #heardAt: () => number;
   readonly #waiting = new Map<number, (outcome: Outcome) => void>();
   readonly #unsent = new Map<number, Buffer>();
   readonly #dialledAt = performance.now();
@@ -66,8 +67,9 @@ class RequestChannel {
   #bytes = 0;
   #count = 0;
 
-  constructor(settings: Settings) {
+  constructor(settings: Settings, heardAt: () => number) {
     this.#settings = settings;
+    this.#heardAt = heardAt;
   }
 
   ask(request: unknown): Outcome {
@@ -131,7 +133,8 @@ class RequestChannel {
         resume(Effect.void);
       };
       endIfStalled(socket, this.#settings);
-      if (this.#answersPings) endIfSilent(socket, this.#settings, peer, this.#dialledAt);
+      if (this.#answersPings)
+        endIfSilent(socket, this.#settings, peer, this.#dialledAt, this.#heardAt);
       if (socket.closed) return ended();
       socket.once("close", ended);
       this.#socket = socket;
@@ -151,11 +154,14 @@ class RequestChannel {
 /** All requests of one server, and its answers to those of others. */
 export class Requests {
   readonly #settings: Settings;
+  readonly #heardAt: (peer: ServerId) => number;
   readonly #channels = new Map<ServerId, RequestChannel>();
   #answer: AnswerPeer | null = null;
 
-  constructor(settings: Settings) {
+  /** `heardAt` says when a peer last answered on the connection of messages. */
+  constructor(settings: Settings, heardAt: (peer: ServerId) => number) {
     this.#settings = settings;
+    this.#heardAt = heardAt;
   }
 
   readonly serve = (answer: AnswerPeer): void => {
@@ -166,7 +172,7 @@ export class Requests {
     return Effect.suspend(() => {
       const known = this.#channels.get(peer);
       if (known !== undefined) return known.ask(request);
-      const channel = new RequestChannel(this.#settings);
+      const channel = new RequestChannel(this.#settings, () => this.#heardAt(peer));
       this.#channels.set(peer, channel);
       const forget = Effect.sync(() => this.#channels.delete(peer));
       fork(Effect.ensuring(channel.run(peer, address), forget));

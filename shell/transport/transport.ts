@@ -86,7 +86,7 @@ class TcpTransport {
     this.settings = settings;
     this.listen = listen;
     this.filter = new MessageFilter(settings);
-    this.requests = new Requests(settings);
+    this.requests = new Requests(settings, (peer) => this.outbound.get(peer)?.[0].heardAt ?? 0);
   }
 
   get owner(): Owner {

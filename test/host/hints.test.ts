@@ -17,6 +17,7 @@ const heartbeat = (...reads: string[]) => {
 const candidate = { from: "b", term: 2, lastLogIndex: 0, lastLogTerm: 0 };
 const preVote = message({ kind: "pre-vote-request", ...candidate });
 const vote = message({ kind: "request-vote-request", ...candidate, leadershipTransfer: false });
+const malformed: Input = { kind: "event", event: { kind: "message", message: null as never } };
 const down = hint("a", false);
 
 /** When server c first campaigns after `inputs`. Its timeout is 700 ms, and a turn 17. */
@@ -46,6 +47,7 @@ it.each([
   ["a connection at its start", [hint("b", true)], 51],
   ["a pre-vote for another", [heartbeat(), down, preVote], 85],
   ["a vote for another", [heartbeat(), down, vote, hint("b", true)], 700],
+  ["a malformed message", [heartbeat(), down, preVote, malformed], 85],
   ["a promise", [heartbeat("round", "lease 400"), down], 442],
   ["a long promise", [heartbeat("round", "lease 5000"), down], 5300],
 ])("the first campaign after %s", (_, inputs, expected) => {

@@ -143,6 +143,17 @@ it.each([3, 4])("%i voters split no vote on links that are slower than a turn", 
   }),
 );
 
+it("a forwarded write outlasts a busy leader that nobody can replace", () =>
+  play({ servers: 2, seed: 5 }, function* (site) {
+    const [follower] = followersOf(site);
+    const outcomes: unknown[] = [];
+    yield* gap(follower!);
+    write(follower!.run!, (it) => outcomes.push(it));
+    site.leader!.run!.process.spend(3.5 * T);
+    yield 5 * T;
+    expect(outcomes).toEqual([{ value: expect.anything() }]);
+  }));
+
 it("with leases, the next leader comes just after the promises have run out", () =>
   play({ servers: 3, seed: 3, kernel: { leaseReads: true } }, function* (site) {
     const [follower] = followersOf(site);
