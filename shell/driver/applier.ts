@@ -223,7 +223,7 @@ export class Applier<S, R> {
 
   #endBatch(): void {
     const { disk, subscriptions } = this.#options;
-    if (disk && this.#unanswered.length > 0) subscriptions?.reached(this.#at);
+    if (disk && this.#unanswered.length > 0) subscriptions?.reached?.(this.#at);
     this.#answer();
   }
 

@@ -166,7 +166,8 @@ export interface DriverOptions<S, R> {
   readonly onApplied: (state: S) => void;
   readonly onLeader?: OnLeader;
   /** Notified of each applied entry and each installed snapshot. */
-  readonly subscriptions?: Pick<Subscriptions<S, R>, "applied" | "installed" | "suspend" | "stop">;
+  readonly subscriptions?: Pick<Subscriptions<S, R>, "applied" | "installed" | "suspend" | "stop"> &
+    Partial<Pick<Subscriptions<S, R>, "isEmpty" | "reached">>;
   /** Replaces the kernel, so that simulations can run seeded bugs. */
   readonly code?: KernelCode;
 }

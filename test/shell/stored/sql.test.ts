@@ -55,7 +55,7 @@ it("a batch takes one view, and a later subscriber begins behind it", async () =
   const events = server.subscribe({ after: 0 })[Symbol.asyncIterator]();
   const { value } = await events.next();
   expect(value).toMatchObject({ kind: "gap", reason: "late" });
-  expect(value.index).toBeGreaterThan(200);
+  expect(value?.index).toBeGreaterThan(200);
 });
 
 const command = Schema.toStandardSchemaV1(Schema.Struct({ x: Schema.Number }));
