@@ -59,10 +59,10 @@ async function cellOf(row: Row, product: Product): Promise<string> {
   if (row.without?.includes(product.name)) return "";
   const figures = await figuresOf(row, product);
   const values = figures.map(({ value }) => value);
-  if (row.isCount) return `${values.reduce((sum, it) => sum + it)}`;
+  const notes = new Set(figures.flatMap(({ note }) => note ?? []));
+  if (row.isCount) return [values.reduce((sum, it) => sum + it), ...notes].join(", ");
   const shown = (value: number): string => value.toFixed(value < 1 ? 2 : 1);
   const range = times > 1 ? ` (${shown(Math.min(...values))}–${shown(Math.max(...values))})` : "";
-  const notes = new Set(figures.flatMap(({ note }) => note ?? []));
   return [shown(median(values)) + range, ...notes].join(", ");
 }
 

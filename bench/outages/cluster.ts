@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { freePort } from "../../test/tools/free-port.ts";
 import { cleanUp, giveUp, makeTempDirectory, start } from "../shell/process.ts";
 import { until } from "../shell/system.ts";
-import { type Call, type Place, type Product, T } from "./products.ts";
+import { type Call, KEYS, type Place, type Product, T } from "./products.ts";
 import { type Relay, startRelay } from "./relay.ts";
 
 export interface Figure {
@@ -84,20 +84,30 @@ export class Cluster {
     });
   }
 
-  /** Whether a call succeeds as a whole within `ms`. After that its connection is closed. */
-  call({ url }: Place, call: Call, ms: number): Promise<boolean> {
+  /** Whether a call succeeds as a whole within `ms`. */
+  async call(place: Place, call: Call, ms: number): Promise<boolean> {
+    return (await this.failuresOf(place, call, ms)).length === 0;
+  }
+
+  /** Makes a call, and says why each failed command did. After `ms` it closes the connection. */
+  failuresOf({ url }: Place, call: Call, ms: number): Promise<readonly string[]> {
     const { method, path, body } = this.product.calls[call];
     const options = { method, agent: this.#agent, headers: { "content-type": "application/json" } };
-    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const { promise, resolve } = Promise.withResolvers<readonly string[]>();
+    const fail = (why = "no answer"): void =>
+      resolve(Array(call === "batch" ? KEYS.length : 1).fill(why));
     const sent = request(url + path, options, (response) => {
       let text = "";
       response.on("data", (chunk: Buffer) => (text += chunk));
-      response.on("error", () => resolve(false));
-      // A command of a batch may fail alone.
-      response.on("end", () => resolve(response.statusCode === 200 && !text.includes('"code"')));
+      response.on("error", () => fail());
+      response.on("end", () => {
+        const codes = text.match(/(?<="code":")[^"]+/g) ?? [];
+        if (response.statusCode === 200) resolve(codes);
+        else fail(codes[0] ?? `status ${response.statusCode}`);
+      });
     });
     const timer = setTimeout(() => sent.destroy(), ms);
-    sent.on("error", () => resolve(false)).end(body);
+    sent.on("error", () => fail()).end(body);
     return promise.finally(() => clearTimeout(timer));
   }
 

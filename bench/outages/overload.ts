@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { closedLoop } from "../writes/closed-loop.ts";
 import type { Cluster, Figure } from "./cluster.ts";
-import { type Place, T } from "./products.ts";
+import { KEYS, type Place, T } from "./products.ts";
 
 const FACTOR = 4;
 const SECONDS = 4;
@@ -13,12 +13,13 @@ const SECONDS = 4;
 const UNCOUNTED_SECONDS = 1.5;
 
 /** Batches a second, with the best of several numbers in flight. The first also warms up. */
-async function bestRate(call: () => Promise<boolean>): Promise<number> {
+async function bestRate(call: () => Promise<number>): Promise<number> {
   let best = 0;
   for (const inFlight of [8, 4, 14]) {
     let failed = 0;
     const { done, perSecond } = await closedLoop({ inFlight, seconds: 1 }, async () => {
-      if (!(await call())) failed++;
+      const share = await call();
+      failed += 1 - share;
     });
     best = Math.max(best, perSecond * (1 - failed / done));
   }
@@ -27,19 +28,21 @@ async function bestRate(call: () => Promise<boolean>): Promise<number> {
 
 export async function overload(cluster: Cluster, leader: Place): Promise<Figure> {
   const term = await cluster.product.leadsIn(leader.url);
-  const call = (): Promise<boolean> => cluster.call(leader, "batch", T);
+  /** The share of its puts that succeed. */
+  const call = async (): Promise<number> =>
+    1 - (await cluster.failuresOf(leader, "batch", T)).length / KEYS.length;
   const best = await bestRate(call);
   const beganAt = performance.now();
   const seconds = (): number => (performance.now() - beganAt) / 1000;
-  const calls: Promise<boolean>[] = [];
-  const counts = (isDone: boolean): boolean =>
-    isDone && seconds() > UNCOUNTED_SECONDS && seconds() <= SECONDS;
+  const calls: Promise<number>[] = [];
+  const counted = (share: number): number =>
+    seconds() > UNCOUNTED_SECONDS && seconds() <= SECONDS ? share : 0;
   // An open loop: calls begin on time, whatever has become of the earlier ones.
   for (; seconds() < SECONDS; await sleep(1)) {
     const due = FACTOR * best * seconds();
-    while (calls.length < due) calls.push(call().then(counts));
+    while (calls.length < due) calls.push(call().then(counted));
   }
-  const done = (await Promise.all(calls)).filter(Boolean).length;
+  const done = (await Promise.all(calls)).reduce((sum, it) => sum + it, 0);
   const value = done / (SECONDS - UNCOUNTED_SECONDS) / best;
   const stays = (await cluster.product.leadsIn(leader.url)) === term;
   return stays ? { value } : { value, note: "leader lost" };

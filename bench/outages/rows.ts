@@ -106,10 +106,20 @@ export const ROWS: Readonly<Record<string, Row>> = {
     isCount: true,
     async measure(cluster, leader, call) {
       const others = cluster.others(leader);
+      const reasons = new Set<string>();
       const callers = Array.from({ length: 8 }, (_, at): Caller => {
-        return () => cluster.call(others[at % others.length] as Place, call, 3 * T);
+        return async () => {
+          const failures = await cluster.failuresOf(
+            others[at % others.length] as Place,
+            call,
+            3 * T,
+          );
+          for (const it of failures) reasons.add(it);
+          return failures.length === 0;
+        };
       });
-      return { value: (await during(() => cluster.stop([leader], "SIGTERM"), callers, 0)).failed };
+      const { failed } = await during(() => cluster.stop([leader], "SIGTERM"), callers, 0);
+      return failed === 0 ? { value: 0 } : { value: failed, note: [...reasons].join(", ") };
     },
   },
   restarted: {

@@ -6,6 +6,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { ConnectionSlots, clientKeyOf } from "../../shell/transport/connection-slots.ts";
 import { FairQueue } from "./fair-queue.ts";
+import { LoadShedder } from "./load-shedder.ts";
 
 /**
  * The most requests that may wait on one connection. Nothing is read while any waits, so only those
@@ -15,6 +16,8 @@ const MAX_PIPELINED = 32;
 
 export interface Turn {
   readonly client: string;
+  /** It has waited too long, while other clients have given up. */
+  readonly isLate: boolean;
   /** Called when the client has the answer, or has left. */
   readonly atEnd: (() => void)[];
   /** Runs further work for this request in the client's share of the time, unless it has left. */
@@ -33,17 +36,26 @@ class Connection {
   readonly port: number;
   readonly #socket: Socket;
   readonly #queue: FairQueue;
+  readonly #shedder: LoadShedder;
   /** The requests that are not answered yet. Only the first can have begun. */
   readonly #open: Exchange[] = [];
   /** Nothing is read until the last open request begins. */
   #hasBacklog = false;
   #isHeld = false;
+  /** When the first open request joined the queue. */
+  #queuedAt = 0;
+  #isNew = true;
 
-  constructor(socket: Socket, queue: FairQueue) {
+  constructor(socket: Socket, queue: FairQueue, shedder: LoadShedder) {
     this.client = clientKeyOf(socket.remoteAddress);
     this.port = socket.remotePort ?? 0;
     this.#socket = socket;
     this.#queue = queue;
+    this.#shedder = shedder;
+    // Before Node closes the open response.
+    socket.prependOnceListener("close", () => {
+      if (this.#open[0]?.response.writableEnded === false) shedder.abandoned();
+    });
     // Node resumes a socket after each request that it has parsed.
     socket.on("resume", () => {
       if (this.#hasBacklog || this.#isHeld) this.#regulate();
@@ -52,7 +64,7 @@ class Connection {
 
   add(exchange: Exchange): void {
     const waiting = this.#open.push(exchange) - 1;
-    if (waiting === 0) return this.#schedule(this.#begin);
+    if (waiting === 0) return this.#enqueue();
     if (waiting > MAX_PIPELINED) return abort(this.#socket);
     this.#hasBacklog = true;
     this.#regulate();
@@ -78,6 +90,16 @@ class Connection {
     });
   };
 
+  #enqueue(): void {
+    const mayBeStale = this.#isNew && this.#shedder.isActive;
+    this.#isNew = false;
+    // Node accepts one connection in each turn, so its client may have left long ago. Only the next
+    // read shows that.
+    if (mayBeStale) return void setImmediate(() => setImmediate(() => this.#enqueue()));
+    this.#queuedAt = performance.now();
+    this.#schedule(this.#begin);
+  }
+
   readonly #begin = (): void => {
     // Nobody would hear the answer, and after `Connection: close` the client may send it again.
     if (!this.#socket.writable) return;
@@ -86,13 +108,14 @@ class Connection {
     response.once("close", () => {
       for (const end of atEnd) end();
       this.#open.shift();
-      if (this.#open.length > 0) this.#schedule(this.#begin);
+      if (this.#open.length > 0) this.#enqueue();
     });
     if (this.#hasBacklog && this.#open.length === 1) {
       this.#hasBacklog = false;
       this.#regulate();
     }
-    begin({ client: this.client, atEnd, schedule: this.#schedule });
+    const isLate = this.#shedder.sheds(performance.now() - this.#queuedAt);
+    begin({ client: this.client, isLate, atEnd, schedule: this.#schedule });
   };
 
   #regulate(): void {
@@ -115,6 +138,7 @@ function abort(socket: Socket & { parser?: { onIncoming: () => number } | null }
 export class Connections {
   readonly #slots: ConnectionSlots;
   readonly #queue = new FairQueue();
+  readonly #shedder = new LoadShedder();
   readonly #known = new Map<Socket, Connection>();
   #isDraining = false;
   #isHolding = false;
@@ -131,7 +155,7 @@ export class Connections {
 
   /** Takes over a connection that is about to carry HTTP: with TLS, after its handshake. */
   readonly open = (socket: Socket): Connection => {
-    const connection = new Connection(socket, this.#queue);
+    const connection = new Connection(socket, this.#queue, this.#shedder);
     this.#known.set(socket, connection);
     socket.once("close", () => this.#known.delete(socket));
     return connection;

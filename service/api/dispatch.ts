@@ -118,11 +118,16 @@ function asBatch(
 
 /** Answers a problem. A connection with an unread body cannot take another request. */
 function refuse(
-  { context, timeout }: DispatchOptions,
+  { context, timeout, maxBodyBytes }: DispatchOptions,
   response: ServerResponse,
   problem: Problem,
 ): void {
   const { req: request } = response;
+  // A new connection for each refusal would add to the overload. Node skips the body.
+  const isSkippable = isSending(request) && bodyBytes(request) <= maxBodyBytes;
+  if (problem.code === "overloaded" && isSkippable && response.shouldKeepAlive) {
+    return answerProblem(context, response, problem, timeout);
+  }
   if (hasBody(request) && !request.complete) response.shouldKeepAlive = false;
   if (!isSending(request)) return answerProblem(context, response, problem, timeout);
   // If the connection closed now, a client that still sends would not see the answer.
@@ -170,11 +175,11 @@ const ON_KEYS: ReadonlySet<Operation> = new Set(Object.values(operations.keys));
  */
 function checkConcurrencyLimit(
   { waiting }: DispatchOptions,
-  { client, atEnd }: Turn,
+  { client, isLate, atEnd }: Turn,
   { operation }: Match,
 ): Problem | null {
   if (!ON_KEYS.has(operation)) return null;
-  if (!waiting.take(client, 1)) {
+  if (isLate || !waiting.take(client, 1)) {
     return new Problem({ code: "overloaded", detail: "too many requests wait already" });
   }
   atEnd.push(() => waiting.release(client, 1));

@@ -139,6 +139,33 @@ describe("many connections", () => {
     expect(proposed.total).toBeLessThanOrEqual(30);
   });
 
+  it("may wait long, unless a client has lately given up", async () => {
+    const { propose } = committing().server;
+    let meanwhile = (): unknown => null;
+    const slowly = (command: string) => {
+      now += 20;
+      meanwhile();
+      return propose(command);
+    };
+    const hosted = await serve(stub({ propose: slowly }));
+    const refusals = async (isPatient: boolean): Promise<number> => {
+      const lines = await crowd(hosted);
+      const leavesAt = isPatient ? Infinity : now + 300;
+      meanwhile = () => now < leavesAt || lines.at(-1)?.socket.destroy();
+      for (const { socket } of lines) socket.write(put("x"));
+      const answers = await Promise.all(lines.map(({ heard }) => heard(1)));
+      return answers.flat().filter((it) => it.includes("overloaded")).length;
+    };
+    expect(await refusals(true)).toBe(0);
+    expect(await refusals(false)).toBeGreaterThan(0);
+    // Nor is a write made whose client left before its connection was accepted.
+    const before = now;
+    await once(connect(hosted.api.port, "127.0.0.1").end(put("x")).resume(), "close");
+    expect(now).toBe(before);
+    now += 2001;
+    expect(await refusals(true)).toBe(0);
+  });
+
   it("of one address do not make another address wait", async () => {
     const queue = new FairQueue();
     const served: string[] = [];
@@ -151,6 +178,17 @@ describe("many connections", () => {
     await until(() => served.length === 101);
     expect(served.indexOf("modest")).toBe(11);
   });
+});
+
+it("a write that is refused as overloaded keeps its connection", async () => {
+  const propose = vi.fn(() => Effect.never);
+  const hosted = await host(stub({ propose }), { limits: { maxConcurrent: 1 } });
+  onTestFinished(hosted.close);
+  (await dial(hosted)).socket.write(put("waits"));
+  await until(() => propose.mock.calls.length === 1);
+  const { socket, heard } = await dial(hosted);
+  socket.write(put("x".repeat(200_000)) + get("/version"));
+  expect((await heard(2)).map((it) => it.slice(0, 3))).toEqual(["503", "200"]);
 });
 
 it("a server that stops answers the request under way, and the one on its way", async () => {
