@@ -40,7 +40,8 @@ export function* backUp(computer: Computer, backups: Backup[]): Script<boolean> 
   for (let left = 20; left > 0 && !computer.run?.status?.leaderId; left--) yield 100;
   const { run, site } = computer;
   if (run === null) return false;
-  const file = `/backup-${site.stage.now}`;
+  site.stage.count("calls of backupServer");
+  const file = `/backup-${site.stage.counts["calls of backupServer"]}`;
   const options = { cluster: site.name, machine: run.machine };
   const least = site.machines.told;
   const keep = ({ lastIndex }: BackupSummary): void => {
