@@ -16,11 +16,11 @@ const OF_PAGES = /^(\*\*\* in database|wrong # of entries)/;
 const HARMLESS = /^(ok$|(NUMERIC|TEXT) value in)/;
 
 const TABLES_WITHOUT_EXPRESSIONS = `
-  SELECT name, EXISTS (SELECT 1 FROM pragma_index_list(t.name)) AS indexed
+  SELECT name, EXISTS (SELECT 1 FROM temp.pragma_index_list(t.name)) AS indexed
   FROM (SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0 LIMIT -1) AS t
-  WHERE NOT EXISTS (SELECT 1 FROM pragma_table_xinfo(t.name) WHERE hidden = 2)
+  WHERE NOT EXISTS (SELECT 1 FROM temp.pragma_table_xinfo(t.name) WHERE hidden = 2)
     AND NOT EXISTS (
-      SELECT 1 FROM pragma_index_list(t.name) AS i, pragma_index_xinfo(i.name) AS c
+      SELECT 1 FROM temp.pragma_index_list(t.name) AS i, temp.pragma_index_xinfo(i.name) AS c
       WHERE i.partial OR c.cid = -2)`;
 
 export function isDamage(error: unknown): boolean {

@@ -20,11 +20,11 @@ const KEY_CHARS = 1 << 12;
 const SCHEMA = `
   SELECT sql FROM sqlite_schema
   WHERE name NOT GLOB 'sqlite_*' AND name <> 'quorate_machine'
-    AND tbl_name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')
+    AND tbl_name NOT IN (SELECT name FROM temp.pragma_table_list WHERE type = 'shadow')
   ORDER BY type, name COLLATE NOCASE`;
 /** Of the tables behind a virtual one, only the content is independent of SQLite's version. */
 const TABLES = `
-  SELECT name FROM pragma_table_list
+  SELECT name FROM temp.pragma_table_list
   WHERE schema = 'main' AND (type = 'table' OR (type = 'shadow' AND name GLOB '*_content'))
     AND (name NOT GLOB 'sqlite_*' OR name = 'sqlite_sequence') AND name <> 'quorate_machine'
   ORDER BY name COLLATE NOCASE`;
@@ -128,7 +128,9 @@ export function digestRange(path: string, from: string): RangeDigest {
   using database = new DatabaseSync(path, { readOnly: true });
   database.exec("BEGIN");
   const hash = createHash("sha256");
-  const header = database.prepare("SELECT * FROM pragma_user_version, pragma_application_id").get();
+  const header = database
+    .prepare("SELECT * FROM temp.pragma_user_version, temp.pragma_application_id")
+    .get();
   const schema = database.prepare(SCHEMA).all();
   hash.update(JSON.stringify([header, schema.map(({ sql }) => wordsOf(String(sql)))]));
   const range = hashRange(database, hash, from === "" ? { table: 0, after: [] } : JSON.parse(from));

@@ -9,7 +9,7 @@ type Connection = Pick<DatabaseSync, "prepare">;
 
 const LINKS_TO = `
   SELECT it.name AS child, link.id, link."from" AS field, link.on_delete AS action
-  FROM sqlite_schema AS it, pragma_foreign_key_list(it.name) AS link
+  FROM sqlite_schema AS it, temp.pragma_foreign_key_list(it.name) AS link
   WHERE it.type = 'table' AND link."table" = ? COLLATE NOCASE
     AND link.on_delete IN ('CASCADE', 'SET NULL', 'SET DEFAULT')`;
 

@@ -40,7 +40,8 @@ export async function copyChecked(file: SqliteFile, copy: string): Promise<void>
 async function copyPages(path: string, copy: string): Promise<void> {
   using source = new DatabaseSync(path, { readOnly: true });
   source.exec("BEGIN; SELECT applied FROM quorate_machine");
-  const pages = source.prepare("SELECT * FROM pragma_page_size, pragma_page_count").get();
+  // With `temp.`, no table of a user can stand in the place of these functions.
+  const pages = source.prepare("SELECT * FROM temp.pragma_page_size, temp.pragma_page_count").get();
   const pageBytes = Number(pages?.["page_size"]);
   const bytes = pageBytes * Number(pages?.["page_count"]);
   assertRoom(dirname(copy), bytes);

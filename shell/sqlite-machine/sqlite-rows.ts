@@ -41,13 +41,13 @@ function operandOf(text: string): { readonly sql: string; readonly value: SQLInp
 
 /** Empty if columns have taken all names of the rowid. */
 function keyOf(database: DatabaseSync, table: string): readonly KeyColumn[] {
-  const primary = database.prepare("SELECT * FROM pragma_index_xinfo(?) WHERE key").all(table);
+  const primary = database.prepare("SELECT * FROM temp.pragma_index_xinfo(?) WHERE key").all(table);
   if (primary.length > 0) {
     return primary.map(({ name, coll, desc }) => {
       return { name: quoted(name), collation: quoted(coll), isDescending: desc === 1 };
     });
   }
-  const column = database.prepare("SELECT 1 FROM pragma_table_xinfo(?) WHERE lower(name) = ?");
+  const column = database.prepare("SELECT 1 FROM temp.pragma_table_xinfo(?) WHERE lower(name) = ?");
   const name = ["rowid", "_rowid_", "oid"].find((it) => column.get(table, it) === undefined);
   return name === undefined ? [] : [{ name, collation: "BINARY", isDescending: false }];
 }
@@ -81,7 +81,9 @@ export function* rowsAfter(
   end?: string,
   skip = 0,
 ): Generator<Row> {
-  const columns = database.prepare("SELECT name, hidden FROM pragma_table_xinfo(?)").all(table);
+  const columns = database
+    .prepare("SELECT name, hidden FROM temp.pragma_table_xinfo(?)")
+    .all(table);
   const key = keyOf(database, table);
   // A generated column follows from the others, perhaps by a function of the program.
   const stored = columns.filter(({ hidden }) => hidden === 0).map(({ name }) => quoted(name));

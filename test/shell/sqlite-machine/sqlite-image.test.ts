@@ -33,6 +33,18 @@ it("small pieces are gathered, and keep their place among large ones", async () 
   expect(Buffer.concat(chunks).equals(Buffer.concat(pieces))).toBe(true);
 });
 
+it("a table that is named as a function of SQLite hides nothing from the server", async () => {
+  const { machine, apply } = await opened();
+  const names = ["page_size", "table_list", "table_xinfo", "index_list", "user_version"];
+  apply(names.map((name) => `CREATE TABLE pragma_${name} (a);`).join(""), "lax");
+  const { digest } = machine.rangeDigests!.of("");
+  apply("INSERT INTO t (x) VALUES (1)");
+  expect(machine.rangeDigests!.of("").digest).not.toBe(digest);
+  const receiver = await opened();
+  await receiver.machine.install(machine.capture());
+  expect(receiver.values()).toEqual([1]);
+});
+
 const HARMS: Record<string, (bytes: Buffer) => void> = {
   "a page of a table with functions": (bytes) => {
     const page = bytes.indexOf("Computed") & ~4095;
