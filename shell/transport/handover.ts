@@ -14,7 +14,8 @@ function isHandover(error: RequestError, before: Route, now: Status): boolean {
   // An early election may end soon. Any other pre-candidate has waited for a timeout already.
   if (now.role === "pre-candidate" && !before.expectsLeader) return false;
   if (now.removedAt !== null || now.lastIndex === 0) return false;
-  return now.leaderId === null || now.term !== before.term || error.leaderId !== before.leaderId;
+  if (now.leaderId === null || now.leaderId !== before.leaderId) return true;
+  return now.term !== before.term || error.leaderId !== before.leaderId;
 }
 
 /**

@@ -93,3 +93,15 @@ it.each([
   const { call } = await follower([], "n2", { read });
   expect(await call("GET", "/v1/kv")).toMatchObject({ items: [] });
 });
+
+it("a write is repeated if the term's leader becomes known just after its refusal", async () => {
+  let leaderId: string | null = null;
+  const status = Effect.map(stub({}).status, (it) => ({ ...it, lastIndex: 1, leaderId }));
+  const propose = () => {
+    leaderId = "n3";
+    return Effect.fail(new NotLeader({ leaderId: null }));
+  };
+  const answers = [Effect.succeed({ value: written(7) })];
+  const { put } = await follower(answers, "n3", { status, propose });
+  expect(await put()).toMatchObject({ revision: 7 });
+});
