@@ -187,13 +187,14 @@ export class AdmissionController implements PeerAdmission {
     id: ServerId,
     presented: Credentials,
     hasWelcomed = false,
+    mayBeLate = false,
   ): PeerRefusal | null => {
     for (const peer of Object.keys(this.#self.blank?.met ?? {})) {
       if (this.#encounters.isSilent(peer)) this.#departed(peer);
     }
     const before = { ...this.#self, data: this.#host.own() };
     const hasTwin = this.#encounters.hasTwin(id, presented);
-    const { next, refusal } = meet(before, { ...presented, id, hasWelcomed, hasTwin });
+    const { next, refusal } = meet(before, { ...presented, id, hasWelcomed, mayBeLate, hasTwin });
     // The last bytes of a run may arrive after the first of the next. They are no cause for alarm.
     const mark = valueFor(before.stored.peers, id);
     if (refusal && mark && presented.data && isPastOf(mark, presented.data)) return refusal;

@@ -51,9 +51,9 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     isRestored ? fingerprint(JSON.stringify([voters, lastIndex, lastTerm]), data) : null,
   );
   peerRegistry.forgetRemoval?.(strangersIn(durable));
-  const meet: AdmissionController["meet"] = (peer, presented, hasWelcomed) => {
+  const meet: AdmissionController["meet"] = (...meeting) => {
     try {
-      return controller.meet(peer, presented, hasWelcomed);
+      return controller.meet(...meeting);
     } catch (error) {
       host.fail(error);
       return { reason: `${id} cannot store its identity`, isFinal: false };

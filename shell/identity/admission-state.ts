@@ -42,6 +42,8 @@ export interface Peer extends Credentials {
   readonly id: ServerId;
   /** It has accepted a connection of this server. Earlier releases say no more than that. */
   readonly hasWelcomed?: boolean;
+  /** These credentials may be of a run that has ended, and whose successor was met already. */
+  readonly mayBeLate?: boolean;
   /** Another run under its name is connected and admitted, and has just spoken. */
   readonly hasTwin?: boolean;
 }

@@ -52,7 +52,11 @@ interface Server {
   readonly blank: Blank;
 }
 
-type Peer = Credentials & { readonly id: ServerId; readonly hasWelcomed?: boolean };
+type Peer = Credentials & {
+  readonly id: ServerId;
+  readonly hasWelcomed?: boolean;
+  readonly mayBeLate?: boolean;
+};
 type Outcome = { readonly stored: StoredIdentity; readonly blank: Blank | null };
 
 /** The transition of a blank server at its start (`peer` is null), or on admitting a peer. */
@@ -76,7 +80,9 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
   }
   const known = valueFor(cluster?.incarnations, self.id) ?? seen?.directory;
   if (peer.identity && peerHash === undefined && known === undefined) return late(self, peer);
-  const asked = isCoordinator && peerHash === blank.bootstrapHash ? peer.data?.run : undefined;
+  // A promise to a run that has ended would void the one to its successor, for good.
+  const isAsked = isCoordinator && peerHash === blank.bootstrapHash && !peer.mayBeLate;
+  const asked = isAsked ? peer.data?.run : undefined;
   return decided({
     ...self,
     stored: asked === undefined ? stored : withPromise(stored, asked),

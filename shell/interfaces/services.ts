@@ -159,11 +159,15 @@ export interface ElectionTimeouts {
 export interface PeerAdmission {
   /** The credentials for `peer`. Those of a handshake are abbreviated. */
   readonly credentials: (peer: ServerId, isHandshake: boolean) => Required<Credentials>;
-  /** Checks the credentials of `peer`; `hasWelcomed` if they came in its answer to a hello. */
+  /**
+   * Checks the credentials of `peer`; `hasWelcomed` if they came in its answer to a hello.
+   * `mayBeLate` if a later run of the peer may have overtaken them, as on a connection of its own.
+   */
   readonly meet: (
     peer: ServerId,
     credentials: Credentials,
     hasWelcomed?: boolean,
+    mayBeLate?: boolean,
   ) => PeerRefusal | null;
   /** Whether a connection on which `peer` last presented these credentials may stay open. */
   readonly admits: (peer: ServerId, credentials: Credentials) => boolean;

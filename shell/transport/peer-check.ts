@@ -32,8 +32,8 @@ export class PeerCheck {
   /** Takes a hello, or credentials that come later. */
   greeted(peer: ServerId, { data, identity }: Credentials): PeerRefusal | null {
     const { admission } = this.receiver;
-    if (admission)
-      return admission.meet(peer, { ...(data && { data }), ...(identity && { identity }) });
+    const presented = { ...(data && { data }), ...(identity && { identity }) };
+    if (admission) return admission.meet(peer, presented, false, true);
     const reason = data && this.peerRegistry?.meet(peer, data);
     return reason ? { reason, isFinal: true } : null;
   }
