@@ -1,14 +1,14 @@
 /**
- * Makes a `Server` by running a driver on a storage, a transport and a clock. One fiber feeds it
- * inputs, one runs its timers, and others do the I/O.
+ * Makes a `Server` by running a driver on a storage, a transport and a clock. An inbox feeds it
+ * inputs. Fibers run its timer and do the I/O.
  */
 
 import { randomBytes } from "node:crypto";
+import * as Cause from "effect/Cause";
 import * as Clock from "effect/Clock";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
-import * as Queue from "effect/Queue";
 import * as Random from "effect/Random";
 import * as Scope from "effect/Scope";
 import { type KernelConfig, kernelConfig, type ServerId } from "../../kernel/index.ts";
@@ -40,7 +40,6 @@ import {
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
 import { withProperties } from "../interfaces/with-properties.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
-import { alarmOf } from "./alarm.ts";
 import { fittedTo, oversizeReason } from "./message-limits.ts";
 import { type ServerMachine, serverMachineOf } from "./open-machine.ts";
 import { receiverOf } from "./receiver.ts";
@@ -48,6 +47,7 @@ import { reportingOf } from "./reporting.ts";
 import { failureIn, makeRuntime, type Runtime } from "./runtime.ts";
 import { hostOf } from "./runtime-host.ts";
 import { serverOf } from "./server-handle.ts";
+import { wakeTimerOf } from "./wake-timer.ts";
 
 /** What a server needs beside its storage and transport. */
 export interface ServerOptions<S, R> {
@@ -272,7 +272,7 @@ function startTransport<S, R>(
 }
 
 function startFibers<S, R>(
-  { driver, inbox, offer, fork, stop }: Runtime<S, R>,
+  { driver, inbox, offer, fork, run, stop }: Runtime<S, R>,
   clock: Clock.Clock,
   { heartbeatInterval }: Timing,
   admission: AdmissionController | undefined,
@@ -281,22 +281,21 @@ function startFibers<S, R>(
     const tick = Effect.sync(() => admission.tick());
     fork(Effect.forever(Effect.delay(tick, Math.min(heartbeatInterval, CREDENTIALS_INTERVAL_MS))));
   }
-  const wakeBy = alarmOf({ offer, fork });
+  const wakeBy = wakeTimerOf({ offer, fork });
   const handle = (inputs: readonly Input<S, R>[]): void => {
-    driver().handle(inputs, monotonicMs(clock));
-    setAlarm();
+    try {
+      driver().handle(inputs, monotonicMs(clock));
+      setTimer();
+    } catch (error) {
+      run(stop(failureIn(Cause.die(error))));
+    }
   };
-  const setAlarm = (): void => {
+  const setTimer = (): void => {
     const now = monotonicMs(clock);
     wakeBy(driver().nextDeadline(now), now);
   };
-  // All queued inputs are one batch.
-  const work = Queue.takeAll(inbox).pipe(
-    Effect.map(handle),
-    Effect.forever({ disableYield: true }),
-  );
-  fork(Effect.catchCause(work, (cause) => stop(failureIn(cause))));
-  setAlarm();
+  inbox.deliverTo(handle);
+  setTimer();
 }
 
 /** Throws RangeError if a service belongs to another server, or two belong to two clusters. */

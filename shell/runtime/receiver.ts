@@ -1,6 +1,5 @@
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import * as Queue from "effect/Queue";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { Driver } from "../driver/driver.ts";
@@ -18,6 +17,7 @@ import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
 import { sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../replica/apply-entry.ts";
 import { restored } from "../replica/snapshot-contents.ts";
+import type { Inbox } from "./inbox.ts";
 import type { StoredHost } from "./stored-host.ts";
 
 /** Queues inbound messages. A snapshot is checked and stored before the kernel sees it. */
@@ -25,15 +25,14 @@ export function receiverOf<S, R>(
   storage: typeof Storage.Service,
   driver: Driver<S, R>,
   options: { readonly stateMachine: StateMachine<S, R>; readonly maxArrivals?: number },
-  inbox: Queue.Queue<Input<S, R>>,
+  inbox: Inbox<Input<S, R>>,
   stored: StoredHost<S, R> | null,
   log: LogFunction,
 ): Pick<Receiver, "receive" | "hint" | "receiveSnapshot" | "receiveSnapshotStream"> &
   Required<Pick<Receiver, "reported">> {
   const { stateMachine: machine, maxArrivals = 10_000 } = options;
   const { permissions } = driver;
-  const hasRoom = (): boolean =>
-    permissions.may("receive") && Queue.sizeUnsafe(inbox) < maxArrivals;
+  const hasRoom = (): boolean => permissions.may("receive") && inbox.size < maxArrivals;
   const throttle = new LogThrottle();
   /** The leader sends the same snapshot again and again, so only an operator can help. */
   const unrestorable = (
@@ -70,14 +69,13 @@ export function receiverOf<S, R>(
       yield* handOver(driver, inbox, { message, restored: null, saved });
     });
   return {
-    receive: (event) =>
-      hasRoom() && Queue.offerUnsafe(inbox, { kind: "event", event: copyOfReceived(event) }),
+    receive: (event) => hasRoom() && inbox.offer({ kind: "event", event: copyOfReceived(event) }),
     hint: (peer, isUp) => {
-      if (hasRoom()) Queue.offerUnsafe(inbox, { kind: "hint", peer, isUp });
+      if (hasRoom()) inbox.offer({ kind: "hint", peer, isUp });
     },
     reported: (from, report) => {
       // That a peer sends no reports is said only once.
-      if (report === null || hasRoom()) Queue.offerUnsafe(inbox, { kind: "report", from, report });
+      if (report === null || hasRoom()) inbox.offer({ kind: "report", from, report });
     },
     ...(receiveStream && { receiveSnapshotStream: receiveStream }),
     receiveSnapshot: Effect.fnUntraced(function* (message, data) {
@@ -112,7 +110,7 @@ interface Arrival<S> {
 /** The driver learns of a snapshot before it is stored, or it might delete the file as unused. */
 function handOver<S, R>(
   driver: Driver<S, R>,
-  inbox: Queue.Queue<Input<S, R>>,
+  inbox: Inbox<Input<S, R>>,
   { message: given, restored, saved }: Arrival<S>,
 ): Effect.Effect<number, TransportError> {
   const message = copyOf(given);
@@ -124,6 +122,6 @@ function handOver<S, R>(
   return Effect.acquireUseRelease(
     Effect.sync(() => driver.expectSnapshot(snapshot)),
     () => saved,
-    (_, exit) => Effect.sync(() => void Queue.offerUnsafe(inbox, inputOf(exit))),
+    (_, exit) => Effect.sync(() => void inbox.offer(inputOf(exit))),
   );
 }

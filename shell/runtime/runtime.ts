@@ -4,7 +4,6 @@ import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Fiber from "effect/Fiber";
-import * as Queue from "effect/Queue";
 import * as Scope from "effect/Scope";
 import type { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/host.ts";
@@ -13,13 +12,14 @@ import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
 import { isLocal, localCauseOf } from "../replica/shared-failure.ts";
 import { adviceFor } from "../storage/errors.ts";
+import { Inbox } from "./inbox.ts";
 
 export interface Runtime<S, R> {
   /** The driver is constructed later, because its host needs the runtime. */
   readonly driver: () => Driver<S, R>;
   /** Closes when the server stops. */
   readonly scope: Scope.Scope;
-  readonly inbox: Queue.Queue<Input<S, R>>;
+  readonly inbox: Inbox<Input<S, R>>;
   readonly failed: Deferred.Deferred<Stopped>;
   readonly offer: (input: Input<S, R>) => boolean;
   /** Starts a fiber that ends with the scope. */
@@ -40,18 +40,18 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   const run = Effect.runForkWith(yield* Effect.context<never>());
   const fork = <A, E>(effect: Effect.Effect<A, E>): Fiber.Fiber<A, E> =>
     Fiber.runIn(run(effect), scope);
-  const inbox = yield* Queue.unbounded<Input<S, R>>();
+  const inbox = new Inbox<Input<S, R>>();
   const failed = yield* Deferred.make<Stopped>();
   let closing: Fiber.Fiber<void> | null = null;
   const stop = (reason: string): Effect.Effect<void> =>
     Effect.sync(() => {
       driver().stop(reason);
       Deferred.doneUnsafe(failed, Exit.succeed(new Stopped({ message: reason })));
+      inbox.deliverTo((inputs) => driver().refuseAll(inputs));
       // Another fiber closes the scope, because this one may end with it.
-      run(Effect.map(Queue.clear(inbox), (inputs) => driver().refuseAll(inputs)));
       closing ??= run(Scope.close(scope, Exit.void));
     });
-  const offer = (input: Input<S, R>): boolean => Queue.offerUnsafe(inbox, input);
+  const { offer } = inbox;
   const whenStored = (work: Effect.Effect<void, StorageError>, input: () => Input<S, R>): void =>
     void fork(
       work.pipe(

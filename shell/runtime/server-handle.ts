@@ -1,6 +1,5 @@
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
-import * as Queue from "effect/Queue";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
@@ -24,7 +23,7 @@ export function serverOf<S, R>(
 ): Server<S, R> {
   const enqueue = (request: ServerRequest<S, R>): void => {
     if (driver.hasStopped) driver.refuseAll([{ kind: "request", request }]);
-    else Queue.offerUnsafe(inbox, { kind: "request", request });
+    else inbox.offer({ kind: "request", request });
   };
   const ask = <A>(
     make: (answer: Answer<A>) => ServerRequest<S, R>,
@@ -44,7 +43,7 @@ export function serverOf<S, R>(
     settle: Effect.callback((resume) => {
       const done = (): void => resume(Effect.void);
       if (driver.hasStopped) done();
-      else Queue.offerUnsafe(inbox, { kind: "stopping", done });
+      else inbox.offer({ kind: "stopping", done });
     }),
   });
   return {

@@ -4,7 +4,7 @@ import type * as Fiber from "effect/Fiber";
 import type { Runtime } from "./runtime.ts";
 
 /** The function that asks for the input `wake` at `deadline` or before. */
-export function alarmOf<S, R>({
+export function wakeTimerOf<S, R>({
   offer,
   fork,
 }: Pick<Runtime<S, R>, "offer" | "fork">): (deadline: number, now: number) => void {

@@ -1,0 +1,29 @@
+/**
+ * The inputs of a driver. All that arrive in one turn of the event loop are one batch. Each write
+ * passes here four times or more, which is too often to wake a fiber.
+ */
+export class Inbox<A> {
+  #inputs: A[] = [];
+  #handle: ((batch: readonly A[]) => void) | null = null;
+
+  get size(): number {
+    return this.#inputs.length;
+  }
+
+  readonly offer = (input: A): boolean => {
+    if (this.#inputs.push(input) === 1 && this.#handle !== null) setImmediate(this.#deliver);
+    return true;
+  };
+
+  /** Gives the waiting inputs to `handle` now, and each later batch. */
+  deliverTo(handle: (batch: readonly A[]) => void): void {
+    this.#handle = handle;
+    this.#deliver();
+  }
+
+  readonly #deliver = (): void => {
+    const batch = this.#inputs;
+    this.#inputs = [];
+    if (batch.length > 0) this.#handle?.(batch);
+  };
+}
