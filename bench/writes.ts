@@ -164,7 +164,10 @@ function ratioRows({ what, ours, theirs, least }: Aim): string[][] {
 async function measureEmbedded(root: string): Promise<readonly Aim[]> {
   const place = makeTempDirectory();
   const hashicorp = buildHashicorp(place);
-  const peers: Contender[] = [{ ...embedded("the floor", FLOOR, 18_461, place), isSerial: true }];
+  const peers: Contender[] = [
+    { ...embedded("the floor", [...FLOOR, "file"], 18_461, place), isSerial: true },
+    { ...embedded("our log alone", [...FLOOR, "log"], 18_471, place), isSerial: true },
+  ];
   if (hashicorp !== null) {
     peers.push(embedded(`hashicorp/raft ${hashicorp.version}`, [hashicorp.program], 18_451, place));
   }
@@ -185,6 +188,7 @@ async function measureEmbedded(root: string): Promise<readonly Aim[]> {
       theirs: named(rows, "the floor"),
       least: { 1: 1 / 1.5 },
     },
+    { what: "embedded, to our log alone", ours, theirs: named(rows, "our log") },
     { what: "embedded, to hashicorp/raft", ours, theirs: named(rows, "hashicorp") },
   ];
 }

@@ -1,36 +1,19 @@
 /**
- * The least that three Node processes need for one durable write: `INDEX FIRST_PORT DIRECTORY`.
- * The first sends 256 bytes to the others, each syncs them into a preallocated file, and one
- * acknowledgement ends the write. There is no Raft and no encoding. The fsync is in the thread
- * pool, as it must be in a server that notices a hanging disk. It answers as `embedded-server.ts`.
+ * The least that three Node processes need for one durable write:
+ * `file|log INDEX FIRST_PORT DIRECTORY`. The first sends 256 bytes to the others, each stores them,
+ * and one acknowledgement ends the write. There is no Raft. It answers as `embedded-server.ts`.
  */
 import { once } from "node:events";
-import { fdatasync, openSync, writeSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
-import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { until } from "../shell/system.ts";
 import { closedLoop } from "./closed-loop.ts";
+import { fileIn, logIn } from "./floor-disks.ts";
 
 const COMMAND = Buffer.alloc(256, "v");
-const FILE_BYTES = 1 << 21;
 
-const [index, firstPort, directory = ""] = process.argv.slice(2);
-const path = join(directory, "log");
-
-const file = openSync(path, "w");
-// Page by page: one large write makes large folios, and each later write would dirty a whole one.
-for (let at = 0; at < FILE_BYTES; at += 4096) writeSync(file, Buffer.alloc(4096));
-let position = 0;
-
-function store(bytes: Buffer, done: () => void): void {
-  writeSync(file, bytes, 0, bytes.length, position);
-  position = (position + bytes.length) % FILE_BYTES;
-  fdatasync(file, (error) => {
-    if (error !== null) throw error;
-    done();
-  });
-}
+const [disk, index, firstPort, directory = ""] = process.argv.slice(2);
+const store = disk === "log" ? logIn(directory) : fileIn(directory);
 
 function follow(): void {
   const echo = (socket: Socket): void => {
