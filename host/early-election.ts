@@ -1,6 +1,7 @@
 /**
- * When to campaign before the election timeout: after a hint that the leader is gone, or that a
- * quorum may be back. A wrong hint costs rounds of PreVote (thesis §9.6), which change no term.
+ * When to campaign before the election timeout: after a hint that the leader is gone or that a
+ * quorum may be back, and after the leader's silence. A wrong hint costs rounds of PreVote (thesis
+ * §9.6), which change no term.
  */
 import {
   configurationOf,
@@ -34,6 +35,11 @@ function turnMs({ electionTimeout }: Timing): number {
   return Math.floor(electionTimeout / TURNS) + 1;
 }
 
+/** How long a silent leader is awaited beyond the minimum timeout. Others may have heard it later. */
+function patienceMs({ electionTimeout }: Timing): number {
+  return Math.floor(electionTimeout / 5);
+}
+
 /** Whether the hint lets a follower vote for others. A lease may forbid that (§6.4.1). */
 export function endsContact(config: KernelConfig, state: State, hint: Hint): boolean {
   if (config.leaseReads || state.leasePromise !== undefined) return false;
@@ -52,8 +58,12 @@ export function turnsAfterHint(
     if (hint.isUp) return { ...turns, next: null };
     if (turns.next !== null) return turns;
   } else if (!hint.isUp || state.leaderId !== null || now < (turns.quietUntil ?? now)) return turns;
-  const next = firstTurn(timing, state, config.id, now);
-  return { ...turns, next, until: now + 2 * timing.electionTimeout };
+  return turnsFrom(timing, turns, state, config.id, now);
+}
+
+function turnsFrom(timing: Timing, turns: Turns, state: State, id: ServerId, start: number): Turns {
+  const next = firstTurn(timing, state, id, start);
+  return { ...turns, next, until: start + 2 * timing.electionTimeout };
 }
 
 /** Null if `id` is no voter. The leader has no turn. */
@@ -76,7 +86,7 @@ export function nextRound(timing: Timing, turns: Turns, state: State, now: numbe
 
 /** Turns end at a leader or a vote, so random timeouts settle a split vote (§3.4). */
 export function turnsAfterStep(
-  timing: Timing,
+  { config, timing }: HostSettings,
   turns: Turns,
   before: State,
   { event, state, effects }: KernelStep,
@@ -88,6 +98,11 @@ export function turnsAfterStep(
   }
   if (event.kind === "campaign" || event.kind === "election-timeout") {
     return { ...turns, hasYielded: false };
+  }
+  if (event.kind === "minimum-election-timeout") {
+    if (!config.preVote || turns.next !== null) return turns;
+    if (state.role.kind !== "follower" || state.leaderId === null) return turns;
+    return turnsFrom(timing, turns, state, config.id, now + patienceMs(timing));
   }
   if (turns.next === null || event.kind !== "message") return turns;
   if (effects.some(hearsLeader)) return { ...turns, next: null };

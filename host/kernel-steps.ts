@@ -28,7 +28,7 @@ export function afterStep<T>(
 ): HostResult<T> {
   const barrier = addEffects(host.barrier, step.effects);
   const timers = resetTimers(settings.timing, host.timers, step.effects, clock);
-  const turns = turnsAfterStep(settings.timing, host.turns, host.kernel, step, clock.now);
+  const turns = turnsAfterStep(settings, host.turns, host.kernel, step, clock.now);
   const earlyHeartbeat = earlyHeartbeatAfter(host.earlyHeartbeat, host.kernel, step, clock.now);
   const next = { ...host, kernel: step.state, barrier, timers, turns, earlyHeartbeat };
   return { host: next, actions: none, answers: none, steps: [step] };

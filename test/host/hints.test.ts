@@ -20,7 +20,7 @@ const vote = message({ kind: "request-vote-request", ...candidate, leadershipTra
 const malformed: Input = { kind: "event", event: { kind: "message", message: null as never } };
 const down = hint("a", false);
 
-/** When server c first campaigns after `inputs`. Its timeout is 700 ms, and a turn 17. */
+/** When server c first campaigns after `inputs`. Its timeout is 700 ms, a turn 17, and it awaits a silent leader for 480. */
 function firstCampaign(inputs: Input[], own: Partial<KernelConfig> = {}, mayCampaign = true) {
   const settings = hostSettings(kernelConfig("c", own), "run");
   const at = (now: number) => ({ now, wall: now, jitterMs: 300 });
@@ -38,18 +38,19 @@ function firstCampaign(inputs: Input[], own: Partial<KernelConfig> = {}, mayCamp
 }
 
 it.each([
-  ["no hint", [heartbeat()], 700],
+  ["no hint", [heartbeat()], 514],
+  ["a start without a hint", [], 700],
   ["the loss of its leader", [heartbeat(), down], 34],
-  ["the loss of a follower", [heartbeat(), hint("b", false)], 700],
-  ["a follower's return", [heartbeat(), hint("b", true)], 700],
+  ["the loss of a follower", [heartbeat(), hint("b", false)], 514],
+  ["a follower's return", [heartbeat(), hint("b", true)], 514],
   ["its leader's return", [heartbeat(), down, hint("a", true)], 700],
-  ["another heartbeat", [heartbeat(), down, heartbeat()], 700],
+  ["another heartbeat", [heartbeat(), down, heartbeat()], 514],
   ["a connection at its start", [hint("b", true)], 51],
   ["a pre-vote for another", [heartbeat(), down, preVote], 85],
   ["a vote for another", [heartbeat(), down, vote, hint("b", true)], 700],
   ["a malformed message", [heartbeat(), down, preVote, malformed], 85],
   ["a promise", [heartbeat("round", "lease 400"), down], 442],
-  ["a long promise", [heartbeat("round", "lease 5000"), down], 5300],
+  ["a long promise", [heartbeat("round", "lease 5000"), down], 5114],
 ])("the first campaign after %s", (_, inputs, expected) => {
   expect(firstCampaign(inputs)).toBe(expected);
 });

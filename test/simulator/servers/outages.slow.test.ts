@@ -54,6 +54,20 @@ describe.each([
       expect(yield* gap(site.computers.at(-1)!)).toBeLessThan(0.3);
     }));
 
+  it("serve within one and a half timeouts after their leader froze", () =>
+    play(scenario, function* (site) {
+      for (let left = 8; left > 0; left--) {
+        const [follower] = followersOf(site);
+        const frozen = site.leader!;
+        const frozenAt = site.stage.now;
+        frozen.run!.process.spend(3 * T);
+        yield* site.stage.expect(() => site.leader === frozen && "no other leader");
+        yield* gap(follower!);
+        expect((site.stage.now - frozenAt) / T).toBeLessThan(1.5);
+        yield 4 * T;
+      }
+    }));
+
   it("end a write that a frozen leader holds as soon as another leads", () =>
     play(scenario, function* (site) {
       const [follower] = followersOf(site);
