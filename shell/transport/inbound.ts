@@ -13,7 +13,7 @@ import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
 import { FRAME, FrameError, FrameReader, frame } from "./frames.ts";
 import type { MessageFilter } from "./message-filter.ts";
 import { messageInBlock } from "./message-frame.ts";
-import { answerPings } from "./pings.ts";
+import { answerPings, asksForPromises } from "./pings.ts";
 import { reportIn } from "./report-frame.ts";
 import { CredentialsSchema, type Greeting, type Hello, HelloSchema } from "./schema.ts";
 import { contextOptions, type Settings } from "./settings.ts";
@@ -289,7 +289,8 @@ export function messagesTo(
       else if (message.kind === "install-snapshot-request") counts.add("refused_bare_snapshot");
       else {
         // Who campaigns leads no more, though a partition may have held its heartbeats until now.
-        if (message.kind === "pre-vote-request") receiver.hint?.(peer, false);
+        if (message.kind === "pre-vote-request" && asksForPromises(hello))
+          receiver.hint?.(peer, false);
         if (!receiver.receive({ kind: "message", message })) counts.add("dropped_no_room");
       }
       return true;

@@ -14,7 +14,7 @@ import { FRAME, FRAME_OVERHEAD, FrameReader, frame, frameHead } from "./frames.t
 import { frameOf } from "./message-frame.ts";
 import { maxMessageBytesOf } from "./options.ts";
 import { backoffOfMessages } from "./patience.ts";
-import { endIfSilent } from "./pings.ts";
+import { asksForPromises, endIfSilent } from "./pings.ts";
 import type { Greeting } from "./schema.ts";
 import type { Settings } from "./settings.ts";
 
@@ -176,8 +176,7 @@ export class Outbound {
     }
     // A proxy closes the connection if nobody listens behind it, but so does a single reset.
     const isRefused = message.includes("ECONNREFUSED") || earlierFailures > 0;
-    // A release without pongs may hold a lease for which it has asked no promise.
-    if (isRefused && this.welcome.pongs === true) this.events.refused();
+    if (isRefused && asksForPromises(this.welcome)) this.events.refused();
     return "failed";
   }
 

@@ -17,6 +17,17 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 const [PING, PONG] = [frame(FRAME.ping), frame(FRAME.pong)];
 
+/**
+ * Whether the sender of a hello or a welcome may be hinted as down. A release without pings may
+ * hold a lease for which it has asked no promise.
+ */
+export function asksForPromises(greeting: {
+  readonly pingMs?: number;
+  readonly pongs?: boolean;
+}): boolean {
+  return greeting.pingMs !== undefined || greeting.pongs === true;
+}
+
 export function pingIntervalMs(settings: Settings): number {
   return Math.min(Math.ceil(silenceMs(settings) / PINGS), LONGEST_TIMER_MS);
 }
