@@ -17,6 +17,23 @@ import { until } from "../../tools/until.ts";
 import { owned } from "../embed/servers.ts";
 
 /**
+ * A leader sends entries before it has stored them. If the only server that campaigns lost one in a
+ * crash, nobody would vote for it again.
+ */
+function keepingItsLog<S, R>(server: PromiseServer<S, R>, disk: ReturnType<typeof memoryStorage>) {
+  const hasUnstored = () => {
+    const { role, lastIndex } = server.status();
+    const { entries, snapshot } = Effect.runSync(disk.load);
+    return role === "leader" && lastIndex > snapshot.lastIndex + entries.length;
+  };
+  const crash = async () => {
+    while (hasUnstored()) await setImmediate();
+    await server.crash();
+  };
+  return { ...server, crash };
+}
+
+/**
  * n1 leads. The others campaign only if they are told to, however slow the machine is. So they
  * also rest long between digests, unless `timing` is given.
  */
@@ -39,7 +56,7 @@ export async function cluster<S, R>(
     await setImmediate();
     if (!disks.has(id))
       disks.set(id, memoryStorage({ voters: [], outgoingVoters: [], learners: [] }));
-    all[id] = owned(
+    const server = owned(
       await startServer({
         ...{ id, stateMachine, peers: new Map([...ids, "n9"].map((it) => [it, it])) },
         storage: disks.get(id)!,
@@ -51,6 +68,7 @@ export async function cluster<S, R>(
         ...own,
       }),
     );
+    all[id] = id === "n1" ? keepingItsLog(server, disks.get(id)!) : server;
     return all[id];
   };
   const servers = await Promise.all(ids.map((id, at) => start(id, machines[at]!)));
