@@ -66,6 +66,7 @@ export async function closeAll(): Promise<void> {
 export interface NodeOverrides {
   readonly room?: (arrival: Received) => boolean;
   readonly store?: (arrived: Arrived) => Effect.Effect<void, TransportError>;
+  readonly hint?: (peer: ServerId, isUp: boolean) => void;
   readonly timeouts?: ElectionTimeouts;
 }
 
@@ -92,6 +93,7 @@ export async function open(
     const requests = Context.get(context, PeerRequests);
     const receiver = {
       ...(behaviour.timeouts && { timeouts: behaviour.timeouts }),
+      hint: behaviour.hint ?? (() => {}),
       log: (_level: string, _event: string, text: string) => void told.push(text),
       receive: (arrival: Received) => {
         if (behaviour.room?.(arrival) === false) return false;

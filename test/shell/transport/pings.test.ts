@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
 import { until } from "../../tools/until.ts";
 import { closeAll, heartbeat, hello, open, plain, raw, termsOf } from "./network.ts";
@@ -70,6 +71,20 @@ it("a frame that trickles for longer than the limit keeps its connection", async
   link.far.write(bytes.subarray(20));
   await until(() => termsOf(b).includes(7));
   expect([links.length, a.counters()["silent"]]).toEqual([1, undefined]);
+});
+
+it.each([
+  { sender: "that pings", greeting: { pingMs: INTERVAL_MS }, down: ["n1"] },
+  { sender: "whose lease may lack a promise", greeting: {}, down: [] },
+])("the pre-vote of a release $sender hints $down as down", async ({ greeting, down }) => {
+  const hinted: string[] = [];
+  const node = await open(plain("n2"), { hint: (peer, isUp) => isUp || hinted.push(peer) });
+  const { socket } = await raw(node);
+  const candidate = { from: "n1", to: "n2", term: 7, lastLogIndex: 0, lastLogTerm: 0 };
+  socket.write(hello("n1", "n2", greeting));
+  socket.write(frame(FRAME.message, encode({ kind: "pre-vote-request", ...candidate })));
+  await until(() => termsOf(node).includes(7));
+  expect(hinted).toEqual(down);
 });
 
 it("a peer of an earlier release gets no ping, and keeps its connection", async () => {
