@@ -45,20 +45,35 @@ const ATTEMPTS = [
   { share: 0.1, round: 3 },
 ] as const;
 
-async function openPackage(seed: number): Promise<Solver> {
-  const { Z3, name, close } = await loadZ3(", or use --solver z3");
-  // Z3 has two solvers for this. Where one diverges, the other often answers at once.
-  const check: Solver["check"] = async (problem, steps, signal) => {
+type Attempt = (
+  problem: Problem,
+  steps: number,
+  seed: number,
+  signal?: AbortSignal,
+) => Promise<Answer>;
+
+/** Makes each attempt in each of the `ways`, until one decides. */
+function inAttempts(seed: number, ways: readonly Attempt[]): Solver["check"] {
+  return async (problem, steps, signal) => {
     for (const { share, round } of ATTEMPTS) {
-      for (const make of [Z3.mk_simple_solver, Z3.mk_solver]) {
-        const settings = { rlimit: Math.ceil(share * steps), random_seed: seed + round };
-        const answer = await askPackage(Z3, make, problem, settings, signal);
+      for (const attempt of ways) {
+        const answer = await attempt(problem, Math.ceil(share * steps), seed + round, signal);
         if (answer.verdict !== "unknown" || signal?.aborted === true) return answer;
       }
     }
     return GAVE_UP;
   };
-  return { name, check, close };
+}
+
+async function openPackage(firstSeed: number): Promise<Solver> {
+  const { Z3, name, close } = await loadZ3(", or use --solver z3");
+  // Z3 has two solvers for this. Where one diverges, the other often answers at once.
+  const ways = [Z3.mk_simple_solver, Z3.mk_solver].map(
+    (make): Attempt =>
+      (problem, steps, seed, signal) =>
+        askPackage(Z3, make, problem, { rlimit: steps, random_seed: seed }, signal),
+  );
+  return { name, check: inAttempts(firstSeed, ways), close };
 }
 
 const GAVE_UP: Answer = { verdict: "unknown", unsatCore: [], values: new Map() };
@@ -124,12 +139,12 @@ const PROGRAMS = {
   },
 } as const;
 
-async function openProgram(name: "z3" | "cvc5", seed: number): Promise<Solver> {
+async function openProgram(name: "z3" | "cvc5", firstSeed: number): Promise<Solver> {
   const { flags, version } = PROGRAMS[name];
   const about = await run(name, ["--version"], "").catch(() => {
     throw new SolverMissing(`there is no program ${name}: install it, or leave out --solver`);
   });
-  const check: Solver["check"] = async ({ text, hypotheses, asked }, steps, signal) => {
+  const attempt: Attempt = async ({ text, hypotheses, asked }, steps, seed, signal) => {
     const option = asked.length > 0 ? ":produce-models" : ":produce-unsat-cores";
     const question = asked.length > 0 ? `(get-value (${asked.join(" ")}))` : "(get-unsat-core)";
     const lines = [`(set-option ${option} true)`, "(set-logic ALL)", text, "(check-sat)", question];
@@ -144,6 +159,7 @@ async function openProgram(name: "z3" | "cvc5", seed: number): Promise<Solver> {
       values: valuesIn(output),
     };
   };
+  const check = inAttempts(firstSeed, [attempt]);
   return { name: version.exec(about)?.[0] ?? name, check, close: async () => {} };
 }
 
