@@ -86,6 +86,26 @@ it("ENABLED in an initial predicate gives no value to a variable", async () => {
   expect((await check([init, "Next == UNCHANGED <<x, y>>"])).verdict).toBe("error");
 });
 
+it.each(["", ", y <- y"])(
+  "ENABLED binds a variable that keeps its name: WITH a <- 0%s",
+  async (rest) => {
+    const lines = [
+      "---- MODULE Namesake ----",
+      "VARIABLES a, y",
+      "CanDiffer(v) == ENABLED (y' = 0 /\\ v' = 1)",
+      "Own == CanDiffer(y)",
+      "====",
+      "VARIABLES x, y",
+      `I == INSTANCE Namesake WITH a <- 0${rest}`,
+      START,
+      "Next == UNCHANGED <<x, y>>",
+      "Inv == I!CanDiffer(y) /\\ ~I!Own",
+    ];
+    const model = await inlineModel(lines, "INIT Init NEXT Next INVARIANT Inv");
+    expect((await explore(model)).verdict).toBe("exhausted");
+  },
+);
+
 describe("ENABLED in an instance whose two variables are both x", () => {
   const instance = "INSTANCE Inner WITH a <- x, b <- x";
   const named = [`I == ${instance}`, "K == INSTANCE Middle WITH a <- x, b <- x"];

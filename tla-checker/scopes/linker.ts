@@ -247,12 +247,19 @@ class Given {
   variable(name: string, at: Span): Meaning {
     const known = this.variables.get(name);
     if (known !== undefined) return known;
-    const given = this.meaningOf(name, 0, at);
+    // Throws if nothing stands for it.
+    this.meaningOf(name, 0, at);
     const same: Expression = { kind: "apply", instance: [], name, arguments: [], at };
     const expression = this.substitutions.get(name)?.value ?? same;
     const variable = { owner: this, index: this.variables.size };
-    const lazy = { expression, scope: this.outer, primed: false, memo: null, variable };
-    const meaning: Meaning = given.kind === "variable" ? given : { kind: "lazy", ...lazy };
+    const meaning: Meaning = {
+      kind: "lazy",
+      expression,
+      scope: this.outer,
+      primed: false,
+      memo: null,
+      variable,
+    };
     this.variables.set(name, meaning);
     return meaning;
   }

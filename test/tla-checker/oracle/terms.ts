@@ -181,13 +181,19 @@ export function binder(
   };
 }
 
-/** The environment of a module in one use of an instance. A number names a variable outside. */
+/**
+ * The environment of a module in one use of an instance. A number names a variable outside. A mere
+ * renaming has those variables, as in TLC. Any other instance has its own, also for `s <- s`.
+ */
 export function instantiated(env: Environment, mappings: readonly (Term | number)[]): Environment {
+  if (mappings.every((it) => typeof it === "number")) {
+    const variables = mappings.map((it) => env.variables[it] as Variable);
+    return { lookup: fail, variables, bound: env.bound };
+  }
   const variables = mappings.map((mapping, i): Variable => {
-    if (typeof mapping === "number") return env.variables[mapping] as Variable;
+    const image = typeof mapping === "number" ? variable(mapping) : mapping;
     const { size } = MODEL[i] as Variable;
-    return { size, mapping: (state) => mapping.value(env, state, NO_STATE) };
+    return { size, mapping: (state) => image.value(env, state, NO_STATE) };
   });
-  const own = variables.filter((_, i) => typeof mappings[i] !== "number");
-  return { lookup: fail, variables, bound: [...env.bound, ...own] };
+  return { lookup: fail, variables, bound: [...env.bound, ...variables] };
 }
