@@ -1,6 +1,5 @@
 /** Reads the body of a request, which must be JSON of limited length. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Turn } from "./connections.ts";
 import { Problem } from "./problem.ts";
 
 const JSON_TYPE = "application/json";
@@ -29,7 +28,7 @@ export function readBody(
   request: IncomingMessage,
   response: ServerResponse,
   maxBytes: number,
-  schedule: Turn["schedule"],
+  schedule: (task: () => void) => void,
   use: (body: unknown) => void,
 ): void {
   if (!hasBody(request)) return use(undefined);

@@ -5,6 +5,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { ConnectionSlots, clientKeyOf } from "../../shell/transport/connection-slots.ts";
+import { hasBody } from "./body.ts";
 import { FairQueue } from "./fair-queue.ts";
 import { LoadShedder } from "./load-shedder.ts";
 
@@ -13,6 +14,13 @@ import { LoadShedder } from "./load-shedder.ts";
  * count that arrive together.
  */
 const MAX_PIPELINED = 32;
+
+/** Node's own answers to what it cannot read, by the code of its error. All others get 400. */
+const UNREADABLE = new Map<string | undefined, string>([
+  ["ERR_HTTP_REQUEST_TIMEOUT", "408 Request Timeout"],
+  ["HPE_CHUNK_EXTENSIONS_OVERFLOW", "413 Payload Too Large"],
+  ["HPE_HEADER_OVERFLOW", "431 Request Header Fields Too Large"],
+]);
 
 export interface Turn {
   readonly client: string;
@@ -67,6 +75,7 @@ class Connection {
     if (waiting === 0) return this.#enqueue();
     if (waiting > MAX_PIPELINED) return abort(this.#socket);
     this.#hasBacklog = true;
+    keepParsing(this.#socket);
     this.#regulate();
   }
 
@@ -82,6 +91,13 @@ class Connection {
   drain(): void {
     const response = this.#open.at(-1)?.response;
     if (response?.headersSent === false) response.shouldKeepAlive = false;
+  }
+
+  /** The client takes a refusal for the answer to its oldest request, which must have no effect. */
+  get mayRefuse(): boolean {
+    const response = this.#open[0]?.response;
+    if (response === undefined) return true;
+    return !response.headersSent && hasBody(response.req) && !response.req.readableEnded;
   }
 
   readonly #schedule = (task: () => void): void => {
@@ -135,6 +151,14 @@ function abort(socket: Socket & { parser?: { onIncoming: () => number } | null }
   socket.destroy();
 }
 
+/**
+ * Behind a long answer Node pauses its parser, which then fails at the records that TLS has read
+ * already. The backlog stops the reading anyway.
+ */
+function keepParsing(socket: Socket & { _paused?: boolean }): void {
+  socket._paused = false;
+}
+
 export class Connections {
   readonly #slots: ConnectionSlots;
   readonly #queue = new FairQueue();
@@ -159,6 +183,15 @@ export class Connections {
     this.#known.set(socket, connection);
     socket.once("close", () => this.#known.delete(socket));
     return connection;
+  };
+
+  /** Closes a connection that Node cannot read. Node's own answer could deny an earlier write. */
+  readonly fail = ({ code }: NodeJS.ErrnoException, socket: Socket): void => {
+    if (socket.writable && this.#known.get(socket)?.mayRefuse) {
+      const status = UNREADABLE.get(code) ?? "400 Bad Request";
+      socket.write(`HTTP/1.1 ${status}\r\nConnection: close\r\n\r\n`);
+    }
+    socket.destroy();
   };
 
   /** Calls `begin` when all earlier requests of this connection are answered, and there is time. */

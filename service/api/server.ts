@@ -150,6 +150,7 @@ export function serveApi(options: ApiOptions): Effect.Effect<ServedApi, ApiError
           httpServer(options)
             .on("connection", connections.accept)
             .on(options.tls === undefined ? "connection" : "secureConnection", connections.open)
+            .on("clientError", connections.fail)
             .on("request", dispatch)
             .on("checkContinue", dispatch)
             .on("checkExpectation", dispatch),

@@ -103,6 +103,29 @@ describe("pipelined requests", () => {
   });
 });
 
+describe.each([
+  ["a space in its path", get("/v1/kv/a b"), "400"],
+  ["too long a header", get("/version", COOKIE.repeat(4)), "431"],
+  ["a bad chunk", put("x").replace(/content-length: \d+/, "transfer-encoding: chunked"), "400"],
+])("a request with %s", (_, request, status) => {
+  it("is refused", async () => {
+    const { socket, heard } = await dial(await serve());
+    socket.write(request);
+    expect((await heard()).map((it) => it.slice(0, 3))).toEqual([status]);
+  });
+
+  it("does not deny the write before it", async () => {
+    for (const write of [put("x"), get("/v1/kv/a").replace("GET", "DELETE")]) {
+      const propose = vi.fn(() => Effect.never);
+      const { socket, heard } = await dial(await serve(stub({ propose })));
+      socket.write(write);
+      await until(() => propose.mock.calls.length === 1);
+      socket.write(request);
+      expect(await heard()).toEqual([]);
+    }
+  });
+});
+
 describe("many connections", () => {
   const crowd = (hosted: Hosted) => Promise.all(Array.from({ length: 50 }, () => dial(hosted)));
 

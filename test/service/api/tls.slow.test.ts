@@ -1,6 +1,8 @@
 /** The API over TLS, and the client that trusts its authority only. */
+import { text } from "node:stream/consumers";
+import { connect } from "node:tls";
 import * as Effect from "effect/Effect";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { makePromiseClient } from "../../../service/client/index.ts";
 import { makeAuthority } from "../../shell/transport/certificates.ts";
 import { hostOwn } from "./host.ts";
@@ -70,4 +72,22 @@ it("shows another certificate once it was found good, and keeps its connections"
   const refused = plain.api.readyCertificate(second);
   expect(() => Effect.runSync(refused)).toThrow("tls: this API uses plain HTTP");
   await plain.close();
+});
+
+it("reads a write of several records that is pipelined behind a long answer", async () => {
+  const tls = await certificate();
+  const { api, close } = await hostOwn({ tls });
+  onTestFinished(close);
+  const value = "x".repeat(40_000);
+  const client = makePromiseClient({ endpoints: [api.url], ca: tls.ca });
+  onTestFinished(client.close);
+  for (const key of ["a", "b"]) await client.put(key, value);
+  const body = JSON.stringify({ value });
+  const socket = connect({ host: api.host, port: api.port, ca: tls.ca });
+  socket.write(
+    "GET /v1/kv?consistency=stale HTTP/1.1\r\nhost: localhost\r\n\r\n" +
+      "PUT /v1/kv/c HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n" +
+      `content-type: application/json\r\ncontent-length: ${body.length}\r\n\r\n${body}`,
+  );
+  expect((await text(socket)).match(/HTTP\/1.1 200/g)).toHaveLength(2);
 });
