@@ -35,7 +35,7 @@ function turnMs({ electionTimeout }: Timing): number {
   return Math.floor(electionTimeout / TURNS) + 1;
 }
 
-/** How long a silent leader is awaited beyond the minimum timeout. Others may have heard it later. */
+/** How long turns wait beyond the minimum timeout. Others may have heard the leader later. */
 function patienceMs({ electionTimeout }: Timing): number {
   return Math.floor(electionTimeout / 5);
 }

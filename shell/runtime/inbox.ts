@@ -2,6 +2,8 @@
  * The inputs of a driver. All that arrive in one turn of the event loop are one batch. Each write
  * passes here four times or more, which is too often to wake a fiber.
  */
+import { AsyncResource } from "node:async_hooks";
+
 export class Inbox<A> {
   #inputs: A[] = [];
   #handle: ((batch: readonly A[]) => void) | null = null;
@@ -17,7 +19,8 @@ export class Inbox<A> {
 
   /** Gives the waiting inputs to `handle` now, and each later batch. */
   deliverTo(handle: (batch: readonly A[]) => void): void {
-    this.#handle = handle;
+    // Or a batch would see the `AsyncLocalStorage` of whichever caller came first.
+    this.#handle = AsyncResource.bind(handle);
     this.#deliver();
   }
 
