@@ -131,7 +131,7 @@ function attemptOnce(
     if (attempt.kind === "answer") {
       progress.isAnswered = true;
       endpoints.answered(url);
-      if (url === picked) options.failover?.answeredAfter(endedAt - now);
+      if (url === picked) options.failover?.answeredAfter(url, endedAt - now);
     } else endpoints.failed(url, endedAt);
     const verdict = verdictOf(attempt);
     if (verdict.kind === "success") {
@@ -182,7 +182,8 @@ function whenLate(
   const timeout = repeat === "harmful" ? options.deadline : options.attemptTimeout;
   const timedOut: Reply = { url, attempt: { kind: "broken", detail: "no answer in time" } };
   const timeOutIn = (ms: number): Effect.Effect<Reply> => Effect.as(Effect.sleep(ms), timedOut);
-  if (failover === null || failover.patience >= timeout) return timeOutIn(timeout);
+  const patience = failover?.patienceWith(url) ?? timeout;
+  if (failover === null || patience >= timeout) return timeOutIn(timeout);
   const hedge = function* (): Effect.fn.Return<Reply> {
     for (;;) {
       const substitute = yield* failover.substituteFor(url);
@@ -194,10 +195,9 @@ function whenLate(
       if (verdict.kind === "refused" && ANSWERS.has(verdict.code)) return reply;
       if (verdict.kind !== "unknown") progress.isHedged = wasHedged;
       if (verdict.kind !== "again") return yield* Effect.never;
-      yield* Effect.sleep(failover.patience);
+      yield* Effect.sleep(patience);
     }
   };
-  const { patience } = failover;
   return Effect.flatMap(Effect.sleep(patience), () =>
     Effect.raceFirst(Effect.gen(hedge), timeOutIn(timeout - patience)),
   );

@@ -26,7 +26,8 @@ export class Failover {
   readonly #endpoints: Endpoints;
   /** By the server that is late. All calls that wait for it share one. */
   readonly #searches = new Map<string, Search>();
-  #patience = MIN_PATIENCE_MS;
+  /** By server: a follower's answer that has awaited an election earns a frozen leader nothing. */
+  readonly #patience = new Map<string, number>();
 
   constructor(send: Send, endpoints: Endpoints) {
     this.#send = send;
@@ -34,12 +35,12 @@ export class Failover {
   }
 
   /** Milliseconds after which an answer is late: twice the time of the slowest recent ones. */
-  get patience(): number {
-    return this.#patience;
+  patienceWith(url: string): number {
+    return this.#patience.get(url) ?? MIN_PATIENCE_MS;
   }
 
-  answeredAfter(ms: number): void {
-    this.#patience = Math.max(MIN_PATIENCE_MS, 2 * ms, DECAY * this.#patience);
+  answeredAfter(url: string, ms: number): void {
+    this.#patience.set(url, Math.max(MIN_PATIENCE_MS, 2 * ms, DECAY * this.patienceWith(url)));
   }
 
   /** Waits until another server is ready while `late` is not, and returns its URL. */
@@ -67,11 +68,12 @@ export class Failover {
   #search(late: string): Effect.Effect<string> {
     const others = this.#endpoints.urls.filter((url) => url !== late);
     if (others.length === 0) return Effect.never;
+    const patience = this.patienceWith(late);
     const anyOther = Effect.raceAll(others.map((url) => this.#whenReady(url)));
-    const first = Effect.raceFirst(this.#whenReady(late), Effect.delay(anyOther, this.#patience));
+    const first = Effect.raceFirst(this.#whenReady(late), Effect.delay(anyOther, patience));
     return Effect.flatMap(first, (ready) => {
       if (ready === late) {
-        return Effect.flatMap(Effect.sleep(this.#patience), () => this.#search(late));
+        return Effect.flatMap(Effect.sleep(patience), () => this.#search(late));
       }
       return Effect.map(Clock.currentTimeMillis, (now) => {
         this.#endpoints.avoid(late, now);

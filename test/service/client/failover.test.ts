@@ -80,6 +80,18 @@ describe.each([3, 5])("a frozen leader of %i", (voters) => {
   });
 });
 
+it("is no more patient with a frozen leader after a follower has held a read", async () => {
+  const holding: Script = ({ isLeader, isProbe, now }) => {
+    if (now === 0 && isLeader) return refuse("not-leader");
+    if (isLeader) return Effect.never;
+    if (now >= ELECTED_AT) return ok;
+    return isProbe ? refuse("not-ready") : Effect.delay(ok, ELECTED_AT - now);
+  };
+  const { calls, endedAt } = await play(holding, (it) => Effect.replicateEffect(get(it), 3));
+  expect(calls.some(({ url, now }) => url === LEADER && now >= ELECTED_AT)).toBe(true);
+  expect(endedAt).toBe(ELECTED_AT + 200);
+});
+
 it("leaves a leader that answers, but has lost its quorum", async () => {
   const cutOff: Script = (it) => (it.isLeader && it.isProbe ? refuse("not-ready") : frozen(it));
   expect(await play(cutOff, put)).toMatchObject({ end: { revision: 1 }, endedAt: 1250 });
