@@ -2,18 +2,16 @@
 import * as Effect from "effect/Effect";
 import type { Route } from "../../shell/interfaces/internals.ts";
 import { NotLeader, Refused, type RequestError } from "../../shell/interfaces/server.ts";
-import { outlastingHandover } from "../../shell/transport/handover.ts";
+import { outlastingHandover, readOutlastingHandover } from "../../shell/transport/handover.ts";
 import { type Result, type Results, resultOf } from "./batch.ts";
 import type { Answer, ApiContext, ApiRequest } from "./handler.ts";
 import { operations } from "./operations.ts";
 import { Problem, type ProblemCode, problemOf } from "./problem.ts";
 
-const NO_LEADER = new NotLeader({ leaderId: null });
-
 /** The codes that a handover causes, in the shell's terms. Each means that nothing has happened. */
 const CAUSES = new Map<string, RequestError>([
   ["transferring", new Refused({ reason: "transferring", leaderId: null, detail: "" })],
-  ["not-leader", NO_LEADER],
+  ["not-leader", new NotLeader({ leaderId: null })],
 ]);
 
 /** The leader did not get the request. If it still leads, the client should soon hear where. */
@@ -38,18 +36,11 @@ export function patientWrite<A>(
   return outlastingHandover(context.server, attempt, patienceOf(context, request), causeOf);
 }
 
-/** A linearizable read. Unlike a write, it may also be repeated if its leader was lost. */
 export function patientRead(
   context: ApiContext,
   request: ApiRequest,
 ): ApiContext["server"]["read"] {
-  const { server } = context;
-  return outlastingHandover(
-    server,
-    () => server.read,
-    patienceOf(context, request),
-    (error) => (error._tag === "Refused" && error.reason === "leader-lost" ? NO_LEADER : error),
-  );
+  return readOutlastingHandover(context.server, patienceOf(context, request));
 }
 
 /** Repeats only the commands of a batch that were refused: the others may have taken effect. */

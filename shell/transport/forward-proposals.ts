@@ -6,7 +6,7 @@ import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { type Route, routeOf } from "../interfaces/internals.ts";
+import { internals, type Route, routeOf } from "../interfaces/internals.ts";
 import {
   MachineFailed,
   NotLeader,
@@ -16,7 +16,7 @@ import {
   type Server,
 } from "../interfaces/server.ts";
 import { askLeader, leaderToAsk } from "./forwarder.ts";
-import { outlastingHandover } from "./handover.ts";
+import { outlastingHandover, readOutlastingHandover } from "./handover.ts";
 import { PeerRequests } from "./requests.ts";
 
 const Proposal = Schema.Struct({ propose: Schema.String });
@@ -36,7 +36,7 @@ const decodeAnswer = Schema.decodeUnknownSync(codec);
 /**
  * The same server, which forwards proposals and answers those of other members. Throws RangeError
  * if the transport does not provide `PeerRequests`. `fits` says whether it can carry a command.
- * A proposal waits up to `handoverMs` for the next leader.
+ * A proposal or a read waits up to `handoverMs` for the next leader.
  */
 export function forwardingProposals<S, R>(
   server: Server<S, R>,
@@ -62,7 +62,10 @@ export function forwardingProposals<S, R>(
     };
     const propose: Server<S, R>["propose"] = (command) =>
       outlastingHandover(server, (route) => attempt(command, route), handoverMs, identity);
-    return { ...server, propose };
+    const read = readOutlastingHandover(server, handoverMs);
+    const own = internals.get(server.read);
+    if (own !== undefined) internals.set(read, own);
+    return { ...server, propose, read };
   });
 }
 

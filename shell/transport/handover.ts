@@ -1,7 +1,7 @@
-/** How forwarded proposals outlast a transfer of leadership (thesis §3.10). */
+/** How reads and forwarded proposals outlast a transfer of leadership (thesis §3.10). */
 import * as Effect from "effect/Effect";
 import { type Route, routeOf } from "../interfaces/internals.ts";
-import type { RequestError, Server, Status } from "../interfaces/server.ts";
+import { NotLeader, type RequestError, type Server, type Status } from "../interfaces/server.ts";
 
 const POLL_MS = 10;
 /** An attempt costs far more than a poll, and thousands may wait during an election. */
@@ -39,6 +39,21 @@ export function outlastingHandover<S, R, A, E>(
         );
       });
     }),
+  );
+}
+
+const NO_LEADER = new NotLeader({ leaderId: null });
+
+/** A linearizable read. Unlike a write, it may also be repeated if its leader was lost. */
+export function readOutlastingHandover<S, R>(
+  server: Server<S, R>,
+  ms: number,
+): Server<S, R>["read"] {
+  return outlastingHandover(
+    server,
+    () => server.read,
+    ms,
+    (error) => (error._tag === "Refused" && error.reason === "leader-lost" ? NO_LEADER : error),
   );
 }
 

@@ -44,6 +44,26 @@ describe.each([
       }
     }));
 
+  it("fail no read at a follower while their leader stops", () =>
+    play(scenario, function* (site) {
+      const outcomes: object[] = [];
+      let isOver = false;
+      for (const { run } of followersOf(site)) {
+        const again = () =>
+          read(run!, (outcome) => {
+            outcomes.push(outcome);
+            if (!isOver && "value" in outcome) again();
+          });
+        again();
+      }
+      yield* site.leader!.downFor("stop", function* () {
+        isOver = true;
+        yield T;
+      });
+      expect(outcomes.length).toBeGreaterThan(10);
+      expect(outcomes.filter((it) => !("value" in it))).toEqual([]);
+    }));
+
   it("serve soon after all have restarted, however far apart", () =>
     play(scenario, function* (site) {
       for (const computer of site.computers) computer.end("lost");
