@@ -279,9 +279,9 @@ export class Cluster {
   }
 
   /** The server that leads and says so. */
-  async leader(not?: Server): Promise<Server> {
+  async leader(): Promise<Server> {
     return await this.until("a server leads", async () => {
-      const asked = this.servers.filter((server) => !server.isUnresponsive && server !== not);
+      const asked = this.servers.filter((server) => !server.isUnresponsive);
       const all = await Promise.all(asked.map((server) => this.status(server)));
       const leaders = all.filter((status) => status?.role === "leader");
       const latest = leaders.toSorted((a, b) => (b?.term ?? 0) - (a?.term ?? 0))[0];
@@ -339,7 +339,7 @@ export class Cluster {
   ): Promise<StartOutcome> {
     const begun = await this.begin(server, isJournaled, mistake);
     if (begun !== "serves") return refused(server, begun);
-    const { commitIndex = 0 } = (await this.status(await this.leader(server))) ?? {};
+    const { commitIndex = 0 } = (await this.status(await this.leader())) ?? {};
     const { process: own } = server;
     return await this.until(`${server.id} is well, or says why not`, async () => {
       if (own?.isRunning !== true) return refused(server, (await own?.ended) as ExitStatus);
