@@ -53,6 +53,8 @@ export class Model {
   #hasNews = false;
   #mayBeatEarly = false;
   #hintedAt = -Infinity;
+  /** When the leader had been silent for the minimum timeout, unless it was heard since. */
+  #silentAt = -Infinity;
   #begun = 0;
   #durable = 0;
   #round: string | null = null;
@@ -145,6 +147,7 @@ export class Model {
       "minimum-election": timing.electionTimeout,
       election: timing.electionTimeout + jitterMs,
     };
+    if (timer === "minimum-election") this.#silentAt = -Infinity;
     this.#deadlines.set(`${timer}-timeout`, now + durations[timer]);
   }
 
@@ -176,7 +179,8 @@ export class Model {
     const isAcknowledgement =
       event.kind === "message" && event.message.kind === "append-entries-accepted";
     if (isAcknowledgement || event.kind === "persisted") this.#mayBeatEarly = true;
-    if (event.kind === "campaign") ok(now < this.#hintedAt + 3 * timing.electionTimeout, "no hint");
+    if (event.kind === "campaign") ok(this.#mayCampaign(now), "neither a hint nor silence");
+    if (event.kind === "minimum-election-timeout" && state.leaderId !== null) this.#silentAt = now;
     if (event.kind.endsWith("-timeout")) {
       let mayBeEarly = input.kind === "hint" && !input.isUp && input.peer === state.leaderId;
       if (event.kind === "heartbeat-timeout") {
@@ -196,6 +200,11 @@ export class Model {
       this.#round = event.read;
       for (const read of this.#all("read")) read.round ??= event.read;
     }
+  }
+
+  #mayCampaign(now: number): boolean {
+    const starts = [this.#hintedAt, this.#silentAt + timing.electionTimeout / 5];
+    return starts.some((start) => start <= now && now < start + 3 * timing.electionTimeout);
   }
 
   #accepted({ event, state, effects }: KernelStep, input: Input): void {

@@ -33,6 +33,8 @@ export function randomRun(core: typeof Core, seed: number, moves = 1500): readon
   /** The kind of each request, by ticket. */
   const kinds: string[] = [];
   const ticketFor = (kind: string): number => kinds.push(kind) - 1;
+  // Otherwise a deposed leader mostly gets a snapshot, and never applies its rival's entries.
+  const keepsLog = seed % 3 === 0;
   let now = 0;
   let cutOff: string | undefined;
   const clockNow = (): Core.Clock => ({ now, wall: now, jitterMs: below(400) });
@@ -106,7 +108,7 @@ export function randomRun(core: typeof Core, seed: number, moves = 1500): readon
     if (draw < 86)
       return { kind: "transfer-leadership", ticket: ticketFor("transfer"), to: IDS[below(3)]! };
     if (draw < 87) return { kind: "abandon" };
-    if (draw < 90) return { kind: "abandon-reads", count: below(5) };
+    if (draw < 90 || keepsLog) return { kind: "abandon-reads", count: below(5) };
     return { kind: "event", event: { kind: "snapshot-taken", lastIndex: server.appliedIndex } };
   }
 
