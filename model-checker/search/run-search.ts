@@ -1,6 +1,7 @@
 /**
  * Runs a search in slices until it ends or reaches a limit, and yields to the event loop between.
  */
+import { isHeapNearlyFull } from "../../tables/heap.ts";
 import type { CheckStatus, StopReason } from "./verdict.ts";
 
 /** States expanded between two looks at the clock. */
@@ -99,6 +100,7 @@ function reasonToStop(
   if (signal?.aborted) return "interrupted";
   if (seconds >= (maxSeconds ?? Number.POSITIVE_INFINITY)) return "seconds";
   if (memoryBytes + moreBytes >= (maxMemoryBytes ?? Number.POSITIVE_INFINITY)) return "memory";
+  if (isHeapNearlyFull()) return "memory";
   return moreBytes + SPARE_BYTES > memoryLeft() ? "memory" : null;
 }
 

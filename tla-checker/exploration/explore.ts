@@ -3,13 +3,13 @@
  * states and depth are TLC's. Specifying Systems §14.3.
  */
 
+import { isHeapNearlyFull } from "../../tables/heap.ts";
 import { VisitedSet } from "../../tables/visited.ts";
 import type { TlaState } from "../evaluator/machine.ts";
 import { Preempted, preemptible } from "../preemption.ts";
 import { FailedAssertion, run } from "../standard/index.ts";
 import { TlaError } from "../syntax/tree.ts";
 import { EvaluationError } from "../values/index.ts";
-import { isHeapNearlyFull } from "./heap.ts";
 import type { TlaAction, TlaModel } from "./model.ts";
 import { type LivenessResult, TemporalCheck, type TlaLoop } from "./temporal-check.ts";
 import { allInitial, type TraceStep, Trail } from "./trail.ts";

@@ -131,10 +131,13 @@ export function raftPartitioning(bounds: Bounds): Partitioning<Process, Message>
       message.kind === "request-vote-response" &&
       message.voteGranted &&
       message.term >= durable.currentTerm + (knowsLeader(durable) ? 1 : 0),
-    rankOf({ durable }) {
+    rankOf(process) {
+      const { durable } = process;
       const { currentTerm, votedFor, snapshot, entries } = durable;
       const hasVoted = votedFor !== null || knowsLeader(durable);
-      return 8 * currentTerm + (hasVoted ? 1 : 0) + snapshot.lastIndex + entries.length;
+      // Under leases, writes can queue without end. Within one rank they would starve all others.
+      const queued = process.kind === "up" ? process.stream.length : 0;
+      return 8 * currentTerm + (hasVoted ? 1 : 0) + snapshot.lastIndex + entries.length + queued;
     },
   };
 }

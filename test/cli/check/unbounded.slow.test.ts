@@ -53,6 +53,20 @@ describe("check --unbounded", () => {
     expect(await quorateJson(verify)).toMatchObject({ code: 1, verdict: "rejected" });
   });
 
+  describe("where writes queue without end", () => {
+    const search = ["check", "features-faults", "--unbounded", "--properties", "end-to-end"];
+
+    it("still comes to a bug", async () => {
+      const bug = ["--bug", "restart-loads-no-snapshot", "--max-states", "100000"];
+      expect(await quorateJson([...search, ...bug])).toMatchObject({ verdict: "violated" });
+    });
+
+    it("stops before the heap is full", async () => {
+      const env = { NODE_OPTIONS: "--max-old-space-size=128" };
+      expect(await quorateJson(search, { env })).toMatchObject({ code: 3, stoppedBy: "memory" });
+    });
+  });
+
   it("refuses a file that is no certificate", async () => {
     const { code, stderr } = await quorate(["check", "--verify-certificate", import.meta.filename]);
     expect([code, stderr]).toEqual([2, expect.stringContaining("is no certificate")]);

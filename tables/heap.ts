@@ -1,0 +1,33 @@
+/** A full heap ends the process without a report, so a search that keeps states stops before. */
+const v8 = globalThis.process?.getBuiltinModule?.("node:v8");
+
+/** V8 gives up when a few collections in a row leave 0.8 of the old generation in use. */
+const MAX_USED = 0.79;
+/** Somewhat less, so that a search gets on between two collections. */
+const MAX_ALIVE = 0.77;
+
+/** False outside Node. Garbage does not count. */
+export function isHeapNearlyFull(): boolean {
+  if (v8 === undefined || "bun" in process.versions || "deno" in process.versions) return false;
+  if (usedShare() < MAX_USED) return false;
+  collectGarbage();
+  return usedShare() > MAX_ALIVE;
+}
+
+function collectGarbage(): void {
+  v8.setFlagsFromString("--expose-gc");
+  process.getBuiltinModule("node:vm").runInNewContext("gc()");
+}
+
+function usedShare(): number {
+  const old = v8.getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
+  const used = old.reduce((sum, space) => sum + space.space_used_size, 0);
+  return used / oldSpaceLimit();
+}
+
+/** V8's own limit includes the young generation, which is most of a small heap. */
+function oldSpaceLimit(): number {
+  const flags = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ");
+  const megabytes = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
+  return Number(megabytes) * 2 ** 20 || v8.getHeapStatistics().heap_size_limit;
+}
