@@ -61,10 +61,10 @@ export function edited(path: string, find: string, replace: string): Sources {
 }
 
 /** The contract in which `clause` is always true. */
-export function withoutClause(clause: string): Sources {
-  const sources = new Map(real);
+export function withoutClause(clause: string, from: Sources = real): Sources {
+  const sources = new Map(from);
   for (const path of CONTRACT) {
-    let text = real.get(path) as string;
+    let text = from.get(path) as string;
     const values = nodesOf(parseModule(path, text)).flatMap((it) =>
       it.type === "Property" && "name" in it.key && it.key.name === clause ? it.value : [],
     );
