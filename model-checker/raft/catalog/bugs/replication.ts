@@ -20,9 +20,6 @@ export const replication: readonly Bug[] = [
     find: `  commitUpTo(t, Math.min(leaderCommit, matchIndex));`,
     replace: `  commitUpTo(t, Math.min(leaderCommit, lastIndex(t.state.log)));`,
     harms: "safety",
-    outOfReach:
-      "The leader's conflict hints are exact, so the first entries that a follower accepts " +
-      "already truncate its stale suffix. Harm needs a leader that backtracks further.",
     within: "a duplicate in a window",
     breaks: "A Follower Commits What Its Leader Vouched For",
     source: "WRaft#118; openraft 9540c904",

@@ -241,6 +241,14 @@ export const snapshots: readonly Bug[] = [
     if (lastIndex(log) === baseIndex(log)) return;
     return sendSnapshot(t, peer);
   }`,
+    // Else `replicateTo` would never return, and neither would a search.
+    also: [
+      {
+        find: `if (peer.isUnreachable && peer.nextIndex`,
+        replace: `const isEmptyLog = lastIndex(t.state.log) === baseIndex(t.state.log);
+    if ((isEmptyLog || peer.isUnreachable) && peer.nextIndex`,
+      },
+    ],
     harms: "liveness",
     within: "snapshots",
     breaks: "A Peer That Lags Is Served",

@@ -78,7 +78,7 @@ export const replicationScopes: readonly Scope[] = [
       "command overwritten",
       "inherited command committed",
     ],
-    canaries: ["assume-peers-up-to-date", "acknowledge-whole-log"],
+    canaries: ["assume-peers-up-to-date", "acknowledge-whole-log", "commit-to-end-of-log"],
   },
   {
     name: "stale-acknowledgement",

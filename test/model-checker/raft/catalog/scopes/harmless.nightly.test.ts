@@ -17,6 +17,8 @@ const SUBJECTS: Record<string, readonly string[]> = {
 };
 /** Some bugs make the state space infinite. The real kernel exhausts these scopes below this. */
 const MAX_STATES = 4_000_000;
+/** With these bugs the scope's prefix cannot run, so the scope has no state to search. */
+const STOPPED_IN_PREFIX = ["previous-entry-is-compacted in snapshot-late"];
 
 const cases = bugGroups.flatMap(({ title, bugs }) =>
   bugs
@@ -26,5 +28,10 @@ const cases = bugGroups.flatMap(({ title, bugs }) =>
 
 test.each(cases)("%s shows no harm to clients in %s", async (bug, name) => {
   const options = { ...scopeOptions(scopeNamed(name) as Scope), threads: 1, maxStates: MAX_STATES };
-  expect((await checkCanary(options, bug)).trace).toBeNull();
+  const result = checkCanary(options, bug);
+  if (STOPPED_IN_PREFIX.includes(`${bug} in ${name}`)) {
+    await expect(result).rejects.toThrow("the prefix fails");
+    return;
+  }
+  expect((await result).trace).toBeNull();
 });
