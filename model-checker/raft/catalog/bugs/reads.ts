@@ -148,8 +148,9 @@ export const reads: readonly Bug[] = [
   {
     name: "deposed-leader-drops-reads",
     about: "a leader that steps down drops its reads without an answer",
-    find: `      if (origin === t.config.id) reject(`,
-    replace: `      if (origin !== t.config.id) reject(`,
+    find: `      if (origin === t.config.id) reject(t, "read", "leader-lost", { read });
+`,
+    replace: "",
     harms: "liveness",
     within: "reads of a learner",
     breaks: "Every Read Is Answered Or Rejected",
