@@ -9,7 +9,7 @@ export const STOPPED = {
   recovery:
     "Stopped at the limit of states of recovery (--max-states: 40 million, with --fair 5 million)",
   seconds: "Stopped at the limit of time (--max-seconds)",
-  memory: "Stopped at the limit of memory (--max-memory)",
+  memory: "Stopped at the limit of memory (--max-memory, or Node's heap)",
   /** Of a command without `--max-memory`. */
   heap: "Stopped at the limit of memory",
   interrupted: "Interrupted",

@@ -73,7 +73,11 @@ describe("the verdict", () => {
     [violated, 1, "Violated: Log Matching, by 1 action"],
     [stopped("states"), 3, `Stopped at the limit of states (--max-states): ${some}`],
     [stopped("seconds"), 3, `Stopped at the limit of time (--max-seconds): ${some}`],
-    [stopped("memory"), 3, `Stopped at the limit of memory (--max-memory): ${some}`],
+    [
+      stopped("memory"),
+      3,
+      `Stopped at the limit of memory (--max-memory, or Node's heap): ${some}`,
+    ],
     [stopped("interrupted"), 3, `Interrupted: ${some}`],
   ])("of a result is a sentence and an exit code (%#)", (result, code, sentence) => {
     expect(judgeCheck(result)).toMatchObject({ verdict: sentence, exitCode: code });
