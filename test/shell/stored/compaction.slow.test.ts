@@ -148,7 +148,7 @@ it("a restarted leader gives an image to the follower without which it commits n
   await shop.start("n3", patient);
   await (await shop.start("n1", { kernel: { checkQuorum: false } })).ready();
   expect(await all.n1.propose("4")).toBe(7);
-  for (const id of ["n1", "n3"] as const) await all[id].crash();
+  await shop.crashWithItsLog("n1");
   await shop.start("n3", patient);
   await shop.start("n1", { kernel: { checkQuorum: false } });
   for (const id of ["n1", "n3"] as const) {

@@ -1,5 +1,6 @@
 /** Servers on directories and TCP, whose machines are on disk. */
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { afterEach } from "vitest";
 import { type PromiseServer, startServer } from "../../../shell/index.ts";
 import type { StoredMachine } from "../../../state-machine/index.ts";
@@ -67,6 +68,15 @@ export async function hosts<R, V>(
     },
     async add(...learners: string[]) {
       await all["n1"]!.changeMembers({ voters: ["n1"], learners, force: true });
+    },
+    /**
+     * Crashes a leader that every majority needs, once it has stored its log. If it lost an entry
+     * that it has sent, a follower that never campaigns would refuse it its vote for ever.
+     */
+    async crashWithItsLog(id: string) {
+      const server = all[id]!;
+      while (server.status().commitIndex < server.status().lastIndex) await setImmediate();
+      await server.crash();
     },
     /** Compacts the log of `id`, and waits until that is durable. */
     async compact(id: string) {

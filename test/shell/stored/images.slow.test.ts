@@ -103,7 +103,7 @@ it("a stored image gives way to the log", async () => {
 });
 
 it("a damaged leader says so, gives no backup, and lets another serve the peer", async () => {
-  const { all, start, add, fileOf, folder, machines } = await compacted();
+  const { all, start, add, fileOf, folder, machines, crashWithItsLog } = await compacted();
   const kernel = { checkQuorum: false };
   const patient = { kernel, timing: { electionTimeout: 600_000, heartbeatInterval: 30 } };
   await start("n2", patient);
@@ -112,7 +112,7 @@ it("a damaged leader says so, gives no backup, and lets another serve the peer",
   const voters = ["n1", "n2"];
   await all.n1.changeMembers({ voters, learners: ["n3"], force: true });
   await all.n1.takeSnapshot();
-  await all.n1.crash();
+  await crashWithItsLog("n1");
   await start("n2", patient);
   const file = join(fileOf("n1"), "db");
   fs.writeFileSync(file, damaged(fs.readFileSync(file)));
