@@ -39,7 +39,7 @@ export async function programsOf(directory: string, workload: Workload): Promise
   const changing = earlier || releases ? "in-place" : "change-then-throw";
   const variant: Variant = { isStored: stored, style: inPlace ? changing : "immutable" };
   if (plant === "early-apply") {
-    return { today: [await bundleEarlier(directory, EARLY_APPLY, variant)], earlier: null };
+    return { today: [await bundleEarlier(directory, EARLY_APPLY, variant, plant)], earlier: null };
   }
   const today = [...flags, await bundle(join(directory, "program"), variant, plant)];
   if (!earlier) return { today, earlier: null };

@@ -42,7 +42,24 @@ const FREQUENT_SNAPSHOTS: Edit = [
   "onApplied: updatePeers, snapshots: { every: 100, trailing: 20, expansion: 0 },",
 ];
 
-export const EDITS: readonly Edit[] = [ON_DISK, FREQUENT_SNAPSHOTS, ...Object.values(LEDGER_BUGS)];
+const NO_DIGESTS: Edit = [
+  "service/service.ts",
+  "digest: (state) => snapshotParts(stateMachine, state),",
+  "digest: false,",
+];
+
+/**
+ * These bugs test the nemesis's own check of payments. An alarm of the servers' digests would end
+ * the run before it.
+ */
+const WITHOUT_DIGESTS: readonly string[] = ["early-apply", "failures-unrecorded"];
+
+export const EDITS: readonly Edit[] = [
+  ON_DISK,
+  FREQUENT_SNAPSHOTS,
+  NO_DIGESTS,
+  ...Object.values(LEDGER_BUGS),
+];
 
 function substitutions(root: string, style: Style, edits: readonly Edit[]): Plugin {
   const machine = `import { machineOf } from "../${MACHINES}/machine.ts";
@@ -68,11 +85,12 @@ export function bundleEarlier(
   directory: string,
   commit: string,
   variant: Variant,
+  bug = "",
 ): Promise<string> {
   const root = join(directory, commit);
   exportSources(commit, root);
   cpSync(join(REPOSITORY, MACHINES), join(root, MACHINES), { recursive: true });
-  return bundle(join(directory, `program-${commit}`), variant, "", realpathSync(root));
+  return bundle(join(directory, `program-${commit}`), variant, bug, realpathSync(root));
 }
 
 /** Returns the main file, which is in `outdir`. */
@@ -86,6 +104,7 @@ export async function bundle(
   if (isStored) edits.push(ON_DISK);
   if (style !== "immutable") edits.push(FREQUENT_SNAPSHOTS);
   if (LEDGER_BUGS[bug]) edits.push(LEDGER_BUGS[bug]);
+  if (WITHOUT_DIGESTS.includes(bug)) edits.push(NO_DIGESTS);
   // The command looks for its own package.
   mkdirSync(join(outdir, "node_modules"), { recursive: true });
   symlinkSync(root, join(outdir, "node_modules", "quorate"));
