@@ -25,7 +25,8 @@ const storedSum = (file: string) =>
   });
 
 const ONE = "1".padEnd(1_000);
-const timing = { electionTimeout: 30 };
+/** A write that takes five timeouts counts as a hanging disk, and fails its command. */
+const timing = { electionTimeout: 300 };
 
 describe.each([
   { kind: "in memory", options: { timing, machine: sum } },
