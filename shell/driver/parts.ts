@@ -105,6 +105,7 @@ export class Parts<S, R> {
       {
         maxRequests,
         maxCommandChars,
+        maxWaitingChars: config.maxUncommittedChars,
         oversizeReason: (command) => this.#oversizeReason(command),
         quorumProbe: new QuorumProbe(config, timing.electionTimeout, () => this.now),
         state: () => this.state,

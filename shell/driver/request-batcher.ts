@@ -5,6 +5,7 @@
 import * as Effect from "effect/Effect";
 import { assert } from "../../host/assert.ts";
 import type { Message, State } from "../../kernel/index.ts";
+import { makeOverloaded } from "../interfaces/overloaded.ts";
 import { OutcomeUnknown, Stopped } from "../interfaces/server.ts";
 import type { QuorumProbe } from "./quorum-probe.ts";
 import type { RequestTimeouts } from "./request-timeouts.ts";
@@ -16,6 +17,8 @@ type RequestOf<S, R, K> = Extract<ServerRequest<S, R>, { kind: K }>;
 export interface BatcherHost<S, R> {
   readonly maxRequests: number;
   readonly maxCommandChars: number;
+  /** Of the proposals that are not admitted yet. A single one may exceed it. */
+  readonly maxWaitingChars: number;
   readonly oversizeReason: (command: string) => string | null;
   readonly quorumProbe: QuorumProbe<RequestOf<S, R, "propose-configuration">>;
   readonly state: () => State;
@@ -39,6 +42,7 @@ export class RequestBatcher<S, R> {
   readonly #open = new Map<ServerRequest<S, R>, number>();
   #proposals: RequestOf<S, R, "propose">[] = [];
   readonly #reads: RequestOf<S, R, "read">[] = [];
+  readonly #overloaded = makeOverloaded();
 
   constructor(host: BatcherHost<S, R>, stepper: Stepper<S, R>) {
     this.#host = host;
@@ -52,7 +56,7 @@ export class RequestBatcher<S, R> {
   take(given: ServerRequest<S, R>): void {
     const host = this.#host;
     if (this.#open.size >= host.maxRequests) {
-      return given.answer(refused("overloaded", host.state()));
+      return given.answer(this.#overloaded(host.state().leaderId));
     }
     const request = this.#tracked(given);
     if (request.kind === "read") return void this.#reads.push(request);
@@ -127,8 +131,23 @@ export class RequestBatcher<S, R> {
     this.#host.beforeProposing();
     while (this.#proposals.length > 0) {
       const count = this.#host.admit(this.#proposals);
-      if (count === 0) return;
+      if (count === 0) return this.#refuseExcess();
       this.#append(this.#proposals.splice(0, count));
+    }
+  }
+
+  /** The kernel's limit on its backlog does not see the proposals that wait here. */
+  #refuseExcess(): void {
+    let chars = 0;
+    for (const request of this.#proposals.splice(0)) {
+      const { length } = request.command;
+      if (chars > 0 && chars + length > this.#host.maxWaitingChars) {
+        this.#host.count("rejected_overloaded", 1);
+        request.answer(this.#overloaded(this.#host.state().leaderId));
+      } else {
+        chars += length;
+        this.#proposals.push(request);
+      }
     }
   }
 

@@ -7,9 +7,13 @@ import { AsyncResource } from "node:async_hooks";
 export class Inbox<A> {
   #inputs: A[] = [];
   #handle: ((batch: readonly A[]) => void) | null = null;
+  #lossy = 0;
 
-  get size(): number {
-    return this.#inputs.length;
+  /** Drops `input` if `max` that came this way wait already. No other input takes their room. */
+  offerLossy(input: A, max: number): boolean {
+    if (this.#lossy >= max) return false;
+    this.#lossy++;
+    return this.offer(input);
   }
 
   readonly offer = (input: A): boolean => {
@@ -27,6 +31,7 @@ export class Inbox<A> {
   readonly #deliver = (): void => {
     const batch = this.#inputs;
     this.#inputs = [];
+    this.#lossy = 0;
     if (batch.length > 0) this.#handle?.(batch);
   };
 }

@@ -32,7 +32,8 @@ export function receiverOf<S, R>(
   Required<Pick<Receiver, "reported">> {
   const { stateMachine: machine, maxArrivals = 10_000 } = options;
   const { permissions } = driver;
-  const hasRoom = (): boolean => permissions.may("receive") && inbox.size < maxArrivals;
+  const arrives = (input: Input<S, R>): boolean =>
+    permissions.may("receive") && inbox.offerLossy(input, maxArrivals);
   const throttle = new LogThrottle();
   /** The leader sends the same snapshot again and again, so only an operator can help. */
   const unrestorable = (
@@ -69,13 +70,12 @@ export function receiverOf<S, R>(
       yield* handOver(driver, inbox, { message, restored: null, saved });
     });
   return {
-    receive: (event) => hasRoom() && inbox.offer({ kind: "event", event: copyOfReceived(event) }),
-    hint: (peer, isUp) => {
-      if (hasRoom()) inbox.offer({ kind: "hint", peer, isUp });
-    },
+    receive: (event) => arrives({ kind: "event", event: copyOfReceived(event) }),
+    hint: (peer, isUp) => void arrives({ kind: "hint", peer, isUp }),
     reported: (from, report) => {
       // That a peer sends no reports is said only once.
-      if (report === null || hasRoom()) inbox.offer({ kind: "report", from, report });
+      if (report === null) inbox.offer({ kind: "report", from, report });
+      else arrives({ kind: "report", from, report });
     },
     ...(receiveStream && { receiveSnapshotStream: receiveStream }),
     receiveSnapshot: Effect.fnUntraced(function* (message, data) {

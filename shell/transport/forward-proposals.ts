@@ -7,6 +7,8 @@ import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { internals, type Route, routeOf } from "../interfaces/internals.ts";
+import { makeOverloaded } from "../interfaces/overloaded.ts";
+import { Permits } from "../interfaces/permits.ts";
 import {
   MachineFailed,
   NotLeader,
@@ -17,7 +19,7 @@ import {
 } from "../interfaces/server.ts";
 import { askLeader, leaderToAsk } from "./forwarder.ts";
 import { outlastingHandover, readOutlastingHandover } from "./handover.ts";
-import { PeerRequests } from "./requests.ts";
+import { PeerRequests, QueueFull } from "./requests.ts";
 
 const Proposal = Schema.Struct({ propose: Schema.String });
 const Failure = Schema.Union([NotLeader, Refused, MachineFailed, OutcomeUnknown]);
@@ -26,6 +28,13 @@ const Answer = Schema.Union([
   Schema.Struct({ response: Schema.String }),
   Schema.Struct({ failure: Failure }),
 ]);
+
+/** The proposals that a follower has under way. Far more would delay the leader's timers. */
+const WINDOW = 2_000;
+/** With so many open, it refuses further ones. */
+const MAX_OPEN = 100_000;
+/** For both limits, a proposal counts once more for each so many characters. */
+const CHARS = 2_000;
 
 const isProposal = Schema.is(Proposal);
 // The type of `Refused.reason` hides that its schema needs no services.
@@ -49,6 +58,8 @@ export function forwardingProposals<S, R>(
     }
     const peers = found.value;
     peers.serve((peer, request) => Effect.map(answerTo(server, peer, request), encodeAnswer));
+    const overloaded = makeOverloaded();
+    const window = new Permits(WINDOW);
     const attempt = (command: string, route: Route): Effect.Effect<R, RequestError> => {
       const leaderId = leaderToAsk(route);
       // This server refuses what is no text or too large, and says why.
@@ -56,12 +67,26 @@ export function forwardingProposals<S, R>(
         return server.propose(command);
       return askLeader(routeOf(server), peers, leaderId, { propose: command }).pipe(
         // It was not sent, so nothing happened.
-        Effect.catchTag("TransportError", () => Effect.fail(new NotLeader({ leaderId }))),
+        Effect.catchTag("TransportError", (error) =>
+          error instanceof QueueFull
+            ? overloaded(leaderId)
+            : Effect.fail<RequestError>(new NotLeader({ leaderId })),
+        ),
         Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),
       );
     };
     const propose: Server<S, R>["propose"] = (command) =>
-      outlastingHandover(server, (route) => attempt(command, route), handoverMs, identity);
+      Effect.flatMap(routeOf(server), ({ id, leaderId }) => {
+        const proposed = outlastingHandover(
+          server,
+          (it) => attempt(command, it),
+          handoverMs,
+          identity,
+        );
+        if (leaderId === id || typeof command !== "string") return proposed;
+        if (window.claimed >= MAX_OPEN) return overloaded(leaderId);
+        return window.use(1 + Math.floor(command.length / CHARS), proposed);
+      });
     const read = readOutlastingHandover(server, handoverMs);
     const own = internals.get(server.read);
     if (own !== undefined) internals.set(read, own);

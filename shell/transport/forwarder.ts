@@ -1,12 +1,13 @@
 /** How a follower asks its leader: for the proposals of embedders, and for the service's API. */
 import * as Effect from "effect/Effect";
+import type * as Fiber from "effect/Fiber";
 import type { ServerId } from "../../kernel/index.ts";
 import type { Route } from "../interfaces/internals.ts";
 import { OutcomeUnknown } from "../interfaces/server.ts";
 import { TransportError } from "../interfaces/services.ts";
 import { NotServed, type PeerRequests } from "./requests.ts";
 
-/** How often a waiting request checks who leads. */
+/** How often a server with waiting requests checks who leads. */
 const POLL_MS = 25;
 /** After a transfer of leadership, the answers of the old leader may still be on their way. */
 const GRACE_MS = 500;
@@ -31,7 +32,48 @@ export function askLeader(
   const asked = Effect.mapError(peers.ask(leaderId, request), (error) =>
     error instanceof NotServed ? new TransportError({ message: error.message }) : error,
   );
-  return Effect.raceFirst(asked, whenLost(route, leaderId));
+  return Effect.raceFirst(asked, watched(route, peers, leaderId));
+}
+
+/** One poll for all requests to a leader: thousands of polls would leave no time for answers. */
+interface Watch {
+  readonly poll: Fiber.Fiber<never, OutcomeUnknown>;
+  readonly waiting: Set<(lost: Effect.Effect<never, OutcomeUnknown>) => void>;
+}
+
+/** By the `PeerRequests` of a server, and by the leader. */
+const watches = new WeakMap<object, Map<ServerId, Watch>>();
+
+/** As `whenLost`, by a poll that lasts while any request waits. */
+function watched(
+  route: Effect.Effect<Route>,
+  peers: object,
+  leaderId: ServerId,
+): Effect.Effect<never, OutcomeUnknown> {
+  const own = watches.get(peers) ?? new Map<ServerId, Watch>();
+  watches.set(peers, own);
+  return Effect.withFiber(({ context }) =>
+    Effect.callback<never, OutcomeUnknown>((resume) => {
+      const { poll, waiting } =
+        own.get(leaderId) ??
+        begin(own, leaderId, Effect.runForkWith(context)(whenLost(route, leaderId)));
+      waiting.add(resume);
+      return Effect.sync(() => {
+        waiting.delete(resume);
+        if (waiting.size === 0) poll.interruptUnsafe();
+      });
+    }),
+  );
+}
+
+function begin(own: Map<ServerId, Watch>, leaderId: ServerId, poll: Watch["poll"]): Watch {
+  const watch: Watch = { poll, waiting: new Set() };
+  own.set(leaderId, watch);
+  poll.addObserver((exit) => {
+    own.delete(leaderId);
+    for (const resume of watch.waiting) resume(exit);
+  });
+  return watch;
 }
 
 const whenLost = Effect.fnUntraced(function* (route: Effect.Effect<Route>, asked: ServerId) {

@@ -41,6 +41,9 @@ const NOT_SERVED = "this server answers no requests";
 /** The peer answers no requests at all. So this one had no effect, whatever the tag says. */
 export class NotServed extends OutcomeUnknown {}
 
+/** The request was not sent, because too many bytes wait for the peer. */
+export class QueueFull extends TransportError {}
+
 type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>;
 type Outcome = Effect.Effect<unknown, TransportError | OutcomeUnknown>;
 
@@ -80,7 +83,7 @@ class RequestChannel {
       const { maxFrameBytes, maxQueuedBytes } = this.#settings.limits;
       const queued = this.#bytes + (this.#socket?.writableLength ?? 0);
       if (bytes.length > maxFrameBytes || queued + bytes.length > maxQueuedBytes) {
-        return resume(Effect.fail(new TransportError({ message: "too many bytes wait already" })));
+        return resume(Effect.fail(new QueueFull({ message: "too many bytes wait already" })));
       }
       this.#waiting.set(id, resume);
       if (this.#socket !== null) write(this.#socket, bytes);

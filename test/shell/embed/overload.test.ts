@@ -1,0 +1,125 @@
+/** Programs that propose faster than their cluster commits. */
+import { setImmediate } from "node:timers/promises";
+import * as Effect from "effect/Effect";
+import * as Fiber from "effect/Fiber";
+import * as Layer from "effect/Layer";
+import * as TestClock from "effect/testing/TestClock";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { memoryStorage, type Receiver, startServer, Transport } from "../../../shell/index.ts";
+import { forwardingProposals } from "../../../shell/transport/forward-proposals.ts";
+import { askLeader } from "../../../shell/transport/forwarder.ts";
+import { PeerRequests, QueueFull } from "../../../shell/transport/requests.ts";
+import { stub } from "../../service/api/host.ts";
+import { cluster } from "../replica/cluster.ts";
+import { owned, sum } from "./servers.ts";
+
+it("proposals that wait behind a record are bounded as the uncommitted ones are", async () => {
+  const kernel = { maxUncommittedChars: 1000, checkQuorum: false };
+  const hasThrown = Promise.withResolvers<void>();
+  // The record of this failure stays uncommitted.
+  const apply: typeof sum.apply = (total, command, index) => {
+    if (command === "bad") hasThrown.resolve(network.isolate("n1"));
+    return sum.apply(total, command, index);
+  };
+  const { all, network } = await cluster([{ ...sum, apply }, sum, sum], { kernel });
+  all.n1.propose("bad").catch(() => {});
+  await hasThrown.promise;
+  const burst = Array.from({ length: 50 }, () => all.n1.propose("1".padEnd(100)));
+  const told = burst.map((it) =>
+    it.then(
+      () => "done",
+      (error) => error.reason,
+    ),
+  );
+  expect(await Promise.race(told)).toBe("overloaded");
+  network.reconnect("n1");
+  const done = (await Promise.all(told)).filter((it) => it === "done").length;
+  expect(done).toBeGreaterThanOrEqual(10);
+  expect(done).toBeLessThanOrEqual(20);
+  expect(await all.n1.read()).toBe(done);
+});
+
+it("requests take none of the room for the messages of peers", async () => {
+  const receiver = Promise.withResolvers<Receiver>();
+  const transport = Layer.succeed(Transport, {
+    start: (given) => Effect.sync(() => receiver.resolve(given)),
+    sendSnapshot: () => Effect.void,
+    send() {},
+    setPeers() {},
+  });
+  const storage = memoryStorage({ voters: ["n1", "n2"], outgoingVoters: [], learners: [] });
+  const options = { id: "n1", stateMachine: sum, peers: new Map(), storage, transport };
+  const server = owned(await startServer({ ...options, maxArrivals: 2 }));
+  const { receive } = await receiver.promise;
+  const message = {
+    kind: "request-vote-response",
+    from: "n2",
+    to: "n1",
+    term: 1,
+    voteGranted: false,
+  } as const;
+  for (let turn = 0; turn < 2; turn++) {
+    const requests = Promise.allSettled(["1", "2", "3"].map((it) => server.propose(it)));
+    expect([1, 2, 3].map(() => receive({ kind: "message", message }))).toEqual([true, true, false]);
+    await requests;
+  }
+});
+
+const following = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2" }));
+
+function follower(ask: PeerRequests["Service"]["ask"]) {
+  const forwarding = forwardingProposals(stub({ status: following }));
+  return Effect.runSync(Effect.provideService(forwarding, PeerRequests, { ask, serve() {} }));
+}
+
+it.each([
+  { chars: 1, count: 12_000, sent: 2_000, refused: 0 },
+  { chars: 199_000, count: 1_005, sent: 20, refused: 5 },
+])("a follower sends $sent of $count proposals at once, and refuses $refused", async (load) => {
+  const ask = vi.fn(() => Effect.never);
+  const proposed = follower(ask).propose("1".repeat(load.chars));
+  const reasons: unknown[] = [];
+  const noted = Effect.catchTag(proposed, "Refused", (it) =>
+    Effect.sync(() => reasons.push(it.reason)),
+  );
+  const fibers = Array.from({ length: load.count }, () => Effect.runFork(noted));
+  onTestFinished(() => Effect.runPromise(Fiber.interruptAll(fibers.toReversed())));
+  await setImmediate();
+  expect(ask).toHaveBeenCalledTimes(load.sent);
+  expect(reasons).toEqual(Array(load.refused).fill("overloaded"));
+  await Effect.runPromise(Fiber.interrupt(fibers[0]!));
+  expect(ask).toHaveBeenCalledTimes(load.sent + 1);
+});
+
+it("a full connection to the leader is an overload", async () => {
+  const { propose } = follower(() => Effect.fail(new QueueFull({ message: "full" })));
+  expect(await Effect.runPromise(Effect.flip(propose("1")))).toMatchObject({
+    reason: "overloaded",
+  });
+});
+
+it("forwarded requests share one poll, which outlives the first and ends with the last", async () => {
+  let polls = 0;
+  let leaderId = "n2";
+  const route = Effect.map(following, (it) => {
+    polls++;
+    return { ...it, leaderId };
+  });
+  const frozen = { ask: () => Effect.never, serve() {} };
+  const ask = Effect.forkChild(Effect.flip(askLeader(route, frozen, "n2", {})));
+  const program = Effect.gen(function* () {
+    const leaving = [yield* ask, yield* ask];
+    yield* TestClock.adjust(100);
+    yield* Fiber.interruptAll(leaving);
+    yield* TestClock.adjust(100);
+    expect(polls).toBe(4);
+    const first = yield* ask;
+    const others = [yield* ask, yield* ask];
+    yield* TestClock.adjust(100);
+    yield* Fiber.interrupt(first);
+    leaderId = "n3";
+    yield* TestClock.adjust(600);
+    for (const it of others) expect((yield* Fiber.join(it))._tag).toBe("OutcomeUnknown");
+  });
+  await Effect.runPromise(Effect.provide(program, TestClock.layer()));
+});
