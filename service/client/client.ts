@@ -22,7 +22,7 @@ export interface ClientOptions {
   readonly token?: string;
   /** The authority that must have signed the servers' certificates, as PEM. */
   readonly ca?: string;
-  /** Milliseconds for a call; 10,000. */
+  /** Milliseconds for a call; 10,000. The wait of a write for a free session does not count. */
   readonly deadline?: number;
   /** Milliseconds for one attempt; 3,000. Snapshots and backups have the whole deadline. */
   readonly attemptTimeout?: number;

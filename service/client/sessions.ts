@@ -6,7 +6,7 @@ import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Option from "effect/Option";
-import * as Semaphore from "effect/Semaphore";
+import { Permits } from "../../shell/interfaces/permits.ts";
 import { Failed, type Unknown } from "./outcome.ts";
 
 interface Session {
@@ -32,7 +32,7 @@ export function makeSessions(
   max: number,
 ): WithSession {
   const idle: Session[] = [];
-  const permits = Semaphore.makeUnsafe(max);
+  const permits = new Permits(max);
   const acquire = Effect.suspend(() => {
     const session = idle.pop();
     if (session !== undefined) return Effect.succeed(session);
@@ -51,6 +51,5 @@ export function makeSessions(
         ),
       );
     });
-  return (use) =>
-    permits.withPermit(attempt(use).pipe(Effect.retry({ while: isExpired, times: max })));
+  return (use) => permits.use(1, attempt(use).pipe(Effect.retry({ while: isExpired, times: max })));
 }
