@@ -29,7 +29,7 @@ export function readBody(
   response: ServerResponse,
   maxBytes: number,
   schedule: (task: () => void) => void,
-  use: (body: unknown) => void,
+  use: (body: unknown, bytes?: number) => void,
 ): void {
   if (!hasBody(request)) return use(undefined);
   const { headers } = request;
@@ -57,7 +57,7 @@ export function readBody(
     use(tooLarge());
   });
   const parse = (): void =>
-    use(parsed(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)));
+    use(parsed(chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)), bytes);
   // A body that is here already is part of the work that has just got its time.
   const isHere = request.complete;
   request.on("end", () => {

@@ -12,6 +12,7 @@ import type { ClientQuota } from "./client-quota.ts";
 import { PAGE_POLICY } from "./cluster-page.ts";
 import { type Connections, endIfUnread, type Turn } from "./connections.ts";
 import { type ApiContext, type ApiRequest, explained } from "./handler.ts";
+import type { LargeWrites } from "./large-writes.ts";
 import { LEADER_HEADER, type Operation, operations } from "./operations.ts";
 import { PROBLEMS, Problem, problemBody, problemIn, truncated } from "./problem.ts";
 import type { TakeToken } from "./rate-limit.ts";
@@ -42,6 +43,7 @@ export interface DispatchOptions {
   readonly waiting: ClientQuota;
   /** Bytes of bodies and answers that may be in flight. */
   readonly bytes: ClientQuota;
+  readonly largeWrites: LargeWrites;
   /** Milliseconds. */
   readonly timeout: number;
 }
@@ -92,12 +94,20 @@ function handle(
   if (refusal !== null || match instanceof Problem) {
     return refuse(options, response, refusal ?? (match as Problem));
   }
-  readBody(request, response, maxBodyBytes, turn.schedule, (body) => {
+  readBody(request, response, maxBodyBytes, turn.schedule, (body, bytes = 0) => {
     const fields = body instanceof Problem ? body : fieldsOf(match.operation, body);
     if (fields instanceof Problem) return refuse(options, response, fields);
-    const served = match.operation === BATCH ? asBatch(options, turn, request, match) : match;
+    const paced = bytes > SMALL ? asLarge(options, turn, match, bytes) : match;
+    const served = match.operation === BATCH ? asBatch(options, turn, request, paced) : paced;
     serve(options, turn, served, new URLSearchParams(search), fields, response);
   });
+}
+
+function asLarge({ largeWrites }: DispatchOptions, turn: Turn, match: Match, bytes: number): Match {
+  if (!ON_KEYS.has(match.operation)) return match;
+  const handler: Match["handler"] = (context, request) =>
+    largeWrites.run(turn, bytes, () => match.handler(context, request));
+  return { ...match, handler };
 }
 
 const BATCH: Operation = operations.keys.batch;

@@ -9,10 +9,13 @@ const BUSY_WAIT_MS = 10;
 const LONG_WAIT_MS = 100;
 /** For how long a sign of load counts. */
 const MEMORY_MS = 2000;
+/** After so long, the clients must show again that they are impatient. */
+const LONGEST_MS = 10_000;
 
 export class LoadShedder {
   #busyUntil = -Infinity;
   #activeUntil = -Infinity;
+  #abandonedAt = -Infinity;
 
   get isActive(): boolean {
     return performance.now() < this.#activeUntil;
@@ -21,14 +24,16 @@ export class LoadShedder {
   /** A client has left without its answer. */
   abandoned(): void {
     const now = performance.now();
-    if (now < this.#busyUntil) this.#activeUntil = now + MEMORY_MS;
+    if (now >= this.#busyUntil) return;
+    this.#abandonedAt = now;
+    this.#activeUntil = now + MEMORY_MS;
   }
 
   /** Notes how long a request has waited to begin, and returns whether to refuse it. */
-  sheds(waitedMs: number): boolean {
+  readonly sheds = (waitedMs: number): boolean => {
     if (waitedMs > BUSY_WAIT_MS) this.#busyUntil = performance.now() + MEMORY_MS;
     if (waitedMs <= LONG_WAIT_MS || !this.isActive) return false;
-    this.#activeUntil = this.#busyUntil;
+    this.#activeUntil = Math.min(this.#busyUntil, this.#abandonedAt + LONGEST_MS);
     return true;
-  }
+  };
 }

@@ -21,6 +21,7 @@ import { type Dispatch, makeDispatch } from "./dispatch.ts";
 import type { Durations } from "./durations.ts";
 import { answerForwarded } from "./forwarding.ts";
 import type { ApiContext, KeyValueServer } from "./handler.ts";
+import { LargeWrites } from "./large-writes.ts";
 import { HttpMetrics } from "./metrics.ts";
 import { makeRateLimit, type RateLimit } from "./rate-limit.ts";
 import { named } from "./router.ts";
@@ -213,7 +214,9 @@ function dispatchOf(
       upToDate: makeUpToDate(server),
       stopped: () => stopped,
     };
-    options.peers?.serve(answerForwarded(context, named, new ClientQuota(limits.maxConcurrent)));
+    // With less than a follower admits, one of its clients could take the room of the others.
+    const ofFollowers = new ClientQuota(Infinity, limits.maxConcurrent);
+    options.peers?.serve(answerForwarded(context, named, ofFollowers));
     const hosts = [...(options.allowedHosts ?? []), options.listen.host];
     return makeDispatch({
       context,
@@ -225,6 +228,7 @@ function dispatchOf(
       takeToken: limits.rate === null ? null : makeRateLimit(limits.rate),
       waiting: new ClientQuota(limits.maxConcurrent),
       bytes: new ClientQuota(MAX_BYTES),
+      largeWrites: new LargeWrites(),
       maxBodyBytes: limits.maxBodyBytes,
       timeout: limits.timeout,
     });

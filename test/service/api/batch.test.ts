@@ -114,7 +114,7 @@ it("a follower forwards a batch once, and the leader's limit counts its commands
   const serve = (it: AnswerPeer): void => {
     answer = it;
   };
-  await started(host(committing().server, { peers: peers(serve), limits: { maxConcurrent: 4 } }));
+  await started(host(committing().server, { peers: peers(serve), limits: { maxConcurrent: 2 } }));
   const status = Effect.map(stub({}).status, (it) => ({ ...it, id: "n2", leaderId: "n1" }));
   const follower = await started(host(stub({ status }), { peers: peers(() => {}) }));
   for (const round of [1, 2]) {

@@ -1,0 +1,33 @@
+/**
+ * A write that is proposed or forwarded cannot be taken back, and delays all later ones. So each
+ * address has only a few megabytes under way. Its other large writes wait here, where they delay
+ * nobody else, and can still be dropped or shed.
+ */
+import * as Effect from "effect/Effect";
+import { Permits } from "../../shell/interfaces/permits.ts";
+import type { Turn } from "./connections.ts";
+import type { Answer } from "./handler.ts";
+import { Problem } from "./problem.ts";
+
+const WINDOW_BYTES = 1 << 22;
+
+export class LargeWrites {
+  readonly #windows = new Map<string, Permits>();
+
+  run<A>({ client, sheds }: Turn, bytes: number, write: () => Answer<A>): Answer<A> {
+    return Effect.suspend(() => {
+      const window = this.#windows.get(client) ?? new Permits(WINDOW_BYTES);
+      this.#windows.set(client, window);
+      const queuedAt = performance.now();
+      const begin = Effect.suspend(() => {
+        if (!sheds(performance.now() - queuedAt)) return write();
+        const detail = "too many large writes wait already";
+        return Effect.fail(new Problem({ code: "overloaded", detail }));
+      });
+      const forget = Effect.sync(() => {
+        if (this.#windows.get(client)?.claimed === 0) this.#windows.delete(client);
+      });
+      return Effect.ensuring(window.use(bytes, begin), forget);
+    });
+  }
+}
