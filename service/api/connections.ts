@@ -26,8 +26,6 @@ export interface Turn {
   readonly client: string;
   /** It has waited too long, while other clients have given up. */
   readonly isLate: boolean;
-  /** Notes a further wait, and returns whether that makes it late. */
-  readonly sheds: (waitedMs: number) => boolean;
   /** Called when the client has the answer, or has left. */
   readonly atEnd: (() => void)[];
   /** Runs further work for this request in the client's share of the time, unless it has left. */
@@ -132,9 +130,8 @@ class Connection {
       this.#hasBacklog = false;
       this.#regulate();
     }
-    const { sheds } = this.#shedder;
-    const isLate = sheds(performance.now() - this.#queuedAt);
-    begin({ client: this.client, isLate, sheds, atEnd, schedule: this.#schedule });
+    const isLate = this.#shedder.sheds(performance.now() - this.#queuedAt);
+    begin({ client: this.client, isLate, atEnd, schedule: this.#schedule });
   };
 
   #regulate(): void {

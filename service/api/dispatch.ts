@@ -106,7 +106,7 @@ function handle(
 function asLarge({ largeWrites }: DispatchOptions, turn: Turn, match: Match, bytes: number): Match {
   if (!ON_KEYS.has(match.operation)) return match;
   const handler: Match["handler"] = (context, request) =>
-    largeWrites.run(turn, bytes, () => match.handler(context, request));
+    largeWrites.run(turn.client, bytes, () => match.handler(context, request));
   return { ...match, handler };
 }
 

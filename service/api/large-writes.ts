@@ -5,29 +5,41 @@
  */
 import * as Effect from "effect/Effect";
 import { Permits } from "../../shell/interfaces/permits.ts";
-import type { Turn } from "./connections.ts";
 import type { Answer } from "./handler.ts";
+import { LoadShedder } from "./load-shedder.ts";
 import { Problem } from "./problem.ts";
 
 const WINDOW_BYTES = 1 << 22;
 
-export class LargeWrites {
-  readonly #windows = new Map<string, Permits>();
+interface Window {
+  readonly permits: Permits;
+  /** Its own, because this wait says nothing of the server or of other clients. */
+  readonly shedder: LoadShedder;
+}
 
-  run<A>({ client, sheds }: Turn, bytes: number, write: () => Answer<A>): Answer<A> {
+export class LargeWrites {
+  readonly #windows = new Map<string, Window>();
+
+  run<A>(client: string, bytes: number, write: () => Answer<A>): Answer<A> {
     return Effect.suspend(() => {
-      const window = this.#windows.get(client) ?? new Permits(WINDOW_BYTES);
+      const window = this.#windows.get(client) ?? {
+        permits: new Permits(WINDOW_BYTES),
+        shedder: new LoadShedder(),
+      };
       this.#windows.set(client, window);
       const queuedAt = performance.now();
       const begin = Effect.suspend(() => {
-        if (!sheds(performance.now() - queuedAt)) return write();
+        if (!window.shedder.sheds(performance.now() - queuedAt)) return write();
         const detail = "too many large writes wait already";
         return Effect.fail(new Problem({ code: "overloaded", detail }));
       });
       const forget = Effect.sync(() => {
-        if (this.#windows.get(client)?.claimed === 0) this.#windows.delete(client);
+        if (this.#windows.get(client)?.permits.claimed === 0) this.#windows.delete(client);
       });
-      return Effect.ensuring(window.use(bytes, begin), forget);
+      return window.permits.use(bytes, begin).pipe(
+        Effect.onInterrupt(() => Effect.sync(() => window.shedder.abandoned())),
+        Effect.ensuring(forget),
+      );
     });
   }
 }

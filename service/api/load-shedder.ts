@@ -30,10 +30,10 @@ export class LoadShedder {
   }
 
   /** Notes how long a request has waited to begin, and returns whether to refuse it. */
-  readonly sheds = (waitedMs: number): boolean => {
+  sheds(waitedMs: number): boolean {
     if (waitedMs > BUSY_WAIT_MS) this.#busyUntil = performance.now() + MEMORY_MS;
     if (waitedMs <= LONG_WAIT_MS || !this.isActive) return false;
     this.#activeUntil = Math.min(this.#busyUntil, this.#abandonedAt + LONGEST_MS);
     return true;
-  };
+  }
 }

@@ -18,7 +18,7 @@ export class Permits {
   #end = 0;
   #claimed = 0;
   #taken = 0;
-  #isGranting = false;
+  #isGrantDue = false;
 
   constructor(max: number) {
     this.#max = max;
@@ -46,25 +46,22 @@ export class Permits {
     const claim: Claim = { place: this.#end++, amount, wake: null };
     this.#claimed += amount;
     this.#waiting.set(claim.place, claim);
-    this.#grant();
+    if (this.#waiting.size === 1) this.#takeNext();
     return claim;
   }
 
   #release({ place, amount }: Claim): void {
     this.#claimed -= amount;
     if (!this.#waiting.delete(place)) this.#taken -= amount;
-    this.#grant();
+    if (this.#waiting.size === 0 || this.#isGrantDue) return;
+    // Not at once: what has ended this claim, such as an abort, may be about to end the next.
+    this.#isGrantDue = true;
+    setImmediate(() => this.#grant());
   }
 
   #grant(): void {
-    // A woken effect may end at once, and a long queue of those would exhaust the stack.
-    if (this.#isGranting) return;
-    this.#isGranting = true;
-    try {
-      for (let claim = this.#takeNext(); claim !== null; claim = this.#takeNext()) claim.wake?.();
-    } finally {
-      this.#isGranting = false;
-    }
+    this.#isGrantDue = false;
+    for (let claim = this.#takeNext(); claim !== null; claim = this.#takeNext()) claim.wake?.();
   }
 
   #takeNext(): Claim | null {

@@ -64,8 +64,8 @@ class RequestChannel {
   readonly #unsent = new Map<number, Buffer>();
   readonly #dialledAt = performance.now();
   #socket: Socket | null = null;
-  /** How all requests end once there is no connection any more. */
-  #ended: Outcome | null = null;
+  /** Why no request is sent any more. */
+  #ended: TransportError | null = null;
   #answersPings = false;
   #bytes = 0;
   #count = 0;
@@ -77,7 +77,7 @@ class RequestChannel {
 
   ask(request: unknown): Outcome {
     return Effect.callback<unknown, TransportError | OutcomeUnknown>((resume) => {
-      if (this.#ended !== null) return resume(this.#ended);
+      if (this.#ended !== null) return resume(Effect.fail(this.#ended));
       const id = ++this.#count;
       const bytes = frame(FRAME.request, encode({ id, request }));
       const { maxFrameBytes, maxQueuedBytes } = this.#settings.limits;
@@ -104,7 +104,7 @@ class RequestChannel {
       this.#answersPings = pongs === true;
     }).pipe(
       Effect.flatMap((socket) => this.#exchange(peer, socket)),
-      Effect.catch((error) => Effect.sync(() => this.#end(Effect.fail(error)))),
+      Effect.catch((error) => Effect.sync(() => this.#end(error))),
       Effect.scoped,
     );
 
@@ -132,7 +132,7 @@ class RequestChannel {
         const error = isRefused
           ? new NotServed({ message: "it answers no requests" })
           : new OutcomeUnknown({ message });
-        this.#end(Effect.fail(error));
+        this.#end(error);
         resume(Effect.void);
       };
       endIfStalled(socket, this.#settings);
@@ -147,9 +147,9 @@ class RequestChannel {
     });
   }
 
-  #end(outcome: Outcome): void {
-    this.#ended = outcome;
-    for (const resume of this.#waiting.values()) resume(outcome);
+  #end(error: TransportError | OutcomeUnknown): void {
+    this.#ended = new TransportError({ message: error.message });
+    for (const resume of this.#waiting.values()) resume(Effect.fail(error));
     this.#waiting.clear();
   }
 }

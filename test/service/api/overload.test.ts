@@ -68,6 +68,18 @@ it("large writes of patient clients wait for their turn, and a small one passes 
   expect(await answers(WINDOW + 5)).toEqual(Array(WINDOW + 5).fill(200));
 });
 
+it("a small write that is given up gets no large one refused", async () => {
+  const { commits, put, answers } = await crowded();
+  const abandoned = vi.spyOn(LoadShedder.prototype, "abandoned");
+  now += 200;
+  commits[0]?.();
+  const small = put(1);
+  await until(() => commits.length === WINDOW + 2);
+  small.destroy();
+  await until(() => abandoned.mock.calls.length > 0);
+  expect(await answers(WINDOW + 4)).toEqual(Array(WINDOW + 4).fill(200));
+});
+
 it("once a client gives up, its large write is dropped, and the late ones are refused", async () => {
   const { commits, puts, answers } = await crowded();
   const abandoned = vi.spyOn(LoadShedder.prototype, "abandoned");
@@ -75,7 +87,7 @@ it("once a client gives up, its large write is dropped, and the late ones are re
   commits[0]?.();
   await until(() => commits.length === WINDOW + 1);
   puts.at(-1)?.destroy();
-  await until(() => abandoned.mock.calls.length > 0);
+  await until(() => abandoned.mock.calls.length === 2);
   expect(await answers(WINDOW + 3)).toEqual([...Array(WINDOW + 1).fill(200), 503, 503]);
   expect(commits).toHaveLength(WINDOW + 1);
 });

@@ -88,6 +88,7 @@ it.each([
   expect(ask).toHaveBeenCalledTimes(load.sent);
   expect(reasons).toEqual(Array(load.refused).fill("overloaded"));
   await Effect.runPromise(Fiber.interrupt(fibers[0]!));
+  await setImmediate();
   expect(ask).toHaveBeenCalledTimes(load.sent + 1);
 });
 
