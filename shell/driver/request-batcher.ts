@@ -5,6 +5,7 @@
 import * as Effect from "effect/Effect";
 import { assert } from "../../host/assert.ts";
 import type { Message, State } from "../../kernel/index.ts";
+import { Expired } from "../interfaces/expired.ts";
 import { makeOverloaded } from "../interfaces/overloaded.ts";
 import { OutcomeUnknown, Stopped } from "../interfaces/server.ts";
 import type { QuorumProbe } from "./quorum-probe.ts";
@@ -107,6 +108,7 @@ export class RequestBatcher<S, R> {
   expire(timeouts: RequestTimeouts): void {
     const expired = new Set<unknown>();
     const waiting = new Set<unknown>(this.#proposals);
+    const { leaderId } = this.#host.state();
     let reads = 0;
     for (const [request, since] of this.#open) {
       const { kind, answer } = request;
@@ -117,7 +119,7 @@ export class RequestBatcher<S, R> {
       expired.add(answer);
       if (kind === "read") reads++;
       if (kind === "read" || waiting.has(request))
-        answer(refused(reason, this.#host.state(), message));
+        answer(Effect.fail(new Expired({ reason, leaderId, detail: message })));
       else answer(Effect.fail(new OutcomeUnknown({ message })));
     }
     if (expired.size === 0) return;

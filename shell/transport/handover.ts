@@ -1,5 +1,6 @@
 /** How reads and forwarded proposals outlast a transfer of leadership (thesis §3.10). */
 import * as Effect from "effect/Effect";
+import { Expired } from "../interfaces/expired.ts";
 import { type Route, routeOf } from "../interfaces/internals.ts";
 import { NotLeader, type RequestError, type Server, type Status } from "../interfaces/server.ts";
 
@@ -44,6 +45,10 @@ export function outlastingHandover<S, R, A, E>(
 
 const NO_LEADER = new NotLeader({ leaderId: null });
 
+function isOrphaned(error: RequestError): boolean {
+  return error._tag === "Refused" && error.reason === "leader-lost" && !(error instanceof Expired);
+}
+
 /** A linearizable read. Unlike a write, it may also be repeated if its leader was lost. */
 export function readOutlastingHandover<S, R>(
   server: Server<S, R>,
@@ -53,7 +58,7 @@ export function readOutlastingHandover<S, R>(
     server,
     () => server.read,
     ms,
-    (error) => (error._tag === "Refused" && error.reason === "leader-lost" ? NO_LEADER : error),
+    (error) => (isOrphaned(error) ? NO_LEADER : error),
   );
 }
 

@@ -1,0 +1,22 @@
+/** Which failures of a read are a handover. */
+import * as Effect from "effect/Effect";
+import { expect, it } from "vitest";
+import { Refused } from "../../../shell/index.ts";
+import { Expired } from "../../../shell/interfaces/expired.ts";
+import { readOutlastingHandover } from "../../../shell/transport/handover.ts";
+import { committing, stub } from "../../service/api/host.ts";
+
+it.each([
+  { cause: "a change of role", Failure: Refused, attempts: 2 },
+  { cause: "its time limit", Failure: Expired, attempts: 1 },
+])("a read that ends by $cause has $attempts attempts", async ({ Failure, attempts }) => {
+  const error = new Failure({ reason: "leader-lost", leaderId: "n1" });
+  let made = 0;
+  const read = Effect.suspend(() => {
+    made++;
+    return Effect.fail(error);
+  });
+  const server = stub({ read, status: committing().server.status });
+  expect(await Effect.runPromise(Effect.flip(readOutlastingHandover(server, 10)))).toBe(error);
+  expect(made).toBe(attempts);
+});
