@@ -4,7 +4,7 @@
  * nobody else, and can still be dropped or shed.
  */
 import * as Effect from "effect/Effect";
-import { Permits } from "../../shell/interfaces/permits.ts";
+import { FifoSemaphore } from "../../shell/interfaces/fifo-semaphore.ts";
 import type { Answer } from "./handler.ts";
 import { LoadShedder } from "./load-shedder.ts";
 import { Problem } from "./problem.ts";
@@ -12,7 +12,7 @@ import { Problem } from "./problem.ts";
 const WINDOW_BYTES = 1 << 22;
 
 interface Window {
-  readonly permits: Permits;
+  readonly permits: FifoSemaphore;
   /** Its own, because this wait says nothing of the server or of other clients. */
   readonly shedder: LoadShedder;
 }
@@ -23,7 +23,7 @@ export class LargeWrites {
   run<A>(client: string, bytes: number, write: () => Answer<A>): Answer<A> {
     return Effect.suspend(() => {
       const window = this.#windows.get(client) ?? {
-        permits: new Permits(WINDOW_BYTES),
+        permits: new FifoSemaphore(WINDOW_BYTES),
         shedder: new LoadShedder(),
       };
       this.#windows.set(client, window);

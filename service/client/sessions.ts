@@ -6,7 +6,7 @@ import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Option from "effect/Option";
-import { Permits } from "../../shell/interfaces/permits.ts";
+import { FifoSemaphore } from "../../shell/interfaces/fifo-semaphore.ts";
 import { Failed, type Unknown } from "./outcome.ts";
 
 interface Session {
@@ -32,7 +32,7 @@ export function makeSessions(
   max: number,
 ): WithSession {
   const idle: Session[] = [];
-  const permits = new Permits(max);
+  const permits = new FifoSemaphore(max);
   const acquire = Effect.suspend(() => {
     const session = idle.pop();
     if (session !== undefined) return Effect.succeed(session);

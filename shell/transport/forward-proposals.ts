@@ -6,9 +6,9 @@ import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import { FifoSemaphore } from "../interfaces/fifo-semaphore.ts";
 import { internals, type Route, routeOf } from "../interfaces/internals.ts";
 import { makeOverloaded } from "../interfaces/overloaded.ts";
-import { Permits } from "../interfaces/permits.ts";
 import {
   MachineFailed,
   NotLeader,
@@ -59,7 +59,7 @@ export function forwardingProposals<S, R>(
     const peers = found.value;
     peers.serve((peer, request) => Effect.map(answerTo(server, peer, request), encodeAnswer));
     const overloaded = makeOverloaded();
-    const window = new Permits(WINDOW);
+    const window = new FifoSemaphore(WINDOW);
     const attempt = (command: string, route: Route): Effect.Effect<R, RequestError> => {
       const leaderId = leaderToAsk(route);
       // This server refuses what is no text or too large, and says why.

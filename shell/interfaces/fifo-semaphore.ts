@@ -10,7 +10,7 @@ interface Claim {
   wake: (() => void) | null;
 }
 
-export class Permits {
+export class FifoSemaphore {
   readonly #max: number;
   /** By their places. An interrupted claim leaves a gap. */
   readonly #waiting = new Map<number, Claim>();

@@ -2,10 +2,10 @@
 import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
-import { Permits } from "../../../shell/interfaces/permits.ts";
+import { FifoSemaphore } from "../../../shell/interfaces/fifo-semaphore.ts";
 
 function queue(max: number) {
-  const permits = new Permits(max);
+  const permits = new FifoSemaphore(max);
   const begun: string[] = [];
   const hold = (name: string, amount: number) => {
     const begin = Effect.sync(() => begun.push(name));
