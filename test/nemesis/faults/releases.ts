@@ -85,13 +85,24 @@ class Rollout {
     await wait(this.#random.below(2_000));
   }
 
-  async versionComesIntoForce(): Promise<void> {
-    const version = versionOfRelease(this.next);
+  /** Upgrades all servers in turn, and waits until the version of `release` is in force. */
+  async upgradeAll(release: number): Promise<void> {
+    await this.roll(this.servers, release);
+    const version = versionOfRelease(release);
     await this.#cluster.until(`version ${version} comes into force`, async () => {
       await this.#operator.mendAll();
-      await this.#finishUpgrade(this.next);
+      await this.#finishUpgrade(release);
       return this.#operator.payments.version === version || null;
     });
+  }
+
+  /** Brings a version into force, and gives `server` a release that lacks it. */
+  async rollBackTooFar(server: Server): Promise<void> {
+    const declaring = this.next + (this.next % 2);
+    await this.upgradeAll(declaring);
+    // Without a snapshot, it might stop at an earlier command instead.
+    await this.#cluster.takesSnapshot(server);
+    await this.roll([server], declaring - 1);
   }
 
   /** What the machine throws at must not change while the earlier quorate takes part. */
@@ -164,10 +175,7 @@ function machineFault(name: string, act: Act): Fault {
 }
 
 export const releaseFaults: readonly Fault[] = [
-  machineFault("a rolling upgrade", async (rollout) => {
-    await rollout.roll(rollout.servers, rollout.next);
-    await rollout.versionComesIntoForce();
-  }),
+  machineFault("a rolling upgrade", (rollout) => rollout.upgradeAll(rollout.next)),
   machineFault("an upgrade stays unfinished during later faults", (rollout, random) =>
     rollout.roll(rollout.servers.slice(0, 1 + random.below(2)), rollout.next),
   ),
@@ -176,6 +184,9 @@ export const releaseFaults: readonly Fault[] = [
     await rollout.roll(upgraded, rollout.next);
     await rollout.roll(upgraded, rollout.oldest);
   }),
+  machineFault("a server is rolled back below the version in force", (rollout, random) =>
+    rollout.rollBackTooFar(random.oneOf(rollout.servers)),
+  ),
   machineFault("all servers are upgraded at once, and rolled back at once", async (rollout) => {
     await rollout.allAtOnce(rollout.next);
     await rollout.allAtOnce(rollout.oldest);
