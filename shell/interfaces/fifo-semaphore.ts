@@ -29,6 +29,10 @@ export class FifoSemaphore {
     return this.#claimed;
   }
 
+  get hasWaiters(): boolean {
+    return this.#waiting.size > 0;
+  }
+
   /** Runs `effect` once `amount` is free. An amount above the maximum runs alone. */
   use<A, E>(amount: number, effect: Effect.Effect<A, E>): Effect.Effect<A, E> {
     return Effect.acquireUseRelease(

@@ -6,7 +6,6 @@ import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { FifoSemaphore } from "../interfaces/fifo-semaphore.ts";
 import { internals, type Route, routeOf } from "../interfaces/internals.ts";
 import { makeOverloaded } from "../interfaces/overloaded.ts";
 import {
@@ -19,6 +18,7 @@ import {
 } from "../interfaces/server.ts";
 import { askLeader, leaderToAsk } from "./forwarder.ts";
 import { outlastingHandover, readOutlastingHandover } from "./handover.ts";
+import { ProposalWindow } from "./proposal-window.ts";
 import { PeerRequests, QueueFull } from "./requests.ts";
 
 const Proposal = Schema.Struct({ propose: Schema.String });
@@ -28,13 +28,6 @@ const Answer = Schema.Union([
   Schema.Struct({ response: Schema.String }),
   Schema.Struct({ failure: Failure }),
 ]);
-
-/** The proposals that a follower has under way. Far more would delay the leader's timers. */
-const WINDOW = 2_000;
-/** With so many open, it refuses further ones. */
-const MAX_OPEN = 100_000;
-/** For both limits, a proposal counts once more for each so many characters. */
-const CHARS = 2_000;
 
 const isProposal = Schema.is(Proposal);
 // The type of `Refused.reason` hides that its schema needs no services.
@@ -59,7 +52,7 @@ export function forwardingProposals<S, R>(
     const peers = found.value;
     peers.serve((peer, request) => Effect.map(answerTo(server, peer, request), encodeAnswer));
     const overloaded = makeOverloaded();
-    const window = new FifoSemaphore(WINDOW);
+    const window = new ProposalWindow();
     const attempt = (command: string, route: Route): Effect.Effect<R, RequestError> => {
       const leaderId = leaderToAsk(route);
       // This server refuses what is no text or too large, and says why.
@@ -77,15 +70,17 @@ export function forwardingProposals<S, R>(
     };
     const propose: Server<S, R>["propose"] = (command) =>
       Effect.flatMap(routeOf(server), ({ id, leaderId }) => {
-        const proposed = outlastingHandover(
-          server,
-          (it) => attempt(command, it),
-          handoverMs,
-          identity,
-        );
-        if (leaderId === id || typeof command !== "string") return proposed;
-        if (window.claimed >= MAX_OPEN) return overloaded(leaderId);
-        return window.use(1 + Math.floor(command.length / CHARS), proposed);
+        const proposed = (stalledMs: number): Effect.Effect<R, RequestError> =>
+          outlastingHandover(
+            server,
+            (it) => attempt(command, it),
+            handoverMs - stalledMs,
+            identity,
+          );
+        if (typeof command !== "string") return proposed(0);
+        // A new leader must not overtake what it has queued as a follower.
+        if (leaderId === id && !window.hasWaiters) return proposed(0);
+        return window.isFull ? overloaded(leaderId) : window.run(command, proposed);
       });
     const read = readOutlastingHandover(server, handoverMs);
     const own = internals.get(server.read);
