@@ -106,7 +106,10 @@ function handle(
 function asLarge({ largeWrites }: DispatchOptions, turn: Turn, match: Match, bytes: number): Match {
   if (!ON_KEYS.has(match.operation)) return match;
   const handler: Match["handler"] = (context, request) =>
-    largeWrites.run(turn.client, bytes, () => match.handler(context, request));
+    largeWrites.run(turn.client, bytes, (waitedMs) => {
+      const progressAfter = Math.max(0, request.progressAfter - waitedMs);
+      return match.handler(context, { ...request, progressAfter });
+    });
   return { ...match, handler };
 }
 

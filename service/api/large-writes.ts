@@ -20,7 +20,7 @@ interface Window {
 export class LargeWrites {
   readonly #windows = new Map<string, Window>();
 
-  run<A>(client: string, bytes: number, write: () => Answer<A>): Answer<A> {
+  run<A>(client: string, bytes: number, write: (waitedMs: number) => Answer<A>): Answer<A> {
     return Effect.suspend(() => {
       const window = this.#windows.get(client) ?? {
         permits: new FifoSemaphore(WINDOW_BYTES),
@@ -29,7 +29,8 @@ export class LargeWrites {
       this.#windows.set(client, window);
       const queuedAt = performance.now();
       const begin = Effect.suspend(() => {
-        if (!window.shedder.sheds(performance.now() - queuedAt)) return write();
+        const waitedMs = Math.floor(performance.now() - queuedAt);
+        if (!window.shedder.sheds(waitedMs)) return write(waitedMs);
         const detail = "too many large writes wait already";
         return Effect.fail(new Problem({ code: "overloaded", detail }));
       });

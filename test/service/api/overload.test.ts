@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { LargeWrites } from "../../../service/api/large-writes.ts";
 import { LoadShedder } from "../../../service/api/load-shedder.ts";
+import { NotLeader } from "../../../shell/index.ts";
 import { until } from "../../tools/until.ts";
 import { committing, host, stub } from "./host.ts";
 
@@ -24,15 +25,16 @@ const LARGE = 250_000;
 const WINDOW = 16;
 
 /** A server that commits only when it is told to, and has more large writes than one window. */
-async function crowded() {
-  const { propose } = committing().server;
+async function crowded(propose = committing().server.propose) {
   const commits: (() => void)[] = [];
   const held = (command: string) =>
     Effect.andThen(
       Effect.promise(() => new Promise<void>((it) => commits.push(it))),
       propose(command),
     );
-  const { api, close } = await host(stub({ propose: held }));
+  const { status } = committing().server;
+  const peers = { ask: () => Effect.never, serve() {} };
+  const { api, close } = await host(stub({ propose: held, status }), { peers, handoverMs: 10 });
   onTestFinished(close);
   const arrived = vi.spyOn(LargeWrites.prototype, "run");
   const statuses: unknown[] = [];
@@ -90,4 +92,11 @@ it("once a client gives up, its large write is dropped, and the late ones are re
   await until(() => abandoned.mock.calls.length === 2);
   expect(await answers(WINDOW + 3)).toEqual([...Array(WINDOW + 1).fill(200), 503, 503]);
   expect(commits).toHaveLength(WINDOW + 1);
+});
+
+it("a large write that has spent its time in the queue waits for no next leader", async () => {
+  const { commits, answers } = await crowded(() => Effect.fail(new NotLeader({ leaderId: null })));
+  now += 9000;
+  expect(await answers(WINDOW + 4)).toEqual(Array(WINDOW + 4).fill(503));
+  expect(commits).toHaveLength(2 * WINDOW + 4);
 });
