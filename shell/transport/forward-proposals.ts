@@ -78,9 +78,11 @@ export function forwardingProposals<S, R>(
             identity,
           );
         if (typeof command !== "string") return proposed(0);
-        // A new leader must not overtake what it has queued as a follower.
         if (leaderId === id && !window.hasWaiters) return proposed(0);
-        return window.isFull ? overloaded(leaderId) : window.run(command, proposed);
+        if (window.isFull) return overloaded(leaderId);
+        // A new leader must not overtake what it has queued as a follower.
+        if (leaderId === id) return Effect.andThen(window.pass(command), proposed(0));
+        return window.run(command, proposed);
       });
     const read = readOutlastingHandover(server, handoverMs);
     const own = internals.get(server.read);

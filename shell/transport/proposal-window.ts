@@ -42,6 +42,15 @@ export class ProposalWindow {
         return Effect.fail(error);
       },
     });
-    return this.#permits.use(1 + Math.floor(command.length / CHARS), noted);
+    return this.#permits.use(weightOf(command), noted);
   }
+
+  /** Waits for the turn of `command`, but keeps no room: so the queue drains under any load. */
+  pass(command: string): Effect.Effect<void> {
+    return this.#permits.use(weightOf(command), Effect.void);
+  }
+}
+
+function weightOf(command: string): number {
+  return 1 + Math.floor(command.length / CHARS);
 }

@@ -48,11 +48,11 @@ it("a new leader keeps the order of its queue, and then needs no window", async 
   propose(60);
   route.leaderId = "n1";
   await vi.advanceTimersByTimeAsync(100);
-  propose(1);
-  await vi.advanceTimersByTimeAsync(1600);
-  expect(taken).toEqual([...Array(61).keys()]);
   propose(100);
-  expect(taken).toHaveLength(161);
+  await vi.advanceTimersByTimeAsync(1600);
+  expect(taken).toEqual([...Array(160).keys()]);
+  propose(100);
+  expect(taken).toHaveLength(260);
 });
 
 it("without a leader, each proposal waits for one handover from its call", async () => {
