@@ -7,12 +7,13 @@ import { AsyncResource } from "node:async_hooks";
 export class Inbox<A> {
   #inputs: A[] = [];
   #handle: ((batch: readonly A[]) => void) | null = null;
-  #lossy = 0;
+  readonly #lossy = new Map<string, number>();
 
-  /** Drops `input` if `max` that came this way wait already. No other input takes their room. */
-  offerLossy(input: A, max: number): boolean {
-    if (this.#lossy >= max) return false;
-    this.#lossy++;
+  /** Drops `input` if `max` of its kind wait already. No other input takes their room. */
+  offerLossy(input: A, kind: string, max: number): boolean {
+    const waiting = this.#lossy.get(kind) ?? 0;
+    if (waiting >= max) return false;
+    this.#lossy.set(kind, waiting + 1);
     return this.offer(input);
   }
 
@@ -31,7 +32,7 @@ export class Inbox<A> {
   readonly #deliver = (): void => {
     const batch = this.#inputs;
     this.#inputs = [];
-    this.#lossy = 0;
+    this.#lossy.clear();
     if (batch.length > 0) this.#handle?.(batch);
   };
 }

@@ -33,7 +33,7 @@ export function receiverOf<S, R>(
   const { stateMachine: machine, maxArrivals = 10_000 } = options;
   const { permissions } = driver;
   const arrives = (input: Input<S, R>): boolean =>
-    permissions.may("receive") && inbox.offerLossy(input, maxArrivals);
+    permissions.may("receive") && inbox.offerLossy(input, input.kind, maxArrivals);
   const throttle = new LogThrottle();
   /** The leader sends the same snapshot again and again, so only an operator can help. */
   const unrestorable = (

@@ -39,7 +39,7 @@ it("proposals that wait behind a record are bounded as the uncommitted ones are"
   expect(await all.n1.read()).toBe(done);
 });
 
-it("requests take none of the room for the messages of peers", async () => {
+it("requests and hints take none of the room for the messages of peers", async () => {
   const receiver = Promise.withResolvers<Receiver>();
   const transport = Layer.succeed(Transport, {
     start: (given) => Effect.sync(() => receiver.resolve(given)),
@@ -50,7 +50,7 @@ it("requests take none of the room for the messages of peers", async () => {
   const storage = memoryStorage({ voters: ["n1", "n2"], outgoingVoters: [], learners: [] });
   const options = { id: "n1", stateMachine: sum, peers: new Map(), storage, transport };
   const server = owned(await startServer({ ...options, maxArrivals: 2 }));
-  const { receive } = await receiver.promise;
+  const { receive, hint } = await receiver.promise;
   const message = {
     kind: "request-vote-response",
     from: "n2",
@@ -60,6 +60,7 @@ it("requests take none of the room for the messages of peers", async () => {
   } as const;
   for (let turn = 0; turn < 2; turn++) {
     const requests = Promise.allSettled(["1", "2", "3"].map((it) => server.propose(it)));
+    hint!("n2", false);
     expect([1, 2, 3].map(() => receive({ kind: "message", message }))).toEqual([true, true, false]);
     await requests;
   }
