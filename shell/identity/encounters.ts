@@ -1,24 +1,32 @@
 /** What a server remembers of its latest meetings with its peers. Times are in milliseconds. */
 import type { LogIndex, ServerId } from "../../kernel/index.ts";
-import type { Credentials, PeerRefusal } from "../interfaces/identity.ts";
+import type { Credentials, DataIdentity, PeerRefusal } from "../interfaces/identity.ts";
+import { isPastOf } from "./lineage.ts";
 
 export interface Admitted {
   readonly incarnation: string;
   readonly run: string;
   readonly clusterId: string | undefined;
   readonly removedAt: LogIndex | undefined;
+  readonly data: DataIdentity;
   readonly at: number;
+  /** Since when the peer has been present without a break. */
+  readonly since: number;
 }
 
 interface Refused extends PeerRefusal {
   readonly run: string | undefined;
   readonly at: number;
+  /** When this run was first refused. */
+  readonly since: number;
   /** False while the peer may only have restarted, before its last connection was seen to end. */
   readonly isCertain: boolean;
 }
 
 /** After this long without credentials, a peer may have another incarnation. */
 const MAX_AGE_MS = 1000;
+/** The last bytes of a run that has ended may be late, but do not go on arriving for so long. */
+const LAST_BYTES_MS = 2000;
 /** A refused peer dials again at least every two seconds, by default. */
 const ALARM_MS = 10_000;
 
@@ -59,7 +67,9 @@ export class Encounters {
     else {
       const { directory: incarnation, run } = data;
       const { cluster, removedAt } = identity;
-      this.#admitted.set(id, { incarnation, run, clusterId: cluster?.id, removedAt, at });
+      const clusterId = cluster?.id;
+      const since = this.present(id)?.since ?? at;
+      this.#admitted.set(id, { incarnation, run, clusterId, removedAt, data, at, since });
     }
   }
 
@@ -69,9 +79,10 @@ export class Encounters {
     const run = presented.data?.run;
     const hasTwin = this.hasTwin(id, presented);
     const hadAlarm = this.#isAlarm(before);
-    const hasTwinSpoken = before?.run === run && (this.present(id)?.at ?? 0) > (before?.at ?? 0);
-    const isCertain = !hasTwin || hadAlarm || (before !== undefined && hasTwinSpoken);
-    this.#refused.set(id, { ...refusal, run, at: this.#now(), isCertain });
+    const at = this.#now();
+    const since = before !== undefined && before.run === run ? before.since : at;
+    const isCertain = !hasTwin || hadAlarm || this.#hasTwinRunOn(id, presented, since);
+    this.#refused.set(id, { ...refusal, run, at, since, isCertain });
     if (!hasTwin) this.#admitted.delete(id);
     return isCertain && !hadAlarm;
   }
@@ -104,6 +115,14 @@ export class Encounters {
 
   forgetRefusals(): void {
     this.#refused.clear();
+  }
+
+  /** Whether the admitted run of `id` is alive, although another has been refused `since`. */
+  #hasTwinRunOn(id: ServerId, { data }: Credentials, since: number): boolean {
+    const twin = this.present(id);
+    if (twin === undefined || twin.at <= since) return false;
+    const mayHaveRestarted = data !== undefined && isPastOf(data, twin.data);
+    return !mayHaveRestarted || twin.at - Math.max(since, twin.since) >= LAST_BYTES_MS;
   }
 
   #isAlarm(refused: Refused | undefined): boolean {
