@@ -302,9 +302,9 @@ export class AdmissionController implements PeerAdmission {
     });
     // A restored cluster admits no earlier release. In any other, a member that is down may be one.
     if (!cluster && !backup && present.length < members.length) return null;
-    const unbound = [{ member: id, incarnation: data.directory }, ...present]
+    const unbound = [{ member: id, data }, ...present]
       .filter(({ member }) => !isBound(member))
-      .map(({ member, incarnation }) => [member, incarnation]);
+      .map((it) => [it.member, it.data.directory]);
     if (unbound.length === 0) return null;
     // A server that had an id may have got peers of an earlier release, which did not learn it.
     const known = cluster?.id ?? present.find((it) => it.clusterId)?.clusterId;

@@ -4,8 +4,6 @@ import type { Credentials, DataIdentity, PeerRefusal } from "../interfaces/ident
 import { isPastOf } from "./lineage.ts";
 
 export interface Admitted {
-  readonly incarnation: string;
-  readonly run: string;
   readonly clusterId: string | undefined;
   readonly removedAt: LogIndex | undefined;
   readonly data: DataIdentity;
@@ -53,7 +51,7 @@ export class Encounters {
   /** Whether another run than that of `data` is connected under this name, and has just spoken. */
   hasTwin(id: ServerId, { data }: Credentials): boolean {
     const run = this.#connections.get(id)?.run;
-    return run !== undefined && run !== data?.run && this.present(id)?.run === run;
+    return run !== undefined && run !== data?.run && this.present(id)?.data.run === run;
   }
 
   admit(id: ServerId, { data, identity }: Credentials): void {
@@ -65,11 +63,9 @@ export class Encounters {
     if (identity?.founding !== undefined) this.#admitted.delete(id);
     else if (identity === undefined || data === undefined) this.#admitted.set(id, "earlier");
     else {
-      const { directory: incarnation, run } = data;
       const { cluster, removedAt } = identity;
-      const clusterId = cluster?.id;
       const since = this.present(id)?.since ?? at;
-      this.#admitted.set(id, { incarnation, run, clusterId, removedAt, data, at, since });
+      this.#admitted.set(id, { clusterId: cluster?.id, removedAt, data, at, since });
     }
   }
 
