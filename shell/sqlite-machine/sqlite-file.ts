@@ -14,8 +14,9 @@ import type { OpenedMachine } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { isLocal } from "../replica/shared-failure.ts";
 import { strictness } from "../replica/strictness.ts";
+import { makeDurable } from "../storage/database.ts";
 import { fail, withErrorContext } from "../storage/errors.ts";
-import { makeDirectory, syncDirectory, syncDirectoryAsync } from "../storage/files.ts";
+import { makeDirectory, syncDirectoryAsync, syncParents, syncPath } from "../storage/files.ts";
 import { Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { hasTable } from "./sqlite-drops.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
@@ -141,7 +142,11 @@ export class SqliteFile {
     if (positionOf(writer, path).index === 0) writer.prepare(SET_OWNER).run(owner);
     // SQLite opens a file that it may not write without a word.
     writer.exec("BEGIN IMMEDIATE; DELETE FROM quorate_machine WHERE 0; ROLLBACK");
-    return positionOf(writer, path);
+    const position = positionOf(writer, path);
+    // A link may lead to another folder than the one that was made.
+    syncParents(path);
+    makeDurable(writer);
+    return position;
   }
 
   #create(owner: string): void {
@@ -316,9 +321,9 @@ export class SqliteFile {
     try {
       // The old write-ahead log would be replayed onto the new database.
       if (existsSync(`${path}-wal`)) fail(path, "another connection has it open", "close that");
-      syncDirectory(folder);
+      syncPath(folder);
       renameSync(copy, path);
-      syncDirectory(folder);
+      syncPath(folder);
     } finally {
       this.#connect();
     }

@@ -86,16 +86,20 @@ export function openDatabase(directory: string): DatabaseSync {
 }
 
 /**
+ * Makes all of a database in WAL mode durable, unless another connection holds that up. It may be
+ * readable and not durable after a crash, after a failed fsync, or if an operator has copied it.
+ */
+export function makeDurable(database: Pick<DatabaseSync, "exec" | "prepare">): boolean {
+  // A checkpoint writes the pages of the write-ahead log again, and fsyncs only if there is one.
+  database.exec(`PRAGMA user_version = ${pragma(database, "user_version")}`);
+  return database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get()?.["busy"] === 0;
+}
+
+/**
  * Moves the fsync of each commit to the caller, so that it can be asynchronous. Returns the file to
  * fsync: SQLite's write-ahead log. SQLite still fsyncs its checkpoints.
  */
 export function takeOverFsync(database: DatabaseSync, directory: string): number {
-  // After a failed fsync, the page cache may show data that never reaches the disk. This checkpoint
-  // writes all of it again.
-  const written = database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get();
-  if (written?.["busy"] !== 0) {
-    fail(databasePath(directory), "a checkpoint was held up", "stop what else has it open");
-  }
   // SQLite has no locks on this file, which closing it would release.
   const log = openSync(`${databasePath(directory)}-wal`, "r+");
   database.exec("PRAGMA synchronous = NORMAL");
@@ -163,7 +167,7 @@ export function logTableOf(database: DatabaseSync, directory: string): LogTable 
   return new LOG_TABLES[formatOf(database)].Table(database, databasePath(directory));
 }
 
-export function pragma(database: DatabaseSync, name: string): unknown {
+export function pragma(database: Pick<DatabaseSync, "prepare">, name: string): unknown {
   return Object.values(database.prepare(`PRAGMA ${name}`).get() ?? {})[0];
 }
 

@@ -6,24 +6,34 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
+  realpathSync,
   statSync,
 } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
 /**
- * Makes a directory and its parents durably, if they do not exist. Node's own recursive `mkdirSync`
- * never returns if an existing parent takes no directories, as `/proc` does. This function tries
- * each directory twice at most. Throws the system's error.
+ * Makes a directory and its parents if they do not exist, and their names durable. One that exists
+ * may not be durable: `mkdir` does not fsync, and an earlier start may have ended before it did.
+ * Throws the system's error.
  */
 export function makeDirectory(path: string, mode = 0o777): void {
   const directory = resolve(path);
+  makeWithParents(directory, mode);
+  syncParents(realpathSync(directory));
+}
+
+/**
+ * Node's own recursive `mkdirSync` never returns if an existing parent takes no directories, as
+ * `/proc` does. This function tries each directory twice at most.
+ */
+function makeWithParents(directory: string, mode: number): void {
   const parent = dirname(directory);
   try {
     makeOne(directory, mode);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT" || parent === directory) throw error;
-    makeDirectory(parent, mode);
+    makeWithParents(parent, mode);
     makeOne(directory, mode);
   }
 }
@@ -36,10 +46,23 @@ function makeOne(directory: string, mode: number): void {
     mkdirSync(directory, { mode });
   } catch (error) {
     // Another process may have made it meanwhile.
-    if (isThere()) return;
-    throw error;
+    if (!isThere()) throw error;
   }
-  syncDirectory(dirname(directory));
+}
+
+/** A user may pass through a directory that it may not read, and so cannot fsync. */
+const FORBIDDEN = ["EACCES", "EPERM", "EROFS", "ERR_ACCESS_DENIED"];
+
+/** Fsyncs the directories above `path`, which has no links, up to the root of its file system. */
+export function syncParents(path: string): void {
+  const parent = dirname(path);
+  try {
+    if (parent === path || statSync(parent).dev !== statSync(path).dev) return;
+    syncPath(parent);
+  } catch (error) {
+    if (!FORBIDDEN.includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+  }
+  syncParents(parent);
 }
 
 /**
@@ -52,10 +75,10 @@ function isUnsupported(error: unknown): boolean {
   return ["EINVAL", "ENOTSUP", ...onWindows].includes(code);
 }
 
-/** Fsyncs a directory, which makes its entries durable. */
-export function syncDirectory(directory: string): void {
+/** Fsyncs a file, or a directory, which makes its entries durable. */
+export function syncPath(path: string): void {
   try {
-    const file = openSync(directory, "r");
+    const file = openSync(path, "r");
     try {
       fsyncSync(file);
     } finally {

@@ -17,7 +17,7 @@ import {
 import { join } from "node:path";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { fail, REPLACE } from "./errors.ts";
-import { syncDirectory } from "./files.ts";
+import { syncPath } from "./files.ts";
 import { type Identity, ownerOf } from "./records.ts";
 
 /** There are two slots in different sectors. If one is torn, the other is whole. */
@@ -51,7 +51,9 @@ export class Mark {
       writeFileSync(`${path}.tmp`, text, { mode: 0o600, flush: true });
       renameSync(`${path}.tmp`, path);
     }
-    syncDirectory(directory);
+    // It may be a copy that nobody has synced.
+    syncPath(path);
+    syncPath(directory);
     return new Mark(openSync(path, "r+"), owner);
   }
 

@@ -23,7 +23,7 @@ import { checksumOf } from "../interfaces/checksum.ts";
 import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
 import { fail, withErrorContext } from "./errors.ts";
-import { syncDirectory } from "./files.ts";
+import { syncPath } from "./files.ts";
 
 const FORMAT = 2;
 /** High-water marks rise with every write of a peer. They are stored this often, in ms. */
@@ -82,7 +82,7 @@ class IdentityFile {
     withErrorContext(this.#path, () => {
       writeFileSync(`${this.#path}.tmp`, lineOf(contents), { mode: 0o600, flush: true });
       renameSync(`${this.#path}.tmp`, this.#path);
-      syncDirectory(this.#directory);
+      syncPath(this.#directory);
     });
     this.contents = contents;
     this.#isDirty = false;

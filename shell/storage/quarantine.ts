@@ -6,7 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { replaceAdvice } from "../interfaces/advice.ts";
 import { fail } from "./errors.ts";
-import { syncDirectory } from "./files.ts";
+import { syncPath } from "./files.ts";
 
 function markerPath(directory: string): string {
   return join(directory, "condemned");
@@ -14,7 +14,7 @@ function markerPath(directory: string): string {
 
 export function quarantine(directory: string, why: string): void {
   writeFileSync(markerPath(directory), `${why}\n`, { mode: 0o600, flush: true });
-  syncDirectory(directory);
+  syncPath(directory);
 }
 
 export function checkQuarantine(directory: string): void {

@@ -24,12 +24,13 @@ import {
   flagIdentityRecords,
   isBlank,
   logTableOf,
+  makeDurable,
   openDatabase,
   takeOverFsync,
 } from "./database.ts";
 import { firstDataEntry } from "./empty-directory.ts";
 import { fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
-import { makeDirectory, syncDirectoryAsync } from "./files.ts";
+import { makeDirectory, syncDirectoryAsync, syncPath } from "./files.ts";
 import {
   checkIdentity,
   checkMark,
@@ -112,6 +113,19 @@ function prepareDirectory(directory: string, mayHold: readonly string[]): void {
   });
 }
 
+function failAsHeldUp(directory: string): never {
+  return fail(databasePath(directory), "a checkpoint was held up", "stop what else has it open");
+}
+
+/** What a start can read need not be durable. The log comes last, because it names a snapshot. */
+function syncFound(database: DatabaseSync, directory: string, base: Snapshot): void {
+  for (const { path, lastIndex } of listSnapshots(directory)) {
+    if (lastIndex >= base.lastIndex) syncPath(path);
+  }
+  syncPath(snapshotsFolder(directory));
+  if (!makeDurable(database)) failAsHeldUp(directory);
+}
+
 /**
  * All open stores of this process. Without this reference, garbage collection could close a
  * database and release its lock, and another server could start on the directory.
@@ -169,10 +183,12 @@ export class Store {
     this.#meta = meta;
     makeDirectory(snapshotsFolder(directory), 0o700);
     removeTemporaryFiles(directory);
-    removeOldSnapshots(directory, meta.snapshot);
     this.#statements = prepare(database);
     this.#table = logTableOf(database, directory);
     rebuildIfMostlyFree(database, () => this.#table.compact(meta.snapshot.lastIndex));
+    // Until now a power cut could take the log back to an older snapshot.
+    syncFound(database, directory, meta.snapshot);
+    removeOldSnapshots(directory, meta.snapshot);
     this.#firstStored = this.#table.leastToCompact() ?? meta.lastIndex + 1;
     this.#mark = Mark.open(directory, meta, meta.sequence);
     this.peerRegistry = openPeerRegistry(
@@ -387,9 +403,7 @@ export class Store {
   /** Moves SQLite's write-ahead log into the database. Its errors are errors of the write. */
   #checkpoint(): void {
     const result = this.#statements.checkpoint.get();
-    if (result?.["busy"] !== 0) {
-      fail(databasePath(this.directory), "a checkpoint was held up", "stop what else has it open");
-    }
+    if (result?.["busy"] !== 0) failAsHeldUp(this.directory);
     this.#mark.sync();
     this.#pages = 0;
   }
