@@ -11,7 +11,7 @@ import type { MachineFaults } from "./outer-machine.ts";
 import { ServerRun } from "./server-run.ts";
 import { drawSettings, type Settings } from "./settings.ts";
 import type { Script } from "./stage.ts";
-import { emptyVolume, LOG_FILE, type Volume } from "./volume.ts";
+import { DATA, LOG_FILE, MACHINE, type Volume, volumeWith } from "./volume.ts";
 
 /** `kill` leaves all that the process wrote. The others cut the power. */
 export type Ending = "kill" | "lost" | "torn";
@@ -34,7 +34,7 @@ export class Computer {
   readonly clock: Clock;
   readonly drive: FaultyDrive;
   readonly faults: MachineFaults = { givesNoSnapshot: false, skews: false };
-  volume: Volume = emptyVolume();
+  volume: Volume;
   settings: Settings;
   /** Its option `members`, if that is not the list of all servers. */
   members: readonly ServerId[] | null = null;
@@ -55,6 +55,7 @@ export class Computer {
     this.drive = new FaultyDrive(site.stage, id);
     this.settings = drawSettings(site.stage, site.program, chance);
     this.isEarlier = site.deploysEarlier;
+    this.volume = volumeWith([DATA, MACHINE].filter(() => chance.happens(0.25)));
   }
 
   /** Starts its server, unless that runs or is held. */

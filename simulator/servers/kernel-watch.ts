@@ -77,7 +77,8 @@ export class KernelWatch implements KernelCode {
   recover(config: KernelConfig, durable: Durable): StepResult<State> {
     if (!currentProcess().isAlive) return this.#code.recover(config, durable);
     this.#id = config.id;
-    const { candidates } = this.#volume;
+    const { candidates, disk } = this.#volume;
+    if (!isCommitDurable(disk, LOG_FILE)) this.#breaks("starts from state that is not durable");
     if (candidates[0] && !candidates.map(contentOf).includes(contentOf(durable))) {
       const stored = `stored: ${summaryOf(candidates[0])}`;
       this.#breaks(

@@ -20,6 +20,13 @@ export function emptyVolume(flaw: string | null = null): Volume {
   return { disk: new Disk(), candidates: [], flaw };
 }
 
+/** An operator has made these directories, and `mkdir` does not fsync. */
+export function volumeWith(directories: readonly string[]): Volume {
+  const volume = emptyVolume();
+  for (const path of directories) volume.disk.link(path, "directory");
+  return volume;
+}
+
 export function copyOfVolume({ disk, candidates }: Volume, flaw: string | null): Volume {
   return { disk: disk.copy(), candidates: [...candidates], flaw };
 }

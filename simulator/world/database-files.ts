@@ -12,6 +12,7 @@ const lent = new WeakMap<File, DatabaseFiles>();
 
 /** Whether the last `COMMIT` of the open database at `path` would survive a power cut. */
 export function isCommitDurable(disk: Disk, path: string): boolean {
+  if (!disk.isNameDurable(path)) return false;
   return lent.get(disk.fileAt(path) as File)?.isCommitDurable ?? true;
 }
 
@@ -44,6 +45,7 @@ export class DatabaseFiles {
     this.log.durable = wholeCommits(this.log.torn(0)).length;
     writeFileSync(`${this.real}-wal`, wholeCommits(this.log.bytes));
     this.log.backing = `${this.real}-wal`;
+    this.committed();
   }
 
   get isCommitDurable(): boolean {

@@ -101,6 +101,12 @@ export class Disk {
     this.#pending.delete(directory);
   }
 
+  /** Whether a power cut leaves this name, and those of the directories above it. */
+  isNameDurable(path: string): boolean {
+    if (this.#durable.get(path) !== this.names.get(path)) return false;
+    return path === "/" || this.isNameDurable(posix.dirname(path));
+  }
+
   /** What the operating system does by itself after some seconds. */
   writeBack(): void {
     for (const [path, inode] of this.names) {

@@ -63,10 +63,13 @@ class Durability {
   execute<A>(sql: string, work: () => A): A {
     const isCheckpoint = sql.includes("wal_checkpoint");
     if (sql === "COMMIT" || isCheckpoint) access();
+    const logged = this.files.log?.size;
     const result = work();
     if (this.files.log === undefined || sql.includes("journal_mode")) this.files.follow();
+    // A transaction that writes nothing does not sync what a killed process has left.
+    const isSynced = isCheckpoint || (this.#syncsCommits && this.files.log?.size !== logged);
     if (this.#isReader) this.pinned = /BEGIN.*SELECT/s.test(sql) ? this.files.log?.size : undefined;
-    else if (this.#syncsCommits || isCheckpoint) this.files.synced();
+    else if (isSynced) this.files.synced();
     else if (sql === "COMMIT") this.files.committed();
     return result;
   }

@@ -4,7 +4,7 @@ import type { KernelConfig } from "../../../kernel/index.ts";
 import { MachineChecker } from "../../../simulator/machine-checker.ts";
 import { drawPlan } from "../../../simulator/plan.ts";
 import { healthy } from "../../../simulator/servers/health.ts";
-import { drawProgram, timingFor } from "../../../simulator/servers/settings.ts";
+import { drawProgram, type Program, timingFor } from "../../../simulator/servers/settings.ts";
 import { Site } from "../../../simulator/servers/site.ts";
 import { type Script, Stage } from "../../../simulator/servers/stage.ts";
 import { counter } from "../machines.ts";
@@ -16,17 +16,21 @@ export interface Scenario {
   readonly servers: number;
   readonly seed: number;
   readonly kernel?: Partial<KernelConfig>;
+  readonly form?: Program["form"];
+  /** Runs before the servers are started. */
+  readonly prelude?: (site: Site) => Script;
 }
 
 /** Runs `script` once the cluster serves. All checks of the simulator apply. */
-export function play({ servers, seed, kernel = {} }: Scenario, script: (site: Site) => Script) {
+export function play(scenario: Scenario, script: (site: Site) => Script) {
+  const { servers, seed, kernel = {}, form = "immutable", prelude } = scenario;
   const plan = drawPlan({ servers, clients: 1, commands: ["up"], length: 1, faults: [] }, seed);
   const stage = new Stage(plan, {});
   const site = new Site({
     stage,
     checker: new MachineChecker({ machine: counter } as never, (it) => expect.fail(it.what)),
     hasEarlierMachine: false,
-    program: { ...drawProgram(stage, stage.chance("program")), form: "immutable", ballast: 0 },
+    program: { ...drawProgram(stage, stage.chance("program")), form, ballast: 0 },
     name: "simulated",
     founders: Array.from({ length: servers }, (_, at) => `n${at + 1}`),
     hasUpgrade: false,
@@ -43,8 +47,9 @@ export function play({ servers, seed, kernel = {} }: Scenario, script: (site: Si
         forwardProposals: true,
         hasJournal: false,
       };
-      computer.start();
     }
+    yield* prelude?.(site) ?? [];
+    for (const computer of site.computers) computer.start();
     yield* healthy(site);
     yield* stage.expect(() => site.unconnected);
     yield* script(site);
