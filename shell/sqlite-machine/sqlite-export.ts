@@ -2,7 +2,7 @@
 import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { syncDirectoryAsync } from "../storage/files.ts";
+import { syncDirectoryAsync, syncWayToAsync } from "../storage/files.ts";
 import { claim } from "../storage/snapshot-file.ts";
 import { assertPath, withDraft } from "./sqlite-draft.ts";
 import { fileOfReader } from "./sqlite-file.ts";
@@ -36,5 +36,6 @@ export async function exportSqlite(
     await claim(file);
     await rename(draft, file);
     await syncDirectoryAsync(dirname(file));
+    await syncWayToAsync(dirname(file));
   });
 }

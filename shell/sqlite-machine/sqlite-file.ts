@@ -4,7 +4,15 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { existsSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  statSync,
+} from "node:fs";
 import { open } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
@@ -14,9 +22,9 @@ import type { OpenedMachine } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { isLocal } from "../replica/shared-failure.ts";
 import { strictness } from "../replica/strictness.ts";
-import { makeDurable } from "../storage/database.ts";
+import { openSynced } from "../storage/database.ts";
 import { fail, withErrorContext } from "../storage/errors.ts";
-import { makeDirectory, syncDirectoryAsync, syncParents, syncPath } from "../storage/files.ts";
+import { makeDirectory, syncDirectoryAsync, syncPath, syncWayTo } from "../storage/files.ts";
 import { Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { hasTable } from "./sqlite-drops.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
@@ -54,6 +62,8 @@ export class SqliteFile {
   #connections: Connections | null = null;
   /** An exclusive transaction on a file of its own keeps every other machine away. */
   #lock: DatabaseSync | null = null;
+  /** The descriptor of `openSynced`. */
+  #synced: number | null = null;
   #owner = "";
   #attempt = new Attempt("lax");
   #shrinking: Promise<void> | null = null;
@@ -142,11 +152,15 @@ export class SqliteFile {
     if (positionOf(writer, path).index === 0) writer.prepare(SET_OWNER).run(owner);
     // SQLite opens a file that it may not write without a word.
     writer.exec("BEGIN IMMEDIATE; DELETE FROM quorate_machine WHERE 0; ROLLBACK");
-    const position = positionOf(writer, path);
-    // A link may lead to another folder than the one that was made.
-    syncParents(path);
-    makeDurable(writer);
-    return position;
+    this.#syncFound();
+    return positionOf(writer, path);
+  }
+
+  /** What a start can read need not be durable. */
+  #syncFound(): void {
+    this.#synced = openSynced(this.#path);
+    syncPath(`${this.#path}-wal`);
+    syncWayTo(this.#given);
   }
 
   #create(owner: string): void {
@@ -308,6 +322,8 @@ export class SqliteFile {
     this.#connections = null;
     if (connections?.reader.isOpen) connections.reader.close();
     if (connections?.writer.isOpen) connections.writer.close();
+    if (this.#synced !== null) closeSync(this.#synced);
+    this.#synced = null;
   }
 
   /** Moves `copy` into the place of the database. */

@@ -3,10 +3,11 @@
  * state of the state machine, but a name, log, votes and members of its own.
  */
 import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import type { Snapshot } from "../../kernel/index.ts";
 import { firstDataEntry } from "./empty-directory.ts";
-import { fail, withErrorContext } from "./errors.ts";
-import { makeDirectory } from "./files.ts";
+import { fail, storageError, withErrorContext } from "./errors.ts";
+import { makeDirectory, syncWayToAsync } from "./files.ts";
 import {
   type OpenSnapshotFile,
   openSnapshotFile,
@@ -30,6 +31,7 @@ export async function saveBackup(
 ): Promise<void> {
   if (existsSync(file)) fail(file, "the file exists", "give the name of a new file");
   await writeSnapshotFile(file, { cluster, server: null }, snapshot, chunksOf(data));
+  await syncWayToAsync(dirname(file)).catch((error) => Promise.reject(storageError(file, error)));
 }
 
 /** Reads and checks a backup. Rejects with StorageError if it is damaged, or not a backup. */

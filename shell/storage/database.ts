@@ -3,7 +3,7 @@
  * operating system, so a crash releases it. In WAL mode a commit is one append to the log and one
  * fsync. The storage asks for checkpoints itself, because SQLite ignores errors of automatic ones.
  */
-import { closeSync, existsSync, openSync } from "node:fs";
+import { closeSync, existsSync, fsyncSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
@@ -86,13 +86,18 @@ export function openDatabase(directory: string): DatabaseSync {
 }
 
 /**
- * Makes all of a database in WAL mode durable, unless another connection holds that up. It may be
- * readable and not durable after a crash, after a failed fsync, or if an operator has copied it.
+ * Fsyncs a database, which an operator may have copied. Close the result only after the database:
+ * that releases all locks of this process on the file.
  */
-export function makeDurable(database: Pick<DatabaseSync, "exec" | "prepare">): boolean {
-  // A checkpoint writes the pages of the write-ahead log again, and fsyncs only if there is one.
-  database.exec(`PRAGMA user_version = ${pragma(database, "user_version")}`);
-  return database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get()?.["busy"] === 0;
+export function openSynced(path: string): number {
+  const file = openSync(path, "r+");
+  try {
+    fsyncSync(file);
+    return file;
+  } catch (error) {
+    closeSync(file);
+    throw error;
+  }
 }
 
 /**
@@ -167,7 +172,7 @@ export function logTableOf(database: DatabaseSync, directory: string): LogTable 
   return new LOG_TABLES[formatOf(database)].Table(database, databasePath(directory));
 }
 
-export function pragma(database: Pick<DatabaseSync, "prepare">, name: string): unknown {
+export function pragma(database: DatabaseSync, name: string): unknown {
   return Object.values(database.prepare(`PRAGMA ${name}`).get() ?? {})[0];
 }
 

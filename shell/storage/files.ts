@@ -3,14 +3,15 @@ import {
   closeSync,
   existsSync,
   fsyncSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readdirSync,
-  realpathSync,
+  readlinkSync,
   statSync,
 } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
+import { dirname, isAbsolute, join, resolve, sep } from "node:path";
 
 /**
  * Makes a directory and its parents if they do not exist, and their names durable. One that exists
@@ -20,7 +21,7 @@ import { dirname, join, resolve } from "node:path";
 export function makeDirectory(path: string, mode = 0o777): void {
   const directory = resolve(path);
   makeWithParents(directory, mode);
-  syncParents(realpathSync(directory));
+  syncWayTo(directory);
 }
 
 /**
@@ -50,19 +51,39 @@ function makeOne(directory: string, mode: number): void {
   }
 }
 
-/** A user may pass through a directory that it may not read, and so cannot fsync. */
-const FORBIDDEN = ["EACCES", "EPERM", "EROFS", "ERR_ACCESS_DENIED"];
-
-/** Fsyncs the directories above `path`, which has no links, up to the root of its file system. */
-export function syncParents(path: string): void {
+/** The directories that hold the names on the way to `path`, also where a link leads. */
+function* foldersAbove(path: string): Generator<string> {
   const parent = dirname(path);
-  try {
-    if (parent === path || statSync(parent).dev !== statSync(path).dev) return;
-    syncPath(parent);
-  } catch (error) {
-    if (!FORBIDDEN.includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+  if (parent === path) return;
+  yield parent;
+  yield* foldersAbove(parent);
+  if (!lstatSync(path).isSymbolicLink()) return;
+  // `join` would resolve ".." without regard to links. With a final slash, `lstat` follows one.
+  const target = readlinkSync(path).replace(/(?<=.)\/+$/, "");
+  yield* foldersAbove(isAbsolute(target) ? target : parent + sep + target);
+}
+
+/** A user may pass through a directory that it may not read, or of any kind of file system. */
+function throwUnlessForbidden(error: unknown): void {
+  const { code = "" } = error as NodeJS.ErrnoException;
+  if (!["EACCES", "EPERM", "EROFS", "ENOSYS", "ERR_ACCESS_DENIED"].includes(code)) throw error;
+}
+
+/** Makes every name on the way to `path` durable. */
+export function syncWayTo(path: string): void {
+  for (const folder of new Set(foldersAbove(resolve(path)))) {
+    try {
+      syncPath(folder);
+    } catch (error) {
+      throwUnlessForbidden(error);
+    }
   }
-  syncParents(parent);
+}
+
+export async function syncWayToAsync(path: string): Promise<void> {
+  for (const folder of new Set(foldersAbove(resolve(path)))) {
+    await syncDirectoryAsync(folder).catch(throwUnlessForbidden);
+  }
 }
 
 /**

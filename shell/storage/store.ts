@@ -24,8 +24,8 @@ import {
   flagIdentityRecords,
   isBlank,
   logTableOf,
-  makeDurable,
   openDatabase,
+  openSynced,
   takeOverFsync,
 } from "./database.ts";
 import { firstDataEntry } from "./empty-directory.ts";
@@ -123,7 +123,10 @@ function syncFound(database: DatabaseSync, directory: string, base: Snapshot): v
     if (lastIndex >= base.lastIndex) syncPath(path);
   }
   syncPath(snapshotsFolder(directory));
-  if (!makeDurable(database)) failAsHeldUp(directory);
+  // After a failed fsync, the page cache may show data that never reaches the disk. This checkpoint
+  // writes all of it again.
+  const written = database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get();
+  if (written?.["busy"] !== 0) failAsHeldUp(directory);
 }
 
 /**
@@ -136,6 +139,8 @@ export class Store {
   readonly directory: string;
   readonly peerRegistry: ReturnType<typeof openPeerRegistry>;
   readonly #database: DatabaseSync;
+  /** The file of the database. */
+  readonly #main: number;
   /** The file to which SQLite appends each write. */
   readonly #log: number;
   readonly #mark: Mark;
@@ -196,6 +201,7 @@ export class Store {
       () => this.#meta.sequence,
       () => this.#guarded(() => flagIdentityRecords(database)),
     );
+    this.#main = openSynced(databasePath(directory));
     this.#log = takeOverFsync(database, directory);
     openStores.add(this);
     this.#reclaimLater();
@@ -357,6 +363,7 @@ export class Store {
     this.#mark.close();
     closeSync(this.#log);
     this.#database.close();
+    closeSync(this.#main);
   }
 
   /** Runs `work` unless the store is poisoned. An error poisons it. */

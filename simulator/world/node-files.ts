@@ -63,6 +63,7 @@ const fs = {
       ...statsOf(inodeAt(posix.join(path, name), "stat")),
     }));
   },
+  lstatSync: () => ({ isSymbolicLink: () => false }),
   realpathSync: (path: string) => path,
   mkdirSync: (path: string) => create(path, "directory", "mkdir"),
   renameSync: rename,

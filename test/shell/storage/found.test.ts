@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterEach, expect, it, vi } from "vitest";
 import { sqliteMachine } from "../../../shell/index.ts";
+import { saveBackup } from "../../../shell/storage/backup.ts";
 import { makeDirectory } from "../../../shell/storage/files.ts";
 import { snapshotPath } from "../../../shell/storage/snapshot-file.ts";
 import { newFolder } from "../../tools/folders.ts";
@@ -24,7 +25,7 @@ function watchSyncs(errors: Record<string, string> = {}): readonly string[] {
     const code = errors[String(path)];
     if (code !== undefined) throw Object.assign(new Error(code), { code });
     const file = openSync(path, ...rest);
-    paths.set(file, String(path));
+    paths.set(file, fs.realpathSync.native(path));
     return file;
   });
   vi.spyOn(fs, "fsyncSync").mockImplementation((file) => void synced.push(paths.get(file) ?? ""));
@@ -40,13 +41,22 @@ function nested() {
   return { root, a, b, c };
 }
 
-it("a directory that exists gets the fsyncs of all its parents, also behind a link", () => {
+it("a directory that exists gets the fsyncs of all its parents", () => {
   const { root, a, b, c } = nested();
-  const link = join(newFolder(), "link");
-  fs.symlinkSync(c, link);
   const synced = watchSyncs();
-  makeDirectory(link);
+  makeDirectory(c);
   expect(synced.slice(0, 3)).toEqual([b, a, root]);
+});
+
+it("each link on the way gets the fsync of its folder", () => {
+  const [first, second, third] = [nested(), nested(), nested()];
+  fs.symlinkSync(`${second.c}/next/`, join(first.c, "link"));
+  fs.symlinkSync(third.c, join(second.b, "deep"));
+  fs.symlinkSync("../deep/..", join(second.c, "next"));
+  const synced = watchSyncs();
+  makeDirectory(join(first.c, "link/data"));
+  expect(fs.existsSync(join(third.b, "data"))).toBe(true);
+  expect(synced).toEqual(expect.arrayContaining([first.c, second.c, second.b, third.b, third.a]));
 });
 
 it.each(["EACCES", "EPERM", "EROFS"])("a parent that gives %s is passed over", (code) => {
@@ -62,49 +72,41 @@ it("an error of the disk at a parent is thrown", () => {
   expect(() => makeDirectory(c)).toThrow("EIO");
 });
 
-it.runIf(fs.existsSync("/proc/self"))("another file system is left alone", () => {
-  const synced = watchSyncs({ "/": "EIO" });
-  makeDirectory("/proc/sys");
-  expect(synced).toEqual(["/proc"]);
-});
-
-/** SQLite fsyncs a database whenever a checkpoint has written to it. */
-async function isCheckpointed(file: string, open: () => Promise<unknown>): Promise<boolean> {
-  fs.utimesSync(file, 0, 0);
-  await open();
-  return fs.statSync(file).mtimeMs > 0;
-}
-
 it("a storage fsyncs its files and folders", async () => {
   const options = newOptions();
   const { directory } = options;
   const snapshot = { lastIndex: 1, lastTerm: 1, configuration: options.founding };
   await using(options, (it) => it.saveSnapshot(snapshot, [new Uint8Array(1)]));
   const synced = watchSyncs();
-  const open = () => using(options, (it) => it.load);
-  expect(await isCheckpointed(join(directory, "log.sqlite"), open)).toBe(true);
+  await using(options, (it) => it.load);
   const stored = snapshotPath(directory, snapshot);
-  const paths = [stored, dirname(stored), join(directory, "mark"), directory];
+  const files = [stored, join(directory, "log.sqlite"), join(directory, "mark")];
+  const paths = [...files, dirname(stored), directory].map((it) => fs.realpathSync(it));
   expect(synced).toEqual(expect.arrayContaining(paths));
 });
 
-it("a SQLite machine fsyncs its database and its folders, and keeps `user_version`", async () => {
+it("a SQLite machine fsyncs its files and folders, also beside a reader", async () => {
   const { a, b, c } = nested();
-  const [real, file] = [join(c, "state.sqlite"), join(newFolder(), "link.sqlite")];
-  fs.writeFileSync(real, "");
+  const [real, file] = [join(c, "state.sqlite"), join(nested().c, "link.sqlite")];
+  using reader = new DatabaseSync(real);
+  reader.exec("PRAGMA journal_mode = WAL; BEGIN; SELECT * FROM sqlite_schema");
   fs.symlinkSync(real, file);
-  const open = async () => {
-    const machine = sqliteMachine({ file, apply: () => null });
-    await machine.open("n1");
-    expect(machine.view?.().prepare("PRAGMA user_version").get()).toEqual({ user_version: -7 });
-    await machine.close?.();
-  };
-  {
-    using database = new DatabaseSync(real);
-    database.exec("PRAGMA user_version = -7");
-  }
-  await open();
   const synced = watchSyncs();
-  expect(await isCheckpointed(real, open)).toBe(true);
+  const machine = sqliteMachine({ file, apply: () => null });
+  await machine.open("n1");
+  await machine.close?.();
+  expect(synced).toEqual(expect.arrayContaining([real, `${real}-wal`, a, b, c, dirname(file)]));
+});
+
+it("a backup gets the fsyncs of all its folders", async () => {
+  const { a, b, c } = nested();
+  const { open } = fs.promises;
+  const synced: unknown[] = [];
+  vi.spyOn(fs.promises, "open").mockImplementation(async (path, ...rest) =>
+    Object.assign(await open(path, ...rest), { sync: async () => void synced.push(path) }),
+  );
+  syncBuiltinESMExports();
+  const snapshot = { lastIndex: 1, lastTerm: 1, configuration: newOptions().founding };
+  await saveBackup(join(c, "backup"), "shop", snapshot, new Uint8Array(1));
   expect(synced).toEqual(expect.arrayContaining([a, b, c]));
 });
