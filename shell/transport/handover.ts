@@ -3,10 +3,13 @@ import * as Effect from "effect/Effect";
 import { Expired } from "../interfaces/expired.ts";
 import { type Route, routeOf } from "../interfaces/internals.ts";
 import { NotLeader, type RequestError, type Server, type Status } from "../interfaces/server.ts";
+import { RoutePoll } from "./route-poll.ts";
 
 const POLL_MS = 10;
 /** An attempt costs far more than a poll, and thousands may wait during an election. */
 const RETRY_MS = 100;
+
+const poll = new RoutePoll(POLL_MS);
 
 /** Whether a proposal that began at `before` certainly had no effect, and a leader may be near. */
 function isHandover(error: RequestError, before: Route, now: Status): boolean {
@@ -63,11 +66,11 @@ export function readOutlastingHandover<S, R>(
 }
 
 /** Waits for another leader than that of `before`, at most `ms`. Returns how long it has waited. */
-const pause = Effect.fnUntraced(function* (route: Effect.Effect<Route>, before: Route, ms: number) {
-  for (let paused = POLL_MS; ; paused += POLL_MS) {
-    yield* Effect.sleep(POLL_MS);
-    const { leaderId, term } = yield* route;
+function pause(route: Effect.Effect<Route>, before: Route, ms: number): Effect.Effect<number> {
+  let paused = 0;
+  return poll.until(route, ({ leaderId, term }) => {
+    paused += POLL_MS;
     const isNew = leaderId !== null && (leaderId !== before.leaderId || term !== before.term);
-    if (isNew || paused >= ms) return paused;
-  }
-});
+    return isNew || paused >= ms ? paused : null;
+  });
+}
