@@ -68,27 +68,35 @@ export function forwardingProposals<S, R>(
         Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),
       );
     };
+    const queued = (command: string, { leaderId }: Route): Effect.Effect<R, RequestError> => {
+      if (window.isFull) return overloaded(leaderId);
+      return window.run(command, (stalledMs) =>
+        outlastingHandover(server, (it) => attempt(command, it), handoverMs - stalledMs, identity),
+      );
+    };
+    /** A leader needs no window. If it has just lost its place, the proposal joins the queue. */
+    const asLeader = (command: string, route: Route): Effect.Effect<R, RequestError> =>
+      Effect.catchIf(server.propose(command), isForNextLeader, () => queued(command, route));
     const propose: Server<S, R>["propose"] = (command) =>
-      Effect.flatMap(routeOf(server), ({ id, leaderId }) => {
-        const proposed = (stalledMs: number): Effect.Effect<R, RequestError> =>
-          outlastingHandover(
-            server,
-            (it) => attempt(command, it),
-            handoverMs - stalledMs,
-            identity,
-          );
-        if (typeof command !== "string") return proposed(0);
-        if (leaderId === id && !window.hasWaiters) return proposed(0);
-        if (window.isFull) return overloaded(leaderId);
+      Effect.flatMap(routeOf(server), (route) => {
+        if (typeof command !== "string") return server.propose(command);
+        if (route.leaderId !== route.id) return queued(command, route);
+        if (!window.hasWaiters) return asLeader(command, route);
+        if (window.isFull) return overloaded(route.leaderId);
         // A new leader must not overtake what it has queued as a follower.
-        if (leaderId === id) return Effect.andThen(window.pass(command), proposed(0));
-        return window.run(command, proposed);
+        return Effect.flatMap(window.pass(command), () => asLeader(command, route));
       });
     const read = readOutlastingHandover(server, handoverMs);
     const own = internals.get(server.read);
     if (own !== undefined) internals.set(read, own);
     return { ...server, propose, read };
   });
+}
+
+function isForNextLeader(error: RequestError): boolean {
+  return (
+    error._tag === "NotLeader" || (error._tag === "Refused" && error.reason === "transferring")
+  );
 }
 
 /** `server` never forwards a proposal again: if it does not lead, it says so. */

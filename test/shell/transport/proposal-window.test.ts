@@ -25,7 +25,7 @@ function serverLedBy(leaderId: string | null) {
       return Effect.as(Effect.sleep(500), null as never);
     },
   });
-  const ask = () => Effect.delay(Effect.fail(new OutcomeUnknown({ message: "lost" })), 3000);
+  const ask = vi.fn(() => Effect.delay(Effect.fail(new OutcomeUnknown({ message: "lost" })), 3000));
   const server = forwardingProposals(own, () => true, HANDOVER_MS).pipe(
     Effect.provideService(PeerRequests, { ask, serve() {} }),
     Effect.runSync,
@@ -40,7 +40,7 @@ function serverLedBy(leaderId: string | null) {
       );
     }
   };
-  return { route, taken, told, propose };
+  return { route, taken, told, ask, propose };
 }
 
 it("a new leader keeps the order of its queue, and then needs no window", async () => {
@@ -80,4 +80,14 @@ it.each([
   route.leaderId = "n1";
   await vi.advanceTimersByTimeAsync(5000);
   expect(told.filter((it) => it === "done")).toHaveLength(done);
+});
+
+it("what a leader has queued keeps to the window when another server leads", async () => {
+  const { route, ask, propose } = serverLedBy("n2");
+  propose(40);
+  route.leaderId = "n1";
+  propose(100);
+  route.leaderId = "n2";
+  await vi.advanceTimersByTimeAsync(3 * 3000 - 100);
+  expect(ask).toHaveBeenCalledTimes(3 * 20);
 });
