@@ -183,13 +183,14 @@ async function start<S, R, A = string>(
   const started = Effect.gen(function* () {
     const context = yield* Layer.build(services);
     const run = Effect.all([makeServer(withProperties(options, { onLeader })), Transport]);
-    return yield* Effect.provide(run, context);
+    const [server, { setPeers }] = yield* Effect.provide(run, context);
+    return { server, setPeers, context };
   });
   try {
-    const [server, { setPeers }] = await Effect.runPromise(Scope.provide(started, scope));
+    const { server, setPeers, context } = await Effect.runPromise(Scope.provide(started, scope));
     const leave = Effect.andThen(
       Effect.sync(() => leadership.close()),
-      stepDown(server, options),
+      Effect.provide(stepDown(server, options), context),
     );
     const promises = withPromises(server, setPeers, leave, close, decode, options.logger);
     internals.set(promises.read, internals.get(server.read) as Internals);

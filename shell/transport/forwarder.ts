@@ -4,7 +4,7 @@ import type { ServerId } from "../../kernel/index.ts";
 import type { Route } from "../interfaces/internals.ts";
 import { OutcomeUnknown } from "../interfaces/server.ts";
 import { TransportError } from "../interfaces/services.ts";
-import { NotServed, type PeerRequests } from "./requests.ts";
+import { Dismissed, NotServed, type PeerRequests } from "./requests.ts";
 import { RoutePoll } from "./route-poll.ts";
 
 /** How often a server with waiting requests checks who leads. */
@@ -34,10 +34,19 @@ export function askLeader(
   const asked = Effect.mapError(peers.ask(leaderId, request), (error) =>
     error instanceof NotServed ? new TransportError({ message: error.message }) : error,
   );
-  return Effect.raceFirst(
-    asked,
-    Effect.suspend(() => whenLost(route, leaderId)),
+  const lost = Effect.suspend(() => whenLost(route, leaderId));
+  return Effect.tapError(Effect.raceFirst(asked, lost), (error) =>
+    error instanceof Dismissed ? whenReplaced(route, leaderId) : Effect.void,
   );
+}
+
+/** A busy follower may learn that its leader stops before it learns of the next. */
+function whenReplaced(route: Effect.Effect<Route>, asked: ServerId): Effect.Effect<true> {
+  let waitedMs = 0;
+  return poll.until(route, ({ leaderId }) => {
+    waitedMs += POLL_MS;
+    return leaderId !== asked || waitedMs >= GRACE_MS ? true : null;
+  });
 }
 
 function whenLost(

@@ -5,19 +5,17 @@
 import type { Socket } from "node:net";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
-import type * as Fiber from "effect/Fiber";
 import type { ServerId } from "../../kernel/index.ts";
 import { OutcomeUnknown } from "../interfaces/server.ts";
 import { TransportError } from "../interfaces/services.ts";
 import { decode, encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FrameReader, frame } from "./frames.ts";
-import { type ConnectionHandler, refuse } from "./inbound.ts";
 import { endIfSilent } from "./pings.ts";
+import { type AnswerPeer, type Fork, NOT_SERVED, write } from "./request-handler.ts";
 import type { Settings } from "./settings.ts";
 
-/** Answers a request of `peer`, which is authenticated. Both are any JSON. */
-export type AnswerPeer = (peer: ServerId, request: unknown) => Effect.Effect<unknown>;
+export type { AnswerPeer };
 
 /** Asks other servers, and answers them. */
 export class PeerRequests extends Context.Service<
@@ -25,7 +23,7 @@ export class PeerRequests extends Context.Service<
   {
     /**
      * Sends `request` to `peer`, and returns the answer. Fails with `TransportError` if it was not
-     * sent, and with `OutcomeUnknown` if the connection broke before the answer came.
+     * sent or not taken, and with `OutcomeUnknown` if the connection broke before the answer came.
      */
     readonly ask: (
       peer: ServerId,
@@ -33,10 +31,13 @@ export class PeerRequests extends Context.Service<
     ) => Effect.Effect<unknown, TransportError | OutcomeUnknown>;
     /** Answers the requests of others from now on. Before that, nobody may ask. */
     readonly serve: (answer: AnswerPeer) => void;
+    /**
+     * For a server that stops: takes no more requests. Ends when each peer has its answers, and
+     * knows that its other requests had no effect. A frozen peer holds that up.
+     */
+    readonly drain?: Effect.Effect<void>;
   }
 >()("quorate/shell/transport/requests/PeerRequests") {}
-
-const NOT_SERVED = "this server answers no requests";
 
 /** The peer answers no requests at all. So this one had no effect, whatever the tag says. */
 export class NotServed extends OutcomeUnknown {}
@@ -44,17 +45,10 @@ export class NotServed extends OutcomeUnknown {}
 /** The request was not sent, because too many bytes wait for the peer. */
 export class QueueFull extends TransportError {}
 
-type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>;
-type Outcome = Effect.Effect<unknown, TransportError | OutcomeUnknown>;
+/** The peer has not taken the request, because it has handed over and stops. */
+export class Dismissed extends TransportError {}
 
-/** Writes at the end of this turn of the event loop, with all others. */
-function write(socket: Socket, bytes: Buffer): void {
-  if (socket.writableCorked === 0) {
-    socket.cork();
-    setImmediate(() => socket.uncork());
-  }
-  socket.write(bytes);
-}
+type Outcome = Effect.Effect<unknown, TransportError | OutcomeUnknown>;
 
 /** The requests to one peer that wait for an answer, and their connection. */
 class RequestChannel {
@@ -113,7 +107,8 @@ class RequestChannel {
       let isRefused = false;
       const reader = new FrameReader(this.#settings.limits.maxFrameBytes, false, (type, body) => {
         if (type === FRAME.pong) return true;
-        const { id, answer, reason } = (decode(body) ?? {}) as Readonly<Record<string, unknown>>;
+        const { id, answer, reason, lastId } = (decode(body) ?? {}) as Record<string, unknown>;
+        if (type === FRAME.refusal && typeof lastId === "number") this.#dismissed(socket, lastId);
         isRefused ||= type === FRAME.refusal && reason === NOT_SERVED;
         if (type !== FRAME.answer || typeof id !== "number") return false;
         this.#waiting.get(id)?.(Effect.succeed(answer));
@@ -147,29 +142,35 @@ class RequestChannel {
     });
   }
 
+  /** The peer stops, and has taken no request after `lastId`. */
+  #dismissed(socket: Socket, lastId: number): void {
+    this.#ended = new Dismissed({ message: "it stops" });
+    socket.destroy();
+    for (const [id, resume] of this.#waiting) {
+      if (id <= lastId) continue;
+      this.#waiting.delete(id);
+      resume(Effect.fail(this.#ended));
+    }
+  }
+
   #end(error: TransportError | OutcomeUnknown): void {
-    this.#ended = new TransportError({ message: error.message });
+    this.#ended ??= new TransportError({ message: error.message });
     for (const resume of this.#waiting.values()) resume(Effect.fail(error));
     this.#waiting.clear();
   }
 }
 
-/** All requests of one server, and its answers to those of others. */
+/** All requests of one server. */
 export class Requests {
   readonly #settings: Settings;
   readonly #heardAt: (peer: ServerId) => number;
   readonly #channels = new Map<ServerId, RequestChannel>();
-  #answer: AnswerPeer | null = null;
 
   /** `heardAt` says when a peer last answered on the connection of messages. */
   constructor(settings: Settings, heardAt: (peer: ServerId) => number) {
     this.#settings = settings;
     this.#heardAt = heardAt;
   }
-
-  readonly serve = (answer: AnswerPeer): void => {
-    this.#answer = answer;
-  };
 
   ask(peer: ServerId, address: string, request: unknown, fork: Fork): Outcome {
     return Effect.suspend(() => {
@@ -182,37 +183,4 @@ export class Requests {
       return channel.ask(request);
     });
   }
-
-  readonly handler = (fork: Fork): ConnectionHandler => {
-    const { limits, counts } = this.#settings;
-    return (peer, socket, reader) => {
-      const answer = this.#answer;
-      // Requests that nobody answers would fill the memory.
-      if (answer === null) return () => refuse(socket, NOT_SERVED);
-      reader.maxBody = limits.maxFrameBytes;
-      endIfStalled(socket, this.#settings);
-      return (type, body) => {
-        const { id, request } = (decode(body) ?? {}) as { id?: unknown; request?: unknown };
-        if (type !== FRAME.request || typeof id !== "number") {
-          counts.add("refused_frame_type");
-          socket.destroy();
-          return false;
-        }
-        counts.add("requests_received");
-        const answered = Effect.tap(answer(peer, request), (answer) =>
-          Effect.sync(() => {
-            // A peer that asks and never reads ends its connection.
-            if (socket.writableLength > limits.maxQueuedBytes) socket.destroy();
-            if (socket.destroyed) return;
-            const bytes = frame(FRAME.answer, encode({ id, answer }));
-            // A frame that is too large would end the connection, and all other requests with it.
-            const fits = bytes.length <= limits.maxFrameBytes;
-            write(socket, fits ? bytes : frame(FRAME.answer, encode({ id, answer: null })));
-          }),
-        );
-        fork(answered);
-        return true;
-      };
-    };
-  };
 }

@@ -18,6 +18,7 @@ import { MessageFilter } from "./message-filter.ts";
 import { maxMessageBytesOf, parseAddress, type TransportOptions } from "./options.ts";
 import { Outbound } from "./outbound.ts";
 import { PeerCheck } from "./peer-check.ts";
+import { RequestHandler } from "./request-handler.ts";
 import { PeerRequests, Requests } from "./requests.ts";
 import { contextOptions, type Settings, settingsOf, tlsSettingsOf } from "./settings.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
@@ -65,7 +66,11 @@ function servicesOf(transport: TcpTransport): Context.Context<TcpServices> {
       address: Effect.sync(() => transport.address),
     }),
     Context.add(TransportCertificates, { ready: transport.readyCertificates }),
-    Context.add(PeerRequests, { ask: transport.ask, serve: transport.requests.serve }),
+    Context.add(PeerRequests, {
+      ask: transport.ask,
+      serve: transport.answers.serve,
+      drain: transport.answers.drain,
+    }),
   );
 }
 
@@ -78,7 +83,8 @@ class TcpTransport {
   private readonly outbound = new Map<ServerId, readonly [Outbound, Fiber.Fiber<never>]>();
   /** Since when messages to each peer have lacked an address; infinite once that is logged. */
   private readonly unaddressed = new Map<ServerId, number>();
-  readonly requests: Requests;
+  private readonly requests: Requests;
+  readonly answers: RequestHandler;
   private running: Running | null = null;
   private wasStarted = false;
 
@@ -87,6 +93,7 @@ class TcpTransport {
     this.listen = listen;
     this.filter = new MessageFilter(settings);
     this.requests = new Requests(settings, (peer) => this.outbound.get(peer)?.[0].heardAt ?? 0);
+    this.answers = new RequestHandler(settings);
   }
 
   get owner(): Owner {
@@ -130,7 +137,7 @@ class TcpTransport {
         return messages(peer, socket, reader, hello);
       },
       snapshots: snapshots.handler,
-      requests: this.requests.handler(fork),
+      requests: this.answers.handler(fork),
     });
     const server = yield* Effect.acquireRelease(listening(inbound.server(), this.listen), (it) =>
       Effect.callback<void>((resume) => {

@@ -5,6 +5,7 @@ import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
+import { Dismissed } from "../../../shell/transport/requests.ts";
 import { until } from "../../tools/until.ts";
 import { closeAll, connected, hello, open, plain } from "./network.ts";
 
@@ -36,6 +37,43 @@ it("says whether a request without an answer was sent", async () => {
   });
   expect(await fate()).toBe("OutcomeUnknown");
   expect(await fate()).toBe("TransportError");
+});
+
+it("a server that drains answers what it has taken, and certainly refuses the rest", async () => {
+  const [a, b] = [await open(plain("n1")), await open(plain("n2"))];
+  await connected(a, b);
+  const answer = Promise.withResolvers<string>();
+  const taken: unknown[] = [];
+  b.requests.serve((_, request) => {
+    taken.push(request);
+    return Effect.promise(() => answer.promise);
+  });
+  const ask = (it: string) => Effect.runPromise(a.requests.ask("n2", it)).catch((error) => error);
+  const early = ask("early");
+  await until(() => taken.length === 1);
+  const drained = Effect.runPromise(b.requests.drain!);
+  const received = b.counters()["bytes_received"]!;
+  const late = ask("late".repeat(1000));
+  await until(() => b.counters()["bytes_received"]! > received + 4000);
+  const unread = ask("unread");
+  answer.resolve("done");
+  expect(await early).toBe("done");
+  for (const it of [late, unread]) expect(await it).toBeInstanceOf(Dismissed);
+  await drained;
+  await until(() => b.counters()["inbound"] === 1);
+  expect(await ask("on a new connection")).toBeInstanceOf(Dismissed);
+  expect(taken).toEqual(["early"]);
+});
+
+it("a request that was taken stays unknown if the server ends before it has drained", async () => {
+  const [a, b] = [await open(plain("n1")), await open(plain("n2"))];
+  await connected(a, b);
+  b.requests.serve(() => Effect.never);
+  const asked = Effect.runPromise(Effect.flip(a.requests.ask("n2", 1)));
+  await until(() => b.counters()["requests_received"] === 1);
+  Effect.runFork(b.requests.drain!);
+  await b.close();
+  expect((await asked)._tag).toBe("OutcomeUnknown");
 });
 
 it("what is too large is not sent", async () => {

@@ -64,6 +64,24 @@ describe.each([
       expect(outcomes.filter((it) => !("value" in it))).toEqual([]);
     }));
 
+  it("fail no write of a follower that is busy while its leader stops", () =>
+    play(scenario, function* (site) {
+      for (const busyMs of [150, 400, 800]) {
+        const busy = followersOf(site).at(-1)!;
+        const outcomes: object[] = [];
+        yield* gap(busy);
+        // The leader then hands over to another follower.
+        site.network.isCut = (from) => from === busy.id;
+        yield* commitNote(site);
+        busy.run!.process.spend(busyMs);
+        site.network.isCut = () => false;
+        for (let left = 3; left > 0; left--) write(busy.run!, (it) => outcomes.push(it));
+        yield* site.leader!.downFor("stop", () => site.stage.suffer(T));
+        expect(outcomes).toEqual(Array(3).fill({ value: expect.anything() }));
+        yield* healthy(site);
+      }
+    }));
+
   it("serve soon after all have restarted, however far apart", () =>
     play(scenario, function* (site) {
       for (const computer of site.computers) computer.end("lost");

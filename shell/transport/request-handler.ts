@@ -1,0 +1,115 @@
+/** Answers the requests of other servers, and lets them go without a doubt before a stop. */
+import type { Socket } from "node:net";
+import * as Effect from "effect/Effect";
+import type * as Fiber from "effect/Fiber";
+import type { ServerId } from "../../kernel/index.ts";
+import { decode, encode } from "./codec.ts";
+import { endIfStalled } from "./dial.ts";
+import { FRAME, frame } from "./frames.ts";
+import { type ConnectionHandler, refusalFrame, refuse } from "./inbound.ts";
+import type { Settings } from "./settings.ts";
+
+/** Answers a request of `peer`, which is authenticated. Both are any JSON. */
+export type AnswerPeer = (peer: ServerId, request: unknown) => Effect.Effect<unknown>;
+
+export type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>;
+
+export const NOT_SERVED = "this server answers no requests";
+
+/** Writes at the end of this turn of the event loop, with all others. */
+export function write(socket: Socket, bytes: Buffer): void {
+  if (socket.writableCorked === 0) {
+    socket.cork();
+    setImmediate(() => socket.uncork());
+  }
+  socket.write(bytes);
+}
+
+interface Connection {
+  readonly socket: Socket;
+  /** The highest id of a request that was taken. */
+  lastId: number;
+  unanswered: number;
+}
+
+export class RequestHandler {
+  readonly #settings: Settings;
+  readonly #connections = new Set<Connection>();
+  #answer: AnswerPeer | null = null;
+  /** Null until it drains. */
+  #onDrained: (() => void) | null = null;
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+  }
+
+  readonly serve = (answer: AnswerPeer): void => {
+    this.#answer = answer;
+  };
+
+  readonly drain: Effect.Effect<void> = Effect.callback((resume) => {
+    this.#onDrained = () => resume(Effect.void);
+    if (this.#connections.size === 0) return this.#onDrained();
+    // A peer reads nothing behind its welcome until it has asked.
+    for (const it of this.#connections) if (it.lastId > 0) this.#dismissIfAnswered(it);
+  });
+
+  readonly handler = (fork: Fork): ConnectionHandler => {
+    const { limits, counts } = this.#settings;
+    return (peer, socket, reader) => {
+      const answer = this.#answer;
+      // Requests that nobody answers would fill the memory.
+      if (answer === null) return () => refuse(socket, NOT_SERVED);
+      reader.maxBody = limits.maxFrameBytes;
+      const connection = this.#open(socket);
+      return (type, body) => {
+        const { id, request } = (decode(body) ?? {}) as { id?: unknown; request?: unknown };
+        if (type !== FRAME.request || typeof id !== "number") {
+          counts.add("refused_frame_type");
+          socket.destroy();
+          return false;
+        }
+        if (this.#onDrained !== null) {
+          this.#dismissIfAnswered(connection);
+          return false;
+        }
+        counts.add("requests_received");
+        connection.lastId = Math.max(connection.lastId, id);
+        connection.unanswered++;
+        fork(Effect.map(answer(peer, request), (it) => this.#reply(connection, id, it)));
+        return true;
+      };
+    };
+  };
+
+  #open(socket: Socket): Connection {
+    const connection = { socket, lastId: 0, unanswered: 0 };
+    endIfStalled(socket, this.#settings);
+    this.#connections.add(connection);
+    socket.once("close", () => {
+      this.#connections.delete(connection);
+      if (this.#connections.size === 0) this.#onDrained?.();
+    });
+    return connection;
+  }
+
+  #reply(connection: Connection, id: number, answer: unknown): void {
+    const { socket } = connection;
+    const { maxQueuedBytes, maxFrameBytes } = this.#settings.limits;
+    // A peer that asks and never reads ends its connection.
+    if (socket.writableLength > maxQueuedBytes) socket.destroy();
+    if (socket.destroyed) return;
+    const bytes = frame(FRAME.answer, encode({ id, answer }));
+    // A frame that is too large would end the connection, and all other requests with it.
+    const fits = bytes.length <= maxFrameBytes;
+    write(socket, fits ? bytes : frame(FRAME.answer, encode({ id, answer: null })));
+    connection.unanswered--;
+    if (this.#onDrained !== null) this.#dismissIfAnswered(connection);
+  }
+
+  /** As GOAWAY in HTTP/2. The peer closes: a reset could discard answers that it has not read. */
+  #dismissIfAnswered({ socket, lastId, unanswered }: Connection): void {
+    if (unanswered > 0 || !socket.writable) return;
+    socket.end(refusalFrame("this server stops", { lastId }));
+  }
+}
