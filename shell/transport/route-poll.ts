@@ -1,4 +1,4 @@
-/** Waits for a change of leader. Thousands of requests with a timer each would starve the server. */
+/** Waits for a change of leader. A timer for each of many requests would starve the server. */
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import type * as Fiber from "effect/Fiber";
