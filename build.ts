@@ -17,9 +17,9 @@ import {
 } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join, relative, sep } from "node:path";
+import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { build, type Metafile, type Plugin, transformSync } from "esbuild";
+import { build, type Metafile, transformSync } from "esbuild";
 import { SOURCES, writeBuildRecord } from "./cli/common/build-record.ts";
 import {
   BUILT_HOST_CORE,
@@ -98,45 +98,6 @@ async function bundleSimulator(): Promise<void> {
   });
 }
 
-/** Stands for `dist/` in an import, until it is known in which folder the importer is. */
-const DIST = "quorate-dist:";
-
-/** The compiled kernel, host core and state machines stay the files that `verify` hashes. */
-const keepCore: Plugin = {
-  name: "keep-core",
-  setup: ({ onResolve }) =>
-    onResolve({ filter: /^[./]+\/(?:kernel|host|state-machine)\// }, ({ path }) => ({
-      path: path.replace(/^[./]+/, DIST).replace(/ts$/, "js"),
-      external: true,
-    })),
-};
-
-/**
- * Finding and linking 200 modules would be a quarter of a server's start. Libraries stay outside,
- * because a program shares `effect` with them.
- */
-async function bundleServer(): Promise<void> {
-  for (const file of globSync("dist/{shell,service}/**/*.js")) rmSync(file);
-  const { outputFiles } = await build({
-    entryPoints: ["compat/shell.ts", "compat/service.ts", "service/client/index.ts"],
-    outdir: "dist",
-    chunkNames: "shell/shared-[hash]",
-    bundle: true,
-    splitting: true,
-    format: "esm",
-    platform: "node",
-    target: "node22",
-    packages: "external",
-    plugins: [keepCore],
-    write: false,
-    logLevel: "warning",
-  });
-  for (const { path, text } of outputFiles) {
-    const up = relative(dirname(path), "dist").replaceAll(sep, "/");
-    writeFileSync(path, text.replaceAll(DIST, `${up}/`));
-  }
-}
-
 /** The shell as the simulator runs it, in a context of its own. */
 function packSimulatedServer(): void {
   const code = bundleGuest({ minifyWhitespace: true, minifySyntax: true });
@@ -146,7 +107,9 @@ function packSimulatedServer(): void {
 /** A sixth of what `tsc` writes is indentation. A file keeps it if a string has some of it. */
 function indentByTabs(): void {
   const meaningOf = (code: string): string => transformSync(code, { minifyWhitespace: true }).code;
-  for (const file of globSync("dist/{linearizability,model-checker,tla-checker}/**/*.js")) {
+  for (const file of globSync(
+    "dist/{linearizability,model-checker,service,shell,tla-checker}/**/*.js",
+  )) {
     const code = readFileSync(file, "utf8");
     const shorter = code.replaceAll(/^(?: {4})+/gm, ({ length }) => "\t".repeat(length / 4));
     if (meaningOf(shorter) === meaningOf(code)) writeFileSync(file, shorter);
@@ -244,7 +207,6 @@ function packKernel(): void {
 const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
 removeUnusedDeclarations();
-await bundleServer();
 indentByTabs();
 packKernel();
 const parsers = copyTreeSitter();

@@ -23,7 +23,7 @@ const IN_FLIGHT = 16;
 
 const { folder, restore, checkout, ...place } = JSON.parse(process.argv[2] ?? "") as Place;
 // The build, because the type stripper would add to the memory.
-const built = join(checkout ?? join(import.meta.dirname, "../.."), "dist/compat/shell.js");
+const built = join(checkout ?? join(import.meta.dirname, "../.."), "dist/shell/index.js");
 const shell = (await import(pathToFileURL(built).href)) as typeof Shell;
 const own = shell.sqliteMachine({
   file: join(folder, "machine", "rows.sqlite"),

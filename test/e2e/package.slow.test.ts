@@ -152,28 +152,6 @@ describe("the package", () => {
     expect(builtins).toEqual(["NativeModule http"]);
   });
 
-  it("loads the server from a few files, around the kernel that verify hashes", () => {
-    const program = 'await import("quorate/shell"); process.send();';
-    const spy = ["--import", join(import.meta.dirname, "print-loaded.mjs")];
-    const { files }: { files: string[] } = JSON.parse(
-      run(project, process.execPath, ...spy, "--input-type=module", "--eval", program),
-    );
-    const own = files.flatMap((url) => url.split("/quorate/dist/")[1] ?? []);
-    expect(own).toEqual(expect.arrayContaining(["kernel/step.js", "host/step.js"]));
-    expect(own.filter((it) => !/^(kernel|host|state-machine)\//.test(it)).length).toBeLessThan(6);
-  });
-
-  it("has one copy of what its entries share", () => {
-    const program = `
-      import * as kernel from "quorate/kernel";
-      import * as service from "quorate/service";
-      import * as shell from "quorate/shell";
-      console.log(shell.keyValueMachine === service.keyValueMachine);
-      console.log(shell.durableAfter === kernel.durableAfter);`;
-    const printed = run(project, process.execPath, "--input-type=module", "--eval", program);
-    expect(printed).toBe("true\ntrue\n");
-  });
-
   it("verifies, and skips the parts whose optional packages are missing", () => {
     const command = join(project, "node_modules/.bin/quorate");
     const ids = ["proof/RaftCore", "specification/MCRaftSingle", "canaries/figure-8", "schedules"];
