@@ -54,7 +54,7 @@ async function copyRows(from: string, draft: string): Promise<void> {
   const before = statSync(from, { throwIfNoEntry: false });
   if (!before?.isFile()) fail(from, "there is no such file", "give a SQLite database");
   if (before.size === 0) fail(from, "it is empty", "give a SQLite database");
-  const real = realpathSync(from);
+  const real = realpathSync.native(from);
   const logged = statSync(`${real}-wal`, { throwIfNoEntry: false })?.size ?? 0;
   assertRoom(dirname(draft), before.size + logged);
   // Even a reader would make files beside a database in WAL mode, unless it takes no locks.

@@ -6,7 +6,7 @@ import type { DatabaseSync } from "node:sqlite";
 export function privateFile(path: string): string {
   // An existing file must not be opened: closing it releases all locks of this process on it.
   if (!existsSync(path)) closeSync(openSync(path, "a", 0o600));
-  const real = realpathSync(path);
+  const real = realpathSync.native(path);
   for (const end of ["", "-wal", "-shm"]) hideFromOthers(real + end);
   return real;
 }

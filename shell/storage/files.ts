@@ -3,7 +3,6 @@ import {
   closeSync,
   existsSync,
   fsyncSync,
-  lstatSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -57,16 +56,30 @@ function* foldersAbove(path: string): Generator<string> {
   if (parent === path) return;
   yield parent;
   yield* foldersAbove(parent);
-  if (!lstatSync(path).isSymbolicLink()) return;
-  // `join` would resolve ".." without regard to links. With a final slash, `lstat` follows one.
-  const target = readlinkSync(path).replace(/(?<=.)\/+$/, "");
-  yield* foldersAbove(isAbsolute(target) ? target : parent + sep + target);
+  const target = targetOf(path);
+  // `join` would resolve ".." without regard to links.
+  if (target !== null) yield* foldersAbove(isAbsolute(target) ? target : parent + sep + target);
 }
 
-/** A user may pass through a directory that it may not read, or of any kind of file system. */
-function throwUnlessForbidden(error: unknown): void {
-  const { code = "" } = error as NodeJS.ErrnoException;
-  if (!["EACCES", "EPERM", "EROFS", "ENOSYS", "ERR_ACCESS_DENIED"].includes(code)) throw error;
+/** Null unless `path` is a link. */
+function targetOf(path: string): string | null {
+  try {
+    // With a final slash, the target would not be seen as a link itself.
+    return readlinkSync(path).replace(/(?<=.)\/+$/, "");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EINVAL") throwUnlessOutOfReach(error);
+    return null;
+  }
+}
+
+/**
+ * A path may pass through a directory that this user may not read, whose name is not UTF-8, or
+ * whose file system has no fsync.
+ */
+const OUT_OF_REACH = ["EACCES", "EPERM", "ERR_ACCESS_DENIED", "ENOENT", "EROFS", "ENOSYS"];
+
+function throwUnlessOutOfReach(error: unknown): void {
+  if (!OUT_OF_REACH.includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
 }
 
 /** Makes every name on the way to `path` durable. */
@@ -75,14 +88,14 @@ export function syncWayTo(path: string): void {
     try {
       syncPath(folder);
     } catch (error) {
-      throwUnlessForbidden(error);
+      throwUnlessOutOfReach(error);
     }
   }
 }
 
 export async function syncWayToAsync(path: string): Promise<void> {
   for (const folder of new Set(foldersAbove(resolve(path)))) {
-    await syncDirectoryAsync(folder).catch(throwUnlessForbidden);
+    await syncDirectoryAsync(folder).catch(throwUnlessOutOfReach);
   }
 }
 

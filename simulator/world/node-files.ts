@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import type { File, Inode } from "./disk.ts";
 import { currentProcess } from "./process.ts";
-import { create, Descriptor, disk, inodeAt, list, remove, rename } from "./system-calls.ts";
+import { create, Descriptor, disk, fail, inodeAt, list, remove, rename } from "./system-calls.ts";
 
 type Data = string | Uint8Array;
 type Callback<A> = (error: unknown, value?: A) => void;
@@ -63,8 +63,8 @@ const fs = {
       ...statsOf(inodeAt(posix.join(path, name), "stat")),
     }));
   },
-  lstatSync: () => ({ isSymbolicLink: () => false }),
-  realpathSync: (path: string) => path,
+  readlinkSync: (path: string) => fail("EINVAL", "readlink", path),
+  realpathSync: { native: (path: string) => path },
   mkdirSync: (path: string) => create(path, "directory", "mkdir"),
   renameSync: rename,
   rmSync: remove,

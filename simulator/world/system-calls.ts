@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { type Disk, File, type Inode } from "./disk.ts";
 import { currentProcess, type Drive, type Process } from "./process.ts";
 
-function fail(code: string, syscall: string, path: string): never {
+export function fail(code: string, syscall: string, path: string): never {
   throw Object.assign(new Error(`${code}: ${syscall} '${path}'`), { code, syscall, path });
 }
 

@@ -66,6 +66,31 @@ it.each(["EACCES", "EPERM", "EROFS"])("a parent that gives %s is passed over", (
   expect(synced.slice(0, 2)).toEqual([b, root]);
 });
 
+it("a link that cannot be read, or that leads to a name which is not UTF-8, is passed over", () => {
+  const { c } = nested();
+  const latin = Buffer.concat([Buffer.from(`${c}/caf`), Buffer.from([0xe9])]);
+  fs.mkdirSync(latin);
+  fs.mkdirSync(Buffer.concat([latin, Buffer.from("/inner")]));
+  fs.symlinkSync(Buffer.concat([latin, Buffer.from("/inner")]), join(c, "link"));
+  makeDirectory(join(c, "link/first"));
+  vi.spyOn(fs, "readlinkSync").mockImplementation(() => {
+    throw Object.assign(new Error("EACCES"), { code: "EACCES" });
+  });
+  syncBuiltinESMExports();
+  makeDirectory(join(c, "link/second"));
+  expect(fs.readdirSync(join(c, "link"))).toEqual(["first", "second"]);
+});
+
+it("a SQLite machine opens behind a link with `..` after another link", async () => {
+  const { root, c } = nested();
+  fs.symlinkSync("a/b/c", join(root, "deep"));
+  fs.symlinkSync("deep/../c", join(root, "link"));
+  const machine = sqliteMachine({ file: join(root, "link/state.sqlite"), apply: () => null });
+  await machine.open("n1");
+  await machine.close?.();
+  expect(fs.readdirSync(c)).toContain("state.sqlite");
+});
+
 it("an error of the disk at a parent is thrown", () => {
   const { a, c } = nested();
   watchSyncs({ [a]: "EIO" });
