@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { buildSync } from "esbuild";
 import { beforeAll, describe, expect, it } from "vitest";
 import {
   BUILT_HOST_CORE,
@@ -150,6 +151,23 @@ describe("the package", () => {
     expect(code.length).toBeLessThan(1_000_000);
     const builtins = loaded.builtins.filter((it) => / http2?$|undici/.test(it));
     expect(builtins).toEqual(["NativeModule http"]);
+  });
+
+  it.each(["esm", "cjs"] as const)("can be bundled with a program, as %s", (format) => {
+    const bundled = (name: string, contents: string): string => {
+      const outfile = join(folder, `${name}.${format === "esm" ? "mjs" : "cjs"}`);
+      const stdin = { contents, resolveDir: project };
+      buildSync({ stdin, outfile, format, bundle: true, platform: "node", logLevel: "error" });
+      return outfile;
+    };
+    const server = bundled(
+      "server",
+      `import { startServer } from "quorate/shell";
+      console.log(startServer.name);`,
+    );
+    expect(run(folder, process.execPath, server)).toBe("startServer\n");
+    const machine = bundled("machine", 'export { keyValueMachine } from "quorate/service";');
+    expect(readFileSync(machine, "utf8")).not.toContain("node:sqlite");
   });
 
   it("verifies, and skips the parts whose optional packages are missing", () => {
