@@ -2,14 +2,14 @@
  * For how long do calls stop after an ordinary fault? docs/operating.md has the method.
  *
  *     npm run bench:outages -- [--voters 3|5] [--call write|batch|read] [--times N]
- *       [--rows killed,frozen,stopped,restarted,silent,overload] [--of service,embedded,etcd]
- *       [--checkout DIRECTORY]
+ *       [--rows killed,frozen,stopped,restarted,silent,overload]
+ *       [--of service,embedded,bundled,etcd] [--checkout DIRECTORY]
  */
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { median } from "./measure.ts";
 import { Cluster, type Figure } from "./outages/cluster.ts";
-import { CALLS, embedded, etcd, type Product, service, T } from "./outages/products.ts";
+import { bundled, CALLS, embedded, etcd, type Product, service, T } from "./outages/products.ts";
 import { ROWS, type Row } from "./outages/rows.ts";
 import { isInstalled } from "./shell/process.ts";
 
@@ -30,7 +30,7 @@ function chosen<A>(flag: string, word: string, choices: Readonly<Record<string, 
 }
 
 const root = resolve(flags.checkout);
-const known = { service: service(root), embedded: embedded(root), etcd };
+const known = { service: service(root), embedded: embedded(root), bundled: bundled(root), etcd };
 const products = flags.of.split(",").map((name) => chosen("of", name, known));
 const rows = flags.rows.split(",").map((name) => chosen("rows", name, ROWS));
 const voters = chosen("voters", flags.voters, { 3: 3, 5: 5 });

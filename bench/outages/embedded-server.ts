@@ -1,15 +1,14 @@
 /**
- * An embedded server that counts commands: `CHECKOUT PORT OPTIONS`. Its few routes have the names
+ * An embedded server that counts commands: `LIBRARY PORT OPTIONS`. Its few routes have the names
  * of the service's, so that both take the same load.
  */
 import type { IncomingMessage } from "node:http";
-import { join } from "node:path";
 import { json, text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 
-const [root = "", port, options = ""] = process.argv.slice(2);
+const [library = "", port, options = ""] = process.argv.slice(2);
 const { startServer }: typeof import("../../shell/index.ts") = await import(
-  pathToFileURL(join(root, "dist/compat/shell.js")).href
+  pathToFileURL(library).href
 );
 const place: { id: string; cluster: string; dataDir: string; members: Record<string, string> } =
   JSON.parse(options);

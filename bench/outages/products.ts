@@ -1,5 +1,6 @@
 /** What `outages.ts` compares: how to start a server, and how to call it. */
 import { join } from "node:path";
+import { buildSync } from "esbuild";
 import { ETCD_STATUS, type EtcdStatus } from "../shell/etcd.ts";
 import { ask, type Template, VALUE } from "../shell/system.ts";
 
@@ -70,7 +71,27 @@ export function service(root: string): Product {
   return { ...OURS, name: "service", command, client: join(root, "dist/service/client/index.js") };
 }
 
+const shellOf = (root: string): string => join(root, "dist/compat/shell.js");
+
 export function embedded(root: string): Product {
+  return embedding("embedded", () => shellOf(root));
+}
+
+/** As a program has the library that esbuild has bundled. */
+export function bundled(root: string): Product {
+  const outfile = join(root, "node_modules/.cache/bundled-shell.mjs");
+  let isBuilt = false;
+  return embedding("bundled", () => {
+    const contents = `export { startServer } from ${JSON.stringify(shellOf(root))};`;
+    const options = { bundle: true, platform: "node", format: "esm" } as const;
+    if (!isBuilt) buildSync({ ...options, stdin: { contents, resolveDir: root }, outfile });
+    isBuilt = true;
+    return outfile;
+  });
+}
+
+/** `library` gives the file that exports `startServer`. */
+function embedding(name: string, library: () => string): Product {
   const command: Product["command"] = (own, all) => {
     const options = {
       id: own.id,
@@ -81,9 +102,9 @@ export function embedded(root: string): Product {
       timing: { electionTimeout: T, heartbeatInterval: HEARTBEAT },
     };
     const program = join(import.meta.dirname, "embedded-server.ts");
-    return [process.execPath, program, root, new URL(own.url).port, JSON.stringify(options)];
+    return [process.execPath, program, library(), new URL(own.url).port, JSON.stringify(options)];
   };
-  return { ...OURS, name: "embedded", command };
+  return { ...OURS, name, command };
 }
 
 const value = btoa(VALUE);

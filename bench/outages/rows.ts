@@ -144,7 +144,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
     title: "fourfold overload: share of the best rate",
     aim: "0.8 or more",
     // It would measure the HTTP server of this benchmark.
-    without: ["embedded"],
+    without: ["embedded", "bundled"],
     measure: overload,
   },
 };
