@@ -92,10 +92,12 @@ describe("a planted bug is found", () => {
     throw new Error("nothing was found");
   }
 
-  it("in a disk; the run shrinks, and its token repeats it", () => {
-    const bugs = { neverSyncs: true };
+  it.each([
+    { bugs: { neverSyncs: true }, what: "starts from state" },
+    { bugs: { writeTimeout: 1 }, what: "reports a write" },
+  ])("in a disk with $bugs; the run shrinks, and its token repeats it", ({ bugs, what }) => {
     const { report, replay } = failureOf({ bugs });
-    expect(report).toMatch(/^Assumptions Hold: n\d reports a write that is not durable/);
+    expect(report).toMatch(new RegExp(`^Assumptions Hold: n\\d ${what} that is not durable`));
     expect(planOf(replay)).toMatchObject({ orders: [], faults: [], incidents: [] });
     expect(report).toContain(failureOf({ bugs, replay }).report);
   });
