@@ -99,6 +99,8 @@ export const directoryFaults: readonly Fault[] = [
       if (isMachine) cluster.damagedMachines.add(server.id);
       sync(server.disk.data);
       const outcome = await cluster.startOutcome(server, true);
+      // What it says of this damage is no false alarm.
+      if (outcome.kind === "refused") server.hasOwnData = false;
       const heal = async (): Promise<void> => {
         if (outcome.kind === "refused" || isMachine) await cluster.replace(server);
       };
