@@ -175,6 +175,9 @@ export class Driver<S, R> {
         return void this.#parts.stepper.take(input);
       case "written":
         return this.#written();
+      case "snapshot-read":
+        this.#parts.diskWatch.readEnds(input.snapshot);
+        return applier.take(input, now);
       case "excluded":
         return participant.withdraw("quarantined", input.why);
       case "stopping":
