@@ -105,6 +105,11 @@ export class Applier<S, R> {
     return this.#at.state;
   }
 
+  /** Whether it can apply nothing until the disk has read or installed a snapshot. */
+  get awaitsDisk(): boolean {
+    return this.#installing !== null || this.#rebuild.isReading;
+  }
+
   /** Throws `StorageError` if the machine could not install a snapshot. */
   take(input: MachineInput<S>, now: number): void {
     switch (input.kind) {

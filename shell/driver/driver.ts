@@ -175,9 +175,6 @@ export class Driver<S, R> {
         return void this.#parts.stepper.take(input);
       case "written":
         return this.#written();
-      case "snapshot-read":
-        this.#parts.diskWatch.readEnds(input.snapshot);
-        return applier.take(input, now);
       case "excluded":
         return participant.withdraw("quarantined", input.why);
       case "stopping":
@@ -250,9 +247,10 @@ export class Driver<S, R> {
   }
 
   #expireRequests(): void {
-    const { batcher, timeouts, awake, state, applier, hears } = this.#parts;
+    const { batcher, timeouts, awake, state, applier, hears, io } = this.#parts;
     if (batcher.pending === 0 || !timeouts.isDue(awake.now)) return;
-    timeouts.observe({ state, appliedIndex: applier.replica.at.index, hears }, awake.now);
+    const appliedIndex = applier.replica.at.index;
+    timeouts.observe({ state, appliedIndex, hears, isReadingFor: io.isReadingFor }, awake.now);
     batcher.expire(timeouts);
   }
 

@@ -87,6 +87,8 @@ export type SnapshotInput =
 export interface Host {
   readonly send: (message: Message) => void;
   readonly sendSnapshot: (message: InstallSnapshotRequest) => void;
+  /** Whether the snapshot for `peer` is still being read, so that its transfer has not begun. */
+  readonly isReadingFor?: (peer: ServerId) => boolean;
   readonly write: (write: PersistEffect) => void;
   /** `parts` are the snapshot's text at this moment, after `preamble`. They are made lazily. */
   readonly saveSnapshot: (

@@ -59,7 +59,8 @@ export class Participant<S, R> implements Permissions {
     if (this.is("hanging") === (why !== null)) return;
     this.note("hanging", why);
     const { log, abandon } = this.#host;
-    if (why === null) return log("info", "disk", "takes part again: the disk has finished");
+    if (why === null)
+      return log("info", "disk", "takes part again: the disk has finished its write");
     log("error", "disk", `takes no part: ${why}`);
     abandon(why);
   }

@@ -132,10 +132,7 @@ export class Parts<S, R> {
       saveSnapshot: (...given) => this.io.saveSnapshot(...given),
       snapshotFiles: this.io.snapshotFiles,
       compact: (lastIndex) => void this.step({ kind: "snapshot-taken", lastIndex }),
-      readSnapshot: (snapshot) => {
-        this.diskWatch.readBegins(snapshot, this.applier.snapshots.imageBytes, this.awake.now);
-        this.io.readSnapshot?.(snapshot);
-      },
+      readSnapshot: (snapshot) => this.io.readSnapshot?.(snapshot),
       pacing: this.io.pacing,
       now: () => this.now,
       canJudge: () => this.judge.recorder.canJudge,

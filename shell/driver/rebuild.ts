@@ -51,6 +51,10 @@ export class Rebuild<S, R> {
     this.#host = host;
   }
 
+  get isReading(): boolean {
+    return this.#reading !== null;
+  }
+
   /** Works while there is time. Returns whether the replica has its state again. */
   work(hasTime: () => boolean): boolean {
     if (this.#steps === null && this.#reading === null) this.#begin();

@@ -31,6 +31,7 @@ export interface Observation {
   readonly appliedIndex: LogIndex;
   /** Whether `peer` was heard in the last two election timeouts. */
   readonly hears: (peer: ServerId) => boolean;
+  readonly isReadingFor?: ((peer: ServerId) => boolean) | undefined;
 }
 
 /** All times are those of an `AwakeClock`. */
@@ -58,7 +59,7 @@ export class RequestTimeouts {
     this.#observedAt = now;
     if (this.#hasContact(seen)) this.#contactAt = now;
     const position = positionOf(seen);
-    if (position !== this.#position || this.#sendsSnapshot(seen.state)) this.#progressAt = now;
+    if (position !== this.#position || this.#sendsSnapshot(seen)) this.#progressAt = now;
     this.#position = position;
   }
 
@@ -87,10 +88,12 @@ export class RequestTimeouts {
     return isQuorum(configurationOf(state), [...new Set([this.#id, ...heard])]);
   }
 
-  /** A quorum may need that peer. The transport ends a transfer that stalls. */
-  #sendsSnapshot({ role }: State): boolean {
+  /** A quorum may need that peer. The transport ends a transfer that stalls, once it has begun. */
+  #sendsSnapshot({ state: { role }, isReadingFor }: Observation): boolean {
     if (role.kind !== "leader") return false;
-    return role.peers.some(({ id, mode }) => mode === "snapshot" && !this.#refusing.has(id));
+    return role.peers.some(
+      ({ id, mode }) => mode === "snapshot" && !this.#refusing.has(id) && !isReadingFor?.(id),
+    );
   }
 }
 

@@ -131,11 +131,6 @@ export class Snapshots {
     this.#arriving.push(lastIndex);
   }
 
-  /** The size of the snapshot at which the log begins; 0 if unknown. */
-  get imageBytes(): number {
-    return this.#imageBytes;
-  }
-
   /** The kernel has seen a peer's snapshot, or never will. `bytes` is 0 if unknown. */
   arrived({ lastIndex }: Snapshot, bytes: number): void {
     const position = this.#arriving.indexOf(lastIndex);

@@ -56,7 +56,7 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     forbids: ["send", "serve", "transfer", "forward", "health", "ready"],
     cases: [
       {
-        fragments: ["the disk has not finished a write", "the disk has not finished a read"],
+        fragments: ["the disk has not finished a write"],
         cause: "the disk hangs",
         waysOut: ["wait", "mend-disk"],
         advice: "wait: another server leads meanwhile",

@@ -5,9 +5,11 @@ import { type InstallSnapshotRequest, transferOf } from "../../kernel/index.ts";
 import type { Host } from "../driver/host.ts";
 import { copyOf, copyOfMessage, copyOfWrite } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
+import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
-import type { Storage, Transport, TransportError } from "../interfaces/services.ts";
+import { type Storage, type Transport, TransportError } from "../interfaces/services.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
+import { PeerReads } from "./peer-reads.ts";
 import type { Runtime } from "./runtime.ts";
 import type { StoredHost } from "./stored-host.ts";
 
@@ -22,8 +24,9 @@ export function hostOf<S, R>(
   log: LogFunction,
 ): Host {
   const logFailure = transferFailureLog(log);
+  const reads = new PeerReads();
   const sendWhole = (message: InstallSnapshotRequest): Effect.Effect<void, TransportError | null> =>
-    storage.readSnapshot(message.snapshot).pipe(
+    reads.track(message.to, storage.readSnapshot(message.snapshot)).pipe(
       // An older snapshot may be deleted by now. The one that the log begins at must be good.
       Effect.tapError((error) =>
         driver().status.snapshotIndex === message.snapshot.lastIndex
@@ -42,8 +45,9 @@ export function hostOf<S, R>(
     },
     readSnapshot: (snapshot) => {
       const read = Effect.catch(storage.readSnapshot(copyOf(snapshot)), Effect.succeed);
-      fork(Effect.map(read, (result) => offer({ kind: "snapshot-read", snapshot, result })));
+      whenStored(read, (result) => ({ kind: "snapshot-read", snapshot, result }));
     },
+    isReadingFor: (peer) => reads.has(peer),
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => transport.send(copyOfMessage(message)),
     write: (write) =>
@@ -68,7 +72,9 @@ export function hostOf<S, R>(
     },
     sendSnapshot: (message) =>
       fork(
-        (stored?.send(transport, copyOf(message)) ?? sendWhole(copyOf(message))).pipe(
+        (stored?.send(transport, copyOf(message), reads) ?? sendWhole(copyOf(message))).pipe(
+          // Unless the kernel hears of the end, it sends this peer nothing more.
+          Effect.catchDefect((it) => Effect.fail(new TransportError({ message: messageOf(it) }))),
           Effect.tapError((error) => (error === null ? Effect.void : logFailure(message, error))),
           Effect.tap(() =>
             Effect.sync(() => {

@@ -27,7 +27,10 @@ export interface Runtime<S, R> {
   /** Starts a fiber that may outlive the scope. */
   readonly run: (effect: Effect.Effect<void>) => void;
   /** Gives `input` to the driver when the storage has done `work`. A failure stops the server. */
-  readonly whenStored: (work: Effect.Effect<void, StorageError>, input: () => Input<S, R>) => void;
+  readonly whenStored: <A>(
+    work: Effect.Effect<A, StorageError>,
+    input: (result: A) => Input<S, R>,
+  ) => void;
   readonly stop: (reason: string) => Effect.Effect<void>;
   /** After `stop`, waits until the scope has closed. */
   readonly ended: Effect.Effect<void>;
@@ -52,10 +55,10 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
       closing ??= run(Scope.close(scope, Exit.void));
     });
   const { offer } = inbox;
-  const whenStored = (work: Effect.Effect<void, StorageError>, input: () => Input<S, R>): void =>
+  const whenStored: Runtime<S, R>["whenStored"] = (work, input) =>
     void fork(
       work.pipe(
-        Effect.andThen(Effect.sync(() => offer(input()))),
+        Effect.map((result) => offer(input(result))),
         Effect.catch(({ message }) => stop(`the storage failed: ${message}`)),
         Effect.catchCause((cause) => stop(failureIn(cause))),
       ),

@@ -27,6 +27,7 @@ import type { ImageInfo } from "../replica/snapshot-contents.ts";
 import { StoredReplica } from "../replica/stored-replica.ts";
 import { assertRoomInEach, NoRoom, TOO_LITTLE_ROOM } from "../storage/room.ts";
 import { ImageWatch } from "./image-watch.ts";
+import type { PeerReads } from "./peer-reads.ts";
 import { type Runtime, withAdvice } from "./runtime.ts";
 import { type SavedImage, saveImage } from "./save-image.ts";
 
@@ -107,7 +108,7 @@ export class StoredHost<V, R> {
       images: this.#images,
       view: () => this.replica.view,
       save: (snapshot, at, isForPeer) => this.#save(copyOf(snapshot), at, isForPeer),
-      install: (snapshot) => this.#runtime.fork(this.#install(copyOf(snapshot))),
+      install: (snapshot) => this.#install(copyOf(snapshot)),
       storesOnlySuccesses: this.#own.storesOnlySuccesses === true,
     };
   }
@@ -171,6 +172,7 @@ export class StoredHost<V, R> {
   send(
     transport: typeof Transport.Service,
     message: InstallSnapshotRequest,
+    reads: PeerReads,
   ): Effect.Effect<void, TransportError | null> {
     const images = this.#images;
     if (images.isFull(message.to)) return Effect.fail(null);
@@ -185,8 +187,9 @@ export class StoredHost<V, R> {
     };
     const isDeleted = (): boolean => this.#lastMark > message.snapshot.lastIndex;
     const sent = Effect.gen({ self: this }, function* () {
-      const stored = yield* this.#streams.open(message.snapshot);
-      const { image } = yield* attempt(() => this.replica.opened(stored.read(0)));
+      const stored = yield* reads.track(message.to, this.#streams.open(message.snapshot));
+      const opened = attempt(() => this.replica.opened(stored.read(0)));
+      const { image } = yield* reads.track(message.to, opened);
       if (!image.hasBytes) return yield* Effect.fail(null);
       if (this.#canSkipImage && this.#isUnchecked(image)) return yield* Effect.fail(null);
       const read = async function* (from: number): AsyncGenerator<Uint8Array> {
@@ -205,7 +208,8 @@ export class StoredHost<V, R> {
       };
       const source = { bytes: stored.bytes, read };
       if (transport.streamSnapshot) return yield* transport.streamSnapshot(message, source);
-      yield* transport.sendSnapshot(message, yield* attempt(() => collected(read(0))));
+      const whole = attempt(() => collected(read(0)));
+      yield* transport.sendSnapshot(message, yield* reads.track(message.to, whole));
     });
     return Effect.mapError(Effect.scoped(sent), (error) => {
       if (error?.message.includes(TOO_LITTLE_ROOM)) images.peerIsFull(message.to, beganAt);
@@ -267,7 +271,7 @@ export class StoredHost<V, R> {
     }
   }
 
-  #install(snapshot: Snapshot): Effect.Effect<boolean> {
+  #install(snapshot: Snapshot): void {
     const installed = Effect.flatMap(this.#streams.open(snapshot), (source) =>
       attempt(async (signal) => {
         await this.#saving;
@@ -277,10 +281,7 @@ export class StoredHost<V, R> {
         return at;
       }),
     );
-    const { offer } = this.#runtime;
-    return Effect.match(Effect.scoped(installed), {
-      onSuccess: (result) => offer({ kind: "installed", snapshot, result }),
-      onFailure: (result) => offer({ kind: "installed", snapshot, result }),
-    });
+    const ended = Effect.catch(Effect.scoped(installed), Effect.succeed);
+    this.#runtime.whenStored(ended, (result) => ({ kind: "installed", snapshot, result }));
   }
 }

@@ -26,17 +26,3 @@ it.each([
   expect(watch.hanging(clock.now) !== null).toBe(hangs);
   expect(watch.writeEnds(now, clock.now)?.cause).toBe(cause);
 });
-
-it("a read hangs as a write does, but a large one gets the time that a slow disk needs", () => {
-  const watch = new DiskWatch(400);
-  const [small, large] = [{ lastIndex: 1 }, { lastIndex: 2 }] as never[];
-  watch.readBegins(small!, 100, 0);
-  expect(watch.hanging(1900)).toBeNull();
-  expect(watch.hanging(2100)).toContain("has not finished a read for 2100 ms");
-  watch.readBegins(large!, 100e6, 3000);
-  watch.readEnds(small!);
-  expect(watch.hanging(24_000)).toBeNull();
-  expect(watch.hanging(26_000)).not.toBeNull();
-  watch.readEnds(large!);
-  expect(watch.hanging(26_000)).toBeNull();
-});

@@ -1,6 +1,6 @@
 /** What a fault costs, in virtual time, and that no hint deposes a leader that works. */
 import { describe, expect, it } from "vitest";
-import { changeMembers, propose, read, takeSnapshot } from "../../../simulator/servers/calls.ts";
+import { changeMembers, propose, read } from "../../../simulator/servers/calls.ts";
 import type { Computer } from "../../../simulator/servers/computer.ts";
 import { type Attempt, commitNote, healthy } from "../../../simulator/servers/health.ts";
 import { Operator } from "../../../simulator/servers/operator.ts";
@@ -204,28 +204,6 @@ it("a forwarded write outlasts a busy leader that nobody can replace", () =>
     site.leader!.run!.process.spend(3.5 * T);
     yield 5 * T;
     expect(outcomes).toEqual([{ value: expect.anything() }]);
-  }));
-
-it("a leader whose disk hangs while it rebuilds its state gives way, and comes back", () =>
-  play({ servers: 3, seed: 6, form: "in-place" }, function* (site) {
-    const leader = site.leader!;
-    const { drive, run } = leader;
-    yield* takeSnapshot(leader);
-    // Its log's fsyncs go on, and only the read of its snapshot hangs.
-    const wait = drive.wait.bind(drive);
-    const held: (() => void)[] = [];
-    drive.wait = (isSync, done) => (isSync ? wait(isSync, done) : void held.push(done));
-    // What a command has changed before it exhausted the stack is undone by a rebuild.
-    for (const kind of ["overflow", "note"] as const) propose(run!, { kind });
-    yield 4 * T;
-    expect([held.length, site.leader]).toEqual([1, leader]);
-    yield 4 * T;
-    expect(run!.status!.trouble).toContain("the disk has not finished a read");
-    expect(site.leader).not.toBe(leader);
-    yield* commitNote(site);
-    drive.wait = wait;
-    for (const done of held) done();
-    yield* healthy(site);
   }));
 
 it("with leases, the next leader comes just after the promises have run out", () =>
