@@ -105,9 +105,10 @@ export class Applier<S, R> {
     return this.#at.state;
   }
 
-  /** Whether it can apply nothing until the disk has read or installed a snapshot. */
-  get awaitsDisk(): boolean {
-    return this.#installing !== null || this.#rebuild.isReading;
+  /** What the disk must do with a snapshot before another entry can be applied. */
+  get diskWait(): "install" | "read" | null {
+    if (this.#installing !== null) return "install";
+    return this.#rebuild.isReading ? "read" : null;
   }
 
   /** Throws `StorageError` if the machine could not install a snapshot. */

@@ -234,6 +234,7 @@ export class Driver<S, R> {
     stepper.take({ kind: "tick", mayCampaign: participant.may("campaign") });
     this.#carryOut();
     parts.replicaWatch.finishBatch();
+    parts.diskHandover.finishBatch();
     if (parts.options.admission?.takeSnapshotRequest(applier.replica.at.index)) {
       applier.snapshots.request(() => {});
     }

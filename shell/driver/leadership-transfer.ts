@@ -1,11 +1,28 @@
-/** Leadership transfer before a leader stops (thesis §3.10). */
+/** Leadership transfer (thesis §3.10): before a leader stops, and when it cannot serve. */
 import * as Effect from "effect/Effect";
-import type { ServerId } from "../../kernel/index.ts";
+import { baseIndex, configurationOf, type ServerId, type State } from "../../kernel/index.ts";
 import { internals } from "../interfaces/internals.ts";
 import type { PeerStatus, Server, Status } from "../interfaces/server.ts";
 
 const TRANSFER_TIMEOUT = "2 seconds";
 const SETTLE_TIMEOUT = "500 millis";
+
+/** Between two transfers by a leader that cannot serve, in election timeouts. */
+export const LONGEST_PAUSE = 256;
+
+/** The other voters that answer and need no snapshot. None if this server does not lead. */
+export function ableSuccessors(
+  own: ServerId,
+  state: State,
+  hears: (peer: ServerId) => boolean,
+): readonly ServerId[] {
+  if (state.role.kind !== "leader") return [];
+  const { voters } = configurationOf(state);
+  return state.role.peers
+    .filter(({ matchIndex }) => matchIndex >= baseIndex(state.log))
+    .map(({ id }) => id)
+    .filter((id) => id !== own && voters.includes(id) && hears(id));
+}
 
 /**
  * The voter that should lead next: the most up-to-date one that answers, or else the one that was

@@ -7,6 +7,7 @@ import type { LogFunction } from "../interfaces/log.ts";
 import { Announcements } from "./announcements.ts";
 import { Applier, type ApplierHost } from "./applier.ts";
 import { AwakeClock } from "./awake-clock.ts";
+import { DiskHandover } from "./disk-handover.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import type { Boot, DriverOptions, Host } from "./host.ts";
 import { Judge } from "./judge.ts";
@@ -34,6 +35,7 @@ export class Parts<S, R> {
   readonly members: Members;
   readonly announcements: Announcements;
   readonly diskWatch: DiskWatch;
+  readonly diskHandover: DiskHandover<S, R>;
   readonly membershipWatch: MembershipWatch<S, R>;
   readonly replicaWatch: ReplicaWatch<S, R>;
   readonly lastHeard: LastHeard;
@@ -71,6 +73,7 @@ export class Parts<S, R> {
     this.applier = this.#newApplier(boot);
     this.judge = this.#newJudge();
     this.diskWatch = new DiskWatch(timing.electionTimeout);
+    this.diskHandover = new DiskHandover(this);
     this.membershipWatch = new MembershipWatch(this);
     this.replicaWatch = new ReplicaWatch(this);
   }

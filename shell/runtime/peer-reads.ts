@@ -3,18 +3,19 @@ import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
 
 export class PeerReads {
-  /** A peer appears once for each read. */
-  readonly #peers: ServerId[] = [];
+  /** Only the latest read for a peer counts: one of an abandoned transfer may still hang. */
+  readonly #latest = new Map<ServerId, symbol>();
 
   has(peer: ServerId): boolean {
-    return this.#peers.includes(peer);
+    return this.#latest.has(peer);
   }
 
   track<A, E, R>(peer: ServerId, read: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> {
-    return Effect.acquireUseRelease(
-      Effect.sync(() => this.#peers.push(peer)),
-      () => read,
-      () => Effect.sync(() => this.#peers.splice(this.#peers.indexOf(peer), 1)),
-    );
+    const own = Symbol();
+    const begin = Effect.sync(() => this.#latest.set(peer, own));
+    const end = Effect.sync(() => {
+      if (this.#latest.get(peer) === own) this.#latest.delete(peer);
+    });
+    return Effect.andThen(begin, Effect.ensuring(read, end));
   }
 }

@@ -70,6 +70,22 @@ describe("a leader whose rebuild waits for its disk", () => {
       yield* healthy(site);
     }));
 
+  it("does not give way again for a read that is as slow as its last", () =>
+    play({ servers: 3, seed: 6, form: "in-place" }, function* (site) {
+      const leader = site.leader!;
+      for (const stays of [false, true]) {
+        if (site.leader !== leader) yield* transfer(site.leader!.run!, leader.id);
+        yield* healthy(site);
+        yield* takeSnapshot(leader);
+        const disk = hang(leader);
+        causeRebuild(leader);
+        yield 8 * T;
+        expect([disk.held.length, site.leader === leader]).toEqual([1, stays]);
+        disk.end();
+        yield* healthy(site);
+      }
+    }));
+
   it("answers in the end if it is the only voter", () =>
     play({ servers: 1, seed: 6, form: "in-place" }, function* (site) {
       const leader = site.leader!;
@@ -86,25 +102,51 @@ describe("a leader whose rebuild waits for its disk", () => {
     }));
 });
 
-it("a server that is elected while its install hangs gives way at once", () =>
-  play({ servers: 3, seed: 7, form: "stored" }, function* (site) {
-    const follower = followersOf(site)[0]!;
+describe("a server that is elected while its install hangs", () => {
+  function* hangInstall(site: Site, follower: Computer): Script<ReturnType<typeof hang>> {
     const isInstalling = () => {
       const status = follower.run?.status;
       return (status?.snapshotIndex ?? 0) > (status?.appliedIndex ?? 0);
     };
     yield* fallBehind(site, follower);
     const disk = hang(follower, isInstalling);
-    yield 10 * T;
+    yield 8 * T;
     expect(isInstalling()).toBe(true);
-    const { term } = site.leader!.run!.status!;
-    yield* transfer(site.leader!.run!, follower.id);
-    yield T;
-    expect([site.leader === follower, site.leader?.run?.status?.term]).toEqual([false, term + 2]);
-    yield* commitNote(site);
-    disk.end();
-    yield* healthy(site);
-  }));
+    return disk;
+  }
+  const lastLeaders = (site: Site, count: number) => [...site.log.leaders.values()].slice(-count);
+
+  it.each([3, 4, 8])("gives way at once, and not to a leader that stops (seed %i)", (seed) =>
+    play({ servers: 3, seed, form: "stored" }, function* (site) {
+      const leader = site.leader!;
+      const [follower, third] = followersOf(site);
+      const disk = yield* hangInstall(site, follower!);
+      yield* leader.downFor("stop", function* () {
+        yield T / 2;
+        expect(lastLeaders(site, 3)).toEqual([leader.id, follower!.id, third!.id]);
+        yield* commitNote(site);
+      });
+      disk.end();
+      yield* healthy(site);
+    }),
+  );
+
+  it("gives leadership back in the end if no other voter answers", () =>
+    play({ servers: 3, seed: 7, form: "stored" }, function* (site) {
+      const leader = site.leader!;
+      const [follower, third] = followersOf(site);
+      const disk = yield* hangInstall(site, follower!);
+      yield* third!.downFor("kill", function* () {
+        yield 3 * T;
+        yield* transfer(leader.run!, follower!.id);
+        yield 6 * T;
+        expect(lastLeaders(site, 2)).toEqual([follower!.id, leader.id]);
+        yield* commitNote(site);
+      });
+      disk.end();
+      yield* healthy(site);
+    }));
+});
 
 it.each(["immutable", "stored"] as const)(
   "a write ends if its quorum needs a snapshot that the leader cannot read (%s)",
