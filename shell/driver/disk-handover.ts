@@ -5,7 +5,7 @@
  */
 import type { ServerId } from "../../kernel/index.ts";
 import type { AwakeClock } from "./awake-clock.ts";
-import { ableSuccessors, LONGEST_PAUSE } from "./leadership-transfer.ts";
+import { ableSuccessors, LONGEST_PAUSE, TransferBackoff } from "./leadership-transfer.ts";
 import type { ReplicaWatchHost } from "./replica-watch.ts";
 
 /** In election timeouts. */
@@ -18,8 +18,8 @@ export interface DiskHandoverHost<S, R> extends ReplicaWatchHost<S, R> {
 interface Wait {
   readonly kind: "install" | "read";
   readonly since: number;
+  readonly backoff: TransferBackoff;
   nextTransferAt: number;
-  transfers: number;
 }
 
 /** All times are those of the `AwakeClock`. */
@@ -47,8 +47,12 @@ export class DiskHandover<S, R> {
       this.#wait = null;
     }
     if (kind === null) return;
-    const since = awake.now;
-    this.#wait ??= { kind, since, nextTransferAt: since + this.#patience(kind), transfers: 0 };
+    this.#wait ??= {
+      kind,
+      since: awake.now,
+      backoff: new TransferBackoff(),
+      nextTransferAt: awake.now + this.#patience(kind),
+    };
     if (awake.now >= this.#wait.nextTransferAt) this.#handOver(this.#wait);
   }
 
@@ -59,7 +63,6 @@ export class DiskHandover<S, R> {
     return Math.min(Math.max(PATIENCE * electionTimeout, usual), LONGEST_PAUSE * electionTimeout);
   }
 
-  /** The others may wait too. So it tries them in turn, and ever more rarely. */
   #handOver(wait: Wait): void {
     const { options, state, hears, awake, step, log } = this.#host;
     const { electionTimeout } = options.timing;
@@ -68,9 +71,9 @@ export class DiskHandover<S, R> {
     const able = ableSuccessors(options.config.id, state, hears).filter(
       (id) => !isRecent || id !== this.#predecessor,
     );
-    const to = able[wait.transfers % able.length];
-    if (to === undefined) return;
-    const timeouts = Math.min(2 ** ++wait.transfers, LONGEST_PAUSE);
+    const attempt = wait.backoff.next(able);
+    if (attempt === null) return;
+    const { to, timeouts } = attempt;
     wait.nextTransferAt = awake.now + timeouts * electionTimeout;
     const why = `it has waited ${Math.floor(awake.now - wait.since)} ms for a snapshot on its disk`;
     log("warn", "disk", `transfers leadership to ${to}: ${why}`);

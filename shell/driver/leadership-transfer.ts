@@ -10,6 +10,18 @@ const SETTLE_TIMEOUT = "500 millis";
 /** Between two transfers by a leader that cannot serve, in election timeouts. */
 export const LONGEST_PAUSE = 256;
 
+/** A successor may be unable to serve too. So a leader tries them in turn, and ever more rarely. */
+export class TransferBackoff {
+  #attempts = 0;
+
+  /** The next target, and the election timeouts until the one after it. */
+  next(able: readonly ServerId[]): { readonly to: ServerId; readonly timeouts: number } | null {
+    const to = able[this.#attempts % able.length];
+    if (to === undefined) return null;
+    return { to, timeouts: Math.min(2 ** ++this.#attempts, LONGEST_PAUSE) };
+  }
+}
+
 /** The other voters that answer and need no snapshot. None if this server does not lead. */
 export function ableSuccessors(
   own: ServerId,

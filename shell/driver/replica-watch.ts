@@ -2,7 +2,7 @@
 import { baseIndex, type Event } from "../../kernel/index.ts";
 import { Stopped } from "../interfaces/server.ts";
 import type { Judge } from "./judge.ts";
-import { ableSuccessors, LONGEST_PAUSE, successorOf } from "./leadership-transfer.ts";
+import { ableSuccessors, successorOf, TransferBackoff } from "./leadership-transfer.ts";
 import type { ParticipantHost } from "./participant.ts";
 import { fullStatus, type StatusSources } from "./status.ts";
 
@@ -17,7 +17,7 @@ export class ReplicaWatch<S, R> {
   #isAnnounced = false;
   /** When a leader that has diverged may next try a leadership transfer. */
   #nextTransferAt = 0;
-  #transfersForImages = 0;
+  readonly #imageBackoff = new TransferBackoff();
   #isMakingRoom = false;
 
   constructor(host: ReplicaWatchHost<S, R>) {
@@ -48,17 +48,15 @@ export class ReplicaWatch<S, R> {
     });
   }
 
-  /** The others may give no image either. So it tries them in turn, and ever more rarely. */
   #handOverForImage(): void {
     const { state, options, now, step, hears } = this.#host;
     if (state.role.kind !== "leader" || now < this.#nextTransferAt) return;
     const peers = state.role.peers.filter(({ id }) => id !== options.config.id && hears(id));
     const base = baseIndex(state.log);
     if (!peers.some((it) => it.mode === "snapshot" || it.nextIndex <= base)) return;
-    const able = ableSuccessors(options.config.id, state, hears);
-    const to = able[this.#transfersForImages % able.length];
-    if (to === undefined) return;
-    const timeouts = Math.min(2 ** ++this.#transfersForImages, LONGEST_PAUSE);
+    const attempt = this.#imageBackoff.next(ableSuccessors(options.config.id, state, hears));
+    if (attempt === null) return;
+    const { to, timeouts } = attempt;
     this.#nextTransferAt = now + timeouts * options.timing.electionTimeout;
     step({ kind: "transfer-leadership", to });
   }

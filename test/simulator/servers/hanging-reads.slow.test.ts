@@ -5,9 +5,7 @@ import type { Computer } from "../../../simulator/servers/computer.ts";
 import { commitNote, healthy } from "../../../simulator/servers/health.ts";
 import type { Site } from "../../../simulator/servers/site.ts";
 import type { Script } from "../../../simulator/servers/stage.ts";
-import { play, T } from "./scenario.ts";
-
-const followersOf = (site: Site) => site.computers.filter((it) => it !== site.leader);
+import { followersOf, play, T } from "./scenario.ts";
 
 /** Holds each call but the fsyncs, from the time at which `hasBegun`. */
 function hang({ drive }: Computer, hasBegun = () => true) {
@@ -23,8 +21,11 @@ function hang({ drive }: Computer, hasBegun = () => true) {
 }
 
 /** What a command has changed before it exhausted the stack is undone by a rebuild. */
-function causeRebuild({ run }: Computer) {
-  for (const kind of ["overflow", "note"] as const) propose(run!, { kind });
+function* hangRebuild(leader: Computer): Script<ReturnType<typeof hang>> {
+  yield* takeSnapshot(leader);
+  const disk = hang(leader);
+  for (const kind of ["overflow", "note"] as const) propose(leader.run!, { kind });
+  return disk;
 }
 
 /** Restarts `follower` behind the leader's log. `atLast` runs just before its start. */
@@ -45,9 +46,7 @@ describe("a leader whose rebuild waits for its disk", () => {
       const leader = site.leader!;
       const { term } = leader.run!.status!;
       for (let left = 3; left > 0; left--) {
-        yield* takeSnapshot(leader);
-        const disk = hang(leader);
-        causeRebuild(leader);
+        const disk = yield* hangRebuild(leader);
         yield 4 * T;
         expect(disk.held).toHaveLength(1);
         disk.end();
@@ -59,9 +58,7 @@ describe("a leader whose rebuild waits for its disk", () => {
   it("gives way, and its log still counts for the quorum", () =>
     play({ servers: 3, seed: 6, form: "in-place" }, function* (site) {
       const leader = site.leader!;
-      yield* takeSnapshot(leader);
-      const disk = hang(leader);
-      causeRebuild(leader);
+      const disk = yield* hangRebuild(leader);
       yield 6 * T;
       expect(site.leader).not.toBe(leader);
       const third = followersOf(site).find((it) => it !== leader)!;
@@ -76,9 +73,7 @@ describe("a leader whose rebuild waits for its disk", () => {
       for (const stays of [false, true]) {
         if (site.leader !== leader) yield* transfer(site.leader!.run!, leader.id);
         yield* healthy(site);
-        yield* takeSnapshot(leader);
-        const disk = hang(leader);
-        causeRebuild(leader);
+        const disk = yield* hangRebuild(leader);
         yield 8 * T;
         expect([disk.held.length, site.leader === leader]).toEqual([1, stays]);
         disk.end();
@@ -89,9 +84,7 @@ describe("a leader whose rebuild waits for its disk", () => {
   it("answers in the end if it is the only voter", () =>
     play({ servers: 1, seed: 6, form: "in-place" }, function* (site) {
       const leader = site.leader!;
-      yield* takeSnapshot(leader);
-      const disk = hang(leader);
-      causeRebuild(leader);
+      const disk = yield* hangRebuild(leader);
       const outcomes: object[] = [];
       propose(leader.run!, { kind: "note" }, (it) => outcomes.push(it));
       yield 20 * T;

@@ -6,10 +6,9 @@ import { type Attempt, commitNote, healthy } from "../../../simulator/servers/he
 import { Operator } from "../../../simulator/servers/operator.ts";
 import type { Site } from "../../../simulator/servers/site.ts";
 import type { Script } from "../../../simulator/servers/stage.ts";
-import { play, T } from "./scenario.ts";
+import { followersOf, play, T } from "./scenario.ts";
 
 const write: Attempt = (run, done) => propose(run, { kind: "note" }, done);
-const followersOf = (site: Site) => site.computers.filter((it) => it !== site.leader);
 const termOf = (site: Site) => site.leader?.run?.status?.term;
 
 /** Repeats a call at `computer` until it succeeds. Returns how long that took, in timeouts. */

@@ -12,6 +12,8 @@ import { counter } from "../machines.ts";
 /** The election timeout. */
 export const T = 1000;
 
+export const followersOf = (site: Site) => site.computers.filter((it) => it !== site.leader);
+
 export interface Scenario {
   readonly servers: number;
   readonly seed: number;
