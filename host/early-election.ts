@@ -40,9 +40,20 @@ function patienceMs({ electionTimeout }: Timing): number {
   return Math.floor(electionTimeout / 5);
 }
 
-/** Whether the hint lets a follower vote for others. A lease may forbid that (§6.4.1). */
+/** Whether a leader's lease may rest on this server's refusal to vote (§6.4.1). */
+function backsLease(config: KernelConfig, state: State): boolean {
+  return state.leaderContact && (config.leaseReads || state.leasePromise !== undefined);
+}
+
+/** The kernel takes these timeouts as proof that its promise is over. Only a timer knows that. */
+export function breaksPromise(config: KernelConfig, state: State, { kind }: Event): boolean {
+  const isTimeout = kind === "election-timeout" || kind === "minimum-election-timeout";
+  return isTimeout && backsLease(config, state);
+}
+
+/** Whether the hint lets a follower vote for others. */
 export function endsContact(config: KernelConfig, state: State, hint: Hint): boolean {
-  if (config.leaseReads || state.leasePromise !== undefined) return false;
+  if (backsLease(config, state)) return false;
   return config.preVote && state.leaderContact && !hint.isUp && hint.peer === state.leaderId;
 }
 

@@ -27,7 +27,10 @@ export type HostInput<T, R> =
 
 /** The inputs that become events of the kernel. */
 export type KernelInput<T> =
-  /** Any event but `persisted`. A request that comes this way gets no answer. */
+  /**
+   * Any event but `persisted`. A request that comes this way gets no answer. The core drops
+   * `election-timeout` and `minimum-election-timeout` while a lease may rest on this server.
+   */
   | { readonly kind: "event"; readonly event: Event }
   | { readonly kind: "propose"; readonly proposals: readonly Proposal<T>[] }
   | { readonly kind: "read"; readonly tickets: readonly T[] }

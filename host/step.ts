@@ -2,7 +2,7 @@
 import { unreachable } from "../kernel/assert.ts";
 import { baseIndex, type LogIndex, type State, type Term, termAt } from "../kernel/index.ts";
 import { assert } from "./assert.ts";
-import { isYielded } from "./early-election.ts";
+import { breaksPromise, isYielded } from "./early-election.ts";
 import { onFlush } from "./flush.ts";
 import type { Answer, AppliedEntry, HostInput, KernelInput, Settled } from "./inputs.ts";
 import { fire, onEvent, onHint, onTick, onWritten } from "./kernel-steps.ts";
@@ -73,6 +73,7 @@ function dispatch<T>(
     case "event":
       assert(input.event.kind !== "persisted", "the end of a write is reported as written");
       if (isYielded(host.turns, input.event)) return resultOf(host);
+      if (breaksPromise(settings.config, host.kernel, input.event)) return resultOf(host);
       return onEvent(settings, host, input.event, clock);
     case "tick":
       return onTick(settings, host, input.mayCampaign ?? true, clock);

@@ -61,3 +61,21 @@ it("settings and its host hold a server back", () => {
   expect(firstCampaign([hint("b", true)], { leaseReads: true })).toBe(408);
   expect(firstCampaign([heartbeat(), down], {}, false)).toBeNull();
 });
+
+it.each<Input>([
+  { kind: "event", event: { kind: "election-timeout" } },
+  { kind: "event", event: { kind: "minimum-election-timeout" } },
+])("$event.kind from a caller ends no promise, and works where none was given", (timeout) => {
+  const leaves = (inputs: Input[], own: Partial<KernelConfig> = {}): boolean => {
+    const settings = hostSettings(kernelConfig("c", own), "run");
+    const clock = { now: 0, wall: 0, jitterMs: 0 };
+    const voters = { voters: ["a", "b", "c"], outgoingVoters: [], learners: [] };
+    let host = startHost<never>(settings, initialDurable(voters), clock);
+    for (const input of inputs) host = stepHost(settings, host, input, clock).host;
+    expect(host.kernel.leaderContact).toBe(true);
+    return !stepHost(settings, host, timeout, clock).host.kernel.leaderContact;
+  };
+  expect(leaves([heartbeat("round", "lease 400")])).toBe(false);
+  expect(leaves([], { leaseReads: true })).toBe(false);
+  expect(leaves([heartbeat()])).toBe(true);
+});
