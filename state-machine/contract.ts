@@ -5,6 +5,7 @@
 
 import { callPure } from "./purity.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
+import { innermostApply } from "./source.ts";
 import { sourceLocationOf } from "./source-location.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { NEEDS_BYTES_MACHINE } from "./stored-machine.ts";
@@ -45,7 +46,8 @@ export function validateMachine(machine: StateMachine<unknown, unknown>): string
   for (const name of ["apply", "snapshot", "restore"] as const) {
     const found: unknown = machine[name];
     if (typeof found === "function") {
-      if (found.constructor.name !== "AsyncFunction") continue;
+      const own = name === "apply" ? innermostApply(machine) : found;
+      if (Object(own).constructor.name !== "AsyncFunction") continue;
       return `\`${name}\` is async. ${ADVICE[name]}`;
     }
     const isTyped = "command" in machine;

@@ -1,17 +1,22 @@
-/** The text of a program's `apply`, by which servers see that they run different code. */
+/** A program's own `apply`, behind the wrappers of quorate. */
 
 interface Applying {
   readonly apply: unknown;
 }
 
-const texts = new WeakMap<object, string>();
+const wrapped = new WeakMap<object, unknown>();
 
-export function sourceOf({ apply }: Applying): string {
-  return texts.get(apply as object) ?? String(apply);
+export function innermostApply({ apply }: Applying): unknown {
+  return wrapped.get(apply as object) ?? apply;
 }
 
-/** Makes `outer`, whose `apply` only wraps that of `inner`, show the text of the latter. */
+/** The text by which servers see that they may run different code. */
+export function sourceOf(machine: Applying): string {
+  return String(innermostApply(machine));
+}
+
+/** Notes that the `apply` of `outer` only wraps that of `inner`. */
 export function inheritSource<M extends Applying>(outer: M, inner: Applying): M {
-  if (typeof outer.apply === "function") texts.set(outer.apply, sourceOf(inner));
+  if (typeof outer.apply === "function") wrapped.set(outer.apply, innermostApply(inner));
   return outer;
 }
