@@ -64,8 +64,8 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
 }
 
 /**
- * The state machine threw, and that failure is committed. The state is as it was before, on every
- * server. The same command may succeed if it is proposed again.
+ * The state machine threw, and that failure is committed. The state is as it was before, unless
+ * `apply` had changed it in place. The same command may succeed if it is proposed again.
  */
 export class MachineFailed extends Schema.TaggedError<MachineFailed>()("MachineFailed", {
   message: Schema.String,

@@ -7,9 +7,9 @@ import { versionOf } from "../../state-machine/version.ts";
 import { recordOf } from "../identity/record.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
-import { takeInitial } from "./initial-state.ts";
 import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf, type Range } from "./ledger.ts";
 import { isExhaustion, isLocal, isStrictRefusal } from "./shared-failure.ts";
+import { takeInitial } from "./state-copies.ts";
 
 /** The machine's state after the entry (`index`, `term`). */
 export interface Restored<S> {
@@ -50,8 +50,9 @@ export function haltText({ what, needs }: Halt): string {
   return `${what}: it needs ${needs}`;
 }
 
-export function beginningOf<S, R>(machine: StateMachine<S, R>): Restored<S> {
-  return { index: 0, term: 0, state: takeInitial(machine), ledger: emptyLedger };
+/** `mayShare` is that of `takeInitial`. */
+export function beginningOf<S, R>(machine: StateMachine<S, R>, mayShare = false): Restored<S> {
+  return { index: 0, term: 0, state: takeInitial(machine, mayShare), ledger: emptyLedger };
 }
 
 /** Throws if entries are missing, or if the machine's error may be local to this server. */

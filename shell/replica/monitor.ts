@@ -14,7 +14,7 @@ import type { LogFunction } from "../interfaces/log.ts";
 import type { CheckpointReport, FailureVote, ReplicaReport } from "../interfaces/replica-report.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Step } from "./apply-entry.ts";
-import { Checkpoints, type Digested, type Digesting } from "./checkpoints.ts";
+import { Checkpoints, type Digesting } from "./checkpoints.ts";
 import { compareDigests } from "./digests.ts";
 import type { Range } from "./ledger.ts";
 import type { Replica } from "./replica.ts";
@@ -51,9 +51,9 @@ export interface Heard {
 }
 
 export class Monitor<S, R> {
+  readonly checkpoints: Checkpoints<S>;
   readonly #replica: Replica<S, R>;
   readonly #host: MonitorHost<S>;
-  readonly #checkpoints: Checkpoints<S>;
   readonly #heard = new Map<ServerId, Heard>();
   #comparedAt = Number.NEGATIVE_INFINITY;
   #reportedAt = Number.NEGATIVE_INFINITY;
@@ -80,7 +80,7 @@ export class Monitor<S, R> {
     this.#start = replica.at.index;
     const { digesting, timing } = host;
     const keepsStates = replica.settings.kind === "immutable";
-    this.#checkpoints = new Checkpoints(
+    this.checkpoints = new Checkpoints(
       digesting,
       timing.electionTimeout,
       replica.at.index,
@@ -144,27 +144,18 @@ export class Monitor<S, R> {
     }
   }
 
-  /** As `Checkpoints.freeState`. */
-  freeState(now: number): boolean {
-    return this.#checkpoints.freeState(now);
-  }
-
   applied(step: Step<S, R>): void {
-    this.#checkpoints.applied(step);
+    this.checkpoints.applied(step);
     if (!step.outcome?.failure) return;
     if (this.#failed.push(step.at.index) > MAX_REPORTED) this.#failed.shift();
     if (step.mark === "unrecorded") this.#unrecordedAt = step.at.index;
   }
 
   installed(): void {
-    this.#checkpoints.installed();
+    this.checkpoints.installed();
     this.#start = this.#replica.at.index;
     this.#outvotedAt = null;
     this.#unrecordedAt = 0;
-  }
-
-  digested(digested: Digested, now: number): void {
-    this.#checkpoints.digested(digested, now);
   }
 
   /**
@@ -182,8 +173,8 @@ export class Monitor<S, R> {
 
   /** Whether a leader that proposed its last checkpoint as entry `proposed` should add another. */
   wantsCheckpoint(state: State, proposed: LogIndex, now: number): boolean {
-    const { last } = this.#checkpoints;
-    if (proposed > last || !this.#checkpoints.isRested(now)) return false;
+    const { last } = this.checkpoints;
+    if (proposed > last || !this.checkpoints.isRested(now)) return false;
     const reports = [this.#report(now), ...this.#members(state).map((id) => this.recent(id, now))];
     const taking = reports.flatMap((it) =>
       it?.checkpoints && it.health !== "stopped" ? [{ ...it.checkpoints, at: it.confirmed }] : [],
@@ -198,7 +189,7 @@ export class Monitor<S, R> {
 
   /** For the next checkpoint of this leader. Null if a digest has the whole state. */
   nextRange(fitsRecord: (range: Range) => boolean): Range | null {
-    const range = this.#checkpoints.nextRange(this.#differsAt);
+    const range = this.checkpoints.nextRange(this.#differsAt);
     if (range === null || fitsRecord(range)) return range;
     if (!this.#hasCutPass) {
       const why = `a position of ${range.from.length} characters exceeds the limit of a command`;
@@ -210,7 +201,7 @@ export class Monitor<S, R> {
 
   /** Called after each batch of inputs. Returns true once in a heartbeat interval. */
   settle(state: State, now: number): boolean {
-    this.#checkpoints.work(now);
+    this.checkpoints.work(now);
     const { heartbeatInterval, electionTimeout } = this.#host.timing;
     // A halt is reported at once, so that nobody hands leadership back to this server.
     const { halt } = this.#replica;
@@ -218,7 +209,7 @@ export class Monitor<S, R> {
     if (!isUrgent && now - this.#comparedAt < heartbeatInterval) return false;
     this.#comparedAt = now;
     const members = this.#members(state);
-    const own = members.length === 0 ? null : this.#checkpoints.report(now);
+    const own = members.length === 0 ? null : this.checkpoints.report(now);
     this.#compare(state, members, own);
     const interval = Math.min(REPORT_HEARTBEATS * heartbeatInterval, electionTimeout / 3);
     if (!isUrgent && now - this.#reportedAt < interval) return true;
@@ -250,7 +241,7 @@ export class Monitor<S, R> {
 
   #report(now: number, asked: readonly LogIndex[] = []): ReplicaReport {
     const { at, halt } = this.#replica;
-    const checkpoints = this.#checkpoints.report(now);
+    const checkpoints = this.checkpoints.report(now);
     return {
       ...this.#briefReport(false),
       ...(checkpoints && { checkpoints }),
@@ -284,7 +275,7 @@ export class Monitor<S, R> {
       reports,
       configurationOf(state),
       halted,
-      this.#checkpoints.rangeAt,
+      this.checkpoints.rangeAt,
     );
     this.#differsAt = differing[0]?.[1];
     if (decided?.agrees) this.#outvotedAt = null;

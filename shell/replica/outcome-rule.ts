@@ -2,23 +2,22 @@
  * The rule of outcomes, for machines in memory and on disk. Machines get only committed commands.
  *
  * 1. The leader is the *judge*. It applies a command first, and reveals a success at once.
- * 2. At a throw it pauses until a verdict with that failure is committed.
+ * 2. At a throw it reveals nothing more until a verdict with that failure is committed. A machine
+ *    in memory runs the later commands meanwhile, so that their failures share that commit.
  * 3. Any other replica waits until the command is settled, by a notice or a verdict. It stops if
  *    it throws at a success.
- * 4. A successor never overrules other code that may have revealed a success. So that it seldom
- *    has to stop for that, a success waits for its verdict while members run different code.
- * 5. So that the other code can still go on, a successor records none of its open commands before
- *    it has tried them all, or has met a failure that it may record. A machine on disk records
- *    its successes at once: the other code resumes after them.
- * 6. A disk keeps a success through a crash. A judge says so of the open commands that it finds
+ * 4. A successor decides the commands that are still open. If it throws where its predecessor did
+ *    not, it may revoke a success. So a success waits for its verdict while the members differ in
+ *    the text of `apply`. That text is only a hint, and stops no server.
+ * 5. A disk keeps a success through a crash. A judge says so of the open commands that it finds
  *    there, so that no replica fails them.
  *
  * `test/shell/replica/model.ts` model-checks it.
  */
 import type { LogIndex, Term } from "../../kernel/index.ts";
 import type { Halt, Restored, Step } from "./apply-entry.ts";
-import { isRehearsedIn, type Judge, judgeIn, type Ledger } from "./ledger.ts";
-import { type Range, rangeOf, type Verdicts } from "./verdicts.ts";
+import { isRehearsedIn, judgeIn, type Ledger } from "./ledger.ts";
+import { rangeOf, type Verdicts } from "./verdicts.ts";
 
 /** What a server knows of the leader of its current `term`. */
 export interface Leadership {
@@ -32,8 +31,6 @@ export interface Leadership {
 
 /** What the rule reads of a replica. */
 export interface Knowledge {
-  /** A hash of the text of its `apply`. */
-  readonly source: string;
   readonly verdicts: Verdicts;
   /** Its snapshot does not say whether this term has a judge. */
   readonly unknownTerm: Term | null;
@@ -91,13 +88,6 @@ export function rulingOn(
   }
   if (standing === "failed") return "stands";
   if (standing === "succeeded") return haltAt(own, step, "the log has that command as a success");
-  if (isPrompt(own, at) && at.ledger.judge?.source !== own.source && !followsOpenFailure(own, at)) {
-    return haltAt(
-      own,
-      step,
-      "a leader with other code may have answered that command as a success",
-    );
-  }
   if (standing === "open") return undecided;
   if (!step.isExhausted) return "stands";
   // A follower cannot tell: that peer may have had a verdict which is still on its way.
@@ -112,16 +102,6 @@ export function isPrompt({ verdicts }: Knowledge, { term, ledger }: Place): bool
   return judgeIn(ledger, term)?.isPrompt === true && !verdicts.endedTerms.includes(term);
 }
 
-/** Whether `judge` may have revealed successes that the code `source` must not overrule. */
-export function isForeign(judge: Judge | undefined, source: string): boolean {
-  return judge?.isPrompt === true && judge.source !== source;
-}
-
-/** A leader has revealed nothing after a command whose failure it left to a successor. */
-function followsOpenFailure({ verdicts }: Knowledge, { index, term }: Place): boolean {
-  return verdicts.inherited.some((it) => it.hasFailure && it.term > term && it.upTo < index);
-}
-
 function haltAt({ verdicts }: Knowledge, step: Step<unknown, unknown>, but: string): Halt {
   const { at, outcome, isExhausted } = step;
   const what = `${outcome?.failure?.message}, but ${but}`;
@@ -129,16 +109,12 @@ function haltAt({ verdicts }: Knowledge, step: Step<unknown, unknown>, but: stri
   return { what, needs: isExhausted ? `more memory or \`node --stack-size\`, and ${code}` : code };
 }
 
-/** A disk does not say which of the leaders before has tried a command. */
-function decidingCode({ inherited, kept }: Verdicts, at: Place): string {
-  const covers = ({ after, upTo }: Range): boolean => after < at.index && at.index <= upTo;
-  const keeper = kept.find(covers);
-  if (keeper === undefined) {
-    const heir = inherited.find(covers);
-    return codeOf(at.ledger, heir?.term ?? at.term);
-  }
-  if (keeper.term <= at.term + 1) return codeOf(at.ledger, at.term);
-  return `the other code that a leader ran in one of the terms ${at.term} to ${keeper.term - 1}`;
+function decidingCode({ inherited }: Verdicts, at: Place): string {
+  const heir = inherited.find(({ after, upTo }) => after < at.index && at.index <= upTo);
+  if (!heir?.isKept) return codeOf(at.ledger, heir?.term ?? at.term);
+  // A disk does not say which of the leaders before has tried a command.
+  if (heir.term <= at.term + 1) return codeOf(at.ledger, at.term);
+  return `the other code that a leader ran in one of the terms ${at.term} to ${heir.term - 1}`;
 }
 
 function codeOf(ledger: Ledger, term: Term): string {

@@ -1,7 +1,6 @@
 /** A leader's part of the ledger: it proposes the records that are due. */
 import {
   configurationOf,
-  hasEntry,
   type KernelConfig,
   type LogIndex,
   lastIndex,
@@ -10,12 +9,13 @@ import {
   type State,
   type Term,
 } from "../../kernel/index.ts";
+import type { LogFunction } from "../interfaces/log.ts";
 import { type LedgerRecord, ledgerCommand, type Opening, type Verdict } from "./ledger.ts";
 import type { Monitor } from "./monitor.ts";
 import { isJudge, type Leadership } from "./outcome-rule.ts";
 import type { Occasion, Replica } from "./replica.ts";
 
-/** What remains of an error, if its record would be too large. */
+/** What remains of an error if its record would be too large, and of a command in a warning. */
 const EXCERPT_CHARS = 100;
 /** In the place of the cluster's id, if its servers keep none. */
 const NO_ID = "none";
@@ -23,6 +23,7 @@ const NO_ID = "none";
 export interface RecorderHost {
   readonly config: KernelConfig;
   readonly version: number;
+  readonly log: LogFunction;
   readonly state: () => State;
   /** Returns whether the kernel has taken the record. */
   readonly propose: (command: string) => boolean;
@@ -79,24 +80,37 @@ export class Recorder<S, R> {
     return proposals.length;
   }
 
-  /** Appends the verdict that is due on this occasion, and returns it. */
-  record(leadership: Leadership, occasion: Occasion): Verdict | null {
+  /** Appends the verdicts that are due on this occasion. Returns whether it has appended any. */
+  record(leadership: Leadership, occasion: Occasion): boolean {
     const { commitIndex } = this.#host.state();
-    if (this.#refusedAt === commitIndex) return null;
+    if (this.#refusedAt === commitIndex) return false;
     this.#refusedAt = null;
-    if (!isJudge(this.#replica.state, leadership) || !this.#leads()) return null;
+    if (!isJudge(this.#replica.state, leadership) || !this.#leads()) return false;
     // An exhausted stack is recorded in any case: it would stop a server that knows no records.
-    if (occasion !== "paused" && !leadership.canJudge) return null;
-    if (occasion === "last" && this.#led.opening === null) return null;
-    const due = this.#replica.dueVerdict(leadership, occasion);
-    if (due === null) return null;
-    const verdict = this.#fitted(due);
-    if (!this.#propose({ kind: "checkpoint", verdict })) {
-      this.#refusedAt = commitIndex;
-      return null;
+    if (occasion !== "paused" && !leadership.canJudge) return false;
+    if (occasion === "last" && this.#led.opening === null) return false;
+    const due = this.#replica.dueVerdicts(leadership, occasion);
+    for (const verdict of due) {
+      if (!this.#propose({ kind: "checkpoint", verdict: this.#fitted(verdict) })) {
+        this.#refusedAt = commitIndex;
+        return verdict !== due[0];
+      }
+      this.#replica.appended(verdict, leadership.term);
+      this.#warnOfInheritedFailure(verdict.upTo, leadership.term);
     }
-    this.#replica.appended(verdict, leadership.term);
-    return verdict;
+    return due.length > 0;
+  }
+
+  #warnOfInheritedFailure(index: LogIndex, term: Term): void {
+    const { held, at } = this.#replica.state;
+    const step = held[index - at.index - 1]?.step;
+    if (!step?.outcome?.failure || step.at.term === term) return;
+    const command = JSON.stringify(step.outcome.command.slice(0, EXCERPT_CHARS));
+    const what = `records the failure of ${command}, which an earlier leader left open`;
+    const risk = "If that leader's code did not throw, it may have answered with a success";
+    this.#host.log("warn", "outcome", `${what}: ${step.outcome.failure.message}. ${risk}`, {
+      index,
+    });
   }
 
   /** Opens the term anew if its rules have changed, and adds a checkpoint if one is due. */
@@ -156,16 +170,13 @@ export class Recorder<S, R> {
     const members = this.#members();
     const { opening } = this.#led;
     const { source } = this.#replica.settings;
-    const sources = members.map(
-      (id) => this.#monitor.heard(id)?.report?.outcomes?.source ?? source,
-    );
     const versions = members.map((id) => this.#monitor.recent(id, now)?.version ?? 0);
     const readsLedger = (id: ServerId): boolean => {
       const heard = this.#monitor.heard(id);
       return heard ? heard.report?.version !== undefined : !this.#host.mayMeetEarlierReleases;
     };
     const isInSnapshots = !keepsPlainSnapshots && members.every(readsLedger);
-    const isPrompt = this.#hasCaughtUp() && sources.every((it) => it === source);
+    const isPrompt = this.#withOtherText().length === 0;
     // Each replica must know of the margin: not so one of 0.2.0, or after a plain snapshot.
     const hasStackMargin = isInSnapshots && members.every((id) => this.#monitor.takesNotices(id));
     return {
@@ -188,11 +199,12 @@ export class Recorder<S, R> {
     );
   }
 
-  /** Successors may need the code of a prompt leader, so that code must get through the log. */
-  #hasCaughtUp(): boolean {
-    const { log, currentTerm } = this.#host.state();
-    const { index, term } = this.#replica.at;
-    return term === currentTerm || hasEntry(log, index + 1, currentTerm);
+  /** The members whose `apply` had another text when they were last heard. */
+  #withOtherText(): readonly ServerId[] {
+    const { source } = this.#replica.settings;
+    return this.#members().filter(
+      (id) => (this.#monitor.heard(id)?.report?.outcomes?.source ?? source) !== source,
+    );
   }
 
   /** A cluster gets its id only once all members run a release that knows records. */
@@ -207,9 +219,14 @@ export class Recorder<S, R> {
   }
 
   #open(opening: Opening): boolean {
-    const isTaken = this.#propose(opening);
-    if (isTaken) this.#led.opening = opening;
-    return isTaken;
+    if (!this.#propose(opening)) return false;
+    if (!opening.judge?.isPrompt && this.#led.opening?.judge?.isPrompt !== false) {
+      const peers = this.#withOtherText();
+      const why = `its \`apply\` differs in text from that of ${peers.join(", ")}`;
+      this.#host.log("info", "outcome", `needs two commits for each write while ${why}`, { peers });
+    }
+    this.#led.opening = opening;
+    return true;
   }
 
   #propose(record: LedgerRecord): boolean {

@@ -5,7 +5,7 @@ import { sourceOf } from "../../state-machine/source.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import type { Restored, Step } from "./apply-entry.ts";
 import { judgeIn, verdictOf } from "./ledger.ts";
-import { isForeign, type Knowledge } from "./outcome-rule.ts";
+import type { Knowledge } from "./outcome-rule.ts";
 import { noReruns, type Reruns } from "./reruns.ts";
 import { noVerdicts } from "./verdicts.ts";
 
@@ -48,10 +48,8 @@ export interface ReplicaState<S, R> extends Knowledge {
   failedAlone: LogIndex;
   /** The last entry up to `at` that may be a command. */
   lastCommand: LogIndex;
-  /** The last committed term whose leader ran other code, and revealed successes at once. */
-  foreignTerm: Term | null;
   /** The last verdict that this server has appended. */
-  recorded: { readonly term: Term; readonly upTo: LogIndex; readonly isLast: boolean };
+  recorded: { readonly term: Term; readonly upTo: LogIndex };
   /** What a machine on disk had applied at the start. */
   resumed: Resumed | null;
   readonly reruns: Reruns;
@@ -73,7 +71,7 @@ interface Resumed {
 }
 
 export function replicaStateAt<S, R>(
-  { source, mayLackLedger }: ReplicaSettings,
+  { mayLackLedger }: ReplicaSettings,
   at: Restored<S>,
   reruns: Reruns = noReruns(),
 ): ReplicaState<S, R> {
@@ -81,7 +79,6 @@ export function replicaStateAt<S, R>(
   // 0.2.0 drops the judge from the ledger of its snapshots.
   const isUnknown = index > 0 && (ledger.term === term || (mayLackLedger && ledger.index === 0));
   return {
-    source,
     verdicts: noVerdicts(index, term, judgeIn(ledger, term)),
     unknownTerm: isUnknown ? term : null,
     at,
@@ -90,8 +87,7 @@ export function replicaStateAt<S, R>(
     succeededAfter: at.openAfter ?? index,
     failedAlone: 0,
     lastCommand: index,
-    foreignTerm: isForeign(ledger.judge, source) ? ledger.term : null,
-    recorded: { term: 0, upTo: 0, isLast: false },
+    recorded: { term: 0, upTo: 0 },
     resumed: null,
     reruns,
     needsRebuild: false,

@@ -15,7 +15,6 @@ import {
 } from "./apply-entry.ts";
 import { isRehearsedIn, judgeIn, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
 import {
-  isForeign,
   isJudge,
   isPrompt,
   type Leadership,
@@ -30,7 +29,7 @@ import {
   replicaStateAt,
   type Tried,
 } from "./replica-state.ts";
-import { beginsRerunsOf, meetsFailureOf, rerun } from "./reruns.ts";
+import { rerun } from "./reruns.ts";
 import { type Strictness, withStrictness } from "./strictness.ts";
 import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
@@ -89,9 +88,6 @@ export class Replica<S, R> {
 
   committed(entry: Entry): void {
     const { verdicts, at, judgedAfter } = this.state;
-    const record = ledgerRecordOf(entry);
-    const judge = record !== "unknown" && record?.kind === "opening" ? record.judge : undefined;
-    if (isForeign(judge, this.state.source)) this.state.foreignTerm = entry.term;
     const verdict = readEntry(verdicts, entry);
     if (verdict === undefined) return;
     forgetBefore(verdicts, judgedAfter, at.term);
@@ -145,7 +141,7 @@ export class Replica<S, R> {
     if (command === null) return this.#pass(first);
     const standing = standingOf(state, leadership, step.at);
     const ruling = rulingOn(state, leadership, standing, step);
-    if (ruling === "wait" || ruling === "record") return this.#haltIfLastMust(leadership);
+    if (ruling === "wait" || ruling === "record") return null;
     if (ruling === "overruled") return this.#undo();
     if (ruling !== "stands") return this.#halt(ruling, step);
     if (standing === "failed") return this.#passFailure(first, command);
@@ -160,51 +156,48 @@ export class Replica<S, R> {
     return this.#passUnjudged(first);
   }
 
-  /** The verdict that this server must append now; null if there is none. */
-  dueVerdict(leadership: Leadership, occasion: Occasion): Verdict | null {
+  /** The verdicts that this server must append now, in this order. */
+  dueVerdicts(leadership: Leadership, occasion: Occasion): readonly Verdict[] {
     const { state } = this;
-    if (!isJudge(state, leadership) || state.contradiction !== null) return null;
+    if (!isJudge(state, leadership) || state.contradiction !== null) return [];
     const { recorded, verdicts, failedAlone } = state;
+    if (occasion === "last" && verdicts.endedTerms.includes(leadership.term)) return [];
     const isOfTerm = recorded.term === leadership.term;
-    if (occasion === "last" && isOfTerm && recorded.isLast) return null;
     const covered = Math.max(verdicts.closedUpTo, isOfTerm ? recorded.upTo : 0);
-    const verdict = this.#verdictAfter(covered, leadership, occasion);
-    if (verdict === null || verdict.after <= covered) return verdict;
     const hasKept = this.settings.storesOnlySuccesses && failedAlone <= covered;
-    return hasKept ? { ...verdict, hasKept } : verdict;
+    return this.#verdictsAfter(covered, leadership, occasion).map((it) =>
+      hasKept && it.after > covered ? { ...it, hasKept } : it,
+    );
   }
 
-  #verdictAfter(covered: LogIndex, leadership: Leadership, occasion: Occasion): Verdict | null {
-    const { state } = this;
-    const { at, held, lastCommand } = state;
+  #verdictsAfter(covered: LogIndex, leadership: Leadership, occasion: Occasion): Verdict[] {
+    const { at, held, lastCommand, halt, succeededAfter } = this.state;
     const hasOwn = this.#hasOwnSuccessAfter(covered);
-    const after = hasOwn ? state.succeededAfter : this.notice.after;
-    if (occasion === "last") return { after, upTo: at.index, isLast: true };
+    const after = hasOwn ? succeededAfter : this.notice.after;
+    if (occasion === "last") return [{ after, upTo: at.index, isLast: true }];
     // Apart from inherited commands, so that a halt names the code of the earlier term.
-    if (hasOwn) return { after, upTo: at.index };
-    const last =
-      covered > at.index || state.halt !== null || this.#isAmidForeignTerm
-        ? undefined
-        : held.findLast((it) => this.#ruling(it, leadership) === "record");
-    if (last === undefined) {
-      return occasion === "periodic" && lastCommand > covered ? { after, upTo: at.index } : null;
+    if (hasOwn) return [{ after, upTo: at.index }];
+    const mayRecord = covered <= at.index && halt === null;
+    const open = mayRecord ? held.filter((it) => this.#ruling(it, leadership) === "record") : [];
+    if (open.length === 0) {
+      return occasion === "periodic" && lastCommand > covered ? [{ after, upTo: at.index }] : [];
     }
-    const { outcome, isExhausted = false, isStrict } = last.step;
-    const failure = outcome?.failure
-      ? { message: outcome.failure.message, isExhausted, isStrict }
-      : undefined;
     const isInherited = held[0]?.entry.term !== leadership.term || undefined;
-    return { after, upTo: last.entry.index, failure, isInherited };
+    // A verdict covers the successes before its entry, but only one failure.
+    return open.flatMap(({ step }, position) => {
+      const { outcome, isExhausted = false, isStrict } = step;
+      const verdict = { after, upTo: step.at.index, isInherited };
+      if (!outcome?.failure) return position === open.length - 1 ? verdict : [];
+      return { ...verdict, failure: { message: outcome.failure.message, isExhausted, isStrict } };
+    });
   }
 
   /** This server has appended `verdict` as the leader of `term`. */
-  appended({ upTo, isLast = false }: Verdict, term: Term): void {
+  appended({ upTo, isLast }: Verdict, term: Term): void {
     const { recorded, verdicts } = this.state;
-    const before = recorded.term === term ? recorded : { upTo: 0, isLast: false };
     this.state.recorded = {
       term,
-      upTo: Math.max(upTo, before.upTo),
-      isLast: isLast || before.isLast,
+      upTo: Math.max(upTo, recorded.term === term ? recorded.upTo : 0),
     };
     if (isLast) verdicts.endedTerms = [...verdicts.endedTerms, term];
   }
@@ -226,21 +219,6 @@ export class Replica<S, R> {
     return this.state.held.at(-1)?.step.at ?? this.state.at;
   }
 
-  /**
-   * Whether a command may still come that only other code can decide. That code may throw at a held
-   * one, and could not get past its recorded success. So the verdict waits for the term's end.
-   */
-  get #isAmidForeignTerm(): boolean {
-    if (!this.#canLeaveHeld) return false;
-    const last = this.state.held.at(-1);
-    return last?.entry.term === this.state.foreignTerm && !last.step.outcome?.failure;
-  }
-
-  /** A machine on disk keeps a held success through a rollback, so that must be recorded. */
-  get #canLeaveHeld(): boolean {
-    return this.settings.kind !== "stored";
-  }
-
   /** Whether successes of the term that it led until a restart still wait for a verdict. */
   #hasOwnSuccessAfter(covered: LogIndex): boolean {
     const { resumed, judgedAfter, succeededAfter } = this.state;
@@ -260,29 +238,32 @@ export class Replica<S, R> {
     return standing === "succeeded" ? "settled" : "lax";
   }
 
-  /** A judge runs many commands for one verdict, but none after a throw. */
+  /** A judge runs many commands for one commit of their verdicts. */
   #joinsHeld(entry: Entry, standing: Standing | null, leadership: Leadership): boolean {
-    const { held, recorded, at } = this.state;
-    const { step } = held.at(-1) as Tried<S, R>;
-    if (step.outcome?.failure || step.halt !== undefined) return false;
+    const { held, recorded, at, halt } = this.state;
+    const { outcome, isExhausted } = (held.at(-1) as Tried<S, R>).step;
+    const { kind } = this.settings;
+    // A disk cannot take back a later success, and an exhausted stack leaves a state to rebuild.
+    const mustPause = kind === "stored" || (kind === "in-place" && isExhausted);
+    if (halt !== null || (outcome?.failure && mustPause)) return false;
     if (recorded.term === leadership.term && recorded.upTo > at.index) return false;
-    if (this.#isAmidForeignTerm) return true;
     if (standing !== null) return standing === "open";
     return ledgerRecordOf(entry) === null || verdictOf(entry) !== undefined;
   }
 
   #apply(before: Restored<S>, entry: Entry): Step<S, R> {
     const step = applyEntry(this.#machine, before, entry);
-    // A digest needs the state as it is at its checkpoint, and later commands may join this one.
-    if (step.mark === "checkpoint" && this.state.held.length > 0) return { at: step.at };
     if (!step.outcome?.failure || this.settings.kind !== "in-place") return step;
     const { ledger, term } = step.at;
-    const { reruns } = this.state;
     if (!isRehearsedIn(ledger, term)) return step;
-    if (commandOf(entry) !== null) this.state.needsRebuild = beginsRerunsOf(reruns, ledger.by);
-    else if (meetsFailureOf(reruns, ledger.by)) {
+    const { rehearsers } = this.state.reruns;
+    if (commandOf(entry) === null) {
+      rehearsers[ledger.by] ??= "skipped";
+      if (rehearsers[ledger.by] === "skipped") return step;
       return { ...step, at: this.#rerun(step.at, step.outcome.command) };
     }
+    this.state.needsRebuild = rehearsers[ledger.by] === "skipped";
+    if (this.state.needsRebuild) rehearsers[ledger.by] = "rerun";
     return step;
   }
 
@@ -294,7 +275,7 @@ export class Replica<S, R> {
     if (this.settings.kind !== "in-place" || isExhausted) return failedStep(at, command, message);
     const after = this.#rerun(at, command);
     const mayBeRevoked = term > at.term && isPrompt(state, at);
-    const hasItsText = at.ledger.judge?.source === state.source;
+    const hasItsText = at.ledger.judge?.source === this.settings.source;
     if (state.needsRebuild && mayBeRevoked && hasItsText) this.#doubt(at.index);
     return failedStep(after, command, message);
   }
@@ -308,14 +289,6 @@ export class Replica<S, R> {
   #ruling({ entry, step }: Tried<S, R>, leadership: Leadership): Ruling {
     if (commandOf(entry) === null) return step.halt ?? "stands";
     return rulingOn(this.state, leadership, standingOf(this.state, leadership, step.at), step);
-  }
-
-  /** A judge that must leave an entry to other code leaves it the held ones before that too. */
-  #haltIfLastMust(leadership: Leadership): null {
-    if (!this.#canLeaveHeld) return null;
-    const last = this.state.held.at(-1) as Tried<S, R>;
-    const ruling = this.#ruling(last, leadership);
-    return typeof ruling === "string" ? null : this.#halt(ruling, last.step);
   }
 
   #pass(tried: Tried<S, R>): Tried<S, R> {

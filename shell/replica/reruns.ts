@@ -6,7 +6,7 @@
 import type { LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import { applyCommand, type Restored } from "./apply-entry.ts";
-import { savedState } from "./saved-state.ts";
+import { savedState } from "./state-copies.ts";
 
 /** What a replica has learnt of its code. It outlives a rebuild, so no cause leads to two. */
 export interface Reruns {
@@ -20,11 +20,11 @@ export interface Reruns {
    * The leaders of 0.2.0 whose failures were met, and whether to run those. No follower did, so it
    * is done only if a success of that leader cannot be reproduced otherwise.
    */
-  rehearsers: readonly { readonly id: ServerId; readonly isRerun: boolean }[];
+  readonly rehearsers: Record<ServerId, "skipped" | "rerun">;
 }
 
 export function noReruns(): Reruns {
-  return { guardedTerms: [], unrepeated: [], wholeStack: [], rehearsers: [] };
+  return { guardedTerms: [], unrepeated: [], wholeStack: [], rehearsers: Object.create(null) };
 }
 
 /** Runs the failed command of entry `at.index`. Returns null if the state must be rebuilt. */
@@ -43,18 +43,4 @@ export function rerun<S, R>(
   if (isGuarded) reruns.unrepeated = [...reruns.unrepeated, at.index];
   else reruns.guardedTerms = [...reruns.guardedTerms, at.term];
   return null;
-}
-
-/** Notes a failure of the leader `id` of 0.2.0, and returns whether to run it. */
-export function meetsFailureOf(reruns: Reruns, id: ServerId): boolean {
-  const found = reruns.rehearsers.find((it) => it.id === id);
-  if (found === undefined) reruns.rehearsers = [...reruns.rehearsers, { id, isRerun: false }];
-  return found?.isRerun === true;
-}
-
-/** Runs the failures of that leader from now on. Returns whether a rebuild would differ by it. */
-export function beginsRerunsOf(reruns: Reruns, id: ServerId): boolean {
-  if (!reruns.rehearsers.some((it) => it.id === id && !it.isRerun)) return false;
-  reruns.rehearsers = reruns.rehearsers.map((it) => (it.id === id ? { id, isRerun: true } : it));
-  return true;
 }

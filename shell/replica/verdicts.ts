@@ -29,10 +29,8 @@ export interface Verdicts {
   lastNeeded: LogIndex;
   /** Their commands have succeeded, but for `failures`. They are sorted, and none touch. */
   settled: readonly Range[];
-  /** The commands that the leader of a later `term` has decided. Only the last can have failed. */
-  inherited: readonly (Range & { readonly term: Term; readonly hasFailure: boolean })[];
-  /** The successes that the leader of a later `term` has found on its disk. */
-  kept: readonly (Range & { readonly term: Term })[];
+  /** The commands that the leader of a later `term` has decided, or has found on its disk. */
+  inherited: (Range & { readonly term: Term; readonly isKept?: true })[];
   /** The term of the last opening, if all members waited for verdicts then. */
   strictTerm: Term | null;
   /** A command up to here may have met a server that decides for itself, as one of 0.2.0 does. */
@@ -52,7 +50,6 @@ export function noVerdicts(index: LogIndex, term: Term, judge: Judge | undefined
     lastNeeded: index,
     settled: [],
     inherited: [],
-    kept: [],
     strictTerm: judge?.isStrict ? term : null,
     laxUpTo: index,
     waiting: [],
@@ -69,11 +66,8 @@ export function readEntry(known: Verdicts, entry: Entry): Verdict | undefined {
   if (verdict === undefined) readStrictness(known, entry);
   else {
     if (verdict.hasKept) readKept(known, verdict.after, term);
-    if (verdict.isInherited) {
-      const hasFailure = verdict.failure !== undefined;
-      const decided = { after: known.closedUpTo, upTo: verdict.upTo, term, hasFailure };
-      known.inherited = [...known.inherited, decided];
-    }
+    if (verdict.isInherited)
+      known.inherited.push({ after: known.closedUpTo, upTo: verdict.upTo, term });
     known.closedUpTo = Math.max(known.closedUpTo, verdict.upTo);
     settle(known, verdict);
   }
@@ -98,7 +92,7 @@ function readStrictness(known: Verdicts, entry: Entry): void {
 function readKept(known: Verdicts, upTo: LogIndex, term: Term): void {
   const after = Math.max(known.closedUpTo, known.laxUpTo);
   if (after >= upTo) return;
-  known.kept = [...known.kept, { after, upTo, term }];
+  known.inherited.push({ after, upTo, term, isKept: true });
   settle(known, { after, upTo });
 }
 
@@ -129,7 +123,6 @@ export function settle(known: Verdicts, { after, upTo }: Range): void {
 export function forgetBefore(known: Verdicts, index: LogIndex, term: Term): void {
   known.settled = known.settled.filter(({ upTo }) => upTo >= index);
   known.inherited = known.inherited.filter((it) => it.term >= term);
-  known.kept = known.kept.filter((it) => it.term >= term);
   known.endedTerms = known.endedTerms.filter((it) => it >= term);
 }
 

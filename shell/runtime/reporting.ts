@@ -6,8 +6,8 @@ import type { LogFunction } from "../interfaces/log.ts";
 import type { Transport } from "../interfaces/services.ts";
 import type { Digesting } from "../replica/checkpoints.ts";
 import { Digester } from "../replica/digester.ts";
-import { readInitial } from "../replica/initial-state.ts";
 import { rangeDigesting } from "../replica/range-digester.ts";
+import { readInitial } from "../replica/state-copies.ts";
 import type { StoredReplica } from "../replica/stored-replica.ts";
 
 interface Options<S, R> {

@@ -73,8 +73,7 @@ function releaseLines({ payments, ...it }: NonNullable<Report["releases"]>): rea
     `${it.upgrades} upgrades and ${it.rollbacks} rollbacks of a server led to version ` +
       `${it.version}; the operator mended ${it.stoppedAtCommand} replicas that stopped at a ` +
       `command, and ${it.stoppedAtVersion} that stopped at a version`,
-    `${it.stoppedAtOpenCommand} stopped at a command that other code had left open, and ` +
-      `${it.overruled} at a success that a later leader overruled`,
+    `${it.overruled} stopped at a success that a later leader overruled`,
     `quorate itself was upgraded ${it.quorateUpgrades} times, and rolled back ${it.quorateRollbacks} times`,
     `${number(payments.acknowledged)} payments were acknowledged, ${number(payments.failed)} ` +
       `failed in the machine, ${number(payments.refused)} were refused, and of ` +

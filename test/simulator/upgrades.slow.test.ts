@@ -167,13 +167,12 @@ describe("replicas of a machine that throws", () => {
   });
 
   it("stop if a leader's verdict leaves out the failure", () => {
-    const { dueVerdict } = Replica.prototype;
-    vi.spyOn(Replica.prototype, "dueVerdict").mockImplementation(function (
+    const { dueVerdicts } = Replica.prototype;
+    vi.spyOn(Replica.prototype, "dueVerdicts").mockImplementation(function (
       this: Replica<unknown, unknown>,
       ...given
     ) {
-      const verdict = dueVerdict.apply(this, given);
-      return verdict && { ...verdict, failure: undefined };
+      return dueVerdicts.apply(this, given).map((it) => ({ ...it, failure: undefined }));
     });
     const { report } = failureOf(first, { ...options, seed: 1, length: 4, faults: [] });
     expect(report).toMatch(/^Servers Run.*the log has that command as a success/);

@@ -123,9 +123,9 @@ class Rollout {
     while (behind().length > 0) await this.roll(behind(), release);
   }
 
-  /** A known break: a crash before a new throw that servers cannot see may revoke a success. */
+  /** An earlier release throws at more commands, so a crash before it may revoke a success. */
   #mustStop(server: Server, release: number): boolean {
-    return release < server.release && this.#operator.mayMissOtherCode;
+    return release < server.release;
   }
 
   /** Stops each leader while a quorum is left to commit its last verdict. */

@@ -18,8 +18,8 @@ type Edit = readonly [file: string, from: string, to: string];
 export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
   "failures-settled": [
     "shell/replica/replica.ts",
-    "last.entry.index, failure,",
-    "last.entry.index,",
+    "...verdict, failure: {",
+    "...verdict, unread: {",
   ],
   "failures-unrecorded": ["shell/replica/recorder.ts", "judge: { source,", "unread: { source,"],
   "version-ignored": [

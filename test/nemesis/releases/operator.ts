@@ -7,7 +7,6 @@ import { Payments } from "./payments.ts";
 
 const THROW =
   /(payment\.\d+\.\d+) is too new.*the code that (?:the leader|(\w+)) ran in term (\d+)/;
-const MAY_BE_ANSWERED = "a leader with other code may have answered";
 const OVERRULED = "a later leader has recorded its failure";
 
 export class Operator {
@@ -21,7 +20,6 @@ export class Operator {
     quorateRollbacks: 0,
     stoppedAtCommand: 0,
     stoppedAtVersion: 0,
-    stoppedAtOpenCommand: 0,
     overruled: 0,
   };
   /** What has changed since all servers took a snapshot. */
@@ -31,11 +29,6 @@ export class Operator {
     this.#cluster = cluster;
     this.payments = new Payments(cluster);
     cluster.mend = () => this.mendAll();
-  }
-
-  /** Until a version is in force, the service's snapshots do not say what code a leader ran. */
-  get mayMissOtherCode(): boolean {
-    return this.payments.version === 0;
   }
 
   /** Makes all failures final, if `what` has changed since that was last done. */
@@ -97,7 +90,6 @@ export class Operator {
       return 2 * Number(version);
     }
     if (complaint.includes(OVERRULED)) {
-      if (!this.mayMissOtherCode) throw new Violation(`${id} is overruled: ${complaint}`);
       // `Payments.check` sees whether a client relies on that command.
       this.counts.overruled++;
       return release;
@@ -106,11 +98,6 @@ export class Operator {
     const asked = this.#cluster.runs.findLast(({ process }) =>
       process.said.some((line) => line.endsWith(`${leader} leads term ${term}`)),
     );
-    if (complaint.includes(MAY_BE_ANSWERED) && asked !== undefined && asked.release !== release) {
-      // That release may be an older one, and the payment may still fail.
-      this.counts.stoppedAtOpenCommand++;
-      return asked.release;
-    }
     if (asked === undefined || asked.release <= release) {
       throw new Violation(`${id} stops, although release ${release} should do: ${complaint}`);
     }

@@ -49,6 +49,9 @@ export async function cluster<S, R>(
     ids.map((id) => [id, memoryStorage({ voters, outgoingVoters: [], learners })]),
   );
   const errors: string[] = [];
+  /** The lines below the level of an error. */
+  const logged: string[] = [];
+  const note = (text: string) => void logged.push(text);
   const all: Record<string, PromiseServer<S, R>> = {};
   const start = async (id: string, stateMachine: StateMachine<S, R>, own: typeof common = {}) => {
     await all[id]?.crash();
@@ -63,7 +66,7 @@ export async function cluster<S, R>(
         transport: network.transport(id),
         kernel: { checkQuorum: false, preVote: true },
         timing: { electionTimeout: id === "n1" ? 100 : 600_000, heartbeatInterval: 20 },
-        logger: { info() {}, warn() {}, error: (text) => errors.push(text) },
+        logger: { info: note, warn: note, error: (text) => errors.push(text) },
         ...common,
         ...own,
       }),
@@ -75,7 +78,7 @@ export async function cluster<S, R>(
   await Promise.all(servers.map((server) => server.ready()));
   const leading = () => Object.values(all).find((it) => it.status().role === "leader");
   return {
-    ...{ network, disks, start, errors },
+    ...{ network, disks, start, errors, logged },
     all: all as Record<`n${1 | 2 | 3 | 4 | 9}`, PromiseServer<S, R>>,
     troubled: () => Object.keys(all).filter((id) => all[id]!.status().trouble !== undefined),
     alarmed: () => Object.keys(all).filter((id) => all[id]!.status().alarms !== undefined),

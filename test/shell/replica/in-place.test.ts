@@ -109,7 +109,7 @@ describe("a change before a throw", () => {
 it.each([false, true])(
   "a failure stays one under mended code (snapshot: %s)",
   async (hasSnapshot) => {
-    const { all, start, errors } = await cluster([bank(), bank(), bank(Number)]);
+    const { all, start, errors, logged } = await cluster([bank(), bank(), bank(Number)]);
     await all.n1.propose("open ann 1");
     if (hasSnapshot) for (const id of ids) await all[id].read().then(() => all[id].takeSnapshot());
     await Promise.allSettled(
@@ -118,6 +118,7 @@ it.each([false, true])(
     await (await start("n2", bank(Number))).ready();
     for (const id of ids) expect([...(await all[id].read())]).toEqual([["ann", 3]]);
     expect(errors).toEqual([]);
+    expect(logged.join()).toMatch(/rebuilds its state.*declare `isImmutable`/);
   },
 );
 
@@ -130,6 +131,37 @@ it("servers and restarts that share one machine do not share its state", async (
   expect(errors).toEqual([]);
 });
 
+describe("a machine whose snapshot loses its state", () => {
+  /** A class is no plain data, so it cannot be cloned. */
+  class Ledger extends Map<string, number> {}
+  const lossy = (initial: Accounts): ReturnType<typeof bank> => {
+    const { apply } = bank();
+    return { initial, apply, snapshot: JSON.stringify, restore: () => new Map() };
+  };
+
+  it.each([
+    { initial: () => new Map(), kept: {} },
+    { initial: () => new Ledger(), kept: {} },
+    { initial: () => new Map([["bob", 5]]), kept: { bob: 5 } },
+  ])("applies no command twice in a rebuild (%#)", async ({ initial, kept }) => {
+    const own = lossy(initial());
+    const apply: typeof own.apply = (state, ...given) =>
+      own.apply(state.has("ann") ? state : state.set("ann", 0), ...given);
+    const { all } = await cluster([{ ...own, apply }]);
+    await all.n1.propose("pay ann 10");
+    await expect(all.n1.propose("sink ann")).rejects.toThrow(MachineFailed);
+    expect(Object.fromEntries(await all.n1.read())).toEqual({ ...kept, ann: 10 });
+  });
+
+  it("applies none twice if servers and restarts share it", async () => {
+    const machine = lossy(new Map([["ann", 0]]));
+    const { all, start } = await cluster([machine, machine, machine]);
+    await all.n1.propose("pay ann 1");
+    await (await start("n2", machine)).ready();
+    for (const id of ids) expect([...(await all[id].read())]).toEqual([["ann", 1]]);
+  });
+});
+
 describe("while the machine gives no snapshot", () => {
   const without = (machine: ReturnType<typeof bank>, isOff = () => true) => ({
     ...machine,
@@ -140,7 +172,8 @@ describe("while the machine gives no snapshot", () => {
   });
 
   it("it serves, but does not rebuild its state from a changed one", async () => {
-    const { all } = await cluster([without(bank(whole, 1))]);
+    const initial = new (class extends Map<string, number> {})([["a0", 0]]);
+    const { all } = await cluster([without({ ...bank(), initial })]);
     expect(await all.n1.propose("pay a0 1")).toBe(1);
     await expect(all.n1.propose("sink a0")).rejects.toThrow("restart this server with a new");
   });

@@ -1,4 +1,4 @@
-/** A leader has crashed with open commands, and its successors run other code. */
+/** A leader has crashed with open commands, and its successor decides them. */
 import { describe, expect, it } from "vitest";
 import type { Entry, Payload } from "../../../kernel/index.ts";
 import { applyEntry, beginningOf, type Restored } from "../../../shell/replica/apply-entry.ts";
@@ -53,6 +53,7 @@ function lead(log: Entry[], code: Code, slice: number, disk?: Restored<string>, 
   const term = log.at(-1)!.term + 1;
   const leadership = { term, isOwn: true, canJudge: true, appliedByPeers: 0 };
   const released: Tried<string, null>[] = [];
+  let commits = 0;
   const release = () => {
     for (let it = replica.release(leadership); it; it = replica.release(leadership))
       released.push(it);
@@ -66,12 +67,15 @@ function lead(log: Entry[], code: Code, slice: number, disk?: Restored<string>, 
       if (entry && replica.mayTry(entry, leadership)) replica.try(entry, leadership);
     }
     release();
-    const verdict = replica.dueVerdict(leadership, id === "n1" ? "periodic" : "paused");
-    if (verdict === null) continue;
-    log.push({ index: log.length + 1, term, payload: payloadOf({ kind: "checkpoint", verdict }) });
-    replica.appended(verdict, term);
+    const due = replica.dueVerdicts(leadership, id === "n1" ? "periodic" : "paused");
+    if (due.length > 0) commits++;
+    for (const verdict of due) {
+      const payload = payloadOf({ kind: "checkpoint", verdict });
+      log.push({ index: log.length + 1, term, payload });
+      replica.appended(verdict, term);
+    }
   }
-  return { halt: replica.halt, state: replica.at.state, released, disk: replica.reached };
+  return { halt: replica.halt, state: replica.at.state, released, commits };
 }
 
 describe.each([1, 20])("in slices of %i entries, new code", (slice) => {
@@ -79,39 +83,31 @@ describe.each([1, 20])("in slices of %i entries, new code", (slice) => {
     { between: "nothing", items: [PROMPT, "mended", "bad"] },
     { between: "a checkpoint", items: [PROMPT, "mended", CHECKPOINT, "bad"] },
     { between: "an opening", items: [DEFERRED, "mended", PROMPT, "bad"] },
-    { between: "a version that it lacks", items: [PROMPT, "mended", opening(true, 1), "bad"] },
-  ])("leaves a success and a throw to the old, with $between between them", ({ items }) => {
+  ])("decides a success and a throw, with $between between them", ({ items }) => {
     const log = logOf([...items, "last"]);
-    expect(lead(log, "new", slice).halt).toMatch(/may have answered|is in force/);
-    expect(lead(log, "old", slice)).toMatchObject({ halt: null, state: "last;" });
-  });
-
-  it("on disk records a success that a rollback keeps, so that no replica fails it", () => {
-    const log = logOf([PROMPT, "mended", "bad", "last"]);
-    const blank = beginningOf(machineOf("new"));
-    const { halt, disk } = lead(log, "new", slice, blank);
-    expect(halt).toContain("entry 3: a bug, but a leader with other code");
-    expect(lead(log, "old", slice, disk)).toMatchObject({ halt: null, state: "mended;last;" });
-    expect(lead(log, "old", slice, blank).halt).toContain("the log has that command as a success");
-    expect(lead(log, "new", slice, blank)).toMatchObject({ halt: null, state: "mended;last;" });
-  });
-
-  it("decides all that follows a failure which the old leader never got past", () => {
-    const log = logOf([DEFERRED, "mended", "bad", PROMPT, "bad", "last"]);
     expect(lead(log, "new", slice)).toMatchObject({ halt: null, state: "mended;last;" });
+    expect(lead(log, "old", slice).halt).toContain("the code that the leader ran in term 2");
   });
 
-  it("leaves what follows a failure which the old leader has recorded", () => {
-    const verdict = { after: 0, upTo: 2, failure: { message: "", isExhausted: false } };
-    const log = logOf([PROMPT, "bad", { kind: "checkpoint", verdict }, "bad"]);
-    expect(lead(log, "new", slice).halt).toContain("entry 4: a bug, but a leader with other code");
+  it("decides nothing under a version that it lacks", () => {
+    const log = logOf([PROMPT, "first", opening(true, 1), "mended", "last"]);
+    expect(lead(log, "new", slice).halt).toContain("is in force");
+    expect(lead(log, "old", slice)).toMatchObject({ halt: null, state: "first;last;" });
   });
 
-  it("records successes, and takes no digest at a checkpoint that it has run past", () => {
-    const { state, released } = lead(logOf([PROMPT, "mended", CHECKPOINT, "last"]), "new", slice);
-    expect(state).toBe("mended;last;");
-    expect(released.filter(({ step }) => step.mark)).toEqual([]);
+  it("takes the digest of a checkpoint between open commands", () => {
+    const { released } = lead(logOf([PROMPT, "mended", CHECKPOINT, "last"]), "new", slice);
+    const marked = released.filter(({ step }) => step.mark);
+    expect(marked.map(({ step }) => step.at.state)).toEqual(["mended;"]);
   });
+});
+
+it("the failures that a successor inherits share a commit, except on disk", () => {
+  const burst = () => logOf([PROMPT, "bad", "first", "bad", "bad", "last"]);
+  const state = "first;last;";
+  expect(lead(burst(), "new", 20)).toMatchObject({ state, commits: 1 });
+  const blank = beginningOf(machineOf("new"));
+  expect(lead(burst(), "new", 20, blank)).toMatchObject({ state, commits: 4 });
 });
 
 it.each([[[]], [["last"]]])("a leader records what its disk held at a crash, before %j", (rest) => {

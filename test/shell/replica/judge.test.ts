@@ -33,6 +33,9 @@ const reworded = (): StateMachine<number, number> => ({
   ...counter(),
   apply: (...given) => counter().apply(...given),
 });
+const schema = {
+  "~standard": { version: 1, vendor: "", validate: () => ({ value: 1 }) },
+} as const;
 const told = (answer: Promise<unknown>) => answer.catch((error) => error._tag);
 
 it("a leader shows nothing past a throw until the failure is committed", async () => {
@@ -44,12 +47,12 @@ it("a leader shows nothing past a throw until the failure is committed", async (
   const answers: unknown[] = [];
   for (const command of ["1", "bad", "2"])
     void told(all.n1.propose(command)).then((it) => answers.push(it));
-  await until(() => seen.length === 2);
+  await until(() => seen.length === 3);
   const snapshot = all.n1.takeSnapshot();
   const steps = all.n1.counters()["kernel_steps"]!;
   await until(() => all.n1.counters()["kernel_steps"]! > steps + 3);
   expect([seen, answers, all.n1.stale(), all.n1.status().snapshotIndex]).toEqual([
-    ["1", "bad"],
+    ["1", "bad", "2"],
     [1],
     1,
     0,
@@ -58,6 +61,23 @@ it("a leader shows nothing past a throw until the failure is committed", async (
   await snapshot;
   expect(await all.n2.read()).toBe(2);
   expect(answers).toEqual([1, "MachineFailed", 2]);
+});
+
+it.each([
+  { isImmutable: false, command: "bad" },
+  { isImmutable: true, command: "bad" },
+  { isImmutable: true, command: "9999999" },
+])("a burst of $command shares its commits (immutable: $isImmutable)", async (given) => {
+  const { isImmutable, command } = given;
+  const commitIndexes = new Set<number>();
+  const watched = counter(() => commitIndexes.add(all.n1.status().commitIndex));
+  const machines = [watched, counter(), counter()].map((it) => ({ ...it, isImmutable }));
+  const { all } = await cluster(machines);
+  const commands = Array.from({ length: 200 }, (_, at) => (at % 2 === 0 ? command : "1"));
+  const answers = await Promise.all(commands.map((it) => told(all.n1.propose(it))));
+  expect(answers).toEqual(commands.map((it, at) => (it === "1" ? (at + 1) / 2 : "MachineFailed")));
+  expect(commitIndexes.size).toBeLessThan(50);
+  expect(await all.n3.read()).toBe(100);
 });
 
 it("a paused leader finds room for its verdict", async () => {
@@ -76,7 +96,7 @@ it("a paused leader finds room for its verdict", async () => {
 });
 
 it("a success waits for its verdict only while members run different code", async () => {
-  const { all, disks, start } = await cluster([counter(), counter(), reworded()]);
+  const { all, disks, start, logged } = await cluster([counter(), counter(), reworded()]);
   const committed = () =>
     Effect.runSync(disks.get("n1")!.load).entries.slice(0, all.n1.status().commitIndex);
   const isPrompt = () =>
@@ -95,6 +115,8 @@ it("a success waits for its verdict only while members run different code", asyn
   await start("n3", counter());
   await until(isPrompt);
   expect(await hasVerdict()).toBe(false);
+  const said = logged.filter((it) => it.includes("two commits"));
+  expect(said).toEqual([expect.stringContaining("differs in text from that of n3")]);
 });
 
 describe("a throw that a leader has left open", () => {
@@ -111,20 +133,16 @@ describe("a throw that a leader has left open", () => {
   }
   const timing = { electionTimeout: 100, heartbeatInterval: 20 };
 
-  it("is recorded by a successor with the same code", async () => {
-    const { start, atLeader, errors } = await leftOpen();
-    for (const id of ["n2", "n3"]) await start(id, counter(), { timing });
+  it.each([
+    { text: "the same", machineOf: counter },
+    { text: "another", machineOf: reworded },
+  ])("is recorded and named by a successor with $text text", async ({ machineOf }) => {
+    const { start, atLeader, errors, logged } = await leftOpen();
+    for (const id of ["n2", "n3"]) await start(id, machineOf(), { timing });
     expect([await atLeader((it) => it.read()), errors]).toEqual([1, []]);
-  });
-
-  it("stops other code, until one server has the code that it names", async () => {
-    const { all, start, troubled, atLeader } = await leftOpen();
-    for (const id of ["n2", "n3"]) await start(id, reworded(), { timing });
-    await until(() => troubled().length === 2);
-    expect(all.n2.status().trouble).toMatch(/may have answered.*the code that n1 ran in term 1/);
-    await start("n3", counter(), { timing });
-    await until(() => troubled().length === 0);
-    expect(await atLeader((it) => it.read())).toBe(1);
+    expect(logged.join()).toMatch(
+      /the failure of "bad", which an earlier leader left open: .*BigInt/,
+    );
   });
 
   it("needs no code that cannot get through the log before it", async () => {
@@ -221,11 +239,16 @@ describe("an exhausted stack", () => {
   });
 });
 
+it("an async `apply` is refused at the start, also behind wrappers", async () => {
+  const apply = (async () => ({ state: 0, response: 0 })) as never;
+  const typed = typedMachine({ initial: 0, apply, command: schema });
+  for (const machine of [typed, withSessions(typed as never, { maxSessions: 1 })]) {
+    await expect(cluster([machine as never])).rejects.toThrow("`apply` is async");
+  }
+});
+
 it("the text of `apply` shows through each wrapper", () => {
   const own = { ...counter(), apply: () => ({ state: 0, response: 0 }) };
-  const schema = {
-    "~standard": { version: 1, vendor: "", validate: () => ({ value: 1 }) },
-  } as const;
   const wrapped = [
     withSessions(typedMachine({ initial: 0, apply: own.apply, command: schema }), {
       maxSessions: 1,

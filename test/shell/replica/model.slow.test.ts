@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { checkProtocol, formatCounterexample } from "../../../model-checker/index.ts";
 import { digests } from "./digest-model.ts";
 import { outcomes } from "./model.ts";
-import { AGREED, HEALTHY, NOTICED, PAST, SCOPES } from "./scopes.ts";
+import { AGREED, HEALTHY, NOTICED, PAST, SCOPES, SETTLED_PAST } from "./scopes.ts";
 
 const DIGESTS = {
   "three voters": { voters: ["a", "b", "c"], learners: [] },
@@ -82,7 +82,7 @@ const bugs: readonly Bug[] = [
     from: '(term === leadership.term) return "open"',
     to: '(term === leadership.term) return leadership.isOwn ? "open" : "unjudged"',
     scope: "an upgrade that mends a throw",
-    breaks: PAST,
+    breaks: SETTLED_PAST,
   },
   {
     what: "a replica does not look ahead for failures",
@@ -90,7 +90,7 @@ const bugs: readonly Bug[] = [
     from: "(verdicts.failures[index] !== undefined)",
     to: "(verdicts.failures[index] && leadership.isOwn)",
     scope: "an upgrade that mends a throw",
-    breaks: PAST,
+    breaks: SETTLED_PAST,
   },
   {
     what: "a notice counts before the log that it needs",
@@ -98,7 +98,7 @@ const bugs: readonly Bug[] = [
     from: "if (needs <= known.index) return",
     to: "return",
     scope: "an upgrade that mends a throw",
-    breaks: PAST,
+    breaks: SETTLED_PAST,
   },
   {
     what: "a leader judges before it has committed an entry",
@@ -106,7 +106,7 @@ const bugs: readonly Bug[] = [
     from: "leadership.isOwn && verdicts.term === leadership.term",
     to: "leadership.isOwn",
     scope: "a rollback on disk",
-    breaks: PAST,
+    breaks: SETTLED_PAST,
   },
   {
     what: "a successor reveals an inherited success at once",
@@ -122,15 +122,24 @@ const bugs: readonly Bug[] = [
     from: "isOwn && isPrompt(own, at) ?",
     to: "isOwn ?",
     scope: "a rollback on disk",
-    breaks: PAST,
+    breaks: SETTLED_PAST,
   },
   {
-    what: "a successor overrules other code",
+    what: "a successor stops for another text",
     file: "outcome-rule.ts",
-    from: "at.ledger.judge?.source !== own.source",
-    to: "false",
-    scope: "a rollback on disk",
-    breaks: PAST,
+    from: 'if (standing === "open") return undecided;',
+    to: `if (at.term < leadership.term) return haltAt(own, step, "its text may differ");
+      if (standing === "open") return undecided;`,
+    scope: "another text, and the same behaviour",
+    breaks: HEALTHY,
+  },
+  {
+    what: "one verdict covers several failures",
+    file: "replica.ts",
+    from: "const verdict = { after,",
+    to: "if (position < open.length - 1) return []; const verdict = { after,",
+    scope: "a burst of failures in place",
+    breaks: HEALTHY,
   },
   {
     what: "a replica goes on where it should halt",
@@ -138,7 +147,7 @@ const bugs: readonly Bug[] = [
     from: 'haltAt(own, step, "the log has that command as a success")',
     to: '"stands"',
     scope: "a rollback on disk",
-    breaks: PAST,
+    breaks: SETTLED_PAST,
   },
   {
     what: "a stored machine forgets at a restart what it had judged",
@@ -151,7 +160,7 @@ const bugs: readonly Bug[] = [
   {
     what: "a leader closes what it held on disk without a verdict",
     file: "replica.ts",
-    from: "hasOwn ? state.succeededAfter :",
+    from: "hasOwn ? succeededAfter :",
     to: "hasOwn ? at.index :",
     scope: "a rollback on disk",
     breaks: AGREED,
@@ -170,7 +179,7 @@ const bugs: readonly Bug[] = [
     from: "outcome?.failure && !isExhausted",
     to: "true",
     scope: "an upgrade that mends a throw",
-    breaks: PAST,
+    breaks: SETTLED_PAST,
   },
   {
     what: "a replica vouches for what a leader of 0.2.0 has left unrecorded",
@@ -210,7 +219,7 @@ const bugs: readonly Bug[] = [
     from: "!ledger.isInSnapshots && ledger.version === 0 && !image",
     to: "true",
     scope: "a rollback, with a snapshot",
-    breaks: PAST,
+    breaks: SETTLED_PAST,
   },
   {
     what: "a machine is told its own version",

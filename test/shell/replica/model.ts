@@ -31,6 +31,8 @@ type Text = { text: string };
 const CODES = {
   buggy: { throws: true, source: "buggy", version: 0 },
   fixed: { throws: false, source: "fixed", version: 0 },
+  /** `buggy` with another comment. */
+  reworded: { throws: true, source: "reworded", version: 0 },
   /** The fix is outside the text of `apply`. */
   hidden: { throws: false, source: "buggy", version: 0 },
   /** It behaves otherwise in version 1. */
@@ -107,6 +109,21 @@ const failures = ({ log, commit }: World) =>
     return verdict?.failure ? [{ command: log[verdict.upTo - 1]!, record: entry }] : [];
   });
 
+/**
+ * The documented limit: a successor has thrown at a command that a leader with other behaviour may
+ * have answered at once.
+ */
+const mayBeRevoked = (world: World) =>
+  failures(world).some(({ command, record }) => {
+    const ofTerm = world.log.slice(0, record.index).filter(({ term }) => term === command.term);
+    const opening = ofTerm
+      .filter(({ index }) => index < command.index)
+      .flatMap((entry) => Object(ledgerRecordOf(entry)).judge ?? [])
+      .at(-1);
+    const isPrompt = opening?.isPrompt && !ofTerm.some((entry) => verdictOf(entry)?.isLast);
+    return isPrompt && !CODES[world.leaderCodes[command.term - 1]!].throws;
+  });
+
 const PROPERTIES = {
   "a leader that has committed its log has applied it": ({ servers, leader, log }: World) =>
     servers.every(
@@ -117,6 +134,8 @@ const PROPERTIES = {
         troubleOf(server) !== null,
     ),
   "the past never changes": (it: World) => !it.isContradicted,
+  "the past changes only by a new throw at an open success": (it: World) =>
+    !it.isContradicted || mayBeRevoked(it),
   "no server stops or raises an alarm": (it: World) =>
     it.servers.every((server) => troubleOf(server) === null && server.state.alarm === null),
   "no replica has the code that it asks for": (it: World) =>
@@ -144,7 +163,13 @@ const PROPERTIES = {
 
 const WITNESSES = {
   "a replica cannot reproduce a success": says("the log has that command as a success"),
-  "a successor does not overrule": says("may have answered"),
+  "a successor revokes a success": (it: World) => it.isContradicted,
+  "two failures wait for one commit": ({ log, commit }: World) =>
+    log.slice(commit).filter((entry) => verdictOf(entry)?.failure).length > 1,
+  "other text records an open failure": (it: World) =>
+    failures(it).some(
+      ({ command, record }) => it.leaderCodes[command.term - 1] !== it.leaderCodes[record.term - 1],
+    ),
   "a replica is overruled": says("has recorded its failure"),
   "a replica lacks the version": says("is in force"),
   "a successor records a failure": (it: World) =>
@@ -326,11 +351,11 @@ class Actions {
   }
 
   records(occasion: Occasion) {
-    const verdict = this.#replica().dueVerdict(this.#leadership(), occasion);
-    if (verdict === null) return;
-    if (occasion !== "paused") this.#world.left.verdicts--;
-    this.#record({ kind: "checkpoint", verdict });
-    this.#replica().appended(verdict, this.#world.term);
+    for (const verdict of this.#replica().dueVerdicts(this.#leadership(), occasion)) {
+      if (occasion !== "paused") this.#world.left.verdicts--;
+      this.#record({ kind: "checkpoint", verdict });
+      this.#replica().appended(verdict, this.#world.term);
+    }
   }
 
   hears() {

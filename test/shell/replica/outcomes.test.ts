@@ -28,8 +28,6 @@ const bank = (amountOf: (text: string) => number): Bank => ({
 /** It throws at an amount with a point. */
 const buggy = bank((text) => Number(BigInt(text)));
 const fixed = bank(Number);
-/** As `buggy`, but the text of its `apply` shows that it is not `fixed`. */
-const plainlyBuggy: Bank = { ...buggy, apply: (...given) => buggy.apply(...given) };
 const ids = ["n1", "n2", "n3"] as const;
 
 describe("a failure stays one", () => {
@@ -124,27 +122,34 @@ describe("a replica that cannot reproduce a success", () => {
     expect((await all.n3.read()).paid).toEqual(["ann", "bob"]);
   });
 
-  it.each([
-    { end: "a crash", back: plainlyBuggy, hasSnapshots: false },
-    { end: "a crash", back: plainlyBuggy, hasSnapshots: true },
-    { end: "a verdict", back: buggy, hasSnapshots: false },
-    { end: "a verdict", back: buggy, hasSnapshots: true },
-  ])(
-    "stops, even if all are rolled back at once after $end (snapshots: $hasSnapshots)",
-    async ({ end, back, hasSnapshots }) => {
+  it.each([false, true])(
+    "stops, even if all crash and are rolled back after a verdict (snapshots: %s)",
+    async (hasSnapshots) => {
       const { all, settled, start, troubled, atLeader } = await cluster([fixed, fixed, fixed]);
       await all.n1.propose("bob 1");
       if (hasSnapshots)
         for (const id of ids) await all[id].read().then(() => all[id].takeSnapshot());
       await all.n1.propose("ann 1.0");
-      if (end === "a verdict") await settled();
+      await settled();
       await Promise.all(ids.map((id) => all[id].crash()));
-      for (const id of ids) await start(id, back);
+      for (const id of ids) await start(id, buggy);
       await until(() => troubled().length === 3);
       for (const id of ids) await start(id, fixed);
       expect((await atLeader((it) => it.read())).paid).toEqual(["bob", "ann"]);
     },
   );
+
+  it("stops, even without the former leader, if that was stopped first", async () => {
+    const { all, start, troubled } = await cluster([fixed, fixed, fixed]);
+    await all.n1.propose("ann 1.0");
+    await all.n1.stop();
+    await Promise.all([all.n2.stop(), all.n3.stop()]);
+    const timing = { electionTimeout: 100, heartbeatInterval: 20 };
+    for (const id of ["n2", "n3"]) await start(id, buggy, { timing });
+    const stopped = () => troubled().filter((id) => id !== "n1");
+    await until(() => stopped().length === 2);
+    expect(all.n2.status().trouble).toMatch(why);
+  });
 
   it("stops after a `stop` and a hidden change", async () => {
     const { all, start } = await cluster([fixed]);
@@ -173,13 +178,13 @@ describe("a replica that cannot reproduce a success", () => {
   });
 
   it("hands its leadership to one that can", async () => {
-    const { all, start, atLeader } = await cluster([fixed, fixed, fixed]);
+    const { all, start, atLeader, settled } = await cluster([fixed, fixed, fixed]);
     await all.n1.propose("ann 1.0");
-    await Promise.all([all.n2.read(), all.n3.read()]);
+    await settled();
     await all.n1.crash();
     const lively = { timing: { electionTimeout: 600_000, heartbeatInterval: 20 } };
     for (const id of ["n2", "n3"]) await start(id, fixed, lively);
-    await start("n1", plainlyBuggy);
+    await start("n1", buggy);
     await until(() => [all.n2, all.n3].some((it) => it.status().role === "leader"));
     expect(await atLeader((it) => it.propose("bob 1"))).toBe("paid");
   });

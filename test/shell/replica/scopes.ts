@@ -2,6 +2,7 @@
 import type { Scope } from "./model.ts";
 
 export const PAST = "the past never changes";
+export const SETTLED_PAST = "the past changes only by a new throw at an open success";
 export const HEALTHY = "no server stops or raises an alarm";
 export const NOTICED = "a replica that has a failed command says so";
 export const AGREED = "replicas that have applied the log agree, or one says so";
@@ -18,7 +19,7 @@ const twoCodes = {
   first: ["fixed", "buggy"],
   codes: ["buggy", "fixed"],
   always: [
-    PAST,
+    SETTLED_PAST,
     PROGRESS,
     "no replica has the code that it asks for",
     "code that never throws follows every log",
@@ -46,6 +47,29 @@ export const SCOPES = {
     left: { ...left, snapshots: 1 },
     witnesses: ["a successor records a failure"],
   },
+  "a burst of failures in place": {
+    ...oneCode,
+    kind: "in-place",
+    first: ["careless", "careless"],
+    codes: ["careless"],
+    left: { ...left, terms: 2, restarts: 0, commands: "bab" },
+    witnesses: ["two failures wait for one commit", "a successor records a failure"],
+  },
+  "a burst of failures, and a fix": {
+    ...twoCodes,
+    kind: "in-place",
+    first: ["buggy", "fixed"],
+    left: { ...left, restarts: 0, commands: "bb" },
+    witnesses: ["two failures wait for one commit", "a replica cannot reproduce a success"],
+  },
+  "another text, and the same behaviour": {
+    ...oneCode,
+    kind: "in-place",
+    first: ["buggy", "buggy"],
+    codes: ["reworded"],
+    left: { ...left, restarts: 2 },
+    witnesses: ["other text records an open failure"],
+  },
   "an upgrade that mends a throw": {
     ...twoCodes,
     kind: "in-place",
@@ -59,7 +83,7 @@ export const SCOPES = {
     modes: ["prompt", "deferred"],
     occasions: ["periodic", "last"],
     left: { ...left, verdicts: 1 },
-    witnesses: ["a replica cannot reproduce a success", "a successor does not overrule"],
+    witnesses: ["a replica cannot reproduce a success", "a successor revokes a success"],
   },
   "a rollback, with a snapshot": {
     ...twoCodes,
@@ -80,7 +104,7 @@ export const SCOPES = {
     modes: ["prompt", "deferred"],
     left: { ...left, verdicts: 1 },
     always: [...twoCodes.always, NOTICED, AGREED],
-    witnesses: ["a replica is overruled", "a successor does not overrule"],
+    witnesses: ["a replica is overruled", "a successor revokes a success"],
   },
   "a successor crashes on disk": {
     ...twoCodes,
