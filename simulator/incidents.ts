@@ -13,10 +13,12 @@ const SUDDEN = {
   ambush: "servers restart just after they have cut their logs, or installed a snapshot",
   "failed-snapshot": "the machine gives no snapshot for a while",
   burst: "many requests come at once, and some of them are large",
+  "failing-burst": "many commands come at once, and `apply` throws at each",
   "forgotten-join": "new servers are started without `join`, and are added",
   "other-members": "a founder is started with other `members`",
   "wiped-founder": "a founder loses its disk before the first term",
   upgrade: "servers get another release of their program, or are rolled back",
+  redeploy: "all servers end at once, and start with another text of the same `apply`",
   migration: "a server is stopped and inspected, and its log gets the other format",
   backup: "a running server is backed up; in the end a new cluster is restored from that",
 } as const;
@@ -34,6 +36,8 @@ const DRILLS = {
   "wrong-state": "the state of one replica changes without a command",
   outage: "one server is down or cut off, or its disk hangs, until the others have served",
   "catch-up": "a follower falls behind the log, and needs a snapshot while faults go on",
+  backlog: "a follower falls behind with `apply`, and then the leader goes away",
+  "lost-in-change": "a server is lost for good while the members change",
   "cold-start": "all servers lose their power, and start from what is durable",
   "lost-majority": "a new cluster is restored from the directory of one server",
 } as const;
@@ -58,6 +62,8 @@ export const LEAST_SERVERS: Readonly<Partial<Record<IncidentKind, number>>> = {
   "wrong-state": 3,
   outage: 3,
   "catch-up": 3,
+  backlog: 3,
+  "lost-in-change": 3,
 };
 
 export interface Incident {
@@ -82,6 +88,7 @@ const WEIGHTS: Partial<Record<IncidentKind, number>> = {
   backup: 2,
   "catch-up": 3,
   "cold-start": 2,
+  "lost-in-change": 2,
   "lost-majority": 2,
   outage: 3,
 };

@@ -8,8 +8,6 @@ import { CRASH_KINDS, type FaultContext } from "./faults.ts";
 const REACTION = 100;
 /** The message of a server whose code is below the version in force. */
 const NEEDS_VERSION = /version \d+ of the machine is in force/;
-/** That of a server which throws at a command that a leader with other code has left open. */
-const NEEDS_CODE = /a leader with other code may have answered/;
 
 export class Deployments<S, R> {
   readonly #context: FaultContext<S, R>;
@@ -44,29 +42,8 @@ export class Deployments<S, R> {
     if (!staysDown) cluster.start(server);
   }
 
-  /** Runs the other release on `server` until it is past the command at which it has stopped. */
-  #runOtherCode(server: Server<S, R>): void {
-    const { events } = this.#context;
-    const status = server.driver?.status;
-    if (status === undefined || !NEEDS_CODE.test(status.trouble ?? "")) return;
-    if (server.isEarlier) return this.#deploy(server, "upgrade");
-    this.#deploy(server, "rollback");
-    const upgradeWhenPast = (): void => {
-      const applied = server.driver?.status.appliedIndex ?? 0;
-      if (applied > status.appliedIndex) this.#deploy(server, "upgrade");
-      else if (server.isEarlier) events.after(REACTION, upgradeWhenPast);
-    };
-    upgradeWhenPast();
-  }
-
   #mends(server: Server<S, R>, why: string): boolean {
     const { cluster, events, count, trace } = this.#context;
-    if (NEEDS_CODE.test(why)) {
-      count("outcomes left to other code");
-      trace(`${server.id} stops, because a leader with other code has left a command open`);
-      events.after(REACTION, () => this.#runOtherCode(server));
-      return true;
-    }
     const [reason] = NEEDS_VERSION.exec(why) ?? [];
     if (!server.isEarlier || reason === undefined) return false;
     // It has thrown, so its writes must end as in a crash.

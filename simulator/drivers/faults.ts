@@ -137,7 +137,8 @@ export class Faults<S, R> {
     const voters = this.#cluster.servers
       .map(({ id }) => id)
       .filter((_, at) => ((pick >> (at + 1)) & 1) === 1);
-    if (voters.length < 2 || this.#injector.find("member-change", active.server) !== active) return;
+    if (voters.length === 0 || this.#injector.find("member-change", active.server) !== active)
+      return;
     const leader = this.#cluster.leader();
     const members = leader?.driver?.status.configuration;
     if (leader !== undefined && members !== undefined) {

@@ -3,6 +3,7 @@
  * must agree on. A run has more than one for a restore, or for copies of disks.
  */
 import type { Configuration, LogIndex, ServerId } from "../../kernel/index.ts";
+import { checksumOf } from "../../shell/interfaces/checksum.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Machine, MachineChecker } from "../machine-checker.ts";
 import { Network } from "../world/network.ts";
@@ -42,10 +43,15 @@ export abstract class Cluster {
   /** The names of all servers that it ever had. */
   readonly names: ServerId[];
   deploysEarlier: boolean;
+  /** Counts the changes of the program's text that keep its behaviour. */
+  build = 0;
   /** Something begins that commands could disturb, so now is the time for some. */
   stir: () => void = () => {};
   /** Is told of a server that has stored a cut of its log, or installed a snapshot. */
   ambush: ((id: ServerId) => void) | null = null;
+  /** The checksums by which the log names the builds of the later release. */
+  readonly #laterSources = new Set<string>();
+  readonly #exempt = new Set<LogIndex>();
 
   constructor(options: ClusterOptions) {
     const { stage, program, founders, origin } = options;
@@ -85,7 +91,11 @@ export abstract class Cluster {
     const isOther = isEarlier && this.hasEarlierMachine;
     const inner = isOther ? checker.earlierMachineForServer() : checker.machineForServer();
     const version = isEarlier ? versionOf(inner) : this.version;
+    const source = `build ${this.build} of the ${isEarlier ? "earlier" : "later"} release`;
+    if (!isEarlier) this.#laterSources.add(checksumOf(source));
     return {
+      source,
+      throwsAt: (index) => isEarlier && !this.#isExempt(index),
       program: this.program,
       inner,
       isEarlier,
@@ -94,5 +104,16 @@ export abstract class Cluster {
       onAttempt,
       onCapture: () => this.stir(),
     };
+  }
+
+  /**
+   * The manual's limit: without a new `version`, a successor that throws at an open command can
+   * revoke a success. So the earlier release does not throw at a command that a leader with the
+   * later one may have answered, and has left without a verdict.
+   */
+  #isExempt(index: LogIndex): boolean {
+    const judge = this.log.judgeOfAbandoned(index);
+    if (judge?.isPrompt && this.#laterSources.has(judge.source)) this.#exempt.add(index);
+    return this.#exempt.has(index);
   }
 }

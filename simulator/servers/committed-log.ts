@@ -1,5 +1,6 @@
 /** What the kernels of one cluster have committed, and who has led. No shell is asked. */
 import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
+import { type Judge, ledgerRecordOf, verdictOf } from "../../shell/replica/ledger.ts";
 import { type Call, callOf } from "./envelope.ts";
 import type { Stage } from "./stage.ts";
 
@@ -46,6 +47,19 @@ export class CommittedLog {
 
   membersAt(index: LogIndex): Configuration {
     return this.configurations.findLast((it) => it.index <= index)?.members as Configuration;
+  }
+
+  /** The judge of a command whose term has ended without a verdict on it. */
+  judgeOfAbandoned(index: LogIndex): Judge | undefined {
+    const { term } = this.at(index) ?? {};
+    if (term === this.#entries.at(-1)?.term) return undefined;
+    let judge: Judge | undefined;
+    for (const entry of this.#entries) {
+      if ((verdictOf(entry)?.upTo ?? 0) >= index) return undefined;
+      const record = entry.term === term && entry.index < index ? ledgerRecordOf(entry) : null;
+      if (record !== "unknown" && record?.kind === "opening") judge = record.judge;
+    }
+    return judge;
   }
 
   leads(id: ServerId, term: Term): void {

@@ -4,7 +4,7 @@ import { File } from "../world/disk.ts";
 import type { Computer } from "./computer.ts";
 import { type Blow, skip, untilBack } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
-import { amongFaults, catchUp, isSpare, outage } from "./outages.ts";
+import { amongFaults, backlog, catchUp, isSpare, loseInChange, outage } from "./outages.ts";
 import { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
 import { cutPower } from "./sudden-incidents.ts";
@@ -166,5 +166,7 @@ export const DRILLS: Readonly<Record<Exclude<DrillKind, "lost-majority">, (it: B
   "wrong-state": skewState,
   outage,
   "catch-up": catchUp,
+  backlog,
+  "lost-in-change": loseInChange,
   "cold-start": (blow) => cutPower({ ...blow, lasts: 0 }),
 };

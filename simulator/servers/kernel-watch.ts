@@ -74,6 +74,11 @@ export class KernelWatch implements KernelCode {
     this.#code = stage.bugs.kernel ?? { step, recover };
   }
 
+  /** Whether the server runs on a disk that must not take part. */
+  get hasWrongDisk(): boolean {
+    return this.#volume.flaw !== null;
+  }
+
   recover(config: KernelConfig, durable: Durable): StepResult<State> {
     if (!currentProcess().isAlive) return this.#code.recover(config, durable);
     this.#id = config.id;

@@ -123,9 +123,11 @@ export class Listeners {
     site.machines.outcome(id, index, event.kind === "applied" ? event.result : null);
   }
 
-  #gap(state: OuterState, index: LogIndex): void {
-    const { site, kernel, status } = this.#run;
-    if (site.program.form === "stored" || !kernel.hasHeard) return;
+  #gap(view: unknown, index: LogIndex): void {
+    const { site, kernel, status, release } = this.#run;
+    // Like `stale`, a gap shows what the disk has, before a peer can say that it is the wrong one.
+    if (kernel.hasWrongDisk) return;
+    const state = stateIn(release, view);
     if (site.program.form === "immutable") return site.machines.showsAt(this.#run, state, index);
     // A live state may have commands whose outcomes are open.
     const isPast = index < state.last && state.last <= (status?.appliedIndex ?? 0);

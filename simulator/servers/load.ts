@@ -62,6 +62,13 @@ export class Load {
     }
   }
 
+  /** Commands that fail, each on its own. */
+  failures(run: ServerRun | null): void {
+    for (let left = 20 + this.#chance.below(40); left > 0 && run?.server; left--) {
+      propose(run, { kind: "throw" });
+    }
+  }
+
   get #isPlain(): boolean {
     return this.#site.log.calls.size < this.#plainCalls;
   }

@@ -12,7 +12,7 @@ const PAUSE_MS = 100;
 /** A cluster grows by at most so many servers. */
 const MOST_ADDED = 2;
 
-function* reach(site: Site, wanted: MembersWanted): Script {
+export function* reach(site: Site, wanted: MembersWanted): Script {
   const text = membersText({ ...wanted, outgoingVoters: [] });
   const lack = (): string | false =>
     membersText(site.members) !== text && `the members do not become ${text}`;
@@ -25,10 +25,10 @@ function* reach(site: Site, wanted: MembersWanted): Script {
   yield PAUSE_MS / 4;
 }
 
-const without = (ids: readonly ServerId[], id: ServerId): ServerId[] =>
+export const without = (ids: readonly ServerId[], id: ServerId): ServerId[] =>
   ids.filter((it) => it !== id);
 
-function* startNew(site: Site, count: number, joins: boolean): Script<readonly Computer[]> {
+export function* startNew(site: Site, count: number, joins: boolean): Script<readonly Computer[]> {
   yield* site.stage.expect(() => site.log.lastIndex === 0 && "the cluster commits nothing");
   const added = Array.from({ length: count }, () => site.add());
   for (const computer of added) {
@@ -40,7 +40,7 @@ function* startNew(site: Site, count: number, joins: boolean): Script<readonly C
   return added;
 }
 
-function* addLearners(site: Site, added: readonly Computer[]): Script {
+export function* addLearners(site: Site, added: readonly Computer[]): Script {
   const { voters, learners } = site.members;
   yield* reach(site, { voters, learners: [...learners, ...added.map(({ id }) => id)] });
 }
@@ -64,7 +64,7 @@ export function* changeAnyMember(site: Site, target: Computer, chance: Chance): 
   if (learners.length > 0 && chance.happens(0.7)) {
     return yield* reach(site, { voters: [...voters, ...learners], learners: [], force });
   }
-  if (others.length > 1 && (!mayGrow || chance.happens(0.4))) {
+  if (others.length > 0 && (!mayGrow || chance.happens(0.4))) {
     const demoted = voters.includes(target.id) && chance.happens(0.3) ? [target.id] : [];
     const rest = [...without(learners, target.id), ...demoted];
     return yield* reach(site, { voters: others, learners: rest, force });

@@ -15,7 +15,6 @@ import { emptyVolume } from "./volume.ts";
 const ROUND_MS = 100;
 /** An alarm outlasts its cause by ten seconds, of a clock that may drift or sleep. */
 const AFTERMATH_MS = 15_000;
-const NEEDS_OTHER_CODE = "a leader with other code may have answered";
 
 /** Returns false if this way out does not fit what has happened to the server. */
 type Remedy = (computer: Computer, message: string) => boolean;
@@ -31,8 +30,6 @@ export function* deploy(computer: Computer, isEarlier: boolean, how: "stop" | "k
 
 export class Operator {
   readonly #site: Site;
-  /** The servers that run the earlier release until they have applied this entry. */
-  readonly #rolledBack = new Map<Computer, LogIndex>();
 
   constructor(site: Site) {
     this.#site = site;
@@ -61,8 +58,7 @@ export class Operator {
     if (message !== undefined) return this.#attend(computer, message);
     if (status.removedAt !== null && status.lastIndex > 0)
       this.#removed(computer, status.removedAt);
-    const isPast = status.appliedIndex >= (this.#rolledBack.get(computer) ?? 0);
-    if (isPast && !this.#site.deploysEarlier) stage.spawn(deploy(computer, false, "stop"));
+    if (!this.#site.deploysEarlier) stage.spawn(deploy(computer, false, "stop"));
   }
 
   #removed(computer: Computer, index: LogIndex): void {
@@ -169,12 +165,10 @@ export class Operator {
 
   #runRightCode(computer: Computer, message: string): boolean {
     const { stage, options } = this.#site;
-    const needsOther = message.includes(NEEDS_OTHER_CODE);
     const needsLater = computer.isEarlier && /is in force|as a success/.test(message);
-    if (!options.hasUpgrade || !(needsOther || needsLater)) return false;
-    stage.count(needsOther ? "outcomes left to other code" : "rollbacks refused");
-    this.#rolledBack.set(computer, Number(/at entry (\d+)/.exec(message)?.[1] ?? 0));
-    stage.spawn(deploy(computer, !computer.isEarlier, "stop"));
+    if (!options.hasUpgrade || !needsLater) return false;
+    stage.count("rollbacks refused");
+    stage.spawn(deploy(computer, false, "stop"));
     return true;
   }
 

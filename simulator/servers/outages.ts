@@ -1,12 +1,16 @@
-/** The drills in which servers are away for long, and keep their data. */
+/** The drills in which servers fall behind or go away, while the others must serve. */
 import type { ActiveFault } from "../fault-injector.ts";
 import type { Fault } from "../plan.ts";
 import { changeMembers, propose, read, takeSnapshot } from "./calls.ts";
 import type { Computer } from "./computer.ts";
 import { type Blow, skip, suffer } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
+import { addLearners, reach, startNew, without } from "./membership.ts";
 import type { Script } from "./stage.ts";
 import { failSnapshots, resetConnections } from "./sudden-incidents.ts";
+
+/** The commands of a backlog come in batches that the least `maxArrivals` admits. */
+const BACKLOG = { batches: 8, size: 7 };
 
 /** Whether the others are a majority without `target`. */
 export function isSpare({ site, target }: Blow): boolean {
@@ -47,7 +51,11 @@ export function* outage(blow: Blow): Script {
   stage.trace(`${target.id} ${how}, until the others have served`, "outages");
   const serve = function* (): Script {
     for (let left = chance.pick([1, 12]); left > 0; left--) yield* commitNote(site);
-    if (how !== "has a disk that hangs" && chance.happens(0.5)) yield* proposeFatalChange(blow);
+    if (chance.happens(0.5)) return;
+    // The leader can refuse only once the target is silent, and that takes a hanging one a while.
+    const isSilent = (): boolean => !target.drive.isHanging || Boolean(run.status?.trouble);
+    yield* stage.expect(() => !isSilent() && `${target.id} does not say that its disk hangs`);
+    yield* proposeFatalChange(blow);
   };
   if (how === "is down") return yield* target.downFor("lost", serve);
   const cut = isolationOf(blow);
@@ -109,4 +117,66 @@ export function* catchUp(blow: Blow): Script {
     yield* trouble({ ...blow, target: leader, lasts: blow.lasts / 2 });
     yield* healthy(site);
   }
+}
+
+export function* backlog(blow: Blow): Script {
+  const { stage, site, chance } = blow;
+  const { leader } = site;
+  const followers = site.computers.filter((it) => it !== leader);
+  if (!leader?.run?.server || site.members.voters.length < 3) return skip(blow);
+  const slow = chance.pick(followers);
+  slow.faults.applyMs = chance.pick([30, 80]);
+  stage.trace(`${slow.id} needs ${slow.faults.applyMs} ms for each command`, "backlogs");
+  for (let batches = BACKLOG.batches; batches > 0; batches--) {
+    const run = site.leader?.run;
+    for (let left = BACKLOG.size; left > 0 && run?.server; left--) propose(run, { kind: "note" });
+    yield* commitNote(site);
+  }
+  yield chance.below(1000);
+  const how = chance.pick(["stop", "stop", "kill"] as const);
+  stage.trace(`${leader.id} ends by a ${how}`);
+  yield* leader.downFor(how, () => commitNote(site));
+  yield* amongFaults(blow);
+  slow.faults.applyMs = 0;
+}
+
+/** Waits a while for a leader other than `former`, and returns it just after its election. */
+function* nextLeader({ stage, site, chance }: Blow, former: Computer): Script<Computer> {
+  for (let left = 2000; left > 0 && site.leader === former; left--) yield* stage.suffer(1);
+  yield chance.below(10);
+  return site.leader ?? former;
+}
+
+/** A learner is promoted, or replaces a voter. Each set of voters can spare one server. */
+export function* loseInChange(blow: Blow): Script {
+  const { stage, site, target, chance } = blow;
+  const { voters, learners } = site.members;
+  if (voters.length < 3) return skip(blow);
+  const added = yield* startNew(site, 1, true);
+  yield* addLearners(site, added);
+  yield* healthy(site);
+  const leader = site.leader ?? target;
+  const staying = chance.happens(0.7) ? voters : without(voters, chance.pick(voters));
+  const wanted = { voters: [...staying, ...added.map(({ id }) => id)], learners };
+  const cut = isolationOf({ ...blow, target: leader });
+  const force = chance.happens(0.5);
+  if (leader.run) stage.spawn(changeMembers(leader.run, { ...wanted, force }));
+  yield chance.pick([0, chance.below(30)]);
+  let lost = chance.pick([leader, target, ...added]);
+  if (chance.happens(0.5)) {
+    stage.trace(`${leader.id} is cut off`);
+    stage.injector.begin(cut);
+    lost = yield* nextLeader(blow, leader);
+  }
+  stage.trace(`${lost.id} is lost for good`, "servers lost in a change");
+  lost.holds++;
+  lost.end("lost");
+  yield* amongFaults(blow);
+  stage.injector.end(cut);
+  yield* commitNote(site);
+  yield* reach(site, {
+    voters: without(wanted.voters, lost.id),
+    learners: without(learners, lost.id),
+  });
+  site.retire(lost);
 }

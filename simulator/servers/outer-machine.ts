@@ -53,6 +53,8 @@ export interface Attempt {
 export interface MachineFaults {
   givesNoSnapshot: boolean;
   skews: boolean;
+  /** For so many milliseconds each command blocks the event loop. */
+  applyMs: number;
 }
 
 export interface Release {
@@ -60,6 +62,10 @@ export interface Release {
   readonly inner: Machine<unknown>;
   readonly isEarlier: boolean;
   readonly version: number;
+  /** Stands for the text of its `apply`. */
+  readonly source: string;
+  /** Whether it throws at the command of the kind `mended` in this entry. */
+  readonly throwsAt: (index: LogIndex) => boolean;
   readonly faults: MachineFaults;
   readonly onAttempt: (attempt: Attempt) => void;
   readonly onCapture: () => void;
@@ -92,8 +98,10 @@ function change(
   const call = callOf(command) ?? { number: -1, kind: "bad", text: command };
   const step = applyInner(release, { index, call, version, before: state, step: null });
   if (call.kind === "slow") currentProcess().spend(SLOW_MS);
+  if (release.faults.applyMs > 0) currentProcess().spend(release.faults.applyMs);
   if (call.kind === "overflow") throw new RangeError("Maximum call stack size exceeded");
-  if (call.kind === "mended" && release.isEarlier) throw new Error("a bug of the earlier release");
+  if (call.kind === "mended" && release.throwsAt(index))
+    throw new Error("a bug of the earlier release");
   if (call.kind === "throw") {
     state.scratches++;
     throw new Error("a bug after a change");
@@ -187,6 +195,5 @@ export function stateIn(release: Release, view: unknown): OuterState {
 /** `startServer` tells the forms apart, so all pass as one type. A stored one is in `folder`. */
 export function outerMachine(release: Release, folder: string): OuterMachine {
   const machine = release.program.form === "stored" ? inSqlite(release, folder) : inMemory(release);
-  const source = { apply: release.isEarlier ? "the earlier release" : "the later release" };
-  return sandbox().shell.inheritSource(machine as OuterMachine, source);
+  return sandbox().shell.inheritSource(machine as OuterMachine, { apply: release.source });
 }

@@ -7,6 +7,7 @@ import type { Process } from "../world/process.ts";
 import { sandbox } from "../world/sandbox.ts";
 import type { Cluster } from "./cluster.ts";
 import type { FaultyDrive } from "./drive.ts";
+import { FailureWatch } from "./failure-watch.ts";
 import { KernelWatch } from "./kernel-watch.ts";
 import { Listeners } from "./listeners.ts";
 import type { Replica, View } from "./machine-watch.ts";
@@ -67,6 +68,7 @@ export class ServerRun implements Replica {
   /** When it first stored a new snapshot of its own. */
   snapshotAt: number | null = null;
   readonly #drive: FaultyDrive;
+  readonly #failures: FailureWatch;
   /** The files of the journal that earlier runs have left. */
   readonly #earlierFiles: readonly string[];
 
@@ -78,6 +80,7 @@ export class ServerRun implements Replica {
     this.#drive = computer.drive;
     this.#earlierFiles = volume.disk.list(JOURNAL);
     this.kernel = new KernelWatch(site.stage, site.log, volume, new TimerWatch(settings.timing));
+    this.#failures = new FailureWatch(site.stage, this.id, this.kernel);
     this.kernel.onCut = () => site.ambush?.(this.id);
     this.process = computer.newProcess(this.kernel, (bytes) => this.kernel.sends(bytes));
     this.release = site.releaseFor(computer, (it) => this.#attempt(it));
@@ -249,6 +252,7 @@ export class ServerRun implements Replica {
     const { stage, machines } = this.site;
     const what = `${this.id} applies entry ${attempt.index}`;
     machines.attempt(this, attempt);
+    this.#failures.attempt(attempt, this.release);
     if (attempt.index > this.kernel.mayApply) {
       stage.find("Assumptions Hold", `${what} before its kernel allows that`);
     }

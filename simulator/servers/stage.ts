@@ -88,7 +88,7 @@ export class Stage {
   }
 
   /** Runs `script` beside the others. */
-  spawn(script: Script, delay = 0): void {
+  spawn(script: Script<unknown>, delay = 0): void {
     this.events.after(delay, () => {
       const { done, value } = script.next();
       if (!done) this.spawn(script, value);

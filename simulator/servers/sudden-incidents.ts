@@ -124,6 +124,12 @@ function* burst({ stage, target, load }: SuddenBlow): Script {
   yield 0;
 }
 
+function* failingBurst({ stage, target, load }: SuddenBlow): Script {
+  stage.trace(`${target.id} gets a burst of commands that fail`, "failing bursts");
+  load.failures(target.run);
+  yield 0;
+}
+
 function* giveOtherMembers(blow: Blow): Script {
   const { stage, site, target, lasts } = blow;
   if (site.computers.length < 2 || target.run !== null || site.mistakes.size > 0) return skip(blow);
@@ -150,6 +156,16 @@ function* upgrade({ stage, site, lasts, chance }: Blow): Script {
     yield* deploy(chance.pick(site.computers), chance.happens(0.25), chance.pick(["stop", "kill"]));
     yield* stage.suffer(chance.below(lasts / 2));
   }
+}
+
+function* redeploy({ stage, site, lasts, chance }: Blow): Script {
+  site.stir();
+  yield chance.below(20);
+  const how = chance.pick(["stop", "kill"] as const);
+  stage.trace(`all servers end by a ${how}, and get another text of apply`, "redeploys");
+  site.build++;
+  const away = (): Script => stage.suffer(chance.below(lasts));
+  yield* stage.together(site.computers.map((it) => it.downFor(how, away)));
 }
 
 function* migrate(blow: Blow): Script {
@@ -179,11 +195,13 @@ export const SUDDEN: Readonly<Record<SuddenKind, (blow: SuddenBlow) => Script>> 
   snapshot,
   "failed-snapshot": failSnapshots,
   burst,
+  "failing-burst": failingBurst,
   ambush,
   "forgotten-join": ({ site, chance }) => site.exclusively(addWithoutJoin(site, chance)),
   "other-members": (blow) => blow.site.exclusively(giveOtherMembers(blow)),
   "wiped-founder": (blow) => blow.site.exclusively(wipeFounder(blow)),
   upgrade,
+  redeploy,
   migration: (blow) => blow.site.exclusively(migrate(blow)),
   backup: backUpTarget,
 };

@@ -27,6 +27,10 @@ const SIGNS: Record<IncidentKind, string> = {
   ambush: "ambushes",
   "failed-snapshot": "times without snapshots",
   burst: "bursts",
+  "failing-burst": "failing bursts",
+  redeploy: "redeploys",
+  backlog: "backlogs",
+  "lost-in-change": "servers lost in a change",
   "forgotten-join": "changes of members",
   "other-members": "foundings repeated",
   "wiped-founder": "founders wiped",
@@ -71,12 +75,12 @@ it("a log may grow as large as the snapshot of the machine under test", () => {
   expect(simulate(large, { ...options, runs: 1, wholeServers: 1 }).runs).toBe(1);
 });
 
-it("new code leaves all open commands to the old, if it must leave one", () => {
+it("a token of 0.3.0 replays, in which new code meets the open commands of the old", () => {
   const replay =
     "2FclLCoAwDAXAu3T9BNNPEs8SsihVdFFEKr2_ONuxZVuTch" +
     "TJIBDMYRbaqO8VUCKDkhByZnfcs_d_53OOuh8BKgWUWKEc3f0D";
   const { counts } = simulate(counter, { commands: ["up"], replay });
-  expect(counts["outcomes left to other code"]).toBeGreaterThan(0);
+  expect(counts["upgrades"]).toBeGreaterThan(0);
 });
 
 describe("a planted bug is found", () => {
