@@ -21,7 +21,7 @@ import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import type { MachineFailed, Refused } from "../interfaces/server.ts";
 import type { PeerRegistry, SnapshotFiles, StorageError } from "../interfaces/services.ts";
 import type { Timing } from "../interfaces/timers.ts";
-import type { Restored } from "../replica/apply-entry.ts";
+import type { Restored } from "../outcomes/apply-entry.ts";
 import type { Digested } from "../replica/checkpoints.ts";
 import type { MonitorHost } from "../replica/monitor.ts";
 import type { RecorderHost } from "../replica/recorder.ts";

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect";
 import type { Answer as CoreAnswer, UnknownReason } from "../../host/index.ts";
 import type { RejectEffect, ServerId, Snapshot, State } from "../../kernel/index.ts";
 import { NotLeader, OutcomeUnknown, Refused, type RequestError } from "../interfaces/server.ts";
-import type { Outcome } from "../replica/apply-entry.ts";
+import type { Outcome } from "../outcomes/apply-entry.ts";
 
 export type Answer<A> = (outcome: Effect.Effect<A, RequestError>) => void;
 

@@ -16,7 +16,7 @@ import type {
   SubscribeOptions,
 } from "../interfaces/applied-event.ts";
 import type { Stopped } from "../interfaces/server.ts";
-import type { Outcome, Restored } from "../replica/apply-entry.ts";
+import type { Outcome, Restored } from "../outcomes/apply-entry.ts";
 
 /** Why a subscription ended: a shutdown, or a failure of the server. */
 type End = "shut-down" | Stopped;

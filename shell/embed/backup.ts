@@ -19,7 +19,7 @@ import { messageOf } from "../interfaces/error-message.ts";
 import { internals, type Pin } from "../interfaces/internals.ts";
 import { StorageError } from "../interfaces/services.ts";
 import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
-import { emptyLedger } from "../replica/ledger.ts";
+import { emptyLedger } from "../outcomes/ledger.ts";
 import { type Replayed, replay } from "../replica/replay.ts";
 import { preambleOf, restored } from "../replica/snapshot-contents.ts";
 import { replicaOf, StoredReplica } from "../replica/stored-replica.ts";

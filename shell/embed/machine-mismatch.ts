@@ -3,8 +3,8 @@
  * machine, and a wrong one may take every snapshot and command without an error.
  */
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { readInitial } from "../outcomes/state-copies.ts";
 import { type Replayed, replay } from "../replica/replay.ts";
-import { readInitial } from "../replica/state-copies.ts";
 import type { Stored } from "../storage/inspect.ts";
 
 /** How often each byte occurs. Equal states may have snapshots with keys in another order. */

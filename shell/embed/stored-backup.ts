@@ -3,9 +3,9 @@
 import type { StoredMachine } from "../../state-machine/index.ts";
 import { internals } from "../interfaces/internals.ts";
 import type { Status } from "../interfaces/server.ts";
-import { emptyLedger } from "../replica/ledger.ts";
+import { emptyLedger } from "../outcomes/ledger.ts";
+import { settingsOf } from "../outcomes/replica-state.ts";
 import { type Replayed, replayLog } from "../replica/replay.ts";
-import { settingsOf } from "../replica/replica-state.ts";
 import { ownerName, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
 import { saveBackup } from "../storage/backup.ts";
 import { readStoredWith } from "../storage/inspect.ts";

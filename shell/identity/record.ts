@@ -15,7 +15,7 @@ export interface IdentityRecord {
   readonly incarnations: Readonly<Record<ServerId, string>>;
   /** In the first entry of a restored cluster: the argument of `StateMachine.afterRestore`. */
   readonly floor?: number;
-  /** A record of the ledger, which `replica/ledger.ts` reads. */
+  /** A record of the ledger, which `outcomes/ledger.ts` reads. */
   readonly ledger?: unknown;
 }
 

@@ -1,9 +1,9 @@
 /** The digests of one replica: at which checkpoints it takes them, and when it has time to. */
 import type { LogIndex } from "../../kernel/index.ts";
 import type { CheckpointReport } from "../interfaces/replica-report.ts";
-import type { Restored, Step } from "./apply-entry.ts";
+import type { Restored, Step } from "../outcomes/apply-entry.ts";
+import type { Range } from "../outcomes/ledger.ts";
 import { type DigestList, MAX_DIGESTS } from "./digests.ts";
-import type { Range } from "./ledger.ts";
 
 /** After a digest, the next waits so many times as long as it took. */
 const REST_FACTOR = 50;

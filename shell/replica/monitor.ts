@@ -13,11 +13,11 @@ import {
 import type { LogFunction } from "../interfaces/log.ts";
 import type { CheckpointReport, FailureVote, ReplicaReport } from "../interfaces/replica-report.ts";
 import type { Timing } from "../interfaces/timers.ts";
-import type { Step } from "./apply-entry.ts";
+import type { Step } from "../outcomes/apply-entry.ts";
+import type { Range } from "../outcomes/ledger.ts";
+import type { Replica } from "../outcomes/replica.ts";
 import { Checkpoints, type Digesting } from "./checkpoints.ts";
 import { compareDigests } from "./digests.ts";
-import type { Range } from "./ledger.ts";
-import type { Replica } from "./replica.ts";
 
 /** The most failures that an earlier release puts into one report. */
 export const MAX_REPORTED = 1024;

@@ -10,10 +10,15 @@ import {
   type Term,
 } from "../../kernel/index.ts";
 import type { LogFunction } from "../interfaces/log.ts";
-import { type LedgerRecord, ledgerCommand, type Opening, type Verdict } from "./ledger.ts";
+import {
+  type LedgerRecord,
+  ledgerCommand,
+  type Opening,
+  type Verdict,
+} from "../outcomes/ledger.ts";
+import { isJudge, type Leadership } from "../outcomes/outcome-rule.ts";
+import type { Occasion, Replica } from "../outcomes/replica.ts";
 import type { Monitor } from "./monitor.ts";
-import { isJudge, type Leadership } from "./outcome-rule.ts";
-import type { Occasion, Replica } from "./replica.ts";
 
 /** What remains of an error if its record would be too large, and of a command in a warning. */
 const EXCERPT_CHARS = 100;

@@ -3,13 +3,13 @@
 import type { Durable, Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { MachineFailed } from "../interfaces/server.ts";
-import { beginningOf, type Restored, type Step } from "./apply-entry.ts";
-import type { Ledger } from "./ledger.ts";
-import { Replica } from "./replica.ts";
-import { type ReplicaSettings, replicaStateAt, settingsOf } from "./replica-state.ts";
-import { noReruns, type Reruns } from "./reruns.ts";
+import { beginningOf, type Restored, type Step } from "../outcomes/apply-entry.ts";
+import type { Ledger } from "../outcomes/ledger.ts";
+import { Replica } from "../outcomes/replica.ts";
+import { type ReplicaSettings, replicaStateAt, settingsOf } from "../outcomes/replica-state.ts";
+import { noReruns, type Reruns } from "../outcomes/reruns.ts";
+import { withStackMargin } from "../outcomes/stack-margin.ts";
 import { restored } from "./snapshot-contents.ts";
-import { withStackMargin } from "./stack-margin.ts";
 
 /** The entries between two yields. */
 const STRIDE = 16;

@@ -8,8 +8,8 @@ import type { LogIndex, Snapshot } from "../../kernel/index.ts";
 import { SnapshotError, type StateMachine } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
-import { haltText, type Restored, versionShortfall } from "./apply-entry.ts";
-import { emptyLedger, isLedger, type Ledger } from "./ledger.ts";
+import { haltText, type Restored, versionShortfall } from "../outcomes/apply-entry.ts";
+import { emptyLedger, isLedger, type Ledger } from "../outcomes/ledger.ts";
 
 const MARK = 0xff;
 /** What becomes of the mark in a storage or a transport that keeps snapshots as text. */

@@ -11,8 +11,8 @@ import {
 import { inheritSource } from "../../state-machine/source.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Status } from "../interfaces/server.ts";
-import { applyEntry, haltText, type Restored } from "./apply-entry.ts";
-import { emptyLedger, type Ledger, verdictOf } from "./ledger.ts";
+import { applyEntry, haltText, type Restored } from "../outcomes/apply-entry.ts";
+import { emptyLedger, type Ledger, verdictOf } from "../outcomes/ledger.ts";
 import { assertVersion, type ImageInfo, preambleOf, splitPreamble } from "./snapshot-contents.ts";
 
 /** A snapshot of a stored machine, of which only the first line was read. */

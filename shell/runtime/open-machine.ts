@@ -7,7 +7,7 @@ import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type Storage, StorageError } from "../interfaces/services.ts";
-import type { Restored } from "../replica/apply-entry.ts";
+import type { Restored } from "../outcomes/apply-entry.ts";
 import { restored } from "../replica/snapshot-contents.ts";
 import { ownerName } from "../replica/stored-replica.ts";
 import type { Runtime } from "./runtime.ts";

@@ -15,7 +15,7 @@ import {
 } from "../interfaces/services.ts";
 import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
 import { sourceOfBytes } from "../interfaces/snapshot-source.ts";
-import type { Restored } from "../replica/apply-entry.ts";
+import type { Restored } from "../outcomes/apply-entry.ts";
 import { restored } from "../replica/snapshot-contents.ts";
 import type { Inbox } from "./inbox.ts";
 import type { StoredHost } from "./stored-host.ts";

@@ -4,10 +4,10 @@ import { versionOf } from "../../state-machine/version.ts";
 import type { Input, Reporting } from "../driver/host.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { Transport } from "../interfaces/services.ts";
+import { readInitial } from "../outcomes/state-copies.ts";
 import type { Digesting } from "../replica/checkpoints.ts";
 import { Digester } from "../replica/digester.ts";
 import { rangeDigesting } from "../replica/range-digester.ts";
-import { readInitial } from "../replica/state-copies.ts";
 import type { StoredReplica } from "../replica/stored-replica.ts";
 
 interface Options<S, R> {

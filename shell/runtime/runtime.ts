@@ -10,7 +10,7 @@ import type { Input } from "../driver/host.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
-import { isLocal, localCauseOf } from "../replica/shared-failure.ts";
+import { isLocal, localCauseOf } from "../outcomes/shared-failure.ts";
 import { adviceFor } from "../storage/errors.ts";
 import { Inbox } from "./inbox.ts";
 

@@ -21,8 +21,8 @@ import {
 } from "../interfaces/services.ts";
 import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
 import { collected, sourceOfBytes, untilAborted } from "../interfaces/snapshot-source.ts";
-import type { Restored } from "../replica/apply-entry.ts";
-import type { Ledger } from "../replica/ledger.ts";
+import type { Restored } from "../outcomes/apply-entry.ts";
+import type { Ledger } from "../outcomes/ledger.ts";
 import type { ImageInfo } from "../replica/snapshot-contents.ts";
 import { StoredReplica } from "../replica/stored-replica.ts";
 import { assertRoomInEach, NoRoom, TOO_LITTLE_ROOM } from "../storage/room.ts";

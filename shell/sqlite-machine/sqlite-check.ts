@@ -4,7 +4,7 @@
  */
 import { statSync } from "node:fs";
 import { messageOf } from "../interfaces/error-message.ts";
-import { isLocal } from "../replica/shared-failure.ts";
+import { isLocal } from "../outcomes/shared-failure.ts";
 import { Damaged } from "../storage/errors.ts";
 import { literal, type SlowReader, slowReader, withFunctions } from "./sqlite-thread.ts";
 

@@ -3,7 +3,7 @@
  * connection. It sees every call into SQLite, so no `catch` of the program hides a fault.
  */
 import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
-import { localCauseOf } from "../replica/shared-failure.ts";
+import { localCauseOf } from "../outcomes/shared-failure.ts";
 import { type Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { DATE_FUNCTIONS, replaceDateFunctions } from "./sqlite-clock.ts";
 import { cutAtDrops, reachedBy } from "./sqlite-drops.ts";

@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
 import { noConfiguration } from "../../kernel/index.ts";
-import { emptyLedger } from "../replica/ledger.ts";
+import { emptyLedger } from "../outcomes/ledger.ts";
 import { preambleOf } from "../replica/snapshot-contents.ts";
 import { saveBackup } from "../storage/backup.ts";
 import { drainFile } from "../storage/drain-file.ts";

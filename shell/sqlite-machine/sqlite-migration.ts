@@ -1,6 +1,6 @@
 /** Foreign keys while tables are rebuilt. */
 import type { DatabaseSync } from "node:sqlite";
-import { StrictRefusal } from "../replica/strictness.ts";
+import { StrictRefusal } from "../outcomes/strictness.ts";
 
 type Connection = Pick<DatabaseSync, "prepare">;
 

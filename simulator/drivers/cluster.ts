@@ -24,7 +24,7 @@ import type { SnapshotPolicy } from "../../shell/driver/snapshot-policy.ts";
 import type { ReplicaReport } from "../../shell/interfaces/replica-report.ts";
 import type { Journal } from "../../shell/interfaces/services.ts";
 import { defaultTiming, type Timing, timingOf, withTiming } from "../../shell/interfaces/timers.ts";
-import type { Restored } from "../../shell/replica/apply-entry.ts";
+import type { Restored } from "../../shell/outcomes/apply-entry.ts";
 import { restored } from "../../shell/replica/snapshot-contents.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { inheritSource } from "../../state-machine/source.ts";

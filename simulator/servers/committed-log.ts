@@ -1,6 +1,6 @@
 /** What the kernels of one cluster have committed, and who has led. No shell is asked. */
 import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
-import { type Judge, ledgerRecordOf, verdictOf } from "../../shell/replica/ledger.ts";
+import { type Judge, ledgerRecordOf, verdictOf } from "../../shell/outcomes/ledger.ts";
 import { type Call, callOf } from "./envelope.ts";
 import type { Stage } from "./stage.ts";
 

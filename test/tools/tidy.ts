@@ -98,6 +98,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
     "participation",
     "interfaces",
     "identity",
+    "outcomes",
     "replica",
     "storage",
     "sqlite-machine",

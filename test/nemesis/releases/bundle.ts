@@ -17,13 +17,13 @@ type Edit = readonly [file: string, from: string, to: string];
 /** Seeded bugs of the ledger. */
 export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
   "failures-settled": [
-    "shell/replica/replica.ts",
+    "shell/outcomes/replica.ts",
     "...verdict, failure: {",
     "...verdict, unread: {",
   ],
   "failures-unrecorded": ["shell/replica/recorder.ts", "judge: { source,", "unread: { source,"],
   "version-ignored": [
-    "shell/replica/apply-entry.ts",
+    "shell/outcomes/apply-entry.ts",
     "index, ledger.version)",
     "index, versionOf(machine))",
   ],

@@ -10,8 +10,8 @@ import {
   type ServerOptions,
   startServer,
 } from "../../../shell/index.ts";
-import { commandOf } from "../../../shell/replica/apply-entry.ts";
-import { ledgerCommand, verdictOf } from "../../../shell/replica/ledger.ts";
+import { commandOf } from "../../../shell/outcomes/apply-entry.ts";
+import { ledgerCommand, verdictOf } from "../../../shell/outcomes/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";
 import { owned } from "../embed/servers.ts";

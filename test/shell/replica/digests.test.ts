@@ -1,8 +1,8 @@
 /** A difference of states is an alarm. Only a quorum stops a replica, by the program's digest. */
 
 import { describe, expect, it } from "vitest";
+import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
 import { Checkpoints } from "../../../shell/replica/checkpoints.ts";
-import { emptyLedger } from "../../../shell/replica/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";
 import { cluster } from "./cluster.ts";

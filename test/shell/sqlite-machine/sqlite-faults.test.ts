@@ -5,7 +5,7 @@ import sqlite, { DatabaseSync, StatementSync } from "node:sqlite";
 import { Readable } from "node:stream";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { collected } from "../../../shell/interfaces/snapshot-source.ts";
-import { isLocal } from "../../../shell/replica/shared-failure.ts";
+import { isLocal } from "../../../shell/outcomes/shared-failure.ts";
 import { ignoring, opened, type Work } from "./opened.ts";
 
 const NONE = { after: Number.POSITIVE_INFINITY, errcode: 0, lasts: false };

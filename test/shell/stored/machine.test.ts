@@ -2,7 +2,7 @@
 
 import { expect, it } from "vitest";
 import { collected } from "../../../shell/interfaces/snapshot-source.ts";
-import { emptyLedger } from "../../../shell/replica/ledger.ts";
+import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
 import { preambleOf, splitPreamble } from "../../../shell/replica/snapshot-contents.ts";
 import type { StateMachine, StoredMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";

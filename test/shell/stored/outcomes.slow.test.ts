@@ -5,7 +5,7 @@ import type { DatabaseSync } from "node:sqlite";
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { MachineFailed, type PromiseServer, sqliteMachine } from "../../../shell/index.ts";
-import { ledgerRecordOf } from "../../../shell/replica/ledger.ts";
+import { ledgerRecordOf } from "../../../shell/outcomes/ledger.ts";
 import { openSession, sessionCommand } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";

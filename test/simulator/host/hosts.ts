@@ -5,7 +5,7 @@ import * as kernel from "../../../kernel/index.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
 import type { Host, Input } from "../../../shell/driver/host.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
-import { emptyLedger } from "../../../shell/replica/ledger.ts";
+import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
 import type { HostEnvironment, HostOutcome, HostUnderTest } from "../../../simulator/index.ts";
 
 type Answer = (commands: readonly string[]) => void;

@@ -4,13 +4,13 @@ import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import { backupServer, MachineFailed } from "../../../shell/index.ts";
-import { ledgerCommand } from "../../../shell/replica/ledger.ts";
+import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
 import { restored } from "../../../shell/replica/snapshot-contents.ts";
 import { readBackup } from "../../../shell/storage/backup.ts";
 import { type StateMachine, withSessions } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
-import { cluster, rehearsedOpening, writeOf } from "./cluster.ts";
+import { cluster, rehearsedOpening, writeOf } from "../replica/cluster.ts";
 
 type Accounts = Map<string, number>;
 

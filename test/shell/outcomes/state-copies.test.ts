@@ -1,6 +1,6 @@
 /** Replicas in one process do not share a state that changes in place. */
 import { expect, it } from "vitest";
-import { readInitial, takeInitial } from "../../../shell/replica/state-copies.ts";
+import { readInitial, takeInitial } from "../../../shell/outcomes/state-copies.ts";
 import { type StateMachine, withSessions } from "../../../state-machine/index.ts";
 
 it("replicas that each wrap one machine in sessions begin with states of their own", () => {

@@ -1,10 +1,10 @@
 /** A leader has crashed with open commands, and its successor decides them. */
 import { describe, expect, it } from "vitest";
 import type { Entry, Payload } from "../../../kernel/index.ts";
-import { applyEntry, beginningOf, type Restored } from "../../../shell/replica/apply-entry.ts";
-import { type LedgerRecord, ledgerCommand } from "../../../shell/replica/ledger.ts";
-import { Replica } from "../../../shell/replica/replica.ts";
-import { resumeStored, type Tried } from "../../../shell/replica/replica-state.ts";
+import { applyEntry, beginningOf, type Restored } from "../../../shell/outcomes/apply-entry.ts";
+import { type LedgerRecord, ledgerCommand } from "../../../shell/outcomes/ledger.ts";
+import { Replica } from "../../../shell/outcomes/replica.ts";
+import { resumeStored, type Tried } from "../../../shell/outcomes/replica-state.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 
 type Code = "old" | "new";

@@ -12,7 +12,7 @@
  * 5. A disk keeps a success through a crash. A judge says so of the open commands that it finds
  *    there, so that no replica fails them.
  *
- * `test/shell/replica/model.ts` model-checks it.
+ * `test/shell/outcomes/model.ts` model-checks it.
  */
 import type { LogIndex, Term } from "../../kernel/index.ts";
 import type { Halt, Restored, Step } from "./apply-entry.ts";

@@ -3,8 +3,8 @@
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import { MachineFailed, sqliteMachine } from "../../../shell/index.ts";
-import { ledgerRecordOf, verdictOf } from "../../../shell/replica/ledger.ts";
-import { withStackMargin } from "../../../shell/replica/stack-margin.ts";
+import { ledgerRecordOf, verdictOf } from "../../../shell/outcomes/ledger.ts";
+import { withStackMargin } from "../../../shell/outcomes/stack-margin.ts";
 import {
   bytesMachine,
   type StateMachine,
@@ -13,7 +13,7 @@ import {
 } from "../../../state-machine/index.ts";
 import { sourceOf } from "../../../state-machine/source.ts";
 import { until } from "../../tools/until.ts";
-import { cluster, writeOf } from "./cluster.ts";
+import { cluster, writeOf } from "../replica/cluster.ts";
 
 const ids = ["n1", "n2", "n3"] as const;
 const depthOf = (levels: number): number => (levels === 0 ? 0 : 1 + depthOf(levels - 1));

@@ -5,7 +5,7 @@
  */
 import type { Entry, Payload } from "../../../kernel/index.ts";
 import type { Protocol } from "../../../model-checker/index.ts";
-import { applyEntry, type Restored, type Step } from "../../../shell/replica/apply-entry.ts";
+import { applyEntry, type Restored, type Step } from "../../../shell/outcomes/apply-entry.ts";
 import {
   emptyLedger,
   isRehearsedIn,
@@ -13,15 +13,15 @@ import {
   ledgerCommand,
   ledgerRecordOf,
   verdictOf,
-} from "../../../shell/replica/ledger.ts";
-import { replaying } from "../../../shell/replica/replay.ts";
-import { type Occasion, Replica } from "../../../shell/replica/replica.ts";
+} from "../../../shell/outcomes/ledger.ts";
+import { type Occasion, Replica } from "../../../shell/outcomes/replica.ts";
 import {
   type MachineKind,
   type ReplicaState,
   replicaStateAt,
   resumeStored,
-} from "../../../shell/replica/replica-state.ts";
+} from "../../../shell/outcomes/replica-state.ts";
+import { replaying } from "../../../shell/replica/replay.ts";
 import { preambleOf, restored } from "../../../shell/replica/snapshot-contents.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { build } from "esbuild";
 import { expect, it } from "vitest";
 import { checkProtocol, formatCounterexample } from "../../../model-checker/index.ts";
-import { digests } from "./digest-model.ts";
+import { digests } from "../replica/digest-model.ts";
 import { outcomes } from "./model.ts";
 import { AGREED, HEALTHY, NOTICED, PAST, SCOPES, SETTLED_PAST } from "./scopes.ts";
 
@@ -39,7 +39,7 @@ it.each(Object.keys(CHECKS) as Name[])("all holds of %s", async (name) => {
 
 interface Bug {
   readonly what: string;
-  /** In `shell/replica/`. */
+  /** In `shell/outcomes/` or `shell/replica/`. */
   readonly file: string;
   readonly from: string;
   readonly to: string;
@@ -56,12 +56,15 @@ async function planted({ file, from, to }: Bug) {
   };
   const { outputFiles } = await build({
     stdin: {
-      contents: 'export * from "./model.ts"; export * from "./digest-model.ts";',
+      contents: 'export * from "./model.ts"; export * from "../replica/digest-model.ts";',
       resolveDir: import.meta.dirname,
     },
     ...{ bundle: true, write: false, format: "esm", platform: "node" },
     plugins: [
-      { name: "bug", setup: (it) => it.onLoad({ filter: new RegExp(`replica/${file}$`) }, edit) },
+      {
+        name: "bug",
+        setup: (it) => it.onLoad({ filter: new RegExp(`shell/(outcomes|replica)/${file}$`) }, edit),
+      },
     ],
   });
   return import(`data:text/javascript,${encodeURIComponent(outputFiles![0]!.text)}`);

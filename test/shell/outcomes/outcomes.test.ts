@@ -4,10 +4,10 @@ import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import { recordCommand } from "../../../shell/identity/record.ts";
 import { MachineFailed } from "../../../shell/index.ts";
-import { ledgerCommand } from "../../../shell/replica/ledger.ts";
+import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";
-import { cluster, rehearsedOpening as opening, writeOf } from "./cluster.ts";
+import { cluster, rehearsedOpening as opening, writeOf } from "../replica/cluster.ts";
 
 type Bank = StateMachine<{ balance: number; paid: string[] }, string>;
 
