@@ -4,7 +4,7 @@ import type { KernelWatch } from "./kernel-watch.ts";
 import type { Attempt, Release } from "./outer-machine.ts";
 import type { Stage } from "./stage.ts";
 
-/** A record, or the end of a slice, may come between two failures. It does not so often in a row. */
+/** A record or the end of a slice may come between two failures, but not so often in a row. */
 const MOST_IN_A_ROW = 8;
 
 export class FailureWatch {
