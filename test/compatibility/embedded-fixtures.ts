@@ -11,10 +11,12 @@ import {
   bytesOptions,
   MACHINE_KINDS,
   type MachineKind,
+  memberOptions,
   notesOf,
   notesOptions,
   sessionOptions,
   sqliteNotes,
+  strictOptions,
   THROWS,
 } from "./embedded-machines.ts";
 
@@ -39,6 +41,56 @@ export async function writeEmbeddedFixtures(checkout: Checkout, folder: string):
   await using server = await shell.startServer(bytesOptions(join(folder, "embedded/bytes")));
   await server.ready();
   await server.propose(Uint8Array.from(BYTES));
+}
+
+/** Writes the formats that came with 0.3.0 below `folder`. */
+export async function writeLaterFixtures(checkout: Checkout, folder: string): Promise<void> {
+  const shell = await importEntry<typeof Shell>(checkout, "quorate/shell");
+  await writeImageAhead(shell, join(folder, "embedded/ahead"));
+  const options = strictOptions(shell, join(folder, "embedded/strict"));
+  await using server = await shell.startServer(options);
+  await server.ready();
+  await assert.rejects(server.propose("clock"), { _tag: "MachineFailed" });
+  await server.propose("a");
+}
+
+/** A server that `memberOptions` describes, and that knows the address of each member. */
+export async function startMember(
+  shell: typeof Shell,
+  folder: string,
+  id: string,
+  members: { readonly n1: string },
+) {
+  const first = id === "n1" ? { n1: members.n1 } : members;
+  const server = await shell.startServer(memberOptions(shell, folder, id, first));
+  server.setPeers(new Map(Object.entries(members)));
+  return server;
+}
+
+export async function freeMembers() {
+  const address = async () => `127.0.0.1:${await freePort()}`;
+  return { n1: await address(), n2: await address(), n3: await address() };
+}
+
+/** n1 restarts ahead of its kernel, and can commit nothing until n3 has an image. */
+async function writeImageAhead(shell: typeof Shell, folder: string) {
+  const members = await freeMembers();
+  const start = (id: string) => startMember(shell, folder, id, members);
+  const [n1, n2, n3] = [await start("n1"), await start("n2"), await start("n3")];
+  await n1.ready();
+  await n1.changeMembers({ voters: ["n1", "n2", "n3"], learners: [], force: true });
+  await n3.ready();
+  await n3.crash();
+  await n1.propose("a");
+  await n1.takeSnapshot();
+  await n1.propose("b");
+  for (const server of [n2, n1]) await server.crash();
+  const [follower, leader] = [await start("n3"), await start("n1")];
+  await leader.ready();
+  await leader.propose("c");
+  await follower.ready();
+  for (const server of [follower, leader]) await server.crash();
+  rmSync(join(folder, "n2"), { recursive: true });
 }
 
 async function proposeAll(server: Shell.PromiseServer<unknown, unknown>, commands: string[]) {

@@ -86,6 +86,29 @@ export function sessionOptions(shell: typeof Shell, folder: string) {
   return alone(folder, shell.sqliteMachine({ ...table, sessions: { maxSessions: 10 } }));
 }
 
+/** The command `clock` reads the time, which the strict rules for SQL refuse. */
+export function strictOptions(shell: typeof Shell, folder: string, code = { readsClock: true }) {
+  const table = tableOfNotes(folder, { version: 0 });
+  const apply: typeof table.apply = (db, command, ...rest) => {
+    if (command === "clock" && code.readsClock) db.prepare("SELECT datetime('now')").get();
+    return table.apply(db, command, ...rest);
+  };
+  return alone(folder, shell.sqliteMachine({ ...table, apply }));
+}
+
+/** One of several servers below `folder`. Only n1 campaigns. */
+export function memberOptions(
+  shell: typeof Shell,
+  folder: string,
+  id: string,
+  members: Readonly<Record<string, string>>,
+) {
+  const options = notesOptions(shell, "marks", join(folder, id), { version: 0 });
+  const timing = { electionTimeout: id === "n1" ? 300 : 600_000, heartbeatInterval: 30 };
+  const kernel = { checkQuorum: false };
+  return { ...options, id, members, join: id !== "n1", timing, kernel };
+}
+
 export function bytesOptions(folder: string) {
   return alone<BytesMachine<readonly number[], null>>(folder, {
     command: "bytes",

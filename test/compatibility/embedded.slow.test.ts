@@ -1,10 +1,17 @@
 /** The files that the embedded servers of a release stored open whole in the working tree. */
-import { cpSync, mkdtempDisposableSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, globSync, mkdtempDisposableSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as shell from "quorate/shell";
 import { describe, expect, test } from "vitest";
-import { BYTES, backUpDirectory, EARLY_NOTES, NOTES } from "./embedded-fixtures.ts";
+import {
+  BYTES,
+  backUpDirectory,
+  EARLY_NOTES,
+  freeMembers,
+  NOTES,
+  startMember,
+} from "./embedded-fixtures.ts";
 import {
   bytesOptions,
   type Code,
@@ -12,9 +19,10 @@ import {
   notesOf,
   notesOptions,
   sessionOptions,
+  strictOptions,
 } from "./embedded-machines.ts";
 import { unpack } from "./fixtures.ts";
-import { BEFORE_THE_LEDGER, RELEASES, RELEASES_FOLDER } from "./releases.ts";
+import { BEFORE_THE_LEDGER, BEFORE_VERDICTS, RELEASES, RELEASES_FOLDER } from "./releases.ts";
 
 const releases = RELEASES.filter((it) => !BEFORE_THE_LEDGER.includes(it));
 
@@ -147,5 +155,32 @@ describe.concurrent.each(releases)("of release %s", (release) => {
       await server.ready();
       expect(await server.read()).toEqual(BYTES);
     });
+  });
+});
+
+const withVerdicts = RELEASES.filter((it) => !BEFORE_VERDICTS.includes(it));
+
+describe.concurrent.each(withVerdicts)("of release %s", (release) => {
+  testsOn(release, "strict")("a failure by the strict rules for SQL stays one", async ({ at }) => {
+    const { entries } = (await shell.readStored(at("data"))).durable;
+    expect(JSON.stringify(entries)).toContain('format\\":2');
+    rmSync(at("machine"), { recursive: true });
+    const mended = strictOptions(shell, at("."), { readsClock: false });
+    await using server = await shell.startServer(mended);
+    await server.ready();
+    expect(notesOf(await server.read())).toEqual(["a@0"]);
+  });
+
+  testsOn(release, "ahead")("an image that is ahead of its snapshot opens", async ({ at }) => {
+    const [file] = globSync(at("n3/data/snapshots/*"));
+    expect(readFileSync(file!, "latin1")).toContain("quorate-state/3 ");
+    rmSync(at("n3/machine"), { recursive: true });
+    const members = await freeMembers();
+    await using follower = await startMember(shell, at("."), "n3", members);
+    await using leader = await startMember(shell, at("."), "n1", members);
+    for (const server of [leader, follower]) {
+      await server.ready();
+      expect(notesOf(await server.read())).toEqual(["a@0", "b@0", "c@0"]);
+    }
   });
 });

@@ -17,7 +17,7 @@ import {
   start,
   urlOf,
 } from "./checkout.ts";
-import { writeEmbeddedFixtures } from "./embedded-fixtures.ts";
+import { writeEmbeddedFixtures, writeLaterFixtures } from "./embedded-fixtures.ts";
 import { checkWith, input, STALE_READ } from "./inputs.ts";
 import { recordPeers, shellOf } from "./peer-protocol.ts";
 
@@ -101,7 +101,7 @@ export async function storageAt(checkout: Checkout, directory: string) {
 
 /**
  * The command writes and loads the states of a checkpoint only after millions of them. For a small
- * file, this drives the command's checkpoint file directly: the one import of an internal module.
+ * file, this drives the command's checkpoint file directly, as an internal module.
  */
 export async function searchWithCheckpoint(
   checkout: Checkout,
@@ -181,6 +181,19 @@ export async function writeFixtures(checkout: Checkout, commands: string[], fold
   writeFileSync(at("reports.json"), JSON.stringify(await recordPeers(checkout, "with reports")));
   cpSync(at("stopped"), at("migrated-back"), { recursive: true });
   await output(checkout, ["migrate", at("migrated-back"), "--back"]);
+  if (!existsSync(join(checkout.root, "simulator/incidents.ts"))) return;
+  await writeLaterFixtures(checkout, folder);
+  await writePlanWithIncidents(checkout, at("incidents.json"));
+}
+
+/** Only a failure prints a token, and whole servers have no seeded bug. So this draws a plan. */
+async function writePlanWithIncidents({ root }: Checkout, file: string) {
+  const load = (name: string) => import(pathToFileURL(join(root, "simulator", name)).href);
+  const { drawPlan, tokenOf } = await load("plan.ts");
+  const settings = (await load("options.ts")).serverSettingsOf({});
+  const plan = drawPlan({ ...settings, commands: ["1", "2"], hasUpgrade: false }, 1);
+  assert(plan.incidents.length > 0);
+  writeFileSync(file, JSON.stringify({ token: tokenOf(plan), plan }));
 }
 
 /** `quorate check` on the checkout's kernel with a seeded bug, behind an adapter. */

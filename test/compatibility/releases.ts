@@ -6,8 +6,10 @@ export const RELEASES_FOLDER = join(import.meta.dirname, "releases");
 export const RELEASES = readdirSync(RELEASES_FOLDER).filter((name) => !name.startsWith("."));
 /** The releases without ledger records, stored machines and database format 2. */
 export const BEFORE_THE_LEDGER = ["beb1454", "1d4cac2", "ba2e03a"];
+/** The releases without ledger record 2, snapshot contents 3 and simulator token 2. */
+export const BEFORE_VERDICTS = [...BEFORE_THE_LEDGER, "9b76834"];
 /** The release that the nemesis rolls back to. */
-export const LATEST_RELEASE = "9b76834";
+export const LATEST_RELEASE = "c3df373";
 
 function linesOf(file: string): string[] {
   return readFileSync(file, "utf8").match(/^[^#\n].*/gm) ?? [];

@@ -18,6 +18,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { inspectStorage, migrateStorage, readStored } from "../../shell/storage/index.ts";
+import { planOf } from "../../simulator/plan.ts";
 import { fileFolder } from "../tools/folders.ts";
 import { PRODUCT } from "../tools/tidy.ts";
 import {
@@ -238,6 +239,10 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
       replay,
     });
   },
+  "simulator token with incidents": async (at) => {
+    const { token, plan } = read(at("incidents.json"));
+    expect(planOf(token)).toEqual(plan);
+  },
   "proof hints": async (at) => {
     // The prover saves this hint only if it has read and used it.
     await output(today, ["tla", "prove", at("Counter.tla"), "--save-hints"]);
@@ -245,7 +250,10 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
   },
 };
 
+const SINCE_C3DF373 = ["simulator token with incidents"];
+
 const SINCE_9B76834 = [
+  ...SINCE_C3DF373,
   "adapter's trace with an ending",
   "database that the release migrated back",
   "report of a replica",
@@ -273,6 +281,7 @@ const ABSENT: Record<string, string[]> = {
   ],
   "1d4cac2": SINCE_BA2E03A,
   ba2e03a: SINCE_9B76834,
+  "9b76834": SINCE_C3DF373,
 };
 
 describe.each(RELEASES)("of release %s", (release) => {
