@@ -131,6 +131,8 @@ const Status = Schema.Struct({
       matchIndex: Int,
       mode: Schema.Literals(["probe", "replicate", "snapshot"]),
       silentMs: Schema.optionalKey(Int),
+      appliedIndex: Schema.optionalKey(Int),
+      hasDiverged: Schema.optionalKey(Schema.Literal(true)),
     }),
   ),
 }).annotate({ identifier: "Status" });

@@ -1,6 +1,6 @@
 /** Leadership transfer (thesis §3.10): before a leader stops, and when it cannot serve. */
 import * as Effect from "effect/Effect";
-import { baseIndex, configurationOf, type ServerId, type State } from "../../kernel/index.ts";
+import type { ServerId } from "../../kernel/index.ts";
 import { internals } from "../interfaces/internals.ts";
 import type { PeerStatus, Server, Status } from "../interfaces/server.ts";
 
@@ -12,46 +12,40 @@ export const LONGEST_PAUSE = 256;
 
 /** A successor may be unable to serve too. So a leader tries them in turn, and ever more rarely. */
 export class TransferBackoff {
+  readonly #tried = new Set<ServerId>();
   #attempts = 0;
 
-  /** The next target, and the election timeouts until the one after it. */
+  /** The best of `able` whose turn it is, and the election timeouts until the next attempt. */
   next(able: readonly ServerId[]): { readonly to: ServerId; readonly timeouts: number } | null {
-    const to = able[this.#attempts % able.length];
+    if (able.every((id) => this.#tried.has(id))) this.#tried.clear();
+    const to = able.find((id) => !this.#tried.has(id));
     if (to === undefined) return null;
+    this.#tried.add(to);
     return { to, timeouts: Math.min(2 ** ++this.#attempts, LONGEST_PAUSE) };
   }
 }
 
-/** The other voters that answer and need no snapshot. None if this server does not lead. */
-export function ableSuccessors(
-  own: ServerId,
-  state: State,
-  hears: (peer: ServerId) => boolean,
-): readonly ServerId[] {
-  if (state.role.kind !== "leader") return [];
-  const { voters } = configurationOf(state);
-  return state.role.peers
-    .filter(({ matchIndex }) => matchIndex >= baseIndex(state.log))
-    .map(({ id }) => id)
-    .filter((id) => id !== own && voters.includes(id) && hears(id));
-}
-
 /**
- * The voter that should lead next: the most up-to-date one that answers, or else the one that was
- * heard last. Null if this server is not the leader or the only voter.
+ * The other voters of a leader, the best successor first: it is sound, answers, and has applied
+ * most. A successor serves nobody until it has applied its whole log.
  */
-export function successorOf({ id, role, peers, configuration }: Status): ServerId | null {
-  if (role !== "leader") return null;
+export function successorsOf({ id, role, peers, configuration }: Status): readonly PeerStatus[] {
+  if (role !== "leader") return [];
   const others = peers.filter((peer) => peer.id !== id && configuration.voters.includes(peer.id));
-  const replicates = ({ mode }: PeerStatus): number => (mode === "replicate" ? 1 : 0);
   // A frozen server keeps its connection, and in an idle cluster also its match index.
-  const [best] = others.toSorted(
+  return others.sort(
     (a, b) =>
+      Number(a.hasDiverged ?? false) - Number(b.hasDiverged ?? false) ||
       (a.silentMs ?? 0) - (b.silentMs ?? 0) ||
-      replicates(b) - replicates(a) ||
+      Number(b.mode === "replicate") - Number(a.mode === "replicate") ||
+      (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0) ||
       b.matchIndex - a.matchIndex,
   );
-  return best?.id ?? null;
+}
+
+/** The voter that should lead next. Null if this server is not the leader or the only voter. */
+export function successorOf(status: Status): ServerId | null {
+  return successorsOf(status)[0]?.id ?? null;
 }
 
 /**

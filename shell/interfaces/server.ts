@@ -101,6 +101,10 @@ export interface PeerStatus {
   readonly mode: "probe" | "replicate" | "snapshot";
   /** Milliseconds since its last message, if it has missed heartbeats; absent if it has not. */
   readonly silentMs?: number;
+  /** The last entry that it has applied; absent unless it has reported that lately. */
+  readonly appliedIndex?: LogIndex;
+  /** It has reported that it serves nobody, because its machine has diverged. */
+  readonly hasDiverged?: true;
 }
 
 /** A server at one moment. */
@@ -138,7 +142,7 @@ export interface Status {
 export function removalText({ lastIndex }: Pick<Status, "lastIndex">): string {
   // The log of a member has the entry that added it.
   return lastIndex === 0
-    ? "is not a member of the cluster, say the others: add it with quorate members add, or stop it"
+    ? "is not a member of the cluster, say the others: add it as a member, or stop it"
     : "was removed from the cluster: stop it, and ask another server";
 }
 

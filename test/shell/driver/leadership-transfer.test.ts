@@ -45,6 +45,22 @@ it.each<[string, Status, readonly string[]]>([
     { ...led, peers: [peer("n2", 5), { ...peer("n3", 7), silentMs: 300 }] },
     ["n2"],
   ],
+  [
+    "a leader whose most up-to-date voter has a backlog to apply: n2",
+    {
+      ...led,
+      peers: [
+        { ...peer("n2", 5), appliedIndex: 5 },
+        { ...peer("n3", 7), appliedIndex: 1 },
+      ],
+    },
+    ["n2"],
+  ],
+  [
+    "a leader whose most up-to-date voter has diverged: n2",
+    { ...led, peers: [peer("n2", 5), { ...peer("n3", 7), appliedIndex: 7, hasDiverged: true }] },
+    ["n2"],
+  ],
   ["one that follows: nobody", { ...led, role: "follower" }, []],
   ["a leader of learners only: nobody", { ...led, peers: [peer("n4", 9)] }, []],
 ])("of %s", async (_, status, expected) => {
