@@ -194,8 +194,7 @@ async function start<S, R, A = string>(
     );
     const promises = withPromises(server, setPeers, leave, close, decode, options.logger);
     internals.set(promises.read, internals.get(server.read) as Internals);
-    const catchUp = (signal: AbortSignal): Promise<void> => promises.ready({ signal });
-    return { ...promises, whileLeader: (work) => leadership.add(work, catchUp) };
+    return { ...promises, whileLeader: (work) => leadership.add(work, promises) };
   } catch (error) {
     await close();
     throw error;

@@ -3,6 +3,7 @@
 import { once } from "node:events";
 import * as Effect from "effect/Effect";
 import { expect, it, vi } from "vitest";
+import { withLeadership } from "../../../shell/embed/while-leader.ts";
 import { LocalCluster, LocalNetwork, memoryStorage, startServer } from "../../../shell/index.ts";
 import { until } from "../../tools/until.ts";
 import { owned, sum } from "./servers.ts";
@@ -50,6 +51,20 @@ it("work moves with leadership, and each run has a higher term", async () => {
   await until(() => runs[0]?.signal.aborted === true);
   expect(runs[1]?.term).toBeGreaterThan(runs[0]?.term ?? Number.NaN);
   expect(runs.map(({ state }) => state)).toEqual(runs.map(() => 5));
+});
+
+it("work does not run on a learner that leads", async () => {
+  const { leadership, onLeader } = withLeadership({ id: "n1" });
+  let configuration = { voters: ["n2"], outgoingVoters: [], learners: ["n1"] };
+  const status = vi.fn(() => ({ configuration }) as never);
+  const terms: number[] = [];
+  leadership.add((_, term) => terms.push(term), { ready: async () => {}, status });
+  onLeader("n1", 1);
+  await until(() => status.mock.calls.length > 0);
+  configuration = { voters: ["n1", "n2"], outgoingVoters: [], learners: [] };
+  onLeader("n1", 2);
+  await until(() => terms.length > 0);
+  expect(terms).toEqual([2]);
 });
 
 it("work begins only when the entries of earlier terms are applied", async () => {
