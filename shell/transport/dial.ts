@@ -9,6 +9,7 @@ import { TransportError } from "../interfaces/services.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, FrameReader, frame, PREAMBLE } from "./frames.ts";
+import { lookup } from "./lookup.ts";
 import { parseAddress } from "./options.ts";
 import type { PeerCheck } from "./peer-check.ts";
 import { pingIntervalMs } from "./pings.ts";
@@ -93,9 +94,10 @@ function open(
   const { tls, cluster } = settings;
   const socket =
     tls === null
-      ? connectTcp(target)
+      ? connectTcp({ ...target, lookup })
       : connectTls({
           ...target,
+          lookup,
           secureContext: tls.secureContext,
           rejectUnauthorized: true,
           // The certificate names the server, and not its host.
@@ -159,8 +161,11 @@ function greet(
     socket.on("error", (cause) => {
       const { code = "" } = cause as NodeJS.ErrnoException;
       const isForeign = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY)/.test(code);
-      const advice = "; it has a certificate of another authority than this server's --peer-ca";
-      error = isForeign ? `${cause.message.split(";", 1)[0]}${advice}` : cause.message;
+      const advice = "; its certificate is of an authority that this server does not trust";
+      // If a name has several addresses, Node gives their errors together, without a message.
+      const causes: Error[] = cause instanceof AggregateError ? cause.errors : [cause];
+      const message = causes.map((it) => it.message).join(", ");
+      error = isForeign ? `${message.split(";", 1)[0]}${advice}` : message;
     });
   });
 }

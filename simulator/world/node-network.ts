@@ -1,4 +1,4 @@
-/** The parts of `node:net` that the shell uses. TLS is not simulated. */
+/** The parts of `node:net` that the shell uses. TLS and names are not simulated. */
 import { EventEmitter } from "node:events";
 import type { Network } from "./network.ts";
 import { currentProcess, type Process } from "./process.ts";
@@ -77,6 +77,7 @@ export function networkModules(): Record<string, unknown> {
   const createServer = (accept: (socket: Socket) => void): Server =>
     new Server().on("connection", accept);
   return {
+    "node:dns": {},
     "node:net": { connect, createServer },
     "node:tls": { Server: class {}, TLSSocket: class {} },
   };
