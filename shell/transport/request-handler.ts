@@ -85,6 +85,7 @@ export class RequestHandler {
   #open(socket: Socket): Connection {
     const connection = { socket, lastId: 0, unanswered: 0 };
     endIfStalled(socket, this.#settings);
+    socket.on("drain", () => socket.resume());
     this.#connections.add(connection);
     socket.once("close", () => {
       this.#connections.delete(connection);
@@ -96,13 +97,13 @@ export class RequestHandler {
   #reply(connection: Connection, id: number, answer: unknown): void {
     const { socket } = connection;
     const { maxQueuedBytes, maxFrameBytes } = this.#settings.limits;
-    // A peer that asks and never reads ends its connection.
-    if (socket.writableLength > maxQueuedBytes) socket.destroy();
     if (socket.destroyed) return;
     const bytes = frame(FRAME.answer, encode({ id, answer }));
     // A frame that is too large would end the connection, and all other requests with it.
     const fits = bytes.length <= maxFrameBytes;
     write(socket, fits ? bytes : frame(FRAME.answer, encode({ id, answer: null })));
+    // Backpressure: takes no more requests until the peer has read these answers.
+    if (socket.writableNeedDrain && socket.writableLength > maxQueuedBytes) socket.pause();
     connection.unanswered--;
     if (this.#onDrained !== null) this.#dismissIfAnswered(connection);
   }

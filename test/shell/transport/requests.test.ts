@@ -93,8 +93,19 @@ it("an answer that is too large becomes null, and the connection stays", async (
   expect(await Promise.all(asked)).toEqual([null, "x"]);
 });
 
+it("answers that exceed the limit of the queue together all arrive", async () => {
+  const limits = { maxQueuedBytes: 1 << 16 };
+  const [a, b] = [await open(plain("n1")), await open(plain("n2", { limits }))];
+  await connected(a, b);
+  b.requests.serve(() => Effect.succeed("x".repeat(50_000)));
+  for (let round = 0; round < 2; round++) {
+    const asked = Array.from({ length: 50 }, () => Effect.runPromise(a.requests.ask("n2", 0)));
+    expect((await Promise.all(asked)).join("")).toHaveLength(50 * 50_000);
+  }
+});
+
 it("a peer that never reads the answers loses its connection", async () => {
-  const node = await open(plain("n2", { limits: { maxQueuedBytes: 1 << 16 } }));
+  const node = await open(plain("n2", { limits: { maxQueuedBytes: 1 << 16, stallMs: 200 } }));
   node.requests.serve(() => Effect.succeed("x".repeat(1 << 20)));
   const socket = connect(node.port, "127.0.0.1").on("error", () => {});
   const ask = frame(FRAME.request, encode({ id: 1, request: null }));
