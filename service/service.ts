@@ -22,6 +22,7 @@ import { type Timing, timingOf } from "../shell/interfaces/timers.ts";
 import { fileJournal } from "../shell/journal/journal.ts";
 import { makeServer } from "../shell/runtime/make-server.ts";
 import { diskUsage, openStorage } from "../shell/storage/index.ts";
+import { daily, warnOfExpiry } from "../shell/transport/certificates.ts";
 import {
   PeerRequests,
   type TlsOptions,
@@ -41,7 +42,7 @@ import {
   type ServedApi,
   serveApi,
 } from "./api/server.ts";
-import { expiryOf, expiryWarning, watchExpiry } from "./expiry.ts";
+import { expiryOf } from "./expiry.ts";
 import { serviceMachine } from "./machine.ts";
 import type { Address, ClusterState } from "./machines/cluster.ts";
 import type { KeyValueState } from "./machines/key-value.ts";
@@ -142,7 +143,12 @@ export const runService = Effect.fnUntraced(function* (
       client: options.api.tls ?? null,
     };
     const expiry = (): number | null => expiryOf(certificates);
-    yield* Effect.forkScoped(watchExpiry(expiry, logFunctionOf(id, logger)));
+    // The transport warns of the certificate for peers.
+    const warn = (): void => {
+      const { peer, client } = certificates;
+      warnOfExpiry(client && { ...peer, cert: client.cert }, logFunctionOf(id, logger));
+    };
+    yield* Effect.forkScoped(daily(warn));
     const timing = timingOf(options.timing);
     const api = yield* serveApi({
       ...options.api,
@@ -162,8 +168,7 @@ export const runService = Effect.fnUntraced(function* (
     const replaceCertificates: Service["replaceCertificates"] = ({ peer, client }) =>
       Effect.map(replace({ peer, client }), () => {
         certificates = { peer: peer ?? certificates.peer, client: client ?? certificates.client };
-        const warning = expiryWarning(expiry(), Date.now());
-        if (warning !== null) logFunctionOf(id, logger)("warn", "certificate-expires", warning);
+        warn();
       });
     const { replaceTokens } = api;
     return { server, api, failed: server.failed, replaceCertificates, replaceTokens };

@@ -1,8 +1,8 @@
 /** `quorate status`: every server of the cluster, in a table. */
 
-import { expiryWarning } from "../../service/expiry.ts";
 import { removalText } from "../../shell/interfaces/server.ts";
 import { awaitingBootstrapText } from "../../shell/participation/messages.ts";
+import { expiryWarning } from "../../shell/transport/certificates.ts";
 import { bytesText } from "../common/bytes.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { tableLines } from "../common/table.ts";

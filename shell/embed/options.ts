@@ -2,6 +2,7 @@
 import type * as Layer from "effect/Layer";
 import type { Configuration, ServerId } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import { logFunctionOf, warningLogger } from "../interfaces/log.ts";
 import type {
   Journal,
   JournalError,
@@ -81,6 +82,7 @@ export function generalOptions<S, R>(
   }
   const listen = own === undefined ? advertised : listenAddressOf(String(own));
   if (listen === null) throw new RangeError("listen: expected host:port, such as 0.0.0.0:9101");
+  warnOfBadAddresses(options);
   const voters = join ? [] : Object.keys(members);
   const bootstrap: Configuration = { voters, outgoingVoters: [], learners: [] };
   return {
@@ -98,6 +100,24 @@ export function generalOptions<S, R>(
       ...(tls === null ? { insecure: "loopback" } : {}),
     }),
   };
+}
+
+/** They are no errors, because `setPeers` may correct them. */
+function warnOfBadAddresses({
+  id,
+  members,
+  logger = warningLogger,
+}: Pick<SimpleOptions<never>, "id" | "members" | "logger">): void {
+  const addresses = Object.values(members);
+  for (const [peer, address] of Object.entries(members)) {
+    const isValid = String(address)
+      .split(",")
+      .every((it) => parseAddress(it) !== null);
+    const isShared = addresses.indexOf(address) !== addresses.lastIndexOf(address);
+    if (peer === id || (isValid && !isShared)) continue;
+    const why = isValid ? "another member has that address too" : "expected host:port";
+    logFunctionOf(id, logger)("warn", "peer-address", `cannot reach ${peer} at ${address}: ${why}`);
+  }
 }
 
 function listenAddressOf(address: string): ReturnType<typeof parseAddress> {

@@ -1,7 +1,8 @@
 /** Waits until a server has caught up, and says why if that takes long. */
 import * as Effect from "effect/Effect";
+import { internals } from "../interfaces/internals.ts";
 import { type Logger, logFunctionOf, warningLogger } from "../interfaces/log.ts";
-import type { Server, Status, Stopped } from "../interfaces/server.ts";
+import type { Server, Stopped } from "../interfaces/server.ts";
 
 const POLL_INTERVAL = "10 millis";
 /** Servers that are started together find each other sooner. */
@@ -17,7 +18,7 @@ export function ready<S, R>(
   const retry = (): Effect.Effect<void, Stopped> => {
     if (performance.now() >= warnAt) {
       warnAt = Number.POSITIVE_INFINITY;
-      log("warn", "not-ready", reasonOf(Effect.runSync(server.status)));
+      log("warn", "not-ready", reasonOf(server));
     }
     return Effect.andThen(Effect.sleep(POLL_INTERVAL), attempt);
   };
@@ -28,9 +29,11 @@ export function ready<S, R>(
   return attempt;
 }
 
-function reasonOf({ awaits = [], trouble, leaderId }: Status): string {
+function reasonOf<S, R>(server: Server<S, R>): string {
+  const { awaits = [], leaderId } = Effect.runSync(server.status);
   if (awaits.length > 0) return `waits for ${awaits.join(", ")}: a first start needs all members`;
-  if (trouble !== undefined) return `is not ready: ${trouble}`;
+  const why = internals.get(server.read)?.whyNot("ready");
+  if (why) return `is not ready: ${why}`;
   if (leaderId === null) return "waits for a leader, which needs a majority of the voters";
   return `waits to catch up with the leader ${leaderId}`;
 }

@@ -268,15 +268,14 @@ function detectForeignPeer(self: Admission, peer: Peer): string | null {
     const differ =
       blank.bootstrapHash && identity.founding && blank.bootstrapHash !== identity.founding;
     if (!differ) return null;
-    const advice =
-      "delete their data directories, and give all bootstrap members the same --members";
+    const advice = "delete their data directories, and give them all the same members";
     return `${peer.id} and ${id} were started with different bootstrap members: ${advice}`;
   }
   if (identity.founding !== undefined) return null;
   if (identity.backup !== stored.backup) {
     const advice =
       "empty the directories of the minority, and restore them from the file of the others, " +
-      "with the same --members";
+      "with the same members";
     return `${peer.id} and ${id} were not restored from the same backup: ${advice}`;
   }
   const own = stored.cluster;

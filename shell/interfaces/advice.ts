@@ -2,8 +2,7 @@
 
 /** For a cluster that cannot change its members any more. */
 export const RESTORE: string =
-  "if no majority is left, back up the newest directory and restore it as a new cluster " +
-  "(quorate backup --data-dir and quorate restore, or backupDirectory and restoreDirectory), " +
+  "if no majority is left, back up the newest directory and restore it as a new cluster, " +
   "or restore your last backup";
 
 /** For a server whose data is lost or cannot be trusted. */

@@ -12,6 +12,6 @@ export function unjoinedText(id: ServerId, { voters }: Configuration): string {
   if (voters.length > 0) {
     return `${id} is not a member of the cluster that it knows, which is ${voters.join(", ")}`;
   }
-  const advice = "add it with quorate members add, or mount its disk if it had one";
+  const advice = "add it as a member, or mount its disk if it had one";
   return `${id} has not joined yet: ${advice}`;
 }

@@ -1,10 +1,18 @@
 /** Server certificates: identity, validation, expiry, and rotation in a running transport. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import * as Context from "effect/Context";
-import type * as Effect from "effect/Effect";
+import * as Effect from "effect/Effect";
+import * as Schedule from "effect/Schedule";
 import type { ServerId } from "../../kernel/index.ts";
+import type { LogFunction } from "../interfaces/log.ts";
 import type { TransportError } from "../interfaces/services.ts";
 import type { TlsOptions } from "./options.ts";
+
+const DAY = 86_400_000;
+/** A server warns this many days before the expiry. */
+const SOON = 30;
+/** The extended key usages of a TLS server and a TLS client. A peer is both. */
+const PEER_USAGES = ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"];
 
 /** The certificates that a transport uses. */
 export class TransportCertificates extends Context.Service<
@@ -65,7 +73,7 @@ function parsed<A extends object>(
   }
 }
 
-/** Validates certificates for a rotation, which also refuses expired ones. */
+/** As `validatePem`, but it also refuses expired certificates. */
 export function validateReplacement(pem: Pem, now: number): PemProblem | null {
   const error = validatePem(pem);
   if (error !== null) return error;
@@ -81,28 +89,72 @@ export function validateReplacement(pem: Pem, now: number): PemProblem | null {
   return { part: "cert", what };
 }
 
+/** Why a peer with the same `ca` would refuse this certificate; null if it would not. */
+export function peerRefusalOf({ cert, ca }: TlsOptions, now: number): string | null {
+  const own = new X509Certificate(cert);
+  const { validFromDate, keyUsage = PEER_USAGES } = own;
+  if (validFromDate.getTime() > now) return `it is not valid before ${validFromDate.toISOString()}`;
+  if (!PEER_USAGES.every((it) => keyUsage.includes(it))) {
+    return "its extended key usage must allow both server and client authentication";
+  }
+  const roots = certificatesIn(ca).filter((it) => it.verify(it.publicKey));
+  const isTrusted = (link: X509Certificate, others: readonly X509Certificate[]): boolean => {
+    if (roots.some((root) => root.raw.equals(link.raw))) return true;
+    const issuers = others.filter((it) => hasIssued(it, link));
+    const rest = others.filter((it) => !issuers.includes(it));
+    return issuers.some((it) => isTrusted(it, rest));
+  };
+  if (isTrusted(own, certificatesIn(`${cert}\n${ca}`))) return null;
+  return "no authority that this server trusts has signed it";
+}
+
+function certificatesIn(pem: string): readonly X509Certificate[] {
+  const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
+  return (blocks ?? []).flatMap((block) => {
+    const read = parsed(block, "certificate", (text) => new X509Certificate(text));
+    return typeof read === "string" ? [] : [read];
+  });
+}
+
+function hasIssued(issuer: X509Certificate, own: X509Certificate): boolean {
+  return own.checkIssued(issuer) && own.verify(issuer.publicKey);
+}
+
 /**
  * Until when a certificate can be verified, in milliseconds: the first expiry among itself and the
  * authorities above it, which are in `ca` or follow it in `cert`. Other authorities do not count.
  * Of two issues of one authority, the later one counts.
  */
 export function chainExpiry(cert: string, ca = ""): number {
-  const blocks = `${cert}\n${ca}`.match(
-    /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g,
-  );
-  const all = (blocks ?? []).flatMap((block) => {
-    const read = parsed(block, "certificate", (pem) => new X509Certificate(pem));
-    return typeof read === "string" ? [] : [read];
-  });
   const endOf = (own: X509Certificate, others: readonly X509Certificate[]): number => {
     const end = own.validToDate.getTime();
-    const signs = (it: X509Certificate): boolean => own.checkIssued(it) && own.verify(it.publicKey);
-    const issuers = signs(own) ? [] : others.filter(signs);
+    const issuers = hasIssued(own, own) ? [] : others.filter((it) => hasIssued(it, own));
     if (issuers.length === 0) return end;
     const rest = others.filter((it) => !issuers.includes(it));
     return Math.min(end, Math.max(...issuers.map((it) => endOf(it, rest))));
   };
-  return endOf(new X509Certificate(cert), all);
+  return endOf(new X509Certificate(cert), certificatesIn(`${cert}\n${ca}`));
+}
+
+/** The warning for a certificate that expires at `at`; null if it is too early. */
+export function expiryWarning(at: number | null, now: number): string | null {
+  if (at === null || at - now > SOON * DAY) return null;
+  const date = new Date(at).toISOString().slice(0, 16).replace("T", " ");
+  const when = at <= now ? `has expired at ${date}` : `expires at ${date}`;
+  const whose = "its own or its authority's";
+  return `has a certificate, ${whose}, that ${when} UTC: make a new one, and put it into use`;
+}
+
+/** Warns if a certificate expires soon: a cluster whose certificates have expired is down. */
+export function warnOfExpiry(pem: Omit<Pem, "key"> | null, log: LogFunction): void {
+  const at = pem && chainExpiry(pem.cert, pem.ca);
+  const warning = expiryWarning(at, Date.now());
+  if (warning !== null) log("warn", "certificate-expires", warning, { at });
+}
+
+/** Calls `check` now, and then once a day. */
+export function daily(check: () => void): Effect.Effect<unknown> {
+  return Effect.repeat(Effect.sync(check), Schedule.spaced(DAY));
 }
 
 /**

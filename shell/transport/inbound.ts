@@ -240,7 +240,7 @@ export class Inbound {
     if (timeouts !== null && electionTimeout < timeouts.least) {
       const found = `${hello.from} has an election timeout of ${electionTimeout} ms`;
       const why = `${found}, but lease reads of ${id} need ${timeouts.least} ms`;
-      return { kind: "timing", why: `${why}: start all servers with the same --election-timeout` };
+      return { kind: "timing", why: `${why}: start all servers with the same election timeout` };
     }
     const refusal = peerCheck.greeted(hello.from, hello);
     return refusal && { kind: "data", why: refusal.reason, isFinal: refusal.isFinal };

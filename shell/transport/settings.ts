@@ -4,7 +4,7 @@ import { createSecureContext, type SecureContext, type SecureContextOptions } fr
 import type { ServerId } from "../../kernel/index.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { ElectionTimeouts, PeerRegistry } from "../interfaces/services.ts";
-import { validateIdentity, validatePem } from "./certificates.ts";
+import { validateIdentity, validateReplacement } from "./certificates.ts";
 import {
   defaultLimits,
   type TlsOptions,
@@ -59,7 +59,7 @@ export function settingsOf(options: TransportOptions): Settings {
 
 /** Prepares certificates for use. Throws an Error that names what is wrong with them. */
 export function tlsSettingsOf(tls: TlsOptions, cluster: string, id: ServerId): TlsSettings {
-  const error = validatePem(tls);
+  const error = validateReplacement(tls, Date.now());
   if (error !== null) throw new Error(`tls.${error.part}: ${error.what}`);
   const names = new X509Certificate(tls.cert).subjectAltName;
   const otherName = validateIdentity(names, cluster, id);

@@ -11,7 +11,7 @@ import { memberOf } from "../interfaces/deprecated-members.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import { type Owner, type Receiver, Transport, TransportError } from "../interfaces/services.ts";
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
-import { TransportCertificates, validateReplacement } from "./certificates.ts";
+import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
 import { ClaimedAddresses } from "./claimed-addresses.ts";
 import { Inbound, messagesTo } from "./inbound.ts";
 import { MessageFilter } from "./message-filter.ts";
@@ -155,6 +155,13 @@ class TcpTransport {
       for (const [outbound] of this.outbound.values()) outbound.introduce();
     });
     this.connect();
+    const { tls, log } = this.settings;
+    if (tls === null) return;
+    const refusal = peerRefusalOf(tls, Date.now());
+    if (refusal !== null) {
+      log("warn", "certificate-doubtful", `has a certificate that peers may refuse: ${refusal}`);
+    }
+    fork(daily(() => warnOfExpiry(this.settings.tls, log)));
   });
 
   readonly setPeers = (addresses: ReadonlyMap<ServerId, string>): void => {
@@ -224,11 +231,15 @@ class TcpTransport {
       try: () => {
         const { id, cluster } = this.settings;
         if (this.settings.tls === null) throw new Error("tls: this transport uses plain TCP");
-        const error = validateReplacement(tls, Date.now());
-        if (error !== null) throw new Error(`tls.${error.part}: ${error.what}`);
         const ready = tlsSettingsOf(tls, cluster, id);
+        const refusal = peerRefusalOf(tls, Date.now());
+        // If its present certificate fails that test too, the peers have another `ca`.
+        if (refusal !== null && refusal !== peerRefusalOf(this.settings.tls, Date.now())) {
+          throw new Error(`tls.cert: ${refusal}`);
+        }
         return () => {
           this.settings.tls = ready;
+          warnOfExpiry(ready, this.settings.log);
           const server = this.running?.server;
           if (server instanceof TlsServer) server.setSecureContext(contextOptions(tls));
         };

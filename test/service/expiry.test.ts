@@ -1,8 +1,8 @@
 /** A server warns before its certificates expire. */
 import { expect, it } from "vitest";
 import { makeAuthority } from "../../cli/server/certificate-authority.ts";
-import { expiryOf, expiryWarning } from "../../service/expiry.ts";
-import { validateReplacement } from "../../shell/transport/certificates.ts";
+import { expiryOf } from "../../service/expiry.ts";
+import { expiryWarning, validateReplacement } from "../../shell/transport/certificates.ts";
 import { identityUri } from "../../shell/transport/index.ts";
 
 const DAY = 86_400_000;

@@ -270,7 +270,7 @@ it("a shorter election timeout than leases need: start all with the same", async
   await site.start(["n1"]);
   await site.start(["n2"], { timing: { electionTimeout: 100 } });
   await until(() =>
-    site.log.some((it) => it.includes("all servers with the same --election-timeout")),
+    site.log.some((it) => it.includes("all servers with the same election timeout")),
   );
   await site.start(["n2"]);
   expect(await site.serves()).toBe(0);

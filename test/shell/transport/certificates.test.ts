@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import * as Effect from "effect/Effect";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
+import { peerRefusalOf } from "../../../shell/transport/certificates.ts";
 import { identityUri, type TlsOptions } from "../../../shell/transport/index.ts";
 import { until } from "../../tools/until.ts";
 import { type Authority, makeAuthority } from "./certificates.ts";
@@ -128,6 +129,8 @@ describe("certificates of a transport that runs", () => {
       [{ ca: "-----BEGIN CERTIFICATE-----" }, "tls.ca: it is not a certificate in PEM"],
       [a2, "tls.cert: URI:quorate://test/n2: quorate://test/n1 is expected"],
       [expired, "tls.cert: it expired at 20"],
+      [{ ...(await of(fresh, "n1")), ca: old.pem }, "tls.cert: no authority that this server"],
+      [{ ca: fresh.pem }, "tls.cert: no authority that this server trusts has signed it"],
     ];
     for (const [change, fault] of cases) {
       expect(() => replace(n1, { ...a1, ...change })).toThrow(fault);
@@ -136,6 +139,19 @@ describe("certificates of a transport that runs", () => {
     expect(() => Effect.runSync(n1.certificates.ready({ ...a1, cert: "" }))).toThrow();
     const open1 = await open(plain("n1"));
     expect(() => replace(open1, a1)).toThrow("tls: this transport uses plain TCP");
+  });
+
+  it("may be of an authority that only the peers trust, if they were so before", async () => {
+    const [first, next] = [await of(old, "n1"), await of(old, "n1")];
+    const n1 = await open(secured("n1", { ...first, ca: fresh.pem }));
+    replace(n1, { ...next, ca: fresh.pem });
+    expect(await shown(n1, await of(fresh, "n2"))).toBe(fingerprint(next));
+  });
+
+  it("must not be valid only later", async () => {
+    const tls = await of(old, "n1");
+    expect(peerRefusalOf(tls, Date.now())).toBeNull();
+    expect(peerRefusalOf(tls, Date.now() - 86_400_000)).toContain("it is not valid before");
   });
 
   it("are only checked until they are put in force", async () => {

@@ -81,7 +81,7 @@ describe("a bad handshake", () => {
   it("a server that might outvote a lease too early is refused, and others are not", async () => {
     const node = await open(plain("n2"), { timeouts: { own: 400, least: 400 } });
     const answer = await saying(node, hello("n1", "n2", { electionTimeout: 399 }));
-    expect(answer.toString()).toContain("start all servers with the same --election-timeout");
+    expect(answer.toString()).toContain("start all servers with the same election timeout");
     expect(node.counters()["handshake_failures_timing"]).toBe(1);
     for (const change of [{ electionTimeout: 400 }, {}]) {
       const { socket } = await raw(node);
