@@ -30,7 +30,8 @@ export class LargeWrites {
       const queuedAt = performance.now();
       const begin = Effect.suspend(() => {
         const waitedMs = Math.floor(performance.now() - queuedAt);
-        if (!window.shedder.sheds(waitedMs)) return write(waitedMs);
+        // The proposal stays if its client leaves, so it keeps its room until it ends.
+        if (!window.shedder.sheds(waitedMs)) return Effect.uninterruptible(write(waitedMs));
         const detail = "too many large writes wait already";
         return Effect.fail(new Problem({ code: "overloaded", detail }));
       });

@@ -94,6 +94,22 @@ it("once a client gives up, its large write is dropped, and the late ones are re
   expect(commits).toHaveLength(WINDOW + 1);
 });
 
+it("a large write whose client has left keeps its room until its proposal ends", async () => {
+  const sizes: number[] = [];
+  const { propose } = committing().server;
+  const { commits, put, puts, answers } = await crowded((command) => {
+    sizes.push(command.length);
+    return propose(command);
+  });
+  const abandoned = vi.spyOn(LoadShedder.prototype, "abandoned");
+  puts[0]?.destroy();
+  await until(() => abandoned.mock.calls.length > 0);
+  put(1);
+  await until(() => commits.length > WINDOW);
+  expect(sizes.filter((it) => it > LARGE)).toHaveLength(WINDOW);
+  expect(await answers(WINDOW + 4)).toEqual(Array(WINDOW + 4).fill(200));
+});
+
 it("a large write that has spent its time in the queue waits for no next leader", async () => {
   const { commits, answers } = await crowded(() => Effect.fail(new NotLeader({ leaderId: null })));
   now += 9000;
