@@ -86,6 +86,7 @@ async function runOf(
       ? 120 + 5 * costOf(part)
       : Number.POSITIVE_INFINITY;
   const started = new Date();
+  const startedAt = performance.now();
   // A closed pipe ends this process at once. That must leave no part running.
   const exited = new AbortController();
   process.once("exit", () => exited.abort());
@@ -110,7 +111,7 @@ async function runOf(
     only: plan.only,
     ...shard,
     started: started.toISOString().replace(/\.\d+/, ""),
-    seconds: (Date.now() - started.getTime()) / 1000,
+    seconds: (performance.now() - startedAt) / 1000,
     environment: currentEnvironment(),
     parts: finished,
   };

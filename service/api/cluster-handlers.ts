@@ -1,5 +1,4 @@
 /** Operations on the cluster itself: its members (thesis §4), leadership, snapshots. */
-import * as Clock from "effect/Clock";
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
@@ -179,7 +178,7 @@ function behind(server: KeyValueServer, { id, peer }: Member, old: ServerId) {
 function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof done> {
   const old = request.params.id;
   return Effect.gen(function* () {
-    const startedAt = yield* Clock.currentTimeMillis;
+    const giveUpAt = performance.now() + request.progressAfter;
     const force = yield* forceOf(request);
     const member = yield* memberOf(request);
     if (member.id === old) return yield* malformed(`id: ${old} cannot replace itself`);
@@ -187,7 +186,6 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
     if (!before.voters.includes(old)) return yield* notFound(`${old} is not a voter`);
     yield* addLearner(server, member, force);
     const { voters, learners } = yield* leaderConfiguration(server);
-    const elapsed = (yield* Clock.currentTimeMillis) - startedAt;
     yield* server
       .changeMembers({
         voters: [...new Set([...voters.filter((id) => id !== old), member.id])],
@@ -197,10 +195,8 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
       .pipe(
         Effect.retry({
           // It ends only between attempts: one that was accepted is waited for.
-          schedule: Schedule.upTo(Schedule.spaced("50 millis"), {
-            duration: Math.max(0, request.progressAfter - elapsed),
-          }),
-          while: isBehind,
+          schedule: Schedule.spaced("50 millis"),
+          while: (error) => isBehind(error) && performance.now() < giveUpAt,
         }),
         // This is not a definite failure, because the learner was added.
         Effect.catch((error) =>
