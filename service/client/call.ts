@@ -1,10 +1,17 @@
-/** Makes a call: it tries servers until the outcome is certain, or until the deadline. */
-import * as Clock from "effect/Clock";
+/**
+ * The retry policy of every call. A request stays open until its answer or the deadline: a client
+ * that drops slow requests and sends them again never hears an answer, and feeds the overload.
+ *
+ * - Once all its requests have ended without a result, the call sends another after a pause.
+ * - While one is open, the call sends a copy only when `Failover` names a server for it.
+ * - A call that must not have copies first lets `Failover` find a server that answers.
+ */
 import * as Effect from "effect/Effect";
-import * as Schedule from "effect/Schedule";
+import * as Fiber from "effect/Fiber";
+import * as Random from "effect/Random";
 import type { Endpoints } from "./endpoints.ts";
-import type { Failover } from "./failover.ts";
-import { type Attempt, Failed, type Repeat, Unknown, verdictOf } from "./outcome.ts";
+import { type Failover, monotonicMillis, type Sent, type Target } from "./failover.ts";
+import { type Attempt, Failed, type Repeat, Unknown, type Verdict, verdictOf } from "./outcome.ts";
 import type { Outgoing, Send } from "./send.ts";
 
 export interface CallOptions {
@@ -12,30 +19,27 @@ export interface CallOptions {
   readonly endpoints: Endpoints;
   /** For all attempts of a call together. */
   readonly deadline: number;
-  /** For one attempt. If it takes longer, another server is tried. */
-  readonly attemptTimeout: number;
-  readonly once?: boolean;
-  /** Finds a second server for a request that is late; null if it must not go to two. */
+  /** Null if a call makes a single attempt. */
   readonly failover: Failover | null;
+  /** Such a call has no copies: snapshots and backups are too costly to be made twice at once. */
+  readonly isAdmin: boolean;
 }
 
-interface Progress {
-  /** An attempt may have taken effect. */
-  isUnknown: boolean;
-  /** A second copy of an attempt may have taken effect, whatever becomes of the first. */
-  isHedged: boolean;
-  isAnswered: boolean;
-  /** Why the latest attempt has not succeeded; null before the first attempt. */
-  latest: string | null;
-  readonly untrusted: Set<string>;
-  /** When the call began, in milliseconds. */
-  readonly startedAt: number;
+interface Open extends Sent {
+  readonly fiber: Fiber.Fiber<Attempt>;
 }
 
-/** Makes `Effect.retry` try again. */
-class Again {
-  readonly _tag = "Again";
+interface Reply {
+  readonly to: Open;
+  readonly attempt: Attempt;
 }
+
+interface Refusal {
+  readonly code: string;
+  readonly detail: string;
+}
+
+type Ending<A> = Effect.fn.Return<A, Failed | Unknown>;
 
 /** After these codes the client retries the same server. */
 const RETRY_SAME_SERVER: ReadonlySet<string> = new Set([
@@ -47,11 +51,9 @@ const RETRY_SAME_SERVER: ReadonlySet<string> = new Set([
 /** The refusals that are the result of a command or a read, so that every server gives the same. */
 const ANSWERS: ReadonlySet<string> = new Set(["conflict", "not-found"]);
 
-/** Short waits, because an election takes only a few hundred milliseconds. */
-const backOff = Schedule.min([
-  Schedule.exponential("10 millis"),
-  Schedule.spaced("400 millis"),
-]).pipe(Schedule.jittered);
+/** Short pauses, because an election takes only a few hundred milliseconds. */
+const MIN_PAUSE_MS = 10;
+const MAX_PAUSE_MS = 400;
 
 /**
  * Makes a call, and returns the body of its success. Fails as `Failed` only if no attempt can have
@@ -62,158 +64,172 @@ export function call(
   request: Outgoing,
   repeat: Repeat,
 ): Effect.Effect<unknown, Failed | Unknown> {
-  return Effect.flatMap(Clock.currentTimeMillis, (startedAt) => {
-    const progress: Progress = {
-      isUnknown: false,
-      isHedged: false,
-      isAnswered: false,
-      latest: null,
-      untrusted: new Set(),
-      startedAt,
-    };
-    return attemptOnce(options, request, repeat, progress).pipe(
-      Effect.retry({
-        schedule: backOff,
-        while: (error) => error._tag === "Again" && options.once !== true,
-      }),
-      Effect.timeoutOrElse({
-        duration: options.deadline,
-        orElse: () => Effect.fail(ended(progress, options)),
-      }),
-      // The schedule has no end of its own, so this was the only attempt.
-      Effect.catchTag("Again", () => {
-        const message = progress.latest ?? "no answer";
-        const { isUnknown } = progress;
-        return Effect.fail(
-          isUnknown ? new Unknown({ message }) : new Failed({ code: "unavailable", message }),
-        );
-      }),
+  return Effect.flatMap(monotonicMillis, (now) => {
+    const made = new Call(options, request, repeat, now + options.deadline);
+    return Effect.timeoutOrElse(
+      Effect.gen(() => made.run()),
+      { duration: options.deadline, orElse: () => Effect.fail(made.timedOut()) },
     );
   });
 }
 
-function ended(
-  { isUnknown, isAnswered, latest }: Progress,
-  { endpoints, deadline }: CallOptions,
-): Failed | Unknown {
-  const what = isAnswered ? "not done" : `no server of ${endpoints.urls.join(", ")} answered`;
-  const message = `${what} within ${deadline / 1000} s${latest === null ? "" : `: ${latest}`}`;
-  return isUnknown ? new Unknown({ message }) : new Failed({ code: "deadline", message });
-}
+class Call {
+  readonly #options: CallOptions;
+  readonly #request: Outgoing;
+  readonly #repeat: Repeat;
+  readonly #endsAt: number;
+  /** Finds the servers for copies; null if the call has none. */
+  readonly #copier: Failover | null;
+  /** The requests without a reply, oldest first. They end with the fiber of the call. */
+  #open: readonly Open[] = [];
+  /** The servers that have failed this call. Each has its turn before any has another. */
+  readonly #tried = new Set<string>();
+  readonly #untrusted = new Set<string>();
+  /** Ends the call, unless a request that is still open brings a result soon. */
+  #refusal: Refusal | null = null;
+  /** A request that has ended may have taken effect. */
+  #wasUnknown = false;
+  #isAnswered = false;
+  /** Why the latest request has not succeeded; null before the first. */
+  #latest: string | null = null;
+  #pauseMs = MIN_PAUSE_MS;
 
-/**
- * One attempt. If the server names the leader, it continues there at once, for a few hops at most.
- */
-function attemptOnce(
-  options: CallOptions,
-  request: Outgoing,
-  repeat: Repeat,
-  progress: Progress,
-  hops = 0,
-): Effect.Effect<unknown, Failed | Unknown | Again> {
-  return Effect.gen(function* () {
-    const { endpoints } = options;
-    const now = yield* Clock.currentTimeMillis;
-    const picked = endpoints.pick(now);
-    const wasUnknown = progress.isUnknown;
-    // If the attempt is interrupted, its outcome is unknown.
-    progress.isUnknown = wasUnknown || repeat !== "harmless";
-    progress.latest = `${picked}: no answer yet`;
-    // A little less than the rest, so that the server's answer arrives in time.
-    const remaining = progress.startedAt + options.deadline - now;
-    const wait = Math.max(1, Math.floor((0.95 * remaining) / 1000));
-    const outgoing = repeat === "harmful" ? { ...request, wait } : request;
-    const { url, attempt } = yield* Effect.raceFirst(
-      replyOf(options, picked, outgoing),
-      whenLate(options, picked, outgoing, repeat, progress),
-    );
-    const endedAt = yield* Clock.currentTimeMillis;
-    if (attempt.kind === "answer") {
-      progress.isAnswered = true;
-      endpoints.answered(url);
-      if (url === picked) options.failover?.answeredAfter(url, endedAt - now);
-    } else endpoints.failed(url, endedAt);
-    const verdict = verdictOf(attempt);
-    if (verdict.kind === "success") {
-      const leader = attempt.kind === "answer" ? attempt.leader : undefined;
-      if (repeat !== "harmless") endpoints.leads(leader ?? url);
-      return verdict.body;
-    }
-    progress.latest = `${url}: ${verdict.detail}`;
-    if (verdict.kind === "unknown") {
-      if (repeat !== "harmful") return yield* Effect.fail(new Again());
-      return yield* new Unknown({ message: progress.latest });
-    }
-    progress.isUnknown = wasUnknown || progress.isHedged;
-    if (verdict.kind === "refused") return yield* refused(progress, verdict);
-    if (attempt.kind === "untrusted") progress.untrusted.add(url);
-    // A later attempt finds the same certificates.
-    if (endpoints.urls.every((it) => progress.untrusted.has(it))) {
-      return yield* refused(progress, { code: verdict.code, detail: progress.latest });
-    }
-    const isElsewhere = !RETRY_SAME_SERVER.has(verdict.code) && endpoints.led(url, verdict.leader);
-    if (!isElsewhere || hops >= 3) return yield* Effect.fail(new Again());
-    return yield* attemptOnce(options, request, repeat, progress, hops + 1);
-  });
-}
+  constructor(options: CallOptions, request: Outgoing, repeat: Repeat, endsAt: number) {
+    this.#options = options;
+    this.#request = request;
+    this.#repeat = repeat;
+    this.#endsAt = endsAt;
+    this.#copier = repeat === "harmful" || options.isAdmin ? null : options.failover;
+  }
 
-interface Reply {
-  readonly url: string;
-  readonly attempt: Attempt;
-}
-
-function replyOf({ send }: CallOptions, url: string, request: Outgoing): Effect.Effect<Reply> {
-  return Effect.map(send(url, request), (attempt) => ({ url, attempt }));
-}
-
-/**
- * What ends an attempt that `url` does not answer: its timeout, or the answer of a substitute. The
- * first request stays open meanwhile, so a wrong suspicion fails no call.
- */
-function whenLate(
-  options: CallOptions,
-  url: string,
-  request: Outgoing,
-  repeat: Repeat,
-  progress: Progress,
-): Effect.Effect<Reply> {
-  const { failover } = options;
-  // A request that must not be sent twice gains nothing from an early end.
-  const timeout = repeat === "harmful" ? options.deadline : options.attemptTimeout;
-  const timedOut: Reply = { url, attempt: { kind: "broken", detail: "no answer in time" } };
-  const timeOutIn = (ms: number): Effect.Effect<Reply> => Effect.as(Effect.sleep(ms), timedOut);
-  const patience = failover?.patienceWith(url) ?? timeout;
-  if (failover === null || patience >= timeout) return timeOutIn(timeout);
-  const hedge = function* (): Effect.fn.Return<Reply> {
+  *run(): Ending<unknown> {
     for (;;) {
-      const substitute = yield* failover.substituteFor(url);
-      const wasHedged = progress.isHedged;
-      progress.isHedged = repeat !== "harmless";
-      const reply = yield* replyOf(options, substitute, request);
-      const verdict = verdictOf(reply.attempt);
-      if (verdict.kind === "success") return reply;
-      if (verdict.kind === "refused" && ANSWERS.has(verdict.code)) return reply;
-      if (verdict.kind !== "unknown") progress.isHedged = wasHedged;
-      if (verdict.kind !== "again") return yield* Effect.never;
-      yield* Effect.sleep(patience);
+      if (this.#open.length === 0) yield* this.#send({ url: yield* this.#choose() });
+      const next = yield* Effect.raceAllFirst([...this.#open.map(replyTo), this.#whenLate()]);
+      if ("url" in next) {
+        yield* this.#send(next);
+        continue;
+      }
+      const verdict = this.#record(next, yield* monotonicMillis);
+      if (verdict.kind === "success") return verdict.body;
+      yield* this.#afterFailure(next.to.url, verdict);
     }
-  };
-  return Effect.flatMap(Effect.sleep(patience), () =>
-    Effect.raceFirst(Effect.gen(hedge), timeOutIn(timeout - patience)),
-  );
+  }
+
+  timedOut(): Failed | Unknown {
+    if (this.#refusal !== null) return this.#refused(this.#refusal);
+    const { endpoints, deadline } = this.#options;
+    const urls = endpoints.urls.join(", ");
+    const what = this.#isAnswered ? "not done" : `no server of ${urls} answered`;
+    const why = this.#latest === null ? "" : `: ${this.#latest}`;
+    return this.#failure("deadline", `${what} within ${deadline / 1000} s${why}`);
+  }
+
+  *#choose(): Ending<string> {
+    const { endpoints, failover, isAdmin } = this.#options;
+    const now = yield* monotonicMillis;
+    if (endpoints.urls.every((url) => this.#tried.has(url))) this.#tried.clear();
+    const url = endpoints.pick(now, this.#tried);
+    if (failover === null || this.#copier !== null) return url;
+    // A stream of writes must not pay for a probe each.
+    if (!isAdmin && failover.hasJustAnswered(url, now)) return url;
+    this.#latest ??= `${url}: no answer yet`;
+    return yield* failover.responsiveServer(url);
+  }
+
+  *#send(target: Target): Ending<void> {
+    const { url } = target;
+    const at = yield* monotonicMillis;
+    // A little less than the rest, so that the server's answer arrives in time.
+    const wait = Math.max(1, Math.floor((0.95 * (this.#endsAt - at)) / 1000));
+    const request = this.#repeat === "harmful" ? { ...this.#request, wait } : this.#request;
+    const sending = this.#options.send(url, request);
+    const fiber = yield* Effect.forkChild(sending, { startImmediately: true });
+    this.#open = [...this.#open, { ...target, at, fiber }];
+    this.#latest = `${url}: no answer yet`;
+  }
+
+  /** The server for a copy, once one is due. */
+  #whenLate(): Effect.Effect<Target, Failed | Unknown> {
+    if (this.#copier === null) return Effect.never;
+    if (this.#refusal === null) return this.#copier.serverForCopy(this.#open, this.#tried);
+    return Effect.delay(Effect.fail(this.#refused(this.#refusal)), this.#copier.attemptTimeout);
+  }
+
+  /** Notes what a reply says of the call and of the servers. */
+  #record({ to, attempt }: Reply, now: number): Verdict {
+    const { endpoints, failover } = this.#options;
+    const overtaken = this.#open.slice(0, this.#open.indexOf(to));
+    this.#open = this.#open.filter((it) => it !== to);
+    const verdict = verdictOf(attempt);
+    if (verdict.kind === "unknown") this.#wasUnknown = true;
+    if (attempt.kind === "untrusted") this.#untrusted.add(to.url);
+    if (attempt.kind !== "answer") {
+      endpoints.failed(to.url, now);
+      return verdict;
+    }
+    this.#isAnswered = true;
+    if (isResult(verdict)) {
+      for (const { url } of overtaken) endpoints.failed(url, now);
+      failover?.answered(to, now);
+    }
+    endpoints.answered(to.url);
+    if (verdict.kind === "success" && this.#repeat !== "harmless") {
+      endpoints.leads(attempt.leader ?? to.url);
+    }
+    return verdict;
+  }
+
+  /** Fails if the call is over, and otherwise returns when it may go on. */
+  *#afterFailure(url: string, verdict: Exclude<Verdict, { kind: "success" }>): Ending<void> {
+    const { endpoints, failover } = this.#options;
+    const message = `${url}: ${verdict.detail}`;
+    this.#latest = message;
+    if (verdict.kind === "refused") {
+      if (isResult(verdict)) return yield* this.#refused(verdict);
+      this.#refusal = verdict;
+    }
+    const isStaying = verdict.kind === "again" && RETRY_SAME_SERVER.has(verdict.code);
+    if (!isStaying) this.#tried.add(url);
+    if (this.#open.length > 0) return;
+    if (this.#refusal !== null) return yield* this.#refused(this.#refusal);
+    // A later attempt finds the same certificates.
+    if (endpoints.urls.every((it) => this.#untrusted.has(it))) {
+      return yield* this.#refused({ code: "untrusted", detail: message });
+    }
+    if (verdict.kind === "again" && !isStaying) {
+      const leader = endpoints.led(url, verdict.leader);
+      if (leader !== null && !this.#tried.has(leader)) return;
+    }
+    if (failover === null || (this.#wasUnknown && this.#repeat === "harmful")) {
+      return yield* this.#failure("unavailable", message);
+    }
+    yield* Effect.sleep(this.#pauseMs * (yield* Random.nextBetween(0.8, 1.2)));
+    this.#pauseMs = Math.min(MAX_PAUSE_MS, 2 * this.#pauseMs);
+  }
+
+  get #mayHaveEffect(): boolean {
+    return this.#repeat !== "harmless" && (this.#wasUnknown || this.#open.length > 0);
+  }
+
+  #failure(code: string, message: string): Failed | Unknown {
+    return this.#mayHaveEffect ? new Unknown({ message }) : new Failed({ code, message });
+  }
+
+  /**
+   * The refused request had no effect. Another may have had one, unless the refusal is the
+   * command's own response, which its session has stored.
+   */
+  #refused({ code, detail }: Refusal): Failed | Unknown {
+    if (code === "conflict" || !this.#mayHaveEffect) return new Failed({ code, message: detail });
+    return new Unknown({ message: `${code}: ${detail}, after an attempt without answer` });
+  }
 }
 
-/**
- * This attempt was refused, so it had no effect. An earlier attempt may have had one, unless this
- * is the command's own response, which its session has stored.
- */
-function refused(
-  progress: Progress,
-  { code, detail }: { readonly code: string; readonly detail: string },
-): Effect.Effect<never, Failed | Unknown> {
-  if (code === "conflict") progress.isUnknown = false;
-  if (!progress.isUnknown) return Effect.fail(new Failed({ code, message: detail }));
-  return Effect.fail(
-    new Unknown({ message: `${code}: ${detail}, after an attempt without answer` }),
-  );
+function replyTo(to: Open): Effect.Effect<Reply> {
+  return Effect.map(Fiber.join(to.fiber), (attempt) => ({ to, attempt }));
+}
+
+function isResult(verdict: Verdict): boolean {
+  return verdict.kind === "success" || (verdict.kind === "refused" && ANSWERS.has(verdict.code));
 }

@@ -17,14 +17,17 @@ import { makeSessions } from "./sessions.ts";
 
 /** The options of a client. */
 export interface ClientOptions {
-  /** URLs of servers. One is enough while it runs: the client learns the leader from it. */
+  /** URLs of servers, without a path. One is enough while it runs. */
   readonly endpoints: readonly string[];
   readonly token?: string;
   /** The authority that must have signed the servers' certificates, as PEM. */
   readonly ca?: string;
   /** Milliseconds for a call; 10,000. The wait of a write for a free session does not count. */
   readonly deadline?: number;
-  /** Milliseconds for one attempt; 3,000. Snapshots and backups have the whole deadline. */
+  /**
+   * Milliseconds after which a request may be lost, so that the client sends a copy; 3,000. The
+   * first request stays open. Admin calls and writes without a session have no copies.
+   */
   readonly attemptTimeout?: number;
   /** If false, each call makes a single attempt, which has the whole deadline. True by default. */
   readonly retry?: boolean;
@@ -120,28 +123,18 @@ type Given<O extends Operation> = {
 
 /** A client that sends by `send`. */
 export function clientOver(send: Send, options: ClientOptions): Client {
-  const { deadline = 10_000, maxSessions = 32, retry = true } = options;
-  const attemptTimeout = retry ? (options.attemptTimeout ?? 3000) : deadline;
+  const { deadline = 10_000, attemptTimeout = 3000, maxSessions = 32, retry = true } = options;
   const endpoints = new Endpoints(options.endpoints);
-  const failover = new Failover(send, endpoints);
+  const failover = retry ? new Failover(send, endpoints, attemptTimeout, deadline) : null;
   /** Asks for an operation; `more` goes with the request. */
   const ask = <O extends Operation>(
     operation: O,
     given: Given<O>,
     repeat: Repeat = "harmless",
-    { timeout = attemptTimeout, ...more }: { timeout?: number; idempotencyKey?: string } = {},
+    more: { idempotencyKey?: string } = {},
   ): Outcome<AnswerTo<O>> => {
     const request = { ...outgoingOf(operation, given), ...more };
-    // Snapshots and backups are too costly to be made twice.
-    const mayHedge = retry && repeat !== "harmful" && operation.role !== "admin";
-    const how = {
-      send,
-      endpoints,
-      deadline,
-      attemptTimeout: timeout,
-      once: !retry,
-      failover: mayHedge ? failover : null,
-    };
+    const how = { send, endpoints, deadline, failover, isAdmin: operation.role === "admin" };
     return Effect.flatMap(call(how, request, repeat), (body) => answerIn(operation, body));
   };
   const openSession = Effect.suspend(() => ask(keys.openSession, {})).pipe(
@@ -187,10 +180,8 @@ export function clientOver(send: Send, options: ClientOptions): Client {
       ask(cluster.transfer, { body: to === undefined ? {} : { to } }, "harmful").pipe(
         Effect.map(({ leader }) => leader),
       ),
-    // These take longer the more keys there are, on every server alike.
-    snapshot: () => ask(cluster.snapshot, {}, "harmless", { timeout: deadline }),
-    backup: () =>
-      Effect.map(ask(cluster.backup, {}, "harmless", { timeout: deadline }), (it) => it as string),
+    snapshot: () => ask(cluster.snapshot, {}),
+    backup: () => Effect.map(ask(cluster.backup, {}), (it) => it as string),
   };
 }
 

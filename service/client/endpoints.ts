@@ -13,30 +13,42 @@ const maxOpenMs = 10_000;
 
 /** The servers that a client knows. Times are in milliseconds. */
 export class Endpoints {
+  readonly #given: readonly string[];
+  /** Of the given servers, and of the leaders that they have named and that have not failed. */
   readonly #circuits = new Map<string, Circuit>();
   #leader: string | null = null;
   #next = 0;
 
-  /** Throws RangeError if there are none, or if one is not an `http:` or `https:` URL. */
+  /** Throws RangeError if there are none, or if one is no `http:` or `https:` URL, or has a path. */
   constructor(urls: readonly string[]) {
     if (urls.length === 0) throw new RangeError("endpoints: expected at least one URL");
     for (const [at, url] of urls.entries()) {
       const origin = originOf(url);
       if (origin === null) throw new RangeError(`endpoints[${at}]: ${url} is not an http(s) URL`);
-      this.#circuits.set(origin, { failures: 0, openUntil: 0 });
+      // Behind a proxy, the root may be another cluster.
+      if (/[^/]/.test(new URL(url).pathname)) {
+        const why = `the client would ignore it, and ask ${origin}/`;
+        throw new RangeError(`endpoints[${at}]: ${url} must have no path: ${why}`);
+      }
+      this.answered(origin);
     }
+    this.#given = this.urls;
   }
 
   get urls(): readonly string[] {
     return [...this.#circuits.keys()];
   }
 
-  pick(now: number): string {
+  /** One of the `excluded` servers only if there is no other. */
+  pick(now: number, excluded: ReadonlySet<string> = new Set()): string {
     const openUntil = (url: string) => (this.#circuits.get(url) as Circuit).openUntil;
-    if (this.#leader !== null && openUntil(this.#leader) <= now) return this.#leader;
-    const all = [...this.#circuits.keys()];
-    const turn = this.#next++;
-    const inTurn = all.map((_, at) => all[(turn + at) % all.length] as string);
+    const leader = this.#leader;
+    if (leader !== null && !excluded.has(leader) && openUntil(leader) <= now) return leader;
+    const { urls } = this;
+    const turn = this.#next++ % urls.length;
+    const all = [...urls.slice(turn), ...urls.slice(0, turn)];
+    const others = all.filter((url) => !excluded.has(url));
+    const inTurn = others.length > 0 ? others : all;
     // If all circuits are open, take the one that closes first.
     return (
       inTurn.find((url) => openUntil(url) <= now) ??
@@ -48,10 +60,12 @@ export class Endpoints {
     this.#circuits.set(url, { failures: 0, openUntil: 0 });
   }
 
-  failed(url: string, now: number): void {
-    const circuit = this.#circuits.get(url) as Circuit;
-    circuit.failures++;
+  failed(url: string, now: number, atLeast = 0): void {
     if (this.#leader === url) this.#leader = null;
+    // The client may be unable to reach it at all, as from outside a load balancer.
+    if (!this.#given.includes(url)) return void this.#circuits.delete(url);
+    const circuit = this.#circuits.get(url) as Circuit;
+    circuit.failures = Math.max(circuit.failures, atLeast) + 1;
     if (circuit.failures < threshold) return;
     const openMs = minOpenMs * 2 ** Math.min(10, circuit.failures - threshold);
     circuit.openUntil = now + Math.min(maxOpenMs, openMs);
@@ -59,22 +73,19 @@ export class Endpoints {
 
   /** Opens the circuit at once: the cluster is known to work without this server. */
   avoid(url: string, now: number): void {
-    const circuit = this.#circuits.get(url) as Circuit;
-    circuit.failures = Math.max(circuit.failures, threshold);
-    this.failed(url, now);
+    this.failed(url, now, threshold);
   }
 
   /**
-   * `from` says that `url` is the leader; null if it does not know. Returns true if there is
-   * another server to ask at once. A token never goes from https to http.
+   * `from` says that `url` is the leader; null if it does not know. Returns the other server to
+   * ask, if there is one. A token never goes from https to http.
    */
-  led(from: string, url: string | null): boolean {
+  led(from: string, url: string | null): string | null {
     const origin = url === null ? null : originOf(url);
     const isSafe = origin !== null && !(from.startsWith("https:") && origin.startsWith("http:"));
     this.#leader = isSafe && origin !== from ? origin : null;
-    if (this.#leader === null) return false;
-    if (!this.#circuits.has(this.#leader)) this.answered(this.#leader);
-    return true;
+    if (this.#leader !== null && !this.#circuits.has(this.#leader)) this.answered(this.#leader);
+    return this.#leader;
   }
 
   /**

@@ -35,6 +35,7 @@ function scripted(script: Script, options: Partial<ClientOptions> = {}) {
   const send: Send = (url, request) =>
     Effect.suspend(() => {
       if (request.path === "/v1/sessions") return Effect.succeed(ok({ client: ++opened }));
+      if (request.path === "/ready") return Effect.succeed(ok({}));
       sent.push({ url, ...request });
       const attempt = script({ url, ...request }, sent.length - 1);
       return attempt === null ? Effect.never : Effect.succeed(attempt);
@@ -177,14 +178,17 @@ describe("outcomes", () => {
     expect(sent.map((it) => it.idempotencyKey)).toEqual(["1.1", "1.2", "1.3"]);
   });
 
-  it("a backup or a snapshot may take as long as the call, a read is tried elsewhere", async () => {
+  it("a backup, a snapshot or a read may take as long as the call", async () => {
     const taken = { lastIndex: 5, lastTerm: 1 };
-    const slow: Send = (_, { path }) =>
-      Effect.delay(Effect.succeed(ok(path === "/v1/backup" ? "all" : taken)), "9 seconds");
+    const found = { key: "a", value: "x", revision: 1 };
+    const slow: Send = (_, { path }) => {
+      const answer = Effect.succeed(ok(path === "/v1/backup" ? "all" : { ...taken, ...found }));
+      return Effect.delay(answer, path === "/ready" ? 0 : "9 seconds");
+    };
     const client = clientOver(slow, { endpoints: [A, B] });
+    expect(await outcome(client.get("a"))).toEqual(found);
     expect(await outcome(client.backup())).toBe("all");
     expect(await outcome(client.snapshot())).toEqual(taken);
-    expect(await outcome(client.get("a"))).toMatchObject({ _tag: "Failed", code: "deadline" });
   });
 
   it("a membership change is sent once", async () => {
@@ -307,14 +311,24 @@ describe("which server is asked", () => {
 
   it("never follows a hint from https to http", () => {
     const endpoints = new Endpoints(["https://a"]);
-    expect(endpoints.led("https://a", "http://evil")).toBe(false);
-    expect(endpoints.led("https://a", "https://b")).toBe(true);
+    expect(endpoints.led("https://a", "http://evil")).toBeNull();
+    expect(endpoints.led("https://a", "https://b")).toBe("https://b");
     expect(endpoints.pick(0)).toBe("https://b");
+  });
+
+  it("forgets a leader that it was not given, once that fails", () => {
+    const endpoints = new Endpoints([A]);
+    endpoints.led(A, B);
+    endpoints.failed(B, 0);
+    expect(endpoints.urls).toEqual([A]);
   });
 
   it("refuses bad endpoints", () => {
     expect(() => new Endpoints([])).toThrow("endpoints: expected at least one URL");
     expect(() => new Endpoints([A, "b:2"])).toThrow("endpoints[1]: b:2 is not an http(s) URL");
+    expect(() => new Endpoints([`${A}/staging/`])).toThrow(RangeError);
+    expect(() => new Endpoints([A, `${B}/v1`])).toThrow(`endpoints[1]: ${B}/v1 must have no path`);
+    expect(new Endpoints([`${A}/`, B]).urls).toEqual([A, B]);
   });
 });
 

@@ -25,10 +25,11 @@ async function play(
 ) {
   const sent: (Outgoing & { url: string; now: number })[] = [];
   let sessions = 0;
+  let hasLeader = false;
   const send: Send = (url, request) =>
     Effect.flatMap(Clock.currentTimeMillis, (now) => {
-      if (request.path === "/v1/sessions" || request.path === "/v1/kv/first") {
-        const opened = { ...body, client: ++sessions };
+      if (!hasLeader || request.path === "/v1/sessions") {
+        const opened = { ...body, client: request.path === "/v1/sessions" ? ++sessions : 0 };
         return Effect.succeed({ kind: "answer", status: 200, body: opened, leader: LEADER });
       }
       sent.push({ ...request, url, now });
@@ -37,6 +38,7 @@ async function play(
   const client = clientOver(send, { endpoints: URLS.slice(0, 3), ...options });
   const run = Effect.gen(function* () {
     yield* client.put("first", "x");
+    hasLeader = true;
     const ended = Effect.zip(Effect.catch(use(client), Effect.succeed), Clock.currentTimeMillis);
     const fiber = yield* Effect.forkChild(ended);
     yield* TestClock.adjust("60 seconds");
@@ -105,11 +107,19 @@ it("sends both copies of a write under one number of one session", async () => {
 it.each<[string, Parameters<typeof play>[1], Partial<ClientOptions>]>([
   ["a write without a session", put, { sessions: false }],
   ["a call without retries", put, { retry: false }],
-  ["a change of the members", (client) => client.members.remove("n3"), {}],
-  ["a backup", (client) => client.backup(), {}],
 ])("sends no second copy of %s", async (_, use, options) => {
   const { calls, probes } = await play(frozen, use, options);
   expect([calls.length, probes]).toEqual([1, 0]);
+});
+
+it.each<[string, Parameters<typeof play>[1], Partial<ClientOptions>]>([
+  ["a write without a session", (client) => Effect.delay(put(client), 100), { sessions: false }],
+  ["a change of the members", (client) => client.members.remove("n3"), {}],
+  ["a backup", (client) => client.backup(), {}],
+])("sends %s once, past a frozen leader", async (_, use, options) => {
+  const { calls, endedAt } = await play(frozen, use, options);
+  expect(calls.map(({ url }) => url === LEADER)).toEqual([false]);
+  expect(endedAt).toBe(1250);
 });
 
 it("sends a slow call once if its server is ready, and gets used to the pace", async () => {
