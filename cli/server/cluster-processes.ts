@@ -5,6 +5,7 @@ import { createInterface } from "node:readline";
 import { EXIT } from "../common/exit-codes.ts";
 import { localUrls } from "../common/local-cluster.ts";
 import { ownCommand } from "../common/own-command.ts";
+import { writeLog } from "../common/process-exit.ts";
 
 export interface ClusterProcessesOptions {
   readonly servers: number;
@@ -73,7 +74,7 @@ export class ClusterProcesses {
     const id = member?.id ?? null;
     const pid = member?.child?.pid ?? null;
     const line = this.#options.json ? JSON.stringify({ event, id, pid, text }) : text;
-    process.stdout.write(`${line}\n`);
+    writeLog(process.stdout, `${line}\n`);
   }
 
   #start(member: Member): void {

@@ -9,6 +9,7 @@ import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { onInterruption } from "../common/interrupt.ts";
 import { LOCAL_PORT, LOCAL_SERVERS } from "../common/local-cluster.ts";
+import { withOutputAsLog } from "../common/process-exit.ts";
 import { ClusterProcesses } from "./cluster-processes.ts";
 
 /** A server's peer port is its client port plus this. */
@@ -74,7 +75,9 @@ async function run(input: Input): Promise<number> {
   }
 }
 
-export const command = Command.make("cluster", parameters, (input) => work(() => run(input))).pipe(
+export const command = Command.make("cluster", parameters, (input) =>
+  work(() => withOutputAsLog(() => run(input))),
+).pipe(
   Command.withDescription(
     "Run a cluster of servers on this machine, each a process of its own\n\n" +
       "Servers speak plain TCP on loopback. One that dies is started again. Ctrl-C ends all.",

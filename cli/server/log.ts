@@ -1,5 +1,6 @@
 /** The log of a server: one line an event, for people or for programs. */
 import type { LogFields, Logger, LogLevel } from "../../shell/interfaces/log.ts";
+import { writeLog } from "../common/process-exit.ts";
 
 /** The forms of a log. */
 export const LOG_FORMATS = ["text", "json"] as const;
@@ -13,7 +14,7 @@ export type LogFormat = (typeof LOG_FORMATS)[number];
  */
 export function lineLogger(
   format: LogFormat,
-  write: (line: string) => void = (line) => void process.stderr.write(line),
+  write: (line: string) => void = (line) => writeLog(process.stderr, line),
 ): Logger {
   const at = (level: LogLevel) => (message: string, fields: object) => {
     const time = new Date().toISOString();
@@ -43,7 +44,7 @@ export function eventLogger(log: Logger): Logger {
     const name = LIFE_CYCLE[event];
     if (name === undefined) return log[level](message, fields);
     const stream = level === "error" ? process.stderr : process.stdout;
-    stream.write(`${JSON.stringify({ event: name, id: server, ...details })}\n`);
+    writeLog(stream, `${JSON.stringify({ event: name, id: server, ...details })}\n`);
   };
   return { info: at("info"), warn: at("warn"), error: at("error") };
 }

@@ -40,8 +40,9 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
     const reason = reasonOf(started);
     log("error", "failed", `cannot serve: ${reason}`, { reason });
     done(interruption, hangUp);
-    // While a machine starts, its addresses may not be there yet. A port may be busy for a moment.
-    return /EADDRNOTAVAIL|EAI_AGAIN|EADDRINUSE/.test(reason) ? EXIT.violated : EXIT.failed;
+    // While a machine starts, its name or address may not be there yet. A port may be busy briefly.
+    const isPassing = /\b(EADDRNOTAVAIL|EADDRINUSE|ENOTFOUND|EAI_[A-Z]+)\b/.test(reason);
+    return isPassing ? EXIT.violated : EXIT.failed;
   }
   service = started.value;
   const { api, failed } = service;

@@ -2,6 +2,7 @@
 import * as Command from "effect/cli/Command";
 import { switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
+import { withOutputAsLog } from "../common/process-exit.ts";
 import { eventLogger, lineLogger } from "./log.ts";
 import { runServer } from "./run-server.ts";
 import { SETTINGS } from "./serve-flags.ts";
@@ -16,7 +17,8 @@ const parameters = {
 export const command = Command.make("serve", parameters, ({ settings, config, json }) =>
   work(async () => {
     const read = readServe(flagValues(settings), process.env, config ?? null);
-    return runServer(read, json ? eventLogger(lineLogger("json")) : lineLogger(read.logFormat));
+    const logger = json ? eventLogger(lineLogger("json")) : lineLogger(read.logFormat);
+    return withOutputAsLog(() => runServer(read, logger));
   }),
 ).pipe(
   Command.withDescription(
