@@ -18,7 +18,9 @@ function prepare(database: DatabaseSync) {
     truncate: database.prepare(`DELETE FROM entries WHERE "index" > ?`),
     compact: database.prepare(`DELETE FROM entries WHERE "index" <= ?`),
     checksum: database.prepare(`SELECT checksum FROM entries WHERE "index" = ?`),
-    after: database.prepare(`SELECT * FROM entries WHERE "index" > ? ORDER BY "index"`),
+    // As bytes, because Node 22 and early releases of 24 end a text at its first U+0000.
+    after: database.prepare(`SELECT "index", term, kind, CAST(body AS BLOB) AS body, checksum
+      FROM entries WHERE "index" > ? ORDER BY "index"`),
     least: database.prepare(`SELECT min("index") AS least FROM entries`),
   };
 }
@@ -37,7 +39,8 @@ export class EntryTable implements LogTable {
     const entries: Entry[] = [];
     let [index, previous] = [meta.snapshot.lastIndex, meta.baseChecksum];
     for (const it of this.#statements.after.iterate(index)) {
-      const row = it as unknown as EntryRow;
+      const body = Buffer.from((it["body"] ?? []) as Uint8Array).toString();
+      const row = { ...it, body } as EntryRow;
       index += 1;
       if (row.index !== index) this.#fail(index, "the entry is missing");
       if (index > meta.lastIndex) this.#fail(index, `the log ends at ${meta.lastIndex}`);
