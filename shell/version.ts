@@ -1,7 +1,2 @@
-/** Which release this is. */
-import { createRequire } from "node:module";
-
-/** The version of the package, such as 1.2.3. */
-export const VERSION: string = (
-  createRequire(import.meta.url)("quorate/package.json") as { version: string }
-).version;
+/** The version in `package.json`. A constant, because a bundled program lacks that file. */
+export const VERSION: string = "0.4.0";

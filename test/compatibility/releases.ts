@@ -24,7 +24,7 @@ export function pinned(release: string, section: string): string[] {
 export function versionConflict(release: string, version: string): string | null {
   const owners = RELEASES.filter((it) => pinned(it, "version").includes(version));
   if (owners.length === 0 || owners.includes(release)) return null;
-  return `${version} is the version of ${owners.join(", ")}: raise it in package.json`;
+  return `${version} is the version of ${owners.join(", ")}: raise it in package.json and shell/version.ts`;
 }
 
 export const KNOWN_BREAKS = linesOf(join(import.meta.dirname, "known-breaks.txt"));

@@ -1,4 +1,5 @@
 /** A program written against a release keeps working: the quick part. */
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { VERSION } from "../../shell/version.ts";
 import { KNOWN_BREAKS, lostFacts, RELEASES, versionConflict } from "./releases.ts";
@@ -20,6 +21,11 @@ describe("of every release, the working tree keeps", () => {
 });
 
 describe("a version", () => {
+  it("is the same in shell/version.ts and in package.json", () => {
+    const manifest = readFileSync(new URL("../../package.json", import.meta.url), "utf8");
+    expect(VERSION).toBe(JSON.parse(manifest).version);
+  });
+
   it("of the working tree belongs to no release", () => {
     expect(versionConflict("the working tree", VERSION)).toBeNull();
   });
