@@ -14,6 +14,7 @@ export function assertPath(name: string, path: unknown): void {
 /** Gives `work` a free name beside `file`, and removes what it leaves there. */
 export async function withDraft(
   file: string,
+  from: string,
   work: (draft: string) => Promise<void>,
 ): Promise<void> {
   assertPath("file", file);
@@ -31,7 +32,9 @@ export async function withDraft(
     await work(draft);
   } catch (error) {
     if (error instanceof StorageError) throw error;
-    throw new StorageError({ message: `${file} was not written: ${messageOf(error)}` });
+    throw new StorageError({
+      message: `${file} was not written from ${from}: ${messageOf(error)}`,
+    });
   } finally {
     await removeDatabase(draft).catch(() => {});
   }

@@ -23,7 +23,7 @@ export async function exportSqlite(
   assertPath("file", file);
   const source = typeof server?.read === "function" ? fileOfReader(await server.read()) : undefined;
   if (source === undefined) throw new TypeError("server: expected one that runs a `sqliteMachine`");
-  await withDraft(file, async (draft) => {
+  await withDraft(file, source.path, async (draft) => {
     await copyChecked(source, draft);
     {
       using database = new DatabaseSync(draft);

@@ -4,15 +4,7 @@
  */
 
 import { randomUUID } from "node:crypto";
-import {
-  closeSync,
-  existsSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statfsSync,
-  statSync,
-} from "node:fs";
+import { closeSync, existsSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
@@ -25,6 +17,7 @@ import { strictness } from "../outcomes/strictness.ts";
 import { openSynced } from "../storage/database.ts";
 import { fail, withErrorContext } from "../storage/errors.ts";
 import { makeDirectory, syncDirectoryAsync, syncPath, syncWayTo } from "../storage/files.ts";
+import { freeBytes } from "../storage/room.ts";
 import { Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { hasTable } from "./sqlite-drops.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
@@ -251,9 +244,8 @@ export class SqliteFile {
   #mayBeFullTable(): boolean {
     if (!isFull(this.#attempt.fatal)) return false;
     const size = statSync(this.#path).size + statSync(`${this.#path}-wal`).size;
-    if (size < SMALL_BYTES) return true;
-    const { bavail, bsize } = statfsSync(this.#path);
-    return bavail * bsize > size;
+    const free = freeBytes(this.#path);
+    return size < SMALL_BYTES || (Number.isFinite(free) && free > size);
   }
 
   /** A checkpoint syncs the database by itself, so the write-ahead log is all that is left. */

@@ -56,40 +56,37 @@ async function copyPages(path: string, copy: string): Promise<void> {
   });
 }
 
-export async function install(file: SqliteFile, bytes: AsyncIterable<Uint8Array>): Promise<void> {
-  const copy = file.temporary();
-  try {
-    await writeChecked(copy, bytes);
+export function install(file: SqliteFile, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  return checkImage(file, bytes, (copy) => {
     adopt(copy, file.owner);
-    await file.replaceBy(copy);
-  } finally {
-    await removeDatabase(copy);
-  }
+    return file.replaceBy(copy);
+  });
 }
 
+/** Writes the image to a temporary file, which `use` gets if it is sound. */
 export async function checkImage(
   file: SqliteFile,
   bytes: AsyncIterable<Uint8Array>,
+  use?: (copy: string) => Promise<void>,
 ): Promise<void> {
   const copy = file.temporary();
   try {
-    await writeChecked(copy, bytes);
+    await writeSynced(copy, bytes);
+    await assertSound(copy, "the image", REPLACE_MAKER);
+    await use?.(copy);
   } finally {
     await removeDatabase(copy);
   }
 }
 
-async function writeChecked(copy: string, bytes: AsyncIterable<Uint8Array>): Promise<void> {
-  {
-    await using written = await open(copy, "wx", 0o600);
-    const flushed = new Flusher();
-    for await (const chunk of gathered(bytes)) {
-      await written.writeFile(chunk);
-      await flushed.add(written, chunk.length);
-    }
-    await written.sync();
+async function writeSynced(copy: string, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  await using written = await open(copy, "wx", 0o600);
+  const flushed = new Flusher();
+  for await (const chunk of gathered(bytes)) {
+    await written.writeFile(chunk);
+    await flushed.add(written, chunk.length);
   }
-  await assertSound(copy, "the image", REPLACE_MAKER);
+  await written.sync();
 }
 
 /** Checks that the image is a machine's, and makes it this server's. */

@@ -3,10 +3,10 @@ import { randomUUID } from "node:crypto";
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname } from "node:path";
-import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
 import { noConfiguration } from "../../kernel/index.ts";
 import { emptyLedger } from "../outcomes/ledger.ts";
+import { isLocal } from "../outcomes/shared-failure.ts";
 import { preambleOf } from "../replica/snapshot-contents.ts";
 import { saveBackup } from "../storage/backup.ts";
 import { drainFile } from "../storage/drain-file.ts";
@@ -15,12 +15,20 @@ import { assertRoom } from "../storage/room.ts";
 import { damageOf } from "./sqlite-check.ts";
 import { assertPath, withDraft } from "./sqlite-draft.ts";
 import { KEYS_TO_POSITION } from "./sqlite-migration.ts";
+import { quoted } from "./sqlite-rows.ts";
 import { FORMAT, TABLES } from "./sqlite-tables.ts";
-import { literal, type SlowReader, slowReader, withFunctions } from "./sqlite-thread.ts";
+import { literal, REWRITING, type SlowReader, slowReader, withFunctions } from "./sqlite-thread.ts";
 
 /** The whole database counts as the first command. */
 const INDEX = 1;
 const SQLITE_READONLY_ROLLBACK = 776;
+const SQLITE_CONSTRAINT_UNIQUE = 2067;
+const COMPUTED_INDEXES = `SELECT DISTINCT i.name
+  FROM sqlite_schema AS t, temp.pragma_index_list(t.name) AS i, temp.pragma_index_info(i.name) AS c
+  WHERE t.type = 'table' AND t.rootpage > 0 AND (i.partial OR c.cid = -2
+    OR c.cid IN (SELECT cid FROM temp.pragma_table_xinfo(t.name) WHERE hidden = 2))`;
+/** Any such renaming makes SQLite give single quotes to each "string" of the schema. */
+const FIX_QUOTES = "ALTER TABLE quorate_machine RENAME COLUMN format TO format";
 const OWN_NAMES = `SELECT name FROM sqlite_schema
   WHERE lower(name) IN ('quorate_machine', 'quorate_sessions', 'quorate_sessions_used')`;
 
@@ -33,13 +41,9 @@ export async function importSqlite(
   options: { readonly from: string },
 ): Promise<void> {
   assertPath("from", options?.from);
-  await withDraft(file, async (draft) => {
+  await withDraft(file, options.from, async (draft) => {
     await copyRows(options.from, draft);
-    {
-      using database = new DatabaseSync(draft);
-      database.exec(`PRAGMA synchronous = OFF; ${TABLES}`);
-      database.prepare("INSERT INTO quorate_machine VALUES (?, '', ?)").run(FORMAT, INDEX);
-    }
+    await adapt(options.from, draft);
     const id = randomUUID();
     const image = async function* (): AsyncGenerator<Uint8Array> {
       yield preambleOf(emptyLedger, { lastCommand: INDEX, hasBytes: true, id, isChecked: true });
@@ -100,4 +104,23 @@ async function vacuumInto(source: SlowReader, draft: string): Promise<void> {
     await (await open(draft, "w", 0o600)).close();
     await source.all(`VACUUM INTO ${literal(draft)}`);
   });
+}
+
+/** Adds our tables, and mends what another build of SQLite has left and this one would fail on. */
+async function adapt(from: string, draft: string): Promise<void> {
+  await using copy = slowReader(draft, statSync(draft).size, REWRITING);
+  const run = (sql: string) => withFunctions(copy, () => copy.all(sql));
+  const position = `INSERT INTO quorate_machine VALUES (${FORMAT}, '', ${INDEX})`;
+  for (const sql of `PRAGMA synchronous = OFF; ${TABLES} ${position}`.split(";")) await run(sql);
+  // With `writable_schema`, it passes over a view or a trigger that is broken anyway.
+  await run(FIX_QUOTES).catch(() => run("PRAGMA writable_schema = ON").then(() => run(FIX_QUOTES)));
+  // An expression may have had another value there: sqlite.org/staleexpridx.html.
+  for (const { name } of await run(COMPUTED_INDEXES)) {
+    await run(`REINDEX main.${quoted(name)}`).catch((error) => {
+      if (isLocal(error)) throw error;
+      // Only the program can compute an index that needs its functions.
+      if (error.errcode !== SQLITE_CONSTRAINT_UNIQUE) return;
+      fail(from, `Node's SQLite computes equal keys for the unique "${name}"`, "mend those rows");
+    });
+  }
 }

@@ -1,4 +1,4 @@
-/** A connection for statements that read a whole database, off the server's thread. */
+/** A connection for statements that pass over a whole database, off the server's thread. */
 import { once } from "node:events";
 import { DatabaseSync, type SQLOutputValue } from "node:sqlite";
 import { Worker } from "node:worker_threads";
@@ -15,18 +15,19 @@ export interface SlowReader extends AsyncDisposable {
 const NOT_HERE = "it needs a function of the program";
 /** So small a database is read sooner than a thread starts. */
 const SMALL_BYTES = 1 << 19;
-const OPTIONS = { readOnly: true, enableDoubleQuotedStringLiterals: true };
+const READING = { readOnly: true, enableDoubleQuotedStringLiterals: true };
+export const REWRITING = { ...READING, readOnly: false, defensive: false };
 const ANY_CALL = { deterministic: true, varargs: true, useBigIntArguments: true };
 
 /** As text, because a program that is bundled would lack a file of ours. */
 const THREAD = `
   const { parentPort, workerData } = process.getBuiltinModule("node:worker_threads");
   const { DatabaseSync } = process.getBuiltinModule("node:sqlite");
-  const { location, OPTIONS, ANY_CALL, NOT_HERE } = workerData;
+  const { location, options, ANY_CALL, NOT_HERE } = workerData;
   let database;
   parentPort.on("message", ({ sql, name }) => {
     try {
-      database ??= new DatabaseSync(location, OPTIONS);
+      database ??= new DatabaseSync(location, options);
       if (name) database.function(name, ANY_CALL, () => { throw new Error(NOT_HERE); });
       parentPort.postMessage({ rows: sql ? database.prepare(sql).all() : [] });
     } catch ({ message, code, errcode }) {
@@ -34,23 +35,23 @@ const THREAD = `
     }
   });`;
 
-export function slowReader(location: string, bytes: number): SlowReader {
-  if (bytes <= SMALL_BYTES) return onThisThread(location);
+export function slowReader(location: string, bytes: number, options = READING): SlowReader {
+  if (bytes <= SMALL_BYTES) return onThisThread(location, options);
   try {
-    return onOwnThread(location);
+    return onOwnThread(location, options);
   } catch (error) {
     // Node's permission model may forbid threads.
     if ((error as NodeJS.ErrnoException).code !== "ERR_ACCESS_DENIED") throw error;
-    return onThisThread(location);
+    return onThisThread(location, options);
   }
 }
 
-function onOwnThread(location: string): SlowReader {
+function onOwnThread(location: string, options: typeof READING): SlowReader {
   const worker = new Worker(THREAD, {
     eval: true,
     execArgv: ["--no-warnings"],
     env: {},
-    workerData: { location, OPTIONS, ANY_CALL, NOT_HERE },
+    workerData: { location, options, ANY_CALL, NOT_HERE },
   });
   const ended = once(worker, "exit").then(() => Promise.reject(new Error("its thread has ended")));
   ended.catch(() => {});
@@ -67,8 +68,8 @@ function onOwnThread(location: string): SlowReader {
   };
 }
 
-function onThisThread(location: string): SlowReader {
-  const database = new DatabaseSync(location, OPTIONS);
+function onThisThread(location: string, options: typeof READING): SlowReader {
+  const database = new DatabaseSync(location, options);
   const absent = (): never => {
     throw new Error(NOT_HERE);
   };

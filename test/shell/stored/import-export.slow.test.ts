@@ -1,5 +1,12 @@
 /** A plain SQLite file founds a cluster, and comes out of it again. */
-import { copyFileSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, it } from "vitest";
@@ -121,4 +128,69 @@ it("bad input is named, and leaves no file", async () => {
     "server:",
   );
   expect(readdirSync(folder)).toEqual(before);
+});
+
+/** A source whose `round` takes 2.675 up, as SQLite 3.40 does. Node's takes it down. */
+function older(sql: string): string {
+  const from = join(newFolder(), "older");
+  using db = new DatabaseSync(from, { enableDoubleQuotedStringLiterals: true });
+  db.function("round", { deterministic: true }, (it, _) => Math.round(Number(it) * 100) / 100);
+  db.function("own", { deterministic: true }, (it) => `${it}!`);
+  db.exec(`CREATE TABLE items (price REAL, cents AS (round(price, 2)));
+    INSERT INTO items VALUES (2.675), (2.67), (4.5); ${sql}`);
+  return from;
+}
+
+it.each([
+  ["small", ""],
+  ["large", "CREATE TABLE filler AS SELECT zeroblob(1000000) AS x"],
+])("indexes that another SQLite has computed are rebuilt, in a %s file", async (_, filler) => {
+  const from = older(`CREATE INDEX of_program ON items (own(price));
+    CREATE INDEX nocase ON items (round(price, 2)); CREATE INDEX "by ""cents""" ON items (cents);
+    CREATE INDEX partial ON items (price) WHERE round(price, 2) = 2.67; ${filler}`);
+  const { all } = await founded(from);
+  for (const [index, key] of [
+    ["nocase", "round(price, 2)"],
+    [`'by "cents"'`, "cents"],
+    ["partial", "round(price, 2)"],
+  ]) {
+    const count = `SELECT count(*) FROM items INDEXED BY ${index} WHERE ${key} = 2.67`;
+    expect(values(await all.n1.read(), count), index).toEqual([2]);
+  }
+  await all.n1.propose("DROP INDEX of_program; DELETE FROM items WHERE price < 3");
+  expect(values(await all.n1.read(), "PRAGMA integrity_check")).toEqual(["ok"]);
+});
+
+it("a unique index whose keys collide in this SQLite is named", async () => {
+  const from = older("CREATE UNIQUE INDEX by_cents ON items (round(price, 2))");
+  await expect(importSqlite(`${from}.backup`, { from })).rejects.toThrow('unique "by_cents"');
+});
+
+it.each([
+  ["sound", ""],
+  ["broken", "CREATE VIEW broken AS SELECT * FROM gone"],
+])("strings in double quotes keep their meaning, in a %s schema", async (_, broken) => {
+  const from = older(`CREATE TABLE tasks (state TEXT CHECK ("state" <> "bad"));
+    CREATE TABLE history (what); INSERT INTO tasks VALUES ('new');
+    CREATE VIEW owned AS SELECT own("it") FROM tasks; ${broken};
+    CREATE VIEW open_tasks AS SELECT "state" FROM tasks WHERE state = "new";
+    CREATE TRIGGER note AFTER UPDATE ON tasks BEGIN INSERT INTO history VALUES ("it's"); END`);
+  const { all } = await founded(from);
+  expect(values(await all.n1.read(), "SELECT * FROM open_tasks")).toEqual(["new"]);
+  await all.n1.propose("UPDATE tasks SET state = 'done'");
+  await expect(all.n1.propose("UPDATE tasks SET state = 'bad'")).rejects.toThrow("CHECK");
+  const db = await all.n1.read();
+  expect(values(db, "SELECT * FROM history")).toEqual(["it's"]);
+  db.function("own", (it) => `${it}!`);
+  expect(values(db, "SELECT * FROM owned")).toEqual(["it!"]);
+  await all.n1.propose(
+    "DROP VIEW IF EXISTS broken; DROP VIEW owned; ALTER TABLE history RENAME TO h",
+  );
+});
+
+it("a source that cannot be opened is named", async () => {
+  const from = older("PRAGMA journal_mode = WAL");
+  // Unlike a mode of 0, this also stops root.
+  mkdirSync(`${from}-wal`);
+  await expect(importSqlite(join(newFolder(), "new"), { from })).rejects.toThrow(from);
 });
