@@ -155,24 +155,28 @@ it("leaves a server that freezes after slow answers within `attemptTimeout`", as
   expect(cluster.load).toBe(2);
 });
 
-it.each([-3_600_000, 3_600_000])("a step of the wall clock by %i ms stops no call", (step) => {
-  const cluster = new Cluster(["down", "down", "down"], () => 0);
-  const get = CALLS.get(cluster.client());
-  const stepped = Clock.clockWith((clock) => {
-    const currentTimeMillisUnsafe = () => clock.currentTimeMillisUnsafe() + step;
-    const currentTimeMillis = Effect.sync(currentTimeMillisUnsafe);
-    const wrong = { ...clock, currentTimeMillis, currentTimeMillisUnsafe };
-    return Effect.provideService(get, Clock.Clock, wrong);
-  });
-  const withOnly = (ready: number) =>
-    Effect.suspend(() => {
-      cluster.conditions.fill("down")[ready] = "ready";
-      return stepped;
+it.each([-3_600_000, 3_600_000])(
+  "a step of the wall clock by %i ms stops no call",
+  async (step) => {
+    const cluster = new Cluster(["down", "down", "down"], () => 0);
+    const get = CALLS.get(cluster.client());
+    const stepped = Clock.clockWith((clock) => {
+      const currentTimeMillisUnsafe = () => clock.currentTimeMillisUnsafe() + step;
+      const currentTimeMillis = Effect.sync(currentTimeMillisUnsafe);
+      const wrong = { ...clock, currentTimeMillis, currentTimeMillisUnsafe };
+      return Effect.provideService(get, Clock.Clock, wrong);
     });
-  return inVirtualTime(
-    Effect.all([Effect.flip(get), Effect.flip(stepped), ...[0, 1, 2].map(withOnly)]),
-  );
-});
+    const withOnly = (ready: number) =>
+      Effect.suspend(() => {
+        cluster.conditions.fill("down")[ready] = "ready";
+        return stepped;
+      });
+    await inVirtualTime(
+      Effect.all([Effect.flip(get), Effect.flip(stepped), ...[0, 1, 2].map(withOnly)]),
+    );
+    expect(cluster.load).toBe(3);
+  },
+);
 
 it("takes a snapshot without a quorum, although the first server is frozen", async () => {
   const send: Send = (url, { path }) => {
