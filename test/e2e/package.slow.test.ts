@@ -1,8 +1,6 @@
 /** Builds and packs the package, and installs it into an empty project. */
 
-import { execFileSync } from "node:child_process";
 import {
-  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -12,7 +10,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { buildSync } from "esbuild";
 import { beforeAll, describe, expect, it } from "vitest";
 import {
@@ -24,31 +22,16 @@ import {
 } from "../../cli/common/package-files.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
+import { OLDEST_NODE } from "../tools/other-node.ts";
 import { writeProject } from "../tools/typescript-project.ts";
-
-const ROOT = join(import.meta.dirname, "../..");
-const MODULES = join(ROOT, "node_modules");
-const DEPENDENCIES = Object.keys(
-  JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).dependencies,
-);
-const LEFT_OUT = ["node_modules", "dist", ".git", "coverage"];
+import { MODULES, packAndInstall, ROOT, run } from "./installed.ts";
+import { testOnNode } from "./other-node.ts";
 
 const folder = suiteFolder();
 const copy = join(folder, "sources");
 const project = join(folder, "project");
 const installed = join(project, "node_modules/quorate");
 let exported: readonly string[] = [];
-
-/** What the program printed. @throws where it fails, with all that it printed. */
-function run(cwd: string, program: string, ...args: readonly string[]): string {
-  const env = { ...process.env, NODE_V8_COVERAGE: undefined, NODE_OPTIONS: undefined };
-  try {
-    return execFileSync(program, args, { cwd, env, encoding: "utf8", stdio: "pipe" });
-  } catch (error) {
-    const { stdout, stderr } = error as { readonly stdout: string; readonly stderr: string };
-    throw new Error(`${program} ${args.join(" ")}\n${stdout}${stderr}`);
-  }
-}
 
 /** Makes a package of this checkout one of the project's, as `npm install NAME` would. */
 function link(name: string): void {
@@ -76,31 +59,7 @@ function compile(...how: readonly string[]): string {
 }
 
 beforeAll(() => {
-  cpSync(ROOT, copy, { recursive: true, filter: (from) => !LEFT_OUT.includes(basename(from)) });
-  symlinkSync(MODULES, join(copy, "node_modules"));
-  // `.ci/run` has just built these sources. Elsewhere `dist/` may be old.
-  if (process.env["QUORATE_BUILT"])
-    cpSync(join(ROOT, "dist"), join(copy, "dist"), { recursive: true });
-  else run(copy, "npm", "run", "build");
-  run(copy, "npm", "pack", "--ignore-scripts", "--pack-destination", folder);
-  // No registry is asked: the dependencies are packed from this checkout, too.
-  const binaries = readdirSync(join(MODULES, "@esbuild")).map((name) => `@esbuild/${name}`);
-  for (const name of [...DEPENDENCIES, ...binaries]) {
-    // They are as npm packed them once. `npm pack` would select and compress their files again.
-    const archive = join(folder, `${basename(name)}.tar`);
-    run(dirname(join(MODULES, name)), "tar", "-cf", archive, basename(name));
-  }
-  const files = readdirSync(folder).filter((name) => /\.(?:tgz|tar)$/.test(name));
-  mkdirSync(project);
-  writeFileSync(join(project, "package.json"), '{ "type": "module" }');
-  run(
-    project,
-    "npm",
-    "install",
-    "--offline",
-    "--ignore-scripts",
-    ...files.map((it) => join(folder, it)),
-  );
+  packAndInstall(folder, copy, project);
   const { exports } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
   exported = Object.entries(exports)
     .filter(([, to]) => typeof to === "object")
@@ -239,6 +198,8 @@ describe("the package", () => {
     expect(dead).toEqual([]);
   });
 });
+
+describe(`the package on Node ${OLDEST_NODE}`, () => testOnNode(() => OLDEST_NODE, project));
 
 describe("the package quorate-kernel", () => {
   const small = join(folder, "small");
