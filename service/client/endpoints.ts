@@ -19,16 +19,17 @@ export class Endpoints {
   #leader: string | null = null;
   #next = 0;
 
-  /** Throws RangeError if there are none, or if one is no `http:` or `https:` URL, or has a path. */
+  /** Throws RangeError if there are none, or if one is not the root URL of an http(s) server. */
   constructor(urls: readonly string[]) {
     if (urls.length === 0) throw new RangeError("endpoints: expected at least one URL");
     for (const [at, url] of urls.entries()) {
       const origin = originOf(url);
       if (origin === null) throw new RangeError(`endpoints[${at}]: ${url} is not an http(s) URL`);
       // Behind a proxy, the root may be another cluster.
-      if (/[^/]/.test(new URL(url).pathname)) {
+      const { pathname, search } = new URL(url);
+      if (/[^/]/.test(pathname + search)) {
         const why = `the client would ignore it, and ask ${origin}/`;
-        throw new RangeError(`endpoints[${at}]: ${url} must have no path: ${why}`);
+        throw new RangeError(`endpoints[${at}]: ${url} must have no path or query: ${why}`);
       }
       this.answered(origin);
     }

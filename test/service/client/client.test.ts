@@ -328,6 +328,7 @@ describe("which server is asked", () => {
     expect(() => new Endpoints([A, "b:2"])).toThrow("endpoints[1]: b:2 is not an http(s) URL");
     expect(() => new Endpoints([`${A}/staging/`])).toThrow(RangeError);
     expect(() => new Endpoints([A, `${B}/v1`])).toThrow(`endpoints[1]: ${B}/v1 must have no path`);
+    expect(() => new Endpoints([`${A}/?cluster=staging`])).toThrow(RangeError);
     expect(new Endpoints([`${A}/`, B]).urls).toEqual([A, B]);
   });
 });
