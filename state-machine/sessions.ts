@@ -60,7 +60,8 @@ type Step<S, R> = Applied<Sessions<S>, SessionResponse<R>>;
 /**
  * `machine` with client sessions around it, which give it each command once. Responses are stored
  * in the snapshot, so they must be plain JSON: otherwise `apply` throws TypeError. Throws
- * RangeError if `maxSessions` is not a whole number from 1 on.
+ * RangeError if `maxSessions` is not a whole number from 1 on. A cluster must have sessions from
+ * its first command on: a server whose log has earlier commands refuses to serve.
  */
 export function withSessions<S, R extends Json>(
   machine: StateMachine<S, R>,
@@ -75,6 +76,7 @@ export function withSessions<S, R extends Json>(
     return machine.check(command.command) ?? null;
   };
   const sessions: StateMachine<Sessions<S>, SessionResponse<R>> = {
+    hasSessions: true,
     isImmutable: machine.isImmutable,
     initial: { machine: machine.initial, opened: 0, table: emptySessionTable },
     ...(machine.check && { check }),

@@ -16,6 +16,7 @@ export interface ReplicaSettings {
   readonly kind: MachineKind;
   /** A hash of the text of `apply`. */
   readonly source: string;
+  readonly hasSessions?: true | undefined;
   /** A snapshot without a ledger may be of a term that has a judge. */
   readonly mayLackLedger: boolean;
   /** As `StoredMachine.storesOnlySuccesses`. */
@@ -25,7 +26,8 @@ export interface ReplicaSettings {
 export function settingsOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): ReplicaSettings {
   const inMemory = machine.isImmutable === true ? "immutable" : "in-place";
   const source = checksumOf(sourceOf(machine));
-  return { kind: isStored ? "stored" : inMemory, source, mayLackLedger: false };
+  const hasSessions = machine.hasSessions === true || undefined;
+  return { kind: isStored ? "stored" : inMemory, source, hasSessions, mayLackLedger: false };
 }
 
 export interface Tried<S, R> {

@@ -30,6 +30,7 @@ import {
   type Tried,
 } from "./replica-state.ts";
 import { rerun } from "./reruns.ts";
+import { SessionCheck } from "./session-check.ts";
 import { type Strictness, withStrictness } from "./strictness.ts";
 import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
@@ -43,12 +44,18 @@ export type Occasion = "paused" | "periodic" | "last";
 
 export class Replica<S, R> {
   readonly #machine: StateMachine<S, R>;
+  readonly #sessions: SessionCheck;
   readonly settings: ReplicaSettings;
   state: ReplicaState<S, R>;
 
   constructor(machine: StateMachine<S, R>, settings: ReplicaSettings, at: Restored<S>) {
     this.#machine = machine;
     this.settings = settings;
+    this.#sessions = new SessionCheck(
+      settings.hasSessions ?? false,
+      settings.kind === "stored",
+      at,
+    );
     this.state = replicaStateAt(settings, at);
   }
 
@@ -87,7 +94,11 @@ export class Replica<S, R> {
   }
 
   committed(entry: Entry): void {
-    const { verdicts, at, judgedAfter } = this.state;
+    const { verdicts, at, judgedAfter, held } = this.state;
+    if (this.#sessions.committed(entry) && held[0]?.step.halt) {
+      this.state.held = [];
+      this.state.halt = null;
+    }
     const verdict = readEntry(verdicts, entry);
     if (verdict === undefined) return;
     forgetBefore(verdicts, judgedAfter, at.term);
@@ -104,7 +115,9 @@ export class Replica<S, R> {
     if (state.needsRebuild || state.contradiction !== null) return false;
     const standing = this.#standing(entry, leadership);
     if (standing === "open" && !isJudge(state, leadership)) return false;
-    return state.held.length === 0 || this.#joinsHeld(entry, standing, leadership);
+    if (state.held.length === 0) return true;
+    if (!this.#joinsHeld(entry, standing, leadership)) return false;
+    return this.#sessions.conflict(entry, this.#tip.ledger) === null;
   }
 
   /** Whether the host must let the entry `next` run within `withStackMargin`. */
@@ -117,12 +130,16 @@ export class Replica<S, R> {
   try(entry: Entry, leadership: Leadership): void {
     const { state } = this;
     const before = this.#tip;
+    const isFirstJudge = leadership.isOwn && leadership.term === entry.term;
+    const halt = this.#sessions.conflict(entry, before.ledger);
+    if (halt !== null && !isFirstJudge) {
+      return void state.held.push({ entry, step: { at: before, halt }, isKnownFailure: false });
+    }
     const standing = this.#standing(entry, leadership);
     const isKnownFailure = standing === "failed";
     const step = isKnownFailure
       ? this.#repeatFailure(before, entry)
       : withStrictness(this.#strictness(entry, standing), () => this.#apply(before, entry));
-    const isFirstJudge = leadership.isOwn && leadership.term === entry.term;
     if (step.isExhausted && !isFirstJudge && this.needsMargin(entry)) {
       state.reruns.wholeStack = [...state.reruns.wholeStack, entry.index];
       if (this.settings.kind === "in-place") this.#undo();
@@ -205,6 +222,7 @@ export class Replica<S, R> {
   /** Goes on from a snapshot, also after a halt. */
   install(at: Restored<S>): void {
     this.state = replicaStateAt(this.settings, at, this.state.reruns);
+    this.#sessions.installed(at);
   }
 
   /** Takes the state up to `at` that was made anew, or the reason why that has failed. */

@@ -184,12 +184,14 @@ export class Recorder<S, R> {
     const isPrompt = this.#withOtherText().length === 0;
     // Each replica must know of the margin: not so one of 0.2.0, or after a plain snapshot.
     const hasStackMargin = isInSnapshots && members.every((id) => this.#monitor.takesNotices(id));
+    const isStrict = this.#isStrict() || undefined;
+    const { hasSessions } = this.#replica.settings;
     return {
       kind: "opening",
       by: config.id,
       code,
       isRehearsed: false,
-      judge: { source, isPrompt, hasStackMargin, isStrict: this.#isStrict() || undefined },
+      judge: { source, isPrompt, hasStackMargin, isStrict, hasSessions },
       version: Math.max(opening?.version ?? 0, Math.min(code, ...versions)),
       isInSnapshots,
     };

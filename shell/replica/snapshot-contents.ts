@@ -77,7 +77,12 @@ export function restored<S, R>(
   const { ledger, image, start } = splitPreamble(data);
   if (image) throw new SnapshotError("it is of a stored machine, not one in memory");
   assertVersion(versionOf(machine), ledger);
-  const state = machine.restore(textOf(data.subarray(start)));
+  const text = textOf(data.subarray(start));
+  // A `restore` such as `JSON.parse` would take the table of sessions for its state.
+  if (ledger.judge?.hasSessions && !machine.hasSessions && text.startsWith('{"maxSessions":')) {
+    throw new SnapshotError("it is of a machine with sessions, and this one has none");
+  }
+  const state = machine.restore(text);
   return { index: lastIndex, term: lastTerm, state, ledger };
 }
 

@@ -54,6 +54,7 @@ export class StoredReplica<V, R> {
     this.machine = {
       initial: null as V,
       version: own.version,
+      hasSessions: own.hasSessions,
       ...(own.check && { check: own.check.bind(own) }),
       apply: (state, command, index, version = 0) => {
         const response = own.apply(command, index, version);

@@ -144,6 +144,7 @@ function machineOf(
   };
   const machine: StoredMachine<unknown, DatabaseSync> = {
     version,
+    hasSessions: Boolean(sessions),
     storesOnlySuccesses: true,
     ...(check && { check: sessions ? checkInSession : check }),
     open: async (owner) => file.open(owner),
