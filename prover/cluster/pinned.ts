@@ -25,7 +25,7 @@ const PINNED: Readonly<Record<string, string>> = {
   "spec/clients/life.ts": "e4745d8d720750ad",
   "spec/clients/plain-table.ts": "bfe6b44c48569e37",
   "spec/clients/session-lemmas.ts": "e963b5c494ecaaf2",
-  "spec/clients/session-rules.ts": "3eec2a8ceca4e2a7",
+  "spec/clients/session-rules.ts": "215aeb92edb4fe27",
   "spec/clients/theorem.ts": "b2fa13a3c6afc9a2",
   // What users import must be what the lemmas call.
   "host/index.ts": "56a807d5a0fb9f91",
@@ -38,7 +38,7 @@ const PINNED: Readonly<Record<string, string>> = {
   "state-machine/session-snapshot.ts": "f76652ecd3580fb2",
   "state-machine/session-table.ts": "a69ace9106893b0b",
   "state-machine/snapshot-parts.ts": "94df8aea7446f515",
-  "state-machine/source.ts": "3013b0546a6d2dfa",
+  "state-machine/source.ts": "e9aa37546290b8a6",
   "state-machine/state-machine.ts": "6d051cc9cef05421",
   "state-machine/stored-sessions.ts": "2ba52b285b2bf331",
   "state-machine/wrapped-initial.ts": "2510002bce9bc595",

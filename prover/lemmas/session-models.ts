@@ -25,7 +25,15 @@ const command = anyVariant(
 export const parsed = (from: Term): Value => command.any("parsed", [from]);
 
 /** The parts of a machine with sessions that a lemma reads or calls, and those that are trusted. */
-const PROVED = ["initial", "isImmutable", "version", "apply", "check", "afterRestore"];
+const PROVED = [
+  "initial",
+  "isImmutable",
+  "hasSessions",
+  "version",
+  "apply",
+  "check",
+  "afterRestore",
+];
 const TRUSTED = ["snapshot", "snapshotParts", "restore"];
 
 export function aroundSessions(run: Execution): Surroundings {

@@ -137,6 +137,7 @@ function isReason(
 export interface Declared {
   readonly initial: unknown;
   readonly isImmutable?: boolean | undefined;
+  readonly hasSessions?: boolean | undefined;
   readonly version?: number | undefined;
 }
 
@@ -146,6 +147,7 @@ export function declaresTheSame(inner: Declared, outer: Declared): boolean {
   return (
     isSame(machine, inner.initial) &&
     outer.isImmutable === inner.isImmutable &&
+    outer.hasSessions === true &&
     outer.version === inner.version
   );
 }
