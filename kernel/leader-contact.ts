@@ -10,7 +10,7 @@
 import { withNewRound } from "./catch-up.ts";
 import { isQuorumOf } from "./configuration.ts";
 import { givePromise, withoutPromise } from "./lease-promise.ts";
-import { leaderRole, type Peer } from "./state.ts";
+import { leaderRole, type Peer, withoutBlockedCandidate } from "./state.ts";
 import { becomeFollower } from "./term.ts";
 import { ignore, resetTimer, type Transition, update, updateLeader } from "./transition.ts";
 import type { ServerId } from "./types.ts";
@@ -43,6 +43,7 @@ export function hearLeader(
     return false;
   }
   becomeFollower(t, leaderId);
+  t.state = withoutBlockedCandidate(t.state);
   if (promise !== null) givePromise(t, promise);
   resetTimer(t, "election", promise ?? 0);
   // Without these three rules nothing reads `leaderContact`, so it stays false.

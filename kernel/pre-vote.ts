@@ -3,9 +3,10 @@
  * Thesis §9.6. Nobody promises anything, so no term or vote changes and nothing is stored.
  * TLA+: PreVoteTimeout, SendPreVoteRequest, HandlePreVoteRequest, HandlePreVoteResponse.
  */
+import { noteBlockedCandidate } from "./blocked-candidate.ts";
 import { configurationOf, isQuorumOf } from "./configuration.ts";
 import { startElection } from "./election.ts";
-import { hasLeader } from "./leader-contact.ts";
+import { hasLeader, refusesVotes } from "./leader-contact.ts";
 import { isLogUpToDate, lastIndex, lastTerm } from "./log.ts";
 import type { PreVoteRequest, PreVoteResponse } from "./messages.ts";
 import { isVoter, otherVoters, withServer } from "./quorum.ts";
@@ -38,7 +39,7 @@ export function sendPreVoteRequests(t: Transition): void {
 
 /**
  * Grants a pre-vote if the sender's next term is new here, its log is up-to-date, and this server
- * hears no leader. It may go to a server that is no member here, as a vote may (§4.1).
+ * defends no leader. It may go to a server that is no member here, as a vote may (§4.1).
  * A granted response repeats the term of the request, which may be far above this server's own. A
  * refusal carries this server's term, so that the sender can catch up.
  */
@@ -47,11 +48,22 @@ export function handlePreVoteRequest(t: Transition, message: PreVoteRequest): vo
   const voteGranted =
     message.term > currentTerm &&
     isLogUpToDate(log, message.lastLogIndex, message.lastLogTerm) &&
-    !hasLeader(t);
+    !defendsLeader(t, message);
   const reply = envelope(t, message.from);
   const term = voteGranted ? message.term : currentTerm;
   const removal = voteGranted ? {} : removalOf(t.state, message.from);
   sendEarly(t, { kind: "pre-vote-response", ...reply, term, voteGranted, ...removal });
+  noteBlockedCandidate(t, message);
+}
+
+/**
+ * Whether this server refuses a pre-vote because it leads or hears a leader. A sender that is in a
+ * later term shows that this leader is out of date. Without CheckQuorum such a leader never steps
+ * down by itself, and its heartbeats may reach nobody who could tell it.
+ */
+function defendsLeader(t: Transition, message: PreVoteRequest): boolean {
+  const isSenderAhead = message.term > t.state.currentTerm + 1;
+  return isSenderAhead ? refusesVotes(t) : hasLeader(t);
 }
 
 /** Counts a pre-vote for the next term. A quorum of them starts the election. */

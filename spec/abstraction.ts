@@ -61,6 +61,7 @@ export interface AbstractServer {
   /** The kernel's `sentTimeoutNow`: the leader began a transfer in this term, so has no lease. */
   readonly yielded: Abstract;
   readonly leaderContact: Abstract;
+  readonly blocksCandidate: Abstract;
   /** The pending ReadIndex requests, and the lease. */
   readonly reading: Abstract;
   readonly durable: Abstract;
@@ -85,6 +86,7 @@ export function abstractServer(
       transferTo: null,
       yielded: false,
       leaderContact: false,
+      blocksCandidate: false,
       reading: nothingRead,
       durable: disk,
       pending: [],
@@ -102,6 +104,7 @@ export function abstractServer(
     transferTo: role.kind === "leader" ? role.transferTo : null,
     yielded: role.kind === "leader" && role.sentTimeoutNow,
     leaderContact: state.leaderContact,
+    blocksCandidate: state.blocksCandidate === true,
     reading: readingOf(role),
     durable: disk,
     pending: pendingWrites(durable, stream),

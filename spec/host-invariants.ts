@@ -10,7 +10,7 @@ import {
 } from "./host.ts";
 import { type Always, invariant, type KernelStep, whileUp } from "./property.ts";
 import { sameData } from "./same-data.ts";
-import { changesRole, hearsLeader, received, sends } from "./steps.ts";
+import { beginsToBlock, changesRole, hearsLeader, received, sends } from "./steps.ts";
 import { SERVER } from "./violation-message.ts";
 
 export const hostInvariants: readonly Always[] = [
@@ -100,8 +100,8 @@ export const hostInvariants: readonly Always[] = [
     "step",
     "Timers Start When They Must",
     "A server starts its election timer anew when it hears its leader, votes, campaigns, begins " +
-      "or ends to lead, hands over, or has checked its quorum, and at no other time. The same " +
-      "goes for the other timers (§3.4, §4.2.3, §6.2).",
+      "to block a candidate, begins or ends to lead, hands over, or has checked its quorum, and " +
+      "at no other time. The same goes for the other timers (§3.4, §4.2.3, §6.2).",
     (fail, step) => {
       const started = startedTimers(step.effects);
       const wrong = mustStart.find(([timer, isDue]) => started.includes(timer) !== isDue(step));
@@ -138,7 +138,10 @@ export const hostInvariants: readonly Always[] = [
  * only ends the lease earlier.
  */
 const mustStart: readonly (readonly [Timer, (step: KernelStep) => boolean])[] = [
-  ["election", (step) => hearsLeader(step) || votes(step) || campaigns(step) || leads(step)],
+  [
+    "election",
+    (step) => [hearsLeader, votes, beginsToBlock, campaigns, leads].some((it) => it(step)),
+  ],
   [
     "minimum-election",
     (step) =>

@@ -3,8 +3,10 @@
  * force when appended), §4.2.1 (catching up), §4.2.2 (removing the leader), §4.3 (joint consensus).
  */
 import {
+  baseIndex,
   type Configuration,
   lastIndex,
+  lastTerm,
   type Peer,
   type ServerId,
   type State,
@@ -13,7 +15,7 @@ import {
 import { isAnswerToLeader } from "./host.ts";
 import { entriesOf, membersText, sameConfiguration } from "./logs.ts";
 import { type Always, invariant, whileUp } from "./property.ts";
-import { isIgnored, isRefused, received, sends } from "./steps.ts";
+import { beginsToBlock, hearsLeader, isIgnored, isRefused, received, sends } from "./steps.ts";
 import { SERVER } from "./violation-message.ts";
 
 function latest({ configurations }: State): { index: number; configuration: Configuration } {
@@ -344,6 +346,34 @@ export const membershipInvariants: readonly Always[] = [
         sends(step).some(({ message }) => message.to === request.from) ||
         fail`${SERVER} does not answer ${request.from}, which asks for its vote in term
           ${request.term}`
+      );
+    },
+  ),
+  invariant(
+    "step",
+    "A Non-Voter Campaigns Only For A Blocked Candidate",
+    "A server that is no voter begins to campaign only when a candidate asks it whose log " +
+      "diverges from its own, and ends in an earlier term, but not before the term of its last " +
+      "committed entry. It stops when it leads or hears a leader.",
+    (fail, step) => {
+      const { before, after } = step;
+      if (after.blocksCandidate !== true) return true;
+      if (after.role.kind === "leader" || hearsLeader(step)) {
+        return fail`${SERVER} knows a leader, but still blocks a candidate`;
+      }
+      if (!beginsToBlock(step)) return true;
+      const request = received(step);
+      if (request?.kind !== "request-vote-request" && request?.kind !== "pre-vote-request") {
+        return fail`${SERVER} blocks a candidate, but nobody asks for its vote`;
+      }
+      const { log, commitIndex } = before;
+      const { from, lastLogIndex: index, lastLogTerm: term } = request;
+      const isPrefix =
+        index < baseIndex(log) || (index <= lastIndex(log) && termAt(log, index) === term);
+      return (
+        (!isPrefix && termAt(log, commitIndex) <= term && term < lastTerm(log)) ||
+        fail`${SERVER} will campaign in the place of ${from}, whose log ends with index ${index} of
+          term ${term}`
       );
     },
   ),

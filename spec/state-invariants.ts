@@ -100,7 +100,8 @@ export const stateInvariants: readonly Always[] = [
   whileUp(
     "Only Voters Campaign",
     "Only voters ask for votes, and only votes of voters count. A voter that is being removed " +
-      "may ask until its removal is committed (thesis §4.2.1, §4.2.2).",
+      "may ask until its removal is committed (thesis §4.2.1, §4.2.2), and any server while it " +
+      "blocks a candidate.",
     (fail, { id, state }) => {
       const { role } = state;
       if (role.kind !== "candidate" && role.kind !== "pre-candidate") return true;
@@ -109,7 +110,7 @@ export const stateInvariants: readonly Always[] = [
       const mayAsk = [latest, isOpen ? before : undefined].some(
         (it) => it !== undefined && isVoter(it.configuration, id),
       );
-      if (!mayAsk) return fail`${SERVER} campaigns, but is no voter`;
+      if (!mayAsk && !state.blocksCandidate) return fail`${SERVER} campaigns, but is no voter`;
       const others = role.votesGranted.filter((name) => name !== id);
       const nonVoter = others.find((name) => !isVoter(configurationOf(state), name));
       return nonVoter === undefined || fail`${SERVER} counts the vote of ${nonVoter}, no voter`;

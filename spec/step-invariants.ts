@@ -23,7 +23,7 @@ import {
 import { committedBy, firstDifference, sameEntry, samePrefix } from "./logs.ts";
 import { type Always, invariant, type KernelStep } from "./property.ts";
 import { sameData } from "./same-data.ts";
-import { changesRole, hearsLeader, isIgnored, received, sends } from "./steps.ts";
+import { beginsToBlock, changesRole, hearsLeader, isIgnored, received, sends } from "./steps.ts";
 import { SERVER, voted } from "./violation-message.ts";
 
 /** Whether `message` names the term its sender is in; see `kernel/term.ts`. */
@@ -62,6 +62,11 @@ function grantsVote(step: KernelStep): boolean {
 /** Whether the server led, or had heard a leader within the minimum election timeout. */
 function hadLeader({ before }: KernelStep): boolean {
   return before.role.kind === "leader" || before.leaderContact;
+}
+
+/** Whether a leader keeps the server from voting, if it has one: by CheckQuorum or a promise. */
+function isBoundToLeader({ config, before }: KernelStep): boolean {
+  return config.checkQuorum || (before.leaderContact && before.leasePromise !== undefined);
 }
 
 function whyNoVote({ before }: KernelStep): string {
@@ -201,17 +206,19 @@ export const stepInvariants: readonly Always[] = [
   invariant(
     "step",
     "Pre-Vote Promises Nothing",
-    "Answering a pre-vote changes nothing: no term, no vote, no timer (thesis §9.6).",
+    "Answering a pre-vote changes no term and no vote (thesis §9.6). It starts a timer only at a " +
+      "server that begins to block the candidate.",
     (fail, step) => {
       const request = received(step);
       if (request?.kind !== "pre-vote-request") return true;
       const { before, after, effects } = step;
+      const allowed = ["send", "ignored", ...(beginsToBlock(step) ? ["reset-timer"] : [])];
       return (
         (before.currentTerm === after.currentTerm &&
           before.votedFor === after.votedFor &&
           before.leaderContact === after.leaderContact &&
           before.role.kind === after.role.kind &&
-          effects.every((effect) => effect.kind === "send" || effect.kind === "ignored")) ||
+          effects.every(({ kind }) => allowed.includes(kind))) ||
         fail`${SERVER} does more than answer the pre-vote of ${request.from}`
       );
     },
@@ -219,12 +226,14 @@ export const stepInvariants: readonly Always[] = [
   invariant(
     "step",
     "No Pre-Vote Under A Leader",
-    "A server that leads, or hears a leader, grants no pre-vote (thesis §9.6).",
+    "A server that leads, or hears a leader, grants no pre-vote (thesis §9.6). Without " +
+      "CheckQuorum and a promise, it makes an exception for a sender that is in a later term.",
     (fail, step) => {
       const request = received(step);
       return (
         request?.kind !== "pre-vote-request" ||
         !hadLeader(step) ||
+        (request.term - 1 > step.before.currentTerm && !isBoundToLeader(step)) ||
         !grantsVote(step) ||
         fail`${SERVER} grants ${request.from} a pre-vote although it ${whyNoVote(step)}`
       );
@@ -237,9 +246,8 @@ export const stepInvariants: readonly Always[] = [
       "leader asked for the campaign (thesis §4.2.3). Nor does one on which a lease may rest.",
     (fail, step) => {
       const request = received(step);
-      const hasPromised = step.before.leaderContact && step.before.leasePromise !== undefined;
       return (
-        !(step.config.checkQuorum || hasPromised) ||
+        !isBoundToLeader(step) ||
         request?.kind !== "request-vote-request" ||
         request.leadershipTransfer ||
         !hadLeader(step) ||

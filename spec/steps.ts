@@ -68,6 +68,11 @@ export function hearsLeader(step: KernelStep): boolean {
   return isLeaders && message.term >= step.before.currentTerm && !isRefused(step);
 }
 
+/** Whether a server that is no voter notes in this step that it must campaign. */
+export function beginsToBlock({ before, after }: KernelStep): boolean {
+  return after.blocksCandidate === true && before.blocksCandidate !== true;
+}
+
 export function answerText(answer: Message | undefined): string {
   if (answer === undefined) return "nothing";
   const index = "matchIndex" in answer ? ` up to index ${answer.matchIndex}` : "";

@@ -61,6 +61,7 @@ Led(holders) ==
         /\ transferTo = [s \in Server |-> Nil]
         /\ yielded = [s \in Server |-> FALSE]
         /\ leaderContact = [s \in Server |-> FALSE]
+        /\ blocksCandidate = [s \in Server |-> FALSE]
         /\ bound = {}
         /\ reading = [s \in Server |-> NoReads]
         /\ durable = [s \in Server |-> disk(s)]

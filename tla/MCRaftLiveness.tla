@@ -19,6 +19,7 @@ Settled ==
         /\ transferTo = [s \in Server |-> Nil]
         /\ yielded = [s \in Server |-> FALSE]
         /\ leaderContact = [s \in Server |-> s # FirstLeader]
+        /\ blocksCandidate = [s \in Server |-> FALSE]
         /\ bound = {}
         /\ reading = [s \in Server |-> NoReads]
         /\ durable = [s \in Server |-> [currentTerm |-> 1, votedFor |-> FirstLeader,

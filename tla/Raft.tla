@@ -69,9 +69,11 @@ leaderVars == <<matchIndex, transferTo, yielded>>
 VARIABLES
     leaderContact,        \* a leader was heard within the minimum election timeout;
                           \*   FALSE where no PreVote, CheckQuorum or promise reads it
+    blocksCandidate,      \* no voter by its own log, it has refused a candidate that needs
+                          \*   its vote, and has neither led nor heard a leader since
     bound                 \* <<l, s>>: since the lease timer of l was started, s heard a
                           \*   leader, or started. No server knows this: clocks do
-contactVars == <<leaderContact, bound>>
+contactVars == <<leaderContact, blocksCandidate, bound>>
 
 VARIABLE
     reading               \* the reads to be answered. A leader names them [origin, read].
@@ -227,10 +229,12 @@ MatchOf(s, configuration, match) ==
     [t \in Server |-> IF t = s \/ t \in MembersOf(configuration) THEN match[t] ELSE 0]
 
 (* Who may campaign: a voter in force, or one that the latest change removes, until it
-   knows that change to be committed: nobody else may have as long a log [4.2.2]. *)
+   knows that change to be committed: nobody else may have as long a log [4.2.2]. Any other
+   server may only while it blocks a candidate. *)
 MayCampaign(s) ==
     LET at == ConfigurationIndex(log[s], LastIndex(log[s]))
     IN  \/ s \in VotersOf(ConfigurationOf(log[s]))
+        \/ blocksCandidate[s]
         \/ /\ at > commitIndex[s]
            /\ s \in VotersOf(ConfigurationAt(log[s], at - 1))
 
@@ -442,6 +446,7 @@ HearAndPromise(s, term, promised) ==
        THEN UNCHANGED <<role, candidateVars, leaderVars, readVars>>
        ELSE BecomeFollower(s)
     /\ leaderContact' = [leaderContact EXCEPT ![s] = PreVoteEnabled \/ ChecksQuorum(s) \/ promised]
+    /\ blocksCandidate' = [blocksCandidate EXCEPT ![s] = FALSE]
     /\ StartElectionTimers(s)
 
 HearLeader(s, term) == HearAndPromise(s, term, IsPromised(s))
@@ -459,7 +464,7 @@ StartElection(s, term, wished) ==
         /\ ResetLeader(s)
         /\ AbandonReads(s)
         /\ leaderContact' = [leaderContact EXCEPT ![s] = FALSE]
-        /\ UNCHANGED <<logVars, bound, historyVars>>
+        /\ UNCHANGED <<logVars, blocksCandidate, bound, historyVars>>
         /\ Persist(s, {request(t) : t \in VotersOf(ConfigurationOf(log[s])) \ {s}})
 
 (* Leads its term, and appends a no-op: only an entry of its own term lets it commit
@@ -468,6 +473,7 @@ BecomeLeader(s) ==
     /\ role' = [role EXCEPT ![s] = "leader"]
     /\ votesGranted' = [votesGranted EXCEPT ![s] = {}]
     /\ ResetLeader(s)
+    /\ blocksCandidate' = [blocksCandidate EXCEPT ![s] = FALSE]
     /\ log' = [log EXCEPT ![s] = AppendTo(@, [term |-> currentTerm[s], kind |-> "no-op"])]
 
 (* Counts a vote for a candidate; a majority elects it [3.4]. *)
@@ -476,7 +482,7 @@ CountVote(s, voter) ==
     IN  IF IsQuorum(ConfigurationOf(log[s]), votes)
         THEN BecomeLeader(s)
         ELSE /\ votesGranted' = [votesGranted EXCEPT ![s] = votes]
-             /\ UNCHANGED <<role, log, leaderVars>>
+             /\ UNCHANGED <<role, log, leaderVars, blocksCandidate>>
 
 (* The last index that a quorum is known to have stored, if that is of the leader's own
    term [3.5, 3.6.2]; else from. *)
@@ -529,7 +535,7 @@ AdvanceCommitIndex(s, t, next) ==
         /\ matchIndex' = [matchIndex EXCEPT ![s] = next.match]
         /\ transferTo' = IF isGoing THEN [transferTo EXCEPT ![s] = t] ELSE transferTo
         /\ TakeReads(s, next.reads, reads)
-        /\ UNCHANGED <<role, candidateVars, yielded, leaderContact>>
+        /\ UNCHANGED <<role, candidateVars, yielded, leaderContact, blocksCandidate>>
 
 (* Keeps the history; a function of what else changes. *)
 RecordHistory(s) ==
@@ -557,6 +563,7 @@ Init ==
     /\ transferTo = [s \in Server |-> Nil]
     /\ yielded = [s \in Server |-> FALSE]
     /\ leaderContact = [s \in Server |-> FALSE]
+    /\ blocksCandidate = [s \in Server |-> FALSE]
     /\ bound = {}
     /\ reading = [s \in Server |-> NoReads]
     /\ reads = {}
@@ -584,8 +591,8 @@ PreVoteTimeout(s) ==
             /\ votesGranted' = [votesGranted EXCEPT ![s] = {s}]
             /\ leaderContact' = [leaderContact EXCEPT ![s] = FALSE]
             /\ AbandonReads(s)
-            /\ UNCHANGED <<currentTerm, votedFor, logVars, leaderVars, bound, durableVars,
-                           messages, historyVars>>
+            /\ UNCHANGED <<currentTerm, votedFor, logVars, leaderVars, blocksCandidate, bound,
+                           durableVars, messages, historyVars>>
 
 (* A server that heard no leader for an election timeout campaigns [3.4]. Kernel:
    onElectionTimeout, startElection. *)
@@ -612,8 +619,8 @@ MinimumElectionTimeout(s) ==
     /\ leaderContact[s]
     /\ ~IsBoundByLease(s)
     /\ leaderContact' = [leaderContact EXCEPT ![s] = FALSE]
-    /\ UNCHANGED <<serverVars, logVars, candidateVars, leaderVars, bound, readVars,
-                   historyVars>>
+    /\ UNCHANGED <<serverVars, logVars, candidateVars, leaderVars, blocksCandidate, bound,
+                   readVars, historyVars>>
     /\ Write(s, FALSE, {}, {})
 
 (* A server that may not campaign heard no leader for an election timeout: nobody will answer
@@ -670,7 +677,7 @@ TakeRead(s, name, xreads) ==
         x == ServeReads(s, taken, ConfigurationOf(log[s]), commitIndex[s], CommittedInTerm(s))
     IN  /\ name \notin Unanswered(reading[s])
         /\ UNCHANGED <<serverVars, logVars, candidateVars, leaderVars, leaderContact,
-                       historyVars>>
+                       blocksCandidate, historyVars>>
         /\ TakeReads(s, x, xreads)
         /\ PersistAndSend(s, {}, ReadResponses(s, x))
 
@@ -721,7 +728,7 @@ ProposeConfiguration(s, voters, learners) ==
                                   configuration |-> new])]
         /\ matchIndex' = [matchIndex EXCEPT ![s] = MatchOf(s, new, @)]
         /\ UNCHANGED <<serverVars, commitIndex, candidateVars, transferTo, yielded,
-                       leaderContact, historyVars>>
+                       leaderContact, blocksCandidate, historyVars>>
         /\ TakeReads(s, x, reads)
         /\ PersistAndSend(s, {}, ReadResponses(s, x))
 
@@ -886,19 +893,46 @@ DropStaleMessage ==
                      ELSE [kind |-> "heartbeat-response", from |-> s, to |-> m.from,
                            term |-> currentTerm[s], context |-> <<>>]})
 
+(* A candidate asks only the voters of its own log. If it asks a server that may not campaign,
+   and whose log diverges from the candidate's and ends in a later term, neither could ever win.
+   So that server campaigns, unless the candidate lacks a committed entry. The thesis has no
+   such rule. Kernel: noteBlockedCandidate. *)
+NoteBlockedCandidate(s, m) ==
+    blocksCandidate' = [blocksCandidate EXCEPT ![s] =
+                          \/ @
+                          \/ /\ m.term >= currentTerm[s]
+                             /\ role'[s] # "leader" /\ ~leaderContact[s]
+                             /\ ~MayCampaign(s)
+                             /\ ConfigurationOf(log[s]) # NoConfiguration
+                             /\ m.lastLogTerm < LastTerm(log[s])
+                             /\ m.lastLogTerm >= TermAt(log[s], commitIndex[s])
+                             /\ ~LogOk(log[s], m.lastLogIndex, m.lastLogTerm)]
+
+(* The server disregards RequestVote: by its settings, or because it promised to [4.2.3, 6.4.1]. *)
+RefusesVotes(s) ==
+    \/ ChecksQuorum(s) /\ HasLeader(s)
+    \/ IsPromised(s) /\ leaderContact[s]
+
+(* A leader is no reason to refuse a pre-vote to a sender that is in a later term, unless votes
+   are refused too. Without CheckQuorum nothing else may depose it. Kernel: defendsLeader. *)
+DefendsLeader(s, m) == IF m.term > currentTerm[s] + 1 THEN RefusesVotes(s) ELSE HasLeader(s)
+
 (* A pre-vote is granted to a later campaign with an up-to-date log where no leader is
-   heard; a grant names the campaign's term, a refusal the server's own, and neither
-   changes anything [9.6]. Kernel: handlePreVoteRequest. *)
+   defended; a grant names the campaign's term, a refusal the server's own, and neither
+   changes a term or a vote [9.6]. Kernel: handlePreVoteRequest. *)
 HandlePreVoteRequest ==
     \E m \in messages : LET s == m.to IN
       /\ m.kind = "pre-vote-request"
       /\ IsUp(s)
       /\ LET granted == /\ m.term > currentTerm[s]
                         /\ LogUpToDate(log[s], m.lastLogIndex, m.lastLogTerm)
-                        /\ ~HasLeader(s)
-         IN  SendEarly([kind |-> "pre-vote-response", from |-> s, to |-> m.from,
-                        term |-> IF granted THEN m.term ELSE currentTerm[s],
-                        voteGranted |-> granted])
+                        /\ ~DefendsLeader(s, m)
+         IN  messages' = messages \cup {[kind |-> "pre-vote-response", from |-> s, to |-> m.from,
+                                         term |-> IF granted THEN m.term ELSE currentTerm[s],
+                                         voteGranted |-> granted]}
+      /\ UNCHANGED <<serverVars, logVars, candidateVars, leaderVars, leaderContact, bound,
+                     readVars, durableVars, historyVars>>
+      /\ NoteBlockedCandidate(s, m)
 
 (* A quorum of pre-votes for the next term starts the election; a refusal brings a
    pre-candidate that is behind up to date [9.6]. Kernel: handlePreVoteResponse. *)
@@ -921,8 +955,7 @@ HandlePreVoteResponse ==
 (* A server that hears a leader is not to be disrupted: it disregards RequestVote, the
    term included, unless that leader wished for it [4.2.3]. Kernel: ignoreDisruption. *)
 IgnoreDisruption(m) ==
-    /\ \/ ChecksQuorum(m.to) /\ HasLeader(m.to)
-       \/ IsPromised(m.to) /\ leaderContact[m.to]
+    /\ RefusesVotes(m.to)
     /\ ~m.leadershipTransfer
 
 (* A server that was removed while it was away is refused in so many words, or it would
@@ -954,7 +987,8 @@ HandleRequestVoteRequest ==
                         /\ LogUpToDate(log[s], m.lastLogIndex, m.lastLogTerm)
          IN  /\ votedFor' = [votedFor EXCEPT ![s] =
                                IF granted THEN m.from ELSE VoteIn(s, m.term)]
-             /\ UNCHANGED <<logVars, contactVars, historyVars>>
+             /\ NoteBlockedCandidate(s, m)
+             /\ UNCHANGED <<logVars, leaderContact, bound, historyVars>>
              /\ Persist(s, {[kind |-> "request-vote-response", from |-> s, to |-> m.from,
                              term |-> m.term, voteGranted |-> granted]})
 
@@ -970,7 +1004,7 @@ HandleRequestVoteResponse ==
             /\ role[s] = "candidate"
             /\ m.from \in VotersOf(ConfigurationOf(log[s]))
             /\ CountVote(s, m.from)
-            /\ UNCHANGED <<currentTerm, votedFor, commitIndex, contactVars, readVars>>
+            /\ UNCHANGED <<currentTerm, votedFor, commitIndex, leaderContact, bound, readVars>>
             /\ RecordHistory(s)
             /\ Persist(s, {})
 
@@ -1047,7 +1081,7 @@ AcknowledgeReads(s, from) ==
     LET heard == [ReadsOf(s) EXCEPT !.reading.round.acknowledgedBy = @ \cup {from}]
         x == ConfirmReads(s, heard, ConfigurationOf(log[s]), commitIndex[s], CommittedInTerm(s))
     IN  /\ UNCHANGED <<serverVars, logVars, candidateVars, leaderVars, leaderContact,
-                       historyVars>>
+                       blocksCandidate, historyVars>>
         /\ TakeReads(s, x, reads)
         /\ PersistAndSend(s, {}, ReadResponses(s, x))
 
@@ -1141,7 +1175,7 @@ Persisted(s) ==
            /\ CASE role[s] = "candidate" /\ w.currentTerm = currentTerm[s] ->
                      /\ CountVote(s, s)
                      /\ messages' = messages \cup w.messages
-                     /\ UNCHANGED <<commitIndex, contactVars, readVars>>
+                     /\ UNCHANGED <<commitIndex, leaderContact, bound, readVars>>
                 [] /\ role[s] = "leader"
                    /\ LastTerm(w.log) = currentTerm[s]
                    /\ LastIndex(w.log) > matchIndex[s][s] ->
@@ -1169,6 +1203,7 @@ Crash(s) ==
     /\ votesGranted' = [votesGranted EXCEPT ![s] = {}]
     /\ ResetLeader(s)
     /\ leaderContact' = [leaderContact EXCEPT ![s] = FALSE]
+    /\ blocksCandidate' = [blocksCandidate EXCEPT ![s] = FALSE]
     /\ reading' = [reading EXCEPT ![s] = NoReads]
     /\ pending' = [pending EXCEPT ![s] = <<>>]
     /\ UNCHANGED <<durable, bound, reads, messages, historyVars>>
@@ -1181,8 +1216,8 @@ Restart(s) ==
     /\ role' = [role EXCEPT ![s] = "follower"]
     /\ leaderContact' = [leaderContact EXCEPT ![s] = IsPromised(s) \/ UsesLeases(s)]
     /\ StartElectionTimers(s)
-    /\ UNCHANGED <<currentTerm, votedFor, logVars, candidateVars, leaderVars, readVars,
-                   durableVars, messages, historyVars>>
+    /\ UNCHANGED <<currentTerm, votedFor, logVars, candidateVars, leaderVars, blocksCandidate,
+                   readVars, durableVars, messages, historyVars>>
 
 -------------------------------------------------------------------------------
 Next ==
@@ -1292,6 +1327,7 @@ TypeOKInv ==
          /\ transferTo[s] \in Server \cup {Nil}
          /\ yielded[s] \in BOOLEAN
          /\ leaderContact[s] \in BOOLEAN
+         /\ blocksCandidate[s] \in BOOLEAN
          /\ IsReading(reading[s])
          /\ durable[s].currentTerm \in Nat
          /\ durable[s].votedFor \in Server \cup {Nil}

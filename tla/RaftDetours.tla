@@ -20,7 +20,7 @@ NewMessages == messages' \ messages
 
 LocalState(s) ==
     <<role[s], pending[s], commitIndex[s], votesGranted[s], matchIndex[s], transferTo[s],
-      leaderContact[s], reading[s]>>
+      leaderContact[s], blocksCandidate[s], reading[s]>>
 
 Acts(s) == LocalState(s)' # LocalState(s) \/ \E m \in NewMessages : m.from = s
 

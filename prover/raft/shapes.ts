@@ -140,6 +140,7 @@ export function stateWith(role: Shape<Role>): Shape<State> {
     leaderContact: boolean,
     role,
     leasePromise: optional(integer),
+    blocksCandidate: optional(literal(true)),
   });
 }
 

@@ -157,6 +157,13 @@ const badSteps: readonly (readonly [string, KernelStep])[] = [
     "Every Candidate Is Answered",
     tampered(stepOf(candidate, arrival(message("pre-vote-request"))), {}, []),
   ],
+  ...[
+    tampered(stepOf(server(), arrival(message("heartbeat-request"))), { blocksCandidate: true }),
+    tampered(stepOf(server(), electionTimeout), { blocksCandidate: true }),
+    tampered(stepOf(server({ log: [1] }), arrival(message("pre-vote-request"))), {
+      blocksCandidate: true,
+    }),
+  ].map((step) => ["A Non-Voter Campaigns Only For A Blocked Candidate", step] as const),
   [
     "A Removed Server Learns It",
     tampered(stepOf(candidate, arrival({ ...notMember, from: "n2", to: "n1" })), {}, []),
@@ -234,6 +241,10 @@ describe("invariants of membership", () => {
         n1 tells n2 that it was removed at 1; the members committed at 0 are {n1 n2 n3}.
       Every Candidate Is Answered
         n1 does not answer n2, which asks for its vote in term 1.
+      A Non-Voter Campaigns Only For A Blocked Candidate
+        n1 knows a leader, but still blocks a candidate.
+        n1 blocks a candidate, but nobody asks for its vote.
+        n1 will campaign in the place of n2, whose log ends with index 0 of term 0.
       A Removed Server Learns It
         n1 is told that it was removed at 1, knows the members of 0, and does not tell its host.
       Only Caught-Up Learners Are Promoted

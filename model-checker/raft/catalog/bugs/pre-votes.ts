@@ -149,6 +149,15 @@ export const preVotes: readonly Bug[] = [
     source: "DaosRaft#70",
   },
   {
+    name: "stale-leader-refuses-pre-votes",
+    about: "without CheckQuorum, a stale leader refuses the pre-votes of later terms for ever",
+    find: `return isSenderAhead ? refusesVotes(t) : hasLeader(t);`,
+    replace: `return hasLeader(t);`,
+    harms: "liveness",
+    within: "pre-votes of three terms",
+    breaks: "Conformance To The Specification",
+  },
+  {
     name: "pre-candidate-refuses-vote",
     about: "a pre-candidate refuses its vote, although it has not voted",
     find: `    (votedFor === null || votedFor === message.from) &&`,

@@ -47,6 +47,7 @@ const all = {
   },
   "five servers, pre-votes": { ...plain, servers: 5, terms: 1, log: 1, messages: 4, preVote: true },
   "pre-votes": { ...plain, log: 1, preVote: true, loss: true, batch: 2 },
+  "pre-votes of three terms": { ...plain, terms: 3, log: 1, preVote: true, loss: true },
   "pre-votes and quorum checks": {
     ...plain,
     terms: 1,
@@ -197,6 +198,14 @@ const all = {
     servers: 2,
     learners: 1,
     changes: ["n1,n2,n3", "n1,n3+n2!"],
+  },
+  "a stranded promotion": {
+    ...plain,
+    learners: 1,
+    terms: 3,
+    loss: true,
+    batch: 2,
+    changes: ["n1,n2,n3,n4!"],
   },
   "a learner that is asked for too soon": {
     ...members,

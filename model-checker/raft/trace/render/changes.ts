@@ -78,6 +78,7 @@ function fieldsOfUp(process: Up, bounds: Bounds): readonly Field[] {
     { name: "commit", value: String(state.commitIndex), usual: "0" },
     { name: "leader", value: state.leaderId ?? NONE, usual: NONE },
     { name: "leader contact", value: state.leaderContact ? "yes" : "no", usual: "no" },
+    { name: "blocks a candidate", value: state.blocksCandidate ? "yes" : "no", usual: "no" },
     ...("votesGranted" in role ? [{ name: "votes", value: votes, usual: NONE }] : []),
     ...(bounds.storage === "asynchronous" ? diskFields(process) : []),
     ...peerFields(process),
