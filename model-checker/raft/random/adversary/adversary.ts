@@ -7,6 +7,7 @@ import type { ServerId } from "../../../../kernel/index.ts";
 import { type Bounds, serverNames } from "../../model/bounds.ts";
 import { realKernel } from "../../model/kernel.ts";
 import { type Action, enabledActions } from "../../model/world.ts";
+import { dividedCore } from "./live-quorum.ts";
 import { checkLiveness } from "./liveness.ts";
 import { act, type Simulation, startSimulation } from "./simulate.ts";
 import {
@@ -34,10 +35,12 @@ import {
   leaders,
   leaveBehind,
   loseWrite,
+  missChange,
   overtakeAnswers,
   partialElection,
   partition,
   readTwice,
+  receiversOf,
   repairs,
   requestDuringTransfer,
   sync,
@@ -98,6 +101,7 @@ export const tacticNames = [
   "snapshot-of-known",
   "snapshot-of-inherited",
   "snapshot-over-stale",
+  "miss-change",
 ] as const;
 export type TacticName = (typeof tacticNames)[number];
 
@@ -116,11 +120,26 @@ export interface Plan {
   readonly core: number;
 }
 
-/** Plays `plan` with `kernel`, then ends all faults and checks liveness. */
+/** Most permanent losses that one run tries before its end. */
+const MAX_LOSSES = 3;
+
+/**
+ * Plays `plan` with `kernel`, then ends all faults and checks liveness. A membership change seldom
+ * lasts until then. So while one divides the servers, a copy of the run loses all but a core.
+ */
 export function simulate(plan: Plan, reached?: Set<string>, kernel = realKernel): Simulation {
   const run = startSimulation(plan.bounds, reached, kernel);
-  playChoices(run, plan);
-  if (run.violation === null) checkLiveness(run, plan.core);
+  let losses = 0;
+  for (const choice of plan.choices) {
+    playChoices(run, { ...plan, choices: [choice] });
+    if (run.violation !== null) return run;
+    if (losses === MAX_LOSSES || dividedCore(run.world, plan.core) === undefined) continue;
+    losses += 1;
+    const branch = { ...run, actions: [...run.actions], timersReset: new Set(run.timersReset) };
+    checkLiveness(branch, plan.core);
+    if (branch.violation !== null) return branch;
+  }
+  checkLiveness(run, plan.core);
   return run;
 }
 
@@ -156,7 +175,9 @@ function tacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
     case "partial-election":
       return campaigns(run).flatMap((it) => [false, true].map((b) => partialElection(it, b)));
     case "elect-and-replicate":
-      return campaigns(run).flatMap((it) => [0, 2, 4, 6].map((n) => electAndReplicate(it, n)));
+      return campaigns(run).flatMap((it) =>
+        receiversOf(run, it).flatMap((to) => [0, 2, 4, 6].map((n) => electAndReplicate(it, to, n))),
+      );
     case "sync":
     case "sync-twice":
       return pairs(run).flatMap(([leader, other]) =>
@@ -220,6 +241,8 @@ function otherTacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
   switch (kind) {
     case "alternate-leaders":
       return names.flatMap((a) => names.filter((b) => b !== a).map((b) => alternateLeaders(a, b)));
+    case "miss-change":
+      return pairs(run).flatMap(([a, b]) => [missChange(a, b), missChange(b, a)]);
     case "lose-write":
       if (bounds.crashes === 0 || bounds.storage === "synchronous") return [];
       return names.flatMap((id) => [loseWrite(id, "snapshot"), loseWrite(id, "timeout")]);

@@ -1,19 +1,22 @@
 /**
- * The core: a minimal set of servers that must make progress once faults have ended. During a
- * membership change it is open which configuration will win. So the core needs a majority of each
- * half of every possible configuration (thesis §4.3), and one server that can win an election.
+ * The core: a minimal set of servers that must make progress once faults have ended, as if all
+ * others were lost for good. During a membership change it is open which configuration will win.
+ * So the core has a majority of each half of the last committed configuration, and of each later
+ * one that its own servers hold (thesis §4.3). Nothing is assumed about their logs or roles.
  */
 import {
   type Configuration,
   configurationOf,
   isLogUpToDate,
+  isMember,
+  isVoter,
+  type KernelConfig,
   lastIndex,
   lastTerm,
-  mayCampaign,
   type ServerId,
-  type State,
 } from "../../../../kernel/index.ts";
 import { committedConfiguration } from "../../../../spec/index.ts";
+import { sameConfiguration } from "../../../../spec/logs.ts";
 import { type Bounds, serverNames } from "../../model/bounds.ts";
 import type { Process } from "../../model/process.ts";
 import type { World } from "../../model/world.ts";
@@ -23,14 +26,19 @@ interface Placed {
   readonly configuration: Configuration;
 }
 
-/** The configuration last committed, and all that may still come after it. */
-export function possibleConfigurations(world: World): readonly Configuration[] {
+/** The configuration last committed, and all that may still come after it within `group`. */
+function possibleConfigurations(
+  world: World,
+  group: readonly ServerId[],
+): readonly Configuration[] {
   const { history } = world.environment;
   const { committed } = history;
   const last = committed.findLast(({ entry }) => entry.payload.kind === "configuration");
-  const inLogs = world.processes.flatMap(configurationsIn);
+  const inLogs = world.processes.filter(({ id }) => group.includes(id)).flatMap(configurationsIn);
   const inFlight = world.network.messages.flatMap((message) =>
-    message.kind === "append-entries-request" ? configurationsAmong(message.entries) : [],
+    message.kind === "append-entries-request" && group.includes(message.from)
+      ? configurationsAmong(message.entries)
+      : [],
   );
   const open = [...inLogs, ...inFlight].filter(({ index }) => index > (last?.entry.index ?? 0));
   return [
@@ -68,55 +76,58 @@ export function resistsDisruption({ preVote, checkQuorum }: Bounds): boolean {
 
 /** The members of any possible configuration, and the other servers if they cannot disrupt. */
 export function participants(world: World): readonly ServerId[] {
-  const possible = possibleConfigurations(world);
-  const isMember = (id: ServerId): boolean =>
-    possible.some(({ voters, outgoingVoters, learners }) =>
-      [voters, outgoingVoters, learners].some((part) => part.includes(id)),
-    );
-  return serverNames(world.bounds).filter((id) => resistsDisruption(world.bounds) || isMember(id));
+  const possible = possibleConfigurations(world, serverNames(world.bounds));
+  return serverNames(world.bounds).filter(
+    (id) => resistsDisruption(world.bounds) || possible.some((it) => isMember(it, id)),
+  );
 }
 
 /**
- * Whether `group` can elect one of its servers. It needs a quorum of its own configuration that
- * does not refuse its log. A majority of every configuration is not always enough. Example: a
- * learner has a longer log than the remaining voters, and the next configuration needs its vote.
- * It does not know yet that it is a voter, so it refuses them and never campaigns itself.
+ * The participants less as many voters as can be spared, counted from `offset`. The servers that do
+ * not vote may disturb the core or help it, so they stay in one core and are lost in the other.
+ * `offset` also says which comes first.
  */
-function canElect(world: World, group: readonly ServerId[]): boolean {
-  const states = world.configs.flatMap((config, i): readonly Located[] => {
-    const process = world.processes[i];
-    if (process === undefined || !group.includes(config.id)) return [];
+function coresFrom(world: World, offset: number): readonly (readonly ServerId[])[] {
+  const everybody = participants(world);
+  const possible = possibleConfigurations(world, everybody);
+  const voters = everybody.filter((id) => possible.some((it) => isVoter(it, id)));
+  const core = voters
+    .map((_, i) => voters[(i + offset) % voters.length] as ServerId)
+    .reduce<readonly ServerId[]>((kept, id) => {
+      const rest = kept.filter((other) => other !== id);
+      return possibleConfigurations(world, rest).every((it) => hasQuorum(it, rest)) ? rest : kept;
+    }, everybody);
+  const bare = core.filter((id) => voters.includes(id));
+  return offset % 3 === 0 ? [core, bare] : [bare, core];
+}
+
+/** The core that must make progress: a divided one if there is one. */
+export function coreOf(world: World, offset: number): readonly ServerId[] {
+  return dividedCore(world, offset) ?? coresFrom(world, offset)[0] ?? [];
+}
+
+/**
+ * A core whose servers disagree so much about the members that no voter can win by the votes of
+ * those who know it. The adversary prefers such a core, because any other has an ordinary election.
+ */
+export function dividedCore(world: World, offset: number): readonly ServerId[] | undefined {
+  const servers = world.processes.map((process, at) => {
+    const config = world.configs[at] as KernelConfig;
     const { state } =
       process.kind === "up" ? process : world.kernel.recover(config, process.durable);
-    return [{ id: config.id, state }];
+    return { id: process.id, log: state.log, configuration: configurationOf(state) };
   });
-  return states.some(({ id, state }) => {
-    const { log } = state;
-    const granting = states.filter((it) =>
-      isLogUpToDate(it.state.log, lastIndex(log), lastTerm(log)),
-    );
-    const voters = granting.map((it) => it.id);
-    return mayCampaign(state, id) && hasQuorum(configurationOf(state), voters);
-  });
-}
-
-interface Located {
-  readonly id: ServerId;
-  readonly state: State;
-}
-
-/** The participants less as many voters as can be spared, counted from `offset`. */
-export function coreOf(world: World, offset: number): readonly ServerId[] {
-  const possible = possibleConfigurations(world);
-  const everybody = participants(world);
-  const voters = everybody.filter((id) =>
-    possible.some((it) => it.voters.includes(id) || it.outgoingVoters.includes(id)),
-  );
-  return voters
-    .map((_, i) => voters[(i + offset) % voters.length] as ServerId)
-    .reduce<readonly ServerId[]>((core, id) => {
-      const rest = core.filter((other) => other !== id);
-      const isEnough = possible.every((it) => hasQuorum(it, rest)) && canElect(world, rest);
-      return isEnough ? rest : core;
-    }, everybody);
+  const known = servers.map((it) => it.configuration).filter(({ voters }) => voters.length > 0);
+  if (known.every((it) => sameConfiguration(it, known[0] as Configuration))) return undefined;
+  const isDivided = (core: readonly ServerId[]): boolean => {
+    const live = servers.filter(({ id }) => core.includes(id));
+    return !live.some(({ id, log, configuration }) => {
+      const granting = live
+        .filter((it) => isMember(it.configuration, id))
+        .filter((it) => isLogUpToDate(it.log, lastIndex(log), lastTerm(log)))
+        .map((it) => it.id);
+      return isVoter(configuration, id) && hasQuorum(configuration, granting);
+    });
+  };
+  return servers.flatMap((_, at) => coresFrom(world, offset + at)).find(isDivided);
 }

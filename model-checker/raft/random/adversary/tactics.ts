@@ -106,12 +106,17 @@ export function partialElection({ candidate, voters }: Campaign, isDuplicated: b
   };
 }
 
-/** An election, then up to `limit` actions of replication to one voter. */
-export function electAndReplicate(campaign: Campaign, limit: number): Tactic {
+/** Who may be the only server that a new leader reaches: a voter that elected it, or a learner. */
+export function receiversOf(run: Simulation, { candidate, voters }: Campaign): readonly ServerId[] {
+  const state = stateOf(run, candidate);
+  return [voters[0] ?? candidate, ...(state === null ? [] : configurationOf(state).learners)];
+}
+
+/** An election, then up to `limit` actions of replication to `receiver`. */
+export function electAndReplicate(campaign: Campaign, receiver: ServerId, limit: number): Tactic {
   return (run) => {
     elect(campaign, true)(run);
-    const pair = [campaign.candidate, ...campaign.voters.slice(0, 1)];
-    stabilize(run, pair, isReplicating, limit);
+    stabilize(run, [campaign.candidate, receiver], isReplicating, limit);
   };
 }
 
@@ -192,6 +197,18 @@ export function change(leader: ServerId, limit: number | null, fault: LeaderFaul
     if (limit !== null) stabilize(run, names, isReplicating, limit);
     else while (isChanging() && stabilize(run, names, isReplicating, 1) > 0);
     injectFault(run, leader, fault);
+  };
+}
+
+/** `absent`, which may be a leader, is cut off while `leader` makes a whole membership change. */
+export function missChange(absent: ServerId, leader: ServerId): Tactic {
+  return (run) => {
+    const rest = allBut(run, absent);
+    stabilize(run, serverNames(run.world.bounds), () => true, LONG);
+    partition([absent])(run);
+    if (!leaders(run).includes(leader)) elect({ candidate: leader, voters: rest }, true)(run);
+    if (leaders(run).includes(leader)) change(leader, 2 * LONG, "none")(run);
+    act(run, { kind: "heal" });
   };
 }
 

@@ -66,28 +66,45 @@ const WEIGHTS: Readonly<Record<TacticName, number>> = {
   "snapshot-of-known": 8,
   "snapshot-of-inherited": 2,
   "snapshot-over-stale": 3,
+  "miss-change": 2,
 };
 
 /** Most membership changes in one run. */
 const CHANGES = 12;
 
-/** A server's role after a membership change; usually unchanged. */
-const part = fc.constantFrom("same", "same", "same", "voter", "voter", "learner", "absent");
-type Part = "same" | "voter" | "learner" | "absent";
+/** A server's role after a membership change. "next": a stranger learns, and a member votes. */
+const part = fc.constantFrom("same", "next", "next", "voter", "voter", "learner", "absent");
+type Part = "same" | "next" | "voter" | "learner" | "absent";
+
+/** A part for each server. A number replaces that voter by the first server that does not vote. */
+type Edit = readonly Part[] | number;
+
+function replacement(
+  names: readonly string[],
+  voters: readonly string[],
+  at: number,
+): readonly Part[] {
+  const added = names.find((id) => !voters.includes(id));
+  const removed = voters[at % voters.length];
+  return names.map((id) => (id === added ? "voter" : id === removed ? "absent" : "same"));
+}
 
 /**
  * The membership changes that `edits` make of the bootstrap configuration, one after another.
  * Every second is forced.
  */
-function changesOf(bounds: Bounds, edits: readonly (readonly Part[])[]): readonly string[] {
+function changesOf(bounds: Bounds, edits: readonly Edit[]): readonly string[] {
   let { voters, learners } = bootstrapConfiguration(bounds);
-  return edits.map((edit, position) => {
-    const isIn =
-      (part: "voter" | "learner", members: readonly string[]) => (id: string, i: number) =>
-        edit[i] === part || (edit[i] === "same" && members.includes(id));
+  return edits.map((drawn, position) => {
     const names = serverNames(bounds);
-    const next = names.filter(isIn("voter", voters));
-    learners = names.filter(isIn("learner", learners));
+    const edit = typeof drawn === "number" ? replacement(names, voters, drawn) : drawn;
+    const parts = names.map((id, i) => {
+      const now = voters.includes(id) ? "voter" : learners.includes(id) ? "learner" : "absent";
+      if (edit[i] === "next") return now === "absent" ? "learner" : "voter";
+      return edit[i] === "same" ? now : edit[i];
+    });
+    const next = names.filter((_, i) => parts[i] === "voter");
+    learners = names.filter((_, i) => parts[i] === "learner");
     // A configuration needs a voter.
     if (next.length > 0) voters = next;
     else learners = learners.filter((id) => !voters.includes(id));
@@ -97,9 +114,12 @@ function changesOf(bounds: Bounds, edits: readonly (readonly Part[])[]): readonl
   });
 }
 
-function boundsArbitrary(servers: readonly number[]): fc.Arbitrary<Bounds> {
+/** Bounds, once a focus has chosen some of them: the changes depend on the first members. */
+type BoundsFor = (chosen?: Partial<Bounds>) => Bounds;
+
+function boundsArbitrary(servers: readonly number[]): fc.Arbitrary<BoundsFor> {
   const budget = fc.constantFrom(0, UNBOUNDED, UNBOUNDED);
-  const edit = fc.tuple(part, part, part, part, part, part, part, part, part);
+  const edit = fc.oneof(fc.tuple(part, part, part, part, part, part, part, part, part), fc.nat(8));
   const drawn = fc.record({
     servers: fc.constantFrom(...servers),
     learners: fc.constantFrom(0, 0, 1),
@@ -135,10 +155,10 @@ function boundsArbitrary(servers: readonly number[]): fc.Arbitrary<Bounds> {
     commands: fc.constantFrom(1, 3),
     settings: fc.constantFrom("same", "mixed"),
   });
-  return drawn.map(({ changes, ...rest }): Bounds => {
+  return drawn.map(({ changes, ...rest }) => (chosen) => {
     // Leases rest on servers that refuse votes while they hear a leader.
     const checkQuorum = rest.checkQuorum || rest.leaseReads;
-    const bounds: Bounds = { ...rest, checkQuorum, changes: [] };
+    const bounds: Bounds = { ...rest, checkQuorum, changes: [], ...chosen };
     return { ...bounds, changes: changesOf(bounds, changes) };
   });
 }
@@ -173,6 +193,13 @@ const FOCUSES: readonly Focus[] = [
   {
     tactics: ["elect-and-replicate", "sync", "change", "configure", "restart", "heal"],
     bounds: {},
+  },
+  // Leaders are lost in the middle of changes, and nothing repairs what they leave (§4.3).
+  { tactics: ["elect-and-replicate", "change"], bounds: { learners: 1 } },
+  // Servers return to members that they do not know, and a stale leader does not step down.
+  {
+    tactics: ["elect", "miss-change"],
+    bounds: { learners: 0, joining: 1, preVote: true, checkQuorum: false, leaseReads: false },
   },
   {
     tactics: [
@@ -259,10 +286,7 @@ export function schedules(options: ScheduleOptions = {}): fc.Arbitrary<Plan> {
       const factorOf = (kind: TacticName, i: number): number =>
         focus === null ? (factors[i] ?? 1) : Number(focus.tactics.includes(kind));
       const weights = tacticNames.map((kind, i) => WEIGHTS[kind] * factorOf(kind, i));
-      const focused = { ...bounds, ...focus?.bounds };
-      // Other settings only matter to leases.
-      const settings = (focused.leaseReads && focused.settings) || "same";
-      return { ...rest, bounds: { ...focused, settings }, weights };
+      return { ...rest, bounds: bounds(focus?.bounds), weights };
     });
   // A bias towards small numbers would draw the first tactic again and again.
   return fc.noBias(plans);

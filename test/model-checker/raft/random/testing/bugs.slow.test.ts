@@ -24,3 +24,17 @@ it.each([
   const { violation } = fuzzKernel(kernel, { runs: RUNS, seed: 20260729, shrink: false });
   expect(violation).not.toBeNull();
 });
+
+it.each(["blocking-learner-never-campaigns", "stale-leader-refuses-pre-votes"])(
+  "%s leaves a live quorum without a leader",
+  async (name) => {
+    const kernel = await kernelWith(bugNamed(name));
+    const { violation } = fuzzKernel(kernel, {
+      runs: RUNS,
+      seed: 20260729,
+      servers: [3],
+      shrink: false,
+    });
+    expect(violation?.message).toMatch(/^Liveness is violated/);
+  },
+);

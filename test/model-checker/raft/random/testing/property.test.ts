@@ -52,7 +52,8 @@ describe("kernelProperty", () => {
     const idle: Kernel = {
       ...realKernel,
       step: (config, state, event) => {
-        const isVote = event.kind === "message" && event.message.kind.includes("vote-response");
+        const isVote =
+          event.kind === "message" && "voteGranted" in event.message && event.message.voteGranted;
         return isVote ? { state, effects: [] } : realKernel.step(config, state, event);
       },
     };
