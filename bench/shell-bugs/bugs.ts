@@ -1,7 +1,7 @@
 /**
  * Harmful edits of the shell. A language model wrote `blind.json` without sight of the simulator.
- * `put-back.json` has faults that release 0.2.0 had. Those of `quiet.json` look like failures that
- * a fault excuses, and each aims at one check.
+ * `put-back.json` has faults that earlier releases had. Those of `quiet.json` look like failures
+ * that a fault excuses, and each aims at one check.
  */
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
