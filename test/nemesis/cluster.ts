@@ -373,7 +373,7 @@ export class Cluster {
   async restore(file: string): Promise<void> {
     await this.killAll();
     this.generations.push({ name: `${CLUSTER}-${this.generations.length + 1}`, journals: [] });
-    // Restored servers admit each other by their snapshots, which only some machines here pad.
+    // Restored servers admit each other by their snapshots, so one release restores all.
     const program = this.#programOf(this.servers[0] as Server);
     for (const server of this.servers) {
       rmSync(server.disk.data, { recursive: true });

@@ -34,15 +34,14 @@ export async function programsOf(directory: string, workload: Workload): Promise
   const flags =
     plant === "no-sync" ? ["--import", new URL("no-sync.mjs", import.meta.url).href] : [];
   if (!hasPayments(workload)) return { today: [...flags, MAIN], earlier: null };
-  // The earlier release needs an immutable machine, which cannot keep a change before a throw.
-  // Nor can a release that has mended the throw repeat that change.
-  const changing = earlier || releases ? "in-place" : "change-then-throw";
+  // A release that has mended a throw cannot repeat a change before it.
+  const changing = releases ? "in-place" : "change-then-throw";
   const variant: Variant = { isStored: stored, style: inPlace ? changing : "immutable" };
   if (plant === "early-apply") {
     return { today: [await bundleEarlier(directory, EARLY_APPLY, variant, plant)], earlier: null };
   }
   const today = [...flags, await bundle(join(directory, "program"), variant, plant)];
   if (!earlier) return { today, earlier: null };
-  const main = await bundleEarlier(directory, LATEST_RELEASE, { ...variant, style: "immutable" });
+  const main = await bundleEarlier(directory, LATEST_RELEASE, variant);
   return { today, earlier: [...flags, main] };
 }

@@ -31,7 +31,7 @@ const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases] [--in-pla
   --stored      keep the state in SQLite, by sqliteMachine; without restores, and not with
                 --releases or --in-place
   --in-place    the machine changes a Map in place, and servers take snapshots often. Without
-                --earlier and --releases it also changes the Map before it throws
+                --releases it also changes the Map before it throws
   --earlier     also move servers between the latest pinned release of quorate and this tree
   --only TEXT   only faults whose names contain this
   --plant BUG   no-sync: servers acknowledge what no disk has; lost-writes: clients take a write

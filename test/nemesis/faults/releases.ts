@@ -105,16 +105,14 @@ class Rollout {
     await this.roll([server], declaring - 1);
   }
 
-  /** What the machine throws at must not change while the earlier quorate takes part. */
+  /** A known break of 0.3.0: it stops at an open throw if the text of `apply` has changed. */
   async prepareChangeOfMachine(): Promise<void> {
     await this.rollQuorate(this.servers, "current");
-    await this.#operator.snapshotAfterChangeOf("quorate");
   }
 
-  /** The earlier quorate reads no verdicts, so it must meet no failure that its machine mends. */
+  /** For that reason too, all servers first get the same machine. */
   async prepareRollbackOfQuorate(): Promise<void> {
     await this.#finishUpgrade(Math.max(...this.servers.map(({ release }) => release)));
-    await this.#operator.snapshotAfterChangeOf("machine");
   }
 
   /** A stopped replica may ask for its old release, and is then upgraded again. */

@@ -44,7 +44,7 @@ export function machineOf(style: Style): StateMachine<unknown, unknown> {
   // Real releases differ in the text of `apply`, which servers compare.
   const source = `${apply} // release ${release}`;
   apply.toString = () => source;
-  // The immutable style also meets the padded snapshots of the others, after a rollback of quorate.
+  // The styles that change in place pad their snapshots.
   const restore = (text: string) => keys.restore(text.trimStart());
   const declared = release < 2 ? {} : { version: versionOfRelease(release) };
   return clusterMachine({ ...keys, ...declared, apply, restore }, { maxSessions: 10_000 });

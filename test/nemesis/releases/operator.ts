@@ -22,8 +22,6 @@ export class Operator {
     stoppedAtVersion: 0,
     overruled: 0,
   };
-  /** What has changed since all servers took a snapshot. */
-  #changed: "machine" | "quorate" | null = null;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -31,25 +29,15 @@ export class Operator {
     cluster.mend = () => this.mendAll();
   }
 
-  /** Makes all failures final, if `what` has changed since that was last done. */
-  async snapshotAfterChangeOf(what: "machine" | "quorate"): Promise<void> {
-    if (this.#changed !== what) return;
-    await this.mendAll();
-    for (const server of this.#cluster.servers) await this.#cluster.takesSnapshot(server);
-    this.#changed = null;
-  }
-
   /** Restarts `server` with `release`. It may stop again at once. */
   async deploy(server: Server, release: number, signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     this.counts[release > server.release ? "upgrades" : "rollbacks"]++;
-    this.#changed = "machine";
     await this.#restart(server, release, signal);
   }
 
   /** Restarts `server` with the other release of quorate, and the same machine. */
   async switchQuorate(server: Server, signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     this.counts[server.runsEarlier ? "quorateUpgrades" : "quorateRollbacks"]++;
-    this.#changed = "quorate";
     server.runsEarlier = !server.runsEarlier;
     await this.#restart(server, server.release, signal);
   }
