@@ -17,6 +17,7 @@ import type {
 } from "../interfaces/applied-event.ts";
 import type { Stopped } from "../interfaces/server.ts";
 import type { Outcome, Restored } from "../outcomes/apply-entry.ts";
+import type { MachineKind } from "../outcomes/replica-state.ts";
 
 /** Why a subscription ended: a shutdown, or a failure of the server. */
 type End = "shut-down" | Stopped;
@@ -125,13 +126,13 @@ export class Subscription<S, R> {
 /** All subscriptions of one server. The driver reports to it, and no call runs a subscriber. */
 export class Subscriptions<S, R> {
   readonly #all = new Set<Subscription<S, R>>();
-  readonly #isImmutable: boolean;
+  readonly #kind: MachineKind;
   #at: At<S>;
   #stopped: End | null = null;
   #suspended: Stopped | null = null;
 
-  constructor(at: At<S>, isImmutable = true) {
-    this.#isImmutable = isImmutable;
+  constructor(at: At<S>, kind: MachineKind = "immutable") {
+    this.#kind = kind;
     this.#at = at;
   }
 
@@ -158,7 +159,7 @@ export class Subscriptions<S, R> {
       outcome.failure === null
         ? { kind: "applied", index, term, command, result: outcome.response }
         : { kind: "failed", index, term, command: outcome.command, error: outcome.failure };
-    const isLive = !this.#isImmutable && typeof at.state === "object" && at.state !== null;
+    const isLive = this.#kind !== "immutable" && typeof at.state === "object" && at.state !== null;
     for (const subscription of this.#all) subscription.offer(event, at.state, isLive);
   }
 
@@ -170,7 +171,11 @@ export class Subscriptions<S, R> {
   /** The server applies no more entries. */
   stop(stopped: End): void {
     this.#stopped ??= stopped;
-    for (const subscription of this.#all) subscription.stop(stopped);
+    for (const subscription of this.#all) {
+      // The machine is about to close the view that a waiting gap has.
+      if (this.#kind === "stored") subscription.dropLastGap();
+      subscription.stop(stopped);
+    }
     this.#all.clear();
   }
 
@@ -180,7 +185,7 @@ export class Subscriptions<S, R> {
     if (why === null) return;
     for (const subscription of this.#all) {
       // The replica may go on changing a live state, and the gap's index would not follow.
-      if (!this.#isImmutable) subscription.dropLastGap();
+      if (this.#kind !== "immutable") subscription.dropLastGap();
       subscription.stop(why);
     }
     this.#all.clear();
@@ -192,7 +197,8 @@ export class Subscriptions<S, R> {
     const subscription: Subscription<S, R> = new Subscription(after, capacity, () =>
       this.#all.delete(subscription),
     );
-    if (this.#suspended === null) subscription.skip("late", index, state);
+    const isClosed = this.#stopped !== null && this.#kind === "stored";
+    if (this.#suspended === null && !isClosed) subscription.skip("late", index, state);
     const end = this.#stopped ?? this.#suspended;
     if (end === null) this.#all.add(subscription);
     else subscription.stop(end);

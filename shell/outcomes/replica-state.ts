@@ -18,16 +18,19 @@ export interface ReplicaSettings {
   readonly source: string;
   readonly hasSessions?: true | undefined;
   /** A snapshot without a ledger may be of a term that has a judge. */
-  readonly mayLackLedger: boolean;
+  readonly mayLackLedger?: boolean;
   /** As `StoredMachine.storesOnlySuccesses`. */
   readonly storesOnlySuccesses?: boolean | undefined;
 }
 
+export function kindOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): MachineKind {
+  if (isStored) return "stored";
+  return machine.isImmutable === true ? "immutable" : "in-place";
+}
+
 export function settingsOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): ReplicaSettings {
-  const inMemory = machine.isImmutable === true ? "immutable" : "in-place";
-  const source = checksumOf(sourceOf(machine));
   const hasSessions = machine.hasSessions === true || undefined;
-  return { kind: isStored ? "stored" : inMemory, source, hasSessions, mayLackLedger: false };
+  return { kind: kindOf(machine, isStored), source: checksumOf(sourceOf(machine)), hasSessions };
 }
 
 export interface Tried<S, R> {

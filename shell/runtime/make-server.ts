@@ -39,6 +39,7 @@ import {
 } from "../interfaces/services.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
 import { withProperties } from "../interfaces/with-properties.ts";
+import { kindOf } from "../outcomes/replica-state.ts";
 import { forwardingProposals } from "../transport/forward-proposals.ts";
 import { fittedTo, oversizeReason } from "./message-limits.ts";
 import { type ServerMachine, serverMachineOf } from "./open-machine.ts";
@@ -163,7 +164,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
     stored: stored?.replica,
   });
   const applied = snapshotState ?? { index: 0, state: options.stateMachine.initial };
-  const subscriptions = new Subscriptions<S, R>(applied, machine.isImmutable === true);
+  const subscriptions = new Subscriptions<S, R>(applied, kindOf(machine, Boolean(stored)));
   const driver: Driver<S, R> = new Driver(
     {
       ...settingsOf(options, timing, transport, log),

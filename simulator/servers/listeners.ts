@@ -1,5 +1,5 @@
 /** Checks what a server tells its program: subscriptions, `onLeader` and `whileLeader`. */
-import type { LogIndex, ServerId, Term } from "../../kernel/index.ts";
+import { baseIndex, type LogIndex, type ServerId, type Term } from "../../kernel/index.ts";
 import type { AppliedEvent, Status } from "../../shell/index.ts";
 import { rowOf } from "../../shell/participation/explain.ts";
 import type { Settled } from "../world/guest.ts";
@@ -127,6 +127,9 @@ export class Listeners {
     const { site, kernel, status, release } = this.#run;
     // Like `stale`, a gap shows what the disk has, before a peer can say that it is the wrong one.
     if (kernel.hasWrongDisk) return;
+    // An install closes the view of a database a moment before it replaces the gap.
+    const isInstalling = kernel.state !== null && baseIndex(kernel.state.log) > index;
+    if (isInstalling && Object(view).isOpen === false) return;
     const state = stateIn(release, view);
     if (site.program.form === "immutable") return site.machines.showsAt(this.#run, state, index);
     // A live state may have commands whose outcomes are open.

@@ -135,7 +135,7 @@ it("with Effect, a subscription is a stream", async () => {
 });
 
 it("a replica that has diverged gives no gap whose live state may change", async () => {
-  const subscriptions = new Subscriptions({ index: 3, state: { count: 3 } }, false);
+  const subscriptions = new Subscriptions({ index: 3, state: { count: 3 } }, "in-place");
   const subscription = subscriptions.open({ after: 0 });
   subscriptions.suspend(new Stopped({ message: "diverged" }));
   await expect(subscription.next()).rejects.toThrow("diverged");

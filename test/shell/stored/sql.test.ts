@@ -58,6 +58,16 @@ it("a batch takes one view, and a later subscriber begins behind it", async () =
   expect(value?.index).toBeGreaterThan(200);
 });
 
+it("a subscriber gets no gap whose database is closed", async () => {
+  const server = await (await hosts(machineOf)).found();
+  await server.propose("SELECT 1");
+  const waiting = server.subscribe({ after: 0 });
+  await server.stop();
+  for (const events of [waiting, server.subscribe({ after: 0 })]) {
+    expect(await events.next().catch(() => ({ done: true }))).toMatchObject({ done: true });
+  }
+});
+
 const command = Schema.toStandardSchemaV1(Schema.Struct({ x: Schema.Number }));
 
 it("commands may be typed", async () => {
