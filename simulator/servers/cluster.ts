@@ -51,6 +51,7 @@ export abstract class Cluster {
   ambush: ((id: ServerId) => void) | null = null;
   /** The checksums by which the log names the builds of the later release. */
   readonly #laterSources = new Set<string>();
+  readonly #onDisk = new Set<LogIndex>();
   readonly #exempt = new Set<LogIndex>();
 
   constructor(options: ClusterOptions) {
@@ -95,7 +96,7 @@ export abstract class Cluster {
     if (!isEarlier) this.#laterSources.add(checksumOf(source));
     return {
       source,
-      throwsAt: (index) => isEarlier && !this.#isExempt(index),
+      throwsAt: (index) => this.#throwsAt(index, isEarlier),
       program: this.program,
       inner,
       isEarlier,
@@ -107,13 +108,18 @@ export abstract class Cluster {
   }
 
   /**
-   * The manual's limit: without a new `version`, a successor that throws at an open command can
-   * revoke a success. So the earlier release does not throw at a command that a leader with the
-   * later one may have answered, and has left without a verdict.
+   * The manual's limit: without a new `version`, a successor that throws at an open command revokes
+   * a success. So the earlier release does not throw at a command that is left without a verdict,
+   * if the later one may have answered it or has it on a disk.
    */
-  #isExempt(index: LogIndex): boolean {
+  #throwsAt(index: LogIndex, isEarlier: boolean): boolean {
+    if (!isEarlier) {
+      if (this.program.form === "stored") this.#onDisk.add(index);
+      return false;
+    }
     const judge = this.log.judgeOfAbandoned(index);
-    if (judge?.isPrompt && this.#laterSources.has(judge.source)) this.#exempt.add(index);
-    return this.#exempt.has(index);
+    const mayBeAnswered = judge?.isPrompt && this.#laterSources.has(judge.source);
+    if (mayBeAnswered || (judge && this.#onDisk.has(index))) this.#exempt.add(index);
+    return !this.#exempt.has(index);
   }
 }
