@@ -125,6 +125,36 @@ it("a server with a success that its successor has overruled stops, and is quara
   await expect(all.n1.read()).rejects.toThrow(reasons[0]);
 });
 
+it("all servers go on with another comment in `apply`, although a violation is open", async () => {
+  const folder = newFolder();
+  const build = (id: string, comment: string, onApply = () => {}) => {
+    const apply = (db: DatabaseSync, name: string) => {
+      onApply();
+      return insert(db, name);
+    };
+    apply.toString = () => comment;
+    const unique = "CREATE TABLE users (name TEXT PRIMARY KEY)";
+    return sqliteMachine({ file: join(folder, id), schema: unique, apply }) as never;
+  };
+  let applied = 0;
+  const cutOff = () => ++applied === 2 && network.isolate("n1");
+  const ids = ["n1", "n2", "n3"] as const;
+  const { all, network, start, atLeader, errors } = await cluster(
+    ids.map((id) => build(id, "// one", id === "n1" ? cutOff : undefined)),
+  );
+  await all.n1.propose("ann");
+  void all.n1.propose("ann").catch(() => {});
+  await until(() => applied === 2);
+  for (const id of ids) await all[id].crash();
+  const timing = { electionTimeout: 100 };
+  for (const id of ["n2", "n3"]) await start(id, build(id, "// two"), { timing });
+  await until(() => errors.length > 0 || all.n2.counters()["commands_failed"]);
+  expect(errors).toEqual([]);
+  await atLeader((it) => it.propose("bob"));
+  network.reconnect("n1");
+  expect(await rows((await start("n1", build("n1", "// two"))) as never)).toEqual(["ann", "bob"]);
+});
+
 it("a failure that is committed during an install stays one", async () => {
   const { all, found, start, add, fileOf, errors } = await hosts(strict);
   await (await found()).propose("ann");
