@@ -75,10 +75,10 @@ export function standingOf(own: Knowledge, leadership: Leadership, place: Place)
 export function rulingOn(
   own: Knowledge,
   leadership: Leadership,
-  standing: Standing,
   step: Step<unknown, unknown>,
 ): Ruling {
   const { at, outcome } = step;
+  const standing = standingOf(own, leadership, at);
   const undecided = isJudge(own, leadership) ? "record" : "wait";
   if (!outcome?.failure) {
     if (standing === "failed") return "overruled";

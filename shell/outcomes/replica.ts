@@ -18,7 +18,6 @@ import {
   isJudge,
   isPrompt,
   type Leadership,
-  type Ruling,
   rulingOn,
   type Standing,
   standingOf,
@@ -157,7 +156,7 @@ export class Replica<S, R> {
     const command = commandOf(entry);
     if (command === null) return this.#pass(first);
     const standing = standingOf(state, leadership, step.at);
-    const ruling = rulingOn(state, leadership, standing, step);
+    const ruling = rulingOn(state, leadership, step);
     if (ruling === "wait" || ruling === "record") return null;
     if (ruling === "overruled") return this.#undo();
     if (ruling !== "stands") return this.#halt(ruling, step);
@@ -188,14 +187,16 @@ export class Replica<S, R> {
   }
 
   #verdictsAfter(covered: LogIndex, leadership: Leadership, occasion: Occasion): Verdict[] {
-    const { at, held, lastCommand, halt, succeededAfter } = this.state;
-    const hasOwn = this.#hasOwnSuccessAfter(covered);
+    const { at, held, lastCommand, halt, resumed, judgedAfter, succeededAfter } = this.state;
+    // Successes of the term that it led until a restart may still wait for a verdict.
+    const hasOwn = judgedAfter === resumed?.upTo && Math.max(covered, succeededAfter) < judgedAfter;
     const after = hasOwn ? succeededAfter : this.notice.after;
     if (occasion === "last") return [{ after, upTo: at.index, isLast: true }];
     // Apart from inherited commands, so that a halt names the code of the earlier term.
     if (hasOwn) return [{ after, upTo: at.index }];
-    const mayRecord = covered <= at.index && halt === null;
-    const open = mayRecord ? held.filter((it) => this.#ruling(it, leadership) === "record") : [];
+    const needsVerdict = ({ step }: Tried<S, R>): boolean =>
+      step.outcome !== undefined && rulingOn(this.state, leadership, step) === "record";
+    const open = covered <= at.index && halt === null ? held.filter(needsVerdict) : [];
     if (open.length === 0) {
       return occasion === "periodic" && lastCommand > covered ? [{ after, upTo: at.index }] : [];
     }
@@ -235,12 +236,6 @@ export class Replica<S, R> {
   /** After the last entry that was tried. */
   get #tip(): Restored<S> {
     return this.state.held.at(-1)?.step.at ?? this.state.at;
-  }
-
-  /** Whether successes of the term that it led until a restart still wait for a verdict. */
-  #hasOwnSuccessAfter(covered: LogIndex): boolean {
-    const { resumed, judgedAfter, succeededAfter } = this.state;
-    return judgedAfter === resumed?.upTo && Math.max(covered, succeededAfter) < judgedAfter;
   }
 
   /** Null if the entry has no command. */
@@ -302,11 +297,6 @@ export class Replica<S, R> {
     const after = rerun(this.state.reruns, this.#machine, at, command);
     this.state.needsRebuild = after === null;
     return after ?? at;
-  }
-
-  #ruling({ entry, step }: Tried<S, R>, leadership: Leadership): Ruling {
-    if (commandOf(entry) === null) return step.halt ?? "stands";
-    return rulingOn(this.state, leadership, standingOf(this.state, leadership, step.at), step);
   }
 
   #pass(tried: Tried<S, R>): Tried<S, R> {

@@ -16,7 +16,7 @@ import {
   type Opening,
   type Verdict,
 } from "../outcomes/ledger.ts";
-import { isJudge, type Leadership } from "../outcomes/outcome-rule.ts";
+import type { Leadership } from "../outcomes/outcome-rule.ts";
 import type { Occasion, Replica } from "../outcomes/replica.ts";
 import type { Monitor } from "./monitor.ts";
 
@@ -49,7 +49,7 @@ export class Recorder<S, R> {
   readonly #monitor: Monitor<S, R>;
   readonly #host: RecorderHost;
   /** What this server has proposed in the last term that it led. */
-  #led: { term: Term; opening: Opening | null; checkpoint: LogIndex; record: LogIndex };
+  #led = { term: 0, opening: null as Opening | null, checkpoint: 0, record: 0 };
   /** While the kernel has no room for a verdict: the commit index at which it refused one. */
   #refusedAt: LogIndex | null = null;
   #carriesOpenings = false;
@@ -58,7 +58,6 @@ export class Recorder<S, R> {
     this.#replica = replica;
     this.#monitor = monitor;
     this.#host = host;
-    this.#led = { term: 0, opening: null, checkpoint: 0, record: 0 };
   }
 
   /** Whether this server would record outcomes as the leader. */
@@ -90,7 +89,7 @@ export class Recorder<S, R> {
     const { commitIndex } = this.#host.state();
     if (this.#refusedAt === commitIndex) return false;
     this.#refusedAt = null;
-    if (!isJudge(this.#replica.state, leadership) || !this.#leads()) return false;
+    if (!this.#leads()) return false;
     // An exhausted stack is recorded in any case: it would stop a server that knows no records.
     if (occasion !== "paused" && !leadership.canJudge) return false;
     if (occasion === "last" && this.#led.opening === null) return false;

@@ -36,7 +36,7 @@ export interface ReplayPlan<S, R> {
   /** Makes the state from which to begin, each time anew. */
   readonly begin: () => Restored<S>;
   /** Takes each throw for a failure, also if the log has a success. */
-  readonly skipsThrowing: boolean;
+  readonly skipsThrowing?: boolean;
 }
 
 /**
