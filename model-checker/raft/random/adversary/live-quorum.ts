@@ -6,11 +6,8 @@
  */
 import {
   type Configuration,
-  configurationOf,
-  isLogUpToDate,
   isMember,
   isVoter,
-  type KernelConfig,
   lastIndex,
   lastTerm,
   type ServerId,
@@ -111,23 +108,29 @@ export function coreOf(world: World, offset: number): readonly ServerId[] {
  * those who know it. The adversary prefers such a core, because any other has an ordinary election.
  */
 export function dividedCore(world: World, offset: number): readonly ServerId[] | undefined {
-  const servers = world.processes.map((process, at) => {
-    const config = world.configs[at] as KernelConfig;
-    const { state } =
-      process.kind === "up" ? process : world.kernel.recover(config, process.durable);
-    return { id: process.id, log: state.log, configuration: configurationOf(state) };
-  });
+  const servers = world.processes.map(standingOf);
   const known = servers.map((it) => it.configuration).filter(({ voters }) => voters.length > 0);
   if (known.every((it) => sameConfiguration(it, known[0] as Configuration))) return undefined;
   const isDivided = (core: readonly ServerId[]): boolean => {
     const live = servers.filter(({ id }) => core.includes(id));
-    return !live.some(({ id, log, configuration }) => {
+    return !live.some(({ id, index, term, configuration }) => {
       const granting = live
         .filter((it) => isMember(it.configuration, id))
-        .filter((it) => isLogUpToDate(it.log, lastIndex(log), lastTerm(log)))
+        .filter((it) => it.term < term || (it.term === term && it.index <= index))
         .map((it) => it.id);
       return isVoter(configuration, id) && hasQuorum(configuration, granting);
     });
   };
   return servers.flatMap((_, at) => coresFrom(world, offset + at)).find(isDivided);
+}
+
+/** Where the log of a server ends, and its configuration. A wrong kernel may fail to restart. */
+function standingOf(process: Process) {
+  const { snapshot, entries } = process.durable;
+  const { configuration } = configurationsIn(process).at(-1) ?? snapshot;
+  const { index, term } =
+    process.kind === "up"
+      ? { index: lastIndex(process.state.log), term: lastTerm(process.state.log) }
+      : (entries.at(-1) ?? { index: snapshot.lastIndex, term: snapshot.lastTerm });
+  return { id: process.id, index, term, configuration };
 }
