@@ -69,6 +69,7 @@ const setup = record<Setup>({
     record<Declared>({
       initial: machine,
       isImmutable: omissible(boolean),
+      hasSessions: omissible(boolean),
       version: omissible(integer),
     }),
   ),
