@@ -88,9 +88,11 @@ const WEIGHTS: Partial<Record<IncidentKind, number>> = {
   backup: 2,
   "catch-up": 3,
   "cold-start": 2,
+  "failing-burst": 2,
   "lost-in-change": 2,
   "lost-majority": 2,
   outage: 3,
+  redeploy: 2,
 };
 
 export function drawIncidents(

@@ -3,6 +3,7 @@ import type { DrillKind, IncidentKind } from "../incidents.ts";
 import { type Backup, backUp } from "./backups.ts";
 import { takeSnapshot } from "./calls.ts";
 import { type Blow, crash, skip, untilBack } from "./faults.ts";
+import { commitNote } from "./health.ts";
 import type { Load } from "./load.ts";
 import { addWithoutJoin } from "./membership.ts";
 import { deploy } from "./operator.ts";
@@ -158,8 +159,11 @@ function* upgrade({ stage, site, lasts, chance }: Blow): Script {
   }
 }
 
-function* redeploy({ stage, site, lasts, chance }: Blow): Script {
-  site.stir();
+function* redeploy({ stage, site, load, lasts, chance }: SuddenBlow): Script {
+  // A deploy before the first write leaves no command open.
+  yield* commitNote(site);
+  if (chance.happens(0.5)) load.failures(site.leader?.run ?? null);
+  else site.stir();
   yield chance.below(20);
   const how = chance.pick(["stop", "kill"] as const);
   stage.trace(`all servers end by a ${how}, and get another text of apply`, "redeploys");
