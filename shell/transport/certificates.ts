@@ -92,14 +92,17 @@ export function validateReplacement(pem: Pem, now: number): PemProblem | null {
 /** Why a peer with the same `ca` would refuse this certificate; null if it would not. */
 export function peerRefusalOf({ cert, ca }: TlsOptions, now: number): string | null {
   const own = new X509Certificate(cert);
-  const { validFromDate, keyUsage = PEER_USAGES } = own;
+  const { validFromDate } = own;
+  const isForPeers = ({ keyUsage = PEER_USAGES }: X509Certificate): boolean =>
+    PEER_USAGES.every((it) => keyUsage.includes(it));
   if (validFromDate.getTime() > now) return `it is not valid before ${validFromDate.toISOString()}`;
-  if (!PEER_USAGES.every((it) => keyUsage.includes(it))) {
+  if (!isForPeers(own)) {
     return "its extended key usage must allow both server and client authentication";
   }
   const roots = certificatesIn(ca).filter((it) => it.verify(it.publicKey));
   const isTrusted = (link: X509Certificate, others: readonly X509Certificate[]): boolean => {
     if (roots.some((root) => root.raw.equals(link.raw))) return true;
+    if (link !== own && !(link.ca && isForPeers(link))) return false;
     const issuers = others.filter((it) => hasIssued(it, link));
     const rest = others.filter((it) => !issuers.includes(it));
     return issuers.some((it) => isTrusted(it, rest));
