@@ -23,8 +23,11 @@ export interface StateMachine<S, R> {
    * it in force once all members have it. Keep the behaviour of lower ones: the log is replayed.
    */
   readonly version?: number | undefined;
-  /** Set by `withSessions`. A server does not replay a log that was written otherwise. */
-  readonly hasSessions?: boolean | undefined;
+  /**
+   * `withSessions` sets it, and a wrapper should pass it on. A server stops at a command whose
+   * leader differed in this, because it would apply that command otherwise. Null allows any log.
+   */
+  readonly hasSessions?: boolean | null | undefined;
   /**
    * What is wrong with a command; null if nothing is. The leader asks before it proposes the
    * command, and refuses a bad one. This saves `apply` from it, but not from commands that older

@@ -9,7 +9,7 @@ export interface StoredMachine<R, V = null> {
   /** As `StateMachine.version`. */
   readonly version?: number | undefined;
   /** As `StateMachine.hasSessions`. Set it if `apply` is that of `storedSessions`. */
-  readonly hasSessions?: boolean | undefined;
+  readonly hasSessions?: boolean | null | undefined;
   /**
    * Called once, first. Resolves with the index of the last command that the state includes: 0 if
    * it is new. `owner` names the server and its log. A machine that keeps it from its first `open`

@@ -69,7 +69,6 @@ const setup = record<Setup>({
     record<Declared>({
       initial: machine,
       isImmutable: omissible(boolean),
-      hasSessions: omissible(boolean),
       version: omissible(integer),
     }),
   ),

@@ -22,8 +22,8 @@ export interface Judge {
   readonly hasStackMargin?: boolean;
   /** The rules of `strictness.ts` hold for these commands. */
   readonly isStrict?: boolean | undefined;
-  /** Its machine has client sessions. Releases before 0.4.0 never say so. */
-  readonly hasSessions?: true | undefined;
+  /** Whether its machine has client sessions. Releases before 0.4.0 do not say. */
+  readonly hasSessions?: boolean | undefined;
 }
 
 /** How a command has failed. */

@@ -1,22 +1,22 @@
 /** The data of a replica, and what it knows when it begins. */
 import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
-import { sourceOf } from "../../state-machine/source.ts";
+import { innermostApply, sourceOf } from "../../state-machine/source.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import type { Restored, Step } from "./apply-entry.ts";
 import { judgeIn, verdictOf } from "./ledger.ts";
 import type { Knowledge } from "./outcome-rule.ts";
 import { noReruns, type Reruns } from "./reruns.ts";
+import type { SessionSettings } from "./session-check.ts";
 import { noVerdicts } from "./verdicts.ts";
 
 /** What a command that is tried can do to the state before it. */
 export type MachineKind = "immutable" | "in-place" | "stored";
 
-export interface ReplicaSettings {
+export interface ReplicaSettings extends SessionSettings {
   readonly kind: MachineKind;
   /** A hash of the text of `apply`. */
   readonly source: string;
-  readonly hasSessions?: true | undefined;
   /** A snapshot without a ledger may be of a term that has a judge. */
   readonly mayLackLedger?: boolean;
   /** As `StoredMachine.storesOnlySuccesses`. */
@@ -29,8 +29,14 @@ export function kindOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): Ma
 }
 
 export function settingsOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): ReplicaSettings {
-  const hasSessions = machine.hasSessions === true || undefined;
-  return { kind: kindOf(machine, isStored), source: checksumOf(sourceOf(machine)), hasSessions };
+  const hasSessions = machine.hasSessions === null ? undefined : machine.hasSessions === true;
+  const refusesPlain = hasSessions === true && innermostApply(machine) !== machine.apply;
+  return {
+    kind: kindOf(machine, isStored),
+    source: checksumOf(sourceOf(machine)),
+    hasSessions,
+    refusesPlain,
+  };
 }
 
 export interface Tried<S, R> {

@@ -29,7 +29,7 @@ import {
   type Tried,
 } from "./replica-state.ts";
 import { rerun } from "./reruns.ts";
-import { SessionCheck } from "./session-check.ts";
+import { readSessions, type SessionCheck, sessionCheckAt, sessionHalt } from "./session-check.ts";
 import { type Strictness, withStrictness } from "./strictness.ts";
 import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
@@ -43,18 +43,19 @@ export type Occasion = "paused" | "periodic" | "last";
 
 export class Replica<S, R> {
   readonly #machine: StateMachine<S, R>;
-  readonly #sessions: SessionCheck;
+  #sessions: SessionCheck;
   readonly settings: ReplicaSettings;
   state: ReplicaState<S, R>;
 
-  constructor(machine: StateMachine<S, R>, settings: ReplicaSettings, at: Restored<S>) {
+  constructor(
+    machine: StateMachine<S, R>,
+    settings: ReplicaSettings,
+    at: Restored<S>,
+    log?: readonly Entry[],
+  ) {
     this.#machine = machine;
     this.settings = settings;
-    this.#sessions = new SessionCheck(
-      settings.hasSessions ?? false,
-      settings.kind === "stored",
-      at,
-    );
+    this.#sessions = sessionCheckAt(at, log);
     this.state = replicaStateAt(settings, at);
   }
 
@@ -94,7 +95,9 @@ export class Replica<S, R> {
 
   committed(entry: Entry): void {
     const { verdicts, at, judgedAfter, held } = this.state;
-    if (this.#sessions.committed(entry) && held[0]?.step.halt) {
+    const { doubtAt } = this.#sessions;
+    readSessions(this.#sessions, this.settings, entry);
+    if (held[0]?.entry.index === doubtAt && held[0].step.halt && this.#sessions.doubtAt > doubtAt) {
       this.state.held = [];
       this.state.halt = null;
     }
@@ -102,6 +105,14 @@ export class Replica<S, R> {
     if (verdict === undefined) return;
     forgetBefore(verdicts, judgedAfter, at.term);
     if (verdict.failure && verdict.upTo <= at.index) this.#failedEarlier(verdict.upTo, entry.term);
+  }
+
+  /** The entry at which `session-check.ts` will halt it, among all after `at`; 0 if none. */
+  foreseenHalt(entries: readonly Entry[]): LogIndex {
+    const check = { ...this.#sessions, declared: sessionCheckAt(this.at).declared };
+    for (const entry of entries) readSessions(check, this.settings, entry);
+    const index = Math.min(check.conflictAt, check.doubtAt);
+    return index === Infinity ? 0 : index;
   }
 
   noticed(notice: Notice): void {
@@ -116,7 +127,7 @@ export class Replica<S, R> {
     if (standing === "open" && !isJudge(state, leadership)) return false;
     if (state.held.length === 0) return true;
     if (!this.#joinsHeld(entry, standing, leadership)) return false;
-    return this.#sessions.conflict(entry, this.#tip.ledger) === null;
+    return sessionHalt(this.#sessions, this.settings, entry.index) === null;
   }
 
   /** Whether the host must let the entry `next` run within `withStackMargin`. */
@@ -130,7 +141,7 @@ export class Replica<S, R> {
     const { state } = this;
     const before = this.#tip;
     const isFirstJudge = leadership.isOwn && leadership.term === entry.term;
-    const halt = this.#sessions.conflict(entry, before.ledger);
+    const halt = sessionHalt(this.#sessions, this.settings, entry.index);
     if (halt !== null && !isFirstJudge) {
       return void state.held.push({ entry, step: { at: before, halt }, isKnownFailure: false });
     }
@@ -223,7 +234,7 @@ export class Replica<S, R> {
   /** Goes on from a snapshot, also after a halt. */
   install(at: Restored<S>): void {
     this.state = replicaStateAt(this.settings, at, this.state.reruns);
-    this.#sessions.installed(at);
+    this.#sessions = sessionCheckAt(at);
   }
 
   /** Takes the state up to `at` that was made anew, or the reason why that has failed. */

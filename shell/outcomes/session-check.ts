@@ -1,68 +1,79 @@
 /**
- * Stops a replica whose machine has gained or lost client sessions since its log was written.
+ * Stops a replica whose machine has gained or lost client sessions since an entry was written.
  * Sessions refuse a plain command by a response, so a replay would drop all of them in silence.
  * Applying them is no cure: a machine that had sessions then has told its client of a refusal.
+ *
+ * A leader declares in its opening whether it has sessions. Earlier releases do not, so a plain
+ * command of theirs is in doubt, unless the commands around it show that sessions were in use.
  */
-import type { Entry, Term } from "../../kernel/index.ts";
+import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import { parseSessionCommand } from "../../state-machine/session-command.ts";
 import { commandOf, type Halt, type Restored } from "./apply-entry.ts";
-import { judgeIn, type Ledger, ledgerRecordOf } from "./ledger.ts";
+import { ledgerRecordOf } from "./ledger.ts";
 
-export class SessionCheck {
-  readonly #hasSessions: boolean;
-  readonly #isStored: boolean;
-  /** The machine is known to be of the kind that wrote the log. */
-  #fits = false;
-  /** The last committed term whose leader has said that it has sessions. */
-  #declaredTerm: Term | null = null;
+export interface SessionSettings {
+  /** Undefined if the machine has switched the check off. */
+  readonly hasSessions?: boolean | undefined;
+  /** No wrapper of the program stands between the log and the sessions. */
+  readonly refusesPlain?: boolean;
+  readonly kind: string;
+}
 
-  constructor(hasSessions: boolean, isStored: boolean, at: Restored<unknown>) {
-    this.#hasSessions = hasSessions;
-    this.#isStored = isStored;
-    this.installed(at);
-  }
+/** What the entries so far have shown. Infinity stands for no entry. */
+export interface SessionCheck {
+  declared: { readonly term: Term; readonly hasSessions: boolean | undefined };
+  wereSessionsUsed: boolean;
+  /** The first command whose leader has declared the opposite of this machine. */
+  conflictAt: LogIndex;
+  doubtAt: LogIndex;
+}
 
-  /** A machine in memory restores only its own snapshots. One on disk may change at any entry. */
-  installed({ index, ledger }: Restored<unknown>): void {
-    if (index > 0 && !this.#isStored) this.#fits = true;
-    if (ledger.judge?.hasSessions) this.#declaredTerm = ledger.term;
-  }
+/** `log` is what the server has stored: a machine on disk begins after some of those entries. */
+export function sessionCheckAt(
+  { index, ledger }: Restored<unknown>,
+  log: readonly Entry[] = [],
+): SessionCheck {
+  const applied = log.flatMap((entry) => (entry.index <= index && commandOf(entry)) || []);
+  const areAllPlain = applied.every((it) => parseSessionCommand(it).kind === "malformed");
+  return {
+    declared: { term: ledger.term, hasSessions: ledger.judge?.hasSessions },
+    wereSessionsUsed: index > 0 && (applied.length === 0 || !areAllPlain),
+    conflictAt: Infinity,
+    doubtAt: Infinity,
+  };
+}
 
-  /**
-   * Leaders of earlier releases do not say whether they have sessions, but the commands of their
-   * clients show it. Returns true if `entry` is the first that does.
-   */
-  committed(entry: Entry): boolean {
-    if (this.#fits || !this.#hasSessions || entry.term === this.#declaredTerm) return false;
+export function readSessions(check: SessionCheck, own: SessionSettings, entry: Entry): void {
+  if (own.hasSessions === undefined) return;
+  const { index, term } = entry;
+  const command = commandOf(entry);
+  if (command === null) {
     const record = ledgerRecordOf(entry);
-    const opening = record !== "unknown" && record?.kind === "opening" ? record : null;
-    if (opening?.judge?.hasSessions) this.#declaredTerm = entry.term;
-    this.#fits = parseSessionCommand(commandOf(entry) ?? "").kind === "command";
-    return this.#fits;
+    if (record === "unknown" || record?.kind !== "opening") return;
+    check.declared = { term, hasSessions: record.judge?.hasSessions };
+    return;
   }
-
-  /** Why the machine must not get `entry`, which follows `ledger`; null if it may. */
-  conflict(entry: Entry, ledger: Ledger): Halt | null {
-    const command = this.#fits ? null : commandOf(entry);
-    if (command === null) return null;
-    const hadSessions = judgeIn(ledger, entry.term)?.hasSessions === true;
-    if (hadSessions !== this.#hasSessions) {
-      const isPlain = parseSessionCommand(command).kind === "malformed";
-      if (hadSessions) return sessionsRemoved(entry);
-      if (isPlain) return sessionsAdded(entry);
-    }
-    // In memory, the first command decides.
-    this.#fits = !this.#isStored;
-    return null;
-  }
+  const declared = check.declared.term === term ? check.declared.hasSessions : undefined;
+  if (declared === !own.hasSessions) check.conflictAt = Math.min(check.conflictAt, index);
+  if (declared === false || !own.refusesPlain || check.wereSessionsUsed) return;
+  const { kind } = parseSessionCommand(command);
+  // Only a server with sessions gives out their numbers. A database may have got them later.
+  if (kind === "command" && own.kind !== "stored") check.doubtAt = Infinity;
+  if (kind !== "malformed" || declared) check.wereSessionsUsed = check.doubtAt === Infinity;
+  else check.doubtAt = Math.min(check.doubtAt, index);
 }
 
-function sessionsAdded({ index }: Entry): Halt {
-  const what = `entry ${index} is a command without a session, so sessions would drop its effect`;
-  return { what, needs: "the machine without sessions, if it had none then: that keeps the data" };
-}
-
-function sessionsRemoved({ index }: Entry): Halt {
-  const what = `entry ${index} was written by a machine with sessions, and this one has none`;
-  return { what, needs: "that machine; a wrapper around it must pass on `hasSessions`" };
+/** Why the machine must not get the entry `index`; null if it may. */
+export function sessionHalt(
+  check: SessionCheck,
+  own: SessionSettings,
+  index: LogIndex,
+): Halt | null {
+  if (index !== check.conflictAt && index !== check.doubtAt) return null;
+  const [then, now] = own.hasSessions ? ["without", "them"] : ["with", "none"];
+  const was = index === check.doubtAt ? "may have been" : "was";
+  const kinds = `a machine ${then} sessions, and this one has ${now}`;
+  const what = `entry ${index} ${was} written for ${kinds}`;
+  const otherwise = "only if this machine treats commands as that one did, set `hasSessions: null`";
+  return { what, needs: `the previous machine, which keeps the data; ${otherwise}` };
 }

@@ -1,6 +1,8 @@
 /** A leader's part of the ledger: it proposes the records that are due. */
 import {
+  baseIndex,
   configurationOf,
+  entriesBetween,
   type KernelConfig,
   type LogIndex,
   lastIndex,
@@ -49,7 +51,7 @@ export class Recorder<S, R> {
   readonly #monitor: Monitor<S, R>;
   readonly #host: RecorderHost;
   /** What this server has proposed in the last term that it led. */
-  #led = { term: 0, opening: null as Opening | null, checkpoint: 0, record: 0 };
+  #led = { term: 0, opening: null as Opening | null, checkpoint: 0, record: 0, haltAt: 0 };
   /** While the kernel has no room for a verdict: the commit index at which it refused one. */
   #refusedAt: LogIndex | null = null;
   #carriesOpenings = false;
@@ -70,6 +72,8 @@ export class Recorder<S, R> {
   /** How many of `proposals` to propose now. The others must wait until entries are committed. */
   admit(proposals: readonly { readonly command: string }[], now: number): number {
     if (!this.#leads()) return proposals.length;
+    // With the wrong machine it would log commands that the right one cannot apply.
+    if (this.#led.haltAt > this.#replica.at.index) return 0;
     // No proposal may take the room that becomes free.
     if (this.#refusedAt !== null && this.#replica.isPaused) return 0;
     if (this.#led.opening === null && this.#mayOpen() && !this.#open(this.#opening(now))) return 0;
@@ -138,9 +142,12 @@ export class Recorder<S, R> {
   }
 
   #leads(): boolean {
-    const { role, currentTerm: term } = this.#host.state();
+    const { role, currentTerm: term, log } = this.#host.state();
     if (role.kind !== "leader" || role.transferTo !== null) return false;
-    if (this.#led.term !== term) this.#led = { term, opening: null, checkpoint: 0, record: 0 };
+    if (this.#led.term === term) return true;
+    const from = Math.max(this.#replica.at.index, baseIndex(log)) + 1;
+    const haltAt = this.#replica.foreseenHalt(entriesBetween(log, from, lastIndex(log)));
+    this.#led = { term, opening: null, checkpoint: 0, record: 0, haltAt };
     return true;
   }
 

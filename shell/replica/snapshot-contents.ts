@@ -79,8 +79,9 @@ export function restored<S, R>(
   assertVersion(versionOf(machine), ledger);
   const text = textOf(data.subarray(start));
   // A `restore` such as `JSON.parse` would take the table of sessions for its state.
-  if (ledger.judge?.hasSessions && !machine.hasSessions && text.startsWith('{"maxSessions":')) {
-    throw new SnapshotError("it is of a machine with sessions, and this one has none");
+  const lacksSessions = machine.hasSessions !== null && !machine.hasSessions;
+  if (ledger.judge?.hasSessions && lacksSessions && text.startsWith('{"maxSessions":')) {
+    throw new SnapshotError("it was written for a machine with sessions, and this one has none");
   }
   const state = machine.restore(text);
   return { index: lastIndex, term: lastTerm, state, ledger };

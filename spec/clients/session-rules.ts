@@ -137,12 +137,14 @@ function isReason(
 export interface Declared {
   readonly initial: unknown;
   readonly isImmutable?: boolean | undefined;
-  readonly hasSessions?: boolean | undefined;
   readonly version?: number | undefined;
 }
 
 /** What a server reads of a machine, beside its functions. */
-export function declaresTheSame(inner: Declared, outer: Declared): boolean {
+export function declaresTheSame(
+  inner: Declared,
+  outer: Declared & { readonly hasSessions?: unknown },
+): boolean {
   const { machine } = outer.initial as PlainSessions;
   return (
     isSame(machine, inner.initial) &&

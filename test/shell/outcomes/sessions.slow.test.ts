@@ -1,8 +1,15 @@
 /** Sessions that are added to a machine with data, or taken from it, lose nothing in silence. */
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import { afterEach, describe, expect, it } from "vitest";
 import { sqliteMachine, startServer } from "../../../shell/index.ts";
+import { beginningOf } from "../../../shell/outcomes/apply-entry.ts";
+import {
+  readSessions,
+  sessionCheckAt,
+  sessionHalt,
+} from "../../../shell/outcomes/session-check.ts";
 import {
   openSession,
   type StateMachine,
@@ -28,14 +35,14 @@ const counter: StateMachine<number, number> = {
 };
 const plain = counter as StateMachine<unknown, unknown>;
 const wrapped = withSessions(counter, { maxSessions: 10 }) as StateMachine<unknown, unknown>;
-const ADDED = /without a session.*restart this server with the machine without sessions/;
+const ADDED = /without sessions, and this one has them; restart this server with the previous/;
 
 describe("a machine that has always had sessions", () => {
   it("refuses a plain first command by a response, on all servers and after restarts", async () => {
     const { all, start, settled } = await cluster([wrapped, wrapped]);
     expect(await all.n1.propose("5")).toMatchObject({ reason: "malformed" });
     await settled();
-    await start("n2", { ...wrapped, apply: (...given) => wrapped.apply(...given) });
+    await (await start("n2", wrapped)).ready();
     expect(await all.n2.read()).toMatchObject({ machine: 0 });
   });
 
@@ -51,14 +58,42 @@ describe("a machine that has always had sessions", () => {
   });
 });
 
+it("a wrapper that unpacks its commands, or switches the check off, takes any old log", async () => {
+  const unpacking: typeof wrapped = {
+    ...wrapped,
+    apply: (state, text, index) => wrapped.apply(state, JSON.parse(text), index),
+  };
+  for (const machine of [unpacking, { ...wrapped, hasSessions: null }]) {
+    const { all, start, disks } = await cluster([plain]);
+    await all.n1.crash();
+    await Effect.runPromise(disks.get("n1")!.write(writeOf([JSON.stringify(openSession)])));
+    await (await start("n1", machine)).ready();
+    expect(await all.n1.read()).toMatchObject({ opened: machine === unpacking ? 1 : 0 });
+  }
+});
+
 describe("sessions that are added later", () => {
-  it.each([["5"], ["throw", "5"]])("stop the server, and the data stays", async (...commands) => {
-    const { all, start } = await cluster([plain]);
-    for (const command of commands) await all.n1.propose(command).catch(() => {});
-    await expect((await start("n1", wrapped)).ready()).rejects.toThrow(ADDED);
-    await (await start("n1", plain)).ready();
-    expect(await all.n1.read()).toBe(5);
+  it("log no command before the server stops", async () => {
+    const { all, start, disks } = await cluster([plain]);
+    await all.n1.propose("5");
+    const server = await start("n1", wrapped);
+    const errors: string[] = [];
+    const propose = () => server.propose(openSession).catch((it) => void errors.push(it._tag));
+    while (!errors.includes("Stopped")) await Promise.all([propose(), setImmediate()]);
+    expect(errors).not.toContain("OutcomeUnknown");
+    expect(JSON.stringify(Effect.runSync(disks.get("n1")!.load))).not.toContain(openSession);
   });
+
+  it.each([["5"], ["throw", "5"], ["5", sessionCommand(1, 1, "1")]])(
+    "stop the server, and the data stays",
+    async (...commands) => {
+      const { all, start } = await cluster([plain]);
+      for (const command of commands) await all.n1.propose(command).catch(() => {});
+      await expect((await start("n1", wrapped)).ready()).rejects.toThrow(ADDED);
+      await (await start("n1", plain)).ready();
+      expect(await all.n1.read()).toBe(5);
+    },
+  );
 
   it("stop a server with the log of an earlier release", async () => {
     const { all, start, disks } = await cluster([plain]);
@@ -120,4 +155,17 @@ it.each([false, true])("removed sessions stop the server (snapshot: %s)", async 
   await expect(started).rejects.toThrow("a machine with sessions, and this one has none");
   await (await start("n1", wrapped)).ready();
   expect(await all.n1.read()).toMatchObject({ machine: 5 });
+});
+
+it("a database that has used sessions takes a plain command of an earlier leader", () => {
+  const { entries } = writeOf([openSession, "plain"]);
+  const own = { kind: "stored", hasSessions: true, refusesPlain: true };
+  const at = { ...beginningOf(plain), index: 2 };
+  const haltAfter = (applied: string) => {
+    const check = sessionCheckAt(at, writeOf([applied]).entries);
+    readSessions(check, own, entries[1]!);
+    return sessionHalt(check, own, 3);
+  };
+  expect(haltAfter(openSession)).toBeNull();
+  expect(haltAfter("plain")?.what).toContain("may have been written for a machine without");
 });
