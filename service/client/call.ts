@@ -23,6 +23,8 @@ export interface CallOptions {
   readonly failover: Failover | null;
   /** Such a call has no copies: snapshots and backups are too costly to be made twice at once. */
   readonly isAdmin: boolean;
+  /** Without copies, such a call is not diverted to a server that says it is not ready. */
+  readonly needsQuorum: boolean;
 }
 
 interface Open extends Sent {
@@ -126,7 +128,7 @@ class Call {
   }
 
   *#choose(): Ending<string> {
-    const { endpoints, failover, isAdmin } = this.#options;
+    const { endpoints, failover, isAdmin, needsQuorum } = this.#options;
     const now = yield* monotonicMillis;
     if (endpoints.urls.every((url) => this.#tried.has(url))) this.#tried.clear();
     const url = endpoints.pick(now, this.#tried);
@@ -134,7 +136,7 @@ class Call {
     // A stream of writes must not pay for a probe each.
     if (!isAdmin && failover.hasJustAnswered(url, now)) return url;
     this.#latest ??= `${url}: no answer yet`;
-    return yield* failover.responsiveServer(url);
+    return yield* failover.responsiveServer(url, needsQuorum);
   }
 
   *#send(target: Target): Ending<void> {
@@ -171,7 +173,7 @@ class Call {
     this.#isAnswered = true;
     if (isResult(verdict)) {
       for (const { url } of overtaken) endpoints.failed(url, now);
-      failover?.answered(to, now);
+      failover?.answered(to, overtaken.length > 0, now);
     }
     endpoints.answered(to.url);
     if (verdict.kind === "success" && this.#repeat !== "harmless") {

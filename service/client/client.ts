@@ -134,7 +134,9 @@ export function clientOver(send: Send, options: ClientOptions): Client {
     more: { idempotencyKey?: string } = {},
   ): Outcome<AnswerTo<O>> => {
     const request = { ...outgoingOf(operation, given), ...more };
-    const how = { send, endpoints, deadline, failover, isAdmin: operation.role === "admin" };
+    const isAdmin = operation.role === "admin";
+    const needsQuorum = operation !== (cluster.snapshot as Operation);
+    const how = { send, endpoints, deadline, failover, isAdmin, needsQuorum };
     return Effect.flatMap(call(how, request, repeat), (body) => answerIn(operation, body));
   };
   const openSession = Effect.suspend(() => ask(keys.openSession, {})).pipe(

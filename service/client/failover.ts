@@ -1,14 +1,14 @@
 /**
  * Tells a server that is frozen or cut off from one that is slow. No timeout can, so the client
  * asks `/ready`, which every release answers after a round with a quorum: a server is bypassed only
- * while another is ready and it is not. Times are in milliseconds.
+ * while another is in a better state. Times are in milliseconds.
  */
 import * as Clock from "effect/Clock";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import { operations } from "../api/operations.ts";
 import type { Endpoints } from "./endpoints.ts";
-import type { Attempt } from "./outcome.ts";
+import { type Attempt, verdictOf } from "./outcome.ts";
 import type { Send } from "./send.ts";
 
 /** Unlike the wall clock, this time never steps. */
@@ -37,11 +37,15 @@ interface Search {
   callers: number;
 }
 
-/** Whether the result of a probe of `url` ends a search. */
-type Accepts = (probe: Attempt, url: string, now: number) => boolean;
+/**
+ * How long a search waits for a better server before it takes `url`, given the result of its probe.
+ * Null if the search does not take it, and asks it again.
+ */
+type Grace = (probe: Attempt, url: string) => number | null;
 
 /** A proxy that does not pass `/ready` on answers 403 or 404, which is no sign of a fault. */
 const isReady = (probe: Attempt): boolean => probe.kind === "answer" && probe.status < 500;
+const onlyReady: Grace = (probe) => (isReady(probe) ? 0 : null);
 
 export class Failover {
   readonly attemptTimeout: number;
@@ -53,8 +57,8 @@ export class Failover {
   /** By server: a follower's answer that has awaited an election earns a frozen leader nothing. */
   readonly #answers = new Map<string, { readonly at: number; readonly slowest: number }>();
   #nextCopyAt = -Infinity;
-  /** Until then requests count as being lost, because a copy has just overtaken one. */
-  #lossyUntil = -Infinity;
+  /** Open requests from before this time count as lost: a copy sent then overtook its original. */
+  #lostBefore = -Infinity;
 
   constructor(send: Send, endpoints: Endpoints, attemptTimeout: number, deadline: number) {
     this.#send = send;
@@ -63,11 +67,9 @@ export class Failover {
     this.#deadline = deadline;
   }
 
-  answered({ url, at, presumesLoss }: Sent, now: number): void {
+  answered({ url, at, presumesLoss }: Sent, hasOvertaken: boolean, now: number): void {
     this.#answers.set(url, { at: now, slowest: Math.max(now - at, DECAY * this.#slowest(url)) });
-    if (presumesLoss && now - at < this.attemptTimeout / 4) {
-      this.#lossyUntil = now + 2 * this.attemptTimeout;
-    }
+    if (presumesLoss && hasOvertaken) this.#lostBefore = Math.max(this.#lostBefore, at);
   }
 
   hasJustAnswered(url: string, now: number): boolean {
@@ -79,7 +81,7 @@ export class Failover {
     const newest = open.at(-1) as Sent;
     return Effect.flatMap(Effect.sleep(this.#patienceWith(newest.url)), () => {
       const busy = open.map(({ url }) => url);
-      const ifLost = Effect.map(this.#whenLost(newest, open.length), (now) => {
+      const ifLost = Effect.map(this.#whenLost(open), (now) => {
         return { url: this.#endpoints.pick(now, new Set([...busy, ...tried])), presumesLoss: true };
       });
       const substitute = this.#shared(`after ${busy}`, this.#substitute(newest.url, busy));
@@ -90,20 +92,37 @@ export class Failover {
     });
   }
 
-  /**
-   * `url`, or a server that is ready while `url` is not. If none is ready for a third of the
-   * deadline, any that answers will do: a snapshot, for example, needs no quorum.
-   */
-  responsiveServer(url: string): Effect.Effect<string> {
+  /** `url`, unless it stays silent or another server is in a better state. */
+  responsiveServer(url: string, needsQuorum: boolean): Effect.Effect<string> {
     if (this.#endpoints.urls.length === 1) return Effect.succeed(url);
-    const search = Effect.flatMap(monotonicMillis, (startedAt) =>
-      this.#firstAccepted(url, [url], (probe, from, now) => {
-        if (isReady(probe) || now - startedAt >= this.#deadline / 3) return true;
-        // The call's own request then fails for certain, and reports why.
-        return from === url && (probe.kind === "unsent" || probe.kind === "untrusted");
-      }),
-    );
-    return this.#shared(`before ${url}`, search);
+    const search = Effect.suspend(() => this.#responsive(url, needsQuorum));
+    return this.#shared(`before ${url} ${needsQuorum}`, search);
+  }
+
+  #responsive(first: string, needsQuorum: boolean): Effect.Effect<string> {
+    const limit = this.#deadline / 4;
+    const headStart = Math.min(this.#patienceWith(first), limit / 2);
+    let hasHeardOther = false;
+    const grace: Grace = (probe, url) => {
+      if (isReady(probe)) return 0;
+      const isDown = probe.kind === "unsent" || probe.kind === "untrusted";
+      // If it is down, the call's own request fails for certain, and reports why.
+      if (url === first) return isDown ? 0 : 2 * headStart;
+      if (isDown) return null;
+      hasHeardOther = true;
+      // A proxy has failed the probe, and the server behind it may be dead.
+      if (verdictOf(probe).kind === "unknown") return limit;
+      // A follower that is not ready may forward the request to a frozen leader.
+      return needsQuorum ? null : 2 * headStart;
+    };
+    // Servers that are all silent may be far away, and the request needs the rest of the deadline.
+    const ifSilent = Effect.flatMap(Effect.delay(monotonicMillis, limit), (now) => {
+      if (hasHeardOther) return Effect.never;
+      // In case it is frozen, the next call begins elsewhere.
+      this.#endpoints.failed(first, now);
+      return Effect.succeed(first);
+    });
+    return Effect.raceFirst(this.#firstAccepted(first, [first], headStart, grace), ifSilent);
   }
 
   #slowest(url: string): number {
@@ -118,17 +137,21 @@ export class Failover {
 
   /**
    * A request can be lost although its server is ready: on a dead connection, or behind a load
-   * balancer. Mostly it is only slow, so copies are rationed until one shows that they help.
+   * balancer. Mostly it is only slow, so copies are rationed until one overtakes its original.
    */
-  #whenLost(newest: Sent, copies: number): Effect.Effect<number> {
+  #whenLost(open: readonly Sent[]): Effect.Effect<number> {
+    const { attemptTimeout } = this;
+    const oldest = open[0] as Sent;
+    const newest = open.at(-1) as Sent;
     return Effect.flatMap(monotonicMillis, (now) => {
-      const isLossy = now < this.#lossyUntil;
-      const timeout = this.attemptTimeout * (isLossy ? 1 : 2 ** (copies - 1));
-      const dueAt = newest.at + Math.max(timeout, 2 * this.#slowest(newest.url));
-      if (now < dueAt || (!isLossy && now < this.#nextCopyAt)) {
-        return Effect.flatMap(Effect.sleep(POLL_MS), () => this.#whenLost(newest, copies));
+      // Even under loss, a call has at most one copy for each `attemptTimeout` that it has waited.
+      const hasWaited = now >= oldest.at + open.length * attemptTimeout;
+      if (hasWaited && newest.at < this.#lostBefore) return Effect.succeed(now);
+      const dueAt = newest.at + Math.max(attemptTimeout, 2 * this.#slowest(newest.url));
+      if (now < Math.max(dueAt, this.#nextCopyAt)) {
+        return Effect.flatMap(Effect.sleep(POLL_MS), () => this.#whenLost(open));
       }
-      this.#nextCopyAt = now + this.attemptTimeout / 4;
+      this.#nextCopyAt = now + attemptTimeout / 4;
       return Effect.succeed(now);
     });
   }
@@ -136,7 +159,8 @@ export class Failover {
   /** Waits until a server that is not `busy` is ready while `late` is not. */
   #substitute(late: string, busy: readonly string[]): Effect.Effect<string> {
     if (this.#endpoints.urls.every((url) => busy.includes(url))) return Effect.never;
-    return Effect.flatMap(this.#firstAccepted(late, busy, isReady), (ready) => {
+    const found = this.#firstAccepted(late, busy, this.#patienceWith(late), onlyReady);
+    return Effect.flatMap(found, (ready) => {
       if (ready !== late) return Effect.succeed(ready);
       const pause = Effect.sleep(this.#patienceWith(late));
       return Effect.flatMap(pause, () => this.#substitute(late, busy));
@@ -144,24 +168,30 @@ export class Failover {
   }
 
   /** Probes `first`, and after a head start the servers that are not `busy`. */
-  #firstAccepted(first: string, busy: readonly string[], accepts: Accepts): Effect.Effect<string> {
-    const headStart = this.#patienceWith(first);
+  #firstAccepted(
+    first: string,
+    busy: readonly string[],
+    headStart: number,
+    grace: Grace,
+  ): Effect.Effect<string> {
     const others = this.#endpoints.urls
       .filter((url) => !busy.includes(url))
-      .map((url) => Effect.delay(this.#whenAccepted(url, accepts), headStart));
-    const found = Effect.raceAllFirst([this.#whenAccepted(first, accepts), ...others]);
+      .map((url) => Effect.delay(this.#whenAccepted(url, grace), headStart));
+    const found = Effect.raceAllFirst([this.#whenAccepted(first, grace), ...others]);
     return Effect.zipWith(found, monotonicMillis, (url, now) => {
       if (url !== first) this.#endpoints.avoid(first, now);
       return url;
     });
   }
 
-  #whenAccepted(url: string, accepts: Accepts): Effect.Effect<string> {
+  #whenAccepted(url: string, grace: Grace): Effect.Effect<string> {
     const { method, path } = operations.system.ready;
     const probing = Effect.suspend(() => this.#send(url, { method, path }));
-    return Effect.flatMap(Effect.zip(probing, monotonicMillis), ([probe, now]) => {
-      if (accepts(probe, url, now)) return Effect.succeed(url);
-      return Effect.flatMap(Effect.sleep(POLL_MS), () => this.#whenAccepted(url, accepts));
+    return Effect.flatMap(probing, (probe) => {
+      const wait = grace(probe, url);
+      if (wait === 0) return Effect.succeed(url);
+      if (wait !== null) return Effect.as(Effect.sleep(wait), url);
+      return Effect.flatMap(Effect.sleep(POLL_MS), () => this.#whenAccepted(url, grace));
     });
   }
 

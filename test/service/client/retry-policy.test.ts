@@ -23,9 +23,13 @@ const FAULTS = {
   frozen: () => Effect.never,
   down: () => Effect.succeed<Attempt>({ kind: "unsent", detail: "refused" }),
   "cut off": () => Effect.delay(Effect.succeed(refusal("not-leader")), 5),
+  "dead behind a proxy": () => Effect.succeed(badGateway),
   "names a leader out of reach": () => Effect.succeed(refusal("not-leader", "http://inside")),
 } satisfies Record<string, () => Effect.Effect<Attempt>>;
 type Condition = "ready" | keyof typeof FAULTS;
+
+const badGateway: Attempt = { kind: "answer", status: 502, body: "" };
+const reset: Attempt = { kind: "broken", detail: "reset" };
 
 /** Servers with an endpoint each. A ready one carries out a request, and answers after `commit`. */
 class Cluster {
@@ -33,6 +37,8 @@ class Cluster {
   readonly #commit: (count: number, now: number) => number;
   /** The commands and reads that ready servers have taken, with all copies. */
   load = 0;
+  /** What a server that works answers to `/ready`, and after how long. */
+  probe = { attempt: ok({}), ms: 5 };
   #sessions = 0;
 
   constructor(conditions: readonly Condition[], commit: (count: number, now: number) => number) {
@@ -54,7 +60,7 @@ class Cluster {
   }
 
   #serve({ path, body }: Outgoing): Effect.Effect<Attempt> {
-    if (path === "/ready") return Effect.delay(Effect.succeed(ok({})), 5);
+    if (path === "/ready") return Effect.delay(Effect.succeed(this.probe.attempt), this.probe.ms);
     if (path === "/v1/sessions") return Effect.succeed(ok({ client: ++this.#sessions }));
     const commands: readonly unknown[] = Object(body).commands ?? [body];
     this.load += commands.length;
@@ -123,6 +129,104 @@ it("while a server is ready and commits in time, each call succeeds, and few hav
     }),
     { seed: 20_261_229, numRuns: 100 },
   ));
+
+const RUNS = { seed: 20_261_229, numRuns: 30 };
+const timeOf = (call: Effect.Effect<unknown, unknown>) =>
+  inVirtualTime(Effect.andThen(call, Clock.currentTimeMillis));
+
+const losses = fc.record({
+  size: fc.constantFrom(1, 3),
+  kind: fc.constantFrom("get" as const, "put" as const),
+  count: fc.constantFrom(1, 2, 20),
+  attemptTimeout: fc.constantFrom(500, 1000, ATTEMPT_TIMEOUT),
+  // These two are in tenths of `attemptTimeout`.
+  silence: fc.integer({ min: 1, max: 80 }),
+  answer: fc.integer({ min: 0, max: 9 }),
+});
+
+it("after a time in which all requests are lost, each call succeeds with one more copy", () =>
+  fc.assert(
+    fc.asyncProperty(losses, async ({ size, kind, count, attemptTimeout, ...tenths }) => {
+      const silence = (tenths.silence * attemptTimeout) / 10;
+      const answer = (tenths.answer * attemptTimeout) / 10;
+      const commit = (_: number, now: number) => (now < silence ? Infinity : answer);
+      const cluster = new Cluster(Array(size).fill("ready"), commit);
+      // One copy shows the loss, and the others follow. The last term is for polling.
+      const deadline = silence + attemptTimeout + 2 * answer + 100;
+      const client = cluster.client({ attemptTimeout, deadline });
+      await inVirtualTime(together(CALLS[kind](client), count));
+      const ration = Math.ceil((4 * (silence + answer)) / attemptTimeout);
+      expect(cluster.load).toBeLessThanOrEqual(2 * count + ration);
+    }),
+    RUNS,
+  ));
+
+const uncopied = fc.constantFrom(...(["put", "remove", "transfer", "snapshot", "backup"] as const));
+const unreachable = fc.array(fc.constantFrom<Condition>("down", "frozen"), { maxLength: 2 });
+
+it("a server without a quorum makes a snapshot promptly, and once", () => {
+  const others = fc.array(fc.constantFrom<Condition>("down", "frozen", "dead behind a proxy"), {
+    maxLength: 2,
+  });
+  // `/ready` waits a second for a leader that the server still believes in.
+  const probeTimes = fc.constantFrom(5, 1000);
+  return fc.assert(
+    fc.asyncProperty(others, others, probeTimes, async (before, after, ms) => {
+      const cluster = new Cluster([...before, "ready", ...after], () => 50);
+      cluster.probe = { attempt: refusal("not-ready"), ms };
+      expect(await timeOf(cluster.client().snapshot())).toBeLessThan(ms + 1200);
+      expect(cluster.load).toBe(1);
+    }),
+    RUNS,
+  );
+});
+
+it("the probe of distant servers leaves a call three quarters of its deadline", () => {
+  const deadlines = fc.constantFrom(400, 1000, DEADLINE);
+  const percents = fc.integer({ min: 1, max: 74 });
+  return fc.assert(
+    fc.asyncProperty(uncopied, deadlines, percents, unreachable, async (...drawn) => {
+      const [kind, deadline, percent, others] = drawn;
+      const ms = (deadline * percent) / 100;
+      const cluster = new Cluster(["ready", "ready", ...others], () => ms);
+      cluster.probe = { attempt: ok({}), ms };
+      await inVirtualTime(CALLS[kind](cluster.client({ sessions: false, deadline })));
+      expect(cluster.load).toBe(1);
+    }),
+    RUNS,
+  );
+});
+
+it("leaves a frozen leader after one call if the others are too distant to probe", async () => {
+  const cluster = new Cluster(["ready", "ready"], () => 600);
+  cluster.probe = { attempt: ok({}), ms: 600 };
+  const put = CALLS.put(cluster.client({ sessions: false, deadline: 1000 }));
+  const freeze = Effect.sync(() => cluster.conditions.splice(0, 1, "frozen"));
+  // A write right after an answer would have no probe.
+  const failedPut = Effect.delay(Effect.flip(put), 1000);
+  await inVirtualTime(Effect.all([put, freeze, failedPut, put]));
+  expect(cluster.load).toBe(2);
+});
+
+it("a server that works although its probe fails gets the call promptly, and once", () => {
+  const probes = fc.constantFrom(badGateway, reset, refusal("not-ready"));
+  return fc.assert(
+    fc.asyncProperty(uncopied, probes, unreachable, async (kind, attempt, others) => {
+      const cluster = new Cluster(["ready", "ready", ...others], () => 5);
+      cluster.probe = { attempt, ms: 5 };
+      expect(await timeOf(CALLS[kind](cluster.client({ sessions: false })))).toBeLessThan(300);
+      expect(cluster.load).toBe(1);
+    }),
+    RUNS,
+  );
+});
+
+it.each([badGateway, reset])("passes a frozen server if probes end as $kind", async (attempt) => {
+  const cluster = new Cluster(["frozen", "down", "ready"], () => 5);
+  cluster.probe = { attempt, ms: 5 };
+  await inVirtualTime(CALLS.remove(cluster.client()));
+  expect(cluster.load).toBe(1);
+});
 
 it.each([1, 3])("writes that queue on a slow link are each sent once, to %i", async (size) => {
   let freeAt = 0;
