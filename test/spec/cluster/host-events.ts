@@ -1,12 +1,13 @@
 /** What the hosts of a cluster really did, in order: in the simulator, or in the model checker. */
-import type {
-  Durable,
-  Effect,
-  Event,
-  KernelConfig,
-  Message,
-  ServerId,
-  State,
+import {
+  type Durable,
+  type Effect,
+  type Event,
+  type KernelConfig,
+  lastIndex,
+  type Message,
+  type ServerId,
+  type State,
 } from "../../../kernel/index.ts";
 import { type Kernel, realKernel } from "../../../model-checker/raft/model/kernel.ts";
 import type { Process, Up } from "../../../model-checker/raft/model/process.ts";
@@ -67,7 +68,10 @@ export function simulated(plan: SimulatorPlan, faults: Faults = {}) {
   return { events, finding: runPlan(system, plan, observer).finding };
 }
 
-/** The events of the model checker's cluster. */
+/** The clauses quantify over several indexes at once, so a run with long logs takes minutes. */
+const MAX_LOG = 24;
+
+/** The events of the model checker's cluster, until a log has more than `MAX_LOG` entries. */
 export function modelled(plan: Plan, kernel: Kernel = realKernel) {
   // The theorem is about servers that start empty.
   const run = startSimulation({ ...plan.bounds, stored: 0 }, new Set(), kernel);
@@ -80,6 +84,7 @@ export function modelled(plan: Plan, kernel: Kernel = realKernel) {
   for (const action of run.actions) {
     const outcome = perform(world, action);
     if ("refused" in outcome) throw new Error(outcome.refused);
+    if (outcome.steps.some(({ after }) => lastIndex(after.log) > MAX_LOG)) break;
     const calls = [...outcome.steps];
     for (const it of outcome.serverSteps) events.push(...eventsOf(kernel, it, calls));
     world = outcome.world;
