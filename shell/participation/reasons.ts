@@ -25,7 +25,7 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
         advice: "mend that, and start it again",
       },
       {
-        fragments: ["has changed its initial state, and gave no snapshot of it"],
+        fragments: ["may have changed its initial state, and gave no snapshot of it"],
         cause: "it must rebuild a state that changes in place, and has nothing to begin with",
         waysOut: ["restart"],
         advice: "start it with a machine that is made anew",
