@@ -1,5 +1,11 @@
 /** Logs elections, leader changes and slow writes, and calls the user's callbacks. */
-import type { ServerId, State, Term } from "../../kernel/index.ts";
+import {
+  configurationOf,
+  isVoter,
+  type ServerId,
+  type State,
+  type Term,
+} from "../../kernel/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
@@ -15,6 +21,8 @@ export class Announcements {
   #leaderId: ServerId | null = null;
   #term: Term = 0;
   #campaign: Term = 0;
+  /** Called while this server is no voter, and leads only until it has handed over. */
+  onDemoted = (): void => {};
 
   constructor(id: ServerId, log: LogFunction, onLeader: OnLeader) {
     this.#id = id;
@@ -23,12 +31,15 @@ export class Announcements {
   }
 
   /** Announces what has changed since the previous state. */
-  at({ role, leaderId, currentTerm: term }: State): void {
+  at(state: State): void {
+    const { role, leaderId, currentTerm: term } = state;
     if (role.kind === "candidate" && term !== this.#campaign) {
       this.#campaign = term;
       this.#log("info", "election", `asks for votes in term ${term}`, { term });
     }
     this.#leads(leaderId, term);
+    const handsOver = role.kind === "leader" && role.transferTo !== null;
+    if (handsOver && !isVoter(configurationOf(state), this.#id)) this.onDemoted();
   }
 
   /** The server has withdrawn, so it knows no leader. The reason is logged elsewhere. */

@@ -193,7 +193,9 @@ async function start<S, R, A = string>(
       Effect.provide(stepDown(server, options), context),
     );
     const promises = withPromises(server, setPeers, leave, close, decode, options.logger);
-    internals.set(promises.read, internals.get(server.read) as Internals);
+    const own = internals.get(server.read) as Internals;
+    internals.set(promises.read, own);
+    own.onDemoted?.(() => leadership.end());
     return { ...promises, whileLeader: (work) => leadership.add(work, promises) };
   } catch (error) {
     await close();

@@ -56,7 +56,7 @@ class Leadership {
 
   /** As `onLeader`, which gives null also when the server withdraws or stops. */
   changed(leaderId: ServerId | null, term: Term): void {
-    this.#end();
+    this.end();
     if (leaderId !== this.#host.id || this.#isClosed) return;
     const tenure = { term, end: new AbortController() };
     this.#tenure = tenure;
@@ -66,10 +66,10 @@ class Leadership {
   /** The server is about to stop. */
   close(): void {
     this.#isClosed = true;
-    this.#end();
+    this.end();
   }
 
-  #end(): void {
+  end(): void {
     const tenure = this.#tenure;
     this.#tenure = null;
     tenure?.end.abort(new DOMException(`leadership of term ${tenure.term} ended`, "AbortError"));

@@ -21,6 +21,8 @@ export interface Internals {
   readonly route: Effect.Effect<Route>;
   /** Why the server must not do this now; null if it may. */
   readonly whyNot: (activity: Activity) => string | null;
+  /** Sets the one listener for when a leader that is no voter hands over. */
+  readonly onDemoted?: (listener: () => void) => void;
   /** A read that calls `use` at once, while the machine is at its applied index. */
   readonly whileRead: <A>(use: (pin: Pin) => A) => Effect.Effect<A, RequestError>;
   /** A leader takes no more proposals, and puts the outcomes of the earlier ones into the log. */

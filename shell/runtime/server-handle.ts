@@ -34,6 +34,7 @@ export function serverOf<S, R>(
     stored,
     route: Effect.sync(() => driver.route),
     whyNot: (activity) => driver.permissions.whyNot(activity),
+    onDemoted: (listener) => driver.onDemoted(listener),
     whileRead: (use) =>
       ask((answer) => {
         const used = (outcome: Effect.Effect<S, RequestError>): void =>

@@ -4,8 +4,15 @@ import { once } from "node:events";
 import * as Effect from "effect/Effect";
 import { expect, it, vi } from "vitest";
 import { withLeadership } from "../../../shell/embed/while-leader.ts";
-import { LocalCluster, LocalNetwork, memoryStorage, startServer } from "../../../shell/index.ts";
+import {
+  type EmbeddedServer,
+  LocalCluster,
+  LocalNetwork,
+  memoryStorage,
+  startServer,
+} from "../../../shell/index.ts";
 import { until } from "../../tools/until.ts";
+import { cluster as patientCluster } from "../replica/cluster.ts";
 import { owned, sum } from "./servers.ts";
 
 /** A server that is alone, and whose disk can be made to hang. */
@@ -65,6 +72,20 @@ it("work does not run on a learner that leads", async () => {
   onLeader("n1", 2);
   await until(() => terms.length > 0);
   expect(terms).toEqual([2]);
+});
+
+it("work ends when its leader has become a learner, before it hands over", async () => {
+  const n1 = (await patientCluster([sum, sum])).all.n1 as EmbeddedServer<number, number>;
+  const roles: string[] = [];
+  const begun = Promise.withResolvers<void>();
+  n1.whileLeader((signal) => {
+    signal.addEventListener("abort", () => roles.push(n1.status().role));
+    begun.resolve();
+  });
+  await begun.promise;
+  await n1.changeMembers({ voters: ["n2"], learners: ["n1"], force: true });
+  await until(() => roles.length > 0);
+  expect(roles).toEqual(["leader"]);
 });
 
 it("work begins only when the entries of earlier terms are applied", async () => {
