@@ -18,6 +18,12 @@ import { checkWith, input, STALE_READ } from "./inputs.ts";
 /** Objects whose keys are data, and so differ between runs. */
 const DICTIONARY = /^simulate \$\.counts$/;
 
+/** The solver chooses which lists of a counterexample are empty. The second needs outgoing voters. */
+const REFUTATIONS = [
+  ["--bug=vote-twice", "--case=request-vote-request to follower"],
+  ["--bug=elect-by-new-voters", "--case=request-vote-response to candidate"],
+];
+
 /** The path and type of every field. `null` says nothing about the type of its field. */
 function fieldsOf(path: string, value: unknown): string[] {
   if (value === null) return [path];
@@ -66,9 +72,10 @@ export async function jsonFacts(checkout: Checkout, commands: readonly string[])
   if (has("tla prove")) await sample("tla prove", ["tla", "prove", module, "--invariant=Wrong"], 1);
   if (has("prove")) {
     // It starts itself as its workers, so it needs a process of its own.
-    const args = ["prove", "--bug=vote-twice", "--case=request-vote-request to follower", "--json"];
-    const printed = await output(checkoutAt(checkout.root), args, 1);
-    facts.push(...fieldsOf("prove $", JSON.parse(printed)));
+    for (const args of REFUTATIONS) {
+      const printed = await output(checkoutAt(checkout.root), ["prove", ...args, "--json"], 1);
+      facts.push(...fieldsOf("prove $", JSON.parse(printed)));
+    }
   }
   if (has("check --bug")) {
     await sample("check --bug", ["check", "--bug"]);
