@@ -103,6 +103,7 @@ export function turnsAfterStep(
   { event, state, effects }: KernelStep,
   now: number,
 ): Turns {
+  if (isOutrun(before, event, state)) return { ...turns, next: now + turnMs(timing), until: now };
   const isSameVote = state.currentTerm === before.currentTerm && state.votedFor === before.votedFor;
   if (!isSameVote && state.votedFor !== null) {
     return { ...turns, next: null, quietUntil: now + timing.electionTimeout };
@@ -121,6 +122,17 @@ export function turnsAfterStep(
   const hasYielded = turns.hasYielded || comesBefore(state, event.message.from, event.message.to);
   // The other server must store its vote before it asks for this one's.
   return nextRound(timing, { ...turns, hasYielded }, state, turns.next);
+}
+
+/**
+ * Voters do not ask a server that is no voter, so it learns their term only from a refusal. If it
+ * then waited for its timeout, a voter with a shorter one would always be a term ahead again.
+ */
+function isOutrun(before: State, event: Event, state: State): boolean {
+  if (state.blocksCandidate !== true || state.currentTerm <= before.currentTerm) return false;
+  if (event.kind !== "message") return false;
+  const { kind } = event.message;
+  return kind === "pre-vote-response" || kind === "request-vote-response";
 }
 
 function comesBefore(state: State, one: ServerId, other: ServerId): boolean {

@@ -79,3 +79,24 @@ it.each<Input>([
   expect(leaves([], { leaseReads: true })).toBe(false);
   expect(leaves([heartbeat()])).toBe(true);
 });
+
+it.each([true, false])("a learner that must lead retries a stale term (PreVote: %s)", (preVote) => {
+  const settings = hostSettings(kernelConfig("c", { preVote }), "run");
+  const at = (now: number) => ({ now, wall: now, jitterMs: 300 });
+  const members = { voters: ["a", "b"], outgoingVoters: [], learners: ["c"] };
+  const entries = [{ index: 1, term: 2, payload: { kind: "no-op" } as const }];
+  const durable = { ...initialDurable(members), currentTerm: 2, entries };
+  let host = startHost<never>(settings, durable, at(0));
+  const take = (input: Input, now: number) => {
+    host = stepHost(settings, host, input, at(now)).host;
+    return host.kernel.role.kind;
+  };
+  take(
+    message({ kind: "pre-vote-request", from: "b", term: 3, lastLogIndex: 1, lastLogTerm: 1 }),
+    0,
+  );
+  expect(take({ kind: "tick" }, 700)).not.toBe("follower");
+  const kind = preVote ? "pre-vote-response" : "request-vote-response";
+  expect(take(message({ kind, from: "a", term: 9, voteGranted: false }), 701)).toBe("follower");
+  expect(take({ kind: "tick" }, 720)).toBe(preVote ? "pre-candidate" : "candidate");
+});

@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { ROOT } from "../../../bench/shell-bugs/bugs.ts";
+import { keyValueMachine } from "../../../service/machines/key-value.ts";
 import { allIncidents, type Incident, type IncidentKind } from "../../../simulator/incidents.ts";
 import { SimulationError, simulate } from "../../../simulator/index.ts";
 import { type Plan, planOf, tokenOf } from "../../../simulator/plan.ts";
@@ -81,6 +82,17 @@ it("a token of 0.3.0 replays, in which new code meets the open commands of the o
     "TJIBDMYRbaqO8VUCKDkhByZnfcs_d_53OOuh8BKgWUWKEc3f0D";
   const { counts } = simulate(counter, { commands: ["up"], replay });
   expect(counts["upgrades"]).toBeGreaterThan(0);
+});
+
+it("a learner that must lead outruns a voter with a shorter timeout and no PreVote", () => {
+  const replay =
+    "2jVDLbsMgEPyXPa8lWMBAfwV88IO4VgiJ_KhaVf33ylaT2HWV9MawM7sz4zjThiTlXKFAhs5xayQyhE8P54uHFw9" +
+    "NiGEMHtDDMXwsX6WHLyjQcWsZ0prcpboPp5DG33z0UM2AL0IiY7ZX2rCV1D8nSOj8MbO6MY1F_txMvTMzC9lzYbU" +
+    "TSpq7SlOMC9I50h1Zu63mjx5vIRWjlVQrvfVTn0-Xsg9ZmZps2MdHD29lnMKC5YLD-yXUY2iWL7qe0Ub-p6F9UCP" +
+    "Fyp_JV7EFV7Rd-iCoIGPviwRZfUUFumJ5oXNwmGLMmm44AnJlLXJJGrllBTo4lF3sUptVUz-MgJRzQqUJBal5fOr" +
+    "avhy7cwIkay0qRWhymkfxPIxZl7L6tUxtABSMMcw1oRayKIpv";
+  const { counts } = simulate(keyValueMachine(), { commands: ["unused"], replay });
+  expect(counts["servers lost in a change"]).toBe(1);
 });
 
 describe("a planted bug is found", () => {
