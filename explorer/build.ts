@@ -31,6 +31,16 @@ const embedSpecification: Plugin = {
   },
 };
 
+/** The page reads no other TLA+ than that copy, whose names and levels every check has tested. */
+const omitStaticChecks: Plugin = {
+  name: "static checks",
+  setup(it) {
+    it.onLoad({ filter: /\/tla-checker\/semantics\/modules\.ts$/ }, () => ({
+      contents: "export function checkModule() {}\nexport function checkConfiguration() {}",
+    }));
+  },
+};
+
 /** The examples import only the part of the package that runs in a browser. */
 const browserEntry: Plugin = {
   name: "examples",
@@ -62,7 +72,7 @@ export async function buildPage(home?: string): Promise<string> {
     target: "es2023",
     jsx: "automatic",
     jsxImportSource: "preact",
-    plugins: [embedContent, embedSpecification, browserEntry],
+    plugins: [embedContent, embedSpecification, omitStaticChecks, browserEntry],
     logLevel: "warning",
     // The page searches on one thread, so it never needs the URL of the worker module.
     logOverride: { "empty-import-meta": "silent" },
