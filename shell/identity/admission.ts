@@ -268,7 +268,8 @@ function detectForeignPeer(self: Admission, peer: Peer): string | null {
     const differ =
       blank.bootstrapHash && identity.founding && blank.bootstrapHash !== identity.founding;
     if (!differ) return null;
-    const advice = "delete their data directories, and give all bootstrap members the same `members`";
+    const advice =
+      "delete their data directories, and give all bootstrap members the same `members`";
     return `${peer.id} and ${id} were started with different bootstrap members: ${advice}`;
   }
   if (identity.founding !== undefined) return null;
