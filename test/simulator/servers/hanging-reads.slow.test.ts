@@ -109,11 +109,25 @@ describe("a server that is elected while its install hangs", () => {
   }
   const lastLeaders = (site: Site, count: number) => [...site.log.leaders.values()].slice(-count);
 
+  it("is not the choice of a leader that stops", () =>
+    play({ servers: 3, seed: 3, form: "stored" }, function* (site) {
+      const leader = site.leader!;
+      const [follower, third] = followersOf(site);
+      const disk = yield* hangInstall(site, follower!);
+      yield* leader.downFor("stop", function* () {
+        yield T / 2;
+        expect(lastLeaders(site, 2)).toEqual([leader.id, third!.id]);
+      });
+      disk.end();
+      yield* healthy(site);
+    }));
+
   it.each([3, 4, 8])("gives way at once, and not to a leader that stops (seed %i)", (seed) =>
     play({ servers: 3, seed, form: "stored" }, function* (site) {
       const leader = site.leader!;
       const [follower, third] = followersOf(site);
       const disk = yield* hangInstall(site, follower!);
+      yield* transfer(leader.run!, follower!.id);
       yield* leader.downFor("stop", function* () {
         yield T / 2;
         expect(lastLeaders(site, 3)).toEqual([leader.id, follower!.id, third!.id]);
