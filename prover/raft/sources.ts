@@ -16,6 +16,7 @@ export const VECTOR = "kernel/vector.ts";
 
 /** The files of `spec/cluster/` that the prover reads. */
 export const CLUSTER = [
+  "electable",
   "history",
   "link",
   "members",
