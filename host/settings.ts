@@ -44,6 +44,11 @@ export function hostSettings(
   if (typeof run !== "string" || run === "") throw new RangeError("run: expected a name");
   const error = validateTiming(timing);
   if (error !== null) throw new RangeError(error);
+  return uncheckedSettings(config, run, timing);
+}
+
+/** For our server, which has checked `timing` already. Its simulator also tries bad ones. */
+export function uncheckedSettings(config: KernelConfig, run: string, timing: Timing): HostSettings {
   return { config: withTiming(config, timing), run, timing, step, recover };
 }
 

@@ -22,10 +22,14 @@ const DEEPEST = 80;
 export function closureOf(node: AnyNode & Syntax, outer: Scope): Callable {
   if (node.async || node.generator) refuse("an async function or a generator");
   const call: Callable = (...args) => {
-    const { run } = outer;
+    const { run, interpreter, file } = outer;
     if (run.calls.length > DEEPEST) refuse("a recursion that does not end");
     const frame: Frame = { node, args, returns: [], breaks: [], continues: [] };
     const { outer: callers, point, place } = run;
+    const caller = interpreter.running;
+    run.place = `${file}:${node.loc?.start.line}`;
+    if (run.mode === "code") interpreter.hooks.onCall?.({ caller, file, node, args });
+    [run.place, interpreter.running] = [place, file];
     run.calls.push(node.id?.name ?? "");
     run.outer = run.path;
     run.point = { ...point, condition: TRUE };
@@ -41,6 +45,7 @@ export function closureOf(node: AnyNode & Syntax, outer: Scope): Callable {
     } finally {
       run.calls.pop();
       run.outer = callers;
+      interpreter.running = caller;
     }
   };
   const hasRest = node.params.some(({ type }) => type === "RestElement");

@@ -32,6 +32,7 @@ export class Program implements Interpreter {
   readonly run: Execution;
   readonly hooks: Hooks;
   readonly globals: ReadonlyMap<string, Value>;
+  running = "";
   /** The statements that ran on some path that was not seen to be impossible. */
   readonly #executed = new Set<AnyNode>();
   readonly evaluate = evaluate;
@@ -174,7 +175,10 @@ export class Program implements Interpreter {
       const compute = (): Value => {
         scope.reserve([id.name]);
         const { point } = this.run;
+        const { running } = this;
+        this.running = scope.file;
         const value = scope.evaluate(init as AnyNode);
+        this.running = running;
         // No variable of that work survives, so the order of the constants cannot matter.
         this.run.point = point;
         return value;

@@ -1,5 +1,5 @@
 /** Names, and the call that a piece of code runs in. */
-import type { AnyNode } from "acorn";
+import type { AnyNode, Function as Syntax } from "acorn";
 import { and, type Term } from "../smt/terms.ts";
 import { Cell, type End, type Execution } from "../symbolic/execution.ts";
 import { type Callable, refuse, type Value } from "../symbolic/values.ts";
@@ -15,7 +15,16 @@ export interface StateInLoops {
   readonly invariant: (before: Value, now: Value) => Value;
 }
 
-/** What a user adds to a program. Only `replace` and `mayThrow` are trusted. */
+/** A call of the function `node` of `file`. */
+export interface Call {
+  /** The file of the calling code. Empty if the prover itself calls. */
+  readonly caller: string;
+  readonly file: string;
+  readonly node: Syntax;
+  readonly args: readonly Value[];
+}
+
+/** What a user adds to a program. Only `replace`, `mayThrow` and `onCall` are trusted. */
 export interface Hooks {
   /** A module whose exports are given here, and whose text is not read. */
   readonly models?: Readonly<Record<string, Readonly<Record<string, Value>>>>;
@@ -26,6 +35,8 @@ export interface Hooks {
   readonly stateInLoops?: StateInLoops;
   /** Whether an exception is allowed here. The run then says nothing about such a path. */
   readonly mayThrow?: (calls: readonly string[]) => boolean;
+  /** May refuse a call of code before it runs. Formulas and hints do not count. */
+  readonly onCall?: (call: Call) => void;
 }
 
 /** The parts of the interpreter call each other through this. */
@@ -33,6 +44,8 @@ export interface Interpreter {
   readonly run: Execution;
   readonly hooks: Hooks;
   readonly globals: ReadonlyMap<string, Value>;
+  /** The file whose code runs now. */
+  running: string;
   evaluate(node: AnyNode, scope: Scope): Value;
   execute(node: AnyNode, scope: Scope): void;
   /** Notes that `node` runs. */

@@ -5,6 +5,7 @@ import { ABOVE } from "../argument/grounds.ts";
 import { Program } from "../interpreter/program.ts";
 import type { Hooks } from "../interpreter/scope.ts";
 import type { Sources } from "../interpreter/syntax.ts";
+import { checkCall } from "../raft/declared-types.ts";
 import { logicModel } from "../raft/logic.ts";
 import { vectorModel } from "../raft/vector.ts";
 import type { Model } from "../smt/search.ts";
@@ -106,6 +107,7 @@ export class LemmaRun {
         this.#declare(file, name, around?.call(file, name, declared) ?? declared),
       invariantOf: (loop) => this.#hint(loop.replace(/^\S+ /, "")),
       mayThrow: (calls) => lemma.mayThrow?.(calls) ?? false,
+      onCall: (call) => checkCall(sources, call),
     });
     const { file, name } = nameOf(lemma.proves);
     this.program.load(file);

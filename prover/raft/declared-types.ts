@@ -1,15 +1,25 @@
 /**
- * The compiler ties `shapes.ts` to the types of this package's kernel. A copy that declares other
- * inputs, if only one more value of a field, would have inputs that no case covers.
+ * The one check of each call between a case or a lemma and the proved code. The code must not offer
+ * its callers more than the case tries, or the proof would say nothing about some calls.
  */
-import { SourceRefused } from "../interpreter/folder.ts";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { readFolder } from "../interpreter/folder.ts";
+import type { Call } from "../interpreter/scope.ts";
 import type { Sources } from "../interpreter/syntax.ts";
+import { FALSE } from "../smt/terms.ts";
+import { isType, refuse } from "../symbolic/values.ts";
 
-/** What a host makes. States and writes come from the kernel, and the cases show their shapes. */
-const INPUTS = ["Event", "KernelConfig", "Durable"];
+export const ROOT = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.json")));
+
+const PROVED = ["kernel", "host", "state-machine"];
+/** The code makes these itself, and the cases show their shapes. */
+const OUTPUTS = ["State", "PersistEffect", "HostState"];
 
 const TOKEN = /\/\/.*|\/\*[\s\S]*?\*\/|"[^"\n]*"|'[^'\n]*'|\w+|\S/g;
-const DECLARATION = /^[ \t]*(?:export\s+)?(type|interface)\s+(\w+)\s*(?=[=<{]|extends)/gm;
+const DECLARATION = /^[ \t]*(?:export\s+)?(type|interface|function)\s+(\w+)\s*(?=[=<{(]|extends)/gm;
+const RENAMED = /(?<=^(?:import|export)[\w\s]*\{[^}]*)\bas\s+(\w+)/gm;
+const ENDS: Readonly<Record<string, string>> = { type: ";", interface: "}", function: ")" };
 /** Comments, and what a formatter may add or drop. */
 const IGNORED = /^(\/[/*]|[;,|]$|readonly$)/;
 
@@ -19,45 +29,81 @@ interface Declaration {
   readonly words: readonly string[];
 }
 
-/** The words of `text`, up to `end` outside all braces. */
-function wordsUpTo(end: string, text: string): readonly string[] {
+const folderOf = (path: string): string => path.split("/")[0] as string;
+
+/** The words of `text`, up to `end` outside all brackets. The names of parameters do not count. */
+function wordsUpTo(end: string | undefined, text: string): readonly string[] {
   const words: string[] = [];
   let depth = 0;
   for (const [word] of text.matchAll(TOKEN)) {
-    if (word === "{") depth += 1;
-    if (word === "}") depth -= 1;
+    if (word === "{" || word === "(") depth += 1;
+    if (word === "}" || word === ")") depth -= 1;
     if (word === end && depth === 0) break;
+    if (end === ")" && word === ":" && words.at(-1) !== "?") words.pop();
     if (!IGNORED.test(word)) words.push(word.replaceAll("'", '"'));
   }
   return words;
 }
 
-function declarationsIn(sources: Sources): readonly Declaration[] {
-  return [...sources].flatMap(([path, text]) =>
-    [...text.matchAll(DECLARATION)].map((match) => {
-      const [head, keyword, name = ""] = match;
-      const rest = text.slice(match.index + head.length);
-      return { path, name, words: wordsUpTo(keyword === "type" ? ";" : "}", rest) };
+function declarationsIn(sources: Sources, folder: string): readonly Declaration[] {
+  const files = [...sources].filter(([path]) => folderOf(path) === folder);
+  return files.flatMap(([path, text]) => [
+    ...[...text.matchAll(RENAMED)].map(([, name = ""]) => ({ path, name, words: [] })),
+    ...[...text.matchAll(DECLARATION)].map(({ 0: head, 1: keyword = "", 2: name = "", index }) => {
+      return { path, name, words: wordsUpTo(ENDS[keyword], text.slice(index + head.length)) };
     }),
-  );
+  ]);
 }
 
-/** @throws SourceRefused unless `copy` declares the inputs, and their parts, as `own` does. */
-export function demandSameInputs(copy: Sources, own: Sources): void {
-  const ours = declarationsIn(own);
-  const theirs = declarationsIn(copy);
-  const reached = new Set(INPUTS);
+/** Two folders may use one name, as for `Proposal`. */
+function textOf(declarations: readonly Declaration[], name: string): string {
+  return declarations.flatMap((it) => (it.name === name ? it.words.join() : [])).join(";");
+}
+
+const own = new Map<string, string>();
+
+/**
+ * The compiler ties the shapes of the cases to the types of this package. A copy that declares
+ * other parameters, if only one more value of a field at any depth, has inputs that no case covers.
+ */
+function demandSameTypes(copy: Sources, file: string, callee: string): void {
+  if (own.size === 0) {
+    for (const folder of PROVED)
+      for (const [path, text] of readFolder(join(ROOT, folder), folder, own)) own.set(path, text);
+  }
+  if ([...own].every(([path, text]) => copy.get(path) === text)) return;
+  const folders = [...new Set([folderOf(file), "kernel"])];
+  const ours = folders.flatMap((it) => declarationsIn(own, it));
+  const theirs = folders.flatMap((it) => declarationsIn(copy, it));
+  // A function without a name has its type from those that its file exports.
+  const exported = [...(own.get(file) ?? "").matchAll(/^export function (\w+)/gm)];
+  const reached = new Set(
+    exported.map(([, name]) => name).filter((it) => !callee || it === callee),
+  );
+  if (reached.size === 0) refuse(`a call of ${callee || "a function"} in ${file}`);
   for (const name of reached) {
     const known = ours.find((it) => it.name === name);
-    if (known === undefined) continue;
-    const given = theirs.filter((it) => it.name === name);
-    const other = given.find((it) => it.words.join() !== known.words.join());
-    if (given.length === 0 || other !== undefined) {
-      throw new SourceRefused(
-        `${(other ?? known).path}: the type ${name} is not that of this package, so no case ` +
-          "covers all of it. Change it in a clone, with prover/raft/shapes.ts",
-      );
-    }
-    for (const word of known.words) reached.add(word);
+    if (known === undefined || OUTPUTS.includes(known.name)) continue;
+    if (textOf(theirs, known.name) !== textOf(ours, known.name))
+      refuse(`a declaration of ${name} other than that of this package's ${known.path}`);
+    for (const word of known.words) if (/^[A-Z]/.test(word)) reached.add(word);
   }
+}
+
+export function checkCall(sources: Sources, { caller, file, node, args }: Call): void {
+  const [isFromCode, isToCode] = [caller, file].map((it) => PROVED.includes(folderOf(it)));
+  if (isFromCode === isToCode) return;
+  const callee = node.id?.name ?? "";
+  const name = callee || "a function";
+  if (isFromCode) {
+    if (args.length > node.params.length) refuse(`a further argument for ${name} of ${file}`);
+    return;
+  }
+  for (const [at, { type, end }] of node.params.entries()) {
+    if (at >= args.length || type === "RestElement") refuse(`a further parameter of ${name}`);
+    const isOptional = type === "AssignmentPattern" || sources.get(file)?.[end] === "?";
+    if (isOptional && isType(args[at], undefined) === FALSE)
+      refuse(`an optional parameter of ${name} that its case never leaves out`);
+  }
+  demandSameTypes(sources, file, callee);
 }

@@ -1,15 +1,12 @@
 /** The files that the prover reads. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { importSources } from "../../lib/import-sources.ts";
 import type { ContractKernel } from "../../spec/contract/calls.ts";
 import { readFolder } from "../interpreter/folder.ts";
 import type { Sources } from "../interpreter/syntax.ts";
-import { demandSameInputs } from "./declared-types.ts";
+import { ROOT } from "./declared-types.ts";
 import { CONTRACT, HINTS, KERNEL } from "./subject.ts";
-
-const ROOT = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.json")));
 
 /** The prover does not read this module, but takes it for a sequence. */
 export const VECTOR = "kernel/vector.ts";
@@ -51,7 +48,6 @@ export interface Copies {
 export function sourcesOf(folder = join(ROOT, "kernel"), copies: Copies = {}): Sources {
   const kernel = readFolder(folder, "kernel");
   const own = readFolder(join(ROOT, "kernel"), "kernel");
-  demandSameInputs(kernel, own);
   const beside = (name: string, copy: string | undefined): Sources =>
     copy === undefined ? readFolder(join(ROOT, name), name, own) : readFolder(copy, name, kernel);
   const sources = new Map([

@@ -1,10 +1,9 @@
-/** The prover reads the files that Node would run, and the inputs that they declare, or refuses. */
+/** The prover reads the files that Node would run, or refuses. */
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { readFolder } from "../../prover/interpreter/folder.ts";
 import { Program } from "../../prover/interpreter/program.ts";
-import { demandSameInputs } from "../../prover/raft/declared-types.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { refusalOf } from "../cli/run.ts";
 import { newFolder } from "../tools/folders.ts";
@@ -67,28 +66,4 @@ it("lets a folder import its neighbour, unless Node would find another", () => {
 it("the command refuses such copies", async () => {
   const prove = (text: string) => refusalOf(["prove", "--kernel", copyWith({ "index.ts": text })]);
   expect(await prove(from("../kernel/log.ts"))).toContain("leaves the folder");
-  expect(await prove(LOG)).toContain("the type Event");
-});
-
-const own = readFolder(join(import.meta.dirname, "../../kernel"), "kernel");
-
-function compare(file: string, find: string, replace: string): void {
-  const text = own.get(`kernel/${file}.ts`) as string;
-  expect(text).toContain(find);
-  demandSameInputs(new Map(own).set(`kernel/${file}.ts`, text.replace(find, replace)), own);
-}
-
-it.each([
-  ["Event", "events", '"campaign" }', '"campaign" | "force-leader" }'],
-  ["Event", "events", "force?: boolean", 'force?: boolean | "at once"'],
-  ["Envelope", "messages", "readonly to: ServerId;", "readonly to: ServerId; urgent?: true;"],
-  ["Snapshot", "types", "interface Snapshot {", "interface Snapshot { trusted?: true;"],
-  ["KernelConfig", "types", "leaseReads: boolean", 'leaseReads: boolean | "always"'],
-])("refuses another type %s", (name, file, find, replace) => {
-  expect(() => compare(file, find, replace)).toThrow(`${file}.ts: the type ${name} is not`);
-});
-
-it("accepts other comments, layout and outputs", () => {
-  expect(() => compare("events", '"campaign" }', "'campaign'; // }; \n }")).not.toThrow();
-  expect(() => compare("events", '| "no-lease"', '| "no-lease" | "new"')).not.toThrow();
 });

@@ -32,9 +32,12 @@ function isProved({ start, guard, loop, lemma }: Trial): boolean {
     export const loops = { "step 1": ({ round, now: [n], args: [, flag] }) => (${loop}) };
     export const lemmasBefore = { excess: (n, round, flag) => (${lemma}) };
     export const lemmasAfter = { excess: (_, n, round, flag) => (${lemma}) };`;
+  // Outside kernel/, a step may have other parameters.
+  const sources = new Map(real).set(HINTS, hints);
+  sources.set(KERNEL, 'export { step } from "../counting.ts";');
   forgetTerms();
   const run = new Execution();
-  const subject = new Subject(run, new Map(real).set(KERNEL, code).set(HINTS, hints));
+  const subject = new Subject(run, sources.set("counting.ts", code));
   const excess = subject.kernel("step")(names.any("items", []), app("flag", "Bool"));
   run.require(le(excess as Term, ZERO), "the count is at most the length");
   return discharge(z3, run, { topics: [], steps: 100_000, seed: 0, mostOpen: 1 }).open.length === 0;
