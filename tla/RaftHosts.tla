@@ -234,6 +234,15 @@ TakenStays ==
       /\ queue[s][j].promise = "take" /\ queue[s][j].term = queue[s][k].term
       => Holds(queue[s][k], queue[s][k].term, queue[s][j].upTo)
 
+(* The entry of term t at index i is in the log of v. *)
+HasEntry(v, t, i) == i <= v.last /\ Has(leaderLog[v.lastTerm], t, i)
+
+(* Across terms, only a later leader without an entry makes a later view drop it. *)
+ViewsKeepEntriesUnlessALeaderLacksThem ==
+    \A s \in Server : \A j, k \in Nat : \A t \in Term : \A i \in Index :
+      done[s] <= j /\ j <= k /\ k <= now[s] /\ HasEntry(queue[s][j], t, i) =>
+        HasEntry(queue[s][k], t, i) \/ SomeLeaderLacks(t, i, queue[s][k].term)
+
 (* So a leader may count itself when it hears that a write is done. *)
 OwnTermOnDiskIsStored ==
     \A s \in Server : 1 <= Disk(s).term /\ Disk(s).lastTerm = Disk(s).term =>
@@ -302,6 +311,7 @@ HostInv ==
     /\ CandidatesWillAsk
     /\ CandidatesHaveAsked
     /\ LeadersAreAtTheirEnd
+    /\ ViewsKeepEntriesUnlessALeaderLacksThem
 
 -------------------------------------------------------------------------------
 (* Lemmas: each follows from the invariant and the lemmas before it, in any state. *)
@@ -467,6 +477,41 @@ CommittedEntriesArePlaces ==
 CommittedTermsGrow ==
     \A i \in 1..Len(committed) : \A j \in 1..i : committed[j].term <= committed[i].term
 
+(* What a live quorum needs to elect a leader. The founding entry counts as committed. *)
+LastCommitIndex == IF Len(committed) = 0 THEN 1 ELSE Len(committed)
+LastCommitEntry == IF Len(committed) = 0 THEN Founding ELSE committed[Len(committed)]
+
+(* A log that ends with the entry of t at i is as up-to-date as the committed sequence. *)
+IsCurrent(t, i) == ~Before(t, i, LastCommitEntry.term, LastCommitIndex)
+
+TheFoundingEntryIsCommitted ==
+    1 <= LastCommitIndex /\ 0 <= LastCommitEntry.term /\ leaderLog[0][1] = Founding
+
+CommitsEndWithTheCommitted ==
+    \A t \in Term : \A i \in Index : IsCommitted(t, i) => i <= LastCommitIndex
+
+EntriesAreThoseOfTheirLeader ==
+    \A t, u \in Term : \A i \in Index :
+      Has(leaderLog[t], u, i) => Place(u, i) /\ leaderLog[t][i] = leaderLog[u][i]
+
+CurrentLogsHaveTheCommitted ==
+    \A t \in Term : \A i \in Index : Place(t, i) /\ IsCurrent(t, i) =>
+      LastCommitIndex <= i /\ leaderLog[t][LastCommitIndex] = LastCommitEntry
+
+MemoriesKeepWhatWasCommitted ==
+    \A s \in Server : \A t \in Term : \A n \in Index : \A d \in Config :
+      <<t, n, d>> \in commits /\ <<s, t, n>> \in stored => HasEntry(Memory(s), t, n)
+
+(* The last commit may have counted a later configuration, but not one that is further away. *)
+TheLastCommitWasNear ==
+    \A t \in Term : \A n \in Index : \A d \in Config :
+      <<t, n, d>> \in commits /\ n = Len(committed) => <<leaderLog[t][n].config, d>> \in Near
+
+(* So each quorum of the last committed configuration has a server with all that is committed. *)
+QuorumsHaveACurrentLog ==
+    \A Q \in Quorum : Q \in Quorums[LastCommitEntry.config] =>
+      ~ \A s \in Q : ~IsCurrent(Memory(s).lastTerm, Memory(s).last)
+
 HostLemmas ==
     /\ Lemmas
     /\ DisksArePlaces
@@ -493,10 +538,24 @@ HostLemmas ==
     /\ RequestsAreOfLaterTerms
     /\ CommittedEntriesArePlaces
     /\ CommittedTermsGrow
+    /\ TheFoundingEntryIsCommitted
+    /\ CommitsEndWithTheCommitted
+    /\ EntriesAreThoseOfTheirLeader
+    /\ CurrentLogsHaveTheCommitted
+    /\ MemoriesKeepWhatWasCommitted
+    /\ TheLastCommitWasNear
+    /\ QuorumsHaveACurrentLog
+
+(* A new leader begins its term's log with the log in its memory. *)
+ElectLemma(s, Q, v) ==
+    /\ Len(log[s]) = Memory(s).last /\ currentTerm[s] = Memory(s).term
+    /\ \A t \in Term : \A i \in Index : HasEntry(Memory(s), t, i) => Has(log[s], t, i)
 
 (* A step keeps what the server has of the log of its new term. *)
 StepLemma(s, b, is) ==
     /\ \A i \in Index : <<s, b.term, i>> \in stored =>
          b.term = Memory(s).term /\ Holds(Memory(s), b.term, i)
     /\ \A i \in Index : Holds(Memory(s), b.term, i) => Holds(b, b.term, i)
+    /\ \A t \in Term : \A i \in Index : HasEntry(Memory(s), t, i) =>
+         HasEntry(b, t, i) \/ (t < b.term /\ HasLeader(b.term) /\ ~Has(leaderLog[b.term], t, i))
 ================================================================================

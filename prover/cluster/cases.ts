@@ -3,6 +3,7 @@
  * `spec/cluster/README.md` has the induction that joins them.
  */
 import { COUNTING_CASES } from "./counting.ts";
+import { ELECTABLE_CASES } from "./electable.ts";
 import { HOST_CASES } from "./hosts.ts";
 import { LEADER_CASES } from "./leading.ts";
 import type { LinkCase } from "./link.ts";
@@ -21,6 +22,7 @@ export const LINK_CASES: readonly LinkCase[] = [
   ...SAFETY_CASES,
   ...REQUEST_CASES,
   ...NOTICE_CASES,
+  ...ELECTABLE_CASES,
   membersCase,
   ...COUNTING_CASES,
 ];

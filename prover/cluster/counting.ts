@@ -2,6 +2,7 @@
  * What the modules assume of quorums, and `quorums.ts` of the contract's text. It rests on
  * lemmas about counts. Z3 checks the base and the step of the induction for each.
  */
+import { isVoter } from "../../spec/cluster/electable.ts";
 import { haveSameVoters } from "../../spec/cluster/members.ts";
 import { areNear, isQuorum } from "../../spec/contract/terms.ts";
 import { by, named, type Premise, type Sentence, sentence } from "../argument/argument.ts";
@@ -167,8 +168,8 @@ const monotone: LinkCase = {
     });
     for (const key of ["voters", "outgoingVoters"])
       givenEmbeddings(link, listOf(c.raw(key)), P, listOf(d.raw(key)), Q);
-    const isLarger = forAllNames((id) => implies(P(id), Q(id)));
-    link.given(sentence("Q has all of P", isLarger), DEFINITION);
+    const isLarger = forAllNames((id) => implies(and(P(id), link.term(isVoter, c, id)), Q(id)));
+    link.given(sentence("Q has all voters that P has", isLarger), DEFINITION);
     link.show(sentence(QUORUMS.grow, link.goal(that(isQuorum, d, Q))), {
       when: that(haveSameVoters, c, d),
     });

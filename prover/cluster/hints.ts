@@ -18,7 +18,7 @@ export const TOPICS: readonly Topic[] = [
     conditions: /invariant config|listsEveryMember/,
   },
   { facts: /^votersFollow/, conditions: /votersFollow/ },
-  { facts: /InForce$/, conditions: /Can(?!Step)|Voters|snapshot|stage|quorum/ },
+  { facts: /InForce$/, conditions: /Can(?!Step)|Voters|snapshot|stage|quorum|^electable/ },
   { facts: /^(LeaderLogsMatch|entries|changesAreWrittenFirst)$/, conditions: /^(?!votersFollow)/ },
   { facts: /^termsAscend/, conditions: /CanChange|termsAscend/ },
   { facts: /^(peers|voters)Are/, conditions: /^invariant (peers|voters)/ },

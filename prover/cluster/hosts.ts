@@ -1,5 +1,6 @@
 /** The cases for what is no step of this kernel: starts, writes, and the steps of others. */
 import { areVoters, isLinked, pastOf, sameView, wasReached } from "../../spec/cluster/link.ts";
+import { changesAreSerial } from "../../spec/cluster/live-quorum.ts";
 import {
   changesNameTheirVoters,
   staysOrChanges,
@@ -69,9 +70,10 @@ const start: LinkCase = {
     link.show(sentence("no write is pending", isIdle), atFirst);
     link.show(that(isLinked, now.core, n.state), atFirst);
     link.show(that(holds, disk, n.state), atFirst);
-    link.where(sentence("t is a term", le(ZERO, t)), () =>
-      link.show(that(votersFollowChanges, now.core, t), atFirst),
-    );
+    link.where(sentence("t is a term", le(ZERO, t)), () => {
+      link.show(that(votersFollowChanges, now.core, t), atFirst);
+      link.show(that(changesAreSerial, now.core, t, anyInt("i"), anyInt("j")), atFirst);
+    });
   },
 };
 
@@ -197,6 +199,7 @@ const othersAct: LinkCase = {
     const isSame = eq(partOf(g, "last", t), partOf(h, "last", t));
     link.where(sentence("the log of the leader of t stays", isSame), () => {
       stays("votersFollow changes", (core) => that(changesNameTheirVoters, core, t));
+      stays("serial", (core) => that(changesAreSerial, core, t, anyInt("i"), anyInt("j")));
       stays("votersFollow others", (core) =>
         that(staysOrChanges, core, t, anyInt("i"), anyInt("j")),
       );

@@ -30,7 +30,7 @@ import type { Modules } from "./modules.ts";
 import { Quorums } from "./quorums.ts";
 import { anyCore, Cluster, CodedEntry, inModules, type Known } from "./states.ts";
 import { type Context, type Instances, namesOf, rigidBinding, TlaReader } from "./tla-reader.ts";
-import { any, recordOf, termOf } from "./values.ts";
+import { any, recordOf, termOf, unknown } from "./values.ts";
 
 export interface LinkCase {
   readonly title: string;
@@ -65,7 +65,10 @@ export class Link extends Argument {
       models: {
         "kernel/vector.ts": vectorModel(run),
         "spec/contract/logic.ts": logicModel(run),
-        "spec/cluster/voters.ts": { votersOf: quorums.votersOf },
+        "spec/cluster/voters.ts": {
+          votersOf: quorums.votersOf,
+          hasVoter: unknown("votes", "Bool"),
+        },
       },
       replace: (name, declared, _, file) =>
         counts || file !== "spec/contract/terms.ts" ? declared : quorums.replace(name, declared),

@@ -16,6 +16,7 @@ export const CLUSTER = [
   "electable",
   "history",
   "link",
+  "live-quorum",
   "members",
   "messages",
   "moves",

@@ -12,3 +12,8 @@ export function votersOf({ voters, outgoingVoters }: Configuration): Voters {
     new Set(names).size === names.length ? names.toSorted() : names;
   return JSON.stringify([inOrder(voters), inOrder(outgoingVoters)]);
 }
+
+/** The prover takes it for any function that agrees with `isVoter`. */
+export function hasVoter(voters: Voters, id: ServerId): boolean {
+  return (JSON.parse(voters) as readonly (readonly ServerId[])[]).flat().includes(id);
+}

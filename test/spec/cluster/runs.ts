@@ -71,6 +71,7 @@ export const stormyPlan: SimulatorPlan = {
 };
 
 const ANYWHERE = [
+  "a live quorum",
   "Commit-Change",
   "a crash loses a leader's write",
   "a snapshot is installed",

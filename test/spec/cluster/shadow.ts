@@ -28,6 +28,7 @@ import type { TlaState } from "../../../tla-checker/evaluator/machine.ts";
 import type { Plain } from "../../../tla-checker/values/plain.ts";
 import type { Call, HostEvent } from "./host-events.ts";
 import { Instance, type Universe } from "./instance.ts";
+import { LiveQuorums } from "./live-quorums.ts";
 import { Requests } from "./requests.ts";
 import { universeOf } from "./universe.ts";
 import { readsOf, someOf, tabulatedAfter } from "./watches.ts";
@@ -88,6 +89,7 @@ class Shadow {
   readonly #universe: Universe;
   readonly #names: readonly ReadName[];
   readonly #requests: Requests;
+  readonly #liveQuorums: LiveQuorums;
   readonly #hosts = new Map<ServerId, Host>();
   /** Some states that no server holds any more: its last one in each role and term. */
   readonly #earlier = new Map<string, Held>();
@@ -109,6 +111,8 @@ class Shadow {
     [this.#universe, this.#names] = [universe, names];
     this.modules = new Instance(universe);
     this.#requests = new Requests(universe, (clauses) => this.#claim("requests", clauses));
+    const ofQuorums = (clauses: Clauses): void => this.#claim("live quorum", clauses);
+    this.#liveQuorums = new LiveQuorums(universe.founders, ofQuorums, this.reached);
     this.#core = this.modules.core();
     const blank = { moment: this.modules.moment(), wasAsked: () => false, isEarly: () => false };
     this.#watches = someOf(names, watched).map((read) => ({ ...blank, read }));
@@ -130,6 +134,8 @@ class Shadow {
     this.#checkHost(event.id);
     if (this.#hasCoreChanged) this.#checkCluster();
     this.#hasCoreChanged = false;
+    const up = [...this.#hosts.values()].flatMap(({ memory }) => memory ?? []);
+    this.#liveQuorums.check(this.#core, new Map(up.map(({ id, state }) => [id, state])));
   }
 
   #checkModules(): void {
@@ -373,6 +379,7 @@ class Shadow {
       if (this.#lengths.get(term) === length) continue;
       this.#lengths.set(term, length);
       this.#requests.checkLog(this.#core, term);
+      this.#liveQuorums.checkLog(this.#core, term);
       this.#claim("votersFollowChanges", votersFollowChanges(this.#core, term));
     }
   }

@@ -1,0 +1,117 @@
+/** The cases that draw `spec/cluster/live-quorum.ts` from the invariant of the cluster. */
+import { isVoter } from "../../spec/cluster/electable.ts";
+import { wasReached } from "../../spec/cluster/link.ts";
+import * as claims from "../../spec/cluster/live-quorum.ts";
+import * as members from "../../spec/cluster/members.ts";
+import { invariant } from "../../spec/contract/invariant.ts";
+import { base, isQuorum, last, latest } from "../../spec/contract/terms.ts";
+import { named, sentence } from "../argument/argument.ts";
+import { restated, that } from "../argument/formulas.ts";
+import { assumed, BEFORE, DEFINITION, proved } from "../argument/grounds.ts";
+import * as shapes from "../raft/shapes.ts";
+import { and, forAllNames, has, implies, le, ONE, sub, type Term, ZERO } from "../smt/terms.ts";
+import { names } from "../symbolic/shapes.ts";
+import { type Rec, rec, type Value } from "../symbolic/values.ts";
+import { linkedLeaderStep } from "./leading.ts";
+import type { LinkCase } from "./link.ts";
+import { anyServer, Server } from "./premises.ts";
+import { QUORUMS } from "./quorums.ts";
+import { anyCore, inKernel } from "./states.ts";
+import { any, anyInt, anyName, listOf, recordOf, termOf } from "./values.ts";
+
+const serial: LinkCase = {
+  title: "a leader's step changes members one at a time",
+  explore(link) {
+    const { s, n, now } = linkedLeaderStep(link);
+    const [t, i, j] = [anyInt("t"), anyInt("i"), anyInt("j")];
+    for (const term of [t, s.lastTerm])
+      link.given(that(claims.changesAreSerial, s.core, term, i, j), BEFORE);
+    const instances = { Term: [s.lastTerm, s.term], Index: [i, s.commit] };
+    link.recall(["CommittedIsMonotone"], { now, instances });
+    link.show(that(claims.changesAreSerial, n.core, t, i, j));
+  },
+};
+
+const voters: LinkCase = {
+  title: "a voter since the last commit campaigns",
+  explore(link) {
+    const server = anyServer(link);
+    const { core: g, state: s, lastTerm } = server;
+    const i = anyInt("i");
+    const { length, at } = listOf(s.raw("configurations"));
+    const before = recordOf(at(sub(sub(length, ONE), ONE)));
+    const from = before.raw("index");
+    for (const it of [before, link.record(latest, s)]) {
+      link.given(that(claims.changesAreSerial, g, lastTerm, from, it.raw("index")), BEFORE);
+      link.given(that(claims.keepsItsVoters, it.raw("configuration"), link.id), DEFINITION);
+    }
+    const instances = { Term: [lastTerm], Index: [from] };
+    const lemmas = [
+      "TheFoundingEntryIsCommitted",
+      "CommitsEndWithTheCommitted",
+      "CommittedTermsGrow",
+    ];
+    link.recall(lemmas, { now: link.cluster("g", g), instances });
+    server.givenInForce(i);
+    link.given(that(wasReached, g, link.id, s), proved());
+    link.given(that(claims.joinedAsNewcomer, g, link.id, s), assumed("newcomers"));
+    link.given(that(members.noChangeBetween, g, s, ZERO, i), proved());
+    const stays = link.term(members.staysOrChanges, g, lastTerm, server.base, i);
+    link.given(restated(members.votersFollowChanges, stays), BEFORE);
+    link.show(that(claims.votersCampaign, g, link.id, s, i));
+  },
+};
+
+const elects: LinkCase = {
+  title: "a live quorum has an electable server",
+  explore(link) {
+    const g = anyCore("g");
+    const committed = any(shapes.configuration, "committed");
+    const up = listOf(names.any("live", []));
+    const stateOf = (id: Value): Rec => recordOf(shapes.state.any("stateOf", [termOf(id)]));
+    const live = named("live", rec({ names: up, stateOf, committed }));
+    const isLive = (id: Value): Term => has(termOf(up.names), termOf(id));
+    const [wId, vId] = [anyName("w"), anyName("v")];
+    link.given(sentence("w and v are live", and(isLive(wId), isLive(vId))), DEFINITION);
+    link.given(that(claims.isLiveQuorum, g, live, wId), DEFINITION);
+    const hasALog = (s: Rec): Term =>
+      and(
+        le(link.term(base, s), link.term(last, s)),
+        le(ONE, link.field(s, "configurations", "length")),
+      );
+    const haveLogs = forAllNames((id) => implies(isLive(id), hasALog(stateOf(id))));
+    link.given(restated(invariant, haveLogs), BEFORE);
+    const serverOf = (id: Term): Server =>
+      new Server(link, g, stateOf(id), id).givenLinked(link.config.with("id", id));
+    const [p, w, v] = [serverOf(link.id), serverOf(wId), serverOf(vId)];
+    const now = p.inMemory("g");
+    // The live voters are a quorum, so one has a current log. It campaigns, so w has one too.
+    const isLiveVoter = (id: Value): Term => and(isLive(id), link.term(isVoter, committed, id));
+    const isOne = (set: Value): Term => link.term(isQuorum, committed, set);
+    link.given(sentence(QUORUMS.grow, implies(isOne(isLive), isOne(isLiveVoter))), proved());
+    const isCurrent = (view: Rec): Term =>
+      link.term(claims.isCurrent, g, view.raw("lastTerm"), inKernel(view.raw("last")));
+    const fits = (id: Term): Term => and(isLiveVoter(id), isCurrent(now.view(id, "now")));
+    const isChosen = forAllNames((id) => implies(fits(id), fits(link.id)));
+    link.given(sentence("p is a live voter with a current log, if any is", isChosen), DEFINITION);
+    const ofQuorum = { now, instances: { Quorum: [isLiveVoter] } };
+    link.recall(["TheFoundingEntryIsCommitted", "QuorumsHaveACurrentLog"], ofQuorum);
+    for (const it of [p, w, v]) {
+      const instances = { Term: [it.lastTerm], Index: [it.last] };
+      link.recall(["CurrentLogsHaveTheCommitted"], { now, instances });
+    }
+    const commit = link.term(claims.commitIndexOf, g);
+    link.given(that(claims.keepsItsVoters, committed, link.id), DEFINITION);
+    link.given(that(claims.votersCampaign, g, link.id, p.state, commit), proved());
+    // If the log of v continued that of w, v would campaign.
+    const asked = link.record(latest, w.state).raw("configuration");
+    link.given(that(claims.keepsItsVoters, asked, vId), DEFINITION);
+    link.given(that(claims.votersCampaign, g, vId, v.state, w.last), proved());
+    w.givenInForce();
+    const instances = { Term: [w.lastTerm, v.lastTerm], Index: [w.last] };
+    link.recall(["EntriesAreThoseOfTheirLeader"], { now, instances });
+    link.show(that(claims.electable, live, wId, vId));
+  },
+};
+
+export const ELECTABLE_CASES: readonly LinkCase[] = [serial, voters, elects];

@@ -1,0 +1,84 @@
+/** That a live quorum has a server that can be elected. `quorate prove` proves this very text. */
+import type { Configuration, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
+import { at } from "../contract/logic.ts";
+import { base, type Clauses, each, isQuorum, last, latest, termAt } from "../contract/terms.ts";
+import type { Core, CoreEntry, History } from "./core.ts";
+import { campaigns, isUpToDate, isVoter, knowsVoters, mustJoinIn } from "./electable.ts";
+import { lastTerm } from "./link.ts";
+import { hasVoter, votersOf } from "./voters.ts";
+
+/** The servers that are up, the present state of each, and the last committed configuration. */
+export interface Live {
+  readonly names: readonly ServerId[];
+  readonly stateOf: (id: ServerId) => State;
+  readonly committed: Configuration;
+}
+
+/** The last entry that is committed anywhere. Until there is one, it is the founding entry. */
+export const commitIndexOf = (g: History): LogIndex => Math.max(0, g.lastCommitted);
+const commitOf = (g: Core & History): CoreEntry =>
+  g.lastCommitted < 0 ? g.entry(0, 0) : g.committed(g.lastCommitted);
+
+/** The premise. Of the later configurations it needs only the latest one of the live server `w`. */
+export function isLiveQuorum(g: Core & History, live: Live, w: ServerId): boolean {
+  const isLive = (id: ServerId): boolean => live.names.includes(id);
+  const { index, configuration } = latest(live.stateOf(w));
+  return (
+    votersOf(live.committed) === commitOf(g).config &&
+    isQuorum(live.committed, isLive) &&
+    (index <= commitIndexOf(g) || isQuorum(configuration, isLive))
+  );
+}
+
+/** Assumed of each live server. A founding member that starts without voters has nobody to ask. */
+export function joinedAsNewcomer(g: Core & History, id: ServerId, s: State): boolean {
+  if (at(s.configurations, 0).configuration.voters.length > 0) return true;
+  const wasVoter = hasVoter(g.entry(lastTerm(s), base(s)).config, id);
+  return !wasVoter && (knowsVoters(s) || lastTerm(s) <= commitOf(g).term);
+}
+
+/**
+ * For any two servers of a live quorum. If `w` has the best log of those that campaign, it gets its
+ * votes, or one more server begins to campaign. So the number of those that do not is a rank.
+ */
+export function electable({ names, stateOf }: Live, w: ServerId, v: ServerId): Clauses {
+  const s = stateOf(w);
+  const { configuration } = latest(s);
+  const isPassive = (id: ServerId): boolean => !campaigns(id, stateOf(id));
+  const grants = (id: ServerId): boolean => isUpToDate(stateOf(id), last(s), lastTerm(s));
+  const isBest = !isPassive(w) && each(names, (id) => isPassive(id) || grants(id));
+  const joinsIn = isPassive(v) && mustJoinIn(stateOf(v), last(s), lastTerm(s));
+  return {
+    someServerCampaigns: !each(names, isPassive),
+    bestHasALiveQuorum: !isBest || isQuorum(configuration, (id) => names.includes(id)),
+    voterGrantsOrJoinsIn: !isBest || !isVoter(configuration, v) || grants(v) || joinsIn,
+  };
+}
+
+/** The induction keeps it: a change at `j` has voters, and follows the commit of any at `i`. */
+export function changesAreSerial(g: Core, term: Term, i: LogIndex, j: LogIndex): boolean {
+  if (j < 1 || j > g.last(term)) return true;
+  const { value } = g.entry(term, j);
+  if (value.kind !== "configuration") return true;
+  const isEarlier = i >= 1 && i < j && g.entry(term, i).value.kind === "configuration";
+  return value.configuration.voters.length > 0 && (!isEarlier || g.isCommitted(term, i));
+}
+
+/** A lemma: a server campaigns if it is a voter at the last committed index, or at a later one. */
+export function votersCampaign(g: Core & History, id: ServerId, s: State, i: LogIndex): Clauses {
+  const isInside = i >= commitIndexOf(g) && i <= last(s);
+  return {
+    campaigns: !isInside || !hasVoter(g.entry(lastTerm(s), i).config, id) || campaigns(id, s),
+    newcomerIsNotAhead: knowsVoters(s) || lastTerm(s) <= commitOf(g).term,
+    commitIsNotAhead:
+      s.commitIndex <= commitIndexOf(g) && termAt(s, s.commitIndex) <= commitOf(g).term,
+  };
+}
+
+/** Whether a log with this end is as up-to-date as the committed sequence. TLA+: IsCurrent. */
+export const isCurrent = (g: Core & History, term: Term, index: LogIndex): boolean =>
+  term > commitOf(g).term || (term === commitOf(g).term && index >= commitIndexOf(g));
+
+/** The definition of `hasVoter`. */
+export const keepsItsVoters = (members: Configuration, id: ServerId): boolean =>
+  hasVoter(votersOf(members), id) === isVoter(members, id);

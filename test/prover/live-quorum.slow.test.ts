@@ -1,0 +1,71 @@
+/** The proof that a live quorum has an electable server needs each rule and each premise. */
+import { afterAll, expect, it } from "vitest";
+import { LINK_CASES } from "../../prover/cluster/cases.ts";
+import { exploreLink } from "../../prover/cluster/chain.ts";
+import { TOPICS } from "../../prover/cluster/hints.ts";
+import { discharge } from "../../prover/discharge.ts";
+import type { Sources } from "../../prover/interpreter/syntax.ts";
+import { Execution } from "../../prover/symbolic/execution.ts";
+import { close, edited, prover, real, z3 } from "./chain.ts";
+
+afterAll(close);
+
+const SLOW = { timeout: 300_000 };
+const ELECTS = "a live quorum has an electable server";
+const VOTERS = "a voter since the last commit campaigns";
+const SERIAL = "a leader's step changes members one at a time";
+const RULES = "spec/cluster/electable.ts";
+const CLAIMS = "spec/cluster/live-quorum.ts";
+
+/** The first open condition. `decide` would refuse the sources, because their text is pinned. */
+async function openIn(title: string, sources: Sources): Promise<readonly string[]> {
+  const found = LINK_CASES.find((it) => it.title === title) ?? expect.fail(title);
+  const run = new Execution();
+  exploreLink({ sources }, await prover.modules(), found, run);
+  const { open } = discharge(z3, run, { ...prover, topics: TOPICS, mostOpen: 1 });
+  return open.map(({ label }) => label);
+}
+
+it.each([ELECTS, VOTERS, SERIAL])("it holds of the real text that %s", SLOW, async (title) => {
+  expect(await openIn(title, real)).toEqual([]);
+});
+
+it.each([
+  ["a leaving voter does not campaign", VOTERS, "campaigns", RULES, "isLeaving(id, s) || ", ""],
+  [
+    "no server joins in",
+    ELECTS,
+    "voterGrantsOrJoinsIn",
+    RULES,
+    "lastLogIndex >= s.commitIndex",
+    "false",
+  ],
+  [
+    "the committed configuration has no live quorum",
+    ELECTS,
+    "someServerCampaigns",
+    CLAIMS,
+    "isQuorum(live.committed, isLive) &&",
+    "",
+  ],
+  [
+    "a later configuration has no live quorum",
+    ELECTS,
+    "bestHasALiveQuorum",
+    CLAIMS,
+    "index <= commitIndexOf(g) ||",
+    "true ||",
+  ],
+  ["a founder starts without voters", VOTERS, "campaigns", CLAIMS, "!wasVoter && ", ""],
+  [
+    "a change need not wait for the one before",
+    SERIAL,
+    "changesAreSerial",
+    "spec/contract/rules.ts",
+    "Math.max(index, s.commitIndex)",
+    "s.commitIndex",
+  ],
+])("it is not proved if %s", SLOW, async (_, title, clause, file, find, replace) => {
+  const open = await openIn(title, edited(file, find, replace));
+  expect(open).toEqual([expect.stringContaining(clause)]);
+});
