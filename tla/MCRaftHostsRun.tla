@@ -1,14 +1,15 @@
 ---------------------------- MODULE MCRaftHostsRun ----------------------------
-(* One run of RaftReads.tla, and so of RaftHosts.tla, that takes every action. The first server
+(* One run that takes every action of RaftHosts.tla, and Ask of RaftReads.tla. The first server
    hands the cluster over to the second, and a read is asked under each leader. The invariants and
-   lemmas hold all along, so none of them is true only because nothing happens. *)
+   lemmas hold all along, so none of them is true only because nothing happens. Leases have
+   MCRaftHostsLease.tla. *)
 EXTENDS MCRaftHosts, RaftReads
 
 CONSTANTS n1, n2, x
 
 VARIABLE step
 
-RunInit == ReadInit /\ step = 0
+RunInit == LeaseInit /\ step = 0
 
 At(n) == step = n /\ step' = n + 1
 
@@ -55,7 +56,9 @@ HostsRun ==
     \/ At(25) /\ EndTake(n2)
     \/ At(26) /\ Commit(n2, 5, {n2})
 
-RunNext == (HostsRun /\ UNCHANGED readVars) \/ ((At(11) \/ At(27)) /\ Ask)
+RunNext ==
+    /\ (HostsRun /\ UNCHANGED readVars) \/ ((At(11) \/ At(27)) /\ Ask)
+    /\ UNCHANGED leaseVars
 
 RunStepsProp == [][HostSteps]_<<allVars, readVars, step>>
 

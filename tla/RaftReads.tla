@@ -1,10 +1,10 @@
 ------------------------------- MODULE RaftReads -------------------------------
-(* Why ReadIndex is linearizable, also while members change and writes wait. One read is watched:
-   Ask notes how things stood when it was asked. It may happen at any time, so the read is any read.
-   The last four lemmas are the argument.
+(* Why reads are linearizable, also while members change and writes wait. One read is watched: Ask
+   notes how things stood when it was asked. It may happen at any time, so the read is any read.
+   The first half is about ReadIndex [6.4], and the second about leases [6.4.1].
 
-   `quorate tla prove RaftReads.tla` proves ReadInv and ReadLemmas. It assumes what is proved of
-   RaftHosts and RaftCore, and checks that both allow every step. *)
+   `quorate tla prove RaftReads.tla` proves ReadInv, LeaseInv and LeaseLemmas. It assumes what is
+   proved of RaftHosts and RaftCore, and checks that both allow every step. *)
 EXTENDS RaftHosts
 
 (* History variables: no guard reads them. *)
@@ -22,8 +22,6 @@ ReadInit ==
 Ask ==
     /\ termsThen' = currentTerm /\ commitsThen' = commits /\ committedThen' = committed
     /\ UNCHANGED <<vars, hostVars>>
-
-ReadNext == Ask \/ (HostNext /\ UNCHANGED readVars)
 
 -------------------------------------------------------------------------------
 (* The invariant. *)
@@ -61,7 +59,7 @@ ReadInv ==
     /\ LeadersKnowAllTheirCommits
 
 -------------------------------------------------------------------------------
-(* Lemmas. *)
+(* Lemmas. The last four are the argument. *)
 
 (* So the quorum that elected the first leader after t meets each quorum of the leader of t. *)
 NextElectionsAreNear ==
@@ -107,4 +105,249 @@ ReadLemmas ==
     /\ AQuorumRulesOutLaterCommits
     /\ TheIndexCoversEarlierCommits
     /\ ReadsAreFresh
+
+-------------------------------------------------------------------------------
+(* Leases. A leader starts its lease timer, and asks for a promise of so many milliseconds. A server
+   that answers has stored the promise, and holds both of its election timers back for that long.
+
+   There are no clocks here, only the order that bounded drift gives to timers: election timers
+   that start after a lease timer, and are held back for the time that its leader asks, run out
+   after it. So their timeout makes that lease timer due. The link assumes that the leader's next
+   event is then lease-timeout. *)
+
+VARIABLES
+    promise,              \* by position in a queue, the leasePromise of that view. 0: none
+    bound,                \* the memory has a promise and leaderContact
+    outlasts,             \* by leader: the server's election timers run out after its lease timer
+    answer                \* by leader: the position of the view that first promised enough. 0: none
+followerVars == <<promise, bound, outlasts, answer>>
+
+VARIABLES
+    leaseTerm,            \* the term in which a server last started its lease timer as a leader
+    asks,                 \* its minimumElectionTimeout then
+    due,                  \* a timer that outlasts it has run out
+    gaveUp,               \* the server leads, and takes no more leases in its term
+    invites               \* by term: its leader has given up leases, so it may send TimeoutNow
+leaderVars == <<leaseTerm, asks, due, gaveUp, invites>>
+
+(* A history variable: by term, the least later one that has a leader. 0: none. *)
+VARIABLE successor
+
+leaseVars == <<followerVars, leaderVars, successor>>
+
+LeaseTypeOK ==
+    /\ promise \in [Server -> [Nat -> Nat]]
+    /\ bound \in [Server -> BOOLEAN]
+    /\ outlasts \in [Server -> [Server -> BOOLEAN]]
+    /\ answer \in [Server -> [Server -> Nat]]
+    /\ leaseTerm \in [Server -> Term]
+    /\ asks \in [Server -> Nat]
+    /\ due \in [Server -> BOOLEAN]
+    /\ gaveUp \in [Server -> BOOLEAN]
+    /\ invites \in [Term -> BOOLEAN]
+    /\ successor \in [Term -> Term]
+
+NoLeases ==
+    /\ promise = [s \in Server |-> [k \in Nat |-> 0]]
+    /\ bound = [s \in Server |-> FALSE]
+    /\ outlasts = [s \in Server |-> [l \in Server |-> FALSE]]
+    /\ answer = [s \in Server |-> [l \in Server |-> 0]]
+    /\ leaseTerm = [s \in Server |-> 0]
+    /\ asks = [s \in Server |-> 0]
+    /\ due = [s \in Server |-> FALSE]
+    /\ gaveUp = [s \in Server |-> FALSE]
+    /\ invites = [t \in Term |-> FALSE]
+    /\ successor = [t \in Term |-> 0]
+
+LeaseInit == ReadInit /\ NoLeases
+
+(* `quorate prove` reads the next three actions. It shows the conjuncts without a prime of each step
+   that the kernel's contract allows, and takes the others for what the step does. *)
+
+IsInvited(u) == 1 <= u /\ invites[u - 1]
+IsNewVote(a, b) == b.hasVoted /\ ~(a.hasVoted /\ a.term = b.term)
+
+(* Only the wish of a leader frees a server, and only for the next term [3.10]. *)
+KeepsItsPromise(s, b, q, isBound) ==
+    /\ promise[s][now[s]] <= q
+    /\ bound[s] /\ ~isBound => Memory(s).term < b.term /\ IsInvited(b.term)
+    /\ bound[s] /\ IsNewVote(Memory(s), b) => IsInvited(b.term)
+
+(* The view at position k has the promise q. So has each later one, until the next Follow. *)
+Promises(s, k, q) == [j \in Nat |-> IF j < k THEN promise[s][j] ELSE q]
+
+(* Goes with a Step to the view b, whose promise is q. The step holds both election timers back for
+   atLeast. `timesOut`: its event is the timeout of one of them. *)
+Follow(s, b, q, isBound, atLeast, timesOut) ==
+    /\ timesOut \/ KeepsItsPromise(s, b, q, isBound)
+    /\ promise' = [promise EXCEPT ![s] = Promises(s, now[s] + 1, q)]
+    /\ bound' = [bound EXCEPT ![s] = isBound]
+    /\ outlasts' = [outlasts EXCEPT ![s] = [l \in Server |-> outlasts[s][l] \/ asks[l] <= atLeast]]
+    /\ answer' = [answer EXCEPT ![s] = [l \in Server |->
+         IF /\ answer[s][l] = 0 /\ b.term = leaseTerm[l] /\ isBound
+            /\ asks[l] <= q /\ asks[l] <= atLeast
+         THEN now[s] + 1 ELSE answer[s][l]]]
+    /\ due' = [l \in Server |-> due[l] \/ (timesOut /\ outlasts[s][l])]
+    /\ gaveUp' = [gaveUp EXCEPT ![s] = FALSE]
+    /\ UNCHANGED <<leaseTerm, asks, invites, successor>>
+
+(* Ends each step of a leader. `starts`: it starts the lease timer, and asks for a promise of d.
+   Once it `givesUp`, a TimeoutNow may arrive at any time. *)
+Hold(s, starts, d, givesUp) ==
+    /\ role[s] = "leader"
+    /\ leaseTerm' = [leaseTerm EXCEPT ![s] = IF starts THEN Memory(s).term ELSE @]
+    /\ asks' = [asks EXCEPT ![s] = IF starts THEN d ELSE @]
+    /\ due' = [due EXCEPT ![s] = @ /\ ~starts]
+    /\ outlasts' = [p \in Server |-> [outlasts[p] EXCEPT ![s] = @ /\ ~starts]]
+    /\ answer' = [p \in Server |-> [answer[p] EXCEPT ![s] = IF starts THEN 0 ELSE @]]
+    /\ gaveUp' = [gaveUp EXCEPT ![s] = @ \/ givesUp]
+    /\ invites' = [invites EXCEPT ![Memory(s).term] = @ \/ givesUp]
+    /\ UNCHANGED <<promise, bound, successor>>
+
+(* Goes with a Crash. The next process has new timers, so the whole promise on disk begins anew. *)
+Recover(s, isBound, atLeast) ==
+    /\ 0 < promise[s][done[s]] => isBound
+    /\ promise[s][done[s]] <= atLeast
+    /\ promise' = [promise EXCEPT ![s] = Promises(s, done[s], promise[s][done[s]])]
+    /\ bound' = [bound EXCEPT ![s] = isBound]
+    /\ outlasts' = [outlasts EXCEPT ![s] = [l \in Server |-> asks[l] <= atLeast]]
+    /\ answer' = [answer EXCEPT ![s] = [l \in Server |->
+         IF answer[s][l] <= done[s] THEN answer[s][l] ELSE 0]]
+    /\ gaveUp' = [gaveUp EXCEPT ![s] = FALSE]
+    /\ UNCHANGED <<leaseTerm, asks, due, invites, successor>>
+
+(* Goes with an Elect. *)
+Succeed(s) ==
+    /\ successor' = [t \in Term |->
+         IF t < Memory(s).term /\ (successor[t] = 0 \/ Memory(s).term < successor[t])
+         THEN Memory(s).term ELSE successor[t]]
+    /\ UNCHANGED <<followerVars, leaderVars>>
+
+Follows(s, b, is, q, isBound, atLeast, timesOut) ==
+    Step(s, b, is) /\ Follow(s, b, q, isBound, atLeast, timesOut)
+HoldsOn(s, starts, d, givesUp) == Hold(s, starts, d, givesUp) /\ UNCHANGED <<vars, hostVars>>
+Recovers(s, isBound, atLeast) == Crash(s) /\ Recover(s, isBound, atLeast)
+Succeeds(s, Q, v) == Elect(s, Q, v) /\ Succeed(s)
+
+OtherMoves ==
+    \/ \E s \in Server, v \in Value : Submit(s, v)
+    \/ \E s \in Server, v \in Value, c \in Config : Change(s, v, c)
+    \/ \E s \in Server, n \in Index, Q \in Quorum : Commit(s, n, Q)
+    \/ \E s \in Server : EndWrite(s)
+
+ServerNext ==
+    \/ \E s \in Server, b \in View, is \in Role, q, atLeast \in Nat, isBound, timesOut \in BOOLEAN :
+         Follows(s, b, is, q, isBound, atLeast, timesOut)
+    \/ \E s \in Server, d \in Nat, starts, givesUp \in BOOLEAN : HoldsOn(s, starts, d, givesUp)
+    \/ \E s \in Server, isBound \in BOOLEAN, atLeast \in Nat : Recovers(s, isBound, atLeast)
+    \/ \E s \in Server, Q \in Quorum, v \in Value : Succeeds(s, Q, v)
+    \/ OtherMoves /\ UNCHANGED leaseVars
+
+LeaseNext == (Ask /\ UNCHANGED leaseVars) \/ (ServerNext /\ UNCHANGED readVars)
+
+-------------------------------------------------------------------------------
+(* The invariant of leases. It is about the followers: a leader may rely on whatever it says. *)
+
+IsRunning(l) == 1 <= asks[l] /\ ~due[l] /\ ~invites[leaseTerm[l]]
+
+(* The lease of l may rest on p, whose answer has left or still waits for a write. *)
+RestsOn(l, p) == IsRunning(l) /\ 0 < answer[p][l]
+
+(* A term between t and u has a leader. So the first leader after t owes nothing to a vote in u. *)
+IsOvertaken(t, u) == 0 < successor[t] /\ successor[t] < u
+
+SuccessorsLead ==
+    \A t \in Term : 0 < successor[t] => t < successor[t] /\ HasLeader(successor[t])
+
+SuccessorsComeFirst ==
+    \A t, u \in Term : \A c \in Server :
+      t < u /\ <<u, c>> \in leaders => 0 < successor[t] /\ successor[t] <= u
+
+OnlyLeadersInvite == \A t \in Term : invites[t] => HasLeader(t)
+
+LeadersKnowTheyInvite ==
+    \A s \in Server : role[s] = "leader" /\ invites[Memory(s).term] => gaveUp[s]
+
+PromisesLast == \A s \in Server : \A k \in Nat : now[s] <= k => promise[s][k] = promise[s][now[s]]
+
+AnswersAreQueued == \A l, p \in Server : 0 <= answer[p][l] /\ answer[p][l] <= now[p]
+
+AnswerersHaveTheTerm ==
+    \A l, p \in Server : \A k \in Nat :
+      0 < answer[p][l] /\ answer[p][l] <= k /\ Pending(p, k) => leaseTerm[l] <= queue[p][k].term
+
+TimersOutlastTheLease == \A l, p \in Server : RestsOn(l, p) => outlasts[p][l]
+
+PromisesStayWritten ==
+    \A l, p \in Server : \A k \in Nat :
+      RestsOn(l, p) /\ answer[p][l] <= k => asks[l] <= promise[p][k]
+
+AnswerersAreBound ==
+    \A l, p \in Server : RestsOn(l, p) => bound[p] \/ IsOvertaken(leaseTerm[l], Memory(p).term)
+
+AnswerersWriteNoVote ==
+    \A l, p \in Server : \A k \in Nat :
+      RestsOn(l, p) /\ Pending(p, k) /\ queue[p][k].hasVoted =>
+        queue[p][k].term <= leaseTerm[l] \/ IsOvertaken(leaseTerm[l], queue[p][k].term)
+
+AnswerersGaveNoVote ==
+    \A l, p, c \in Server : \A u \in Term :
+      RestsOn(l, p) /\ <<p, u, c>> \in votes => u <= leaseTerm[l] \/ IsOvertaken(leaseTerm[l], u)
+
+LeaseInv ==
+    /\ LeaseTypeOK
+    /\ SuccessorsLead
+    /\ SuccessorsComeFirst
+    /\ OnlyLeadersInvite
+    /\ LeadersKnowTheyInvite
+    /\ PromisesLast
+    /\ AnswersAreQueued
+    /\ AnswerersHaveTheTerm
+    /\ TimersOutlastTheLease
+    /\ PromisesStayWritten
+    /\ AnswerersAreBound
+    /\ AnswerersWriteNoVote
+    /\ AnswerersGaveNoVote
+
+-------------------------------------------------------------------------------
+(* Lemmas about leases. The last four are the argument. *)
+
+(* So only a later leader can free a server. *)
+InvitationsOvertake ==
+    \A l \in Server : \A u \in Term :
+      IsRunning(l) /\ leaseTerm[l] < u /\ IsInvited(u) => IsOvertaken(leaseTerm[l], u)
+
+(* Q has answered. The leader needs no promise: it has not left its term. *)
+HasLease(s, Q) ==
+    /\ role[s] = "leader" /\ leaseTerm[s] = Memory(s).term /\ 1 <= asks[s] /\ ~due[s] /\ ~gaveUp[s]
+    /\ Q \in Quorums[ConfigIn(Memory(s))]
+    /\ \A p \in Q : p = s \/ 0 < answer[p][s]
+
+(* 1. The first leader after t was elected with no entry of a later term. *)
+SuccessorsHadNothingLater ==
+    \A t \in Term : \A R \in Quorum : \A k \in Index :
+      0 < successor[t] /\ <<successor[t], R, k>> \in elections =>
+        leaderLog[successor[t]][k].term <= t
+
+(* 2. So each quorum of the leader of t has a server that voted for it: see NextElectionsAreNear. *)
+SuccessorsNeedEachQuorum ==
+    \A t \in Term : \A Q \in Quorum :
+      HasLeader(t) /\ 0 < successor[t] /\ Q \in Quorums[ConfigOf(leaderLog[t])] =>
+        \E p, c \in Server : p \in Q /\ <<p, successor[t], c>> \in votes
+
+(* 3. No server of a lease has. So while a lease runs, no later term has a leader. *)
+LeasesAreExclusive ==
+    \A s \in Server : \A Q \in Quorum : HasLease(s, Q) => successor[Memory(s).term] = 0
+
+(* 4. So a lease does for any read what a round of heartbeats does. *)
+ALeaseRulesOutLaterCommits ==
+    \A s \in Server : \A Q \in Quorum : HasLease(s, Q) => WasLatest(Memory(s).term)
+
+LeaseLemmas ==
+    /\ ReadLemmas
+    /\ InvitationsOvertake
+    /\ SuccessorsHadNothingLater
+    /\ SuccessorsNeedEachQuorum
+    /\ LeasesAreExclusive
+    /\ ALeaseRulesOutLaterCommits
 ================================================================================

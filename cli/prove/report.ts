@@ -56,7 +56,7 @@ const LINKS: Readonly<Record<LinkName, string>> = {
   link: "The contract allows only steps of RaftHosts.tla",
   RaftHosts: "RaftHosts.tla refines RaftCore.tla",
   RaftCore: "RaftCore.tla is safe",
-  RaftReads: "RaftReads.tla: a quorum confirms a read",
+  RaftReads: "RaftReads.tla: a quorum or a lease confirms a read",
   host: "The source of host/ keeps its contract",
   clients: "The answers of host/ are true of the cluster's log",
   sessions: "The source of sessions applies a command at most once",

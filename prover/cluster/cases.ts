@@ -6,6 +6,7 @@ import { COUNTING_CASES } from "./counting.ts";
 import { ELECTABLE_CASES } from "./electable.ts";
 import { HOST_CASES } from "./hosts.ts";
 import { LEADER_CASES } from "./leading.ts";
+import { LEASE_CASES } from "./leases.ts";
 import type { LinkCase } from "./link.ts";
 import { membersCase } from "./members.ts";
 import { NOTICE_CASES } from "./notices.ts";
@@ -19,6 +20,7 @@ export const LINK_CASES: readonly LinkCase[] = [
   ...LEADER_CASES,
   ...HOST_CASES,
   ...READ_CASES,
+  ...LEASE_CASES,
   ...SAFETY_CASES,
   ...REQUEST_CASES,
   ...NOTICE_CASES,

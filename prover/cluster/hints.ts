@@ -3,13 +3,13 @@
  * hold of all, so a wrong choice here proves nothing false. An auditor may skip this file.
  */
 import type { Topic } from "../discharge.ts";
-import { le, type Term } from "../smt/terms.ts";
+import { eq, le, lt, or, type Term, ZERO } from "../smt/terms.ts";
 import type { Callable, Rec, Value } from "../symbolic/values.ts";
 import type { Link } from "./link.ts";
 import type { Server } from "./premises.ts";
 import { anyMoment, type Cluster } from "./states.ts";
 import type { Instances } from "./tla-reader.ts";
-import { anyInt, partOf, recordOf } from "./values.ts";
+import { anyInt, anyName, partOf, recordOf, termOf } from "./values.ts";
 
 /** Which conditions get which costly facts at first. */
 export const TOPICS: readonly Topic[] = [
@@ -99,4 +99,15 @@ export function recallReads(link: Link, now: Cluster, s: Server): void {
   const instances = { Quorum: [wasNotBeyond], Term: [s.term], Index };
   link.recall(["AnswersShowTheTermThen", "AQuorumRulesOutLaterCommits"], { now, instances });
   link.recall(["TheIndexCoversEarlierCommits", "ReadsAreFresh"], { now, instances });
+}
+
+export function recallPromises(link: Link, now: Cluster, position: Term): void {
+  const instances = { Server: [link.id, anyName("event.message.from")], Nat: [position] };
+  link.recall(["PromisesLast", "AnswersAreQueued"], { now, instances });
+}
+
+export function recallLease(link: Link, now: Cluster): void {
+  const hasAnswered: Callable = (id) =>
+    or(eq(termOf(id), link.id), lt(ZERO, partOf(now.leases(), "answer", id, link.id)));
+  link.recall(["ALeaseRulesOutLaterCommits"], { now, instances: { Quorum: [hasAnswered] } });
 }

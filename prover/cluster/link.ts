@@ -22,7 +22,7 @@ import * as shapes from "../raft/shapes.ts";
 import { CLUSTER } from "../raft/sources.ts";
 import { CONTRACT } from "../raft/subject.ts";
 import { vectorModel } from "../raft/vector.ts";
-import { and, eq, type Term, ZERO } from "../smt/terms.ts";
+import { and, eq, le, Term, ZERO } from "../smt/terms.ts";
 import type { Execution } from "../symbolic/execution.ts";
 import { field } from "../symbolic/operators.ts";
 import { type Rec, rec, refuse, same, type Value } from "../symbolic/values.ts";
@@ -130,6 +130,25 @@ export class Link extends Argument {
     this.#modules.assertIsStep(bounds, action);
     const effect = this.within(() => and(...effects.map((it) => reader.formula(it, context, 1))));
     return by({ ...this.#modules.nameOf(name), clauses: [[name, effect]] }, proved());
+  }
+
+  /** Takes an action of leases for this server. It shows the guards, and returns the next state. */
+  perform(name: string, args: readonly Value[], now: Cluster): Cluster {
+    const { parameters, guards, assignments } = this.#modules.actionOf(name);
+    const values = [this.id, ...args];
+    const bound = new Map(parameters.map((it, at) => [it, values[at]]));
+    const context = { ...contextOf({ now }), bound };
+    const numbers = args.filter((it) => it instanceof Term && it.sort === "Int").map(termOf);
+    const areNatural = and(...numbers.map((it) => le(ZERO, it)));
+    this.show(sentence(`${name}: its numbers are natural`, areNatural));
+    const guard = this.within(() =>
+      and(...guards.map((it) => this.#reader.formula(it, context, -1))),
+    );
+    this.show(sentence(`${name}: its guard`, guard));
+    return assignments.reduce(
+      (next, [key, e]) => next.with(key, this.#reader.value(e, context)),
+      now,
+    );
   }
 
   // The methods below state nothing: they only make values.

@@ -10,13 +10,14 @@ import { type Expression, TlaError } from "../../tla-checker/syntax/tree.ts";
 import type { Line } from "../argument/argument.ts";
 import { type Ground, type Name, proved } from "../argument/grounds.ts";
 import { QUORUMS } from "./quorums.ts";
+import { OF_LEASES } from "./states.ts";
 import { namesOf } from "./tla-reader.ts";
 
 /** Each assumes what is proved of the one before. */
 export const MODULES = [
   { name: "RaftCore", init: "Init", next: "Next" },
   { name: "RaftHosts", init: "HostInit", next: "HostNext" },
-  { name: "RaftReads", init: "ReadInit", next: "ReadNext" },
+  { name: "RaftReads", init: "LeaseInit", next: "LeaseNext" },
 ] as const;
 
 export type ModuleName = (typeof MODULES)[number]["name"];
@@ -30,14 +31,24 @@ const READ_BY_EYE: Readonly<Record<string, readonly [digest: string, says: strin
     "9af10add1befce05",
     "they hold of the constants in states.ts, by the cases of counting.ts",
   ],
-  ReadInit: ["56864bbcdabe5f8f", "it only gives each variable a value, so there is a first state"],
-  ReadNext: [
-    "47f1ed4e7e5d4c20",
-    "it allows Ask at any time, and each step of HostNext with readVars unchanged",
+  LeaseInit: ["199d91f0e0973b02", "it only gives each variable a value, so there is a first state"],
+  LeaseNext: [
+    "0ff5e0d1dbd6e315",
+    "it allows Ask, Hold and each step of HostNext, for all arguments of their types. Step goes " +
+      "with Follow, Crash with Recover, and no other changes what the link reads of leases",
   ],
   WasLatest: ["1298bbb263a3397e", "it depends only on readVars"],
   CoversUpTo: ["80076bb084741388", "it depends only on readVars"],
 };
+
+/** The link reads these from the text, so a digest has only their names. */
+const ACTIONS = "Step Elect Submit Change Commit Crash EndWrite Follow Hold Recover".split(" ");
+
+export interface Action {
+  readonly parameters: readonly string[];
+  readonly guards: readonly Expression[];
+  readonly assignments: readonly (readonly [variable: string, value: Expression])[];
+}
 
 export async function readModule(folder: string, name: ModuleName): Promise<ModuleProof> {
   const proof = await readProof(join(folder, `${name}.tla`));
@@ -140,6 +151,25 @@ export class Modules {
     throw new TlaError(`the link uses ${name}, which no proof of the modules shows`, body.at);
   }
 
+  /** An action of leases. Each conjunct is a guard, `x' = e`, or `UNCHANGED <<x, y>>`. */
+  actionOf(name: string): Action {
+    const { parameters, body } = this.#definitionOf(name);
+    const left = new Set(Object.keys(OF_LEASES));
+    const variableOf = (e: Expression): string => {
+      if (e.kind === "apply" && left.delete(e.name)) return e.name;
+      throw new TlaError(`${name} must give each variable of leases one value`, e.at);
+    };
+    const guards: Expression[] = [];
+    const assignments: [string, Expression][] = [];
+    for (const e of body.kind === "and" ? body.operands : [body]) {
+      const [x, value] = e.kind === "apply" && e.name === "=" ? e.arguments : [];
+      if (x?.kind === "prime" && value) assignments.push([variableOf(x.operand), value]);
+      else if (e.kind !== "unchanged" || e.operand.kind !== "tuple") guards.push(e);
+      else e.operand.elements.forEach(variableOf);
+    }
+    return { parameters: parameters.map((it) => it.name), guards, assignments };
+  }
+
   /** @throws TlaError unless `action` is a step of `HostNext` for all values of `bounds`. */
   assertIsStep(bounds: readonly (readonly [string, Expression])[], action: Expression): void {
     const next = this.bodyOf("HostNext");
@@ -163,7 +193,7 @@ export class Modules {
 
   #digestOf(texts: readonly Expression[]): string {
     const opened = (key: string, value: Expression): unknown => {
-      const isName = value?.kind === "apply" && value.name !== "HostNext";
+      const isName = value?.kind === "apply" && !ACTIONS.includes(value.name);
       const meaning = isName ? this.scope.lookup(value.name) : undefined;
       if (meaning?.kind !== "definition") return key === "at" ? undefined : value;
       const { parameters, body } = meaning.definition;

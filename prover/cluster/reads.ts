@@ -1,4 +1,4 @@
-/** The cases for `spec/cluster/reads.ts`. They assume that no server sets `leaseReads`. */
+/** The cases for `spec/cluster/reads.ts`. */
 import {
   areReadsLinked,
   hasBegun,
@@ -18,20 +18,17 @@ import { nameOf, restated, that } from "../argument/formulas.ts";
 import { assumed, BEFORE, BY_STEP, earlier, proved, RUN } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import { and, eq, FALSE, not, type Term } from "../smt/terms.ts";
-import { type Callable, Rec, rec, type Value } from "../symbolic/values.ts";
+import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts";
 import { recallReads, recallServer } from "./hints.ts";
 import { linkedLeaderStep } from "./leading.ts";
+import { leaseIsExclusive } from "./leases.ts";
 import type { Link, LinkCase } from "./link.ts";
 import { anyServer, anyStart, anyStep, type Server } from "./premises.ts";
 import { anyCore, anyMoment } from "./states.ts";
-import { any, anyEvent, anyName, NO_LEADER, partOf, sendings, termOf, unknown } from "./values.ts";
+import { any, anyEvent, anyName, NO_LEADER, partOf, partsOf, sendings, unknown } from "./values.ts";
 
 const anyRead = (name: string): Rec =>
   named(name, rec({ origin: anyName(`${name}.origin`), read: anyName(`${name}.read`) }));
-
-function partsOf(name: Value): readonly Term[] {
-  return ["origin", "read"].map((key) => termOf(name instanceof Rec ? name.raw(key) : undefined));
-}
 
 /** Any watch of which `isWatchRight` holds. */
 function anyWatch(link: Link): Rec {
@@ -59,13 +56,9 @@ function givenReadEvent(link: Link, watch: Rec, id: Term, event: Value): void {
 
 /** `recall` takes the lemmas of `RaftReads.tla`, which say nothing before the read is asked. */
 function showReads(link: Link, s: Server, n: Server, step: Rec, recall: () => void): void {
-  const { id, config } = link;
+  const { id } = link;
   const event = step.raw("event");
   const before = anyWatch(link);
-  link.given(
-    sentence("leaseReads is off", not(link.field(config, "leaseReads"))),
-    assumed("reads"),
-  );
   link.given(that(areReadsLinked, before, id, s.state), BEFORE);
   givenReadEvent(link, before, id, event);
   link.given(that(readRules, step), BY_STEP);
@@ -96,6 +89,7 @@ const ofLeader: LinkCase = {
   explore(link) {
     const { s, n, step, now } = linkedLeaderStep(link);
     const next = n.inMemory("h", proved("a leader's step"));
+    link.given(leaseIsExclusive(link, n), proved());
     showReads(link, s, n, step, () => {
       recallReads(link, now, s);
       recallReads(link, next, n);

@@ -23,7 +23,7 @@ import {
 } from "../smt/terms.ts";
 import { type Callable, merge, Rec, rec, truthy, type Value } from "../symbolic/values.ts";
 import type { TlaState } from "./tla-reader.ts";
-import { Fn, Members, notRead, Sequence, type Tla } from "./tla-values.ts";
+import { Fn, Members, notRead, plain, Sequence, type Tla } from "./tla-values.ts";
 import { fieldAt, partOf, recordOf, termOf, unknown } from "./values.ts";
 
 /** Any entry of the core. Its parts are functions of one number, so equality is cheap. */
@@ -69,6 +69,22 @@ export function anyMoment(): Rec {
   });
 }
 
+export const wasLatest = unknown("then.wasLatest", "Bool");
+
+/** The variables of leases, by the sort of their values and the sets of their arguments. */
+export const OF_LEASES: Readonly<Record<string, readonly [Sort, ...string[]]>> = {
+  promise: ["Int", "Server", "Nat"],
+  bound: ["Bool", "Server"],
+  outlasts: ["Bool", "Server", "Server"],
+  answer: ["Int", "Server", "Server"],
+  leaseTerm: ["Int", "Server"],
+  asks: ["Int", "Server"],
+  due: ["Bool", "Server"],
+  gaveUp: ["Bool", "Server"],
+  invites: ["Bool", "Term"],
+  successor: ["Int", "Term"],
+};
+
 const VIEW: Readonly<Record<string, Sort>> = {
   ...{ term: "Int", hasVoted: "Bool", vote: "Str", last: "Int", lastTerm: "Int" },
   ...{ commit: "Int", promise: "Str", upTo: "Int", upToTerm: "Int" },
@@ -105,32 +121,45 @@ const tuples = (factors: string, has: (...parts: Term[]) => Term): Members =>
 export class Cluster implements TlaState {
   readonly core: Rec;
   readonly #name: string;
+  readonly #constants: Constants;
   readonly #known: Known | undefined;
   readonly #values: Map<string, Tla>;
 
   constructor(name: string, core: Rec, constants: Constants, known?: Known) {
     this.core = core;
     this.#name = name;
+    this.#constants = constants;
     this.#known = known;
     const all = { ...constantsOf(constants), ...this.#ofCore(), ...this.#ofHosts(), ...ofThen() };
-    this.#values = new Map(Object.entries(all));
+    this.#values = new Map([...Object.entries(all), ...ofLeases()]);
   }
 
   valueOf(name: string): Tla | undefined {
     return this.#values.get(name);
   }
 
-  /** Gives a variable another meaning. */
-  with(name: string, value: Tla): this {
-    this.#values.set(name, value);
-    return this;
+  /** A copy in which a variable has another meaning. */
+  with(name: string, value: Tla): Cluster {
+    const copy = new Cluster(this.#name, this.core, this.#constants, this.#known);
+    for (const [key, it] of [...this.#values, [name, value] as const]) copy.#values.set(key, it);
+    return copy;
+  }
+
+  /** As `spec/cluster/leases.ts` sees it. */
+  leases(): Rec {
+    const at = (f: Tla, x: Value): Tla => (f instanceof Fn ? f.at(x) : notRead("an argument more"));
+    const read =
+      (key: string): Callable =>
+      (...args) =>
+        plain(args.reduce(at, this.valueOf(key)));
+    return named("leases", new Rec(["done", ...Object.keys(OF_LEASES)], read));
   }
 
   operatorOf(name: string): ((...args: Term[]) => Term) | undefined {
     return new Map<string, (...args: Term[]) => Term>([
       ["HasLeader", (t) => truthy(this.#part("hasLeader", t))],
       ["IsCommitted", (t, i) => truthy(this.#part("isCommitted", t, inKernel(i)))],
-      ["WasLatest", unknown("then.wasLatest", "Bool")],
+      ["WasLatest", wasLatest],
       ["CoversUpTo", (t, i) => partOf(anyMoment(), "coversUpTo", t, inKernel(i))],
     ]).get(name);
   }
@@ -225,6 +254,17 @@ function ofThen(): Readonly<Record<string, Tla>> {
     termsThen: new Fn("Server", (id) => partOf(then, "termOnDisk", id)),
     committedThen: new Sequence(inModules(then.raw("lastCommitted")), entryAt),
   };
+}
+
+/** The same in each cluster of a case, until it takes an action of leases. */
+function ofLeases(): readonly (readonly [string, Tla])[] {
+  return Object.entries(OF_LEASES).map(([name, [sort, ...sets]]) => {
+    const of = (...args: Value[]): Tla => {
+      const set = sets[args.length];
+      return set === undefined ? unknown(name, sort)(...args) : new Fn(set, (x) => of(...args, x));
+    };
+    return [name, of()];
+  });
 }
 
 /** Servers are all names, values all payloads, and `Quorum` has all sets of names. */

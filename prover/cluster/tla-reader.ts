@@ -128,6 +128,10 @@ export class TlaReader {
     return typed(this.#value(e, context, polarity), "Bool");
   }
 
+  value(e: Expression, context: Context): Tla {
+    return this.#value(e, context);
+  }
+
   isIn(element: Tla, set: Expression, context: Context): Term {
     return this.#members(this.#value(set, context)).has(element);
   }

@@ -38,6 +38,11 @@ export function fieldAt(of: Rec, key: string, ...args: Value[]): Value {
 export const partOf = (of: Rec, key: string, ...args: Value[]): Term =>
   termOf(fieldAt(of, key, ...args));
 
+/** The origin and the text of the name of a read. */
+export function partsOf(name: Value): readonly Term[] {
+  return ["origin", "read"].map((key) => termOf(name instanceof Rec ? name.raw(key) : undefined));
+}
+
 const arrival = (message: Shape): Shape =>
   record<{ kind: "message"; message: never }>({ kind: literal("message"), message });
 

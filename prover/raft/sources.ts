@@ -15,6 +15,7 @@ export const VECTOR = "kernel/vector.ts";
 export const CLUSTER = [
   "electable",
   "history",
+  "leases",
   "link",
   "live-quorum",
   "members",

@@ -1,5 +1,5 @@
 /**
- * Why ReadIndex is linearizable. One read is watched, which may be any. `tla/RaftReads.tla` notes
+ * Why reads are linearizable. One read is watched, which may be any. `tla/RaftReads.tla` notes
  * how the cluster stood just before it was asked: that is its moment.
  */
 import type {
@@ -12,7 +12,7 @@ import type {
   State,
   Term,
 } from "../../kernel/index.ts";
-import { forwardedBy, isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
+import { forwardedBy, isAmong, namesIn, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
 import { type Clauses, each } from "../contract/terms.ts";
 
 /** How the cluster stood at that moment. It means nothing before the watched read is asked. */
@@ -53,7 +53,7 @@ export function isWatchRight(watch: Watch, leader: ServerId, name: ReadName): bo
 }
 
 function areEarly(watch: Watch, leader: ServerId, context: readonly ReadName[]): boolean {
-  return each(context, (name) => watch.isEarly(leader, name));
+  return each(namesIn(leader, context), (name) => watch.isEarly(leader, name));
 }
 
 /** For the memory of each server. */

@@ -97,7 +97,7 @@ export function configured(
   return {
     // §3.3. The theorem does not need it: it assumes that names differ, and this keeps them so.
     keepsItsName: config.id === id,
-    // §6.4.1. The theorem does not need it: it assumes that leases are off, as they are by default.
+    // §6.4.1. The theorem does not need it: it assumes more of clocks where leases are on.
     leasesAreAskedFor: !config.leaseReads || options?.leaseReads === true,
   };
 }

@@ -11,6 +11,7 @@ import type {
   Snapshot,
   State,
   Term,
+  Timer,
 } from "../../kernel/index.ts";
 import { all, at, count, entryAt, sameNames } from "./logic.ts";
 
@@ -179,6 +180,23 @@ export function rejects(event: Event, effect: Effect): boolean {
 /** Whether a step is rejected once it has `effect`. It is not before its first effect. */
 export function rejectedAfter(event: Event, wasRejected: boolean, effect: Effect): boolean {
   return wasRejected || rejects(event, effect);
+}
+
+/** What the effects of one step do to the timers. */
+export interface Started {
+  readonly lease: boolean;
+  /** The greatest `atLeast` of that timer, or 0. */
+  readonly election: number;
+  readonly minimum: number;
+}
+
+export function leaseStartedAfter(wasStarted: boolean, effect: Effect): boolean {
+  return wasStarted || (effect.kind === "reset-timer" && effect.timer === "lease");
+}
+
+export function heldAfter(timer: Timer, held: number, effect: Effect): number {
+  const isIt = effect.kind === "reset-timer" && effect.timer === timer;
+  return isIt ? Math.max(held, effect.atLeast ?? 0) : held;
 }
 
 export function isProposal({ kind }: Event): boolean {

@@ -31,14 +31,14 @@ describe("modules that prove less than the link uses are refused", () => {
       HOSTS,
       "HostInit ==\n",
       "HostInit ==\n    /\\ Server = {}\n",
-      /ReadInit has/,
+      /LeaseInit has/,
     ],
     [
       "nothing happens while a read waits",
       READS,
-      "\\/ (HostNext /\\",
-      "\\/ (FALSE /\\ HostNext /\\",
-      /ReadNext has/,
+      "\\/ (ServerNext /\\",
+      "\\/ (FALSE /\\ ServerNext /\\",
+      /LeaseNext has/,
     ],
     [
       "an action is restricted",
@@ -77,6 +77,29 @@ describe("modules that say less do not carry the link", () => {
     ],
   ])("%s", SLOW, async (_, title, find, replace) => {
     expect((await withModules(title, HOSTS, find, replace)).verdict).toBe("unknown");
+  });
+});
+
+describe("the link reads the actions of leases", SLOW, () => {
+  const [OTHER, LEADER] = ["any other", "a leader's"].map(
+    (it) => `link: ${it} step keeps leases`,
+  ) as [string, string];
+  const RESTART = "link: a restart keeps leases";
+
+  it.each([
+    ["Follow: its guard", OTHER, "promise[s][now[s]] <= q", "promise[s][now[s]] < q"],
+    ["Recover: its guard", RESTART, "promise[s][done[s]] <= atLeast", "1 <= atLeast"],
+    ["sends heartbeat-response", OTHER, "THEN now[s] + 1 ELSE", "THEN now[s] + 2 ELSE"],
+    ["heartbeat-response stays true", RESTART, "[l] <= done[s] THEN", "[l] < done[s] THEN"],
+    ["a lease rules out later commits", LEADER, "![s] = @ /\\ ~starts]\n", "![s] = @]\n"],
+  ])("%s", async (label, title, find, replace) => {
+    expect((await withModules(title, READS, find, replace)).open).toEqual([label]);
+  });
+
+  it("and refuses one that hides a guard in a second value", async () => {
+    const find = "UNCHANGED <<promise, bound, successor>>";
+    const { refusal } = await withModules(LEADER, READS, find, find.replace("bound", "due, bound"));
+    expect(refusal?.reason).toMatch(/Hold must give each variable of leases one value/);
   });
 });
 

@@ -1,4 +1,4 @@
-/** Each seeded bug of the kernel that harms safety breaks the proof, unless it concerns leases. */
+/** Each seeded bug of the kernel that harms safety breaks the proof. */
 import { afterAll, expect, it } from "vitest";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
@@ -18,16 +18,10 @@ import { latest, messageOf } from "../../spec/contract/terms.ts";
 const z3 = await loadZ3();
 afterAll(z3.close);
 
-/** Their harm is a stale read under a lease. */
-const OF_LEASES = [
-  "heartbeats-do-not-renew-contact",
-  "higher-term-ends-leader-contact",
-  "every-campaign-claims-a-transfer",
-];
 const bugs = bugGroups
-  .filter(({ title }) => !["Leases", "Client sessions"].includes(title))
+  .filter(({ title }) => title !== "Client sessions")
   .flatMap((it) => it.bugs)
-  .filter(({ harms, name }) => harms === "safety" && !OF_LEASES.includes(name));
+  .filter(({ harms }) => harms === "safety");
 
 const real = sourcesOf();
 const explored = CASES.map((it) => {

@@ -1,6 +1,7 @@
 /** The prover gives a program the meaning that Node gives it, or refuses it. */
 import { afterAll, describe, expect, test } from "vitest";
 import { loadZ3 } from "../../lib/z3.ts";
+import { discharge } from "../../prover/discharge.ts";
 import { Program } from "../../prover/interpreter/program.ts";
 import { sourcesOf } from "../../prover/raft/sources.ts";
 import { Subject } from "../../prover/raft/subject.ts";
@@ -9,7 +10,7 @@ import { Script } from "../../prover/smt/script.ts";
 import { app, FALSE, forgetTerms } from "../../prover/smt/terms.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { limit, optional } from "../../prover/symbolic/shapes.ts";
-import { INFINITY, isType, Unsupported } from "../../prover/symbolic/values.ts";
+import { INFINITY, isType, truthy, Unsupported } from "../../prover/symbolic/values.ts";
 import type { Arguments } from "./subset-programs.ts";
 import { checkPrograms, checkProof, checkUnrolled, explore } from "./subset-runs.ts";
 
@@ -25,6 +26,30 @@ describe("random programs", () => {
 
   test("no proof excludes Node's result", () => {
     checkPrograms((body, args) => checkProof(z3, body, args), { depth: 2, numRuns: 8 });
+  });
+});
+
+describe("a number is read back from its template", () => {
+  const body = (pattern: string) =>
+    `const [, digits] = /${pattern}/.exec(\`lease \${a}\`) ?? []; return Number(digits) === a;`;
+  const PATTERN = String.raw`^lease (\d{1,16})$`;
+  const powers = Array.from({ length: 16 }, (_, k) => 10 ** k);
+
+  test("as in Node, for each length and sign", () => {
+    for (const a of [-1, ...powers.flatMap((it) => [it - 1, it]), Number.MAX_SAFE_INTEGER])
+      expect(checkProof(z3, body(PATTERN), { ...ARGS, a })).toBe("compared");
+  });
+
+  test.each([
+    [PATTERN, true],
+    [PATTERN.replace("16", "2"), false],
+    [PATTERN.replace("lease", "lapse"), false],
+  ])("by %s it is proved: %s", (pattern, isProved) => {
+    const run = new Execution();
+    const { value } = explore(run, body(pattern), { ...ARGS, a: 300 }) ?? {};
+    run.require(truthy(value), "it is read back");
+    const { open } = discharge(z3, run, { topics: [], steps: 100_000, seed: 0, mostOpen: 1 });
+    expect(open.length === 0).toBe(isProved);
   });
 });
 

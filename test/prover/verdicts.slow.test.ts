@@ -48,6 +48,13 @@ it("refutes a seeded bug", async () => {
   expect([code, JSON.parse(stdout).refutation.broken]).toEqual([1, ["oneVotePerTerm"]]);
 });
 
+it("refutes a kernel whose lease never ends", async () => {
+  const folder = edited("lease.ts", "{ ...reads, round, lease: false }", "{ ...reads, round }");
+  const args = ["--kernel", folder, "--case", "lease-timeout to leader", "--json"];
+  const { code, stdout } = await prove(...args);
+  expect([code, JSON.parse(stdout).refutation.broken]).toEqual([1, ["leaseEndsWithItsTimer"]]);
+});
+
 it("refuses a construct outside the subset, with its place", async () => {
   const find = "  if (index <= commitIndex) return;";
   const folder = edited("commit.ts", find, `${find}\n  try { index += 0; } finally {}`);

@@ -28,6 +28,13 @@ describe("RaftHosts.tla", () => {
   });
 });
 
+it("a lease of RaftReads.tla is held, outlives a crash, and ends in both ways", async () => {
+  const path = join(FOLDERS.raft, "MCRaftHostsLease");
+  const result = await explore(await loadFile(`${path}.tla`, `${path}.cfg`));
+  expect(result).toMatchObject({ verdict: "exhausted", violation: null, distinct: 13_779 });
+  expect(result.witnesses).toHaveLength(4);
+});
+
 describe("the proof of RaftReads.tla", async () => {
   const proof = await readProof(join(FOLDERS.raft, "RaftReads.tla"));
 
@@ -48,9 +55,9 @@ describe("the proof of RaftReads.tla", async () => {
     const modules = assumedBy(proof.statement).map(({ module }) => module);
     expect(modules).toEqual(["RaftCore", "RaftHosts"]);
     const { proved, actions } = outlineOf(proof);
-    expect(proved.lemmas).toContain("ReadsAreFresh");
+    expect(proved.lemmas).toEqual(expect.arrayContaining(["ReadsAreFresh", "LeasesAreExclusive"]));
     expect(Object.values(proved).flat()).not.toContain("WasLatest");
-    expect(actions).toEqual(expect.arrayContaining(["Ask", "Elect", "Crash"]));
+    expect(actions).toEqual(expect.arrayContaining(["Ask", "Succeeds", "Recovers"]));
   });
 
   it("asks the same queries in a shard as in the whole", async () => {

@@ -27,7 +27,9 @@ const CHECKED = {
   states: "the kernel reproduces each step from the one before",
   writes: "each report is of the oldest write, and each restart has all that was reported",
   messages: "the sender's journal has each of them",
-  reads: "no run has leases, and no name is repeated",
+  reads: "no name is repeated",
+  timers: "no run has leases",
+  drift: "no run has leases",
 } as const;
 
 const NOT_VISIBLE = {
@@ -39,6 +41,7 @@ const NOT_VISIBLE = {
 /** The checks of assumptions that no other part of the audit makes. */
 export class AssumptionFacts implements Observer {
   readonly #withLeases = new Set<ServerId>();
+  readonly #untimed = new Set<ServerId>();
   readonly #restored = new Set<ServerId>();
   readonly #repeating = new Set<ServerId>();
   /** Two keys for each name: with one, millions of reads would hold a collision. */
@@ -46,6 +49,7 @@ export class AssumptionFacts implements Observer {
 
   started({ server, run }: JournalPosition, config: KernelConfig, host: Host): void {
     if (config.leaseReads) this.#withLeases.add(server);
+    if (config.leaseReads && config.minimumElectionTimeout === undefined) this.#untimed.add(server);
     if (run === 1 && isAsRestored(host)) this.#restored.add(server);
   }
 
@@ -88,9 +92,13 @@ export class AssumptionFacts implements Observer {
       const detail = `${listOf(this.#restored)} began with a snapshot, as after a restore`;
       return { status: "outside", detail };
     }
-    if (name === "reads" && this.#withLeases.size > 0) {
-      const detail = `${listOf(this.#withLeases)} ran with leases, which are only model-checked`;
+    if (name === "timers" && this.#untimed.size > 0) {
+      const detail = `${listOf(this.#untimed)} ran with leases and no minimumElectionTimeout`;
       return { status: "outside", detail };
+    }
+    if ((name === "timers" || name === "drift") && this.#withLeases.size > 0) {
+      const detail = `${listOf(this.#withLeases)} ran with leases, and the audit reads no clock`;
+      return { status: "not visible", detail };
     }
     if (name === "reads" && this.#repeating.size > 0) {
       const detail = `${listOf(this.#repeating)} repeated the name of a read`;

@@ -4,7 +4,9 @@
  */
 import { join } from "node:path";
 import type { Configuration, Payload, ServerId } from "../../../kernel/index.ts";
+import { OF_LEASES } from "../../../prover/cluster/states.ts";
 import type { Core, CoreEntry, History, View } from "../../../spec/cluster/core.ts";
+import type { Leases } from "../../../spec/cluster/leases.ts";
 import type { Moment } from "../../../spec/cluster/reads.ts";
 import { type Voters, votersOf } from "../../../spec/cluster/voters.ts";
 import { isQuorum } from "../../../spec/contract/terms.ts";
@@ -46,7 +48,8 @@ const CONFIG = parseConfig(
     Config <- Configs  Quorum <- AnySet  Quorums <- Majorities  Near <- Meeting  Founding <- First`,
 );
 
-const READ_VARS = ["termsThen", "commitsThen", "committedThen"];
+/** An action leaves these unchanged, unless it names them. */
+const OF_READS = ["termsThen", "commitsThen", "committedThen", ...Object.keys(OF_LEASES)];
 
 const setOf = (elements: readonly string[]): string => `{${elements.join(", ")}}`;
 const namesOf = (ids: readonly ServerId[]): string => setOf(ids.map((id) => `"${id}"`));
@@ -63,7 +66,7 @@ function moduleOf(it: Universe, values: number, configurations: readonly Configu
     setOf(sets.filter((set) => isQuorum(members, (id) => set.includes(id))).map(namesOf));
   return String.raw`---- MODULE Shadow ----
 EXTENDS RaftReads
-Positions == 0..${it.maxPending}
+Positions == 0..${it.maxPending + 1}
 Terms == 0..${it.maxTerm}
 Indexes == 0..${it.maxIndex + 1}
 Servers == ${namesOf(it.servers)}
@@ -76,10 +79,14 @@ Meeting == {p \in Configs \X Configs :
 First == [term |-> 0, value |-> 1, config |-> 1]
 CoreStays == UNCHANGED vars
 Renumber(s) ==
-    /\ queue' = [queue EXCEPT ![s] = [k \in Nat |->
-                   queue[s][IF done[s] + k < now[s] THEN done[s] + k ELSE now[s]]]]
-    /\ now' = [now EXCEPT ![s] = @ - done[s]] /\ done' = [done EXCEPT ![s] = 0]
-    /\ UNCHANGED <<role, vars>>
+    LET by == done[s] - 1
+        Old(k) == IF by + k < now[s] THEN by + k ELSE now[s]
+        New(k) == IF k = 0 THEN 0 ELSE IF k <= by THEN 1 ELSE k - by IN
+      /\ queue' = [queue EXCEPT ![s] = [k \in Nat |-> queue[s][Old(k)]]]
+      /\ promise' = [promise EXCEPT ![s] = [k \in Nat |-> promise[s][Old(k)]]]
+      /\ answer' = [answer EXCEPT ![s] = [l \in Server |-> New(answer[s][l])]]
+      /\ now' = [now EXCEPT ![s] = @ - by] /\ done' = [done EXCEPT ![s] = 1]
+      /\ UNCHANGED <<role, vars>>
 ====`;
 }
 
@@ -132,7 +139,7 @@ export class Instance {
 
   #begin(): void {
     this.#machine.current = this.#machine.variables.map(() => undefined);
-    this.#compiled("ReadInit", "action")([]);
+    this.#compiled("LeaseInit", "action")([]);
     this.state = this.#found as TlaState;
   }
 
@@ -145,7 +152,7 @@ export class Instance {
   #compile(name: string, as: "action" | "value"): Compiled {
     const { parameters, body, scope } = this.#definitionOf(name);
     const machine = this.#machine;
-    const isInit = name === "ReadInit";
+    const isInit = name === "LeaseInit";
     const context = newContext(machine, this.#linked.linker, scope, { initial: isInit });
     const { inside, slots } = bind(
       context,
@@ -174,14 +181,14 @@ export class Instance {
     return namesIn(this.#definitionOf(name).body);
   }
 
-  /** Takes the action if it is enabled. As in `ReadNext`, only `Ask` changes `readVars`. */
+  /** Takes the action if it is enabled. */
   take(action: string, ...given: readonly Plain[]): boolean {
     const before = this.state;
     this.#machine.current = [...before];
     this.#machine.clearNext();
     if (this.#compiled(action, "action")(given) !== true) return false;
     this.state = this.#machine.variables.map((name, k) => {
-      const value = this.#found?.[k] ?? (READ_VARS.includes(name) ? before[k] : undefined);
+      const value = this.#found?.[k] ?? (OF_READS.includes(name) ? before[k] : undefined);
       if (value === undefined) throw new Error(`${action} gives ${name} no value`);
       return value;
     });
@@ -204,7 +211,17 @@ export class Instance {
 
   /** Makes room for one more view in the queue of `id`. */
   makeRoom(id: ServerId): void {
-    if (at(this.variable("now"), id) === this.#universe.maxPending) this.take("Renumber", id);
+    if (this.position(id) > this.#universe.maxPending) this.take("Renumber", id);
+  }
+
+  /** Of the memory in its queue. */
+  position(id: ServerId): number {
+    return Number(at(this.variable("now"), id));
+  }
+
+  leases(): Leases {
+    const read = (name: string) => [name, (...path: Plain[]) => at(this.variable(name), ...path)];
+    return Object.fromEntries(["done", ...Object.keys(OF_LEASES)].map(read));
   }
 
   pending(id: ServerId): number {

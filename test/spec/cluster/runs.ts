@@ -6,7 +6,7 @@ import { allFaults, drawPlan, type Plan as SimulatorPlan } from "../../../simula
 import type { HostBug } from "./host-events.ts";
 import type { Outcome } from "./shadow.ts";
 
-/** Every fourth plan may have leases. Then no read is watched. */
+/** Every fourth plan may have leases. */
 export function simulatorPlan(seed: number, faults = allFaults, length = 20): SimulatorPlan {
   const plan = drawPlan({ servers: 3, clients: 3, commands: ["up"], length, faults }, seed);
   return { ...plan, leases: plan.leases && seed % 4 === 0 };

@@ -12,6 +12,14 @@ it("the real shell takes every action of the modules, and keeps the invariant", 
   expect(missedBy(outcomes, situations)).toEqual([]);
 });
 
+it("with leases it also keeps the assumptions about time", () => {
+  const { events, finding } = simulated({ ...stormyPlan, leases: true });
+  const outcome = shadow(events, { every: 500, watched: 20 });
+  expect([finding, failuresOf([outcome])]).toEqual([null, []]);
+  expect(missedBy([outcome], ["a watched read is answered under a lease"])).toEqual([]);
+  expect(outcome.reached).not.toContain("the assumptions about time are broken");
+});
+
 it("the model checker's cluster keeps the modules' invariants after every event", () => {
   const runs = modelPlans(1, 4, 20).map((plan) => modelled(plan).events);
   const outcomes = runs.map((events) => shadow(events, { every: 1 }));

@@ -5,9 +5,9 @@
  * | The host | The modules |
  * | --- | --- |
  * | starts for the first time | its view in `HostInit` |
- * | calls `step` | as in `spec/cluster/moves.ts`; before a watched read, `Ask` |
+ * | calls `step` | as in `spec/cluster/moves.ts`; before a watched read, `Ask`; last for a leader, `Hold` |
  * | ends a write, or reaches the effects of a step without one | an `End…` for each view |
- * | crashes, and calls `recover` | `Crash`, then `Step` to `plainView` |
+ * | calls `recover` after a crash | `Crash`, then `Step` to `plainView` |
  */
 import type { Durable, KernelConfig, ReadName, ServerId, State } from "../../../kernel/index.ts";
 import type { Core, History, View } from "../../../spec/cluster/core.ts";
@@ -21,13 +21,14 @@ import { application, reading, safety, stepSafety } from "../../../spec/cluster/
 import { brokenClauses, falseIn, unmetAssumptions } from "../../../spec/contract/evaluate.ts";
 import { invariant } from "../../../spec/contract/invariant.ts";
 import { all } from "../../../spec/contract/logic.ts";
-import { sameRead } from "../../../spec/contract/reads.ts";
+import { hasLease, sameRead } from "../../../spec/contract/reads.ts";
 import { bootstrapped, holds, recovered } from "../../../spec/contract/storage.ts";
 import { appliedAfter, type Clauses, last, leads } from "../../../spec/contract/terms.ts";
 import type { TlaState } from "../../../tla-checker/evaluator/machine.ts";
 import type { Plain } from "../../../tla-checker/values/plain.ts";
 import type { Call, HostEvent } from "./host-events.ts";
 import { Instance, type Universe } from "./instance.ts";
+import { LeaseShadow, ofFollow, ofHold, ofRecover } from "./leases.ts";
 import { LiveQuorums } from "./live-quorums.ts";
 import { Requests } from "./requests.ts";
 import { universeOf } from "./universe.ts";
@@ -80,6 +81,10 @@ interface Host {
   applied: number;
 }
 
+/** These actions of `LeaseNext` add one of leases to an action of `HostNext`. */
+const WITH_LEASES = new Map(
+  Object.entries({ Step: "Follows", Elect: "Succeeds", Crash: "Recovers" }),
+);
 const END = ["EndNothing", "EndTerm", "EndAsk", "EndGrant", "EndTake"];
 
 class Shadow {
@@ -90,6 +95,7 @@ class Shadow {
   readonly #names: readonly ReadName[];
   readonly #requests: Requests;
   readonly #liveQuorums: LiveQuorums;
+  readonly #leases: LeaseShadow;
   readonly #hosts = new Map<ServerId, Host>();
   /** Some states that no server holds any more: its last one in each role and term. */
   readonly #earlier = new Map<string, Held>();
@@ -113,6 +119,7 @@ class Shadow {
     this.#requests = new Requests(universe, (clauses) => this.#claim("requests", clauses));
     const ofQuorums = (clauses: Clauses): void => this.#claim("live quorum", clauses);
     this.#liveQuorums = new LiveQuorums(universe.founders, ofQuorums, this.reached);
+    this.#leases = new LeaseShadow(this.modules, names, (name, it) => this.#claim(name, it));
     this.#core = this.modules.core();
     const blank = { moment: this.modules.moment(), wasAsked: () => false, isEarly: () => false };
     this.#watches = someOf(names, watched).map((read) => ({ ...blank, read }));
@@ -142,10 +149,9 @@ class Shadow {
     const { modules } = this;
     if (modules.state === this.#checked) return;
     this.#checked = modules.state;
-    for (const name of [
-      "TypeOK",
-      ...["Inv", "HostInv", "ReadInv"].flatMap((it) => modules.partsOf(it)),
-    ])
+    const parts = ["Inv", "HostInv", "ReadInv", "LeaseInv"].flatMap((it) => modules.partsOf(it));
+    // Here Nat has only the positions of a queue, and no times.
+    for (const name of ["TypeOK", ...parts.filter((it) => it !== "LeaseTypeOK")])
       this.#claim(name, modules.holds(name));
   }
 
@@ -167,7 +173,9 @@ class Shadow {
   #take(actions: string | readonly string[], ...given: readonly Plain[]): void {
     const { modules } = this;
     const before = modules.state;
-    const taken = [actions].flat().find((action) => modules.take(action, ...given));
+    const taken = [actions]
+      .flat()
+      .find((action) => modules.take(WITH_LEASES.get(action) ?? action, ...given));
     this.#claim(`${typeof actions === "string" ? actions : "End"} is enabled`, taken !== undefined);
     if (taken === undefined) throw new Error("the run is no behaviour of the modules");
     this.reached.add(taken);
@@ -183,9 +191,9 @@ class Shadow {
     this.#take(action, id, ...given);
   }
 
-  #stepTo(id: ServerId, b: View, n: State): void {
+  #stepTo(id: ServerId, b: View, n: State, follow: readonly Plain[]): void {
     // To the prover every name is a server. `vote` means nothing without `hasVoted`.
-    this.#push("Step", id, { ...b, vote: b.hasVoted ? b.vote : id }, link.roleOf(n));
+    this.#push("Step", id, { ...b, vote: b.hasVoted ? b.vote : id }, link.roleOf(n), ...follow);
   }
 
   #recover(event: Of<"recover">): void {
@@ -202,7 +210,8 @@ class Shadow {
         this.reached.add("founders in another order");
     } else {
       this.#claim("a restart has the disk of the last write", holds(disk, before.ended.state));
-      this.#stepTo(id, moves.plainView(state), state);
+      this.#take("Crash", id, ...ofRecover(event));
+      this.#stepTo(id, moves.plainView(state), state, ofFollow(event));
       this.#take(END, id);
     }
     this.#perform(id, state, event);
@@ -213,7 +222,7 @@ class Shadow {
     if (host.queue.length > 0) this.reached.add("a crash loses a write");
     if (host.queue.some(({ state }) => leads(state)))
       this.reached.add("a crash loses a leader's write");
-    this.#take("Crash", id);
+    this.#leases.crashed(id);
     [host.memory, host.queue] = [null, []];
   }
 
@@ -238,6 +247,7 @@ class Shadow {
 
   #sent({ message }: Of<"sent">): void {
     this.#claim(`isTrue ${message.kind}`, isTrue(this.#core, message));
+    this.#leases.sent(message);
     for (const it of this.#watches) this.#claim("isTrueOfReads", reads.isTrueOfReads(it, message));
   }
 
@@ -252,11 +262,19 @@ class Shadow {
     this.#claim("theorem", stepSafety(s, n));
     const earlier = [...this.#earlier.values()].map((it) => it.state);
     this.#requests.beforeStep(g, step, earlier);
+    const whole = { ...given, n };
+    this.#leases.beforeStep(whole);
+    if (!this.#leases.keepsTime) {
+      this.reached.add("the assumptions about time are broken");
+      this.#watches = [];
+    }
     this.#watch(step);
     const pending = this.modules.pending(id);
     const b = leads(n) ? moves.plainView(n) : moves.nextView(s, event, n);
     if (leads(n)) this.#lead(id, s, n);
-    else this.#stepTo(id, b, n);
+    else this.#stepTo(id, b, n, ofFollow(step, whole));
+    if (leads(n)) this.#take("HoldsOn", id, ...ofHold(step));
+    this.#leases.afterStep(whole, step);
     for (const it of effects) this.#claim("sendsTheTruth", sendsTheTruth(this.#core, id, b, it));
     host.memory = { id, config, state: n };
     const views = this.modules.pending(id) - pending;
@@ -313,8 +331,9 @@ class Shadow {
       if (effect.kind !== "read-ready") continue;
       for (const { read, moment } of this.#watches) {
         this.#claim("theorem", reading(id, read, moment.lastCommitted, effect));
-        if (sameRead(read, { origin: id, read: effect.read }))
-          this.reached.add(`a watched read is answered at a ${link.roleOf(state)}`);
+        if (!sameRead(read, { origin: id, read: effect.read })) continue;
+        this.reached.add(`a watched read is answered at a ${link.roleOf(state)}`);
+        if (hasLease(before)) this.reached.add("a watched read is answered under a lease");
       }
     }
     this.#claim("all that is committed is applied", host.applied === state.commitIndex);
@@ -328,9 +347,9 @@ class Shadow {
       link.sameView(modules.view(where, id), moves.plainView(state));
     this.#claim("Disk is the view of the last write", isViewOf("Disk", ended));
     this.#claim("the disk holds the last write", holds(disk, ended.state));
-    this.#claim("Memory is the view of the state", isViewOf("Memory", memory ?? ended));
-    this.#claim("role", modules.roleOf(id) === (memory ? link.roleOf(memory.state) : "follower"));
     if (memory === null) return;
+    this.#claim("Memory is the view of the state", isViewOf("Memory", memory));
+    this.#claim("role", modules.roleOf(id) === link.roleOf(memory.state));
     const { role, currentTerm, configurations } = memory.state;
     if (leads(memory.state) && !this.#universe.founders.voters.includes(id))
       this.reached.add("a server that joined leads");
@@ -362,6 +381,7 @@ class Shadow {
   }
 
   #checkReads(): void {
+    for (const { memory } of this.#hosts.values()) if (memory) this.#leases.check(memory);
     for (const watch of this.#watches) {
       for (const [id, { memory }] of this.#hosts) {
         if (memory) this.#claim("areReadsLinked", reads.areReadsLinked(watch, id, memory.state));

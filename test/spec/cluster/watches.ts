@@ -3,9 +3,7 @@ import type { Event, ReadName, ServerId, State } from "../../../kernel/index.ts"
 import { type Watch, watchAfter } from "../../../spec/cluster/reads.ts";
 import type { HostEvent } from "./host-events.ts";
 
-/** The reads of a run. The theorem says nothing about them if any server uses leases. */
 export function readsOf(events: readonly HostEvent[]): readonly ReadName[] {
-  if (events.some((it) => it.kind === "recover" && it.config.leaseReads)) return [];
   return events.flatMap((it) =>
     it.kind === "step" && it.event.kind === "read" ? { origin: it.id, read: it.event.read } : [],
   );
@@ -17,7 +15,7 @@ export function someOf(reads: readonly ReadName[], count: number): readonly Read
   return reads.filter((_, k) => (reads.length - 1 - k) % distance === 0);
 }
 
-const keyOf = ({ origin, read }: ReadName): string => `${origin} ${read}`;
+export const keyOf = ({ origin, read }: ReadName): string => `${origin} ${read}`;
 
 /** `watchAfter` as a table over `names`. Else each step would add a closure to a chain. */
 export function tabulatedAfter(

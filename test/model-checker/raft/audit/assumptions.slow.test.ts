@@ -28,6 +28,8 @@ const HEALTHY = {
   messages: "checked",
   snapshots: "not visible",
   reads: "checked",
+  timers: "checked",
+  drift: "checked",
 };
 const PARTLY = Object.fromEntries(
   Object.entries(HEALTHY).map(([name, it]) => [name, it === "checked" ? "partly checked" : it]),
@@ -167,9 +169,10 @@ describe("an audit accuses no healthy cluster", () => {
     expect(summaryOf(report)).toEqual({ verdict: "verified", ...HEALTHY });
   });
 
-  it("with leases, which are outside the theorem", async () => {
+  it("with leases, whose clocks no journal shows", async () => {
     const report = await audited(await lived({ kernel: { leaseReads: true } }));
-    expect(summaryOf(report)).toEqual({ verdict: "verified", ...HEALTHY, reads: "outside" });
+    const ofTime = { timers: "not visible", drift: "not visible" };
+    expect(summaryOf(report)).toEqual({ verdict: "verified", ...HEALTHY, ...ofTime });
   });
 
   it("that was restored from a backup, which is outside the theorem", async () => {
