@@ -1,23 +1,39 @@
-/** The cases that draw `spec/cluster/live-quorum.ts` from the invariant of the cluster. */
+/** The cases that draw `live-quorum.ts` and `arrivals.ts` from the invariant of the cluster. */
+import { fitsItsLeader, fitsItsReceiver } from "../../spec/cluster/arrivals.ts";
 import { isVoter } from "../../spec/cluster/electable.ts";
+import { hearsRightly, isInformed, sendsRightly } from "../../spec/cluster/history.ts";
 import { wasReached } from "../../spec/cluster/link.ts";
 import * as claims from "../../spec/cluster/live-quorum.ts";
 import * as members from "../../spec/cluster/members.ts";
 import { invariant } from "../../spec/contract/invariant.ts";
 import { base, isQuorum, last, latest } from "../../spec/contract/terms.ts";
 import { named, sentence } from "../argument/argument.ts";
-import { restated, that } from "../argument/formulas.ts";
-import { assumed, BEFORE, DEFINITION, proved } from "../argument/grounds.ts";
+import { nameOf, restated, that } from "../argument/formulas.ts";
+import { assumed, BEFORE, DEFINITION, earlier, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import { and, forAllNames, has, implies, le, ONE, sub, type Term, ZERO } from "../smt/terms.ts";
+import {
+  and,
+  eq,
+  forAllNames,
+  has,
+  implies,
+  le,
+  ONE,
+  or,
+  str,
+  sub,
+  type Term,
+  ZERO,
+} from "../smt/terms.ts";
 import { names } from "../symbolic/shapes.ts";
 import { type Rec, rec, type Value } from "../symbolic/values.ts";
 import { linkedLeaderStep } from "./leading.ts";
 import type { LinkCase } from "./link.ts";
-import { anyServer, Server } from "./premises.ts";
+import { anySeat } from "./notices.ts";
+import { anyServer, givenEvent, Server } from "./premises.ts";
 import { QUORUMS } from "./quorums.ts";
 import { anyCore, inKernel } from "./states.ts";
-import { any, anyInt, anyName, listOf, recordOf, termOf } from "./values.ts";
+import { any, anyInt, anyName, listOf, partOf, recordOf, termOf } from "./values.ts";
 
 const serial: LinkCase = {
   title: "a leader's step changes members one at a time",
@@ -114,4 +130,33 @@ const elects: LinkCase = {
   },
 };
 
-export const ELECTABLE_CASES: readonly LinkCase[] = [serial, voters, elects];
+const arrives: LinkCase = {
+  title: "a message fits the server that it reaches",
+  explore(link) {
+    const s = anyServer(link);
+    const now = s.inMemory("g");
+    const seat = anySeat();
+    link.given(that(isInformed, s.core, seat, s.state), BEFORE);
+    const event = any(shapes.events.message, "event");
+    const m = event.raw("message");
+    const [term, from] = [link.field(m, "term"), link.field(m, "from")];
+    givenEvent(link, s.core, event);
+    const wasSent = earlier(nameOf(sendsRightly));
+    link.given(that(hearsRightly, s.core, seat, event), wasSent, assumed("messages"));
+    const match = partOf(s.core, "stored", link.id, term);
+    const Index = [s.commit, match, partOf(s.core, "stored", from, term)];
+    const instances = { Server: [link.id, from], Term: [s.lastTerm, term], Index };
+    const lemmas = ["ServersKnow", "LeaderLogsMatch", "StoredEntriesWereSent", "FoundingStays"];
+    link.recall(lemmas, { now, instances });
+    const leaders = { Server: [from, termOf(s.state.raw("leaderId"))], Term: [term] };
+    link.recall(["ElectionSafety"], { now, instances: leaders });
+    link.show(that(fitsItsLeader, s.state, m));
+    const kinds = ["append-entries-request", "heartbeat-request", "install-snapshot-request"];
+    const isOfLeader = or(...kinds.map((it) => eq(link.field(m, "kind"), str(it))));
+    const isDue = and(isOfLeader, le(s.term, term), eq(link.field(m, "to"), link.id));
+    link.given(sentence("a leader sent it to this server, and is not stale", isDue), DEFINITION);
+    link.show(that(fitsItsReceiver, s.state, m, match));
+  },
+};
+
+export const ELECTABLE_CASES: readonly LinkCase[] = [serial, voters, elects, arrives];

@@ -23,7 +23,7 @@ import { anyEarlierState, anyServer, anyStart, anyStep } from "./premises.ts";
 import { anyCore } from "./states.ts";
 import { any, anyEvent, anyInt, anyName, eventShapes, sendings, termOf } from "./values.ts";
 
-function anySeat(): Rec {
+export function anySeat(): Rec {
   const isFoundingVoter = app("seat.isFoundingVoter", "Bool");
   return named(
     "seat",

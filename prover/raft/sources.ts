@@ -13,6 +13,7 @@ export const VECTOR = "kernel/vector.ts";
 
 /** The files of `spec/cluster/` that the prover reads. */
 export const CLUSTER = [
+  "arrivals",
   "electable",
   "history",
   "leases",

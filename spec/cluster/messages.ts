@@ -54,6 +54,8 @@ export function isTrue(g: Core, m: Message): boolean {
       );
     case "append-entries-accepted":
       return term >= 0 && m.matchIndex <= g.stored(from, term);
+    case "append-entries-rejected":
+      return m.prevLogIndex <= g.last(term);
     case "heartbeat-request":
       return (
         term >= 0 &&

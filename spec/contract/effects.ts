@@ -6,7 +6,8 @@ import { areInLog, type Clauses, has, isBaseOf, last, leads, messageOf, termAt }
 
 /** For each effect after the write. */
 export function effectRules(step: Step, effect: Effect): Clauses {
-  const { config, s, n } = step;
+  const { config, s, event, n } = step;
+  const m = messageOf(event);
   const out = effect.kind === "send" || effect.kind === "send-snapshot" ? effect.message : null;
   const waits = effect.kind === "send" && !effect.early;
   return {
@@ -16,6 +17,13 @@ export function effectRules(step: Step, effect: Effect): Clauses {
     senderIsTrue: out === null || out.from === config.id,
     ...promises(step, out, waits),
     ...ofLeader(step, out),
+    // §3.5. Only progress needs it.
+    rejectionNamesTheRequest:
+      out?.kind !== "append-entries-rejected" ||
+      (m?.kind === "append-entries-request" &&
+        follows(n, m) &&
+        out.term === m.term &&
+        out.prevLogIndex <= m.prevLogIndex),
     // §3.5
     appliesWhatIsCommitted:
       effect.kind !== "apply" ||

@@ -43,6 +43,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "voteIsJustified",
     "requestNamesTheLog",
     "acknowledgementIsTrue",
+    "rejectionNamesTheRequest",
     "entriesAreTheLeaders",
     "heartbeatCommitsOnlyWhatMatches",
     "snapshotIsTheLeaders",

@@ -9,7 +9,15 @@
  * | ends a write, or reaches the effects of a step without one | an `End…` for each view |
  * | calls `recover` after a crash | `Crash`, then `Step` to `plainView` |
  */
-import type { Durable, KernelConfig, ReadName, ServerId, State } from "../../../kernel/index.ts";
+import type {
+  Durable,
+  KernelConfig,
+  Message,
+  ReadName,
+  ServerId,
+  State,
+} from "../../../kernel/index.ts";
+import { fitsItsLeader, fitsItsReceiver } from "../../../spec/cluster/arrivals.ts";
 import type { Core, History, View } from "../../../spec/cluster/core.ts";
 import * as link from "../../../spec/cluster/link.ts";
 import { latestIsInForce, votersFollowChanges } from "../../../spec/cluster/members.ts";
@@ -85,6 +93,7 @@ interface Host {
 const WITH_LEASES = new Map(
   Object.entries({ Step: "Follows", Elect: "Succeeds", Crash: "Recovers" }),
 );
+const OF_LEADERS = ["append-entries-request", "heartbeat-request", "install-snapshot-request"];
 const END = ["EndNothing", "EndTerm", "EndAsk", "EndGrant", "EndTake"];
 
 class Shadow {
@@ -257,6 +266,7 @@ class Shadow {
     const given = { config, s, event, past: link.pastOf(g, id) };
     this.#claim("step gets the last state", host.memory?.state === s);
     this.#claim(`mayHappen ${event.kind}`, mayHappen(g, id, event));
+    if (event.kind === "message") this.#arrives(id, s, event.message);
     this.#claim("given", unmetAssumptions(given));
     this.#claim("contract", brokenClauses({ ...given, n }, effects));
     this.#claim("theorem", stepSafety(s, n));
@@ -281,6 +291,12 @@ class Shadow {
     host.queue.push({ ...host.memory, views, writes: effects[0]?.kind === "persist" });
     this.#perform(id, s, step);
     this.#end(id, 0);
+  }
+
+  #arrives(id: ServerId, s: State, m: Message): void {
+    this.#claim("fitsItsLeader", fitsItsLeader(s, m));
+    if (!OF_LEADERS.includes(m.kind) || m.to !== id || m.term < s.currentTerm) return;
+    this.#claim("fitsItsReceiver", fitsItsReceiver(s, m, this.#core.stored(id, m.term)));
   }
 
   #lead(id: ServerId, s: State, n: State): void {
