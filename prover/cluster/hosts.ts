@@ -40,6 +40,7 @@ import {
 } from "../smt/terms.ts";
 import type { Rec } from "../symbolic/values.ts";
 import { agreement, anyLaterCore, GROWS, grown } from "./growth.ts";
+import { showLaterWrites, showNoLeases, showRestart } from "./leases.ts";
 import type { LinkCase } from "./link.ts";
 import { anyEarlierState, anyServer, anyStart, anyStep, STORED_IS_A_NUMBER } from "./premises.ts";
 import { takeOwnMove } from "./queues.ts";
@@ -70,6 +71,7 @@ const start: LinkCase = {
     link.show(sentence("no write is pending", isIdle), atFirst);
     link.show(that(isLinked, now.core, n.state), atFirst);
     link.show(that(holds, disk, n.state), atFirst);
+    showNoLeases(link, now, n.state);
     link.where(sentence("t is a term", le(ZERO, t)), () => {
       link.show(that(votersFollowChanges, now.core, t), atFirst);
       link.show(that(changesAreSerial, now.core, t, anyInt("i"), anyInt("j")), atFirst);
@@ -94,12 +96,13 @@ const restart: LinkCase = {
     const s = anyEarlierState(link, anyCore("g"), "s", link.id);
     const disk = any(shapes.durable, "disk");
     link.given(that(holds, disk, s.state), BEFORE, assumed("writes"));
-    const { n } = anyStart(link, s.core, disk);
+    const { n, effects } = anyStart(link, s.core, disk);
     link.given(restated(sameView), BEFORE, assumed("names"));
     const now = link.cluster("g", s.core, { at: "now", view: s.view("g"), role: str("follower") });
     takeStep(link, now, link.record(plainView, n.state), n.role);
     link.show(that(isLinked, s.core, n.state));
     link.show(that(holds, disk, n.state));
+    showRestart(link, s, disk, n, effects);
   },
 };
 
@@ -111,6 +114,7 @@ const writeEnds: LinkCase = {
     const isPending = lt(now.position("done", link.id), now.position("now", link.id));
     link.given(sentence("the write is the oldest of the queue", isPending), assumed("order"));
     takeOwnMove(link, { lemma: "WritesCanEnd", does: "pop", now, next });
+    showLaterWrites(link, now);
   },
 };
 

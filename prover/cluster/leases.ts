@@ -1,54 +1,20 @@
 /** The cases for `spec/cluster/leases.ts`. */
-import {
-  areLeasesLinked,
-  askedBy,
-  hasItsPromise,
-  heldAtStart,
-  heldBy,
-  isTrueOfLeases,
-  keepsTime,
-  mayHappenToLeases,
-  promiseIn,
-  roundsAfter,
-  sendsTheTruthOfLeases,
-  timesOut,
-} from "../../spec/cluster/leases.ts";
-import { sameView } from "../../spec/cluster/link.ts";
-import { effectRules } from "../../spec/contract/effects.ts";
+import * as leases from "../../spec/cluster/leases.ts";
 import { settings } from "../../spec/contract/invariant.ts";
-import {
-  hasGivenUp,
-  isBound,
-  leaseEffectRules,
-  leaseRules,
-  recoveredPromise,
-} from "../../spec/contract/leases.ts";
-import { hasLease, readEffectRules, readRules } from "../../spec/contract/reads.ts";
-import { bootstrapped, holds } from "../../spec/contract/storage.ts";
+import * as contract from "../../spec/contract/leases.ts";
+import { hasLease, readRules } from "../../spec/contract/reads.ts";
+import { heldBy, type Started } from "../../spec/contract/terms.ts";
 import { by, named, type Sentence, sentence } from "../argument/argument.ts";
-import { nameOf, restated, that } from "../argument/formulas.ts";
+import { nameOf, that } from "../argument/formulas.ts";
 import { assumed, BEFORE, BY_STEP, DEFINITION, earlier, proved, RUN } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import {
-  add,
-  and,
-  app,
-  eq,
-  FALSE,
-  implies,
-  le,
-  max,
-  not,
-  ONE,
-  or,
-  type Term,
-  ZERO,
-} from "../smt/terms.ts";
-import { type Callable, type Rec, rec } from "../symbolic/values.ts";
+import { add, and, eq, FALSE, le, max, not, ONE, or, type Term, ZERO } from "../smt/terms.ts";
+import { boolean, integer, record } from "../symbolic/shapes.ts";
+import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts";
 import { recallLease, recallPromises } from "./hints.ts";
 import { linkedLeaderStep } from "./leading.ts";
 import type { Link, LinkCase } from "./link.ts";
-import { anyEarlierState, anyServer, anyStart, anyStep, Server } from "./premises.ts";
+import { allowing, anyServer, anyStep, Server } from "./premises.ts";
 import { anyCore, type Cluster, wasLatest } from "./states.ts";
 import { Fn } from "./tla-values.ts";
 import { any, anyEvent, anyInt, NO_LEADER, partOf, partsOf, sendings, unknown } from "./values.ts";
@@ -63,7 +29,7 @@ function anyRounds(): Rec {
 
 /** What the cases of reads take from here. */
 export function leaseIsExclusive(link: Link, n: Server): Sentence {
-  const isExclusive = implies(link.term(hasLease, n.state), wasLatest(n.term));
+  const isExclusive = or(not(link.term(hasLease, n.state)), wasLatest(n.term));
   return sentence("a lease rules out later commits", isExclusive);
 }
 
@@ -74,54 +40,50 @@ function showKept(link: Link, g: Both, h: Both, kept: Term): void {
     sentence("its view remains", and(le(k, later), or(not(eq(id, link.id)), le(k, kept))));
   for (const [kind, shape] of Object.entries(shapes.messages)) {
     const m = any(shape, "m");
-    const stays = { when: that(isTrueOfLeases, ...g, m, k), inParts: `${kind} stays true` };
+    const stays = { when: that(leases.isTrueOfLeases, ...g, m, k), inParts: `${kind} stays true` };
     link.where(remains(link.field(m, "from")), () =>
-      link.show(that(isTrueOfLeases, ...h, m, later), stays),
+      link.show(that(leases.isTrueOfLeases, ...h, m, later), stays),
     );
   }
   const [other, state] = [any(shapes.config, "other"), any(shapes.state, "o")];
   const id = link.field(other, "id");
   link.where(remains(id), () => {
-    const when = that(hasItsPromise, g[0], id, k, state);
-    link.show(that(hasItsPromise, h[0], id, k, state), { when });
+    const when = that(leases.hasItsPromise, g[0], id, k, state);
+    link.show(that(leases.hasItsPromise, h[0], id, k, state), { when });
   });
   link.where(sentence("it is another server", not(eq(id, link.id))), () => {
     new Server(link, anyCore("g"), state, id).givenLinked(other);
-    link.given(that(areLeasesLinked, ...g, other, state), BEFORE, assumed("names"));
-    link.show(that(areLeasesLinked, ...h, other, state));
+    link.given(that(leases.areLeasesLinked, ...g, other, state), BEFORE, assumed("names"));
+    link.show(that(leases.areLeasesLinked, ...h, other, state));
   });
 }
 
-const STARTED = { lease: "Bool", election: "Int", minimum: "Int" } as const;
+const STARTED = record<Started>({ lease: boolean, election: integer, minimum: integer });
 
 /** A step that begins in `g` with the memory at `from`. `act` takes the action of leases. */
 function showStep(link: Link, step: Rec, g: Cluster, from: Term, act: Act): Cluster {
   const { id, config } = link;
-  const [s, event, n] = ["s", "event", "n"].map((key) => step.raw(key));
-  const fields = Object.entries(STARTED).map(([key, sort]) => [key, app(key, sort)]);
-  const started = named("started", rec(Object.fromEntries(fields)));
+  const [s, n] = [step.raw("s"), step.raw("n")];
+  const started = any(STARTED, "started");
   const before = [g.leases(), anyRounds()] as const;
-  const wasTrue = earlier(nameOf(sendsTheTruthOfLeases), nameOf(isTrueOfLeases));
+  const wasTrue = earlier(nameOf(leases.sendsTheTruthOfLeases), nameOf(leases.isTrueOfLeases));
   const ofHosts = [assumed("messages"), assumed("order"), assumed("reads")];
   link.given(that(settings, config), proved());
-  link.given(that(areLeasesLinked, ...before, config, s), BEFORE);
-  link.given(that(hasItsPromise, before[0], id, from, s), BEFORE);
-  link.given(that(mayHappenToLeases, ...before, id, event), wasTrue, ...ofHosts);
-  link.given(that(keepsTime, ...before, config, event), assumed("timers"), assumed("drift"));
+  link.given(that(leases.areLeasesLinked, ...before, config, s), BEFORE);
+  link.given(that(leases.hasItsPromise, before[0], id, from, s), BEFORE);
+  link.given(that(leases.mayHappenToLeases, ...before, step), wasTrue, ...ofHosts);
+  link.given(that(leases.keepsTime, ...before, step), assumed("timers"), assumed("drift"));
   link.given(that(readRules, step), BY_STEP);
-  link.given(that(leaseRules, step, started), BY_STEP);
+  link.given(that(contract.leaseRules, step, started), BY_STEP);
   const [h, to] = act(started);
-  const after = [h.leases(), link.record(roundsAfter, before[1], step, started)] as const;
-  link.show(that(areLeasesLinked, ...after, config, n));
-  link.show(that(hasItsPromise, after[0], id, to, n));
+  const rounds = link.record(leases.roundsAfter, before[1], step, started.raw("lease"));
+  const after = [h.leases(), rounds] as const;
+  link.show(that(leases.areLeasesLinked, ...after, config, n));
+  link.show(that(leases.hasItsPromise, after[0], id, to, n));
   for (const [kind, effect] of sendings()) {
-    const allowing = [
-      by(that(effectRules, step, effect), BY_STEP),
-      by(that(readEffectRules, step, effect), BY_STEP),
-      by(that(leaseEffectRules, step, started, effect), BY_STEP),
-    ];
-    const sends = { from: allowing, inParts: `sends ${kind}` };
-    link.show(that(sendsTheTruthOfLeases, ...after, to, effect), sends);
+    const own = by(that(contract.leaseEffectRules, step, started, effect), BY_STEP);
+    const sends = { from: [...allowing(step, effect), own], inParts: `sends ${kind}` };
+    link.show(that(leases.sendsTheTruthOfLeases, ...after, to, effect), sends);
   }
   showKept(link, before, after, from);
   return h;
@@ -140,14 +102,14 @@ const ofOthers: LinkCase = {
     const now = g.position("now", id);
     recallPromises(link, g, now);
     showStep(link, step, g, now, (started) => {
-      const timers = [link.term(heldBy, started), link.term(timesOut, step)];
+      const timers = [link.term(heldBy, started), link.term(leases.timesOut, step)];
       return [follow(link, g, n, timers), add(now, ONE)];
     });
   },
 };
 
 function follow(link: Link, g: Cluster, n: Server, timers: readonly Term[]): Cluster {
-  const promise = [link.term(promiseIn, n.state), link.term(isBound, n.state)];
+  const promise = [link.term(leases.promiseIn, n.state), link.term(contract.isBound, n.state)];
   return link.perform("Follow", [n.view("n"), ...promise, ...timers], g);
 }
 
@@ -160,14 +122,12 @@ const ofLeader: LinkCase = {
     const g = n.inMemory("h", proved("a leader's step"));
     const [from, to] = [first.position("now", id), g.position("now", id)];
     const pushes = { file: null, name: "LeadersCanAppend changes nothing else" };
-    link.given(
-      sentence("its queue has only grown", and(le(ZERO, to), le(from, to))),
-      proved("", pushes),
-    );
+    const hasGrown = and(le(ZERO, to), le(from, to));
+    link.given(sentence("its queue has only grown", hasGrown), proved("", pushes));
     recallPromises(link, first, to);
     const h = showStep(link, step, g, from, (started) => {
-      const asks = link.term(askedBy, config);
-      const givesUp = link.term(hasGivenUp, config, n.state);
+      const asks = link.term(leases.askedBy, config);
+      const givesUp = link.term(contract.hasGivenUp, config, n.state);
       return [link.perform("Hold", [started.raw("lease"), asks, givesUp], g), to];
     });
     recallLease(link, h);
@@ -175,48 +135,37 @@ const ofLeader: LinkCase = {
   },
 };
 
-const restart: LinkCase = {
-  title: "a restart keeps leases",
-  explore(link) {
-    const { id, config } = link;
-    // The state whose write is on the disk.
-    const s = anyEarlierState(link, anyCore("g"), "s", id);
-    const disk = any(shapes.durable, "disk");
-    link.given(that(holds, disk, s.state), BEFORE, assumed("writes"));
-    link.given(restated(sameView), BEFORE);
-    const g = link.cluster("g", s.core, { at: "done", view: s.view("g") });
-    const [done, rounds] = [g.position("done", id), anyRounds()];
-    link.given(that(hasItsPromise, g.leases(), id, done, s.state), BEFORE);
-    const { n, effects } = anyStart(link, s.core, disk);
-    link.given(that(recoveredPromise, disk, n.state, effects), proved());
-    const start = [link.term(isBound, n.state), link.term(heldAtStart, n.state, effects)];
-    // After the `Crash`, the memory is at `done`. `Follow` reads no other server's position.
-    const crashed = link.perform("Recover", start, g).with("now", new Fn("Server", () => done));
-    const h = follow(link, crashed, n, [ZERO, FALSE]).leases();
-    link.show(that(areLeasesLinked, h, rounds, config, n.state));
-    link.show(that(hasItsPromise, h, id, add(done, ONE), n.state));
-    showKept(link, [g.leases(), rounds], [h, rounds], done);
-  },
-};
+export const LEASE_CASES: readonly LinkCase[] = [ofLeader, ofOthers];
 
-const others: LinkCase = {
-  title: "there are no leases at first, and the end of a write keeps them",
-  explore(link) {
-    const { id, config } = link;
-    const now = link.cluster("g");
-    const [g, rounds, state] = [now.leases(), anyRounds(), anyServer(link).state];
-    const done: Callable = (p) => max(partOf(g, "done", p), unknown("h.done", "Int")(p));
-    link.show(that(areLeasesLinked, g.with("done", done), rounds, config, state), {
-      when: that(areLeasesLinked, g, rounds, config, state),
-    });
-    const instances = { Server: [id], Nat: [ZERO] };
-    link.given(link.definition("NoLeases", { now, instances }), DEFINITION);
-    const disk = any(shapes.durable, "disk");
-    link.given(that(bootstrapped, any(shapes.configuration, "members"), disk), proved());
-    const { n } = anyStart(link, now.core, disk);
-    link.show(that(areLeasesLinked, g, rounds, config, n.state), { baseOf: RUN });
-    link.show(that(hasItsPromise, g, id, ZERO, n.state), { baseOf: RUN });
-  },
-};
+/** For a `recover` from `disk`, which holds the state `s`. */
+export function showRestart(link: Link, s: Server, disk: Rec, n: Server, effects: Value): void {
+  const { id, config } = link;
+  const g = link.cluster("crashed", s.core, { at: "done", view: s.view("g") });
+  const [done, rounds] = [g.position("done", id), anyRounds()];
+  link.given(that(leases.hasItsPromise, g.leases(), id, done, s.state), BEFORE);
+  link.given(that(contract.recoveredPromise, disk, n.state, effects), proved());
+  const held = link.term(leases.heldAtStart, n.state, effects);
+  const recovered = link.perform("Recover", [link.term(contract.isBound, n.state), held], g);
+  // After the `Crash`, the memory is at `done`. `Follow` reads no other server's position.
+  const atDone = new Fn("Server", () => done);
+  const h = follow(link, recovered.with("now", atDone), n, [ZERO, FALSE]).leases();
+  link.show(that(leases.areLeasesLinked, h, rounds, config, n.state));
+  link.show(that(leases.hasItsPromise, h, id, add(done, ONE), n.state));
+  showKept(link, [g.leases(), rounds], [h, rounds], done);
+}
 
-export const LEASE_CASES: readonly LinkCase[] = [ofLeader, ofOthers, restart, others];
+/** For the first state `n` of a server, in the first cluster. */
+export function showNoLeases(link: Link, now: Cluster, n: Value): void {
+  const [g, instances] = [now.leases(), { Server: [link.id], Nat: [ZERO] }];
+  link.given(link.definition("NoLeases", { now, instances }), DEFINITION);
+  link.show(that(leases.areLeasesLinked, g, anyRounds(), link.config, n), { baseOf: RUN });
+  link.show(that(leases.hasItsPromise, g, link.id, ZERO, n), { baseOf: RUN });
+}
+
+/** For the memory of any server, when more writes of any servers have ended. */
+export function showLaterWrites(link: Link, now: Cluster): void {
+  const [g, rest] = [now.leases(), [anyRounds(), link.config, anyServer(link).state] as const];
+  const done: Callable = (p) => max(partOf(g, "done", p), unknown("later.done", "Int")(p));
+  link.given(that(leases.areLeasesLinked, g, ...rest), BEFORE);
+  link.show(that(leases.areLeasesLinked, g.with("done", done), ...rest));
+}

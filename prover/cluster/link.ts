@@ -28,7 +28,7 @@ import { field } from "../symbolic/operators.ts";
 import { type Rec, rec, refuse, same, type Value } from "../symbolic/values.ts";
 import type { Modules } from "./modules.ts";
 import { Quorums } from "./quorums.ts";
-import { anyCore, Cluster, CodedEntry, inModules, type Known } from "./states.ts";
+import { anyCore, Cluster, CodedEntry, inModules, type Known, ofLeases } from "./states.ts";
 import { type Context, type Instances, namesOf, rigidBinding, TlaReader } from "./tla-reader.ts";
 import { any, recordOf, termOf, unknown } from "./values.ts";
 
@@ -132,23 +132,30 @@ export class Link extends Argument {
     return by({ ...this.#modules.nameOf(name), clauses: [[name, effect]] }, proved());
   }
 
-  /** Takes an action of leases for this server. It shows the guards, and returns the next state. */
+  /**
+   * Takes an action of leases for this server, and returns the next state. Each conjunct is
+   * `x' = e`, `UNCHANGED <<x, y>>` or a guard. It shows the guards, and that no number is negative.
+   */
   perform(name: string, args: readonly Value[], now: Cluster): Cluster {
-    const { parameters, guards, assignments } = this.#modules.actionOf(name);
-    const values = [this.id, ...args];
-    const bound = new Map(parameters.map((it, at) => [it, values[at]]));
+    const { parameters, body } = this.#modules.definitionOf(name);
+    const bound = new Map(parameters.map((it, at) => [it.name, [this.id, ...args][at]]));
     const context = { ...contextOf({ now }), bound };
-    const numbers = args.filter((it) => it instanceof Term && it.sort === "Int").map(termOf);
-    const areNatural = and(...numbers.map((it) => le(ZERO, it)));
-    this.show(sentence(`${name}: its numbers are natural`, areNatural));
-    const guard = this.within(() =>
-      and(...guards.map((it) => this.#reader.formula(it, context, -1))),
-    );
-    this.show(sentence(`${name}: its guard`, guard));
-    return assignments.reduce(
-      (next, [key, e]) => next.with(key, this.#reader.value(e, context)),
-      now,
-    );
+    const left = new Set(Object.keys(ofLeases()));
+    const variableOf = (e: Expression): string =>
+      e.kind === "apply" && left.delete(e.name) ? e.name : refuse(`in ${name}, this next value`);
+    const numbers = args.filter((it) => it instanceof Term && it.sort === "Int");
+    const guards = numbers.map((it) => le(ZERO, termOf(it)));
+    let next = now;
+    for (const e of body.kind === "and" ? body.operands : [body]) {
+      const [x, value] = e.kind === "apply" && e.name === "=" ? e.arguments : [];
+      if (x?.kind === "prime" && value !== undefined) {
+        next = next.with(variableOf(x.operand), this.#reader.value(value, context));
+      } else if (e.kind === "unchanged" && e.operand.kind === "tuple") {
+        e.operand.elements.forEach(variableOf);
+      } else guards.push(this.within(() => this.#reader.formula(e, context, -1)));
+    }
+    this.show(sentence(`${name}: its guard`, and(...guards)));
+    return next;
   }
 
   // The methods below state nothing: they only make values.

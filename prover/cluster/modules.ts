@@ -10,7 +10,6 @@ import { type Expression, TlaError } from "../../tla-checker/syntax/tree.ts";
 import type { Line } from "../argument/argument.ts";
 import { type Ground, type Name, proved } from "../argument/grounds.ts";
 import { QUORUMS } from "./quorums.ts";
-import { OF_LEASES } from "./states.ts";
 import { namesOf } from "./tla-reader.ts";
 
 /** Each assumes what is proved of the one before. */
@@ -41,14 +40,8 @@ const READ_BY_EYE: Readonly<Record<string, readonly [digest: string, says: strin
   CoversUpTo: ["80076bb084741388", "it depends only on readVars"],
 };
 
-/** The link reads these from the text, so a digest has only their names. */
+/** The actions that the link takes. It reads their text, so a digest has only their names. */
 const ACTIONS = "Step Elect Submit Change Commit Crash EndWrite Follow Hold Recover".split(" ");
-
-export interface Action {
-  readonly parameters: readonly string[];
-  readonly guards: readonly Expression[];
-  readonly assignments: readonly (readonly [variable: string, value: Expression])[];
-}
 
 export async function readModule(folder: string, name: ModuleName): Promise<ModuleProof> {
   const proof = await readProof(join(folder, `${name}.tla`));
@@ -101,7 +94,7 @@ export class Modules {
     this.#proved = new Set(proofs.flatMap(namesProvedBy));
     const assumptions = linked.linker.assumptions.map(({ body }) => body);
     for (const [name, [digest, says]] of Object.entries(READ_BY_EYE)) {
-      const texts = name === "ASSUME" ? assumptions : [this.#definitionOf(name).body];
+      const texts = name === "ASSUME" ? assumptions : [this.definitionOf(name).body];
       const found = this.#digestOf(texts);
       if (found === digest) continue;
       const advice = `if it still holds that ${says}, pin ${found} in prover/cluster/modules.ts`;
@@ -109,14 +102,14 @@ export class Modules {
     }
   }
 
-  #definitionOf(name: string): Definition {
+  definitionOf(name: string): Definition {
     const meaning = this.scope.lookup(name);
     if (meaning?.kind === "definition") return meaning.definition;
     throw new TlaError(`the modules do not define ${name}`, null);
   }
 
   nameOf(name: string): Name {
-    return { file: `tla/${basename(this.#definitionOf(name).at.file)}`, name };
+    return { file: `tla/${basename(this.definitionOf(name).at.file)}`, name };
   }
 
   /** What the proof of a module takes and shows. `tla prove` does the induction itself. */
@@ -139,7 +132,7 @@ export class Modules {
 
   /** The text of a definition without parameters. */
   bodyOf(name: string): Expression {
-    const { parameters, body, at } = this.#definitionOf(name);
+    const { parameters, body, at } = this.definitionOf(name);
     if (parameters.length === 0) return body;
     throw new TlaError(`${name} must have no parameters`, at);
   }
@@ -151,25 +144,6 @@ export class Modules {
     throw new TlaError(`the link uses ${name}, which no proof of the modules shows`, body.at);
   }
 
-  /** An action of leases. Each conjunct is a guard, `x' = e`, or `UNCHANGED <<x, y>>`. */
-  actionOf(name: string): Action {
-    const { parameters, body } = this.#definitionOf(name);
-    const left = new Set(Object.keys(OF_LEASES));
-    const variableOf = (e: Expression): string => {
-      if (e.kind === "apply" && left.delete(e.name)) return e.name;
-      throw new TlaError(`${name} must give each variable of leases one value`, e.at);
-    };
-    const guards: Expression[] = [];
-    const assignments: [string, Expression][] = [];
-    for (const e of body.kind === "and" ? body.operands : [body]) {
-      const [x, value] = e.kind === "apply" && e.name === "=" ? e.arguments : [];
-      if (x?.kind === "prime" && value) assignments.push([variableOf(x.operand), value]);
-      else if (e.kind !== "unchanged" || e.operand.kind !== "tuple") guards.push(e);
-      else e.operand.elements.forEach(variableOf);
-    }
-    return { parameters: parameters.map((it) => it.name), guards, assignments };
-  }
-
   /** @throws TlaError unless `action` is a step of `HostNext` for all values of `bounds`. */
   assertIsStep(bounds: readonly (readonly [string, Expression])[], action: Expression): void {
     const next = this.bodyOf("HostNext");
@@ -177,7 +151,8 @@ export class Modules {
       it.kind === "exists" ? signatureOf(namesOf(it.bounds), it.body) : [],
     );
     const isAllowed = (it: Expression): boolean => allowed.includes(signatureOf(bounds, it));
-    if (isAllowed(action) || this.#alternativesOf(action)?.every(isAllowed)) return;
+    const isPinned = action.kind === "apply" && ACTIONS.includes(action.name);
+    if (isPinned && (isAllowed(action) || this.#alternativesOf(action)?.every(isAllowed))) return;
     throw new TlaError("HostNext does not have this action, for these parameters", action.at);
   }
 

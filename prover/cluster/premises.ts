@@ -7,11 +7,13 @@ import {
   votersFollowChanges,
 } from "../../spec/cluster/members.ts";
 import { hasEnded, isTrue, mayHappen, sendsTheTruth } from "../../spec/cluster/messages.ts";
+import { effectRules } from "../../spec/contract/effects.ts";
 import { invariant } from "../../spec/contract/invariant.ts";
+import { readEffectRules } from "../../spec/contract/reads.ts";
 import { rules } from "../../spec/contract/rules.ts";
 import { recovered } from "../../spec/contract/storage.ts";
 import { base, last, leads } from "../../spec/contract/terms.ts";
-import { builtIn, named } from "../argument/argument.ts";
+import { builtIn, by, named, type Premise } from "../argument/argument.ts";
 import { nameOf, restated, that } from "../argument/formulas.ts";
 import { assumed, BEFORE, BY_STEP, earlier, type Ground, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
@@ -111,6 +113,10 @@ export function anyStep(link: Link, s: Server, event: Rec, role: Shape): { n: Se
   link.given(that(rules, step), BY_STEP);
   return { n, step };
 }
+
+/** The rules for an effect of a step, with those of reads. */
+export const allowing = (step: Rec, effect: Rec): readonly Premise[] =>
+  [effectRules, readEffectRules].map((it) => by(that(it, step, effect), BY_STEP));
 
 /** A server after `recover`. */
 export function anyStart(link: Link, core: Rec, disk: Rec): { n: Server; effects: Arr } {

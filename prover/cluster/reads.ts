@@ -10,10 +10,9 @@ import {
 } from "../../spec/cluster/reads.ts";
 import { answersWhatWasAsked } from "../../spec/cluster/requests.ts";
 import { reading } from "../../spec/cluster/theorem.ts";
-import { effectRules } from "../../spec/contract/effects.ts";
-import { readEffectRules, readRules, sameRead } from "../../spec/contract/reads.ts";
+import { readRules, sameRead } from "../../spec/contract/reads.ts";
 import { noticeRules } from "../../spec/contract/requests.ts";
-import { by, named, type Premise, sentence } from "../argument/argument.ts";
+import { by, named, sentence } from "../argument/argument.ts";
 import { nameOf, restated, that } from "../argument/formulas.ts";
 import { assumed, BEFORE, BY_STEP, earlier, proved, RUN } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
@@ -23,7 +22,7 @@ import { recallReads, recallServer } from "./hints.ts";
 import { linkedLeaderStep } from "./leading.ts";
 import { leaseIsExclusive } from "./leases.ts";
 import type { Link, LinkCase } from "./link.ts";
-import { anyServer, anyStart, anyStep, type Server } from "./premises.ts";
+import { allowing, anyServer, anyStart, anyStep, type Server } from "./premises.ts";
 import { anyCore, anyMoment } from "./states.ts";
 import { any, anyEvent, anyName, NO_LEADER, partOf, partsOf, sendings, unknown } from "./values.ts";
 
@@ -66,18 +65,15 @@ function showReads(link: Link, s: Server, n: Server, step: Rec, recall: () => vo
   link.where(that(hasBegun, watch), recall);
   link.show(that(isWatchRight, watch, anyName("leader"), anyRead("name")));
   link.show(that(areReadsLinked, watch, id, n.state));
-  const allowing = (effect: Value): readonly Premise[] => [
-    by(that(effectRules, step, effect), BY_STEP),
-    by(that(readEffectRules, step, effect), BY_STEP),
-  ];
   for (const [kind, effect] of sendings()) {
-    const from = allowing(effect);
+    const from = allowing(step, effect);
     link.show(that(sendsTheTruthOfReads, watch, effect), { from, inParts: `sends ${kind}` });
   }
   const ready = any(shapes.effects["read-ready"], "effect");
   const committed = link.field(watch, "moment", "lastCommitted");
-  link.show(that(reading, id, watch.raw("read"), committed, ready), { from: allowing(ready) });
-  link.show(that(answersWhatWasAsked, watch, id, ready), { from: allowing(ready) });
+  const from = allowing(step, ready);
+  link.show(that(reading, id, watch.raw("read"), committed, ready), { from });
+  link.show(that(answersWhatWasAsked, watch, id, ready), { from });
   const reject = any(shapes.effects.reject, "reject");
   link.show(that(answersWhatWasAsked, watch, id, reject), {
     from: [by(that(noticeRules, step, reject), BY_STEP)],

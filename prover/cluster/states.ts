@@ -71,20 +71,6 @@ export function anyMoment(): Rec {
 
 export const wasLatest = unknown("then.wasLatest", "Bool");
 
-/** The variables of leases, by the sort of their values and the sets of their arguments. */
-export const OF_LEASES: Readonly<Record<string, readonly [Sort, ...string[]]>> = {
-  promise: ["Int", "Server", "Nat"],
-  bound: ["Bool", "Server"],
-  outlasts: ["Bool", "Server", "Server"],
-  answer: ["Int", "Server", "Server"],
-  leaseTerm: ["Int", "Server"],
-  asks: ["Int", "Server"],
-  due: ["Bool", "Server"],
-  gaveUp: ["Bool", "Server"],
-  invites: ["Bool", "Term"],
-  successor: ["Int", "Term"],
-};
-
 const VIEW: Readonly<Record<string, Sort>> = {
   ...{ term: "Int", hasVoted: "Bool", vote: "Str", last: "Int", lastTerm: "Int" },
   ...{ commit: "Int", promise: "Str", upTo: "Int", upToTerm: "Int" },
@@ -131,7 +117,7 @@ export class Cluster implements TlaState {
     this.#constants = constants;
     this.#known = known;
     const all = { ...constantsOf(constants), ...this.#ofCore(), ...this.#ofHosts(), ...ofThen() };
-    this.#values = new Map([...Object.entries(all), ...ofLeases()]);
+    this.#values = new Map(Object.entries({ ...all, ...ofLeases() }));
   }
 
   valueOf(name: string): Tla | undefined {
@@ -152,7 +138,7 @@ export class Cluster implements TlaState {
       (key: string): Callable =>
       (...args) =>
         plain(args.reduce(at, this.valueOf(key)));
-    return named("leases", new Rec(["done", ...Object.keys(OF_LEASES)], read));
+    return named("leases", new Rec(["done", ...Object.keys(ofLeases())], read));
   }
 
   operatorOf(name: string): ((...args: Term[]) => Term) | undefined {
@@ -257,14 +243,21 @@ function ofThen(): Readonly<Record<string, Tla>> {
 }
 
 /** The same in each cluster of a case, until it takes an action of leases. */
-function ofLeases(): readonly (readonly [string, Tla])[] {
-  return Object.entries(OF_LEASES).map(([name, [sort, ...sets]]) => {
-    const of = (...args: Value[]): Tla => {
-      const set = sets[args.length];
-      return set === undefined ? unknown(name, sort)(...args) : new Fn(set, (x) => of(...args, x));
-    };
-    return [name, of()];
-  });
+export function ofLeases(): Readonly<Record<string, Tla>> {
+  const nested = (set: string, f: Callable): Fn =>
+    new Fn("Server", (id) => new Fn(set, (x) => f(id, x)));
+  return {
+    promise: nested("Nat", unknown("promise", "Int")),
+    bound: new Fn("Server", unknown("bound", "Bool")),
+    outlasts: nested("Server", unknown("outlasts", "Bool")),
+    answer: nested("Server", unknown("answer", "Int")),
+    leaseTerm: new Fn("Server", unknown("leaseTerm", "Int")),
+    asks: new Fn("Server", unknown("asks", "Int")),
+    due: new Fn("Server", unknown("due", "Bool")),
+    gaveUp: new Fn("Server", unknown("gaveUp", "Bool")),
+    invites: new Fn("Term", unknown("invites", "Bool")),
+    successor: new Fn("Term", unknown("successor", "Int")),
+  };
 }
 
 /** Servers are all names, values all payloads, and `Quorum` has all sets of names. */

@@ -125,15 +125,11 @@ export class TlaReader {
   }
 
   formula(e: Expression, context: Context, polarity: Polarity): Term {
-    return typed(this.#value(e, context, polarity), "Bool");
-  }
-
-  value(e: Expression, context: Context): Tla {
-    return this.#value(e, context);
+    return typed(this.value(e, context, polarity), "Bool");
   }
 
   isIn(element: Tla, set: Expression, context: Context): Term {
-    return this.#members(this.#value(set, context)).has(element);
+    return this.#members(this.value(set, context)).has(element);
   }
 
   #members(set: Tla): Members {
@@ -142,12 +138,12 @@ export class TlaReader {
       : of(Members, set);
   }
 
-  #value(e: Expression, context: Context, polarity: Polarity = 0): Tla {
+  value(e: Expression, context: Context, polarity: Polarity = 0): Tla {
     this.#meanings.visit(e.at);
-    const value = (it: Expression): Tla => this.#value(it, context);
+    const value = (it: Expression): Tla => this.value(it, context);
     const operands = (all: readonly Expression[]): Term[] =>
       all.map((it) => this.formula(it, context, polarity));
-    const primed = (it: Expression): Tla => this.#value(it, underPrime(context));
+    const primed = (it: Expression): Tla => this.value(it, underPrime(context));
     switch (e.kind) {
       case "number":
         return num(e.value);
@@ -158,7 +154,7 @@ export class TlaReader {
       case "or":
         return or(...operands(e.operands));
       case "if": {
-        const [yes, no] = [e.then, e.else].map((it) => this.#value(it, context, polarity));
+        const [yes, no] = [e.then, e.else].map((it) => this.value(it, context, polarity));
         return choice(this.formula(e.condition, context, 0), asSequence(yes), asSequence(no));
       }
       case "prime":
@@ -169,7 +165,7 @@ export class TlaReader {
       case "exists":
         return this.#quantified(e, namesOf(e.bounds), context, polarity);
       case "let":
-        return this.#value(e.body, e.definitions.reduce(this.#defined, context), polarity);
+        return this.value(e.body, e.definitions.reduce(this.#defined, context), polarity);
       case "apply":
         return this.#applied(e, context, polarity);
       case "at":
@@ -184,11 +180,11 @@ export class TlaReader {
     it: ExpressionOf<"let">["definitions"][number],
   ): Context =>
     it.kind === "operator" && it.parameters.length === 0
-      ? binding(context, it.name, this.#value(it.body, context))
+      ? binding(context, it.name, this.value(it.body, context))
       : notRead("a LET with parameters");
 
   #structure(e: Expression, context: Context): Tla {
-    const value = (it: Expression): Tla => this.#value(it, context);
+    const value = (it: Expression): Tla => this.value(it, context);
     const fieldOf = (record: Tla, name: string): Value =>
       of(Rec, record).keys.includes(name)
         ? of(Rec, record).raw(name)
@@ -210,7 +206,7 @@ export class TlaReader {
       case "function": {
         const [[name, set], other] = namesOf(e.bounds) as [[string, Expression], unknown];
         if (other !== undefined) notRead("a function of two arguments");
-        return new Fn(nameOf(set), (x) => this.#value(e.value, binding(context, name, x)));
+        return new Fn(nameOf(set), (x) => this.value(e.value, binding(context, name, x)));
       }
       case "index": {
         const [f, x] = [value(e.function), this.#argument(e.arguments, context)];
@@ -228,7 +224,7 @@ export class TlaReader {
 
   #argument([only, other]: readonly Expression[], context: Context): Value {
     if (only === undefined || other !== undefined) return notRead("a function of two arguments");
-    return plain(this.#value(only, context));
+    return plain(this.value(only, context));
   }
 
   #except(
@@ -237,7 +233,7 @@ export class TlaReader {
     to: Expression,
     context: Context,
   ): Tla {
-    if (first === undefined) return this.#value(to, binding(context, "@", old));
+    if (first === undefined) return this.value(to, binding(context, "@", old));
     if (first.kind === "field") {
       const record = of(Rec, old);
       const changed = plain(this.#except(record.raw(first.name), path, to, context));
@@ -263,7 +259,7 @@ export class TlaReader {
       return isRead ? at(this.#meanings.someOf(nameOf(set))) : notRead("\\E here");
     }
     if (set.kind === "apply" && set.name === "..") {
-      const [from, to] = set.arguments.map((it) => typed(this.#value(it, context), "Int"));
+      const [from, to] = set.arguments.map((it) => typed(this.value(it, context), "Int"));
       return every(from as Term, add(to as Term, ONE), at);
     }
     if (typeof context.bound.get(nameOf(set)) !== "function") {
@@ -316,7 +312,7 @@ export class TlaReader {
   #applied(e: ExpressionOf<"apply">, context: Context, polarity: Polarity): Tla {
     if (e.instance.length > 0) notRead("an instance");
     const [x, y] = e.arguments as readonly [Expression, Expression];
-    const value = (it: Expression): Tla => this.#value(it, context);
+    const value = (it: Expression): Tla => this.value(it, context);
     const formula = (it: Expression, sign: number): Term =>
       this.formula(it, context, sign * polarity);
     const arithmetic = ARITHMETIC.get(e.name);
@@ -352,7 +348,7 @@ export class TlaReader {
       const isOfState = meaning?.kind === "variable" || meaning?.kind === "constant";
       return (isOfState ? context.now.valueOf(name) : STANDARD.get(name)) ?? notRead(name);
     }
-    const args = given.map((it) => this.#value(it, context));
+    const args = given.map((it) => this.value(it, context));
     const operator = context.now.operatorOf(name);
     if (operator !== undefined) return operator(...args.map((it) => typed(it, "Int")));
     const { parameters, body, isRecursive } = meaning.definition;
@@ -361,6 +357,6 @@ export class TlaReader {
     const isRigid = (it?: Expression): boolean =>
       it?.kind === "apply" && context.rigid.includes(it.name);
     const rigid = parameters.flatMap((it, at) => (isRigid(given[at]) ? it.name : []));
-    return this.#value(body, { ...context, bound, rigid }, polarity);
+    return this.value(body, { ...context, bound, rigid }, polarity);
   }
 }

@@ -84,7 +84,7 @@ describe("the link reads the actions of leases", SLOW, () => {
   const [OTHER, LEADER] = ["any other", "a leader's"].map(
     (it) => `link: ${it} step keeps leases`,
   ) as [string, string];
-  const RESTART = "link: a restart keeps leases";
+  const RESTART = "link: a server recovers";
 
   it.each([
     ["Follow: its guard", OTHER, "promise[s][now[s]] <= q", "promise[s][now[s]] < q"],
@@ -99,7 +99,7 @@ describe("the link reads the actions of leases", SLOW, () => {
   it("and refuses one that hides a guard in a second value", async () => {
     const find = "UNCHANGED <<promise, bound, successor>>";
     const { refusal } = await withModules(LEADER, READS, find, find.replace("bound", "due, bound"));
-    expect(refusal?.reason).toMatch(/Hold must give each variable of leases one value/);
+    expect(refusal?.reason).toMatch(/in Hold, this next value/);
   });
 });
 

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import type { Configuration, Payload, ServerId } from "../../../kernel/index.ts";
-import { OF_LEASES } from "../../../prover/cluster/states.ts";
+import { ofLeases } from "../../../prover/cluster/states.ts";
 import type { Core, CoreEntry, History, View } from "../../../spec/cluster/core.ts";
 import type { Leases } from "../../../spec/cluster/leases.ts";
 import type { Moment } from "../../../spec/cluster/reads.ts";
@@ -49,7 +49,7 @@ const CONFIG = parseConfig(
 );
 
 /** An action leaves these unchanged, unless it names them. */
-const OF_READS = ["termsThen", "commitsThen", "committedThen", ...Object.keys(OF_LEASES)];
+const OF_READS = ["termsThen", "commitsThen", "committedThen", ...Object.keys(ofLeases())];
 
 const setOf = (elements: readonly string[]): string => `{${elements.join(", ")}}`;
 const namesOf = (ids: readonly ServerId[]): string => setOf(ids.map((id) => `"${id}"`));
@@ -221,7 +221,7 @@ export class Instance {
 
   leases(): Leases {
     const read = (name: string) => [name, (...path: Plain[]) => at(this.variable(name), ...path)];
-    return Object.fromEntries(["done", ...Object.keys(OF_LEASES)].map(read));
+    return Object.fromEntries(["done", ...Object.keys(ofLeases())].map(read));
   }
 
   pending(id: ServerId): number {
