@@ -1,4 +1,4 @@
-/** Regular expressions. The text decides a match. Of one form, `^word (\d{1,16})$`, more is known. */
+/** Regular expressions. The text decides a match. More is known of `^word (\d{1,16})$`. */
 import { and, app, eq, ite, max, not, num, ONE, type Sort, str, type Term } from "../smt/terms.ts";
 import type { Execution } from "./execution.ts";
 import { Arr, Builtin, merge, type Value } from "./values.ts";

@@ -1,4 +1,4 @@
-/** Each mistake of `leaseWeakenings.json` fails its condition, and lets a lease outlive its term. */
+/** Each mistake of `leaseWeakenings.json` fails its condition, and breaks a lease. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -12,6 +12,10 @@ export function simulatorPlan(seed: number, faults = allFaults, length = 20): Si
   return { ...plan, leases: plan.leases && seed % 4 === 0 };
 }
 
+export function leasePlan(seed: number): SimulatorPlan {
+  return { ...simulatorPlan(seed, allFaults, 40), leases: true };
+}
+
 /** Plans of the adversary. Three in four have slow writes, crashes and reads, and no leases. */
 export function modelPlans(seed: number, count: number, tactics = 80): readonly Plan[] {
   const [crashes, reads] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
@@ -43,6 +47,9 @@ export const reportsWritesAtOnce: HostBug = (step) => (config, s, event) => {
   const next = step(config, state, { kind: "persisted", currentTerm, lastIndex, lastTerm });
   return { state: next.state, effects: [...effects, ...next.effects] };
 };
+
+export const neverEndsALease: HostBug = (step) => (config, s, event) =>
+  event.kind === "lease-timeout" ? { state: s, effects: [] } : step(config, s, event);
 
 export const reusesNamesOfReads: HostBug = (step) => (config, s, event) =>
   step(config, s, event.kind === "read" ? { ...event, read: "r" } : event);

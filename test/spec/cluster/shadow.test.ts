@@ -1,7 +1,14 @@
 /** Real runs are behaviours of `tla/RaftHosts.tla`, and keep the invariant of the cluster's proof. */
 import { expect, it } from "vitest";
 import { modelled, simulated } from "./host-events.ts";
-import { failuresOf, missedBy, modelPlans, sendsBeforeTheWrite, stormyPlan } from "./runs.ts";
+import {
+  failuresOf,
+  leasePlan,
+  missedBy,
+  modelPlans,
+  sendsBeforeTheWrite,
+  stormyPlan,
+} from "./runs.ts";
 import { shadow } from "./shadow.ts";
 
 it("the real shell takes every action of the modules, and keeps the invariant", () => {
@@ -13,10 +20,10 @@ it("the real shell takes every action of the modules, and keeps the invariant", 
 });
 
 it("with leases it also keeps the assumptions about time", () => {
-  const { events, finding } = simulated({ ...stormyPlan, leases: true });
+  const { events, finding } = simulated(leasePlan(1));
   const outcome = shadow(events, { every: 500, watched: 20 });
   expect([finding, failuresOf([outcome])]).toEqual([null, []]);
-  expect(missedBy([outcome], ["a watched read is answered under a lease"])).toEqual([]);
+  expect(outcome.reached).toContain("a watched read is answered under a lease");
   expect(outcome.reached).not.toContain("the assumptions about time are broken");
 });
 

@@ -5,7 +5,7 @@
  * | The host | The modules |
  * | --- | --- |
  * | starts for the first time | its view in `HostInit` |
- * | calls `step` | as in `spec/cluster/moves.ts`; before a watched read, `Ask`; last for a leader, `Hold` |
+ * | calls `step` | as in `moves.ts`; before a watched read, `Ask`; last for a leader, `Hold` |
  * | ends a write, or reaches the effects of a step without one | an `End…` for each view |
  * | calls `recover` after a crash | `Crash`, then `Step` to `plainView` |
  */
