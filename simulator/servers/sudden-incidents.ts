@@ -133,7 +133,9 @@ function* failingBurst({ stage, target, load }: SuddenBlow): Script {
 
 function* giveOtherMembers(blow: Blow): Script {
   const { stage, site, target, lasts } = blow;
-  if (site.computers.length < 2 || target.run !== null || site.mistakes.size > 0) return skip(blow);
+  // A server reads its voters from `members` only until it has a log.
+  const isNew = target.run === null && target.volume.candidates.length === 0;
+  if (site.computers.length < 2 || !isNew || site.mistakes.size > 0) return skip(blow);
   stage.trace(`${target.id} has one name too many in its members`, "other members");
   target.members = [...site.ids, "n0"];
   site.blame(target, { kind: "members", noticedAt: stage.now + lasts / 4 });

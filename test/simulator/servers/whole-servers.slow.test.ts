@@ -84,6 +84,14 @@ it("a token of 0.3.0 replays, in which new code meets the open commands of the o
   expect(counts["upgrades"]).toBeGreaterThan(0);
 });
 
+it("a founder that has a log is not expected to notice other members", () => {
+  const replay =
+    "2FcpLCoQwEAXAu2T9Akmb71lCbwZ7GEETaSNeX6bW1ciV7ELJeQHBozFaM3Not49uUww8VaQSESIxo9_7_h_Pdspqv-" +
+    "Puq6hBdAlLJFCqjGbG_InaQ46P6GWQq4cPAeSJmV8";
+  const { counts } = simulate(keyValueMachine(), { commands: ["unused"], replay });
+  expect(counts["skipped: other-members"]).toBe(1);
+});
+
 it("a learner that must lead outruns a voter with a shorter timeout and no PreVote", () => {
   const replay =
     "2jVDLbsMgEPyXPa8lWMBAfwV88IO4VgiJ_KhaVf33ylaT2HWV9MawM7sz4zjThiTlXKFAhs5xayQyhE8P54uHFw9" +
