@@ -87,6 +87,11 @@ function firstTurn(timing: Timing, state: State, id: ServerId, now: number): num
   return null;
 }
 
+/** A tick may come late. But turns disturb no election that begins a timeout after their end. */
+export function isInTurns({ electionTimeout }: Timing, { until }: Turns, now: number): boolean {
+  return now <= until + electionTimeout;
+}
+
 /** Each other voter has a turn before this one's next. */
 export function nextRound(timing: Timing, turns: Turns, state: State, now: number): Turns {
   // The prover reads no product of variables.

@@ -2,7 +2,13 @@
 import type { Event, Timer } from "../kernel/index.ts";
 import { assert } from "./assert.ts";
 import { addEffects, endWrite, inFlight } from "./barrier.ts";
-import { endsContact, nextRound, turnsAfterHint, turnsAfterStep } from "./early-election.ts";
+import {
+  endsContact,
+  isInTurns,
+  nextRound,
+  turnsAfterHint,
+  turnsAfterStep,
+} from "./early-election.ts";
 import { earlyHeartbeatAfter } from "./early-heartbeat.ts";
 import type { Hint, KernelStep } from "./inputs.ts";
 import type { HostSettings } from "./settings.ts";
@@ -129,5 +135,6 @@ function actEarly<T>(
   if (host.turns.next === null || now < host.turns.next) return resultOf(host);
   const next = { ...host, turns: nextRound(settings.timing, host.turns, kernel, now) };
   if (!mayCampaign || kernel.leaderContact) return resultOf(next);
+  if (!isInTurns(settings.timing, host.turns, now)) return resultOf(next);
   return onEvent(settings, next, { kind: "campaign" }, clock);
 }

@@ -22,8 +22,8 @@ export interface Timing {
   /** How often a leader sends heartbeats. At most half of the election timeout. */
   readonly heartbeatInterval: number;
   /**
-   * How long a lease lasts. It must end before the minimum election timeout, even if clocks run at
-   * different speeds (§6.4.1). Only used with `leaseReads`.
+   * How long a lease lasts (§6.4.1). Only used with `leaseReads`. No server's clock may then run
+   * more than `electionTimeout / leaseDuration` times as fast as the leader's: 4/3 by default.
    */
   readonly leaseDuration: number;
 }
@@ -49,7 +49,13 @@ export function hostSettings(
 
 /** For our server, which has checked `timing` already. Its simulator also tries bad ones. */
 export function uncheckedSettings(config: KernelConfig, run: string, timing: Timing): HostSettings {
-  return { config: withTiming(config, timing), run, timing, step, recover };
+  // Rounding makes no lease longer, unless it is below a millisecond, and no promise shorter.
+  const whole = {
+    electionTimeout: Math.ceil(timing.electionTimeout),
+    heartbeatInterval: Math.ceil(timing.heartbeatInterval),
+    leaseDuration: Math.max(1, Math.floor(timing.leaseDuration)),
+  };
+  return { config: withTiming(config, whole), run, timing: whole, step, recover };
 }
 
 /** `config` with the time for which a leader asks its followers to refuse votes (§6.4.1). */

@@ -8,7 +8,14 @@ import type { Action, Answer, KernelStep } from "./inputs.ts";
 import type { Proposals } from "./proposals.ts";
 import { noReads, type Reads } from "./reads.ts";
 import { type HostSettings, isTime } from "./settings.ts";
-import { type Clock, earliestDeadline, noTimers, resetTimers, type Timers } from "./timers.ts";
+import {
+  type Clock,
+  earliestDeadline,
+  noTimers,
+  resetTimers,
+  type Timers,
+  wholeClock,
+} from "./timers.ts";
 import type { Transfer } from "./transfer.ts";
 
 /** One running server. Read only `kernel`: the other fields may change between releases. */
@@ -49,8 +56,9 @@ export interface HostResult<T, R = never> {
 export function startHost<T>(settings: HostSettings, durable: Durable, clock: Clock): HostState<T> {
   const { config, timing, recover } = settings;
   const { state, effects } = recover(config, durable);
-  const timers = resetTimers(timing, noTimers, effects, clock);
-  const hasTimes = isTime(timers.election.deadline ?? 0) && isTime(clock.wall);
+  const whole = wholeClock(clock);
+  const timers = resetTimers(timing, noTimers, effects, whole);
+  const hasTimes = isTime(timers.election.deadline ?? 0) && isTime(whole.wall);
   assert(hasTimes, "a clock has the numbers now, wall and jitterMs");
   return {
     kernel: state,
@@ -75,7 +83,7 @@ export function needsFlush<T>({ barrier }: HostState<T>): boolean {
  * again after each batch of inputs, or early elections and early heartbeats come late.
  */
 export function nextTick<T>(settings: HostSettings, host: HostState<T>, now: number): number {
-  const timer = earliestDeadline(settings.timing, host.timers, now);
+  const timer = earliestDeadline(settings.timing, host.timers, Math.floor(now));
   return Math.min(timer, host.turns.next ?? timer, host.earlyHeartbeat ?? timer);
 }
 

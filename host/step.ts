@@ -2,7 +2,7 @@
 import { unreachable } from "../kernel/assert.ts";
 import { baseIndex, type LogIndex, type State, type Term, termAt } from "../kernel/index.ts";
 import { assert } from "./assert.ts";
-import { breaksPromise, isYielded } from "./early-election.ts";
+import { breaksPromise, isInTurns, isYielded } from "./early-election.ts";
 import { onFlush } from "./flush.ts";
 import type { Answer, AppliedEntry, HostInput, KernelInput, Settled } from "./inputs.ts";
 import { fire, onEvent, onHint, onTick, onWritten } from "./kernel-steps.ts";
@@ -11,7 +11,7 @@ import { abandonReads, addReads, type Reads, serveReads } from "./reads.ts";
 import { askForReads, onChange, onPropose, onTransfer } from "./requests.ts";
 import type { HostSettings } from "./settings.ts";
 import { type HostResult, type HostState, joined, resultOf } from "./state.ts";
-import { type Clock, isDue } from "./timers.ts";
+import { type Clock, isDue, isHeldBack, wholeClock } from "./timers.ts";
 import { transferInState } from "./transfer.ts";
 
 type Stepping<T> = KernelInput<T> | { readonly kind: "flush" };
@@ -44,7 +44,7 @@ export function stepHost<T, R>(
       assert(input.count >= 0, "abandon-reads has a count");
       return withReads(host, abandonReads(host.reads, input.count));
     default:
-      return noticeLeader(settings, afterLease(settings, host, input, clock));
+      return noticeLeader(settings, afterLease(settings, host, input, wholeClock(clock)));
   }
 }
 
@@ -72,7 +72,9 @@ function dispatch<T>(
       return onFlush(settings, host, clock);
     case "event":
       assert(input.event.kind !== "persisted", "the end of a write is reported as written");
-      if (isYielded(host.turns, input.event)) return resultOf(host);
+      if (isYielded(host.turns, input.event) && isInTurns(settings.timing, host.turns, clock.now))
+        return resultOf(host);
+      if (isHeldBack(host.timers, input.event, clock.now)) return resultOf(host);
       if (breaksPromise(settings.config, host.kernel, input.event)) return resultOf(host);
       return onEvent(settings, host, input.event, clock);
     case "tick":

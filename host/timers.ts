@@ -1,8 +1,8 @@
 /** The kernel's timers, kept as deadlines, because nearly every message resets one. */
-import type { Effect, Timer } from "../kernel/index.ts";
+import type { Effect, Event, Timer } from "../kernel/index.ts";
 import type { Timing } from "./settings.ts";
 
-/** The time and the chance that come with an input, in milliseconds. */
+/** The time and the chance that go with an input, in milliseconds. Read it after the input came. */
 export interface Clock {
   /** Of a clock that only goes forward. */
   readonly now: number;
@@ -10,6 +10,11 @@ export interface Clock {
   readonly wall: number;
   /** Random, from 0 up to `electionTimeout`. An election timer runs so much longer (§3.4). */
   readonly jitterMs: number;
+}
+
+/** The core counts whole milliseconds. It reads each field of the caller's clock once. */
+export function wholeClock({ now, wall, jitterMs }: Clock): Clock {
+  return { now: Math.floor(now), wall: Math.floor(wall), jitterMs: Math.floor(jitterMs) };
 }
 
 interface Countdown {
@@ -60,7 +65,7 @@ function durationOf(timing: Timing, timer: Timer, clock: Clock): number {
   return timing.electionTimeout + (timer === "election" ? clock.jitterMs : 0);
 }
 
-/** Starts `timer`. No later call lets it run out before `atLeast` has passed. */
+/** Starts `timer`. No later call lets an election timer run out before `atLeast` has passed. */
 export function resetTimer(
   timing: Timing,
   timers: Timers,
@@ -69,10 +74,13 @@ export function resetTimer(
   atLeast = 0,
 ): Timers {
   const { now } = clock;
-  const promised = Math.max(countdownOf(timers, timer).promised ?? now, now + atLeast);
+  // `now` is rounded down, so the promise may have begun up to a millisecond later.
+  const held = atLeast > 0 ? atLeast + 1 : 0;
+  const promised = Math.max(countdownOf(timers, timer).promised ?? now, now + held);
   // The timer starts later instead of running longer, so election timeouts stay random.
   const start = Math.max(now, promised - timing.electionTimeout);
-  const deadline = start + durationOf(timing, timer, clock);
+  const isElection = timer === "election" || timer === "minimum-election";
+  const deadline = (isElection ? start : now) + durationOf(timing, timer, clock);
   const next = withCountdown(timers, timer, { deadline, promised });
   return timer === "lease" ? { ...next, leaseStart: clock.wall } : next;
 }
@@ -95,6 +103,12 @@ export function resetTimers(
 export function stopTimer(timers: Timers, timer: Timer): Timers {
   const { promised } = countdownOf(timers, timer);
   return withCountdown(timers, timer, { deadline: null, promised });
+}
+
+/** Whether `event` is the timeout of an election timer that a promise still holds back. */
+export function isHeldBack(timers: Timers, { kind }: Event, now: number): boolean {
+  if (kind === "election-timeout") return now < (timers.election.promised ?? now);
+  return kind === "minimum-election-timeout" && now < (timers.minimumElection.promised ?? now);
 }
 
 /**

@@ -163,7 +163,7 @@ function conclusionLines(): readonly string[] {
 
 function adviceFor(link: LinkName | undefined): string {
   if (link === "kernel") return "A changed loop may need a hint in prover/raft/hints.ts.";
-  if (link === "host") return "A changed loop may need a hint in spec/clients/host-hints.ts.";
+  if (link === "host") return "A changed loop may need a hint in spec/host-proof-hints.ts.";
   if (link === "sessions") return "spec/clients/session-rules.ts has the rules of sessions.";
   return "The contract may be too weak, or a module wrong.";
 }

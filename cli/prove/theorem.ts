@@ -32,7 +32,7 @@ export const THEOREM = {
         "The order of the log explains all answers to commands and reads, and respects real time.",
     },
   },
-  notProved: "Leases and liveness are not proved. They are model-checked, within bounds.",
+  notProved: "Liveness is not proved. It is model-checked, within bounds.",
 } as const;
 
 const NAME_COLUMN = 24;
@@ -70,7 +70,7 @@ export const TRUSTED: readonly string[] = [
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
   "So are the tables of sessions, in memory and on disk, and their commands and snapshots as text.",
   "Arguments have their declared types, numbers are integers, and no list has a hole.",
-  "Times are taken for integers: host/ must use their fractions only to run timers.",
+  "A timing is taken for integers. That hostSettings rounds it is tested, not proved.",
   "That step and recover refuse other events, settings and disks is tested, not proved.",
   "Terms and indexes stay below 2^53.",
   "Every call ends, within Node's stack and memory. That is not proved.",

@@ -92,6 +92,6 @@ export const SETTINGS: readonly Setting[] = [
   {
     name: "lease-reads",
     metavar: null,
-    about: "Answer reads faster under a lease, which trusts clocks (thesis 6.4.1)",
+    about: "Answer reads faster under a lease (thesis 6.4.1). Clock rates must be within 4/3",
   },
 ];

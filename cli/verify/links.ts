@@ -31,7 +31,7 @@ export const LINKS = {
       "answers are true and linearizable, and a command takes effect at most once.",
     limits:
       "Any number of servers, terms, entries and messages, for hosts that keep its assumptions. " +
-      "No leases or liveness.",
+      "No liveness.",
     assumptions: [],
     hasBug: true,
     page: "docs/proof.md",
@@ -132,7 +132,7 @@ export type LinkName = keyof typeof LINKS;
 
 /** What no plan shows. */
 export const NOT_COVERED: readonly string[] = [
-  "Anything beyond the bounds of a claim. The theorem leaves out leases.",
+  "Anything beyond the bounds of a claim.",
   "Liveness of the kernel, but for possible progress where a claim names it, and recovery in " +
     "random schedules.",
   "The server around host/: disk, network, timers and the service. Simulation, fault injection " +

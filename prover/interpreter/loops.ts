@@ -47,13 +47,14 @@ export interface Loop {
 }
 
 export function runLoop(loop: Loop): void {
-  const { run } = loop.scope;
+  const { run, hooks } = loop.scope.interpreter;
   const frame = loop.scope.frame as Frame;
   const outer = frame.breaks;
   frame.breaks = [];
   try {
     const { length } = loop.items ?? {};
-    const rounds = isConst(length) ? (length.data as number) : run.unrolling;
+    const isKnown = isConst(length) && !(run.unrolling === null && hooks.inducts?.(labelOf(loop)));
+    const rounds = isKnown ? (length.data as number) : run.unrolling;
     const end = run.attempt(() => (rounds === null ? summarise(loop) : unroll(loop, 0, rounds)));
     run.join([...frame.breaks, end]);
   } finally {
@@ -169,13 +170,16 @@ function requireForgettable({ scope }: Loop, changes: Changes, rounds: Term, lab
   }
 }
 
+function labelOf({ node, scope }: Loop): string {
+  const frame = scope.frame as Frame;
+  const name = "id" in frame.node && frame.node.id?.type === "Identifier" ? frame.node.id.name : "";
+  return `${scope.file.split("/").at(-1)} ${name} ${loopsOf(frame.node).indexOf(node) + 1}`;
+}
+
 function summarise(loop: Loop): undefined {
   const { items, scope } = loop;
   const { run, interpreter } = scope;
-  const frame = scope.frame as Frame;
-  const name = "id" in frame.node && frame.node.id?.type === "Identifier" ? frame.node.id.name : "";
-  const number = loopsOf(frame.node).indexOf(loop.node) + 1;
-  const label = `${scope.file.split("/").at(-1)} ${name} ${number}`;
+  const label = labelOf(loop);
   const changes = changesOf(loop);
   const isSearch =
     items !== null &&

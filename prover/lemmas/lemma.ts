@@ -106,6 +106,7 @@ export class LemmaRun {
       replace: (name, declared, _, file) =>
         this.#declare(file, name, around?.call(file, name, declared) ?? declared),
       invariantOf: (loop) => this.#hint(loop.replace(/^\S+ /, "")),
+      inducts: (loop) => loop.endsWith(" onTick 1"),
       mayThrow: (calls) => lemma.mayThrow?.(calls) ?? false,
       onCall: (call) => checkCall(sources, call),
     });

@@ -2,14 +2,19 @@
 import type { Topic } from "../discharge.ts";
 
 export const TOPICS: readonly Topic[] = [
+  { facts: /^areResetsOf|resetTimers 1/, conditions: /resetTimers|starts/ },
   { facts: /^writes/, conditions: /nextFollows|merge.*at first| writes|inside.*mergeWrites$/ },
   { facts: /mergeWrites/, conditions: /merge|actionRules is defined/ },
   { facts: /^machineGets|^committedTerms/, conditions: /displaced|doneIs|changeHas|machineGets/ },
   { facts: /IsOnce|IsInOne/, conditions: /[pP]roposal|[rR]ead|Once|vector/ },
-  { facts: /release 1 machineMisses/, conditions: /release.*machineMisses/ },
-  { facts: /release 1/, conditions: /release/ },
-  { facts: /handOut release$/, conditions: /of release (?!machine)/ },
+  {
+    facts: /release 1 (dropsNo|queue)/,
+    conditions: /release.*(dropsNo|queueIs|dueWere)/,
+  },
+  { facts: /release 1/, conditions: /^(?!.*dropsNo).*release/ },
+  { facts: /handOut release$/, conditions: /of release / },
   { facts: /settleChange/, conditions: /displaced|doneIs|changeHas|settleChange/ },
-  { facts: /^(machineMisses|keepsTheOrder|waitsFor)/, conditions: /^turnRules/ },
+  { facts: /^(dropsNoEffect|keepsTheOrder|waitsFor)/, conditions: /^turnRules/ },
   { facts: /^taken|^rejectedLeaves/, conditions: /^toldOf/ },
+  { facts: /^/, conditions: /^(?!.*(resetTimers|TimerRuns))/ },
 ];

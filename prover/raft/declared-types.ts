@@ -67,10 +67,8 @@ const own = new Map<string, string>();
  * other parameters, if only one more value of a field at any depth, has inputs that no case covers.
  */
 function demandSameTypes(copy: Sources, file: string, callee: string): void {
-  if (own.size === 0) {
-    for (const folder of PROVED)
-      for (const [path, text] of readFolder(join(ROOT, folder), folder, own)) own.set(path, text);
-  }
+  for (const folder of own.size === 0 ? PROVED : [])
+    for (const [path, text] of readFolder(join(ROOT, folder), folder, own)) own.set(path, text);
   if ([...own].every(([path, text]) => copy.get(path) === text)) return;
   const folders = [...new Set([folderOf(file), "kernel"])];
   const ours = folders.flatMap((it) => declarationsIn(own, it));

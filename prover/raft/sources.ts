@@ -32,6 +32,7 @@ function lemmaFiles(): readonly string[] {
   const names = readdirSync(join(ROOT, "spec/clients")).filter((it) => it.endsWith(".ts"));
   return [
     ...names.map((it) => `spec/clients/${it}`),
+    ...["hints", "invariant"].map((it) => `spec/host-proof-${it}.ts`),
     "spec/contract/logic.ts",
     "spec/cluster/voters.ts",
   ];

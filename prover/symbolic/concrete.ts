@@ -9,6 +9,7 @@ import {
   INFINITY,
   Opaque,
   OTHER_FIELDS,
+  Quotient,
   Rec,
   Union,
   type Value,
@@ -22,6 +23,7 @@ export function concrete(value: Value, model: Model): unknown {
     );
   if (value instanceof Term) return model(value);
   if (value instanceof Opaque) return model(value.number);
+  if (value instanceof Quotient) return (model(value.dividend) as number) / value.divisor;
   if (value instanceof Arr) return itemsOf(value, 0);
   if (value instanceof Union)
     return concrete(value.cases.find(([when]) => model(when))?.[1], model);

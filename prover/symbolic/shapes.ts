@@ -223,12 +223,15 @@ export function listingOf<T>(family: Family): Shape<readonly T[]> {
   return { any: (name) => new Listing(len(app(name, "Names")), family), fits: () => FALSE };
 }
 
+const isEmpty = (value: Value): Term => (value instanceof Arr ? eq(value.length, ZERO) : FALSE);
+
 /** A shape that `sample` fits: its numbers are arbitrary, and its literal strings stay. */
 export function shapeLike(sample: Value): Shape {
   const shapes = casesOf(sample).map(([, it]): Shape => {
     if (isOfFamily(it)) return memberOf(it.family);
     if (it instanceof Term)
       return isConst(it) && it.sort === "Str" ? exactly(() => it) : ofSort(it.sort);
+    if (it instanceof Arr && it.length === ZERO) return { any: () => it, fits: isEmpty };
     if (it instanceof Arr) {
       const element = it.at(variable());
       const isName = element instanceof Term && element.sort === "Str";

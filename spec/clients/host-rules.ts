@@ -39,7 +39,7 @@ export function callRules(
   };
 }
 
-/** The core makes these events. Any timer may run out at any time. */
+/** The core makes these events. `timerRules` says when. */
 const OWN_EVENTS: readonly Event["kind"][] = [
   "election-timeout",
   "heartbeat-timeout",
@@ -57,7 +57,7 @@ const OWN_EVENTS: readonly Event["kind"][] = [
 /** For the event of each call of `step`. */
 export function eventRules(
   life: Life,
-  { run, config }: Settings,
+  { run }: Settings,
   books: Books,
   input: Input,
   event: Event,
@@ -76,16 +76,7 @@ export function eventRules(
     namesEachRoundAnew:
       isOfCaller || event.kind !== "read" || event.read === `${run}.${books.rounds + 1}`,
     asksWhatItWasAsked: isOfCaller || isNextRequest(input, books.taken, event),
-    hintKeepsPromises: input.kind !== "hint" || keepsPromises(config, books.state, event),
-    campaignsOnlyUnbound: isOfCaller || event.kind !== "campaign" || !books.state.leaderContact,
   };
-}
-
-/** A hint ends the contact with a leader only under PreVote, and if no lease can rest on it. */
-function keepsPromises(config: KernelConfig, state: State, event: Event): boolean {
-  if (event.kind === "lease-timeout") return true;
-  const isUnbound = !config.leaseReads && state.leasePromise === undefined;
-  return event.kind === "minimum-election-timeout" && config.preVote && isUnbound;
 }
 
 /** So the kernel gets the requests of an input in order, and accepts each at most once. */
@@ -114,29 +105,34 @@ function isNextRequest(input: Input, taken: number, event: Event): boolean {
   }
 }
 
-/** A write has its own rules. */
-function keepsItsTurn(action: Action): boolean {
-  if (action.kind === "send") return !action.early;
-  return action.kind !== "send-snapshot" && action.kind !== "persist";
+function overtakes(effect: Effect): boolean {
+  return effect.kind === "send" ? effect.early : effect.kind === "send-snapshot";
 }
 
-/** For the actions of a call, after which `done` effects have had their turn. */
+/** A write has its own rules. */
+const keepsItsTurn = (it: Effect): boolean => !overtakes(it) && it.kind !== "persist";
+
+/** For the actions of a call, after which the books have these `done` and `seen`. */
 export function turnRules(
   { effects }: Life,
   books: Books,
   actions: readonly Action[],
   done: number,
+  seen: number,
 ): Clauses {
   const placeOf = (action: Action): number => positionOf(effects, action);
   const isBetween = (from: number, to: number, action: Action): boolean =>
     from <= placeOf(action) && placeOf(action) < to;
   const areInOrder = (a: Action, b: Action): boolean =>
     !keepsItsTurn(a) || !keepsItsTurn(b) || placeOf(a) < placeOf(b);
-  const isKept = (effect: Effect): boolean =>
-    (effect.kind !== "apply" && effect.kind !== "install-snapshot") ||
-    some(0, actions.length, (k) => isSame(at(actions, k), effect));
+  const mustLeave = (it: Effect, p: number): boolean =>
+    overtakes(it)
+      ? p >= books.seen
+      : p < done && it.kind !== "persist" && it.kind !== "reset-timer" && it.kind !== "read-ready";
+  const isKept = (effect: Effect, p: number): boolean =>
+    !mustLeave(effect, p) || some(0, actions.length, (k) => isSame(at(actions, k), effect));
   return {
-    turnsGoOn: books.done <= done && done <= books.effects,
+    turnsGoOn: books.done <= done && Math.max(done, books.seen) <= seen && seen <= books.effects,
     waitsForWrites: all(books.durable, done, (p) => at(effects, p).kind !== "persist"),
     inventsNoAction: each(
       actions,
@@ -146,7 +142,7 @@ export function turnRules(
     keepsTheOrder: all(0, actions.length, (j) =>
       all(0, j, (i) => areInOrder(at(actions, i), at(actions, j))),
     ),
-    machineMissesNothing: all(books.done, done, (p) => isKept(at(effects, p))),
+    dropsNoEffect: all(books.done, seen, (p) => isKept(at(effects, p), p)),
   };
 }
 
@@ -186,11 +182,20 @@ export function recoverRules(
   };
 }
 
+const LIMITS = ["maxEntriesPerMessage", "maxCharsPerMessage", "maxInFlight", "maxCharsInFlight"];
+const OF_REQUESTS = ["maxCommandChars", "maxUncommittedChars", "maxPendingReads"];
+const KEPT = ["id", "preVote", "checkQuorum", "leaseReads", ...LIMITS, ...OF_REQUESTS];
+const TIMES = ["electionTimeout", "heartbeatInterval", "leaseDuration"] as const;
+
 /** `hostSettings` gave `made` for these arguments. */
 export function settingsRules(asked: HostSettings, made: HostSettings): Clauses {
+  const { config, timing } = made;
+  const isKept = (key: string): boolean => config[key as "id"] === asked.config[key as "id"];
   return {
     runsTheKernel: isSame(made.step, asked.step) && isSame(made.recover, asked.recover),
-    keepsItsNames: made.config.id === asked.config.id && made.run === asked.run,
-    addsNoLeases: !made.config.leaseReads || asked.config.leaseReads,
+    keepsItsSettings: made.run === asked.run && KEPT.every(isKept),
+    keepsItsTiming: TIMES.every((key) => timing[key] === asked.timing[key]),
+    asksForItsTimeout:
+      !config.leaseReads || config.minimumElectionTimeout === timing.electionTimeout,
   };
 }

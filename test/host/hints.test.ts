@@ -50,7 +50,7 @@ it.each([
   ["a vote for another", [heartbeat(), down, vote, hint("b", true)], 700],
   ["a malformed message", [heartbeat(), down, preVote, malformed], 85],
   ["a promise", [heartbeat("round", "lease 400"), down], 442],
-  ["a long promise", [heartbeat("round", "lease 5000"), down], 5114],
+  ["a long promise", [heartbeat("round", "lease 5000"), down], 5115],
 ])("the first campaign after %s", (_, inputs, expected) => {
   expect(firstCampaign(inputs)).toBe(expected);
 });

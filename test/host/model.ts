@@ -46,6 +46,7 @@ export class Model {
   readonly #start: Durable;
   readonly #writes: PersistEffect[] = [];
   readonly #deadlines = new Map<string, number>();
+  readonly #promises = new Map<Timer, number>();
   readonly #names = new Set<string>();
   #open: Request[] = [];
   #answers: Answer<number, string>[] = [];
@@ -62,7 +63,7 @@ export class Model {
   constructor(id: string, start: Durable, effects: readonly Effect[], clock: Clock) {
     this.#id = id;
     this.#start = start;
-    for (const it of effects) if (it.kind === "reset-timer") this.#arm(it.timer, clock);
+    for (const it of effects) if (it.kind === "reset-timer") this.#arm(it.timer, clock, it.atLeast);
   }
 
   get needsFlush(): boolean {
@@ -140,15 +141,18 @@ export class Model {
     }
   }
 
-  #arm(timer: Timer, { now, jitterMs }: Clock): void {
-    const durations = {
-      lease: timing.leaseDuration,
-      heartbeat: timing.heartbeatInterval,
-      "minimum-election": timing.electionTimeout,
-      election: timing.electionTimeout + jitterMs,
+  #arm(timer: Timer, { now, jitterMs }: Clock, atLeast = 0): void {
+    // A promise gets a millisecond more, for the rounding of clocks.
+    if (atLeast > 0) this.#promises.set(timer, now + atLeast + 1);
+    const minimum = Math.max(now + timing.electionTimeout, this.#promises.get(timer) ?? now);
+    const deadlines = {
+      lease: now + timing.leaseDuration,
+      heartbeat: now + timing.heartbeatInterval,
+      "minimum-election": minimum,
+      election: minimum + jitterMs,
     };
     if (timer === "minimum-election") this.#silentAt = -Infinity;
-    this.#deadlines.set(`${timer}-timeout`, now + durations[timer]);
+    this.#deadlines.set(`${timer}-timeout`, deadlines[timer]);
   }
 
   #step(step: KernelStep, input: Input, clock: Clock): void {
@@ -165,7 +169,7 @@ export class Model {
       this.#hasNews = true;
       const isEarly = effect.kind === "send-snapshot" || (effect.kind === "send" && effect.early);
       if (effect.kind === "persist") this.#writes.push(effect);
-      else if (effect.kind === "reset-timer") this.#arm(effect.timer, clock);
+      else if (effect.kind === "reset-timer") this.#arm(effect.timer, clock, effect.atLeast);
       else this.#held.push({ effect, needs: isEarly ? 0 : this.#writes.length });
     }
     const leader = state.role.kind === "leader" ? this.#id : state.leaderId;

@@ -28,7 +28,7 @@ it.each([
     ", appliedIndex + 1)",
   ],
   [
-    "hintKeepsPromises",
+    "timeoutsAreDue",
     "host: takes hint",
     "host/early-election.ts",
     " || state.leasePromise !== undefined",
@@ -111,7 +111,7 @@ it.each([
   [
     "a false hint",
     "host: takes serve-reads",
-    "spec/clients/host-hints.ts",
+    "spec/host-proof-hints.ts",
     ".index <= index",
     ".index < index",
     "countUpTo 1",
@@ -159,7 +159,7 @@ it("lets no hint take a premise", async () => {
   const replace = `import { given } from "./words.ts"; ${find} given(hasBounds, scene.books().state);`;
   const { refusal } = await decide(
     "host: takes abandon",
-    "spec/clients/host-hints.ts",
+    "spec/host-proof-hints.ts",
     find,
     replace,
   );

@@ -4,18 +4,17 @@
  */
 import { expect, it } from "vitest";
 import * as core from "../../../host/index.ts";
-import { type Durable, type Effect, recover, type State } from "../../../kernel/index.ts";
 import {
-  type Books,
-  callOf,
-  firstBooks,
-  type Input,
-  ticketsOf,
-} from "../../../spec/clients/books.ts";
-import type { Host } from "../../../spec/clients/host-invariant.ts";
-import { makesSettings, starts, takes } from "../../../spec/clients/host-lemmas.ts";
+  type Durable,
+  type Effect,
+  recover,
+  type State,
+  type Timer,
+} from "../../../kernel/index.ts";
+import { type Books, callOf, type Input, ticketsOf } from "../../../spec/clients/books.ts";
+import { isAsked, makesSettings, starts, takes } from "../../../spec/clients/host-lemmas.ts";
 import * as joints from "../../../spec/clients/joints.ts";
-import type { CommittedLog, Life } from "../../../spec/clients/life.ts";
+import type { CommittedLog, Life, Resets } from "../../../spec/clients/life.ts";
 import type { Proposed } from "../../../spec/clients/theorem.ts";
 import { tryLemma } from "../../../spec/clients/words.ts";
 import { last } from "../../../spec/contract/terms.ts";
@@ -61,6 +60,20 @@ function recorded(seed: number) {
   return { processes, log };
 }
 
+function resetsOf(effects: readonly Effect[]): Resets {
+  const resets: Record<Timer, number | null> = {
+    lease: null,
+    heartbeat: null,
+    "minimum-election": null,
+    election: null,
+  };
+  for (const it of effects) {
+    if (it.kind !== "reset-timer") continue;
+    resets[it.timer] = Math.max(resets[it.timer] ?? 0, it.atLeast ?? 0);
+  }
+  return resets;
+}
+
 function lifeOf(
   { settings, calls }: Process,
   first: State,
@@ -81,7 +94,7 @@ function lifeOf(
       stored.push(effect.kind === "persist" ? state : stored.at(-1)!);
       joints.effectIsGiven(life, effects.length - 1, effects.length - 1);
     }
-    steps.push({ state, end: effects.length });
+    steps.push({ state, end: effects.length, resets: resetsOf(own) });
   }
   return life;
 }
@@ -114,14 +127,15 @@ function follow(process: Process, log: CommittedLog, ticket: unknown): void {
   const { id } = settings.config;
   const recovered = recover(settings.config, process.disk);
   const life = lifeOf(process, recovered.state, log, ticket);
-  let host: Host = starts(life, settings, process.disk, recovered, process.clock);
-  let books = firstBooks(recovered.state);
+  const resets = resetsOf(recovered.effects);
+  let { host, books } = starts(life, settings, process.disk, recovered, resets, process.clock);
   let proposed: Proposed | undefined;
   let committed = 0;
   for (const call of process.calls) {
     const { input, clock, result } = call;
     const before = books.state;
     ({ host, books } = takes(life, settings, books, host, input, clock));
+    isAsked(life, settings, books, host, clock.now);
     const { position } = callOf(life, input);
     if (position >= 0) committed = call.committed;
     if (position >= 0 && input.kind.startsWith("propose"))
@@ -138,8 +152,8 @@ function follow(process: Process, log: CommittedLog, ticket: unknown): void {
 
 it("each kind of answer of real clusters comes from a life that meets the premises", () => {
   const followed = new Set<string>();
-  // Runs with odd seeds have no leases.
-  for (let seed = 1; seed < 120; seed += 2) {
+  // Runs with even seeds have leases.
+  for (let seed = 0; seed < 120; seed++) {
     const { processes, log } = recorded(seed);
     for (const process of processes) {
       for (const { kind, ticket } of process.calls.flatMap((it) => it.result.answers)) {

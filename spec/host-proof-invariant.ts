@@ -1,15 +1,17 @@
-/** How the state of the core stands to the books. If this is wrong, a case fails. */
+/** How the state of the core stands to the books. It is proved, and so not trusted. */
 
-import type { Barrier } from "../../host/barrier.ts";
-import type { HostState } from "../../host/index.ts";
-import type { Proposals } from "../../host/proposals.ts";
-import { at as elementAt, type Vector } from "../../kernel/vector.ts";
-import { all, at } from "../contract/logic.ts";
-import { type Clauses, each } from "../contract/terms.ts";
-import { isConfirmed, wasAccepted } from "./answer-rules.ts";
-import type { Books, Input } from "./books.ts";
-import { isSame } from "./identity.ts";
-import { hasBounds, hasEffects, isCommitted, type Life } from "./life.ts";
+import type { Barrier } from "../host/barrier.ts";
+import type { HostState } from "../host/index.ts";
+import type { Proposals } from "../host/proposals.ts";
+import type { Timers } from "../host/timers.ts";
+import { at as elementAt, type Vector } from "../kernel/vector.ts";
+import { isConfirmed, wasAccepted } from "./clients/answer-rules.ts";
+import type { Books, Input } from "./clients/books.ts";
+import { isSame } from "./clients/identity.ts";
+import { hasBounds, hasEffects, isCommitted, type Life } from "./clients/life.ts";
+import type { Countdown } from "./clients/timer-rules.ts";
+import { all, at } from "./contract/logic.ts";
+import { type Clauses, each } from "./contract/terms.ts";
 
 export type Host = HostState<unknown>;
 
@@ -25,6 +27,11 @@ function hasAtMostOne<T>(queue: Vector<T>, isIt: (it: T) => boolean): boolean {
   return sizeOf(queue) >= 0 && inAll(queue, isFirst);
 }
 
+/** Whether no element before the position `end` has an index above `index`. */
+export function isUpTo(queue: Vector<{ index: number }>, end: number, index: number): boolean {
+  return all(queue.start, end, (k) => elementAt(queue, k).index <= index);
+}
+
 function waitsAs(books: Books, kind: Input["kind"]): boolean {
   return wasAccepted(books, kind) && !books.request.isAnswered;
 }
@@ -38,8 +45,26 @@ export function hostInvariant(life: Life, books: Books, host: Host): Clauses {
     ...ofProposals(life, books, host.proposals),
     ...ofReads(life, books, host),
     ...ofOthers(life, books, host),
+    ...ofTimers(books.timers, host.timers),
+    timersAreHeld: isHeld(books.timers.election) && isHeld(books.timers.minimumElection),
+    turnsEnd: host.turns.until <= books.turnsUntil,
   };
 }
+
+export function ofTimers(asked: Timers, timers: Timers): Clauses {
+  const isAs = ({ deadline, promised }: Countdown, as: Countdown): boolean =>
+    deadline === as.deadline && promised === as.promised;
+  return {
+    leaseTimerRuns:
+      timers.lease.deadline === asked.lease.deadline && timers.leaseStart === asked.leaseStart,
+    heartbeatTimerRuns: timers.heartbeat.deadline === asked.heartbeat.deadline,
+    minimumTimerRuns: isAs(timers.minimumElection, asked.minimumElection),
+    electionTimerRuns: isAs(timers.election, asked.election),
+  };
+}
+
+const isHeld = ({ deadline, promised }: Countdown): boolean =>
+  deadline === null || promised === null || deadline >= promised;
 
 function ofBarrier(life: Life, books: Books, host: Host): Clauses {
   const { queue, seen, begun, durable } = host.barrier;
@@ -47,6 +72,7 @@ function ofBarrier(life: Life, books: Books, host: Host): Clauses {
   const isInside = hasEffects(life, done, books.effects) && done === books.effects - sizeOf(queue);
   return {
     barrierCounts: isInside && books.begun === done + begun && books.durable === done + durable,
+    barrierHasSeen: books.seen === done + seen,
     barrierBounds: durable >= 0 && durable <= begun && begun <= seen && seen <= sizeOf(queue),
     ...ofQueue(life, books, host.barrier),
   };

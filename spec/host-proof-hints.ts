@@ -1,11 +1,27 @@
 /** The invariants of the loops of `host/`. The prover shows each before it uses it. */
-import type { Barrier, Released } from "../../host/barrier.ts";
-import type { Action } from "../../host/index.ts";
-import type { Proposals } from "../../host/proposals.ts";
-import type { Effect, Entry, PersistEffect, ServerId, Snapshot } from "../../kernel/index.ts";
-import { at as elementAt, type Vector } from "../../kernel/vector.ts";
-import { all, at } from "../contract/logic.ts";
-import { isWriteOf } from "../contract/rules.ts";
+import type { Barrier, Released } from "../host/barrier.ts";
+import type { Turns } from "../host/early-election.ts";
+import type { Action, HostResult } from "../host/index.ts";
+import type { Proposals } from "../host/proposals.ts";
+import type { Timers } from "../host/timers.ts";
+import type { Effect, Entry, PersistEffect, ServerId, Snapshot, Timer } from "../kernel/index.ts";
+import { slice, type Vector } from "../kernel/vector.ts";
+import { answerRules } from "./clients/answer-rules.ts";
+import type { Answers, Books, Call } from "./clients/books.ts";
+import { turnRules } from "./clients/host-rules.ts";
+import { isSame } from "./clients/identity.ts";
+import { hasBounds, type Life, leadsTo, type Resets } from "./clients/life.ts";
+import {
+  type Countdown,
+  isDue,
+  isLeaseOver,
+  type Moment,
+  restarted,
+  timeAfterInput,
+  timersAfter,
+} from "./clients/timer-rules.ts";
+import { all, at } from "./contract/logic.ts";
+import { isWriteOf } from "./contract/rules.ts";
 import {
   base,
   type Clauses,
@@ -16,21 +32,18 @@ import {
   last,
   sameBase,
   sameEntry,
-} from "../contract/terms.ts";
-import { answerRules } from "./answer-rules.ts";
-import type { Answers, Books, Call } from "./books.ts";
+} from "./contract/terms.ts";
 import {
   type Host,
   hostInvariant,
   inAll,
+  isUpTo,
   lacksIt,
   ofProposals,
   ofQueue,
+  ofTimers,
   sizeOf,
-} from "./host-invariant.ts";
-import { turnRules } from "./host-rules.ts";
-import { isSame, positionOf } from "./identity.ts";
-import { hasBounds, type Life, leadsTo } from "./life.ts";
+} from "./host-proof-invariant.ts";
 
 /** A loop after `round` rounds, as in `prover/raft/hints.ts`. */
 interface Loop<Args, Variables> {
@@ -44,6 +57,7 @@ interface Scene {
   readonly life: Life;
   readonly id: ServerId;
   readonly call: Call;
+  readonly t: Moment;
   /** The books at the moment of the question. */
   readonly books: () => Books;
 }
@@ -63,10 +77,18 @@ function addEffects(
   };
 }
 
-function release({ life, books }: Scene, { round, now }: Loop<unknown, [Action[]]>): Clauses {
-  const [actions] = now;
+/** Their kinds let the solver go from a position in the life to one in `effects`. */
+function areAt(life: Life, from: number, effects: readonly Effect[]): boolean {
+  const isAt = (a: Effect, b: Effect): boolean => isSame(a, b) && a.kind === b.kind;
+  return all(0, effects.length, (k) => isAt(at(effects, k), at(life.effects, from + k)));
+}
+
+function release({ life, books }: Scene, loop: Loop<[Barrier], [Action[]]>): Clauses {
+  const [[{ queue }], [actions]] = [loop.args, loop.now];
+  const done = books().done + loop.round;
   return {
-    ...turnRules(life, books(), actions, books().done + round),
+    ...turnRules(life, books(), actions, done, Math.max(done, books().seen)),
+    queueIsInTheLife: areAt(life, books().done, slice(queue, queue.start, queue.length)),
     releasesNoWrite: each(actions, (it) => it.kind !== "persist"),
   };
 }
@@ -75,10 +97,8 @@ function release({ life, books }: Scene, { round, now }: Loop<unknown, [Action[]
 function released({ life, books }: Scene, { barrier, due, actions }: Released): Clauses {
   const { effects, begun, durable } = books();
   const done = effects - sizeOf(barrier.queue);
-  const isGiven = (it: Effect): boolean =>
-    positionOf(life.effects, it) >= 0 && positionOf(life.effects, it) < effects;
   return {
-    ...turnRules(life, books(), actions, done),
+    ...turnRules(life, books(), actions, done, effects),
     ...ofQueue(life, books(), barrier),
     counts:
       barrier.seen === sizeOf(barrier.queue) &&
@@ -86,14 +106,13 @@ function released({ life, books }: Scene, { barrier, due, actions }: Released): 
       durable <= done &&
       done + barrier.begun === Math.max(begun, done),
     releasesNoWrite: each(actions, (it) => it.kind !== "persist"),
-    dueWereGiven: each(due, isGiven),
+    dueWereGiven: due.length === done - books().done && areAt(life, books().done, due),
   };
 }
 
 function countUpTo({ args: [queue, index], round }: Loop<[Vector<Entry>, number], []>): Clauses {
   const end = queue.start + round;
-  const isUpTo = (k: number): boolean => elementAt(queue, k).index <= index;
-  return { passed: end <= queue.length && all(queue.start, end, isUpTo) };
+  return { passed: end <= queue.length && isUpTo(queue, end, index) };
 }
 
 type Merging = Loop<unknown, [PersistEffect, Snapshot | null, Vector<Entry>]>;
@@ -126,21 +145,95 @@ function mergeWrites({ life, books }: Scene, { round, now }: Merging): Clauses {
   };
 }
 
-function onWritten(
-  { life }: Scene,
-  { before, now }: Loop<unknown, [Books, unknown, Host]>,
-): Clauses {
+type Resetting = Loop<[unknown, Timers, readonly Effect[]], [Timers]>;
+
+function resetTimers(t: Moment, resets: Resets, { args, round, now: [is] }: Resetting): Clauses {
+  const [, was, effects] = args;
+  const ofResets = (timer: Timer, holds: (ms: number) => boolean): boolean =>
+    all(0, round, (k) => {
+      const it = at(effects, k);
+      return it.kind !== "reset-timer" || it.timer !== timer || holds(it.atLeast ?? 0);
+    });
+  const [goal, same] = [ofTimers(timersAfter(was, t, "", resets), is), ofTimers(was, is)];
+  const runs = (timer: Timer, clause: string): boolean =>
+    goal[clause] === true || (same[clause] === true && ofResets(timer, () => false));
+  const isHeld = (timer: Timer, a: Countdown, b: Countdown, most: number | null, more: number) => {
+    const promised = b.promised ?? t.now;
+    const after = (ms: number): number => restarted(a, t, ms, 0).promised ?? 0;
+    const isInside = (a.promised ?? t.now) <= promised && promised <= after(most ?? 0);
+    const deadline = Math.max(t.now + t.electionTimeout, promised) + more;
+    const isNew = most !== null && b.promised !== null && isInside && b.deadline === deadline;
+    const isOld = b.deadline === a.deadline && b.promised === a.promised;
+    const isMet = (ms: number): boolean => isNew && after(ms) <= promised;
+    return (isOld || isNew) && ofResets(timer, isMet);
+  };
+  return {
+    lease: runs("lease", "leaseTimerRuns"),
+    heartbeat: runs("heartbeat", "heartbeatTimerRuns"),
+    minimum: isHeld(
+      "minimum-election",
+      was.minimumElection,
+      is.minimumElection,
+      resets["minimum-election"],
+      0,
+    ),
+    election: isHeld("election", was.election, is.election, resets.election, t.jitterMs),
+  };
+}
+
+export function timerHints({ t, resets }: { t: Moment; resets: () => Resets }): object {
+  return {
+    resetTimers: (is: never, _: never, was: never) =>
+      ofTimers(timersAfter(was, t, "", resets()), is),
+    "resetTimers 1": (loop: never) => resetTimers(t, resets(), loop),
+  };
+}
+
+type Writing = Loop<unknown, [Books, unknown, Host]>;
+
+function onWritten({ life, t }: Scene, { before: [was], now }: Writing): Clauses {
   const [books, , host] = now;
-  return { ...hostInvariant(life, books, host), isDurable: books.durable === before[0].durable };
+  const { durable, taken } = books;
+  return {
+    ...heldInACall(life, t, was, books, host),
+    isDurable: durable === was.durable && taken === 0,
+  };
+}
+
+type Ticking = Loop<unknown, [Books, HostResult<unknown>]>;
+
+function onTick(scene: Scene, { round, before: [was], now: [books, { host }] }: Ticking): Clauses {
+  const { life, t, call } = scene;
+  const { timers } = timeAfterInput({ ...books, timers: host.timers }, t, call.input);
+  const { heartbeat, minimumElection, election } = host.timers;
+  return {
+    ...heldInACall(life, t, was, books, { ...host, timers }),
+    takesNothing: books.taken === 0,
+    haveFired: [heartbeat, minimumElection, election].every(
+      (it, k) => round <= k || !isDue(it, t.now),
+    ),
+  };
+}
+
+/** What each loop over steps of the kernel keeps. */
+function heldInACall(life: Life, t: Moment, was: Books, books: Books, host: Host): Clauses {
+  return {
+    ...hostInvariant(life, books, host),
+    leaseIsInTime: !isLeaseOver(books.timers, t),
+    beginsNothing: books.done === was.done && books.rounds === was.rounds,
+  };
 }
 
 type Proposing = Loop<unknown, [Books, unknown, Answers, Host]>;
 
-function onPropose({ life, id, call }: Scene, { round, now }: Proposing): Clauses {
+function onPropose(
+  { life, id, call, t }: Scene,
+  { round, before: [was], now }: Proposing,
+): Clauses {
   const [books, , answers, host] = now;
   const { kind, fate, isAnswered } = books.request;
   return {
-    ...hostInvariant(life, books, host),
+    ...heldInACall(life, t, was, books, host),
     ...answerRules(life, id, books, call.input, answers),
     takesInTurn: books.taken === round,
     onlyRefuses: each(
@@ -182,13 +275,20 @@ function ticketsOf({ life, books }: Scene, loop: Loop<[Proposals<unknown>], [unk
 }
 
 export function hostHints(scene: Scene): object {
+  const { life, t, books } = scene;
+  const turns = ({ until }: Turns): Clauses => ({ turnsEnd: until <= books().turnsUntil });
   return {
+    turnsAfterStep: turns,
+    turnsAfterHint: turns,
+    nextRound: turns,
     addEffects: (result: never, before: never, added: never) =>
       addEffects(scene, result, before, added),
     release: (result: never) => released(scene, result),
     "release 1": (loop: never) => release(scene, loop),
+    ...timerHints({ t, resets: () => at(life.steps, books().steps - 1).resets }),
     "countUpTo 1": countUpTo,
     "mergeWrites 1": (loop: never) => mergeWrites(scene, loop),
+    "onTick 1": (loop: never) => onTick(scene, loop),
     "onWritten 1": (loop: never) => onWritten(scene, loop),
     "onPropose 1": (loop: never) => onPropose(scene, loop),
     "settleProposals 1": (loop: never) => settleProposals(scene, loop),
