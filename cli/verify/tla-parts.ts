@@ -208,6 +208,7 @@ export function tlaParts(): readonly Part[] {
     MCRaftCore: "The proved invariant also holds when the model checker evaluates it.",
     MCRaftCoreRun: "The proof is not vacuous: the core has a run with changes and two leaders.",
     MCRaftHosts: "What is proved of RaftHosts.tla also holds when the model checker evaluates it.",
+    MCRaftHostsLease: "A lease of RaftReads.tla is held, outlives a crash, and ends.",
     MCRaftHostsRun: "RaftHosts.tla has a run that takes every action, and answers a read.",
     MCRaftNear: "With four servers, the configurations of Raft.tla meet what the proof assumes.",
   }).map(([config, claim]): Instance => ({ link: "proof", claim, module: config, config }));
