@@ -9,7 +9,7 @@ import { slice, type Vector } from "../kernel/vector.ts";
 import { answerRules } from "./clients/answer-rules.ts";
 import type { Answers, Books, Call } from "./clients/books.ts";
 import { turnRules } from "./clients/host-rules.ts";
-import { isSame } from "./clients/identity.ts";
+import { isSame, positionOf } from "./clients/identity.ts";
 import { hasBounds, type Life, leadsTo, type Resets } from "./clients/life.ts";
 import {
   type Countdown,
@@ -97,6 +97,8 @@ function release({ life, books }: Scene, loop: Loop<[Barrier], [Action[]]>): Cla
 function released({ life, books }: Scene, { barrier, due, actions }: Released): Clauses {
   const { effects, begun, durable } = books();
   const done = effects - sizeOf(barrier.queue);
+  const isGiven = (it: Effect): boolean =>
+    positionOf(life.effects, it) >= 0 && positionOf(life.effects, it) < effects;
   return {
     ...turnRules(life, books(), actions, done, effects),
     ...ofQueue(life, books(), barrier),
@@ -106,7 +108,7 @@ function released({ life, books }: Scene, { barrier, due, actions }: Released): 
       durable <= done &&
       done + barrier.begun === Math.max(begun, done),
     releasesNoWrite: each(actions, (it) => it.kind !== "persist"),
-    dueWereGiven: due.length === done - books().done && areAt(life, books().done, due),
+    dueWereGiven: each(due, isGiven),
   };
 }
 

@@ -9,7 +9,7 @@ export const TOPICS: readonly Topic[] = [
   { facts: /IsOnce|IsInOne/, conditions: /[pP]roposal|[rR]ead|Once|vector/ },
   {
     facts: /release 1 (dropsNo|queue)/,
-    conditions: /release.*(dropsNo|queueIs|dueWere)/,
+    conditions: /release.*(dropsNo|queueIs)/,
   },
   { facts: /release 1/, conditions: /^(?!.*dropsNo).*release/ },
   { facts: /handOut release$/, conditions: /of release / },
