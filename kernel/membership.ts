@@ -42,7 +42,7 @@ export function onProposeConfiguration(t: Transition, event: Proposal): void {
     learners: [...learners].sort(),
   };
   if (!force) {
-    const silent = silentVoters(t, configuration);
+    const silent = silentVoters(t, configuration, voters);
     if (silent.length > 0) return reject(t, "propose-configuration", "silent", { silent });
     if (!hasCaughtUp(t, voters)) return reject(t, "propose-configuration", "not-caught-up");
   }
@@ -71,11 +71,16 @@ function refusal(t: Transition, target: Configuration): RejectReason | null {
  * answered recently, so a server that is no member yet must first be a learner. Of the other
  * voters, a quorum must have answered.
  */
-function silentVoters(t: Transition, next: Configuration): readonly ServerId[] {
+function silentVoters(
+  t: Transition,
+  next: Configuration,
+  asProposed: readonly ServerId[],
+): readonly ServerId[] {
   const heard = heardLately(t);
   const isSilent = (id: ServerId): boolean => !heard.includes(id);
   const added = next.voters.filter((id) => !isVoter(configurationOf(t.state), id));
-  if (!isQuorum(next, heard))
+  // The order makes no difference, but the prover cannot count in a sorted list.
+  if (!isQuorum({ ...next, voters: asProposed }, heard))
     return [t.config.id, ...otherVoters(next, t.config.id)].filter(isSilent);
   return added.filter(isSilent);
 }
