@@ -1,9 +1,10 @@
 /** Has Z3 prove the conditions of a symbolic run. */
 import type { Z3Package } from "../lib/z3.ts";
+import { shortcutOf } from "./shortcuts.ts";
 import { Patterns } from "./smt/patterns.ts";
 import { Script } from "./smt/script.ts";
 import { Session } from "./smt/session.ts";
-import { and, app, implies, not, type Term, TRUE } from "./smt/terms.ts";
+import { and, app, bool, FALSE, implies, not, type Term, TRUE } from "./smt/terms.ts";
 import type { Condition, Execution, Fact } from "./symbolic/execution.ts";
 
 /** Facts that cost the solver much. Hiding a fact from a condition cannot prove anything false. */
@@ -17,6 +18,8 @@ export interface Topic {
 }
 
 export interface DischargeOptions {
+  /** Of the case, for its shortcuts. */
+  readonly title?: string;
   readonly topics: readonly Topic[];
   /** The most steps of the solver for one attempt. */
   readonly steps: number;
@@ -40,8 +43,24 @@ export interface Discharged {
   readonly script: string;
 }
 
+function negationOf(run: Execution, { goal, rounds }: Condition, patterns: Patterns): Term {
+  const otherRounds = run.allRounds.filter((it) => !rounds.includes(it));
+  return and(patterns.add(not(goal)), ...otherRounds.map(not));
+}
+
+/** The whole text of one condition. Each fact that it may rest on counts `when` a term holds. */
+export function problemOf(run: Execution, condition: Condition, when: (it: Fact) => Term): string {
+  const [script, patterns] = [new Script("proof"), new Patterns()];
+  for (const fact of run.facts.slice(0, condition.facts)) {
+    const isShown = when(fact);
+    if (isShown !== FALSE) script.assert(implies(isShown, patterns.add(fact.term)));
+  }
+  script.assert(negationOf(run, condition, patterns));
+  return script.take();
+}
+
 /** The text of the conditions, in their order. Each comes after the facts that it may rest on. */
-class Problems {
+export class Problems {
   readonly #run: Execution;
   readonly #topics: readonly Topic[];
   readonly #script = new Script("proof");
@@ -69,8 +88,7 @@ class Problems {
     }
     if (condition.facts < this.#told) throw new Error("a condition would rest on later facts");
     this.#told = condition.facts;
-    const otherRounds = this.#run.allRounds.filter((it) => !condition.rounds.includes(it));
-    const negation = script.textOf(and(patterns.add(not(condition.goal)), ...otherRounds.map(not)));
+    const negation = script.textOf(negationOf(this.#run, condition, patterns));
     const isOwn = (it: Topic): boolean =>
       it.conditions.test(`${condition.label} ${condition.calls}`);
     const choices = [isOwn, (it: Topic) => isOwn(it) || !it.isArithmetic, () => true];
@@ -89,11 +107,12 @@ class Problems {
  * new solvers, with more facts and other seeds. Nothing depends on time, or on other runs.
  */
 export function discharge(z3: Z3Package, run: Execution, options: DischargeOptions): Discharged {
-  const { steps, seed, mostOpen, isFalse, onOpen } = options;
+  const { title = "", steps, seed, mostOpen, isFalse, onOpen } = options;
   const problems = new Problems(run, options.topics);
   const shared = new Session(z3, { isForProof: true, seed });
   const open: Condition[] = [];
   let [known, script, mostSteps] = ["", "(set-logic ALL)\n", 0];
+  let apart = "";
   let spent = 0;
   let lostSteps = 0;
   const isUnsat = (session: Session, attempt: string, limit: number): boolean => {
@@ -104,18 +123,24 @@ export function discharge(z3: Z3Package, run: Execution, options: DischargeOptio
     if (result.answer === "unsat") mostSteps = Math.max(mostSteps, result.steps);
     return result.answer === "unsat";
   };
-  const alone = (attempt: string, limit: number, round: number): boolean => {
+  const alone = (attempt: string, limit: number, round: number, facts = known): boolean => {
     const session = new Session(z3, { isForProof: true, seed: seed + round });
-    session.send(known);
+    session.send(facts);
     const result = isUnsat(session, attempt, limit);
     session.close();
     return result;
   };
   for (const condition of run.conditions) {
+    const before = spent;
+    const isNeeded = shortcutOf(title, condition);
+    const short = isNeeded && problemOf(run, condition, (it) => bool(isNeeded(it)));
+    if (short !== null && [0, 1].some((round) => alone("", steps / 4, round, short))) {
+      apart += `(reset)(set-logic ALL)\n; ${JSON.stringify(condition.label)}\n${short}(check-sat)\n`;
+      continue;
+    }
     const { preamble, attempts } = problems.next(condition);
     [known, script] = [known + preamble, script + preamble];
     shared.send(preamble);
-    const before = spent;
     const quick = attempts.slice(0, 2).find((it) => isUnsat(shared, it, steps / 8));
     if (quick === undefined && isFalse?.(condition)) {
       open.push(condition);
@@ -137,5 +162,5 @@ export function discharge(z3: Z3Package, run: Execution, options: DischargeOptio
     if (open.length >= mostOpen) break;
   }
   shared.close();
-  return { open, mostSteps, lostSteps, script };
+  return { open, mostSteps, lostSteps, script: script + apart };
 }

@@ -2,7 +2,7 @@
 
 import type { Z3Package } from "../lib/z3.ts";
 import { type Budget, type Model, Search } from "./smt/search.ts";
-import { add, and, eq, ite, lt, not, ONE, type Term, TooLarge, ZERO } from "./smt/terms.ts";
+import { add, and, eq, ite, lt, not, ONE, or, type Term, TooLarge, ZERO } from "./smt/terms.ts";
 import type { Condition, Execution } from "./symbolic/execution.ts";
 
 export interface SearchOptions {
@@ -39,6 +39,11 @@ export function findInputs<T>(
     for (const { total, length, holds } of run.counts) {
       const ones = search.positions.map((k) => ite(and(lt(k, length), holds(k)), ONE, ZERO));
       search.assume(eq(total, add(...ones)));
+    }
+    for (const { from, to, valueAt, upTo } of run.sums) {
+      const places = search.positions.map((k) => add(from, k));
+      const summands = places.map((k) => ite(lt(k, to), valueAt(k), ZERO));
+      search.assume(or(lt(to, from), eq(upTo(to), add(upTo(from), ...summands))));
     }
     let told = 0;
     for (const { term, facts } of wishes) {

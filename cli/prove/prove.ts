@@ -31,12 +31,13 @@ const parameters = {
   ...outputFlags,
 };
 
-const ABOUT = `Prove that every cluster of this kernel is safe
+const ABOUT = `Prove that every cluster of this kernel is safe, and makes progress
 
 It runs the TypeScript of kernel/ on symbolic values, and Z3 shows that every call keeps the
 contract in spec/contract/. Further conditions show that servers which keep it have the safety
 properties of Raft, for any number of servers, terms and entries. So the answers of host/ are true
-and linearizable, and sessions apply a command at most once. It needs the package z3-solver.
+and linearizable, and sessions apply a command at most once. Each call also does its duties in
+spec/duties/, by which the ranks of progress fall. It needs the package z3-solver.
 
   Proved    every condition holds; the theorem is printed, with what it assumes
   Refuted   Node ran a call that breaks the contract; it is printed, also as a test

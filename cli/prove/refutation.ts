@@ -64,6 +64,7 @@ export function refutationLines(refutation: Refutation, folder: string | null): 
     ...stateLines(call.state),
     "gets this event:",
     `  ${inLine(call.event)}`,
+    ...(call.watch ? ["The clauses of progress watch:", `  ${inLine(call.watch)}`] : []),
     ...(after ? ["It changes:", ...stateLines(after.state, call.state)] : []),
     ...(after ? ["Its effects:", ...after.effects.map((it) => `  ${inLine(it)}`)] : []),
     "",

@@ -12,6 +12,7 @@ import type { Paint } from "../common/terminal.ts";
 import { refutationLines, testOf } from "./refutation.ts";
 import {
   ASSUMED,
+  ASSUMED_FOR_PROGRESS,
   ASSUMED_WITH_HOST,
   ASSUMED_WITHOUT_HOST,
   THEOREM,
@@ -59,6 +60,7 @@ const LINKS: Readonly<Record<LinkName, string>> = {
   RaftReads: "RaftReads.tla: a quorum or a lease confirms a read",
   host: "The source of host/ keeps its contract",
   clients: "The answers of host/ are true of the cluster's log",
+  progress: "Under the duties, each rank of progress falls",
   sessions: "The source of sessions applies a command at most once",
 };
 
@@ -136,6 +138,7 @@ export function proofData(proof: Proof): object {
     theorem: hasTheorem(proof) ? THEOREM : null,
     assumed: ASSUMED,
     assumedWithHost: ASSUMED_WITH_HOST,
+    assumedForProgress: ASSUMED_FOR_PROGRESS,
     trusted: TRUSTED,
     refutation: last?.refutation
       ? { ...last.refutation, test: testOf(last.refutation, proof.kernel.folder) }
@@ -158,11 +161,14 @@ function conclusionLines(): readonly string[] {
     "",
     ...listed("Assumed of hosts that run on host/", ASSUMED_WITH_HOST),
     ...listed("A host that calls the kernel itself must also keep", ASSUMED_WITHOUT_HOST),
+    ...listed("Progress also needs", ASSUMED_FOR_PROGRESS),
   ];
 }
 
 function adviceFor(link: LinkName | undefined): string {
-  if (link === "kernel") return "A changed loop may need a hint in prover/raft/hints.ts.";
+  if (link === "kernel")
+    return "A changed loop may need a hint in prover/raft/hints.ts or spec/duties/hints.ts.";
+  if (link === "progress") return "A clause of spec/duties/ may be too weak.";
   if (link === "host") return "A changed loop may need a hint in spec/host-proof-hints.ts.";
   if (link === "sessions") return "spec/clients/session-rules.ts has the rules of sessions.";
   return "The contract may be too weak, or a module wrong.";

@@ -1,5 +1,9 @@
 /** The theorem of `spec/cluster/` and `spec/clients/` in plain words, with all that it assumes. */
-import { ASSUMPTIONS, ASSUMPTIONS_WITH_HOST } from "../../spec/assumptions.ts";
+import {
+  ASSUMPTIONS,
+  ASSUMPTIONS_OF_PROGRESS,
+  ASSUMPTIONS_WITH_HOST,
+} from "../../spec/assumptions.ts";
 import { wrapped } from "../../text/format.ts";
 
 export const THEOREM = {
@@ -32,10 +36,31 @@ export const THEOREM = {
         "The order of the log explains all answers to commands and reads, and respects real time.",
     },
   },
-  notProved: "Liveness is not proved. It is model-checked, within bounds.",
+  progress: {
+    about:
+      "From any reachable state, once a quorum of the configurations stays up and connected: that " +
+      "is, of the last committed one, and of each later one in the logs of those servers.",
+    properties: {
+      "A leader can be elected":
+        "One of these servers is electable, once those that block a candidate were asked. It " +
+        "wins within two undisturbed election timeouts.",
+      "Followers catch up":
+        "Under a leader that stays, every connected member gets every entry, through probes, " +
+        "rejections, windows and snapshots.",
+      "Requests finish":
+        "A valid proposal is accepted unless a named limit is reached. Each entry is committed " +
+        "and applied, each read is answered, and a joint configuration is left.",
+      "Timers run":
+        "The timers that these need are always started, and host/ fires them. It holds back a " +
+        "campaign only for a bounded time.",
+    },
+  },
+  notProved:
+    "For progress it is proved that no step raises a rank, and that certain steps lower it. That " +
+    "those steps then come, so that the goal is reached in the end, is an argument on paper.",
 } as const;
 
-const NAME_COLUMN = 24;
+const NAME_COLUMN = 27;
 
 function rowsOf(properties: Readonly<Record<string, string>>): readonly string[] {
   return Object.entries(properties).flatMap(([name, says]) => {
@@ -45,27 +70,30 @@ function rowsOf(properties: Readonly<Record<string, string>>): readonly string[]
 }
 
 export function theoremLines(): readonly string[] {
-  const { about, properties, clients, notProved } = THEOREM;
+  const { about, properties, clients, progress, notProved } = THEOREM;
   const paragraphs = [
     wrapped(`Theorem. ${about}`, 0, 96),
     rowsOf(properties),
     [clients.about],
     rowsOf(clients.properties),
+    wrapped(progress.about, 0, 96),
+    rowsOf(progress.properties),
   ];
-  return [...paragraphs.flatMap((it) => [...it, ""]), notProved];
+  return [...paragraphs.flatMap((it) => [...it, ""]), ...wrapped(notProved, 0, 96)];
 }
 
 /** Of any host of the kernel. */
 export const ASSUMED: readonly string[] = Object.values(ASSUMPTIONS);
 export const ASSUMED_WITH_HOST: readonly string[] = Object.values(ASSUMPTIONS_WITH_HOST);
+export const ASSUMED_FOR_PROGRESS: readonly string[] = Object.values(ASSUMPTIONS_OF_PROGRESS);
 export const ASSUMED_WITHOUT_HOST: readonly string[] = ASSUMED.filter(
   (it) => !ASSUMED_WITH_HOST.includes(it),
 );
 
 export const TRUSTED: readonly string[] = [
-  "spec/cluster/ and spec/clients/ say what these words say, of the theorem and of hosts.",
-  "The inductions that join the conditions, and the step to linearizability, are on paper: " +
-    "spec/cluster/README.md and spec/clients/README.md.",
+  "spec/cluster/, spec/clients/ and spec/liveness/ say what these words say.",
+  "The inductions that join the conditions, the step to linearizability, and that from ranks to " +
+    "progress are on paper, in the READMEs of those folders.",
   "The provers' models of JavaScript and TLA+ are right, and so are Z3 and Node.",
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
   "So are the tables of sessions, in memory and on disk, and their commands and snapshots as text.",

@@ -98,6 +98,8 @@ function theorem({ theorem, parts }: Report): readonly string[] {
     rowsOf(theorem.properties),
     `<p>${escaped(theorem.clients.about)}</p>`,
     rowsOf(theorem.clients.properties),
+    `<p>${escaped(theorem.progress.about)}</p>`,
+    rowsOf(theorem.progress.properties),
     `<p>${escaped(theorem.notProved)}</p>`,
     definitions(Object.entries(findings).map(([name, items]) => [name, list(items)])),
   ];

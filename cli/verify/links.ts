@@ -27,11 +27,12 @@ export const LINKS = {
     title: "The theorem",
     shows:
       "Every cluster of the kernel's TypeScript has the safety properties of Raft, applies each " +
-      "entry once and in order, and has linearizable reads. With host/ and sessions, its " +
-      "answers are true and linearizable, and a command takes effect at most once.",
+      "entry once and in order, and has linearizable reads, also with leases. With host/ and " +
+      "sessions, its answers are true and linearizable, and a command takes effect at most once. " +
+      "A connected quorum elects a leader, catches followers up and finishes requests.",
     limits:
       "Any number of servers, terms, entries and messages, for hosts that keep its assumptions. " +
-      "No liveness.",
+      "The last step of progress, from a falling rank to its goal, is on paper.",
     assumptions: [],
     hasBug: true,
     page: "docs/proof.md",

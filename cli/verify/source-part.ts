@@ -14,6 +14,7 @@ interface Proved {
   readonly conditions: number;
   readonly assumed: readonly string[];
   readonly assumedWithHost: readonly string[];
+  readonly assumedForProgress: readonly string[];
   readonly trusted: readonly string[];
   readonly refutation: { readonly test: string } | null;
   readonly cases: readonly { title: string; verdict: string; open: readonly string[] }[];
@@ -26,7 +27,7 @@ export function sourceParts(variant: Variant): readonly Part[] {
   const part: Part = {
     id: THEOREM_PART,
     link: "source",
-    claim: "Every cluster of this kernel is safe: see spec/cluster/ and spec/clients/.",
+    claim: "Every cluster of this kernel is safe and makes progress: see docs/proof.md.",
     bounds: ["none: any number of servers, terms, entries and messages"],
     assumptions: [],
     details: [commandOf(args)],
@@ -41,6 +42,7 @@ export function sourceParts(variant: Variant): readonly Part[] {
         findings: {
           "Assumed of hosts": data.assumed,
           "Assumed of those that run on host/": data.assumedWithHost,
+          "Assumed for progress": data.assumedForProgress,
           Trusted: data.trusted,
           "Not proved": cases.flatMap(({ title, open }) => open.map((it) => `${title}: ${it}`)),
         },

@@ -11,6 +11,7 @@ import { HOST_LEMMAS } from "../lemmas/host-cases.ts";
 import { JOINT_LEMMAS } from "../lemmas/joint-cases.ts";
 import { type Lemma, LemmaRun } from "../lemmas/lemma.ts";
 import { proveLemma } from "../lemmas/prove-lemma.ts";
+import { RANKING_LEMMAS } from "../lemmas/ranking-cases.ts";
 import { SESSION_LEMMAS } from "../lemmas/session-cases.ts";
 import { CASES } from "../raft/cases.ts";
 import {
@@ -38,7 +39,14 @@ export interface ChainProver extends Prover {
   readonly solver: () => Promise<Solver>;
 }
 
-export type LinkName = "kernel" | "link" | ModuleName | "host" | "clients" | "sessions";
+export type LinkName =
+  | "kernel"
+  | "link"
+  | ModuleName
+  | "host"
+  | "clients"
+  | "progress"
+  | "sessions";
 
 /** What the cases read. */
 export type Texts = Pick<ChainProver, "sources" | "modules">;
@@ -48,7 +56,7 @@ export interface ChainCase {
   readonly link: LinkName;
   readonly decide: (prover: ChainProver) => Promise<CaseResult>;
   /** Its premises and goals, without a solver. No verdict rests on this, or on `family`. */
-  readonly argue: (texts: Texts) => Promise<readonly Line[]>;
+  readonly argue: (texts: Texts, run?: Execution) => Promise<readonly Line[]>;
   /** Cases of one family have the same formulas as goals. */
   readonly family?: string | undefined;
 }
@@ -81,7 +89,8 @@ async function decideLink(prover: ChainProver, title: string, it: LinkCase): Pro
   } catch (error) {
     return refused(title, run, error);
   }
-  const { open, ...spent } = discharge(prover.z3, run, { ...prover, topics: TOPICS, mostOpen: 1 });
+  const options = { ...prover, title, topics: TOPICS, mostOpen: 1 };
+  const { open, ...spent } = discharge(prover.z3, run, options);
   return {
     ...emptyResult(title),
     ...spent,
@@ -162,7 +171,7 @@ function lemmaCases(link: LinkName, lemmas: readonly Lemma[]): readonly ChainCas
       link,
       `${link}: ${it.title}`,
       async (prover, title) => unpinned(prover, title) ?? proveLemma(prover, title, it),
-      async ({ sources }) => new LemmaRun(sources, it, new Execution()).argument.lines,
+      async ({ sources }, run = new Execution()) => new LemmaRun(sources, it, run).argument.lines,
     ),
     family: it.family,
   }));
@@ -174,19 +183,20 @@ export const CHAIN: readonly ChainCase[] = [
       "kernel",
       it.title,
       (prover) => proveCase(prover, it),
-      async ({ sources }) => explore(sources, it, new Execution()).subject.lines,
+      async ({ sources }, run = new Execution()) => explore(sources, it, run).subject.lines,
     ),
     family: it.family,
   })),
   ...lemmaCases("sessions", SESSION_LEMMAS),
   ...lemmaCases("host", HOST_LEMMAS),
   ...lemmaCases("clients", JOINT_LEMMAS),
+  ...lemmaCases("progress", RANKING_LEMMAS),
   ...LINK_CASES.map((it) =>
     caseOf(
       "link",
       `link: ${it.title}`,
       async (prover, title) => unpinned(prover, title) ?? decideLink(prover, title, it),
-      async (texts) => exploreLink(texts, await texts.modules(), it, new Execution()),
+      async (texts, run = new Execution()) => exploreLink(texts, await texts.modules(), it, run),
     ),
   ),
   ...(["RaftHosts", "RaftCore", "RaftReads"] as const).flatMap((name) =>

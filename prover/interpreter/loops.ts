@@ -7,14 +7,17 @@ import type { AnyNode } from "acorn";
 import {
   add,
   and,
+  app,
   eq,
   FALSE,
+  implies,
   isConst,
   le,
   lt,
   not,
   num,
   ONE,
+  or,
   sub,
   Term,
   TRUE,
@@ -131,12 +134,20 @@ function changesOf(loop: Loop): Changes {
       const stride = known !== undefined && isConst(step) ? (step.data as number) : null;
       isStable &&= known !== undefined && known.shape?.fits(value) !== FALSE;
       samples.set(cell, merge(run.fresh("Bool"), value, samples.get(cell) ?? before));
-      const shape = cell.role === "state" ? null : shapeLike(samples.get(cell));
+      const shape = shapeOf(cell, before, samples.get(cell));
       changes.set(cell, { before, stride: isInteger(before) ? stride : null, shape });
     }
   }
   const inOrder = [...run.point.store.keys()].filter((cell) => changes.has(cell));
   return new Map(inOrder.map((cell) => [cell, changes.get(cell) as Change]));
+}
+
+function shapeOf({ role }: Cell, before: Value, sample: Value): Shape | null {
+  if (role !== "flag") return role === "state" ? null : shapeLike(sample);
+  return {
+    any: (name, positions) => or(before as Term, app(name, "Bool", positions)),
+    fits: (now) => implies(before as Term, now as Term),
+  };
 }
 
 function isInteger(value: Value): value is Term {

@@ -39,7 +39,8 @@ export async function proveLemma(prover: Prover, title: string, lemma: Lemma): P
   } catch (error) {
     return refused(title, run, error);
   }
-  const { open, ...spent } = discharge(prover.z3, run, { ...prover, topics: TOPICS, mostOpen: 1 });
+  const options = { ...prover, title, topics: TOPICS, mostOpen: 1 };
+  const { open, ...spent } = discharge(prover.z3, run, options);
   const result = {
     ...emptyResult(title),
     ...spent,

@@ -3,6 +3,7 @@ import { app, eq, not, ONE, sub, type Term, within, ZERO } from "../smt/terms.ts
 import type { Execution } from "../symbolic/execution.ts";
 import { field } from "../symbolic/operators.ts";
 import { all, count, first, namesOf } from "../symbolic/searching.ts";
+import { sum } from "../symbolic/sums.ts";
 import { type Callable, type Rec, rec, truthy, type Value } from "../symbolic/values.ts";
 import { contentOf } from "./vector.ts";
 
@@ -15,6 +16,7 @@ export function logicModel(run: Execution): Readonly<Record<string, Value>> {
     some: (from, to, holds) =>
       not(all(run, int(from), int(to), (k) => not(truthy((holds as Callable)(k))), "last")),
     count: (length, holds) => count(run, int(length), holds as Callable, run.countsAs),
+    sum: (from, to, valueAt) => sum(run, int(from), int(to), valueAt as Callable),
     at(list, position) {
       const array = run.expect(list, "Arr");
       run.demand(within(ZERO, int(position), array.length), "a list has the position");

@@ -129,7 +129,7 @@ export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
     found = breaking({ ...prover, steps: steps / 8 }, kernel, explored, [condition], 2, budget);
     return found !== null;
   };
-  const options = { ...prover, topics: TOPICS, mostOpen: MOST_OPEN, isFalse };
+  const options = { ...prover, title: it.title, topics: TOPICS, mostOpen: MOST_OPEN, isFalse };
   const { open, mostSteps, lostSteps, script } = discharge(z3, run, options);
   const unexecuted = explored.subject.program.unexecuted("kernel/");
   const { lines } = explored.subject;

@@ -25,6 +25,7 @@ import type {
   State,
   Vector,
 } from "../../kernel/index.ts";
+import type { Watch } from "../../spec/liveness/terms.ts";
 import { add, and, app, bool, every, FALSE, len, num, ONE, type Term, ZERO } from "../smt/terms.ts";
 import {
   anyVariant,
@@ -58,7 +59,9 @@ export const payload = anyVariant(
 );
 const entry = record<Entry>({ index: integer, term: integer, payload });
 const snapshot = record<Snapshot>({ lastIndex: integer, lastTerm: integer, configuration });
-const reads = array(record<ReadName>({ origin: text, read: text }));
+const read = record<ReadName>({ origin: text, read: text });
+const reads = array(read);
+export const watch = record<Watch>({ peer: text, read, index: integer, up: names });
 
 /** An entry whose index follows from its position. Else the solver's matching does not end. */
 function entryAfter(

@@ -27,11 +27,12 @@ export const CLUSTER = [
   "theorem",
 ].map((name) => `spec/cluster/${name}.ts`);
 
-/** The lemmas, and the modules that only Node reads when it replays one. */
+/** Duties and lemmas, and the modules that only Node reads when it replays a lemma. */
 function lemmaFiles(): readonly string[] {
-  const names = readdirSync(join(ROOT, "spec/clients")).filter((it) => it.endsWith(".ts"));
+  const filesIn = (folder: string): readonly string[] =>
+    readdirSync(join(ROOT, folder)).flatMap((it) => (it.endsWith(".ts") ? `${folder}/${it}` : []));
   return [
-    ...names.map((it) => `spec/clients/${it}`),
+    ...["spec/clients", "spec/duties", "spec/liveness"].flatMap(filesIn),
     ...["hints", "invariant"].map((it) => `spec/host-proof-${it}.ts`),
     "spec/contract/logic.ts",
     "spec/cluster/voters.ts",

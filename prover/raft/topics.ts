@@ -4,7 +4,8 @@ import type { Topic } from "../discharge.ts";
 export const TOPICS: readonly Topic[] = [
   {
     facts: /^configurations(Ascend|Are)|configurationsAfter \d|configurationsFrom/,
-    conditions: /onfigurations|logChanges|snapshot/i,
+    conditions:
+      /onfigurations|logChanges|snapshot(?!IsOwed)|campaignerStays|electionTimerRuns|PutOff/i,
   },
   {
     facts: /^termsAscend|validateEntries 1 ascend/,
@@ -12,12 +13,27 @@ export const TOPICS: readonly Topic[] = [
   },
   { facts: /^votersAreTracked/, conditions: /Tracked|tracks every/ },
   {
-    facts: /trackPeers/,
+    facts: /trackPeers(?! peerIs)/,
     conditions: /Tracked|tracks every|appendAllAsLeader 1: \w+ at first|trackPeers/,
   },
-  { facts: /quorumMatchIndex/, conditions: /commitIsJ|members|advanceCommitIndex/ },
-  { facts: /eads\b/, conditions: /eads\b|lease|^read/ },
+  { facts: /quorumMatchIndex/, conditions: /commitIsJ|members|advanceCommitIndex|commitsWhat/ },
+  { facts: /eads\b/, conditions: /eads\b|lease|^read|ReadDuties|^flow r|IsDue|context/ },
+  { facts: /^sums/, conditions: /chars|Accepted/, isArithmetic: true },
+  {
+    facts: /^bound from below/,
+    conditions: /commitsWhat|[qQ]uorum|changeIsAcc/,
+    isArithmetic: true,
+  },
   { facts: /^unfolding/, conditions: /isMajority 1/, isArithmetic: true },
   { facts: /^monotone rank/, conditions: /commitIsJ|members/, isArithmetic: true },
-  { facts: /^monotone result/, conditions: /Elected|IsConfirmed/, isArithmetic: true },
+  {
+    facts: /^monotone result/,
+    conditions: /Elected|IsConfirmed|lonely|FollowsPreVote/,
+    isArithmetic: true,
+  },
+  {
+    facts: /appendAllAsLeader replicateTo|sendAppendEntries|assertState|Majority|Match|areRight/,
+    conditions: /^(?!peerDuties)/,
+    isArithmetic: true,
+  },
 ];

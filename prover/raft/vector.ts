@@ -62,7 +62,9 @@ export function vectorModel(run: Execution): Readonly<Record<string, Value>> {
     slice: on(({ start, length, at }, first, end) => {
       const [from, to] = [int(first), int(end)];
       inside(and(le(start, from), le(to, length)));
-      return new Arr(max(ZERO, sub(to, from)), (k) => at(add(from, k)));
+      const part = new Arr(max(ZERO, sub(to, from)), (k) => at(add(from, k)));
+      part.offset = from;
+      return part;
     }),
     append: on((content, value) => appended(content, list([value]))),
     appendAll: on((content, values) => appended(content, run.expect(values, "Arr"))),

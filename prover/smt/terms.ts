@@ -204,7 +204,7 @@ export const implies = (a: Term, b: Term): Term => or(not(a), b);
 
 export function ite(c: Term, a: Term, b: Term): Term {
   if (c === TRUE || a === b) return a;
-  if (c === FALSE) return b;
+  if (c === FALSE || (c.op === "=" && c.args.includes(a) && c.args.includes(b))) return b;
   if (c.op === "not") return ite(c.arg(0), b, a);
   if (a.op === "ite" && a.arg(0) === c) return ite(c, a.arg(1), b);
   if (b.op === "ite" && b.arg(0) === c) return ite(c, a, b.arg(2));

@@ -30,6 +30,7 @@ import type { Execution } from "./execution.ts";
 import { FieldList } from "./field-list.ts";
 import { element, someText } from "./operators.ts";
 import { count, first, includes, namesOf, namesWith, predicateOn } from "./searching.ts";
+import { sum } from "./sums.ts";
 import {
   Arr,
   Builtin,
@@ -186,7 +187,7 @@ export function stateFilterIsSlice(run: Execution, result: Arr, start: Term, end
   run.assume(implies(isRange, isSlice), "");
 }
 
-/** A fold over integers. Of its result nothing is known, unless the array's length is. */
+/** A fold over integers: the sum of what each call adds to the result so far, which may be any. */
 function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
   if (start === undefined) refuse("reduce without an initial value");
   const f = callbackOf(step, 3);
@@ -202,7 +203,14 @@ function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
   }
   if (known !== null) return result;
   if (typeOf(start) !== "Int") refuse("reduce over anything but integers");
-  run.bind(ZERO, array.length, (k) => run.expect(f(run.fresh("Int"), array.at(k), k), "Int"));
+  const { offset, length } = array;
+  const gainAt = (position: Term): Term => {
+    const [before, k] = [run.fresh("Int"), sub(position, offset)];
+    return sub(run.expect(f(before, array.at(k), k), "Int"), before);
+  };
+  if (run.binders.length === 0)
+    return add(start as Term, sum(run, offset, add(offset, length), gainAt));
+  run.bind(offset, add(offset, length), gainAt);
   return run.fresh("Int", "sum");
 }
 

@@ -40,8 +40,11 @@ export const PATH_ENDS = Symbol("the path ends");
 
 /** Something that changes. Its value is in the store. */
 export class Cell {
-  /** `state`: a loop changes only a part of it. `ghost`: the program has no variable for it. */
-  readonly role: "variable" | "state" | "ghost";
+  /**
+   * `state`: a loop changes only a part of it. `ghost`: the program has no variable for it.
+   * `flag`: a ghost that never turns from true to false.
+   */
+  readonly role: "variable" | "state" | "ghost" | "flag";
   /** It holds an array or a set that nothing else refers to, which may so be changed in place. */
   isOwner = false;
   /** How many operations are reading that array or set now. */
@@ -71,6 +74,8 @@ export interface Fact {
   readonly term: Term;
   /** Where it comes from. Hints choose facts by this. */
   readonly label: string;
+  /** The functions that were running. */
+  readonly calls: readonly string[];
 }
 
 export interface Condition {
@@ -96,8 +101,9 @@ export interface Output {
 /**
  * Why something is counted. Two counts can be compared only if the solver is told so, and that is
  * done only for a count in a `goal` and one of the program's: a `result`, or a `rank` in a sort.
+ * A count in a `duty` also bounds those from below.
  */
-export type CountUse = "goal" | "result" | "rank" | "round" | "other";
+export type CountUse = "goal" | "duty" | "result" | "rank" | "round" | "other";
 
 /** How many positions below `length` satisfy `holds`: see `searching.ts`. */
 export interface Count {
@@ -105,6 +111,14 @@ export interface Count {
   readonly length: Term;
   readonly holds: (position: Term) => Term;
   readonly use: CountUse;
+}
+
+/** The sum of `valueAt` over a range is `upTo(to) - upTo(from)`: see `sums.ts`. */
+export interface Sum {
+  readonly from: Term;
+  readonly to: Term;
+  readonly valueAt: (position: Term) => Term;
+  readonly upTo: (position: Term) => Term;
 }
 
 interface Binder {
@@ -131,6 +145,9 @@ export class Execution {
   readonly conditions: Condition[] = [];
   readonly outputs: Output[] = [];
   readonly counts: Count[] = [];
+  readonly sums: Sum[] = [];
+  /** The results of `first` in formulas. */
+  readonly searches = new Map<string, Term>();
   /** One switch for each arbitrary round of a loop. */
   readonly allRounds: Term[] = [];
   /** The search for inputs unrolls loops so often. Null: a proof, which uses invariants. */
@@ -218,7 +235,7 @@ export class Execution {
 
   /** A fact that holds on every path. */
   state(term: Term, label = this.calls.join(" ")): void {
-    this.facts.push({ term, label });
+    this.facts.push({ term, label, calls: [...this.calls] });
   }
 
   /** A fact about new symbols. Some value of them must satisfy it, whatever the others are. */
@@ -378,7 +395,7 @@ export class Execution {
   trial(run: () => Value): ReadonlyMap<Cell, Value> {
     const { point } = this;
     const lists = [this.facts, this.conditions, this.outputs, this.counts, this.allRounds];
-    const all: unknown[][] = [...lists, this.#definedness];
+    const all: unknown[][] = [...lists, this.sums, this.#definedness];
     const lengths = all.map(({ length }) => length);
     this.#trials += 1;
     const end = this.attempt(run);

@@ -26,7 +26,7 @@ import {
   within,
   ZERO,
 } from "../smt/terms.ts";
-import type { CountUse, Execution } from "./execution.ts";
+import type { Count, CountUse, Execution } from "./execution.ts";
 import { type Arr, arrayOfNames, NOTHING, refuse, same, truthy, type Value } from "./values.ts";
 
 /** A predicate on the positions of a range, which is run once for all of them. */
@@ -45,11 +45,17 @@ export function predicateOn(
 export function first(run: Execution, from: Term, to: Term, holds: (k: Term) => Value): Term {
   const { v, body } = predicateOn(run, from, to, holds);
   if (body === FALSE) return max(from, to);
-  const found = run.fresh("Int", "first");
+  // A formula defines its result on every path, so the same search may share it.
+  const key = [from, to, substitute(body, v, app("position", "Int"))].map(({ id }) => id).join();
+  const isShared = run.mode !== "code" && run.binders.length === 0 && !run.isInTrial;
+  const known = isShared ? run.searches.get(key) : undefined;
+  const found = known ?? run.fresh("Int", "first");
+  run.learn(le(from, found));
+  if (known !== undefined) return known;
+  if (isShared) run.searches.set(key, found);
   const isHit = implies(lt(found, to), substitute(body, v, found));
   const noneBefore = forall(v, from, found, not(body), "last");
   run.define(and(le(from, found), le(found, max(from, to)), isHit, noneBefore));
-  run.learn(le(from, found));
   return found;
 }
 
@@ -132,16 +138,22 @@ export function count(
     const step = eq(total, add(upTo(last), ite(holdsAt(last), ONE, ZERO)));
     run.state(and(implies(lt(ZERO, length), step), eq(upTo(ZERO), ZERO)), "unfolding");
   }
-  for (const other of use === "goal" ? run.counts : []) {
-    if (other.use !== "rank" && other.use !== "result") continue;
-    // Counting is monotone: the other count is at most this one, or counts a position more.
-    const k = run.fresh("Int", "more");
-    const countsMore = and(within(ZERO, k, other.length), other.holds(k), not(holdsAt(k)));
-    const isLess = le(other.total, total);
-    run.state(or(isLess, lt(length, other.length), countsMore), `monotone ${other.use}`);
+  const own = { total, length, holds: holdsAt, use };
+  for (const other of use === "goal" || use === "duty" ? run.counts : []) {
+    if (other.use === "rank" || other.use === "result")
+      run.state(isAtMost(run, other, own), `monotone ${other.use}`);
+    if (use === "duty" && (other.use === "result" || other.use === "other"))
+      run.state(isAtMost(run, own, other), "bound from below");
   }
-  run.counts.push({ total, length, holds: holdsAt, use });
+  run.counts.push(own);
   return total;
+}
+
+/** Counting is monotone: `a` is at most `b`, or counts a position more. */
+function isAtMost(run: Execution, a: Count, b: Count): Term {
+  const k = run.fresh("Int", "more");
+  const countsMore = and(within(ZERO, k, a.length), a.holds(k), not(b.holds(k)));
+  return or(le(a.total, b.total), lt(b.length, a.length), countsMore);
 }
 
 /** Whether `holds` at every position of the range. */

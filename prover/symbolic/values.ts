@@ -176,6 +176,8 @@ export class Arr {
   readonly origin: Origin | undefined;
   /** For an array of strings: the same as one term, if there is one yet. */
   names: Term | undefined;
+  /** Where it begins in a longer list. This only helps to compare sums: any value is right. */
+  offset: Term = ZERO;
 
   constructor(length: Term, at: (position: Term) => Value, origin?: Origin, names?: Term) {
     this.length = length;

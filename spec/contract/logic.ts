@@ -27,6 +27,13 @@ export function count(length: number, holds: Predicate): number {
   return Array.from({ length }, (_, position) => position).filter((it) => holds(it)).length;
 }
 
+/** The sum of `valueAt` over the range. */
+export function sum(from: number, to: number, valueAt: (position: number) => number): number {
+  let total = 0;
+  for (let position = from; position < to; position++) total += valueAt(position);
+  return total;
+}
+
 /** The element at `position`. The prover shows that there is one. */
 export function at<T>(list: readonly T[], position: number): T {
   if (position in list) return list[position] as T;

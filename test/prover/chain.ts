@@ -48,7 +48,9 @@ export async function isProved(title: string, sources: Sources, steps = prover.s
   if (ofKernel === undefined)
     return (await caseNamed(title).decide({ ...prover, sources, steps })).verdict === "proved";
   const { run } = explore(sources, ofKernel, new Execution());
-  return discharge(z3, run, { topics: TOPICS, steps, seed: 0, mostOpen: 1 }).open.length === 0;
+  return (
+    discharge(z3, run, { title, topics: TOPICS, steps, seed: 0, mostOpen: 1 }).open.length === 0
+  );
 }
 
 function replaced(text: string, find: string, replace: string): string {

@@ -2,7 +2,12 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { ASSUMED_WITH_HOST, ASSUMED_WITHOUT_HOST, THEOREM } from "../../cli/prove/theorem.ts";
+import {
+  ASSUMED_FOR_PROGRESS,
+  ASSUMED_WITH_HOST,
+  ASSUMED_WITHOUT_HOST,
+  THEOREM,
+} from "../../cli/prove/theorem.ts";
 import { CHAIN } from "../../prover/cluster/chain.ts";
 import { rowsUnder } from "../tools/pages.ts";
 
@@ -22,10 +27,15 @@ it("the page has the theorem that the command prints", () => {
     table(THEOREM.properties),
     THEOREM.clients.about,
     table(THEOREM.clients.properties),
-    `${THEOREM.notProved} The theorem assumes this of a program that runs on host/:`,
+    THEOREM.progress.about,
+    table(THEOREM.progress.properties),
+    THEOREM.notProved,
+    "The theorem assumes this of a program that runs on host/:",
     list(ASSUMED_WITH_HOST),
     "A host that calls the kernel itself gets the first table, if it also keeps this:",
     list(ASSUMED_WITHOUT_HOST),
+    "Progress also needs this:",
+    list(ASSUMED_FOR_PROGRESS),
     "<!-- end of theorem -->",
   ].join("\n\n");
   const renewed = read(PAGE).replace(/<!-- theorem -->.*<!-- end of theorem -->/s, text);
@@ -53,7 +63,9 @@ it("the sizes of what is trusted are right within a tenth", () => {
 
 it("their sum has all of the prover, and stands on the page and in the README", () => {
   const files = [...new Set(sizedRows.flatMap(([what]) => filesNamedBy(what)))];
-  const own = globSync("{prover,cli/prove,spec/cluster,spec/clients}/**/*.ts", { cwd: root });
+  const own = globSync("{prover,cli/prove,spec/cluster,spec/clients,spec/liveness}/**/*.ts", {
+    cwd: root,
+  });
   expect(own.filter((it) => !files.includes(it))).toEqual([]);
   const sum = `${Math.round(linesOf(files) / 1000)},000 lines`;
   expect(
@@ -74,8 +86,23 @@ it("the ledger of the clients has each clause of their contracts, and no other",
   expect(rows.sort()).toEqual(clauses.sort());
 });
 
+it("the ledger of the duties has each of their clauses, and no other", () => {
+  const files = globSync("spec/{duties/!(hints|evaluate|deeds),liveness/theorem}.ts", {
+    cwd: root,
+  });
+  const clauses = files.flatMap((file) =>
+    [...read(file).matchAll(/^export function [^{]*(?:{[^)]*)*\): Clauses {.*?^}/gms)].flatMap(
+      ([text]) => [...text.matchAll(/^ {4}(\w+)[:,]/gm)].map(([, name]) => name),
+    ),
+  );
+  const rows = rowsUnder(read("spec/duties/README.md"), "Clause").map(([it]) => it?.slice(1, -1));
+  expect(rows.sort()).toEqual(clauses.sort());
+});
+
 it("the inductions use every case beyond the kernel, and name no other", () => {
-  const pages = read("spec/cluster/README.md") + read("spec/clients/README.md");
+  const pages = ["cluster", "clients", "liveness"]
+    .map((it) => read(`spec/${it}/README.md`))
+    .join("");
   const named = [...pages.matchAll(/"([^"]+)"/g)].map(([, it = ""]) => it.replaceAll("\n", " "));
   expect(named.filter((it) => !CHAIN.some(({ title }) => title.includes(it)))).toEqual([]);
   const unused = CHAIN.filter(

@@ -1,4 +1,5 @@
-/** Each seeded bug of the kernel that harms safety breaks the proof. */
+/** Each seeded bug of the kernel that harms safety or liveness is refuted, or is excused. */
+import { readFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
@@ -14,6 +15,8 @@ import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { brokenClauses, leastPast, unmetAssumptions } from "../../spec/contract/evaluate.ts";
 import { latest, messageOf } from "../../spec/contract/terms.ts";
+import { neglectedIn } from "../spec/duties/steps.ts";
+import { rowsUnder } from "../tools/pages.ts";
 
 const z3 = await loadZ3();
 afterAll(z3.close);
@@ -21,7 +24,13 @@ afterAll(z3.close);
 const bugs = bugGroups
   .filter(({ title }) => title !== "Client sessions")
   .flatMap((it) => it.bugs)
-  .filter(({ harms }) => harms === "safety");
+  .filter(({ harms }) => harms !== "design");
+
+/** The page says why the theorem holds in spite of each of these. */
+const page = readFileSync(new URL("../../docs/liveness.md", import.meta.url), "utf8");
+const excused = rowsUnder(page, "Seeded bug").flatMap(([names = ""]) =>
+  names.match(/(?<=`)[a-z-]+(?=`)/g),
+);
 
 const real = sourcesOf();
 const explored = CASES.map((it) => {
@@ -50,7 +59,8 @@ async function caseInScope(bug: Bug): Promise<string | null> {
     const result = kernel.step(config, s, event);
     const taken = { config, s, event, n: result.state, past: leastPast(config, s, event) };
     if (title !== null || unmetAssumptions(taken).length > 0) return result;
-    if (brokenClauses(taken, result.effects).length === 0) return result;
+    const neglected = bug.harms === "liveness" ? neglectedIn(taken, kernel) : [];
+    if (brokenClauses(taken, result.effects).length + neglected.length === 0) return result;
     const m = messageOf(event);
     const newer = m !== null && m.term > s.currentTerm ? " (newer term)" : "";
     const whole = `${m?.kind ?? event.kind} to ${s.role.kind}${newer}`;
@@ -79,5 +89,5 @@ async function verdictOn(bug: Bug) {
 }
 
 it.each(bugs)("$name", { timeout: 3_600_000 }, async (bug) => {
-  expect(await verdictOn(bug)).toBe("refuted");
+  expect(await verdictOn(bug)).toBe(excused.includes(bug.name) ? "proved" : "refuted");
 });

@@ -1,0 +1,80 @@
+/** What a step must do, in a symbolic run: the clauses of `spec/duties/`, and their hints. */
+import { deedsOf, KINDS, moveOf } from "../../spec/duties/deeds.ts";
+import { DUTIES } from "../../spec/duties/evaluate.ts";
+import { flow, hasAName } from "../../spec/duties/flow.ts";
+import { effectDuties } from "../../spec/duties/messages.ts";
+import { peerIn, sceneOf } from "../../spec/liveness/terms.ts";
+import { acceptance, timersRun, timersStart } from "../../spec/liveness/theorem.ts";
+import { type Formula, named, sentence } from "../argument/argument.ts";
+import { that } from "../argument/formulas.ts";
+import { BEFORE, proved, RUN } from "../argument/grounds.ts";
+import { FALSE, or, type Term } from "../smt/terms.ts";
+import { Cell } from "../symbolic/execution.ts";
+import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts";
+import { DUTY_HINTS, type Observer, type Subject } from "./subject.ts";
+
+export class Duties implements Observer {
+  readonly #subject: Subject;
+  readonly #scene: Rec;
+  /** For each kind of `Deeds`: whether some effect so far was of it. */
+  readonly #flags: ReadonlyMap<string, Cell>;
+
+  constructor(subject: Subject, s: Value, event: Value) {
+    const { run, config, watch } = subject;
+    this.#subject = subject;
+    this.#scene = named("scene", this.#record(that(sceneOf, config, s, event, watch)));
+    subject.given(that(hasAName, config), proved());
+    subject.given(that(flow, config, s, watch, this.#scene.raw("peer")), BEFORE);
+    this.#flags = new Map(KINDS.map((key) => [key, run.write(new Cell("flag"), FALSE)]));
+  }
+
+  get #did(): Rec {
+    const { run } = this.#subject;
+    return rec(Object.fromEntries([...this.#flags].map(([key, it]) => [key, run.read(it)])));
+  }
+
+  #record(formula: Formula): Rec {
+    const { value, isDefined } = this.#subject.value("claim", formula);
+    this.#subject.show(sentence(`${formula.name} is defined`, isDefined));
+    return this.#subject.run.expect(value, "Rec");
+  }
+
+  note(effect: Value): void {
+    const { run } = this.#subject;
+    const deeds = this.#record(that(deedsOf, this.#scene, effect));
+    for (const [key, flag] of this.#flags) {
+      const isOfKind = run.decide(run.expect(deeds.raw(key), "Bool"));
+      if (isOfKind !== FALSE) run.write(flag, or(run.read(flag) as Term, isOfKind));
+    }
+  }
+
+  /** The hint under `key`, if there is one. It also gets the step, and what that has done. */
+  hint(table: string, key: string): Callable | undefined {
+    const { program } = this.#subject;
+    const hint = (program.exported(DUTY_HINTS, table) as Rec).raw(key);
+    return typeof hint === "function"
+      ? (...args) => hint(this.#scene, this.#did, ...args)
+      : undefined;
+  }
+
+  judge(n: Value): void {
+    const [subject, scene, did] = [this.#subject, this.#scene, this.#did];
+    const { config, watch } = subject;
+    const move = named("move", this.#record(that(moveOf, scene, n, did)));
+    subject.countsAs = "duty";
+    subject.show(that(flow, config, n, watch, move.raw("nextPeer")));
+    subject.show(that(timersRun, scene, n, named("did", did)));
+    subject.show(that(acceptance, scene, n));
+    for (const duties of DUTIES) subject.show(that(duties, move));
+    subject.forEachEffect((effect) => subject.show(that(effectDuties, scene, effect)));
+  }
+}
+
+/** The base of the induction on duties. */
+export function judgeStart(subject: Subject, n: Value, effects: Value): void {
+  const { config, watch } = subject;
+  subject.show(that(hasAName, config));
+  const { value: peer } = subject.value("claim", that(peerIn, n, (watch as Rec).raw("peer")));
+  subject.show(that(flow, config, n, watch, peer), { baseOf: RUN });
+  subject.show(that(timersStart, config, n, effects));
+}

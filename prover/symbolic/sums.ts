@@ -1,0 +1,52 @@
+/** Sums over a range. Each is a difference of prefix sums, with a few facts that induction gives. */
+import {
+  add,
+  and,
+  app,
+  eq,
+  implies,
+  ite,
+  le,
+  lt,
+  not,
+  ONE,
+  or,
+  sub,
+  substitute,
+  type Term,
+  within,
+  ZERO,
+} from "../smt/terms.ts";
+import type { Execution, Sum } from "./execution.ts";
+import { NOTHING, refuse, type Value } from "./values.ts";
+
+/** That `other` is the part of `own` from `start` on, unless some of their summands differ. */
+function agree(run: Execution, own: Sum, start: Term, other: Sum): Term {
+  const [k, length] = [run.fresh("Int", "differs"), sub(other.to, other.from)];
+  const isSame = eq(own.valueAt(add(start, k)), other.valueAt(add(other.from, k)));
+  const part = sub(own.upTo(add(start, length)), own.upTo(start));
+  const isPart = eq(part, sub(other.upTo(other.to), other.upTo(other.from)));
+  return or(lt(length, ZERO), isPart, and(within(ZERO, k, length), not(isSame)));
+}
+
+export function sum(run: Execution, from: Term, to: Term, summand: (k: Term) => Value): Term {
+  if (run.binders.length > 0) refuse("a sum inside a callback");
+  const { v, body } = run.bind(from, to, (k) => run.expect(summand(k), "Int"));
+  if (body === NOTHING) return ZERO;
+  const valueAt = (k: Term): Term => substitute(body as Term, v, k);
+  // Equal summands share their function.
+  const upTo = (k: Term): Term => app(`sum${valueAt(app("position", "Int")).id}`, "Int", [k]);
+  const own = { from, to, valueAt, upTo };
+  const [second, last, k] = [add(from, ONE), sub(to, ONE), run.fresh("Int", "negative")];
+  const facts = [
+    ...[from, last].map((it) => eq(upTo(add(it, ONE)), add(upTo(it), valueAt(it)))),
+    implies(le(second, to), or(le(upTo(second), upTo(to)), lt(valueAt(k), ZERO))),
+  ];
+  for (const other of run.mode === "claim" ? run.sums : []) {
+    const atTheEnd = sub(to, sub(other.to, other.from));
+    facts.push(agree(run, own, other.from, other), agree(run, own, atTheEnd, other));
+  }
+  run.state(and(...facts), "sums");
+  run.sums.push(own);
+  return ite(run.decide(lt(to, from)), ZERO, sub(upTo(to), upTo(from)));
+}

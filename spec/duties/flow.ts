@@ -1,0 +1,39 @@
+/** What progress adds to the invariant of a server: nothing waits for what cannot come. */
+import type { KernelConfig, Peer, State } from "../../kernel/index.ts";
+import { at, some } from "../contract/logic.ts";
+import { roundOf, waitingIn } from "../contract/reads.ts";
+import { type Clauses, excludes, latest, leads } from "../contract/terms.ts";
+import { hasCommittedInTerm, type Watch } from "../liveness/terms.ts";
+import { uncommittedChars } from "../liveness/theorem.ts";
+import { haveOrigins, isPlain } from "./messages.ts";
+
+/** `recover` throws for other settings. */
+export function hasAName({ id }: KernelConfig): boolean {
+  return id !== "";
+}
+
+/** `recover` establishes it, and `step` keeps it. `peer` is the watched one. */
+export function flow({ id }: KernelConfig, s: State, watch: Watch, peer: Peer | null): Clauses {
+  const { role } = s;
+  const [round, waiting] = [roundOf(s), waitingIn(s)];
+  return {
+    memberIsTracked:
+      !leads(s) ||
+      peer !== null ||
+      watch.peer === id ||
+      excludes(latest(s).configuration, watch.peer),
+    windowFlows: peer === null || flows(peer),
+    charsAreCounted: role.kind !== "leader" || role.uncommittedChars <= uncommittedChars(s),
+    readsWaitForARound: waiting.length === 0 || round !== null || !hasCommittedInTerm(s),
+    roundFollowsACommit: round === null || (round.index >= 0 && hasCommittedInTerm(s)),
+    roundIsPlain: round === null || isPlain(id, round.context),
+    readsHaveOrigins: haveOrigins(waiting) && (round === null || haveOrigins(round.context)),
+  };
+}
+
+/** A pipeline waits only for messages that are not acknowledged. */
+export function flows({ mode, inFlight, matchIndex, nextIndex }: Peer): boolean {
+  const isAmiss = (k: number): boolean =>
+    at(inFlight, k).lastIndex <= matchIndex || at(inFlight, k).lastIndex >= nextIndex;
+  return mode !== "replicate" || !some(0, inFlight.length, isAmiss);
+}

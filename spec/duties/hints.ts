@@ -1,0 +1,159 @@
+/** What the loops of the kernel do for progress. The prover shows each hint before it uses it. */
+import type {
+  Configurations,
+  LeaderRole,
+  Peer,
+  ReadName,
+  ServerId,
+  State,
+} from "../../kernel/index.ts";
+import { at, first, some, sum } from "../contract/logic.ts";
+import { sameRead } from "../contract/reads.ts";
+import { type Clauses, each, excludes, latest, sameMembers } from "../contract/terms.ts";
+import type { Scene } from "../liveness/terms.ts";
+import { keepPace, wereHeard } from "../liveness/theorem.ts";
+import type { Deeds } from "./deeds.ts";
+import { flows } from "./flow.ts";
+import { isSnapshotOwed } from "./replication.ts";
+
+/** A loop after `round` rounds: see `prover/raft/hints.ts`. */
+interface Loop<Item> {
+  readonly items: readonly Item[];
+  readonly round: number;
+  readonly before: readonly [number];
+  readonly now: readonly [number];
+}
+
+interface Transition {
+  readonly state: State;
+}
+
+/** No round so far had such an item. */
+function notYet<Item>({ items, round }: Loop<Item>, isIt: (it: Item) => boolean): boolean {
+  return !some(0, round, (k) => isIt(at(items, k)));
+}
+
+/** By `FUNCTION NUMBER`. Each gets the step, what that has done so far, and the loop. */
+export const loops = {
+  "sendHeartbeats 1": ({ event, watch }: Scene, did: Deeds, loop: Loop<Peer>) => ({
+    beatIsDue:
+      event.kind !== "heartbeat-timeout" || did.beat || notYet(loop, ({ id }) => id === watch.peer),
+  }),
+  "sendPreVoteRequests 1": ({ watch }: Scene, did: Deeds, loop: Loop<ServerId>) => ({
+    requestIsDue: did.asksPreVote || notYet(loop, (to) => to === watch.peer),
+  }),
+  "startElection 1": ({ watch }: Scene, did: Deeds, loop: Loop<ServerId>) => ({
+    requestIsDue: did.asksVote || notYet(loop, (to) => to === watch.peer),
+  }),
+  peers: ofPeers,
+  "serveReads 1": answersAll,
+  "confirmReads 1": answersAll,
+  "abandonReads 1": ({ watch }: Scene, did: Deeds, loop: Loop<string>) => ({
+    rejectionIsDue: did.rejectsRead || notYet(loop, (it) => it === watch.read.read),
+  }),
+  "abandonReads 2": ({ config, watch: { read } }: Scene, did: Deeds, loop: Loop<ReadName>) => ({
+    rejectionIsDue:
+      read.origin !== config.id || did.rejectsRead || notYet(loop, (it) => sameRead(it, read)),
+  }),
+  "forwardReadsAgain 1": ({ watch }: Scene, did: Deeds, loop: Loop<string>) => ({
+    forwardIsDue: did.forwards || notYet(loop, (it) => it === watch.read.read),
+  }),
+  "onPropose 1": (_: Scene, _did: Deeds, { items, round, before, now }: Loop<string>) => {
+    const charsFrom = (from: number): number => sum(from, items.length, (k) => at(items, k).length);
+    return { charsAreDue: now[0] + charsFrom(round) === before[0] + charsFrom(0) };
+  },
+};
+
+function answersAll({ config, watch: { read } }: Scene, did: Deeds, loop: Loop<ReadName>): Clauses {
+  const isAnswered = read.origin === config.id ? did.readies : did.serves;
+  return { answerIsDue: isAnswered || notYet(loop, (it) => sameRead(it, read)) };
+}
+
+const isReady = ({ mode, inFlight, matchIndex, nextIndex }: Peer): boolean =>
+  mode !== "snapshot" && nextIndex === matchIndex + 1 && inFlight.length === 0;
+
+/** For each loop that changes a leader's peers. */
+function ofPeers(scene: Scene, did: Deeds, before: State, now: State): Clauses {
+  const [was, is] = [(before.role as LeaderRole).peers, (now.role as LeaderRole).peers];
+  const k = first(0, was.length, (j) => at(was, j).id === scene.watch.peer);
+  if (k >= was.length) return {};
+  const [x, y] = [at(was, k), at(is, k)];
+  const keepsItsPlace = isReady(x)
+    ? isReady(y)
+    : y.mode === "replicate" || y.nextIndex === x.nextIndex;
+  return {
+    peerFlows: flows(y),
+    peerIsKnown:
+      y.matchIndex === x.matchIndex &&
+      y.silentFor === x.silentFor &&
+      y.isUnreachable === x.isUnreachable,
+    peerKeepsRank:
+      x.matchIndex !== scene.peer?.matchIndex || did.sure || (y.mode === x.mode && keepsItsPlace),
+    peerIsOwed: isSnapshotOwed(now, x, y, did.snapshot),
+  };
+}
+
+function isKept(x: Peer, y: Peer): boolean {
+  return (
+    y.matchIndex === x.matchIndex &&
+    y.nextIndex === x.nextIndex &&
+    y.mode === x.mode &&
+    y.silentFor === x.silentFor &&
+    y.isUnreachable === x.isUnreachable &&
+    y.inFlight.length === x.inFlight.length &&
+    (!flows(x) || flows(y))
+  );
+}
+
+/** Lemmas at the return of a function. After the same two, they get its result and arguments. */
+export const lemmasAfter = {
+  // Compaction keeps the last configuration but one, unless the last is committed.
+  configurationsFrom(
+    _: Scene,
+    _did: Deeds,
+    is: Configurations,
+    was: Configurations,
+    index: number,
+  ) {
+    const configurationsShrink = is.length < 2 || was.length > 1;
+    const configurationsStay = is.length > 1 || at(was, was.length - 1).index <= index;
+    if (is.length < 2 || was.length < 2) return { configurationsShrink, configurationsStay };
+    const [x, y] = [at(was, was.length - 2), at(is, is.length - 2)];
+    return {
+      configurationsShrink,
+      configurationsStay,
+      configurationsAreEarlier: is.length === 2 || (y.index > index && y.index <= x.index),
+      configurationsAreKept: x.index <= index || (is.length > 2 && y.index === x.index),
+      configurationsKeepTheLastButOne: sameMembers(y.configuration, x.configuration),
+    };
+  },
+  heardLately: ({ config, s, watch: { up } }: Scene, _: Deeds, heard: readonly ServerId[]) => ({
+    upIsAmongThem: !wereHeard(config, s, up) || each(up, (id) => heard.includes(id)),
+  }),
+  hasCaughtUp: ({ s }: Scene, _: Deeds, result: boolean, _t: Transition, voters: ServerId[]) => ({
+    paceIsSeen: result || !keepPace(s, voters),
+  }),
+  silentVoters: ({ config, s, watch: { up } }: Scene, _: Deeds, silent: readonly ServerId[]) => ({
+    silentIsNotUp: silent.length === 0 || !wereHeard(config, s, up) || !up.includes(at(silent, 0)),
+  }),
+  trackPeers(
+    { config, watch: { peer } }: Scene,
+    _: Deeds,
+    result: readonly Peer[],
+    { state }: Transition,
+    known: readonly Peer[],
+  ): Clauses {
+    const j = first(0, known.length, (i) => at(known, i).id === peer);
+    const k = first(0, result.length, (i) => at(result, i).id === peer);
+    return {
+      peerIsListed:
+        k < result.length || peer === config.id || excludes(latest(state).configuration, peer),
+      peerIsAsItWas:
+        k >= result.length ||
+        (j < known.length ? isKept(at(known, j), at(result, k)) : at(result, k).mode === "probe"),
+    };
+  },
+};
+
+/** Lemmas at its call. */
+export const lemmasBefore = {};

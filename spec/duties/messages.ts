@@ -1,0 +1,80 @@
+/** Which messages a server must take, and that it sends no others. */
+import type { Effect, Message, ReadName, ServerId } from "../../kernel/index.ts";
+import { requestIn } from "../contract/leases.ts";
+import { all, at } from "../contract/logic.ts";
+import { type Clauses, each, messageOf } from "../contract/terms.ts";
+import { hasSoundChanges, type Scene, sent } from "../liveness/terms.ts";
+
+/** The message of the event, if it is for this server and its numbers are possible. */
+export function arrived({ config: { id }, event }: Scene): Message | null {
+  const m = messageOf(event);
+  return m !== null && m.to === id && m.from !== id && m.from !== "" && hasCounts(m) ? m : null;
+}
+
+function hasCounts(m: Message): boolean {
+  if (m.term < 0) return false;
+  switch (m.kind) {
+    case "pre-vote-request":
+    case "request-vote-request":
+      return m.lastLogIndex >= 0 && m.lastLogTerm >= 0;
+    case "pre-vote-response":
+    case "request-vote-response":
+      return m.removedAt === undefined || m.removedAt > 0;
+    case "append-entries-request":
+      return (
+        m.prevLogIndex >= 0 &&
+        m.leaderCommit >= 0 &&
+        m.prevLogTerm >= 0 &&
+        m.prevLogTerm <= m.term &&
+        (m.prevLogIndex === 0) === (m.prevLogTerm === 0)
+      );
+    case "append-entries-accepted":
+      return m.matchIndex >= 0;
+    case "append-entries-rejected":
+      return m.prevLogIndex >= 0 && m.conflictTerm >= 0 && m.conflictIndex >= 0;
+    case "heartbeat-request":
+      return m.leaderCommit >= 0;
+    case "install-snapshot-request":
+      return m.snapshot.lastIndex > 0 && m.snapshot.lastTerm > 0 && m.snapshot.lastTerm <= m.term;
+    case "read-index-response":
+      return m.index >= 0;
+    default:
+      return true;
+  }
+}
+
+export const haveOrigins = (reads: readonly ReadName[]): boolean =>
+  each(reads, (it) => it.origin !== "");
+
+/** Whether the lists in a message are as its receiver demands. */
+export function hasSoundLists(m: Message): boolean {
+  if (m.kind === "heartbeat-request" || m.kind === "heartbeat-response")
+    return haveOrigins(m.context);
+  if (m.kind !== "append-entries-request") return hasSoundChanges(m);
+  const { entries } = m;
+  return (
+    all(0, entries.length, (k) => at(entries, k).index === m.prevLogIndex + 1 + k) &&
+    each(entries, ({ term }) => term >= 1 && term >= m.prevLogTerm && term <= m.term) &&
+    all(0, entries.length, (j) => all(0, j, (i) => at(entries, i).term <= at(entries, j).term)) &&
+    hasSoundChanges(m)
+  );
+}
+
+/** For each effect. That entries are those of the log is a clause of the contract. */
+export function effectDuties({ event }: Scene, effect: Effect): Clauses {
+  const [m, out] = [messageOf(event), sent(effect)];
+  const hasContext = out?.kind === "heartbeat-request" || out?.kind === "heartbeat-response";
+  return {
+    numbersAreWellFormed: out === null || hasCounts(out),
+    contextIsWellFormed: !hasContext || haveOrigins(out.context),
+    delayWasAskedFor:
+      effect.kind !== "reset-timer" ||
+      effect.atLeast === undefined ||
+      (effect.timer !== "heartbeat" && effect.atLeast <= (requestIn(m) ?? 0)),
+  };
+}
+
+/** Such a context of `leader` cannot be taken for a request for a promise. */
+export function isPlain(leader: ServerId, context: readonly ReadName[]): boolean {
+  return context.length < 2 || at(context, context.length - 1).origin !== leader;
+}

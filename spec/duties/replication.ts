@@ -1,0 +1,189 @@
+/** What a leader and its followers must do, so that entries are stored and committed. */
+import type { LogIndex, Message, Peer, State } from "../../kernel/index.ts";
+import { fitsItsReceiver } from "../cluster/arrivals.ts";
+import { isVoter } from "../cluster/electable.ts";
+import {
+  base,
+  type Clauses,
+  each,
+  last,
+  latest,
+  leads,
+  messageOf,
+  targetOf,
+  termAt,
+} from "../contract/terms.ts";
+import { isBelow, isQuorumIn, isSound, peerIn, tier } from "../liveness/terms.ts";
+import { fromPeer, type Move, termSeen } from "./deeds.ts";
+import { arrived, hasSoundLists } from "./messages.ts";
+
+/** A peer that waits for a snapshot did so before, or the host is asked for that very one now. */
+export function isSnapshotOwed(s: State, a: Peer | null, b: Peer, didAsk: boolean): boolean {
+  return (
+    b.mode !== "snapshot" ||
+    (didAsk && b.nextIndex === base(s) + 1) ||
+    (a?.mode === "snapshot" && a.nextIndex === b.nextIndex)
+  );
+}
+
+/** How far a message says that its sender has stored the log of `s`, if that can be true. */
+function acknowledged(s: State, m: Message | null): LogIndex {
+  return m?.kind === "append-entries-accepted" && m.matchIndex <= last(s) ? m.matchIndex : 0;
+}
+
+/** How far the event says that the leader itself has. */
+function written({ s, event }: Move): LogIndex {
+  const isOwn =
+    event.kind === "persisted" && event.currentTerm >= 0 && event.lastTerm === s.currentTerm;
+  return isOwn ? event.lastIndex : 0;
+}
+
+/** An answer that the leader must not ignore, though it raises no `matchIndex`. */
+function isNews(s: State, a: Peer, r: Message | null): boolean {
+  const isProbed = (index: LogIndex): boolean => tier(a) === 1 && index === a.nextIndex - 1;
+  if (r?.kind === "append-entries-accepted")
+    return r.matchIndex === a.matchIndex && isProbed(r.matchIndex);
+  if (r?.kind !== "append-entries-rejected" || r.prevLogIndex > last(s)) return false;
+  return r.prevLogIndex > a.matchIndex && (tier(a) === 2 || isProbed(r.prevLogIndex));
+}
+
+/** Towards the watched peer. */
+export function peerDuties(move: Move): Clauses {
+  const { s, event, n, watch, peer: a, nextPeer: b, did } = move;
+  const snapshotIsOwed = b === null || isSnapshotOwed(s, a, b, did.snapshot);
+  if (a === null || b === null) return { snapshotIsOwed };
+  const r = fromPeer(move);
+  const isEcho = r?.kind === "heartbeat-response" && hasSoundLists(r);
+  const isAnswer =
+    isEcho || r?.kind === "append-entries-accepted" || r?.kind === "append-entries-rejected";
+  const isPast = a.matchIndex === last(s) || b.matchIndex > a.matchIndex || did.sure;
+  const isReport =
+    (event.kind === "snapshot-sent" || event.kind === "snapshot-failed") &&
+    event.peer === watch.peer &&
+    event.term === s.currentTerm &&
+    event.lastIndex === a.nextIndex - 1;
+  const isReady = targetOf(n) === watch.peer && b.matchIndex === last(n);
+  const wasHeard = a.silentFor === 0 || messageOf(event)?.from === watch.peer;
+  return {
+    snapshotIsOwed,
+    matchFollowsAnswers: b.matchIndex === Math.max(a.matchIndex, acknowledged(s, r)),
+    rankNeverRises: isPast || !isBelow(a, b),
+    timerSendsHeartbeat: event.kind !== "heartbeat-timeout" || did.beat,
+    laggardIsAsked:
+      !isEcho || a.matchIndex === last(s) || tier(a) === 3 || did.sure || did.question,
+    newsLowersRank: !isNews(s, a, r) || isPast || isBelow(b, a),
+    reportLowersRank: !isReport || tier(a) !== 3 || isPast || isBelow(b, a),
+    answerIsNoted: !isAnswer || (b.silentFor === 0 && b.isUnreachable !== true),
+    silenceIsNoted:
+      event.kind === "election-timeout"
+        ? b.silentFor === (a.silentFor === 0 ? 1 : 2)
+        : b.silentFor === a.silentFor || (b.silentFor === 0 && wasHeard),
+    targetIsTold: !isReady || !(isEcho || b.matchIndex > a.matchIndex) || did.handOver,
+    onlyAReadyTargetIsTold: !did.handOver || isReady,
+  };
+}
+
+/** Whether the event makes the watched entry stored on all of `up`. */
+function completesQuorum(move: Move, durableIndex: LogIndex, peers: readonly Peer[]): boolean {
+  const { config, s, event, watch, peer } = move;
+  const { index, up } = watch;
+  const isOwnWrite = event.kind === "persisted";
+  if (!isOwnWrite && messageOf(event)?.kind !== "append-entries-accepted") return false;
+  const latecomer = isOwnWrite ? config.id : watch.peer;
+  const isNew = isOwnWrite
+    ? durableIndex < index && written(move) >= index && isVoter(latest(s).configuration, config.id)
+    : peer !== null && peer.matchIndex < index && acknowledged(s, fromPeer(move)) >= index;
+  return (
+    isQuorumIn(s, up) &&
+    index > s.commitIndex &&
+    index <= last(s) &&
+    termAt(s, index) === s.currentTerm &&
+    isNew &&
+    each(peers, (it) => it.id === latecomer || !up.includes(it.id) || it.matchIndex >= index) &&
+    (isOwnWrite || !up.includes(config.id) || durableIndex >= index)
+  );
+}
+
+/** Of a leader as a whole. */
+export function leaderDuties(move: Move): Clauses {
+  const { config, s, event, n, watch } = move;
+  if (s.role.kind !== "leader") return {};
+  const { durableIndex, peers, transferTo } = s.role;
+  const { index, configuration } = latest(s);
+  const m = arrived(move);
+  const isTimeout = event.kind === "election-timeout";
+  const isOutside = !isVoter(configuration, config.id);
+  const isRemoved = isOutside && index <= s.commitIndex;
+  const hasQuorum = isTimeout && isQuorumIn(s, watch.up);
+  const wasHeard = (id: string): boolean => id === config.id || peerIn(s, id)?.silentFor === 0;
+  const isStale = m?.kind === "heartbeat-response" && m.term > s.currentTerm && hasSoundLists(m);
+  const isProposal = event.kind === "propose-configuration" || event.kind === "propose";
+  return {
+    writeIsNoted:
+      n.role.kind !== "leader" || n.role.durableIndex === Math.max(durableIndex, written(move)),
+    commitsWhatIsStored:
+      !completesQuorum(move, durableIndex, peers) || n.commitIndex >= watch.index,
+    changeIsWellFormed:
+      latest(n).index <= last(s) ||
+      !leads(n) ||
+      !isSound(configuration) ||
+      isSound(latest(n).configuration),
+    leaderStays:
+      (leads(n) && n.currentTerm === s.currentTerm) || isTimeout || termSeen(move) > s.currentTerm,
+    staleLeaderYields: !isStale || (!leads(n) && n.currentTerm === m.term),
+    quorumKeepsLeader:
+      !isTimeout ||
+      isRemoved ||
+      leads(n) ||
+      (config.checkQuorum && !(hasQuorum && each(watch.up, wasHeard))),
+    lonelyLeaderYields:
+      !isTimeout ||
+      !config.checkQuorum ||
+      !leads(n) ||
+      hasQuorum ||
+      !watch.up.includes(config.id) ||
+      !each(peers, (it) => it.silentFor !== 0 || watch.up.includes(it.id)),
+    removedLeaderHandsOver:
+      !isOutside ||
+      !leads(n) ||
+      n.commitIndex === s.commitIndex ||
+      latest(n).index !== index ||
+      index > n.commitIndex ||
+      targetOf(n) !== null,
+    removedLeaderYields: !isTimeout || !isRemoved || transferTo === null || !leads(n),
+    transferBegins:
+      event.kind !== "transfer-leadership" ||
+      transferTo !== null ||
+      event.to === config.id ||
+      !isVoter(configuration, event.to) ||
+      targetOf(n) === event.to,
+    transferHasAReason:
+      targetOf(n) === null ||
+      targetOf(n) === transferTo ||
+      event.kind === "transfer-leadership" ||
+      (isOutside && n.commitIndex > s.commitIndex),
+    transferStopsProposals:
+      transferTo === null || !(isProposal || event.kind === "propose-batch") || last(n) === last(s),
+    transferEnds: !isTimeout || targetOf(n) === null,
+  };
+}
+
+/** Of a server in any role, towards a leader. It has acknowledged the watched index. */
+export function followerDuties(move: Move): Clauses {
+  const { config, s, n, watch, did } = move;
+  const m = arrived(move);
+  const isBeat = m?.kind === "heartbeat-request";
+  const isEntries = m?.kind === "append-entries-request" || m?.kind === "install-snapshot-request";
+  if (m === null || !(isBeat || isEntries)) return {};
+  const isStale = m.term < s.currentTerm;
+  const isWellFormed = hasSoundLists(m);
+  const isDue = isWellFormed && !isStale && fitsItsReceiver(s, m, watch.index);
+  const follows = n.role.kind === "follower" && n.currentTerm === m.term && n.leaderId === m.from;
+  return {
+    staleLeaderIsTold: !isStale || !isBeat || !isWellFormed || did.echo,
+    leaderIsFollowed: !isDue || (follows && did.election),
+    contactIsNoted: !isDue || !(config.preVote || config.checkQuorum) || n.leaderContact,
+    requestIsAnswered: !isDue || (isBeat ? did.echo : did.answer),
+    commitIsLearned: !isDue || !isBeat || n.commitIndex >= m.leaderCommit,
+  };
+}

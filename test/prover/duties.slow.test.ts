@@ -1,0 +1,44 @@
+/** A kernel that stalls gets no theorem, and a duty that is too weak fails a ranking lemma. */
+import { afterAll, expect, it } from "vitest";
+import { bugs } from "../../model-checker/raft/catalog/bugs/index.ts";
+import { withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
+import { kernelOf } from "../../prover/raft/sources.ts";
+import { caseNamed, close, edited, prover, real } from "./chain.ts";
+
+afterAll(close);
+
+async function brokenBy(name: string, title: string, sources = real) {
+  const load = () => kernelOf(sources, name);
+  const { refutation } = await caseNamed(title).decide({ ...prover, sources, load });
+  return refutation?.broken;
+}
+
+it.each([
+  [
+    "blocking-learner-never-campaigns",
+    "pre-vote-request to follower (newer term)",
+    "blockerJoinsIn",
+  ],
+  ["stale-leader-refuses-pre-votes", "pre-vote-request to leader (newer term)", "bestLogGetsVote"],
+  ["uncommitted-count-never-falls", "persisted to leader", "charsAreCounted"],
+  ["snapshot-sent-is-ignored", "snapshot-sent to leader", "reportLowersRank"],
+  ["restart-arms-no-election-timer", "recover", "electionTimerStarts"],
+])("refutes %s in %s", async (name, title, duty) => {
+  const sources = withBug(real, bugs.find((it) => it.name === name) as never);
+  expect(await brokenBy(name, title, sources)).toContain(duty);
+});
+
+it("refutes a leader that refuses every proposal as overloaded", async () => {
+  const sources = edited(
+    "kernel/proposal.ts",
+    "waiting > 0 && chars > maxUncommittedChars",
+    "true",
+  );
+  expect(await brokenBy("overloaded", "propose to leader", sources)).toEqual(["commandIsAccepted"]);
+});
+
+it("refutes a kernel that ignores every event", async () => {
+  const sources = edited("kernel/step.ts", "  dispatch(t, event);\n", "");
+  const broken = await brokenBy("idle", "election-timeout to follower", sources);
+  expect(broken).toContain("timeoutBeginsCampaign");
+});
