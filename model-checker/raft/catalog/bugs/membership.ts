@@ -234,8 +234,8 @@ export const membership: readonly Bug[] = [
     about: "a majority of either the old or the new voters keeps a leader in office",
     find: `  if (t.config.checkQuorum && !isQuorumOf(t.state, [t.config.id, ...heard])) {`,
     replace: `  const { voters, outgoingVoters } = configurationOf(t.state);
-  const halves = [voters, outgoingVoters].filter((half) => half.length > 0);
-  if (t.config.checkQuorum && !halves.some((half) => isMajority(half, [t.config.id, ...heard]))) {`,
+  const hasHeard = (half) => half.length > 0 && isMajority(half, [t.config.id, ...heard]);
+  if (t.config.checkQuorum && !hasHeard(voters) && !hasHeard(outgoingVoters)) {`,
     harms: "liveness",
     within: "learners and quorum checks",
     breaks: "A Majority Of Each Half Keeps A Leader",
