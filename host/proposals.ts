@@ -1,6 +1,6 @@
 /** The answers to proposals. One is committed if an entry of its index and term is (§3.5). */
 import type { LogIndex, Term } from "../kernel/index.ts";
-import { appendAll, type Vector } from "../kernel/vector.ts";
+import { appendAll, at, type Vector } from "../kernel/vector.ts";
 import type { Answer, AppliedEntry, Proposal, Settled } from "./inputs.ts";
 import { allOf, countUpTo, emptyQueue, firstOf, sizeOf, withoutFirst } from "./queue.ts";
 
@@ -16,6 +16,11 @@ interface OfTerm<T> {
  */
 export type Proposals<T> = readonly OfTerm<T>[];
 
+/** True of a leader's own term. The check keeps each queue sorted whatever the kernel does. */
+function endsBelow<T>({ queue }: OfTerm<T>, index: LogIndex): boolean {
+  return sizeOf(queue) === 0 || at(queue, queue.length - 1).index < index;
+}
+
 /** The kernel has appended `added` in `term`, and the last of them has `lastIndex`. */
 export function addProposals<T>(
   proposals: Proposals<T>,
@@ -26,7 +31,8 @@ export function addProposals<T>(
   const first = lastIndex + 1 - added.length;
   const places = added.map(({ ticket }, offset) => ({ index: first + offset, ticket }));
   const latest = proposals.at(-1);
-  if (latest?.term !== term) return [...proposals, { term, queue: appendAll(emptyQueue, places) }];
+  if (latest?.term !== term || !endsBelow(latest, first))
+    return [...proposals, { term, queue: appendAll(emptyQueue, places) }];
   return [...proposals.slice(0, -1), { term, queue: appendAll(latest.queue, places) }];
 }
 

@@ -6,11 +6,12 @@ import type { Proposals } from "../host/proposals.ts";
 import type { Timers } from "../host/timers.ts";
 import type { Effect, Entry, PersistEffect, ServerId, Snapshot, Timer } from "../kernel/index.ts";
 import { slice, type Vector } from "../kernel/vector.ts";
-import { answerRules } from "./clients/answer-rules.ts";
+import { answerRules, ofWatched } from "./clients/answer-rules.ts";
 import type { Answers, Books, Call } from "./clients/books.ts";
 import { turnRules } from "./clients/host-rules.ts";
 import { isSame, positionOf } from "./clients/identity.ts";
 import { hasBounds, type Life, leadsTo, type Resets } from "./clients/life.ts";
+import { isSkipped } from "./clients/progress-rules.ts";
 import {
   type Countdown,
   isDue,
@@ -20,7 +21,7 @@ import {
   timeAfterInput,
   timersAfter,
 } from "./clients/timer-rules.ts";
-import { all, at } from "./contract/logic.ts";
+import { all, at, some } from "./contract/logic.ts";
 import { isWriteOf } from "./contract/rules.ts";
 import {
   base,
@@ -35,6 +36,7 @@ import {
 } from "./contract/terms.ts";
 import {
   type Host,
+  hasIt,
   hostInvariant,
   inAll,
   isUpTo,
@@ -43,6 +45,7 @@ import {
   ofQueue,
   ofTimers,
   sizeOf,
+  waitsAs,
 } from "./host-proof-invariant.ts";
 
 /** A loop after `round` rounds, as in `prover/raft/hints.ts`. */
@@ -109,6 +112,7 @@ function released({ life, books }: Scene, { barrier, due, actions }: Released): 
       done + barrier.begun === Math.max(begun, done),
     releasesNoWrite: each(actions, (it) => it.kind !== "persist"),
     dueWereGiven: each(due, isGiven),
+    dueAreInTurn: due.length === done - books().done && areAt(life, books().done, due),
   };
 }
 
@@ -193,12 +197,17 @@ export function timerHints({ t, resets }: { t: Moment; resets: () => Resets }): 
 
 type Writing = Loop<unknown, [Books, unknown, Host]>;
 
-function onWritten({ life, t }: Scene, { before: [was], now }: Writing): Clauses {
+function onWritten({ life, t }: Scene, { round, before: [was], now }: Writing): Clauses {
   const [books, , host] = now;
-  const { durable, taken } = books;
+  const { reported, durable, taken } = books;
+  const end = was.reported + round;
   return {
     ...heldInACall(life, t, was, books, host),
     isDurable: durable === was.durable && taken === 0,
+    reportsInTurn:
+      was.reported <= reported &&
+      reported <= end &&
+      all(reported, end, (p) => at(life.effects, p).kind !== "persist"),
   };
 }
 
@@ -217,10 +226,11 @@ function onTick(scene: Scene, { round, before: [was], now: [books, { host }] }: 
   };
 }
 
-/** What each loop over steps of the kernel keeps. */
+/** The core looks at a transfer only at the end of a call. */
 function heldInACall(life: Life, t: Moment, was: Books, books: Books, host: Host): Clauses {
   return {
     ...hostInvariant(life, books, host),
+    transferKnowsNoLeader: true,
     leaseIsInTime: !isLeaseOver(books.timers, t),
     beginsNothing: books.done === was.done && books.rounds === was.rounds,
   };
@@ -237,6 +247,10 @@ function onPropose(
   return {
     ...heldInACall(life, t, was, books, host),
     ...answerRules(life, id, books, call.input, answers),
+    refusalIsAnswered:
+      fate !== "rejected" ||
+      isAnswered ||
+      some(0, answers.length, (k) => isSame(at(answers, k).ticket, life.ticket)),
     takesInTurn: books.taken === round,
     onlyRefuses: each(
       answers,
@@ -246,10 +260,11 @@ function onPropose(
   };
 }
 
-type Settling = Loop<[Proposals<unknown>], [Proposals<unknown>, Answers]>;
+type Settling = Loop<[Proposals<unknown>, unknown, number, number], [Proposals<unknown>, Answers]>;
 
 function settleProposals({ life, id, call, books }: Scene, loop: Settling): Clauses {
-  const [proposals] = loop.args;
+  const [proposals, , lastIndex, lastTerm] = loop.args;
+  const { index, term } = books().request;
   const [waiting, answers] = loop.now;
   const isUnanswered = each(answers, (it) => !isSame(it.ticket, life.ticket));
   const isNotKept = each(waiting, (it) => lacksIt(life, it));
@@ -259,6 +274,14 @@ function settleProposals({ life, id, call, books }: Scene, loop: Settling): Clau
     ...answerRules(life, id, books(), call.input, answers),
     answeredProposalIsGone:
       isUnanswered || (isNotKept && isNotAhead && books().request.kind === "propose"),
+    proposalIsKept:
+      !waitsAs(books(), "propose") || !isUnanswered || hasIt(life, waiting) || !isNotAhead,
+    unknownWasSkipped: ofWatched(
+      life,
+      answers,
+      (it) => it.kind !== "unknown" || isSkipped(call.input, index),
+    ),
+    keptProposalIsNotReached: isNotKept || (index > lastIndex && term >= lastTerm),
     keptProposalIsNotAhead: isNotKept || isNotAhead,
   };
 }
@@ -272,6 +295,7 @@ function ticketsOf({ life, books }: Scene, loop: Loop<[Proposals<unknown>], [unk
   return {
     proposalIsOpen:
       all(0, tickets.length, isOther) || (kind === "propose" && !isAnswered && isNotAhead),
+    proposalIsKept: !waitsAs(books(), "propose") || !isNotAhead || !all(0, tickets.length, isOther),
     proposalIsOnce: all(0, tickets.length, (j) => isOther(j) || all(0, j, isOther)),
   };
 }

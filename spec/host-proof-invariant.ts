@@ -10,8 +10,8 @@ import type { Books, Input } from "./clients/books.ts";
 import { isSame } from "./clients/identity.ts";
 import { hasBounds, hasEffects, isCommitted, type Life } from "./clients/life.ts";
 import type { Countdown } from "./clients/timer-rules.ts";
-import { all, at } from "./contract/logic.ts";
-import { type Clauses, each } from "./contract/terms.ts";
+import { all, at, some } from "./contract/logic.ts";
+import { type Clauses, each, leads } from "./contract/terms.ts";
 
 export type Host = HostState<unknown>;
 
@@ -32,7 +32,7 @@ export function isUpTo(queue: Vector<{ index: number }>, end: number, index: num
   return all(queue.start, end, (k) => elementAt(queue, k).index <= index);
 }
 
-function waitsAs(books: Books, kind: Input["kind"]): boolean {
+export function waitsAs(books: Books, kind: Input["kind"]): boolean {
   return wasAccepted(books, kind) && !books.request.isAnswered;
 }
 
@@ -48,6 +48,8 @@ export function hostInvariant(life: Life, books: Books, host: Host): Clauses {
     ...ofTimers(books.timers, host.timers),
     timersAreHeld: isHeld(books.timers.election) && isHeld(books.timers.minimumElection),
     turnsEnd: host.turns.until <= books.turnsUntil,
+    refusalIsAnswered: fate !== "rejected" || isAnswered,
+    proposalIsKept: !waitsAs(books, "propose") || hasIt(life, host.proposals),
   };
 }
 
@@ -94,6 +96,12 @@ export function lacksIt({ ticket }: Life, { queue }: Proposals<unknown>[number])
   return inAll(queue, (it) => !isSame(it.ticket, ticket));
 }
 
+export const hasIt = (life: Life, proposals: Proposals<unknown>): boolean =>
+  some(0, proposals.length, (j) => {
+    const { queue } = at(proposals, j);
+    return some(queue.start, queue.length, (k) => isSame(elementAt(queue, k).ticket, life.ticket));
+  });
+
 export function ofProposals(life: Life, books: Books, proposals: Proposals<unknown>): Clauses {
   const { index, term } = books.request;
   const isIt = (it: { readonly ticket: unknown }): boolean => isSame(it.ticket, life.ticket);
@@ -101,6 +109,9 @@ export function ofProposals(life: Life, books: Books, proposals: Proposals<unkno
   return {
     proposalHasItsPlace: each(proposals, (group) =>
       inAll(group.queue, (it) => !isIt(it) || (waits && it.index === index && group.term === term)),
+    ),
+    proposalsAreSorted: each(proposals, ({ queue }) =>
+      inAll(queue, ({ index }, k) => isUpTo(queue, k, index)),
     ),
     proposalIsOnceInATerm: each(proposals, ({ queue }) => hasAtMostOne(queue, isIt)),
     proposalIsInOneTerm: all(0, proposals.length, (j) =>
@@ -111,14 +122,26 @@ export function ofProposals(life: Life, books: Books, proposals: Proposals<unkno
 
 function ofReads(life: Life, books: Books, { reads }: Host): Clauses {
   const { queued, asked, confirmed, round } = reads;
-  const { kind, fate, name, isAnswered } = books.request;
+  const { kind, fate, name, servedAt, isAnswered } = books.request;
   const isIt = (ticket: unknown): boolean => isSame(ticket, life.ticket);
   const waits = waitsAs(books, "read");
   const isUnasked = kind === "read" && fate === "waiting" && !isAnswered;
   return {
-    roundsAreCounted: reads.rounds === books.rounds,
+    roundsAreCounted: reads.rounds === books.rounds && round === books.round,
+    queuedReadsHaveARound: sizeOf(queued) === 0 || (round !== null && books.hasNewReads),
+    readIsNotServed: servedAt === null || wasAccepted(books, "read"),
+    queuedReadIsKept: !isUnasked || !inAll(queued, (it) => !isIt(it)),
+    askedReadIsKept: !waits || servedAt !== null || !inAll(asked, (it) => !isIt(it)),
+    confirmedReadIsKept:
+      !waits ||
+      servedAt === null ||
+      !inAll(confirmed, (it, k) => !isIt(it.ticket) || !isUpTo(confirmed, k + 1, servedAt)),
+    confirmedReadsAreLow: isUpTo(confirmed, confirmed.length, books.readIndex),
     queuedReadIsUnasked: inAll(queued, (it) => !isIt(it) || isUnasked),
-    askedReadHasItsRound: inAll(asked, (it) => !isIt(it) || (waits && round === name)),
+    askedReadHasItsRound: inAll(
+      asked,
+      (it) => !isIt(it) || (waits && round === name && servedAt === null),
+    ),
     confirmedReadHasItsIndex: inAll(
       confirmed,
       ({ ticket, index }) => !isIt(ticket) || (waits && isConfirmed(life, books, index)),
@@ -134,7 +157,18 @@ function ofReads(life: Life, books: Books, { reads }: Host): Clauses {
 
 function ofOthers({ ticket, log }: Life, books: Books, { change, transfer }: Host): Clauses {
   const { index, term, name } = books.request;
+  const { state } = books;
   return {
+    changeIsKept: !waitsAs(books, "propose-configuration") || isSame(change?.ticket, ticket),
+    changeKnowsItsCommit:
+      !books.request.isCommitted ||
+      (wasAccepted(books, "propose-configuration") &&
+        (books.request.isAnswered || change?.isCommitted === true)),
+    transferIsKept: !waitsAs(books, "transfer-leadership") || isSame(transfer?.ticket, ticket),
+    transferKnowsNoLeader:
+      transfer === null ||
+      state.currentTerm === transfer.term ||
+      (!leads(state) && state.leaderId === null),
     changeHasItsPlace:
       change === null ||
       !isSame(change.ticket, ticket) ||

@@ -86,6 +86,7 @@ export class LemmaRun {
   readonly #lemma: Lemma;
   readonly #places = new Map<Value, Pick<Formula, "file" | "name">>();
   #hints = rec({});
+  #atThrow: Formula | null = null;
 
   /** @throws Unsupported or InexactNumber, whose place is that of `run`. */
   constructor(sources: Sources, lemma: Lemma, run: Execution) {
@@ -107,7 +108,11 @@ export class LemmaRun {
         this.#declare(file, name, around?.call(file, name, declared) ?? declared),
       invariantOf: (loop) => this.#hint(loop.replace(/^\S+ /, "")),
       inducts: (loop) => loop.endsWith(" onTick 1"),
-      mayThrow: (calls) => lemma.mayThrow?.(calls) ?? false,
+      mayThrow: (calls) => {
+        if (this.#atThrow === null || lemma.mustThrow) return lemma.mayThrow?.(calls) ?? false;
+        this.argument.show(this.#atThrow);
+        return true;
+      },
       onCall: (call) => checkCall(sources, call),
     });
     const { file, name } = nameOf(lemma.proves);
@@ -134,6 +139,10 @@ export class LemmaRun {
       },
       show: (callable, ...args) =>
         void argument.show(this.#formula(callable, args), baseOf ? { baseOf } : {}),
+      showAtThrow: (callable, ...args) => {
+        this.#atThrow = this.#formula(callable, args);
+        return undefined;
+      },
       reach: (callable, ...args) => {
         if (run.unrolling === null) return;
         const { clauses } = argument.evaluate(this.#formula(callable, args));

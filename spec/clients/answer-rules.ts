@@ -35,7 +35,7 @@ export function isResponseAt(input: Input, index: LogIndex, response: unknown): 
   return !each(input.entries, (it) => it.index !== index || !isSame(it.response, response));
 }
 
-function isFinal(payload: Payload): boolean {
+export function isFinal(payload: Payload): boolean {
   return payload.kind === "configuration" && payload.configuration.outgoingVoters.length === 0;
 }
 

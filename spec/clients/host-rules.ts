@@ -4,7 +4,7 @@ import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/i
 import { all, at, sameNames, some } from "../contract/logic.ts";
 import { isWriteOf } from "../contract/rules.ts";
 import { type Clauses, each } from "../contract/terms.ts";
-import { type Books, type Call, type Input, isPassedOn, ticketsOf } from "./books.ts";
+import { type Books, type Call, type Input, isPassedOn, nextWrite, ticketsOf } from "./books.ts";
 import { isSame, positionOf } from "./identity.ts";
 import { isCommitted, type Life } from "./life.ts";
 
@@ -63,6 +63,7 @@ export function eventRules(
   event: Event,
 ): Clauses {
   const isOfCaller = isPassedOn(input, event);
+  const next = event.kind === "persisted" ? nextWrite(life, books) : 0;
   const isReported = (effect: Effect): boolean =>
     event.kind === "persisted" &&
     effect.kind === "persist" &&
@@ -72,7 +73,7 @@ export function eventRules(
   return {
     inventsNoEvent: isOfCaller ? books.taken === 0 : OWN_EVENTS.includes(event.kind),
     reportsOnlyDurableWrites:
-      event.kind !== "persisted" || some(0, books.durable, (p) => isReported(at(life.effects, p))),
+      event.kind !== "persisted" || (next < books.durable && isReported(at(life.effects, next))),
     namesEachRoundAnew:
       isOfCaller || event.kind !== "read" || event.read === `${run}.${books.rounds + 1}`,
     asksWhatItWasAsked: isOfCaller || isNextRequest(input, books.taken, event),

@@ -1,6 +1,11 @@
-/** What `host/` must do in one call, so that the kernel's timers run. */
-import { type Clauses, messageOf } from "../contract/terms.ts";
-import { type Books, type Input, ticketsOf } from "./books.ts";
+/** What `host/` must do in one call, so that the progress of the kernel reaches its clients. */
+import type { Action } from "../../host/index.ts";
+import type { Effect, Entry, LogIndex, Term } from "../../kernel/index.ts";
+import { all, at } from "../contract/logic.ts";
+import { base, type Clauses, each, leads, messageOf, termAt } from "../contract/terms.ts";
+import { type AnyAnswer, isFinal, ofWatched, wasAccepted } from "./answer-rules.ts";
+import { type Answers, type Books, gives, type Input, nextWrite, ticketsOf } from "./books.ts";
+import type { Life } from "./life.ts";
 import { isDue, isInTurns, type Moment } from "./timer-rules.ts";
 
 function hasDue({ timers }: Books, now: number): boolean {
@@ -8,9 +13,13 @@ function hasDue({ timers }: Books, now: number): boolean {
   return [lease, heartbeat, minimumElection, election].some((it) => isDue(it, now));
 }
 
-/** For the result of `nextTick`. */
-export function wakeRules(books: Books, nextTick: number): Clauses {
+const mayWrite = ({ begun, done, effects }: Books): boolean => begun === done && done < effects;
+
+/** For the results of `needsFlush` and `nextTick`. */
+export function wakeRules(books: Books, needsFlush: boolean, nextTick: number): Clauses {
+  const { seen, effects, durable, done } = books;
   return {
+    asksForEachFlush: needsFlush === (seen < effects || durable > done || mayWrite(books)),
     asksForEachTick: !hasDue(books, nextTick - 1),
   };
 }
@@ -22,12 +31,107 @@ function mayDrop(books: Books, t: Moment, { event }: Extract<Input, { kind: "eve
   return event.kind === "election-timeout" || event.kind === "minimum-election-timeout";
 }
 
-/** For the books after each call. */
-export function dutyRules(after: Books, t: Moment, input: Input): Clauses {
+/** For the books before and after each call. */
+export function dutyRules(
+  life: Life,
+  before: Books,
+  after: Books,
+  t: Moment,
+  input: Input,
+  actions: readonly Action[],
+): Clauses {
+  const { done, seen, taken } = after;
+  const isFlush = input.kind === "flush";
+  const writes = actions.length > 0 && at(actions, 0).kind === "persist";
   return {
     firesWhatIsDue: input.kind !== "tick" || !hasDue(after, t.now),
-    passesEachEventOn: input.kind !== "event" || after.taken === 1 || mayDrop(after, t, input),
+    passesEachEventOn: input.kind !== "event" || taken === 1 || mayDrop(after, t, input),
     passesEachRequestOn:
-      input.kind === "event" || input.kind === "read" || after.taken === ticketsOf(input).length,
+      input.kind === "event" || input.kind === "read" || taken === ticketsOf(input).length,
+    reportsEachWrite: input.kind !== "written" || nextWrite(life, after) === after.durable,
+    givesEachTurn:
+      !isFlush ||
+      (seen >= before.effects &&
+        done >= before.durable &&
+        (done === seen || at(life.effects, done).kind === "persist")),
+    startsEachWrite: !isFlush || before.seen < after.effects || !mayWrite(before) || writes,
   };
+}
+
+/** For the same books, and the answers of the call: when the watched request ends. */
+export function endRules(
+  life: Life,
+  before: Books,
+  after: Books,
+  input: Input,
+  answers: Answers,
+): Clauses {
+  const { kind, fate, index, term, servedAt, isCommitted, isAnswered } = after.request;
+  const { state } = after;
+  const isOpen = (as: Input["kind"]): boolean => wasAccepted(after, as) && !isAnswered;
+  const noneHadItsTurn = (ends: (it: Effect) => boolean): boolean =>
+    all(before.done, after.done, (p) => !ends(at(life.effects, p)));
+  const decides = (it: Entry): boolean =>
+    (it.index === index && it.term !== term) ||
+    (isCommitted && it.index >= index && isFinal(it.payload));
+  const endsChange = (it: Effect): boolean =>
+    gives(it, decides) || (it.kind === "install-snapshot" && it.snapshot.lastIndex >= index);
+  const givesUp = (it: Effect): boolean =>
+    it.kind === "reject" && it.request === "transfer-leadership" && it.reason === "timed-out";
+  const knowsNoSuccessor = state.currentTerm === term || (!leads(state) && state.leaderId === null);
+  const goesOn = knowsNoSuccessor && noneHadItsTurn(givesUp);
+  const isServed =
+    input.kind === "serve-reads" && servedAt !== null && servedAt <= input.appliedIndex;
+  const mayBeUnknown =
+    input.kind === (kind === "read" ? "abandon-reads" : "abandon") ||
+    (kind === "propose" && isSkipped(input, index)) ||
+    (kind === "propose-configuration" && (input.kind === kind || !noneHadItsTurn(endsChange))) ||
+    (kind === "transfer-leadership" && (input.kind === kind || !goesOn));
+  const endsRound = (it: Effect): boolean => it.kind === "reject" && it.read === before.round;
+  const mayBeRejected = kind !== "read" || !noneHadItsTurn(endsRound);
+  const hasCause = (it: AnyAnswer): boolean =>
+    it.kind === "unknown" ? mayBeUnknown : it.kind !== "rejected" || mayBeRejected;
+  return {
+    failsOnlyForACause: ofWatched(life, answers, hasCause),
+    startsEachRound: kind !== "read" || fate !== "waiting" || isAnswered || after.round !== null,
+    answersARefusal: fate !== "rejected" || isAnswered,
+    answersAProposal: !isOpen("propose") || !hasPassed(input, index, term),
+    answersARead: !isOpen("read") || !isServed,
+    answersAChange: !isOpen("propose-configuration") || noneHadItsTurn(endsChange),
+    answersATransfer: !isOpen("transfer-leadership") || goesOn,
+  };
+}
+
+/** Whether the state machine has got beyond `index` without a response for it. */
+export function isSkipped(input: Input, index: LogIndex): boolean {
+  if (input.kind === "installed") return index <= input.lastIndex;
+  return input.kind === "applied" && input.entries.length > 0 && index < at(input.entries, 0).index;
+}
+
+/** Whether the state machine reports that it has reached `index`, or a later term. */
+function hasPassed(input: Input, index: LogIndex, term: Term): boolean {
+  if (input.kind === "installed") return index <= input.lastIndex || term < input.lastTerm;
+  if (input.kind !== "applied" || input.entries.length === 0) return false;
+  const last = at(input.entries, input.entries.length - 1);
+  return index <= last.index || term < last.term;
+}
+
+/** The core may throw only at such an input: the caller reports what cannot have happened. */
+export function isImpossible({ state, begun, durable }: Books, input: Input): boolean {
+  const isWrong = (index: number, term: number): boolean =>
+    index > state.commitIndex ||
+    (index < base(state) ? term > termAt(state, base(state)) : term !== termAt(state, index));
+  if (input.kind === "installed") return isWrong(input.lastIndex, input.lastTerm);
+  if (input.kind === "applied") {
+    const follows = (k: number): boolean =>
+      at(input.entries, k).index === at(input.entries, 0).index + k;
+    return (
+      !all(0, input.entries.length, follows) ||
+      !each(input.entries, (it) => !isWrong(it.index, it.term))
+    );
+  }
+  if (input.kind === "serve-reads") return input.appliedIndex < 0;
+  if (input.kind === "abandon-reads") return input.count < 0;
+  if (input.kind === "written") return begun === durable;
+  return input.kind === "event" && input.event.kind === "persisted";
 }

@@ -34,6 +34,13 @@ export function show<A extends unknown[]>(formula: Formula<A>, ...args: A): void
   note(trial.broken, formula, args);
 }
 
+let atThrow: (() => void) | null = null;
+
+/** A goal wherever the code throws from now on. */
+export function showAtThrow<A extends unknown[]>(formula: Formula<A>, ...args: A): void {
+  atThrow = () => show(formula, ...args);
+}
+
 /** Situations. A case names some, and holds only if Node reaches them with true premises. */
 export function reach<A extends unknown[]>(situations: (...args: A) => Clauses, ...args: A): void {
   const clauses = situations(...args);
@@ -45,10 +52,13 @@ export function useHints<S>(_hintsOf: (scene: S) => object, _scene: S): void {}
 
 export function tryLemma(lemma: () => unknown): Trial {
   trial = { unmet: [], broken: [], reached: [] };
+  atThrow = null;
   try {
     lemma();
   } catch (error) {
-    if (!(error instanceof EndOfTrial)) throw error;
+    if (error instanceof EndOfTrial) return trial;
+    if (atThrow !== null && tryLemma(atThrow).broken.length > 0) return trial;
+    throw error;
   }
   return trial;
 }
