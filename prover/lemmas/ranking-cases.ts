@@ -26,6 +26,7 @@ export const RANKING_LEMMAS: readonly Lemma[] = [
   lemma("a stale leader yields", rankings.staleLeaderYields, { a, b, c }),
   lemma("a quorum commits", rankings.quorumCommits, { call, event, isItself: boolean }),
   lemma("a commit spreads", rankings.commitSpreads, { a, b }),
+  lemma("a read is accepted", rankings.readIsAccepted, { call }),
   lemma("a read is never set back", rankings.readIsNeverSetBack, { call, event }),
   lemma("a heartbeat confirms", rankings.heartbeatConfirms, { a, b, c }),
   lemma("forwarding ends", rankings.forwardingEnds, { a, b, c, d }),

@@ -66,7 +66,7 @@ export class Duties implements Observer {
     subject.show(that(timersRun, scene, n, named("did", did)));
     subject.show(that(acceptance, scene, n));
     for (const duties of DUTIES) subject.show(that(duties, move));
-    subject.forEachEffect((effect) => subject.show(that(effectDuties, scene, effect)));
+    subject.forEachEffect((effect) => subject.show(that(effectDuties, scene, n, effect)));
   }
 }
 

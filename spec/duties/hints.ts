@@ -8,8 +8,8 @@ import type {
   State,
 } from "../../kernel/index.ts";
 import { at, first, some, sum } from "../contract/logic.ts";
-import { sameRead } from "../contract/reads.ts";
-import { type Clauses, each, excludes, latest, sameMembers } from "../contract/terms.ts";
+import { forwardedBy, sameRead } from "../contract/reads.ts";
+import { type Clauses, each, excludes, latest, leads, sameMembers } from "../contract/terms.ts";
 import type { Scene } from "../liveness/terms.ts";
 import { keepPace, wereHeard } from "../liveness/theorem.ts";
 import type { Deeds } from "./deeds.ts";
@@ -48,8 +48,9 @@ export const loops = {
   peers: ofPeers,
   "serveReads 1": answersAll,
   "confirmReads 1": answersAll,
-  "abandonReads 1": ({ watch }: Scene, did: Deeds, loop: Loop<string>) => ({
+  "abandonReads 1": ({ s, watch }: Scene, did: Deeds, loop: Loop<string>) => ({
     rejectionIsDue: did.rejectsRead || notYet(loop, (it) => it === watch.read.read),
+    rejectionIsDueOnlyThen: !did.rejectsRead || leads(s) || forwardedBy(s).length > 0,
   }),
   "abandonReads 2": ({ config, watch: { read } }: Scene, did: Deeds, loop: Loop<ReadName>) => ({
     rejectionIsDue:

@@ -1,5 +1,5 @@
 /** Which messages a server must take, and that it sends no others. */
-import type { Effect, Message, ReadName, ServerId } from "../../kernel/index.ts";
+import type { Effect, Message, ReadName, ServerId, State } from "../../kernel/index.ts";
 import { requestIn } from "../contract/leases.ts";
 import { all, at } from "../contract/logic.ts";
 import { type Clauses, each, messageOf } from "../contract/terms.ts";
@@ -60,11 +60,18 @@ export function hasSoundLists(m: Message): boolean {
   );
 }
 
+/** Nobody adopts the term of such a message. */
+function proposesATerm(n: State, m: Message | null, out: Message): boolean {
+  if (out.kind === "pre-vote-request") return out.term === n.currentTerm + 1;
+  return out.kind === "pre-vote-response" && out.voteGranted && out.term === m?.term;
+}
+
 /** For each effect. That entries are those of the log is a clause of the contract. */
-export function effectDuties({ event }: Scene, effect: Effect): Clauses {
+export function effectDuties({ event }: Scene, n: State, effect: Effect): Clauses {
   const [m, out] = [messageOf(event), sent(effect)];
   const hasContext = out?.kind === "heartbeat-request" || out?.kind === "heartbeat-response";
   return {
+    termIsReal: out === null || out.term <= n.currentTerm || proposesATerm(n, m, out),
     numbersAreWellFormed: out === null || hasCounts(out),
     contextIsWellFormed: !hasContext || haveOrigins(out.context),
     delayWasAskedFor:

@@ -1,6 +1,6 @@
 /** What must become of the watched read: it waits, joins a round, and is answered. */
 import type { ServerId } from "../../kernel/index.ts";
-import { forwardedBy, roundOf, waitingIn } from "../contract/reads.ts";
+import { forwardedBy, roundOf } from "../contract/reads.ts";
 import { type Clauses, last, latest, leads } from "../contract/terms.ts";
 import {
   hasRoom,
@@ -8,6 +8,7 @@ import {
   isPending,
   isQuorumIn,
   lacksOneOf,
+  pendingIn,
   sameReads,
 } from "../liveness/terms.ts";
 import { fromPeer, type Move, termSeen } from "./deeds.ts";
@@ -38,14 +39,15 @@ export function leaderReadDuties(move: Move): Clauses {
   const hasResponded = (id: ServerId): boolean =>
     id === config.id || next?.acknowledgedBy.includes(id) === true;
   const isTaken = isAnswered || isPending(n, read);
-  const pending = (round?.reads.length ?? 0) + waitingIn(s).length;
+  const isFull = !hasRoom(config, pendingIn(s));
   const mayBeComplete = round === null || isEcho || latest(n).index > last(s);
   return {
-    readIsTaken: !isAsked || !hasRoom(config, pending) || isTaken,
+    readIsTaken: !isAsked || isFull || isTaken,
     refusedReadIsRejected: !isAsked || !isOwn || isTaken || did.rejectsRead,
     readIsKept:
       !isLive || isAnswered || (isInRound(s, read) ? isInRound(n, read) : isPending(n, read)),
-    readIsNotDropped: !isOwn || !isLive || isAsked || !did.rejectsRead,
+    readIsNotDropped:
+      !isOwn || !did.rejectsRead || !leads(n) || (isAsked && (isFull || isPending(s, read))),
     lostReadIsRejected: !isOwn || !isPending(s, read) || leads(n) || did.rejectsRead,
     roundIsKept:
       !isLive ||
@@ -77,6 +79,7 @@ export function followerReadDuties(move: Move): Clauses {
     readIsForwarded: !isAsked || !mayForward || isHeld,
     readIsHeld: !(wasHeld || isAsked) || isHeld || did.readies || did.rejectsRead,
     readWaitsForItsLeader: !wasHeld || !keepsLeader || isHeld || did.readies,
+    rejectionHasAReason: !did.rejectsRead || (isAsked ? wasHeld || !mayForward : !keepsLeader),
     readIsForwardedAgain: !wasHeld || event.kind !== "heartbeat-timeout" || did.forwards,
     responseEndsRead: !wasHeld || !isResponse || m.read !== read || did.readies,
     timeoutEndsReads: event.kind !== "election-timeout" || !isHeld,

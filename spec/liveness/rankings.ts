@@ -8,7 +8,7 @@ import { fitsItsLeader, fitsItsReceiver } from "../cluster/arrivals.ts";
 import { campaigns, isUpToDate, isVoter, mustJoinIn } from "../cluster/electable.ts";
 import { effectRules } from "../contract/effects.ts";
 import { invariant } from "../contract/invariant.ts";
-import { forwardedBy, roundOf, waitingIn } from "../contract/reads.ts";
+import { forwardedBy, roundOf } from "../contract/reads.ts";
 import {
   type Clauses,
   each,
@@ -37,6 +37,7 @@ import {
   isPending,
   isQuorumIn,
   lacksOneOf,
+  pendingIn,
   sameReads,
   sceneOf,
   sent,
@@ -82,7 +83,7 @@ function step({ config, s, n, did }: Call, event: Event, watch: Watch): Move {
 function effectOf({ effect }: Call, move: Move, isOfKind: (did: Deeds) => boolean): Effect {
   show(outcome, { effectIsGiven: isOfKind(move.did) });
   given(situation, { isThatEffect: isOfKind(deedsOf(move, effect)) });
-  given(effectDuties, move, effect);
+  given(effectDuties, move, move.n, effect);
   given(effectRules, { ...move, past: pastOf(move.n) }, effect);
   return effect;
 }
@@ -277,13 +278,27 @@ function advances({ config, s, n, watch: { read }, did }: Move): boolean {
 const hasResponded = ({ id }: KernelConfig, s: State, voter: string): boolean =>
   voter === id || roundOf(s)?.acknowledgedBy.includes(voter) === true;
 
+/** A server that leads or knows its leader takes a new read, unless it has too many. */
+export function readIsAccepted(watch: Watch, call: Call): void {
+  const [{ config, s, n, did }, { origin, read }] = [call, watch.read];
+  const move = step(call, { kind: "read", read }, watch);
+  for (const duties of [leaderDuties, leaderReadDuties, followerReadDuties]) given(duties, move);
+  const holdsIt = (it: State): boolean =>
+    isPending(it, watch.read) || forwardedBy(it).includes(read);
+  given(situation, {
+    isNew: origin === config.id && !holdsIt(s),
+    hasRoom: s.leaderId !== null && hasRoom(config, pendingIn(s)),
+  });
+  show(outcome, { isTaken: holdsIt(n) || did.readies, isNotRejected: !did.rejectsRead });
+}
+
 export function readIsNeverSetBack(watch: Watch, call: Call, event: Event): void {
   const move = step(call, event, watch);
   const [{ config, s, n }, { read, peer, up }] = [call, watch];
   given(leaderReadDuties, move);
   given(timersRun, move, n, move.did);
   given(situation, { waits: isPending(s, read) && leads(n) && !advances(move) });
-  const [round, next] = [roundOf(s), roundOf(n)];
+  const [round, next, isOwn] = [roundOf(s), roundOf(n), read.origin === config.id];
   const isKept =
     round === null
       ? next === null ||
@@ -297,6 +312,7 @@ export function readIsNeverSetBack(watch: Watch, call: Call, event: Event): void
     keepsItsPlace: isPending(n, read) && isInRound(n, read) === isInRound(s, read),
     keepsItsRound: isKept,
     leaseIsGivenUp: event.kind !== "lease-timeout" || round === null || next?.givesLease === false,
+    isNotRejected: !isOwn || !move.did.rejectsRead || event.kind === "read",
     hasARound: next !== null || !hasCommittedInTerm(n),
   });
 }
@@ -331,12 +347,11 @@ export function forwardingEnds(watch: Watch, a: Call, b: Call, c: Call, d: Call)
   const { origin, read } = watch.read;
   const holdsIt = ({ config, s }: Call): boolean =>
     config.id === origin && s.currentTerm === b.s.currentTerm && forwardedBy(s).includes(read);
-  const pending = (roundOf(b.s)?.reads.length ?? 0) + waitingIn(b.s).length;
   const ask = step(a, BEAT, watch);
   given(followerReadDuties, ask);
   given(situation, {
     follows: holdsIt(a) && holdsIt(d) && a.s.leaderId === b.config.id && origin !== b.config.id,
-    hasRoom: leads(b.s) && hasRoom(b.config, pending),
+    hasRoom: leads(b.s) && hasRoom(b.config, pendingIn(b.s)),
     answers: isItsLeader(b, c) && c.did.serves,
   });
   given(

@@ -13,7 +13,7 @@ import type {
 } from "../../kernel/index.ts";
 import { isVoter } from "../cluster/electable.ts";
 import { all, at, first, some } from "../contract/logic.ts";
-import { isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
+import { forwardedBy, isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
 import { each, isQuorum, latest, termAt } from "../contract/terms.ts";
 
 /** The proof watches one of each. It holds for every choice. */
@@ -109,6 +109,9 @@ export function lacksOneOf(
 export function sameReads(a: readonly ReadName[], b: readonly ReadName[]): boolean {
   return a.length === b.length && all(0, a.length, (k) => sameRead(at(a, k), at(b, k)));
 }
+
+export const pendingIn = (s: State): number =>
+  (roundOf(s)?.reads.length ?? 0) + waitingIn(s).length + forwardedBy(s).length;
 
 export const hasRoom = ({ maxPendingReads }: KernelConfig, pending: number): boolean =>
   maxPendingReads === undefined || pending < maxPendingReads;

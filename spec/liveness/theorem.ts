@@ -129,7 +129,7 @@ export function wereHeard(config: KernelConfig, s: State, up: readonly ServerId[
 /** Whether those of `voters` that are new have caught up (§4.2.1). */
 export function keepPace(s: State, voters: readonly ServerId[]): boolean {
   const keepsPace = ({ matchIndex, mode, roundEnd = s.commitIndex }: Peer): boolean =>
-    matchIndex >= s.commitIndex || (mode === "replicate" && matchIndex > roundEnd);
+    matchIndex >= s.commitIndex || (matchIndex > roundEnd && mode === "replicate");
   return each(voters, (id) => isVoter(latest(s).configuration, id) || isPeer(s, id, keepsPace));
 }
 

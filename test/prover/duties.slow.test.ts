@@ -3,7 +3,7 @@ import { afterAll, expect, it } from "vitest";
 import { bugs } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
-import { caseNamed, close, edited, prover, real } from "./chain.ts";
+import { caseNamed, close, edited, isProved, prover, real, withoutClause } from "./chain.ts";
 
 afterAll(close);
 
@@ -35,6 +35,38 @@ it("refutes a leader that refuses every proposal as overloaded", async () => {
     "true",
   );
   expect(await brokenBy("overloaded", "propose to leader", sources)).toEqual(["commandIsAccepted"]);
+});
+
+it("refutes a voter that also sends a later term, which would depose every candidate", async () => {
+  const find = "  answerCandidate(t, message.from, voteGranted);";
+  const extra = `send(t, { kind: "heartbeat-response", ...envelope(t, message.from), term: message.term + 1, context: [] });`;
+  const sources = edited("kernel/election.ts", find, extra + find);
+  expect(await brokenBy("later", "request-vote-request to follower", sources)).toEqual([
+    "termIsReal",
+  ]);
+});
+
+it.each([
+  ["leader", "    return acceptRead(t, role.reads, name);", "readIsNotDropped"],
+  ["follower", "  forward(t, leaderId, read);\n}", "rejectionHasAReason"],
+])("refutes a %s that takes a read and also rejects it", async (role, find, duty) => {
+  const sources = edited(
+    "kernel/reads.ts",
+    find,
+    `reject(t, "read", "overloaded", { read });${find}`,
+  );
+  expect(await brokenBy(`rejecting ${role}`, `read to ${role}`, sources)).toEqual([duty]);
+});
+
+it.each([
+  ["laggardIsAsked", "a heartbeat helps"],
+  ["newsLowersRank", "a heartbeat helps"],
+  ["commitsWhatIsStored", "a quorum commits"],
+  ["quorumEndsRound", "a heartbeat confirms"],
+  ["blockerJoinsIn", "a blocker joins in"],
+  ["quorumWins", "a vote is won"],
+])("without the duty %s, the lemma fails that %s", async (duty, lemma) => {
+  expect(await isProved(`progress: ${lemma}`, withoutClause(duty))).toBe(false);
 });
 
 it("refutes a kernel that ignores every event", async () => {

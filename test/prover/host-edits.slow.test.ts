@@ -19,6 +19,15 @@ it.each<Edit>([
     const turns = turnsAfterHint(`,
   ],
   [
+    "each hint that a peer is down prolongs the turns",
+    "takes hint",
+    "turnsEnd",
+    "early-election",
+    "  if (hint.peer === state.leaderId) {",
+    `if (!hint.isUp) return { ...turns, until: now + timing.electionTimeout };
+    if (hint.peer === state.leaderId) {`,
+  ],
+  [
     "a promise has no allowance for rounding",
     "starts",
     "minimumTimerRuns",

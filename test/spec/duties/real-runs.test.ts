@@ -75,6 +75,8 @@ function roundTrip(it: Taken, other: Taken, watch: Watch, ...kinds: (keyof Deeds
 const TRIALS: Record<string, (it: Taken, other: Taken, watch: Watch) => void> = {
   peerIsNeverSetBack: (it, _, w) => lemmas.peerIsNeverSetBack(w, callOf(it, it.event, w), it.event),
   readIsNeverSetBack: (it, _, w) => lemmas.readIsNeverSetBack(w, callOf(it, it.event, w), it.event),
+  readIsAccepted: (it, _, w) =>
+    lemmas.readIsAccepted(w, callOf(it, { kind: "read", read: w.read.read }, w)),
   campaignIsNeverSetBack: (it, _, w) =>
     lemmas.campaignIsNeverSetBack(w, callOf(it, it.event, w), it.event),
   quorumCommits: (it, _, w) =>
