@@ -132,10 +132,11 @@ export function discharge(z3: Z3Package, run: Execution, options: DischargeOptio
   };
   for (const condition of run.conditions) {
     const before = spent;
+    const comment = `; ${JSON.stringify(condition.label)}\n`;
     const isNeeded = shortcutOf(title, condition);
     const short = isNeeded && problemOf(run, condition, (it) => bool(isNeeded(it)));
     if (short !== null && [0, 1].some((round) => alone("", steps / 4, round, short))) {
-      apart += `(reset)(set-logic ALL)\n; ${JSON.stringify(condition.label)}\n${short}(check-sat)\n`;
+      apart += `(reset)(set-logic ALL)\n${comment}${short}(check-sat)\n`;
       continue;
     }
     const { preamble, attempts } = problems.next(condition);
@@ -157,7 +158,7 @@ export function discharge(z3: Z3Package, run: Execution, options: DischargeOptio
       lostSteps += spent - before;
       onOpen?.(condition.label);
     } else {
-      script += `; ${JSON.stringify(condition.label)}\n(push 1)${proving}(check-sat)(pop 1)\n`;
+      script += `${comment}(push 1)${proving}(check-sat)(pop 1)\n`;
     }
     if (open.length >= mostOpen) break;
   }

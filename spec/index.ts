@@ -29,14 +29,14 @@ import { stepInvariants } from "./step-invariants.ts";
 import { transferInvariants } from "./transfer-invariants.ts";
 
 export * from "./abstraction.ts";
-export * from "./changes.ts";
 export {
   type ContractCall,
   type ContractKernel,
   type Judgement,
   judgeCall,
   type PlainState,
-} from "./contract/calls.ts";
+} from "./calls.ts";
+export * from "./changes.ts";
 export * from "./durability.ts";
 export * from "./end-to-end.ts";
 export * from "./host.ts";

@@ -17,7 +17,7 @@ export const CHECKERS = [
   "{cli,model-checker,tla-checker,tables,text}/**/*.ts",
   "spec/{cluster,contract}/*.ts",
   "spec/clients/*.ts",
-  "spec/{duties,liveness}/*.ts",
+  "spec/{duties,liveness,rankings}/*.ts",
   "prover/raft/hints.ts",
   "{lib/*,prover/*,prover/*/!(hints)}.ts",
 ];

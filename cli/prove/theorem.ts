@@ -38,8 +38,8 @@ export const THEOREM = {
   },
   progress: {
     about:
-      "From any reachable state, once a quorum of the configurations stays up and connected: that " +
-      "is, of the last committed one, and of each later one in the logs of those servers.",
+      "From any reachable state, once a quorum of the configurations stays up and connected: " +
+      "that is, of the last committed one, and of each later one in the logs of those servers.",
     properties: {
       "A leader can be elected":
         "One of these servers is electable, once those that block a candidate were asked. It " +
@@ -91,9 +91,9 @@ export const ASSUMED_WITHOUT_HOST: readonly string[] = ASSUMED.filter(
 );
 
 export const TRUSTED: readonly string[] = [
-  "spec/cluster/, spec/clients/ and spec/liveness/ say what these words say.",
+  "spec/cluster/, spec/clients/, spec/liveness/ and spec/rankings/ say what these words say.",
   "The inductions that join the conditions, the step to linearizability, and that from ranks to " +
-    "progress are on paper, in the READMEs of those folders.",
+    "progress are on paper, in the READMEs of the first three.",
   "The provers' models of JavaScript and TLA+ are right, and so are Z3 and Node.",
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
   "So are the tables of sessions, in memory and on disk, and their commands and snapshots as text.",

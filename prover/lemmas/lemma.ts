@@ -1,4 +1,5 @@
 /** A lemma of `spec/clients/`, run on all arguments of some shapes. */
+import { dirname } from "node:path";
 import { Argument, type Formula, named } from "../argument/argument.ts";
 import { nameOf } from "../argument/formulas.ts";
 import { ABOVE } from "../argument/grounds.ts";
@@ -156,10 +157,10 @@ export class LemmaRun {
     };
   }
 
-  /** Only the pinned text of the lemma states anything: not the code, and no hint. */
+  /** Only the pinned folder of the lemma states anything: not the code, and no hint. */
   #formula(callable: Value, args: readonly Value[]): Formula {
     const { place, mode, binders } = this.run;
-    const isOfLemma = place.startsWith(`${nameOf(this.#lemma.proves).file}:`);
+    const isOfLemma = dirname(place) === dirname(nameOf(this.#lemma.proves).file);
     if (!isOfLemma || mode !== "code" || binders.length > 0)
       refuse("a premise or a goal in this place");
     const declared = this.#places.get(callable) ?? refuse("a formula that is no declared function");

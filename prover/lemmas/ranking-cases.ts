@@ -1,6 +1,6 @@
-/** The cases of `spec/liveness/rankings.ts`. */
+/** The cases of `spec/rankings/`. */
 import { type Deeds, KINDS } from "../../spec/duties/deeds.ts";
-import * as rankings from "../../spec/liveness/rankings.ts";
+import * as rankings from "../../spec/rankings/index.ts";
 import * as kernel from "../raft/shapes.ts";
 import { anyVariant, boolean, type Fields, record, type Shape } from "../symbolic/shapes.ts";
 import type { Lemma } from "./lemma.ts";

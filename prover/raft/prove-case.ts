@@ -1,6 +1,6 @@
 /** Decides one case: proves it, or finds a call that breaks the contract in Node. */
 import type { Z3Package } from "../../lib/z3.ts";
-import { type ContractCall, type ContractKernel, judgeCall } from "../../spec/contract/calls.ts";
+import { type ContractCall, type ContractKernel, judgeCall } from "../../spec/calls.ts";
 import type { Line } from "../argument/argument.ts";
 import { discharge } from "../discharge.ts";
 import { findInputs, toBreak } from "../inputs.ts";

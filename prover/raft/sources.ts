@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { importSources } from "../../lib/import-sources.ts";
-import type { ContractKernel } from "../../spec/contract/calls.ts";
+import type { ContractKernel } from "../../spec/calls.ts";
 import { readFolder } from "../interpreter/folder.ts";
 import type { Sources } from "../interpreter/syntax.ts";
 import { ROOT } from "./declared-types.ts";
@@ -32,7 +32,7 @@ function lemmaFiles(): readonly string[] {
   const filesIn = (folder: string): readonly string[] =>
     readdirSync(join(ROOT, folder)).flatMap((it) => (it.endsWith(".ts") ? `${folder}/${it}` : []));
   return [
-    ...["spec/clients", "spec/duties", "spec/liveness"].flatMap(filesIn),
+    ...["spec/clients", "spec/duties", "spec/liveness", "spec/rankings"].flatMap(filesIn),
     ...["hints", "invariant"].map((it) => `spec/host-proof-${it}.ts`),
     "spec/contract/logic.ts",
     "spec/cluster/voters.ts",

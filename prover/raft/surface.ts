@@ -1,6 +1,6 @@
 /** What a host can reach in a kernel. A changed one may offer more than the cases call. */
 import type * as kernel from "../../kernel/index.ts";
-import type { ContractCall } from "../../spec/contract/calls.ts";
+import type { ContractCall } from "../../spec/calls.ts";
 import type { Program } from "../interpreter/program.ts";
 import type { Shape } from "../symbolic/shapes.ts";
 import { ABSENT, Arr, Rec, refuse, SEALED, Union, type Value } from "../symbolic/values.ts";

@@ -1,4 +1,4 @@
-/** Sums over a range. Each is a difference of prefix sums, with a few facts that induction gives. */
+/** Sums over a range. Each is a difference of prefix sums, with a few facts from induction. */
 import {
   add,
   and,

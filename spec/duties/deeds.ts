@@ -54,7 +54,7 @@ export function termSeen({ s, event }: Scene): Term {
   return m === null || isProposed ? s.currentTerm : Math.max(s.currentTerm, m.term);
 }
 
-/** The follower must accept this, and its answer raises `matchIndex`, whatever happens meanwhile. */
+/** The follower must accept this, and its answer raises `matchIndex`, whatever comes between. */
 function isSure({ matchIndex }: Peer, m: Message): boolean {
   if (m.kind === "install-snapshot-request") return m.snapshot.lastIndex > matchIndex;
   return (

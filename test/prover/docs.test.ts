@@ -63,9 +63,12 @@ it("the sizes of what is trusted are right within a tenth", () => {
 
 it("their sum has all of the prover, and stands on the page and in the README", () => {
   const files = [...new Set(sizedRows.flatMap(([what]) => filesNamedBy(what)))];
-  const own = globSync("{prover,cli/prove,spec/cluster,spec/clients,spec/liveness}/**/*.ts", {
-    cwd: root,
-  });
+  const own = globSync(
+    "{prover,cli/prove,spec/cluster,spec/clients,spec/liveness,spec/rankings}/**/*.ts",
+    {
+      cwd: root,
+    },
+  );
   expect(own.filter((it) => !files.includes(it))).toEqual([]);
   const sum = `${Math.round(linesOf(files) / 1000)},000 lines`;
   expect(

@@ -8,11 +8,11 @@ import {
   kernelConfig,
   recover,
 } from "../../kernel/index.ts";
+import { plainState, stateFrom } from "../../spec/calls.ts";
 import type { History } from "../../spec/cluster/core.ts";
 import { placeAfter } from "../../spec/cluster/history.ts";
 import * as requests from "../../spec/cluster/requests.ts";
 import { application, reading, safety, stepSafety } from "../../spec/cluster/theorem.ts";
-import { plainState, stateFrom } from "../../spec/contract/calls.ts";
 import { falseIn } from "../../spec/contract/evaluate.ts";
 import type { Clauses } from "../../spec/contract/terms.ts";
 

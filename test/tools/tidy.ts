@@ -92,7 +92,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   linearizability: ["formats"],
   service: ["machines", "api", "client"],
   simulator: ["host", "stored", "drivers", "world", "servers"],
-  spec: ["contract", "cluster", "clients"],
+  spec: ["contract", "cluster", "clients", "liveness", "duties", "rankings"],
   prover: ["smt", "symbolic", "interpreter", "argument", "raft", "lemmas", "cluster"],
   shell: [
     "participation",

@@ -16,6 +16,7 @@ const SOURCES = [
   "shell/a.ts",
   "spec/clients/a.ts",
   "spec/contract/a.ts",
+  "spec/duties/a.ts",
   "prover/raft/hints.ts",
   "prover/raft/a.ts",
 ];

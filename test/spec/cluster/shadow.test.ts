@@ -20,7 +20,7 @@ it("the real shell takes every action of the modules, and keeps the invariant", 
 });
 
 it("with leases it also keeps the assumptions about time", () => {
-  const { events, finding } = simulated(leasePlan(1));
+  const { events, finding } = simulated(leasePlan(2));
   const outcome = shadow(events, { every: 500, watched: 20 });
   expect([finding, failuresOf([outcome])]).toEqual([null, []]);
   expect(outcome.reached).toContain("a watched read is answered under a lease");

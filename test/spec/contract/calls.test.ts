@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import * as kernel from "../../../kernel/index.ts";
-import { plainState } from "../../../spec/contract/calls.ts";
+import { plainState } from "../../../spec/calls.ts";
 import { type ContractCall, judgeCall } from "../../../spec/index.ts";
 
 const config = kernel.kernelConfig("n1", { preVote: false });

@@ -6,8 +6,8 @@ import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 import { tryLemma } from "../../../spec/clients/words.ts";
 import { messageOf } from "../../../spec/contract/terms.ts";
 import { type Deeds, deedsOf, KINDS } from "../../../spec/duties/deeds.ts";
-import * as lemmas from "../../../spec/liveness/rankings.ts";
 import { sceneOf, sent, type Watch } from "../../../spec/liveness/terms.ts";
+import * as lemmas from "../../../spec/rankings/index.ts";
 import { neglectedIn, stepsOf, type Taken, watchesOf } from "./steps.ts";
 
 const SCOPES = ["stale-answers", "snapshot", "reads", "membership", "backtracking", "features"];

@@ -1,5 +1,5 @@
-/** One call of a kernel as plain data, and what the contract says of it. */
-import type * as kernel from "../../kernel/index.ts";
+/** One call of a kernel as plain data, and what contract and duties say of it. */
+import type * as kernel from "../kernel/index.ts";
 import type {
   Configuration,
   Durable,
@@ -10,15 +10,22 @@ import type {
   PersistEffect,
   State,
   StepResult,
-} from "../../kernel/index.ts";
-import { recover } from "../../kernel/index.ts";
-import { appendAll, emptyVector, slice } from "../../kernel/vector.ts";
-import { neglectedAtStart, neglectedDuties, unmetFlow } from "../duties/evaluate.ts";
-import { sceneOf, type Watch } from "../liveness/terms.ts";
-import { brokenClauses, falseIn, leastPast, unmetAssumptions } from "./evaluate.ts";
-import { invariant, settings } from "./invariant.ts";
-import { recoveredPromise } from "./leases.ts";
-import { bootstrapped, configured, ofNewcomer, recovered, reported, written } from "./storage.ts";
+} from "../kernel/index.ts";
+import { recover } from "../kernel/index.ts";
+import { appendAll, emptyVector, slice } from "../kernel/vector.ts";
+import { brokenClauses, falseIn, leastPast, unmetAssumptions } from "./contract/evaluate.ts";
+import { invariant, settings } from "./contract/invariant.ts";
+import { recoveredPromise } from "./contract/leases.ts";
+import {
+  bootstrapped,
+  configured,
+  ofNewcomer,
+  recovered,
+  reported,
+  written,
+} from "./contract/storage.ts";
+import { neglectedAtStart, neglectedDuties, unmetFlow } from "./duties/evaluate.ts";
+import { sceneOf, type Watch } from "./liveness/terms.ts";
 
 /** The functions that the contract is about. */
 export type ContractKernel = Pick<typeof kernel, ContractCall["name"]>;

@@ -1,0 +1,89 @@
+/**
+ * The steps that a ranking lemma joins. It knows only their duties, so a duty that is too weak
+ * fails it. Each lemma says that no step raises a rank, or that some steps lower it.
+ */
+import type { Effect, Event, KernelConfig, Message, Peer, State } from "../../kernel/index.ts";
+import { given, show } from "../clients/words.ts";
+import { fitsItsLeader, fitsItsReceiver } from "../cluster/arrivals.ts";
+import { effectRules } from "../contract/effects.ts";
+import { invariant } from "../contract/invariant.ts";
+import { type Clauses, last, leads } from "../contract/terms.ts";
+import { type Deeds, deedsOf, type Move, moveOf } from "../duties/deeds.ts";
+import { flow, hasAName } from "../duties/flow.ts";
+import { effectDuties } from "../duties/messages.ts";
+import { followerDuties } from "../duties/replication.ts";
+import { hasSoundChanges, isOfLeader, sceneOf, sent, type Watch } from "../liveness/terms.ts";
+
+/** Any call of `step`, but for its event. `effect` is any of its effects. */
+export interface Call {
+  readonly config: KernelConfig;
+  readonly s: State;
+  readonly n: State;
+  readonly did: Deeds;
+  readonly effect: Effect;
+}
+
+/** Which steps a lemma is about. */
+export function situation(clauses: Clauses): Clauses {
+  return clauses;
+}
+
+export function outcome(clauses: Clauses): Clauses {
+  return clauses;
+}
+
+export const BEAT: Event = { kind: "heartbeat-timeout" };
+
+/** The contract is weakest for the past in which everybody has stored and voted for everything. */
+const pastOf = (s: State) => ({ stored: () => last(s), voted: () => true });
+
+export function step({ config, s, n, did }: Call, event: Event, watch: Watch): Move {
+  given(hasAName, config);
+  for (const state of [s, n]) given(invariant, config, state, pastOf(state));
+  const move = moveOf(sceneOf(config, s, event, watch), n, did);
+  given(flow, config, s, watch, move.peer);
+  given(flow, config, n, watch, move.nextPeer);
+  return move;
+}
+
+/** Shows that the step has an effect of some kind, and then takes that one. */
+export function effectOf({ effect }: Call, move: Move, isOfKind: (did: Deeds) => boolean): Effect {
+  show(outcome, { effectIsGiven: isOfKind(move.did) });
+  given(situation, { isThatEffect: isOfKind(deedsOf(move, effect)) });
+  given(effectDuties, move, move.n, effect);
+  given(effectRules, { ...move, past: pastOf(move.n) }, effect);
+  return effect;
+}
+
+/** The step that takes the message of `effect`. Its addressee has acknowledged `watch.index`. */
+export function arrival(call: Call, effect: Effect, watch: Watch): Move {
+  const message = sent(effect) as Message;
+  show(outcome, { reachesItsAddressee: message.to === call.config.id });
+  const move = step(call, { kind: "message", message }, watch);
+  given(hasSoundChanges, message);
+  given(fitsItsLeader, call.s, message);
+  if (isOfLeader(message) && message.term >= call.s.currentTerm)
+    given(fitsItsReceiver, call.s, message, watch.index);
+  return move;
+}
+
+/** The watched server takes the effect of a kind, which a leader has given, and answers. */
+export function answerTo(
+  call: Call,
+  move: Move,
+  isOfKind: (did: Deeds) => boolean,
+  follower: Call,
+): Move {
+  const { config, watch, peer } = move;
+  given(situation, { isWatched: follower.config.id === watch.peer && watch.peer !== config.id });
+  const effect = effectOf(call, move, isOfKind);
+  const answer = arrival(follower, effect, { ...watch, index: (peer as Peer).matchIndex });
+  given(followerDuties, answer);
+  return answer;
+}
+
+/** Whether `call` is a step of the server of `first` in that term, as leader before and after. */
+export function isItsLeader(first: Call, { config, s, n }: Call): boolean {
+  const isSame = config.id === first.config.id && s.currentTerm === first.s.currentTerm;
+  return isSame && leads(s) && leads(n);
+}
