@@ -108,7 +108,7 @@ function packSimulatedServer(): void {
 function indentByTabs(): void {
   const meaningOf = (code: string): string => transformSync(code, { minifyWhitespace: true }).code;
   for (const file of globSync(
-    "dist/{linearizability,model-checker,service,shell,tla-checker}/**/*.js",
+    "dist/{linearizability,model-checker,service,shell,spec,tla-checker}/**/*.js",
   )) {
     const code = readFileSync(file, "utf8");
     const shorter = code.replaceAll(/^(?: {4})+/gm, ({ length }) => "\t".repeat(length / 4));

@@ -13,7 +13,8 @@ export const ROOT: string = fileURLToPath(
 export const KERNEL = ["kernel/*.ts", "state-machine/*.ts", "{kernel,state-machine}/**/*.ts"];
 /** The properties, and the programs that check them. */
 export const CHECKERS = [
-  "spec/*.ts",
+  "spec/!(host-proof-*).ts",
+  "spec/host-proof-*.ts",
   "{cli,model-checker,tla-checker,tables,text}/**/*.ts",
   "spec/{cluster,contract}/*.ts",
   "spec/clients/*.ts",
