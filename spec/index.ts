@@ -40,6 +40,7 @@ export * from "./changes.ts";
 export * from "./durability.ts";
 export * from "./end-to-end.ts";
 export * from "./host.ts";
+export type { Watch } from "./liveness/terms.ts";
 export * from "./logs.ts";
 export { membershipInvariants } from "./membership-invariants.ts";
 export * from "./memoise.ts";

@@ -55,13 +55,18 @@ export function callbackOf(value: Value, most = 2): Callable {
   return value.length <= most ? value : refuse("a callback that takes the array");
 }
 
+/** How many elements to visit one by one. A search for inputs allows for lists that have grown. */
+function mostOf({ unrolling }: Execution, { items }: Arr): number | null {
+  return items?.length ?? (unrolling === null ? null : 2 * unrolling + 1);
+}
+
 /**
  * The first position at which `test` holds, or the length. It may add up numbers in variables
  * outside it: then nothing is known of those, during the search and after it.
  */
 function search(run: Execution, array: Arr, test: (element: Value, k: Term) => Value): Term {
   const { items, length } = array;
-  const known = items?.length ?? run.unrolling;
+  const known = mostOf(run, array);
   const holds = (k: Term): Value => test(array.at(k), k);
   const unrolled = (at: number): Value => {
     if (at === known) return length;
@@ -191,7 +196,7 @@ export function stateFilterIsSlice(run: Execution, result: Arr, start: Term, end
 function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
   if (start === undefined) refuse("reduce without an initial value");
   const f = callbackOf(step, 3);
-  const known = array.items?.length ?? run.unrolling;
+  const known = mostOf(run, array);
   let result: Value = start;
   for (let at = 0; at < (known ?? 0); at++) {
     const [k, before] = [num(at), result];

@@ -16,7 +16,7 @@ import { all, at, first, some } from "../contract/logic.ts";
 import { forwardedBy, isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
 import { each, isQuorum, latest, termAt } from "../contract/terms.ts";
 
-/** The proof watches one of each. It holds for every choice. */
+/** What the duties of a step speak of. They hold for every choice. */
 export interface Watch {
   /** Another server. */
   readonly peer: ServerId;

@@ -22,7 +22,7 @@ it.each([
   ["stale-leader-refuses-pre-votes", "pre-vote-request to leader (newer term)", "bestLogGetsVote"],
   ["uncommitted-count-never-falls", "persisted to leader", "charsAreCounted"],
   ["snapshot-sent-is-ignored", "snapshot-sent to leader", "reportLowersRank"],
-  ["restart-arms-no-election-timer", "recover", "electionTimerStarts"],
+  ["heartbeat-is-not-armed-again", "heartbeat-timeout to leader", "heartbeatTimerRuns"],
 ])("refutes %s in %s", async (name, title, duty) => {
   const sources = withBug(real, bugs.find((it) => it.name === name) as never);
   expect(await brokenBy(name, title, sources)).toContain(duty);

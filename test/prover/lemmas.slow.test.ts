@@ -82,7 +82,7 @@ it.each([
     "host/step.ts",
     'case "abandon":',
     'case "abandon": case "forget":',
-    "must refuse",
+    "failsOnlyForACause",
   ],
   [
     "a new field of the state",
@@ -98,7 +98,7 @@ it.each([
     "host/step.ts",
     "input.appliedIndex >= 0",
     "false",
-    "a witness",
+    "isImpossible",
   ],
   [
     "a ticket that nobody gave",
@@ -112,15 +112,15 @@ it.each([
     "a false hint",
     "host: takes serve-reads",
     "spec/host-proof-hints.ts",
-    ".index <= index",
-    ".index < index",
+    "isUpTo(queue, end, index)",
+    "isUpTo(queue, end, index - 1)",
     "countUpTo 1",
   ],
 ])("does not prove %s", async (_, title, file, find, replace, label) => {
   // Four times what these cases need. More would only prolong the search for a refutation.
   const brief = { ...prover, steps: 300_000, sources: edited(file, find, replace) };
   const { verdict, open } = await caseNamed(title).decide(brief);
-  expect(verdict).toBe("unknown");
+  expect(verdict).toBeOneOf(["unknown", "refuted"]);
   expect(open.join()).toContain(label);
 });
 
@@ -156,7 +156,7 @@ it("one witness that breaks a goal in Node refutes a proof, though the next woul
 
 it("lets no hint take a premise", async () => {
   const find = "export function hostHints(scene: Scene): object {";
-  const replace = `import { given } from "./words.ts"; ${find} given(hasBounds, scene.books().state);`;
+  const replace = `import { given } from "./clients/words.ts"; ${find} given(hasBounds, scene.books().state);`;
   const { refusal } = await decide(
     "host: takes abandon",
     "spec/host-proof-hints.ts",
