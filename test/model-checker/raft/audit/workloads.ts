@@ -84,7 +84,7 @@ export const WORKLOADS: Readonly<Record<string, () => Promise<Workload>>> = {
       (c) => reconfiguringWorkload(c, 160),
     ),
   unasked: () =>
-    transitionsOf({ servers: 4, joining: 1, seed: 8, kernel: { checkQuorum: false } }, (c) =>
+    transitionsOf({ servers: 4, joining: 1, seed: 10, kernel: { checkQuorum: false } }, (c) =>
       reconfiguringWorkload(c, 160),
     ),
 };
