@@ -13,12 +13,11 @@ export const ROOT: string = fileURLToPath(
 export const KERNEL = ["kernel/*.ts", "state-machine/*.ts", "{kernel,state-machine}/**/*.ts"];
 /** The properties, and the programs that check them. */
 export const CHECKERS = [
-  "spec/!(host-proof-*).ts",
-  "spec/host-proof-*.ts",
+  "spec/*.ts",
   "{cli,model-checker,tla-checker,tables,text}/**/*.ts",
   "spec/{cluster,contract}/*.ts",
   "spec/clients/*.ts",
-  "spec/{duties,liveness,rankings}/*.ts",
+  "spec/{clients/invariants,duties,liveness,rankings}/*.ts",
   "prover/raft/hints.ts",
   "{lib/*,prover/*,prover/*/!(hints)}.ts",
 ];

@@ -33,7 +33,7 @@ function lemmaFiles(): readonly string[] {
     readdirSync(join(ROOT, folder)).flatMap((it) => (it.endsWith(".ts") ? `${folder}/${it}` : []));
   return [
     ...["spec/clients", "spec/duties", "spec/liveness", "spec/rankings"].flatMap(filesIn),
-    ...["hints", "invariant"].map((it) => `spec/host-proof-${it}.ts`),
+    ...filesIn("spec/clients/invariants"),
     "spec/contract/logic.ts",
     "spec/cluster/voters.ts",
   ];

@@ -65,9 +65,8 @@ it("their sum has all of the prover, and stands on the page and in the README", 
   const files = [...new Set(sizedRows.flatMap(([what]) => filesNamedBy(what)))];
   const own = globSync(
     "{prover,cli/prove,spec/cluster,spec/clients,spec/liveness,spec/rankings}/**/*.ts",
-    {
-      cwd: root,
-    },
+    // Invariants are hints: if one is wrong, a condition fails.
+    { cwd: root, exclude: ["spec/clients/invariants/**"] },
   );
   expect(own.filter((it) => !files.includes(it))).toEqual([]);
   const sum = `${Math.round(linesOf(files) / 1000)},000 lines`;

@@ -111,7 +111,7 @@ it.each([
   [
     "a false hint",
     "host: takes serve-reads",
-    "spec/host-proof-hints.ts",
+    "spec/clients/invariants/loops.ts",
     "isUpTo(queue, end, index)",
     "isUpTo(queue, end, index - 1)",
     "countUpTo 1",
@@ -159,7 +159,7 @@ it("lets no hint take a premise", async () => {
   const replace = `import { given } from "./clients/words.ts"; ${find} given(hasBounds, scene.books().state);`;
   const { refusal } = await decide(
     "host: takes abandon",
-    "spec/host-proof-hints.ts",
+    "spec/clients/invariants/loops.ts",
     find,
     replace,
   );

@@ -17,7 +17,7 @@ const SOURCES = [
   "spec/clients/a.ts",
   "spec/contract/a.ts",
   "spec/duties/a.ts",
-  "spec/host-proof-a.ts",
+  "spec/clients/invariants/a.ts",
   "prover/raft/hints.ts",
   "prover/raft/a.ts",
 ];

@@ -1,17 +1,17 @@
 /** How the state of the core stands to the books. It is proved, and so not trusted. */
 
-import type { Barrier } from "../host/barrier.ts";
-import type { HostState } from "../host/index.ts";
-import type { Proposals } from "../host/proposals.ts";
-import type { Timers } from "../host/timers.ts";
-import { at as elementAt, type Vector } from "../kernel/vector.ts";
-import { isConfirmed, wasAccepted } from "./clients/answer-rules.ts";
-import type { Books, Input } from "./clients/books.ts";
-import { isSame } from "./clients/identity.ts";
-import { hasBounds, hasEffects, isCommitted, type Life } from "./clients/life.ts";
-import type { Countdown } from "./clients/timer-rules.ts";
-import { all, at, some } from "./contract/logic.ts";
-import { type Clauses, each, leads } from "./contract/terms.ts";
+import type { Barrier } from "../../../host/barrier.ts";
+import type { HostState } from "../../../host/index.ts";
+import type { Proposals } from "../../../host/proposals.ts";
+import type { Timers } from "../../../host/timers.ts";
+import { at as elementAt, type Vector } from "../../../kernel/vector.ts";
+import { all, at, some } from "../../contract/logic.ts";
+import { type Clauses, each, leads } from "../../contract/terms.ts";
+import { isConfirmed, wasAccepted } from "../answer-rules.ts";
+import type { Books, Input } from "../books.ts";
+import { isSame } from "../identity.ts";
+import { hasBounds, hasEffects, isCommitted, type Life } from "../life.ts";
+import type { Countdown } from "../timer-rules.ts";
 
 export type Host = HostState<unknown>;
 

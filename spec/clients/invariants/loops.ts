@@ -1,28 +1,20 @@
 /** The invariants of the loops of `host/`. The prover shows each before it uses it. */
-import type { Barrier, Released } from "../host/barrier.ts";
-import type { Turns } from "../host/early-election.ts";
-import type { Action, HostResult } from "../host/index.ts";
-import type { Proposals } from "../host/proposals.ts";
-import type { Timers } from "../host/timers.ts";
-import type { Effect, Entry, PersistEffect, ServerId, Snapshot, Timer } from "../kernel/index.ts";
-import { slice, type Vector } from "../kernel/vector.ts";
-import { answerRules, ofWatched } from "./clients/answer-rules.ts";
-import type { Answers, Books, Call } from "./clients/books.ts";
-import { turnRules } from "./clients/host-rules.ts";
-import { isSame, positionOf } from "./clients/identity.ts";
-import { hasBounds, type Life, leadsTo, type Resets } from "./clients/life.ts";
-import { isSkipped } from "./clients/progress-rules.ts";
-import {
-  type Countdown,
-  isDue,
-  isLeaseOver,
-  type Moment,
-  restarted,
-  timeAfterInput,
-  timersAfter,
-} from "./clients/timer-rules.ts";
-import { all, at, some } from "./contract/logic.ts";
-import { isWriteOf } from "./contract/rules.ts";
+import type { Barrier, Released } from "../../../host/barrier.ts";
+import type { Turns } from "../../../host/early-election.ts";
+import type { Action, HostResult } from "../../../host/index.ts";
+import type { Proposals } from "../../../host/proposals.ts";
+import type { Timers } from "../../../host/timers.ts";
+import type {
+  Effect,
+  Entry,
+  PersistEffect,
+  ServerId,
+  Snapshot,
+  Timer,
+} from "../../../kernel/index.ts";
+import { slice, type Vector } from "../../../kernel/vector.ts";
+import { all, at, some } from "../../contract/logic.ts";
+import { isWriteOf } from "../../contract/rules.ts";
 import {
   base,
   type Clauses,
@@ -33,7 +25,22 @@ import {
   last,
   sameBase,
   sameEntry,
-} from "./contract/terms.ts";
+} from "../../contract/terms.ts";
+import { answerRules, ofWatched } from "../answer-rules.ts";
+import type { Answers, Books, Call } from "../books.ts";
+import { turnRules } from "../host-rules.ts";
+import { isSame, positionOf } from "../identity.ts";
+import { hasBounds, type Life, leadsTo, type Resets } from "../life.ts";
+import { isSkipped } from "../progress-rules.ts";
+import {
+  type Countdown,
+  isDue,
+  isLeaseOver,
+  type Moment,
+  restarted,
+  timeAfterInput,
+  timersAfter,
+} from "../timer-rules.ts";
 import {
   type Host,
   hasIt,
@@ -46,7 +53,7 @@ import {
   ofTimers,
   sizeOf,
   waitsAs,
-} from "./host-proof-invariant.ts";
+} from "./core.ts";
 
 /** A loop after `round` rounds, as in `prover/raft/hints.ts`. */
 interface Loop<Args, Variables> {
