@@ -8,7 +8,7 @@ import * as Exit from "effect/Exit";
 import { defaultTiming } from "../host/index.ts";
 import { initialDurable, kernelConfig, type Message, type ReadName } from "../kernel/index.ts";
 import { Driver } from "../shell/driver/driver.ts";
-import type { Host, Input } from "../shell/driver/host.ts";
+import type { DriverIo, Input } from "../shell/driver/driver-io.ts";
 import { nanoseconds, type Work } from "./measure.ts";
 
 const REQUESTS = 20_480;
@@ -36,7 +36,7 @@ class Leader {
   successes = 0;
 
   constructor(Class: typeof Driver) {
-    const host: Host = {
+    const host: DriverIo = {
       send: (message) => {
         if (message.kind === "heartbeat-request") this.#context = message.context;
       },

@@ -6,7 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { serviceMachine } from "../service/machine.ts";
 import { bareCommand } from "../service/machines/cluster.ts";
 import { LocalNetwork } from "../shell/embed/local-network.ts";
-import { type PromiseServer, startServer } from "../shell/embed/start-server.ts";
+import type { PromiseServer } from "../shell/embed/promise-server.ts";
+import { startServer } from "../shell/embed/start-server.ts";
 import { sqliteStorage } from "../shell/storage/index.ts";
 import { median } from "./measure.ts";
 

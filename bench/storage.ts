@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import type { Entry, PersistEffect } from "../kernel/index.ts";
-import { chunksOfBytes } from "../shell/interfaces/snapshot-chunks.ts";
+import { chunksOfBytes } from "../shell/interfaces/snapshot-source.ts";
 import { readSnapshotFile, writeSnapshotFile } from "../shell/storage/snapshot-file.ts";
 import { Store } from "../shell/storage/store.ts";
 import { median } from "./measure.ts";

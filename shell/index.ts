@@ -7,8 +7,6 @@
 export type { OnLeader } from "./driver/announcements.ts";
 export { transferLeadership } from "./driver/leadership-transfer.ts";
 export type { SnapshotPolicy } from "./driver/snapshot-policy.ts";
-export type { CallOptions } from "./embed/abort.ts";
-export type { AsyncEvents } from "./embed/async-iterable.ts";
 export {
   type BackupOptions,
   type BackupSummary,
@@ -19,13 +17,14 @@ export {
 export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts";
 export { LocalNetwork } from "./embed/local-network.ts";
 export type { SimpleOptions, StartOptions } from "./embed/options.ts";
-export {
-  type Abortable,
-  type EmbeddedServer,
-  type PromiseServer,
-  serverLayer,
-  startServer,
-} from "./embed/start-server.ts";
+export type {
+  Abortable,
+  AsyncEvents,
+  CallOptions,
+  EmbeddedServer,
+  PromiseServer,
+} from "./embed/promise-server.ts";
+export { serverLayer, startServer } from "./embed/start-server.ts";
 export type { LeaderWork } from "./embed/while-leader.ts";
 export type * from "./interfaces/applied-event.ts";
 export type {

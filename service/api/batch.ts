@@ -1,7 +1,7 @@
 /** `POST /v1/batch`: independent writes in one request. Each has its own session and outcome. */
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import { submitOf } from "../../shell/interfaces/submit.ts";
+import { submitOf } from "../../shell/interfaces/internals.ts";
 import {
   type Answer,
   type ApiContext,

@@ -10,7 +10,7 @@ import { Finite, String as Text, Unknown } from "effect/Schema";
 import { isMember } from "../../kernel/index.ts";
 import { type Route, routeOf } from "../../shell/interfaces/internals.ts";
 import type { RequestError } from "../../shell/interfaces/server.ts";
-import { askLeader, leaderToAsk } from "../../shell/transport/forwarder.ts";
+import { askLeader, leaderToAsk } from "../../shell/runtime/forwarding.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
 import { limited } from "./batch.ts";
 import type { ClientQuota } from "./client-quota.ts";
@@ -21,7 +21,7 @@ import {
   type Handler,
   leaderHint,
 } from "./handler.ts";
-import { patientBatch, patientWrite, Unreached } from "./handover.ts";
+import { patientBatch, Unreached, writeAcrossLeaderChange } from "./handover.ts";
 import { type AnswerTo, type Operation, operations } from "./operations.ts";
 import { PROBLEMS, Problem, type ProblemCode, problemIn } from "./problem.ts";
 
@@ -65,7 +65,8 @@ export function forwarding(named: Named): Handler<Operation> {
     const attempt = (route: Route, asked = request) => askOnce(named, context, peers, route, asked);
     // A change of the members has several steps, and a transfer is a handover itself.
     if (operation.role === "admin") return Effect.flatMap(routeOf(server), (it) => attempt(it));
-    if (operation !== operations.keys.batch) return patientWrite(context, request, attempt);
+    if (operation !== operations.keys.batch)
+      return writeAcrossLeaderChange(context, request, attempt);
     const ofBatch = attempt as (route: Route, asked: ApiRequest) => Answer<never>;
     return patientBatch(context, request, ofBatch) as Answer<never>;
   };

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect";
 import type { Route } from "../../shell/interfaces/internals.ts";
 import { NotLeader, Refused, type RequestError } from "../../shell/interfaces/server.ts";
-import { outlastingHandover, readOutlastingHandover } from "../../shell/transport/handover.ts";
+import { readAcrossLeaderChange, retryAcrossLeaderChange } from "../../shell/runtime/forwarding.ts";
 import { type Result, type Results, resultOf } from "./batch.ts";
 import type { Answer, ApiContext, ApiRequest } from "./handler.ts";
 import { operations } from "./operations.ts";
@@ -28,19 +28,19 @@ function patienceOf({ handoverMs }: ApiContext, { progressAfter }: ApiRequest): 
 }
 
 /** Repeats a write while it is refused because leadership changes hands. */
-export function patientWrite<A>(
+export function writeAcrossLeaderChange<A>(
   context: ApiContext,
   request: ApiRequest,
   attempt: (route: Route) => Answer<A>,
 ): Answer<A> {
-  return outlastingHandover(context.server, attempt, patienceOf(context, request), causeOf);
+  return retryAcrossLeaderChange(context.server, attempt, patienceOf(context, request), causeOf);
 }
 
 export function patientRead(
   context: ApiContext,
   request: ApiRequest,
 ): ApiContext["server"]["read"] {
-  return readOutlastingHandover(context.server, patienceOf(context, request));
+  return readAcrossLeaderChange(context.server, patienceOf(context, request));
 }
 
 /** Repeats only the commands of a batch that were refused: the others may have taken effect. */
@@ -60,7 +60,7 @@ export function patientBatch(
     if (refusal === undefined) return Effect.succeed({ results });
     return Effect.fail(new Problem({ code: refusal.code as ProblemCode, detail: refusal.detail }));
   };
-  const answered = patientWrite(context, request, (route) => {
+  const answered = writeAcrossLeaderChange(context, request, (route) => {
     const body = { commands: open.map((at) => commands[at]) };
     return Effect.flatMap(attempt(route, { ...request, body }), record);
   });

@@ -1,9 +1,10 @@
 /** Gathers the facts for `nextSnapshotAction`, carries out its actions, and answers the callers. */
-
 import * as Effect from "effect/Effect";
 import {
   baseIndex,
   configurationAt,
+  entriesBetween,
+  type Log,
   type LogIndex,
   type ServerId,
   type Snapshot,
@@ -12,8 +13,7 @@ import {
 } from "../../kernel/index.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { type RequestError, Stopped } from "../interfaces/server.ts";
-import type { Boot, Host, SnapshotInput } from "./host.ts";
-import { LogChars } from "./log-chars.ts";
+import type { Boot, DriverIo, SnapshotInput } from "./driver-io.ts";
 import { type Answer, refused } from "./requests.ts";
 import {
   type FailedSnapshot,
@@ -23,7 +23,7 @@ import {
   type SnapshotPolicy,
 } from "./snapshot-policy.ts";
 
-export interface SnapshotsHost extends Pick<Host, "snapshotFiles"> {
+export interface SnapshotsHost extends Pick<DriverIo, "snapshotFiles"> {
   readonly log: LogFunction;
   readonly state: () => State;
   /** Compacts the kernel's log up to a snapshot that is stored. */
@@ -275,5 +275,38 @@ export class Snapshots {
     this.#pending = null;
     // An image may have replaced the snapshot at which the log begins.
     if (index > baseIndex(this.#host.state().log)) this.#host.compact(index);
+  }
+}
+
+/** The characters of the commands in any range of the applied log, from prefix sums. */
+export class LogChars {
+  #base: LogIndex = 0;
+  /** The running total at each entry from `#base` on. */
+  #sums: number[] = [0];
+
+  /** Follows `log` up to `applied`. Applied entries never change, so each is read once. */
+  follow(log: Log, applied: LogIndex): void {
+    const base = baseIndex(log);
+    if (base > this.#base) {
+      const kept = this.#sums.slice(base - this.#base);
+      this.#sums = kept.length > 0 ? kept : [0];
+      this.#base = base;
+    }
+    const next = base + this.#sums.length;
+    if (next > applied) return;
+    let sum = this.#sumAt(next - 1);
+    for (const { payload } of entriesBetween(log, next, applied)) {
+      if (payload.kind === "command") sum += payload.command.length;
+      this.#sums.push(sum);
+    }
+  }
+
+  readonly between = (after: LogIndex, last: LogIndex): number =>
+    this.#sumAt(last) - this.#sumAt(after);
+
+  #sumAt(index: LogIndex): number {
+    const sum = this.#sums[index - this.#base];
+    if (sum === undefined) throw new Error(`entry ${index} is not in the applied log`);
+    return sum;
   }
 }

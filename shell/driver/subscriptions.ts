@@ -192,6 +192,7 @@ export class Subscriptions<S, R> {
   }
 
   open(options: SubscribeOptions = {}): Subscription<S, R> {
+    checkOptions(options);
     const { index, state } = this.#at;
     const { after = index, capacity = DEFAULT_CAPACITY } = options;
     const subscription: Subscription<S, R> = new Subscription(after, capacity, () =>

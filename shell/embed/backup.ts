@@ -2,7 +2,6 @@
  * Backups of an embedded server. Each function takes the options of `startServer`, and reads only
  * those that it names. They are no methods of a server, so that its mocks need none of them.
  */
-
 import * as Effect from "effect/Effect";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import {
@@ -17,21 +16,24 @@ import {
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { internals, type Pin } from "../interfaces/internals.ts";
+import type { Status } from "../interfaces/server.ts";
 import { StorageError } from "../interfaces/services.ts";
-import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
+import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 import { emptyLedger } from "../outcomes/ledger.ts";
-import { type Replayed, replay } from "../replica/replay.ts";
+import { settingsOf } from "../outcomes/replica-state.ts";
+import { readInitial } from "../outcomes/state-copies.ts";
+import { type Replayed, replay, replayLog } from "../replica/replay.ts";
 import { preambleOf, restored } from "../replica/snapshot-contents.ts";
-import { replicaOf, StoredReplica } from "../replica/stored-replica.ts";
+import { ownerName, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
 import { Damaged, fail } from "../storage/errors.ts";
-import { readStored } from "../storage/inspect.ts";
+import { readStored, readStoredWith, type Stored } from "../storage/inspect.ts";
+import { openSnapshot } from "../storage/load.ts";
+import { readIdentityFile } from "../storage/peer-registry.ts";
 import { NoRoom } from "../storage/room.ts";
 import { wholeOf } from "../storage/snapshot-file.ts";
-import { machineMismatch } from "./machine-mismatch.ts";
 import { checkSimple, type SimpleOptions } from "./options.ts";
-import type { PromiseServer } from "./start-server.ts";
-import { backupStoredDirectory, isForeign, saveImage } from "./stored-backup.ts";
+import type { PromiseServer } from "./promise-server.ts";
 
 /** The options of `startServer`. Each function of a backup takes some of them. */
 export type BackupOptions<S, R, I, O extends Json> = SimpleOptions<
@@ -228,4 +230,112 @@ export async function restoreDirectory<S, R, I, O extends Json>(
     { ...header, data },
     { directory: dataDir, cluster, server: id, founding },
   );
+}
+
+type Saved = { readonly lastIndex: number; readonly bytes: number };
+type Machine = StoredMachine<unknown, unknown>;
+
+/** Whether `machine` is that of another server than this one. */
+function isForeign(machine: object, server: { readonly read: object; status(): Status }): boolean {
+  const replica = replicaOf(machine);
+  const own = internals.get(server.read);
+  if (own !== undefined) return own.stored !== replica;
+  // A server that a program has wrapped is known only by what it says.
+  const said = server.status();
+  const known = replica?.status?.() ?? said;
+  return (["id", "clusterId", "role", "appliedIndex"] as const).some(
+    (it) => known[it] !== said[it],
+  );
+}
+
+/** Writes the image that `machine` has at this moment, which is that after `snapshot`. */
+async function saveImage(
+  file: string,
+  cluster: string,
+  machine: Machine,
+  { snapshot, ledger: { version } }: Pick<Replayed<unknown>, "snapshot" | "ledger">,
+): Promise<Saved> {
+  const image = replicaOf(machine)?.capture({ ...emptyLedger, version });
+  if (image === undefined) throw new Error("no server has opened this object");
+  let bytes = 0;
+  const counted = async function* (): AsyncGenerator<Uint8Array> {
+    for await (const chunk of image) {
+      bytes += chunk.length;
+      yield chunk;
+    }
+  };
+  try {
+    await saveBackup(file, cluster, snapshot, counted());
+  } finally {
+    await image.return?.();
+  }
+  return { lastIndex: snapshot.lastIndex, bytes };
+}
+
+/**
+ * Copies `machine` into `scratch`, and applies the rest of the log there: it may have entries that
+ * were never committed, which the server's own machine must not get. `trust` sees the warnings.
+ */
+async function backupStoredDirectory(
+  file: string,
+  dataDir: string,
+  { machine, scratch }: { readonly machine: Machine; readonly scratch: Machine },
+  trust: (warnings: readonly string[] | undefined) => void,
+  skipsThrowing: boolean,
+): Promise<Saved & { readonly failedCommands: number }> {
+  const { cluster, server, durable, data, warnings } = await readStoredWith(dataDir, openSnapshot);
+  const [own, copy] = [new StoredReplica(machine), new StoredReplica(scratch)];
+  try {
+    trust(warnings);
+    const owner = ownerName(server, cluster, readIdentityFile(dataDir)?.directory);
+    const at = await own.resume(owner, durable, data && (await own.opened(data.read(0))));
+    await copy.resume(
+      "a backup",
+      { snapshot: { ...durable.snapshot, lastIndex: 0 }, entries: [] },
+      null,
+    );
+    await copy.install(durable.snapshot, await copy.opened(own.capture(at.ledger)));
+    const settings = settingsOf(copy.machine, true);
+    const replayed = replayLog(
+      { machine: copy.machine, settings, begin: () => at, skipsThrowing },
+      durable,
+    );
+    if (replayed.snapshot.lastIndex === 0) throw new Error("its log is empty");
+    const failedCommands = replayed.failures.length + replayed.recorded;
+    return { ...(await saveImage(file, cluster, scratch, replayed)), failedCommands };
+  } finally {
+    await data?.[Symbol.asyncDispose]();
+    await Promise.all([own.close(), copy.close()]);
+  }
+}
+
+/** How often each byte occurs. Equal states may have snapshots with keys in another order. */
+function histogramOf(text: string): string {
+  const counts = new Float64Array(256);
+  for (const byte of Buffer.from(text)) counts[byte] = (counts[byte] ?? 0) + 1;
+  return counts.join();
+}
+
+/**
+ * Why `machine` seems not to have written the snapshot `data` and the log; null if it may have. A
+ * directory does not name its machine, and a wrong one may take all of it without an error.
+ */
+function machineMismatch<S, R>(
+  machine: StateMachine<S, R>,
+  { durable, data }: Pick<Stored, "durable" | "data">,
+  { state, commands, failures }: Replayed<S>,
+): string | null {
+  const textOf = (it: S): string => [...snapshotParts(machine, it)].join("");
+  let isChanged = false;
+  const restore = (text: string): S => {
+    const stored = machine.restore(text);
+    isChanged = histogramOf(textOf(stored)) !== histogramOf(text);
+    return stored;
+  };
+  if (data !== null) replay({ ...machine, restore }, { ...durable, entries: [] }, data);
+  if (isChanged) return "the machine makes another snapshot of the stored one";
+  if (failures.length * 2 > commands) return `${failures.length} of ${commands} commands fail`;
+  const isUntouched =
+    data === null && commands > 0 && textOf(state) === textOf(readInitial(machine));
+  return isUntouched ? `its ${commands} commands leave the machine in its initial state` : null;
 }

@@ -7,7 +7,8 @@ import type { Storage } from "../interfaces/services.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import { memoryStorage } from "../storage/memory.ts";
 import { LocalNetwork } from "./local-network.ts";
-import { type EmbeddedServer, type PromiseServer, startServer } from "./start-server.ts";
+import type { EmbeddedServer, PromiseServer } from "./promise-server.ts";
+import { startServer } from "./start-server.ts";
 
 /** In milliseconds. */
 const POLL_INTERVAL = 5;

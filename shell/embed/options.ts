@@ -1,7 +1,8 @@
 /** The options of an embedded server, in the general and the simple form. */
 import type * as Layer from "effect/Layer";
-import type { Configuration, ServerId } from "../../kernel/index.ts";
+import { type Configuration, kernelConfig, type ServerId } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
 import { logFunctionOf, warningLogger } from "../interfaces/log.ts";
 import type {
   Journal,
@@ -11,9 +12,15 @@ import type {
   Transport,
   TransportError,
 } from "../interfaces/services.ts";
+import { defaultTiming } from "../interfaces/timers.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
 import { sqliteStorage } from "../storage/sqlite.ts";
-import { parseAddress, type TlsOptions, type TransportLimits } from "../transport/options.ts";
+import {
+  defaultLimits,
+  parseAddress,
+  type TlsOptions,
+  type TransportLimits,
+} from "../transport/options.ts";
 import { tcpTransport } from "../transport/transport.ts";
 
 /** A server, and the services that it needs. */
@@ -123,4 +130,58 @@ function warnOfBadAddresses({
 function listenAddressOf(address: string): ReturnType<typeof parseAddress> {
   const host = /^\[?(.+?)\]?:0$/.exec(address)?.[1];
   return host === undefined ? parseAddress(address) : { host, port: 0 };
+}
+
+/** The compiler checks that no name of `T` is missing. */
+const namesOf = <T>(names: Record<keyof T, number>): readonly string[] => Object.keys(names);
+
+const COMMON = {
+  ...{ id: 0, kernel: 0, timing: 0, snapshots: 0, maxRequests: 0, maxArrivals: 0 },
+  ...{ onApplied: 0, onLeader: 0, logger: 0, forwardProposals: 0 },
+  ...{ digest: 0, ignoresUnknownCommands: 0 },
+};
+const SERVER = { ...COMMON, stateMachine: 0, peers: 0 };
+type General = StartOptions<never, never>;
+
+/** The names of the options of `serverLayer`, and of the two forms of `startServer`. */
+const FORMS = {
+  layer: namesOf<ServerOptions<never, never>>(SERVER),
+  general: namesOf<General>({ ...SERVER, storage: 0, transport: 0, journal: 0 }),
+  simple: namesOf<SimpleOptions<never> & Pick<General, "journal">>({
+    ...COMMON,
+    ...{ cluster: 0, members: 0, dataDir: 0, machine: 0, tls: 0, join: 0, journal: 0 },
+    ...{ listen: 0, limits: 0 },
+  }),
+};
+
+const NESTED: Readonly<Record<string, readonly string[]>> = {
+  kernel: Object.keys(kernelConfig("any")),
+  limits: Object.keys(defaultLimits),
+  timing: Object.keys(defaultTiming),
+  snapshots: namesOf<SnapshotPolicy>({ every: 0, expansion: 0, trailing: 0, maxLogChars: 0 }),
+  tls: namesOf<TlsOptions>({ ca: 0, cert: 0, key: 0 }),
+};
+
+/**
+ * Logs each unknown option, such as a misspelt `tls`; as a process warning if there is no logger.
+ * It is no error, because programs that work may pass more than the options.
+ */
+export function warnOfUnknownOptions(
+  options: Pick<General, "id" | "logger">,
+  form: keyof typeof FORMS,
+): void {
+  const log = logFunctionOf(options.id, options.logger ?? warningLogger);
+  const check = (given: unknown, known: readonly string[], prefix: string): void => {
+    if (typeof given !== "object" || given === null) return;
+    for (const [name, value] of Object.entries(given)) {
+      const option = prefix + name;
+      if (known.includes(name)) {
+        if (Object.hasOwn(NESTED, option)) check(value, NESTED[option] ?? [], `${option}.`);
+      } else if (value !== undefined) {
+        const text = `ignores the unknown option ${option}: it knows ${known.join(", ")}`;
+        log("warn", "unknown-option", text, { option });
+      }
+    }
+  };
+  check(options, FORMS[form], "");
 }

@@ -5,8 +5,6 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
-import * as Stream from "effect/Stream";
-import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import { assertNoEffect3 } from "../../state-machine/effect-3.ts";
 import type {
@@ -18,10 +16,8 @@ import type {
   StoredTypedMachine,
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
-import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
 import { type Internals, internals } from "../interfaces/internals.ts";
-import type { Logger } from "../interfaces/log.ts";
-import type { Counters, MembersWanted, Server, Status, Stopped } from "../interfaces/server.ts";
+import type { Server } from "../interfaces/server.ts";
 import {
   Storage,
   type StorageError,
@@ -30,76 +26,16 @@ import {
 } from "../interfaces/services.ts";
 import { withProperties } from "../interfaces/with-properties.ts";
 import { makeServer, type ServerOptions, type WithStoredMachine } from "../runtime/make-server.ts";
-import { type CallOptions, proposer, runChange, runQuery } from "./abort.ts";
-import { type AsyncEvents, eagerIterable } from "./async-iterable.ts";
-import { startEncoding } from "./encoded-commands.ts";
-import { checkSimple, generalOptions, type SimpleOptions, type StartOptions } from "./options.ts";
-import { ready } from "./ready.ts";
+import {
+  checkSimple,
+  generalOptions,
+  type SimpleOptions,
+  type StartOptions,
+  warnOfUnknownOptions,
+} from "./options.ts";
+import { type EmbeddedServer, startEncoding, withPromises } from "./promise-server.ts";
 import { stepDown } from "./step-down.ts";
-import { warnOfUnknownOptions } from "./unknown-options.ts";
-import { type LeaderWork, withLeadership } from "./while-leader.ts";
-
-/** A method that takes `CallOptions` last. The first form keeps `commands.map(propose)` valid. */
-export interface Abortable<Arguments extends readonly unknown[], A> {
-  (...given: Arguments): Promise<A>;
-  (...given: [...Arguments, options?: CallOptions]): Promise<A>;
-}
-
-/**
- * A running server. Its promises reject with `NotLeader`, `Refused` or `Stopped` if nothing
- * happened, and with `OutcomeUnknown` if the request may have taken effect or still may. It takes
- * commands of type `C`, and its subscribers get them as `A`.
- */
-export interface PromiseServer<S, R, C = string, A = C extends string ? string : unknown> {
-  readonly id: ServerId;
-  /**
-   * Resolves when this server knows a leader and has applied all that was committed before. Rejects
-   * with `Stopped` if the server stops before that. After five seconds, it warns for whom it waits.
-   */
-  readonly ready: Abortable<[], void>;
-  /** Returns the machine's response once the command is committed and applied. */
-  readonly propose: Abortable<[command: C], R>;
-  /** The machine's state. It includes every command that was answered before this call (§6.4). */
-  readonly read: Abortable<[], S>;
-  /** The machine's state on this server, which may be old. */
-  readonly stale: () => S;
-  /**
-   * The commands that this server applies from now on, in the order of the log. They end after
-   * `stop` and `crash`, and throw `Stopped` if the server stops by itself. Throws RangeError for
-   * bad options.
-   */
-  readonly subscribe: (options?: SubscribeOptions) => AsyncEvents<AppliedEvent<S, R, A>>;
-  /** Changes the members. Resolves when the new configuration is committed (§4.3). */
-  readonly changeMembers: Abortable<[members: MembersWanted], void>;
-  /** Transfers leadership to `to`. Resolves when this server follows it (§3.10). */
-  readonly transfer: Abortable<[to: ServerId], void>;
-  /** Stores a snapshot now, and compacts the log up to it, both durably (§5.1). */
-  readonly takeSnapshot: Abortable<[], Snapshot>;
-  readonly status: () => Status;
-  readonly counters: () => Counters;
-  /** Sets the addresses of the servers, `host:port` each. */
-  readonly setPeers: (addresses: ReadonlyMap<ServerId, string>) => void;
-  /** Resolves with the reason when the server has stopped. */
-  readonly failed: Promise<Stopped>;
-  /** Stops the server. A leader first tries a leadership transfer, for up to two seconds. */
-  readonly stop: () => Promise<void>;
-  /** Stops the server at once, as a crash would, even during `stop`. */
-  readonly crash: () => Promise<void>;
-  /** The same as `stop`. */
-  readonly [Symbol.asyncDispose]: () => Promise<void>;
-}
-
-/** What `startServer` gives. A mock of `PromiseServer` needs none of these members. */
-export interface EmbeddedServer<S, R, C = string, A = C extends string ? string : unknown>
-  extends PromiseServer<S, R, C, A> {
-  /**
-   * Calls `work` whenever this server leads and has applied all earlier entries, and aborts its
-   * signal when that ends. A run begins only after the last one has ended. If `work` throws, it is
-   * called again after an election timeout. The result cancels it, and waits for its last run.
-   */
-  readonly whileLeader: (work: LeaderWork) => () => Promise<void>;
-}
-
+import { withLeadership } from "./while-leader.ts";
 /** Starts a server on a directory and TCP, whose commands are bytes. */
 export async function startServer<S, R>(
   options: SimpleOptions<BytesMachine<S, R>>,
@@ -201,42 +137,6 @@ async function start<S, R, A = string>(
     await close();
     throw error;
   }
-}
-
-function withPromises<S, R, A>(
-  server: Server<S, R>,
-  setPeers: PromiseServer<S, R>["setPeers"],
-  leave: Effect.Effect<void>,
-  crash: () => Promise<void>,
-  decode: (text: string) => A,
-  logger: Logger | undefined,
-): PromiseServer<S, R, string, A> {
-  const decoded = (event: AppliedEvent<S, R>): AppliedEvent<S, R, A> =>
-    event.kind === "applied" ? { ...event, command: decode(event.command) } : event;
-  let stopping: Promise<void> | null = null;
-  const stop = (): Promise<void> => {
-    stopping ??= Effect.runPromise(leave).then(crash);
-    return stopping;
-  };
-  return {
-    id: server.id,
-    ready: (call?: CallOptions) => runQuery(ready(server, logger), call),
-    propose: proposer(server.propose),
-    read: (call?: CallOptions) => runQuery(server.read, call),
-    stale: () => Effect.runSync(server.stale),
-    subscribe: (options) => eagerIterable(Stream.map(server.subscribe(options), decoded)),
-    changeMembers: (members: MembersWanted, call?: CallOptions) =>
-      runChange(server.changeMembers(members), call),
-    transfer: (to: ServerId, call?: CallOptions) => runChange(server.transfer(to), call),
-    takeSnapshot: (call?: CallOptions) => runChange(server.takeSnapshot, call),
-    status: () => Effect.runSync(server.status),
-    counters: () => Effect.runSync(server.counters),
-    setPeers,
-    failed: Effect.runPromise(server.failed),
-    stop,
-    crash,
-    [Symbol.asyncDispose]: stop,
-  };
 }
 
 /**

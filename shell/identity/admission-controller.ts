@@ -48,8 +48,12 @@ import { Encounters } from "./encounters.ts";
 import { isPastOf } from "./lineage.ts";
 import { reboundText } from "./rebinding.ts";
 import { floorAt, type IdentityRecord } from "./record.ts";
-import { UnconfirmedSnapshot } from "./unconfirmed-snapshot.ts";
-import { isUnconfirmed, votersHash, withoutVoidConfiguration } from "./void-configuration.ts";
+import {
+  isUnconfirmed,
+  UnconfirmedSnapshot,
+  votersHash,
+  withoutVoidConfiguration,
+} from "./void-configuration.ts";
 
 export interface AdmissionHost {
   readonly store: IdentityStore;

@@ -22,9 +22,9 @@ import { afterBootstrapStep } from "./bootstrap.ts";
 import { haveForked, lastWritingRun, missingWrites } from "./lineage.ts";
 import {
   accusationOf,
-  afterDisowning,
   afterTestimony,
   afterWitnessing,
+  noteCloneOfSelf,
   oldCopyAdvice,
   oldCopyText,
 } from "./old-copy.ts";
@@ -98,7 +98,7 @@ export function meet(
   before: Admission,
   peer: Peer,
 ): { readonly next: Admission; readonly refusal: PeerRefusal | null } {
-  const heard = afterHearing(afterRebinding(afterDisowning(before, peer), peer), peer);
+  const heard = afterHearing(afterRebinding(noteCloneOfSelf(before, peer), peer), peer);
   if (heard.excluded !== null) {
     const reason = `${heard.id} takes no part: ${heard.excluded}`;
     return { next: heard, refusal: { reason, isFinal: false } };
@@ -221,10 +221,10 @@ function detectStray(self: Admission, peer: Peer): string | null {
   const mark = valueFor(self.stored.peers, id);
   if (mark === undefined || data.writes <= mark.writes) return null;
   if (lastWritingRun(data)?.run === lastWritingRun(mark)?.run) return null;
-  const hasOtherCompany = marksOfOthers(self, id).some((own) =>
+  const sawForkedPeers = marksOfOthers(self, id).some((own) =>
     identity?.marks?.some((it) => haveForked(it, own)),
   );
-  if (!hasOtherCompany) return null;
+  if (!sawForkedPeers) return null;
   const advice = `stop the copy, and start the real ${id}; if there is none, ${replaceAdvice(id)}`;
   return `${id} has run with copies of other members, apart from ${self.id}: ${advice}`;
 }

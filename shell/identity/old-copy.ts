@@ -34,7 +34,7 @@ export function afterTestimony(self: Admission, peer: Peer): Admission {
   const { data, identity } = peer;
   if (data === undefined || identity === undefined || self.strays.includes(data.run)) return self;
   const why = accusationOf(self, peer);
-  if (why === null) return afterVouching(afterUnmasking(self, peer, data), peer);
+  if (why === null) return afterVouching(dropAccusersThatAreClones(self, peer, data), peer);
   const accusers = { ...self.accusers, [peer.id]: data };
   const next = { ...self, accusers, vouchers: self.vouchers.filter((id) => id !== peer.id) };
   const { stored, configuration } = self;
@@ -48,7 +48,7 @@ export function afterTestimony(self: Admission, peer: Peer): Admission {
 }
 
 /** Notes that a run which this server never had has accused `peer` under this server's name. */
-export function afterDisowning(self: Admission, { id, identity }: Peer): Admission {
+export function noteCloneOfSelf(self: Admission, { id, identity }: Peer): Admission {
   const run = identity?.accuser;
   if (run === undefined || valueFor(self.disowned, id) === run) return self;
   const isOwn = [self.data, ...(self.data.earlier ?? [])].some((it) => it.run === run);
@@ -92,7 +92,7 @@ function isRealOwner(accuser: DataIdentity, data: DataIdentity, { identity }: Pe
  * Forgets the accusers that `peer` shows to be strays: it is the real owner of the accuser's name,
  * or it has seen the accuser's directory take another course.
  */
-function afterUnmasking(self: Admission, peer: Peer, data: DataIdentity): Admission {
+function dropAccusersThatAreClones(self: Admission, peer: Peer, data: DataIdentity): Admission {
   const unmasked = Object.entries(self.accusers).filter(([id, accuser]) =>
     id === peer.id
       ? isRealOwner(accuser, data, peer)

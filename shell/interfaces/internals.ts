@@ -1,7 +1,10 @@
 /** What the shell needs of its own servers. It is no part of `Server`, which programs may mock. */
-import type * as Effect from "effect/Effect";
+import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
+import type { ServerId } from "../../kernel/index.ts";
 import type { Activity } from "../participation/vocabulary.ts";
-import type { RequestError, Server, Status } from "./server.ts";
+import type { AppliedEvent, SubscribeOptions } from "./applied-event.ts";
+import { Refused, type RequestError, type Server, type Status } from "./server.ts";
 
 /** Keeps lazy `parts` of the state as they are now, whatever later commands do. */
 export type Pin = (parts: Iterable<string>) => Iterable<string>;
@@ -15,12 +18,20 @@ export interface Route extends Pick<Status, "id" | "term" | "role" | "leaderId" 
   readonly expectsLeader?: boolean;
 }
 
+export interface Events<S, R> {
+  /** The next event; after the last one null, or a rejection with `Stopped`. */
+  next(): Promise<AppliedEvent<S, R> | null>;
+  close(): void;
+}
+
 export interface Internals {
   /** The replica of its stored machine, if it has one. */
   readonly stored?: object | undefined;
   readonly route: Effect.Effect<Route>;
   /** Why the server must not do this now; null if it may. */
   readonly whyNot: (activity: Activity) => string | null;
+  /** Opens a subscription now. A stream would begin only when it is pulled. */
+  readonly subscribe: (options?: SubscribeOptions) => Events<unknown, unknown>;
   /** Sets the one listener for when a leader that is no voter hands over. */
   readonly onDemoted?: (listener: () => void) => void;
   /** A read that calls `use` at once, while the machine is at its applied index. */
@@ -42,4 +53,51 @@ export function internalsOf<S, R>(server: Server<S, R>): Internals {
   const found = internals.get(server.read);
   if (found === undefined) throw new TypeError("expected a server that makeServer has made");
   return found;
+}
+
+type Propose<R> = Server<unknown, R>["propose"];
+
+/** Proposes `command`, and calls `answer` once. `answer` must not throw. */
+export type Submit<R> = (
+  command: string,
+  answer: (outcome: Exit.Exit<R, RequestError>) => void,
+) => void;
+
+type Enqueue<R> = (
+  command: string,
+  answer: (outcome: Effect.Effect<R, RequestError>) => void,
+) => void;
+
+/** By the function and not by its server, so that whoever wraps `propose` is not bypassed. */
+const known = new WeakMap<object, Enqueue<unknown>>();
+
+/** The `propose` of a server that takes its proposals by `enqueue`. */
+export function proposeBy<R>(enqueue: Enqueue<R>): Propose<R> {
+  const propose: Propose<R> = (command) => Effect.callback((resume) => enqueue(command, resume));
+  known.set(propose, enqueue);
+  return propose;
+}
+
+/** `propose` with a callback. It saves a fiber, which costs about as much as a proposal. */
+export function submitOf<R>(propose: Propose<R>): Submit<R> {
+  const enqueue = known.get(propose) as Enqueue<R> | undefined;
+  if (enqueue === undefined) return (command, answer) => settle(propose(command), answer);
+  return (command, answer) => enqueue(command, (outcome) => settle(outcome, answer));
+}
+
+function settle<A, E>(effect: Effect.Effect<A, E>, onExit: (exit: Exit.Exit<A, E>) => void): void {
+  if (Exit.isExit(effect)) onExit(effect as Exit.Exit<A, E>);
+  else Effect.runCallback(effect, { onExit });
+}
+
+/** The request has waited out its time limit, and each repetition would too. */
+export class Expired extends Refused {}
+
+/** Refusals that share their error: making one costs more than serving the request would. */
+export function makeOverloaded(): (leaderId: ServerId | null) => Effect.Effect<never, Refused> {
+  let error: Refused | null = null;
+  return (leaderId) => {
+    if (error?.leaderId !== leaderId) error = new Refused({ reason: "overloaded", leaderId });
+    return Effect.fail(error);
+  };
 }

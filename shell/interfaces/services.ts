@@ -1,6 +1,7 @@
 /**
  * The services that a server needs: storage, transport and journal. The same driver runs on real
- * ones and in a simulation. Time and randomness come from Effect's `Clock` and `Random`.
+ * ones and in a simulation. The kernel's time and randomness come from Effect's `Clock` and
+ * `Random`; the rest of the shell also reads `performance.now()`.
  */
 
 import * as Context from "effect/Context";

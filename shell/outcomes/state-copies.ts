@@ -5,7 +5,7 @@
 import { inspect, isDeepStrictEqual } from "node:util";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { innerMachines } from "../../state-machine/wrapped-initial.ts";
-import { SnapshotEncoder } from "../interfaces/snapshot-chunks.ts";
+import { SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 
 export interface SavedState<S> {
   /** Whether the state is still as it was. */

@@ -5,7 +5,7 @@ import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { digest } from "../interfaces/checksum.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
-import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-chunks.ts";
+import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
 import type { Digested } from "./checkpoints.ts";
 
 export interface DigesterOptions<S> {

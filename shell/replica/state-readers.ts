@@ -3,7 +3,7 @@
  * that state in place, so before the next command the unread parts are copied out of the heap.
  */
 import { deserialize, serialize } from "node:v8";
-import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-chunks.ts";
+import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
 
 export class StateReaders {
   #open: Reader[] = [];

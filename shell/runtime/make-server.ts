@@ -17,7 +17,7 @@ import type { StateMachine, StoredMachine } from "../../state-machine/index.ts";
 import { isStoredMachine, validateStoredMachine } from "../../state-machine/stored-machine.ts";
 import type { OnLeader } from "../driver/announcements.ts";
 import { Driver } from "../driver/driver.ts";
-import type { Input } from "../driver/host.ts";
+import type { Input } from "../driver/driver-io.ts";
 import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
 import { Subscriptions } from "../driver/subscriptions.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
@@ -40,15 +40,11 @@ import {
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
 import { withProperties } from "../interfaces/with-properties.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
-import { forwardingProposals } from "../transport/forward-proposals.ts";
-import { fittedTo, oversizeReason } from "./message-limits.ts";
-import { type ServerMachine, serverMachineOf } from "./open-machine.ts";
-import { receiverOf } from "./receiver.ts";
+import { forwardingProposals } from "./forwarding.ts";
+import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
 import { reportingOf } from "./reporting.ts";
-import { failureIn, makeRuntime, type Runtime } from "./runtime.ts";
-import { hostOf } from "./runtime-host.ts";
+import { failureIn, makeRuntime, type Runtime, wakeTimerOf } from "./runtime.ts";
 import { serverOf } from "./server-handle.ts";
-import { wakeTimerOf } from "./wake-timer.ts";
 
 /** What a server needs beside its storage and transport. */
 export interface ServerOptions<S, R> {
@@ -175,7 +171,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       ...(stored?.disk.canSkipImage && { snapshots: { ...cheapSnapshots, ...options.snapshots } }),
       subscriptions,
     },
-    hostOf(runtime, storage, transport, stored, log),
+    driverIoOf(runtime, storage, transport, stored, log),
     journal,
     {
       durable,
@@ -310,4 +306,54 @@ function checkOwners(id: ServerId, owners: Readonly<Record<string, Owner | undef
     if (cluster === known) continue;
     throw new RangeError(`${name}: it is of cluster ${cluster}, but the storage of ${known}`);
   }
+}
+
+type Limited = Pick<typeof Transport.Service, "maxMessageBytes">;
+
+/** JSON writes a control character as `\u0000`. */
+const MAX_BYTES_PER_CHAR = 6;
+/** The JSON of an entry beside its command, with the largest index and term. */
+const ENTRY_BYTES = 128;
+/** The JSON of an AppendEntries with one entry beside its command, with long server names. */
+const ENVELOPE_BYTES = 1024;
+
+/** The bytes that a message of `maxMessageBytes` has for commands. */
+function roomIn(maxMessageBytes: number): number {
+  return maxMessageBytes - Math.min(ENVELOPE_BYTES, Math.floor(maxMessageBytes / 2));
+}
+
+/** Why no message can carry `command`; null if one can. */
+export function oversizeReason(command: string, { maxMessageBytes }: Limited): string | null {
+  if (maxMessageBytes === undefined) return null;
+  const room = roomIn(maxMessageBytes);
+  if (command.length * MAX_BYTES_PER_CHAR <= room) return null;
+  if (command.length <= room && Buffer.byteLength(JSON.stringify(command)) <= room) return null;
+  return `the command is too large: as JSON it exceeds the ${room} bytes that peers can be sent`;
+}
+
+/**
+ * `config` with batches that always fit in a message: an entry that none can carry would block all
+ * after it. The kernel counts characters, a transport bytes. Warns of each limit that cannot hold.
+ */
+export function fittedTo(
+  { maxMessageBytes }: Limited,
+  config: KernelConfig,
+  log: LogFunction,
+): KernelConfig {
+  if (maxMessageBytes === undefined) return config;
+  const room = roomIn(maxMessageBytes);
+  const mostEntries = Math.max(1, Math.floor(room / 2 / ENTRY_BYTES));
+  const maxEntriesPerMessage = Math.min(config.maxEntriesPerMessage, mostEntries);
+  const mostChars = Math.floor((room - maxEntriesPerMessage * ENTRY_BYTES) / MAX_BYTES_PER_CHAR);
+  const maxCharsPerMessage = Math.min(config.maxCharsPerMessage, Math.max(0, mostChars));
+  const caps = { maxEntriesPerMessage, maxCharsPerMessage, maxCommandChars: room };
+  for (const [name, cap] of Object.entries(caps)) {
+    const option = `kernel.${name}`;
+    const given = config[name as keyof typeof caps];
+    if (given <= cap) continue;
+    const why = `a message between peers has at most ${maxMessageBytes} bytes`;
+    log("warn", "limit", `lowers ${option} from ${given} to ${cap}: ${why}`, { option, cap });
+  }
+  // `oversizeReason` caps commands, by their bytes.
+  return { ...config, maxEntriesPerMessage, maxCharsPerMessage };
 }

@@ -1,7 +1,7 @@
 /** Connects a server's replica with its transport, and with the clock that measures its cost. */
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
-import type { Input, Reporting } from "../driver/host.ts";
+import type { Input, Reporting } from "../driver/driver-io.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { Transport } from "../interfaces/services.ts";
 import { readInitial } from "../outcomes/state-copies.ts";

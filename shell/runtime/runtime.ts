@@ -1,4 +1,6 @@
 /** The fibers of one server, the queue of its driver's inputs, and its shutdown. */
+
+import { AsyncResource } from "node:async_hooks";
 import * as Cause from "effect/Cause";
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
@@ -6,13 +8,12 @@ import * as Exit from "effect/Exit";
 import * as Fiber from "effect/Fiber";
 import * as Scope from "effect/Scope";
 import type { Driver } from "../driver/driver.ts";
-import type { Input } from "../driver/host.ts";
+import type { Input } from "../driver/driver-io.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
 import { isLocal, localCauseOf } from "../outcomes/shared-failure.ts";
 import { adviceFor } from "../storage/errors.ts";
-import { Inbox } from "./inbox.ts";
 
 export interface Runtime<S, R> {
   /** The driver is constructed later, because its host needs the runtime. */
@@ -80,4 +81,60 @@ export function failureIn(cause: Cause.Cause<unknown>): string {
   if (error instanceof StorageError) return `the storage failed: ${error.message}`;
   if (isLocal(error)) return `the server failed: ${withAdvice(error)}`;
   return `the server failed: ${Cause.pretty(cause)}`;
+}
+
+/**
+ * The inputs of a driver. All that arrive in one turn of the event loop are one batch. Each write
+ * passes here four times or more, which is too often to wake a fiber.
+ */
+export class Inbox<A> {
+  #inputs: A[] = [];
+  #handle: ((batch: readonly A[]) => void) | null = null;
+  readonly #lossy = new Map<string, number>();
+
+  /** Drops `input` if `max` of its kind wait already. No other input takes their room. */
+  offerLossy(input: A, kind: string, max: number): boolean {
+    const waiting = this.#lossy.get(kind) ?? 0;
+    if (waiting >= max) return false;
+    this.#lossy.set(kind, waiting + 1);
+    return this.offer(input);
+  }
+
+  readonly offer = (input: A): boolean => {
+    if (this.#inputs.push(input) === 1 && this.#handle !== null) setImmediate(this.#deliver);
+    return true;
+  };
+
+  /** Gives the waiting inputs to `handle` now, and each later batch. */
+  deliverTo(handle: (batch: readonly A[]) => void): void {
+    // Or a batch would see the `AsyncLocalStorage` of whichever caller came first.
+    this.#handle = AsyncResource.bind(handle);
+    this.#deliver();
+  }
+
+  readonly #deliver = (): void => {
+    const batch = this.#inputs;
+    this.#inputs = [];
+    this.#lossy.clear();
+    if (batch.length > 0) this.#handle?.(batch);
+  };
+}
+
+/** The function that asks for the input `wake` at `deadline` or before. */
+export function wakeTimerOf<S, R>({
+  offer,
+  fork,
+}: Pick<Runtime<S, R>, "offer" | "fork">): (deadline: number, now: number) => void {
+  let set: { readonly deadline: number; readonly fiber: Fiber.Fiber<void> } | null = null;
+  const ring = Effect.sync(() => {
+    set = null;
+    offer({ kind: "wake" });
+  });
+  return (deadline, now) => {
+    if (set !== null && set.deadline <= deadline) return;
+    set?.fiber.interruptUnsafe();
+    // Rounded up, so that the timer has run out by then.
+    const ms = Math.max(1, Math.ceil(deadline - now));
+    set = { deadline, fiber: fork(Effect.delay(ring, ms)) };
+  };
 }

@@ -5,9 +5,8 @@ import type { Driver } from "../driver/driver.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
 import { copyOf } from "../interfaces/copies.ts";
-import { internals } from "../interfaces/internals.ts";
+import { internals, proposeBy } from "../interfaces/internals.ts";
 import type { RequestError, Server } from "../interfaces/server.ts";
-import { proposeBy } from "../interfaces/submit.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import { changeMembers } from "./change-members.ts";
 import type { Runtime } from "./runtime.ts";
@@ -34,6 +33,7 @@ export function serverOf<S, R>(
     stored,
     route: Effect.sync(() => driver.route),
     whyNot: (activity) => driver.permissions.whyNot(activity),
+    subscribe: (options) => subscriptions.open(options),
     onDemoted: (listener) => driver.onDemoted(listener),
     whileRead: (use) =>
       ask((answer) => {

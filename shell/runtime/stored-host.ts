@@ -3,11 +3,13 @@
  * and the transport. They pass through memory only if one of the last two cannot stream.
  */
 
+import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
 import type * as Scope from "effect/Scope";
-import type { Durable, InstallSnapshotRequest, Snapshot } from "../../kernel/index.ts";
+import type { Durable, InstallSnapshotRequest, ServerId, Snapshot } from "../../kernel/index.ts";
 import type { StoredMachine } from "../../state-machine/index.ts";
-import type { MachineDisk } from "../driver/host.ts";
+import type { MachineDisk } from "../driver/driver-io.ts";
 import { abortable } from "../interfaces/abortable.ts";
 import { copyOf } from "../interfaces/copies.ts";
 import { messageOf } from "../interfaces/error-message.ts";
@@ -19,17 +21,25 @@ import {
   type Transport,
   TransportError,
 } from "../interfaces/services.ts";
-import { chunksOfBytes } from "../interfaces/snapshot-chunks.ts";
-import { collected, sourceOfBytes, untilAborted } from "../interfaces/snapshot-source.ts";
+import {
+  chunksOfBytes,
+  collected,
+  sourceOfBytes,
+  untilAborted,
+} from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import type { Ledger } from "../outcomes/ledger.ts";
 import type { ImageInfo } from "../replica/snapshot-contents.ts";
 import { StoredReplica } from "../replica/stored-replica.ts";
-import { assertRoomInEach, NoRoom, TOO_LITTLE_ROOM } from "../storage/room.ts";
+import {
+  assertRoomInEach,
+  freeBytes,
+  NoRoom,
+  reserveFor,
+  TOO_LITTLE_ROOM,
+} from "../storage/room.ts";
 import { ImageWatch } from "./image-watch.ts";
-import type { PeerReads } from "./peer-reads.ts";
 import { type Runtime, withAdvice } from "./runtime.ts";
-import { type SavedImage, saveImage } from "./save-image.ts";
 
 /** `work` calls the machine, so any error may come. */
 function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
@@ -58,7 +68,7 @@ export class StoredHost<V, R> {
   /** Ends when the machine makes no snapshot. */
   #saving: Promise<void> = Promise.resolve();
   /** The latest snapshot without an image. */
-  #lastMark = 0;
+  #lastMetadataOnly = 0;
   readonly #canSkipImage: boolean;
   readonly #images: ImageWatch;
 
@@ -185,7 +195,7 @@ export class StoredHost<V, R> {
         after: message.snapshot.lastIndex,
       });
     };
-    const isDeleted = (): boolean => this.#lastMark > message.snapshot.lastIndex;
+    const isDeleted = (): boolean => this.#lastMetadataOnly > message.snapshot.lastIndex;
     const sent = Effect.gen({ self: this }, function* () {
       const stored = yield* reads.track(message.to, this.#streams.open(message.snapshot));
       const opened = attempt(() => this.replica.opened(stored.read(0)));
@@ -229,7 +239,7 @@ export class StoredHost<V, R> {
         ? Effect.map(this.#saveImage(snapshot, at, isForPeer), (it) => {
             made = it;
           })
-        : this.#saveMark(snapshot, at.ledger);
+        : this.#saveMetadataOnly(snapshot, at.ledger);
     this.#runtime.whenStored(Effect.ensuring(saved, Effect.sync(resolve)), () => {
       if ("error" in made) {
         this.#images.captureFailed(made.error, beganAt);
@@ -238,12 +248,12 @@ export class StoredHost<V, R> {
       }
       this.#images.stored(made.bytes);
       if (made.bytes > 0) this.#images.provedSound();
-      else this.#lastMark = snapshot.lastIndex;
+      else this.#lastMetadataOnly = snapshot.lastIndex;
       return { kind: "snapshot-saved", snapshot, bytes: made.bytes };
     });
   }
 
-  #saveMark(snapshot: Snapshot, ledger: Ledger): Effect.Effect<void, StorageError> {
+  #saveMetadataOnly(snapshot: Snapshot, ledger: Ledger): Effect.Effect<void, StorageError> {
     const synced = this.replica.synced(ledger);
     synced.catch(() => {});
     return Effect.flatMap(
@@ -283,5 +293,76 @@ export class StoredHost<V, R> {
     );
     const ended = Effect.catch(Effect.scoped(installed), Effect.succeed);
     this.#runtime.whenStored(ended, (result) => ({ kind: "installed", snapshot, result }));
+  }
+}
+
+export type SavedImage = { readonly bytes: number } | { readonly error: unknown };
+
+export interface ImageTarget {
+  readonly save: (chunks: AsyncIterable<Uint8Array>) => Effect.Effect<void, StorageError>;
+  readonly folder: string | undefined;
+  /** The server can do without the image, so not even an error of the storage stops it. */
+  readonly isOptional: boolean;
+}
+
+/** Stores the image that a machine gives, and leaves room for the log. */
+export function saveImage(
+  image: AsyncIterableIterator<Uint8Array>,
+  { save, folder, isOptional }: ImageTarget,
+): Effect.Effect<SavedImage, StorageError> {
+  let bytes = 0;
+  let failed: SavedImage | undefined;
+  let isShort = false;
+  // It leaves `image` open, because only the rest tells how much room is missing.
+  const chunks = async function* (): AsyncGenerator<Uint8Array> {
+    for (;;) {
+      const { done, value } = await image.next().catch((error: unknown) => {
+        failed = { error };
+        throw error;
+      });
+      if (done) return;
+      bytes += value.length;
+      isShort =
+        isOptional && folder !== undefined && freeBytes(folder) < reserveFor(bytes) + value.length;
+      if (isShort) throw new Error("the log needs the room");
+      yield value;
+    }
+  };
+  const shortage = async (where: string, signal: AbortSignal): Promise<SavedImage> => {
+    try {
+      for await (const chunk of untilAborted(image, signal)) bytes += chunk.length;
+    } catch (error) {
+      return { error };
+    }
+    const needed = bytes + reserveFor(bytes);
+    return { error: new NoRoom(where, needed, needed - freeBytes(where)) };
+  };
+  return Effect.gen(function* () {
+    const exit = yield* Effect.exit(save(chunks()));
+    if (Exit.isSuccess(exit)) return { bytes };
+    if (failed !== undefined) return failed;
+    if (isShort && folder !== undefined)
+      return yield* Effect.promise((signal) => shortage(folder, signal));
+    if (isOptional) return { error: Cause.squash(exit.cause) };
+    return yield* Effect.failCause(exit.cause);
+  }).pipe(Effect.ensuring(Effect.sync(() => void image.return?.().catch(() => {}))));
+}
+
+/** The reads of snapshots for peers. The transport cannot time them: it has not been called yet. */
+export class PeerReads {
+  /** Only the latest read for a peer counts: one of an abandoned transfer may still hang. */
+  readonly #latest = new Map<ServerId, symbol>();
+
+  has(peer: ServerId): boolean {
+    return this.#latest.has(peer);
+  }
+
+  track<A, E, R>(peer: ServerId, read: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> {
+    const own = Symbol();
+    const begin = Effect.sync(() => this.#latest.set(peer, own));
+    const end = Effect.sync(() => {
+      if (this.#latest.get(peer) === own) this.#latest.delete(peer);
+    });
+    return Effect.andThen(begin, Effect.ensuring(read, end));
   }
 }

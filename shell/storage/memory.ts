@@ -8,8 +8,8 @@ import {
   promiseOf,
   type Snapshot,
 } from "../../kernel/index.ts";
+import { nextTurn } from "../interfaces/abortable.ts";
 import { copyOf } from "../interfaces/copies.ts";
-import { nextTurn } from "../interfaces/next-turn.ts";
 import { type Storage, StorageError } from "../interfaces/services.ts";
 
 function nameOf({ lastIndex, lastTerm }: Snapshot): string {

@@ -1,5 +1,7 @@
 /** Connects to a peer: TCP, TLS if it is used, and the hello that the peer must welcome. */
-import { connect as connectTcp, type Socket } from "node:net";
+
+import dns from "node:dns";
+import { connect as connectTcp, type LookupFunction, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
@@ -9,9 +11,7 @@ import { TransportError } from "../interfaces/services.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, FrameReader, frame, PREAMBLE } from "./frames.ts";
-import { lookup } from "./lookup.ts";
 import { parseAddress } from "./options.ts";
-import type { PeerCheck } from "./peer-check.ts";
 import { pingIntervalMs } from "./pings.ts";
 import {
   type Greeting,
@@ -20,7 +20,7 @@ import {
   type Purpose,
   RefusalSchema,
 } from "./schema.ts";
-import type { Settings } from "./settings.ts";
+import type { PeerCheck, Settings } from "./settings.ts";
 
 /** The maximum size of a hello or a refusal. */
 export const MAX_HANDSHAKE_BYTES = 4_096;
@@ -179,3 +179,36 @@ export function endIfStalled(socket: Socket, { limits, counts }: Settings): void
     socket.destroy();
   });
 }
+
+type Callback = Parameters<LookupFunction>[2];
+
+/** After this time, a name that has been resolved before gets its last answer. */
+const PATIENCE_MS = 250;
+
+/** Both are shared by all servers of the process, as Node's queue is. */
+const waiting = new Map<string, Set<Callback>>();
+const lastAnswers = new Map<string, Parameters<Callback>>();
+
+/**
+ * Has at most one lookup of `host` in flight: Node runs two at a time and cannot cancel one, so a
+ * dead name would hold up all others. If the lookup fails or is slow, the last answer serves. An
+ * outdated address is harmless: the handshake says who listens there.
+ */
+export const lookup: LookupFunction = (host, options, callback) => {
+  const key = JSON.stringify([host, options]);
+  const isInFlight = waiting.has(key);
+  const callbacks = waiting.get(key) ?? new Set();
+  waiting.set(key, callbacks.add(callback));
+  const last = lastAnswers.get(key);
+  if (last !== undefined) {
+    setTimeout(() => callbacks.delete(callback) && callback(...last), PATIENCE_MS).unref();
+  }
+  if (isInFlight) return;
+  dns.lookup(host, options, (...answer: Parameters<Callback>) => {
+    const [error] = answer;
+    if (!error) lastAnswers.set(key, answer);
+    waiting.delete(key);
+    for (const each of callbacks) each(...(lastAnswers.get(key) ?? answer));
+    callbacks.clear();
+  });
+};

@@ -1,10 +1,12 @@
 /** Inbound connections. A peer must authenticate before it may send anything else. */
-import type { Server, Socket } from "node:net";
-import { createServer as createTcpServer } from "node:net";
+
+import { createServer as createTcpServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer, TLSSocket } from "node:tls";
 import * as Result from "effect/Result";
+import * as Schema from "effect/Schema";
 import type { ServerId } from "../../kernel/index.ts";
 import { LogThrottle } from "../interfaces/log.ts";
+import type { OutcomeReport, ReplicaReport } from "../interfaces/replica-report.ts";
 import type { Receiver } from "../interfaces/services.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decode, decoderOf, encode } from "./codec.ts";
@@ -13,9 +15,14 @@ import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
 import { FRAME, FrameError, FrameReader, frame } from "./frames.ts";
 import type { MessageFilter } from "./message-filter.ts";
 import { messageInBlock } from "./message-frame.ts";
-import { answerPings, asksForPromises } from "./pings.ts";
-import { reportIn } from "./report-frame.ts";
-import { CredentialsSchema, type Greeting, type Hello, HelloSchema } from "./schema.ts";
+import { answerPings, supportsEarlyElection } from "./pings.ts";
+import {
+  CredentialsSchema,
+  type Greeting,
+  type Hello,
+  HelloSchema,
+  ReportSchema,
+} from "./schema.ts";
 import { contextOptions, type Settings } from "./settings.ts";
 
 const readHello = decoderOf(HelloSchema);
@@ -288,12 +295,36 @@ export function messagesTo(
       // A snapshot's bytes come before its message, on a connection of their own.
       else if (message.kind === "install-snapshot-request") counts.add("refused_bare_snapshot");
       else {
-        // Who campaigns leads no more, though a partition may have held its heartbeats until now.
-        if (message.kind === "pre-vote-request" && asksForPromises(hello))
+        // A PreVote from our leader shows that it has stepped down, whatever heartbeats follow.
+        if (message.kind === "pre-vote-request" && supportsEarlyElection(hello))
           receiver.hint?.(peer, false);
         if (!receiver.receive({ kind: "message", message })) counts.add("dropped_no_room");
       }
       return true;
     };
+  };
+}
+
+const readWhole = Schema.decodeUnknownResult(ReportSchema);
+
+/** Null if it is malformed. */
+export function reportIn(body: Uint8Array): ReplicaReport | null {
+  const value = decode(body) as ReplicaReport | null | undefined;
+  if (value?.outcomes?.isBrief === true) return briefReportOf(value.outcomes);
+  return Result.getOrNull(readWhole(value));
+}
+
+/** One comes with each commit, and the schema is too slow for that. Only its notice counts. */
+function briefReportOf({ after, upTo, needs }: OutcomeReport): ReplicaReport | null {
+  if (![after, upTo, needs].every((it) => Number.isSafeInteger(it) && it >= 0)) return null;
+  const outcomes = { after, upTo, needs, source: "", canJudge: true, isBrief: true };
+  return {
+    run: "",
+    confirmed: upTo,
+    health: "sound",
+    failures: [],
+    votes: [],
+    digests: [],
+    outcomes,
   };
 }

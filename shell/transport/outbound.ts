@@ -13,10 +13,10 @@ import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FRAME_OVERHEAD, FrameReader, frame, frameHead } from "./frames.ts";
 import { frameOf } from "./message-frame.ts";
 import { maxMessageBytesOf } from "./options.ts";
-import { backoffOfMessages } from "./patience.ts";
-import { asksForPromises, endIfSilent } from "./pings.ts";
+import { endIfSilent, supportsEarlyElection } from "./pings.ts";
 import type { Greeting } from "./schema.ts";
 import type { Settings } from "./settings.ts";
+import { backoffOfMessages } from "./settings.ts";
 
 /** An attempt hangs if it has taken this part of the time for a handshake. */
 const HANGING = 0.1;
@@ -176,7 +176,7 @@ export class Outbound {
     }
     // A proxy closes the connection if nobody listens behind it, but so does a single reset.
     const isRefused = message.includes("ECONNREFUSED") || earlierFailures > 0;
-    if (isRefused && asksForPromises(this.welcome)) this.events.refused();
+    if (isRefused && supportsEarlyElection(this.welcome)) this.events.refused();
     return "failed";
   }
 

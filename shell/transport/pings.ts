@@ -6,8 +6,8 @@
 import type { Socket } from "node:net";
 import type { ServerId } from "../../kernel/index.ts";
 import { FRAME, frame } from "./frames.ts";
-import { silenceMs } from "./patience.ts";
 import type { Settings } from "./settings.ts";
+import { silenceMs } from "./settings.ts";
 
 /** A connection is silent after so many pings in a row without a byte in return. */
 const PINGS = 5;
@@ -21,7 +21,7 @@ const [PING, PONG] = [frame(FRAME.ping), frame(FRAME.pong)];
  * Whether the sender of a hello or a welcome may be hinted as down. A release without pings may
  * hold a lease for which it has asked no promise.
  */
-export function asksForPromises(greeting: {
+export function supportsEarlyElection(greeting: {
   readonly pingMs?: number;
   readonly pongs?: boolean;
 }): boolean {

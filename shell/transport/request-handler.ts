@@ -1,4 +1,4 @@
-/** Answers the requests of other servers, and lets them go without a doubt before a stop. */
+/** Answers the requests of peers. Before a stop it drains, so that none has an unknown outcome. */
 import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import type * as Fiber from "effect/Fiber";

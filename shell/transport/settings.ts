@@ -1,9 +1,14 @@
 /** The settings that all connections of one transport share. */
+
 import { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
+import * as Effect from "effect/Effect";
+import * as Random from "effect/Random";
 import type { ServerId } from "../../kernel/index.ts";
+import { memberOf } from "../interfaces/deprecated-members.ts";
+import type { Credentials, PeerRefusal } from "../interfaces/identity.ts";
 import type { LogFunction } from "../interfaces/log.ts";
-import type { ElectionTimeouts, PeerRegistry } from "../interfaces/services.ts";
+import type { ElectionTimeouts, PeerRegistry, Receiver } from "../interfaces/services.ts";
 import { validateIdentity, validateReplacement } from "./certificates.ts";
 import {
   defaultLimits,
@@ -12,7 +17,7 @@ import {
   type TransportOptions,
   validateOptions,
 } from "./options.ts";
-import { PeerCheck } from "./peer-check.ts";
+import type { Greeting } from "./schema.ts";
 import { Counts } from "./status.ts";
 
 export interface Settings {
@@ -73,4 +78,94 @@ export function tlsSettingsOf(tls: TlsOptions, cluster: string, id: ServerId): T
 
 export function contextOptions({ ca, cert, key }: TlsOptions): SecureContextOptions {
   return { ca, cert, key, minVersion: "TLSv1.3" };
+}
+
+/** Asks the receiver's `admission`. A receiver without it gets the checks of earlier releases. */
+export class PeerCheck {
+  private readonly receiver: Partial<Receiver>;
+  private readonly peerRegistry: Receiver["peerRegistry"];
+
+  constructor(receiver: Partial<Receiver>) {
+    this.receiver = receiver;
+    this.peerRegistry = memberOf(receiver, "peerRegistry");
+  }
+
+  greeting(peer: ServerId): Greeting {
+    const { admission, reported } = this.receiver;
+    const peerRegistry = this.peerRegistry;
+    const credentials =
+      admission?.credentials(peer, true) ?? (peerRegistry && { data: peerRegistry.own() });
+    return { ...credentials, ...(reported && { reports: true }) };
+  }
+
+  /** The greeting in the answer to `hello`; null for an earlier release, which expects none. */
+  answer(peer: ServerId, hello: Greeting): Greeting | null {
+    return hello.identity === undefined && hello.reports === undefined ? null : this.greeting(peer);
+  }
+
+  /** Takes a hello, or credentials that come later. */
+  greeted(peer: ServerId, { data, identity }: Credentials): PeerRefusal | null {
+    const { admission } = this.receiver;
+    const presented = { ...(data && { data }), ...(identity && { identity }) };
+    if (admission) return admission.meet(peer, presented, false, true);
+    const reason = data && this.peerRegistry?.meet(peer, data);
+    return reason ? { reason, isFinal: true } : null;
+  }
+
+  /** Takes a welcome. Returns why the connection must not be used, or null. */
+  welcomed(peer: ServerId, welcome: Credentials): string | null {
+    const { admission, welcomed } = this.receiver;
+    if (admission) return admission.meet(peer, welcome, true)?.reason ?? null;
+    welcomed?.(peer);
+    return null;
+  }
+
+  /** Takes a refusal. Its credentials may show that this server must not participate. */
+  refused(peer: ServerId, presented: Credentials, finalReason: string | null): void {
+    const { admission } = this.receiver;
+    const onExcluded = memberOf(this.receiver, "onExcluded");
+    if (admission && presented.identity) admission.meet(peer, presented);
+    else if (finalReason !== null) (admission?.refusedPermanently ?? onExcluded)?.(finalReason);
+  }
+
+  admits(peer: ServerId, presented: Credentials): boolean {
+    return this.receiver.admission?.admits(peer, presented) ?? true;
+  }
+
+  /** The credentials to send between messages; null if there are none. */
+  credentials(peer: ServerId): Credentials | null {
+    return this.receiver.admission?.credentials(peer, false) ?? null;
+  }
+}
+
+/** The first new attempt finds out whether a leader has died, so it is part of each failover. */
+const FIRST_BACKOFF = 1 / 40;
+/** Below this, a pause of a busy peer would cost it its connections. */
+const LEAST_SILENCE_MS = 1_000;
+/** A peer that is too busy to answer for so many election timeouts is lost to Raft anyway. */
+const SILENT_TIMEOUTS = 2;
+
+/** Exponential backoff with jitter, after `failures` failed attempts. */
+export function backoff(
+  { backoffMs, maxBackoffMs }: { readonly backoffMs: number; readonly maxBackoffMs: number },
+  failures: number,
+): Effect.Effect<void> {
+  const longest = Math.min(maxBackoffMs, backoffMs * 2 ** Math.min(failures, 30));
+  return Effect.flatMap(Random.next, (jitter) => Effect.sleep(longest * (0.5 + jitter / 2)));
+}
+
+/** The backoff of the connection that carries the kernel's messages. */
+export function backoffOfMessages(settings: Settings, failures: number): Effect.Effect<void> {
+  const { limits, givenLimits: given, timeouts } = settings;
+  const timeout = timeouts?.own ?? Number.POSITIVE_INFINITY;
+  const backoffMs = given.backoffMs ?? Math.min(limits.backoffMs, FIRST_BACKOFF * timeout);
+  const maxBackoffMs =
+    given.maxBackoffMs ?? Math.min(limits.maxBackoffMs, Math.max(backoffMs, timeout));
+  return backoff({ backoffMs, maxBackoffMs }, failures);
+}
+
+/** How long a peer on a fast link may be silent. */
+export function silenceMs({ limits, givenLimits, timeouts }: Settings): number {
+  if (timeouts === null) return limits.stallMs;
+  return Math.max(givenLimits.stallMs ?? LEAST_SILENCE_MS, SILENT_TIMEOUTS * timeouts.own);
 }

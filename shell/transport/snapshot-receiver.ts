@@ -5,18 +5,18 @@
 
 import { createHash, type Hash } from "node:crypto";
 import type { Socket } from "node:net";
+import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
-import type { ServerId } from "../../kernel/index.ts";
+import type { InstallSnapshotRequest, ServerId } from "../../kernel/index.ts";
 import { LogThrottle } from "../interfaces/log.ts";
-import type { Receiver } from "../interfaces/services.ts";
+import type { Receiver, TransportError } from "../interfaces/services.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, frame } from "./frames.ts";
 import { type ConnectionHandler, type FrameHandler, refusalFrame, refuse } from "./inbound.ts";
 import type { MessageFilter } from "./message-filter.ts";
 import { type SnapshotHeader, SnapshotHeaderSchema } from "./schema.ts";
 import type { Settings } from "./settings.ts";
-import { memorySink, type SnapshotSink, streamSink } from "./snapshot-sink.ts";
 
 const readHeader = decoderOf(SnapshotHeaderSchema);
 /** How long an incomplete snapshot is kept, as a multiple of `stallMs`. */
@@ -211,5 +211,130 @@ export class SnapshotReceiver {
     if (timer !== null) clearTimeout(timer);
     this.partials.get(peer)?.sink.discard();
     this.partials.delete(peer);
+  }
+}
+
+/** Bytes that may wait for the disk. */
+const BUFFERED = 1 << 22;
+
+export interface SnapshotSink {
+  /** Returns false if it is full. Then it calls `onRoom` when it takes more. */
+  readonly write: (body: Uint8Array, at: number, onRoom: () => void) => boolean;
+  /** All bytes have come, and match their checksum. Completes when the snapshot is stored. */
+  readonly end: (message: InstallSnapshotRequest) => Effect.Effect<void, TransportError>;
+  readonly discard: () => void;
+}
+
+/** Null if there is not enough memory. */
+export function memorySink(receiver: Receiver, bytes: number): SnapshotSink | null {
+  let data: Buffer;
+  try {
+    // Not zeroed: all of it is written before use.
+    data = Buffer.allocUnsafeSlow(bytes);
+  } catch {
+    return null;
+  }
+  return {
+    write: (body, at) => {
+      data.set(body, at);
+      return true;
+    },
+    end: (message) => receiver.receiveSnapshot(message, data),
+    discard: () => {},
+  };
+}
+
+/** `onRefusal` is called if `receive` fails before it has got all bytes. */
+export function streamSink(
+  receive: (chunks: AsyncIterable<Uint8Array>) => Effect.Effect<void, TransportError>,
+  fork: (effect: Effect.Effect<void>) => void,
+  onRefusal: (reason: string) => void,
+): SnapshotSink {
+  const queue = new ChunkQueue(BUFFERED);
+  const stored = Deferred.makeUnsafe<void, TransportError>();
+  let isOpen = true;
+  // In a later turn, when the transfer has its connection.
+  const received = Effect.tapError(receive(queue.read()), ({ message }) =>
+    Effect.sync(() => setImmediate(() => isOpen && onRefusal(message))),
+  );
+  fork(Effect.asVoid(Deferred.into(received, stored)));
+  return {
+    write: (body, _, onRoom) => queue.write(Buffer.from(body), onRoom),
+    end: () => {
+      isOpen = false;
+      queue.end();
+      return Deferred.await(stored);
+    },
+    discard: () => {
+      isOpen = false;
+      queue.fail(new Error("the transfer has ended before its last byte"));
+    },
+  };
+}
+
+/** Bytes on their way from one writer, which can pause, to one reader, which can be slow. */
+export class ChunkQueue {
+  readonly #capacity: number;
+  #chunks: Uint8Array[] = [];
+  #bytes = 0;
+  #hasEnded = false;
+  #failure: Error | null = null;
+  #wakeReader: (() => void) | null = null;
+  #onRoom: (() => void) | null = null;
+
+  constructor(capacity: number) {
+    this.#capacity = capacity;
+  }
+
+  /** Returns false if the queue is full now. Then it calls `onRoom` when it takes more. */
+  write(chunk: Uint8Array, onRoom: () => void): boolean {
+    if (this.#failure !== null) return false;
+    this.#chunks.push(chunk);
+    this.#bytes += chunk.length;
+    this.#wakeReader?.();
+    if (this.#bytes < this.#capacity) return true;
+    this.#onRoom = onRoom;
+    return false;
+  }
+
+  /** The reader gets the remaining chunks, and then the end. */
+  end(): void {
+    this.#hasEnded = true;
+    this.#wakeReader?.();
+  }
+
+  /** The reader gets `failure` in the place of the remaining chunks. */
+  fail(failure: Error): void {
+    this.#failure = failure;
+    this.#chunks = [];
+    this.#wakeReader?.();
+  }
+
+  async *read(): AsyncGenerator<Uint8Array> {
+    for (;;) {
+      if (this.#failure !== null) throw this.#failure;
+      const chunk = this.#take();
+      if (chunk !== null) yield chunk;
+      else if (this.#hasEnded) return;
+      else await this.#change();
+    }
+  }
+
+  #take(): Uint8Array | null {
+    const chunk = this.#chunks.shift();
+    if (chunk === undefined) return null;
+    this.#bytes -= chunk.length;
+    const onRoom = this.#onRoom;
+    if (onRoom !== null && this.#bytes < this.#capacity) {
+      this.#onRoom = null;
+      onRoom();
+    }
+    return chunk;
+  }
+
+  #change(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wakeReader = resolve;
+    });
   }
 }

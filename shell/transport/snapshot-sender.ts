@@ -11,9 +11,9 @@ import type { SnapshotSource } from "../interfaces/snapshot-source.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { dial, MAX_HANDSHAKE_BYTES, refusalReason } from "./dial.ts";
 import { FRAME, FrameReader, frame } from "./frames.ts";
-import { backoff } from "./patience.ts";
 import { type SnapshotHeader, SnapshotOffsetSchema } from "./schema.ts";
 import type { Settings } from "./settings.ts";
+import { backoff } from "./settings.ts";
 
 const readOffset = decoderOf(SnapshotOffsetSchema);
 /** After so many attempts in a row without progress, the transfer fails. */

@@ -1,6 +1,6 @@
 /** `Transport` over TCP: all connections together. */
 
-import type { AddressInfo, Server } from "node:net";
+import type { AddressInfo, Server, Socket } from "node:net";
 import { Server as TlsServer } from "node:tls";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
@@ -12,15 +12,13 @@ import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import { type Owner, type Receiver, Transport, TransportError } from "../interfaces/services.ts";
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
-import { ClaimedAddresses } from "./claimed-addresses.ts";
 import { Inbound, messagesTo } from "./inbound.ts";
 import { MessageFilter } from "./message-filter.ts";
 import { maxMessageBytesOf, parseAddress, type TransportOptions } from "./options.ts";
 import { Outbound } from "./outbound.ts";
-import { PeerCheck } from "./peer-check.ts";
 import { RequestHandler } from "./request-handler.ts";
 import { PeerRequests, Requests } from "./requests.ts";
-import { contextOptions, type Settings, settingsOf, tlsSettingsOf } from "./settings.ts";
+import { contextOptions, PeerCheck, type Settings, settingsOf, tlsSettingsOf } from "./settings.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { transferSnapshot } from "./snapshot-sender.ts";
 import { TransportStatus } from "./status.ts";
@@ -294,4 +292,56 @@ function listening(
       resume(Effect.succeed(server));
     });
   });
+}
+
+interface Claim {
+  readonly address: string;
+  readonly socket: Socket;
+}
+
+/**
+ * The addresses that connected peers give for themselves. A server that joins may be called by a
+ * leader that it does not know, and needs this address to answer. A peer that has moved may be
+ * needed to elect the leader that would announce it. A peer can only speak for itself, because its
+ * identity was checked. Its address counts only beside the known ones, and only while its
+ * connection lasts.
+ */
+export class ClaimedAddresses {
+  private readonly claims = new Map<ServerId, Claim>();
+  private readonly onChange: () => void;
+
+  constructor(onChange: () => void) {
+    this.onChange = onChange;
+  }
+
+  /** `peer` has connected, and gives this address for itself; null if it gives none. */
+  heard(peer: ServerId, socket: Socket, address: string | null): void {
+    if (address === null) this.claims.delete(peer);
+    else this.hold(peer, { address, socket });
+    this.onChange();
+  }
+
+  forget(peer: ServerId): void {
+    this.claims.delete(peer);
+  }
+
+  /** `known`, and what is claimed beside it. */
+  beside(known: ReadonlyMap<ServerId, string>): ReadonlyMap<ServerId, string> {
+    const all = new Map(known);
+    for (const [peer, { address }] of this.claims) {
+      const addresses = known.get(peer)?.split(",") ?? [];
+      if (!addresses.includes(address)) all.set(peer, [...addresses, address].join());
+    }
+    return all;
+  }
+
+  private hold(peer: ServerId, claim: Claim): void {
+    this.claims.set(peer, claim);
+    claim.socket.once("close", () => {
+      // The peer may have connected again.
+      if (this.claims.get(peer) !== claim) return;
+      this.claims.delete(peer);
+      this.onChange();
+    });
+  }
 }

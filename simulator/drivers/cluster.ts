@@ -19,7 +19,7 @@ import {
   transferOf,
 } from "../../kernel/index.ts";
 import { Driver } from "../../shell/driver/driver.ts";
-import type { Host, Input, Reporting } from "../../shell/driver/host.ts";
+import type { DriverIo, Input, Reporting } from "../../shell/driver/driver-io.ts";
 import type { SnapshotPolicy } from "../../shell/driver/snapshot-policy.ts";
 import type { ReplicaReport } from "../../shell/interfaces/replica-report.ts";
 import type { Journal } from "../../shell/interfaces/services.ts";
@@ -330,7 +330,7 @@ export class Cluster<S, R> {
     ..._step: Parameters<(typeof Journal.Service)["stepped"]>
   ): void {}
 
-  #hostOf(server: Server<S, R>): Host {
+  #hostOf(server: Server<S, R>): DriverIo {
     const { id } = server;
     return {
       send: (message) => {

@@ -98,6 +98,7 @@ export function stub({
   internals.set(read, {
     route: server.status,
     whyNot,
+    subscribe: () => ({ next: async () => null, close: () => {} }),
     whileRead: () => never,
     settle: Effect.void,
   });

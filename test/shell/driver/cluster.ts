@@ -4,7 +4,7 @@ import * as Exit from "effect/Exit";
 import { configurationOf } from "../../../kernel/index.ts";
 import type { Data } from "../../../linearizability/data.ts";
 import type { Operation, RegisterInput } from "../../../linearizability/index.ts";
-import type { Input } from "../../../shell/driver/host.ts";
+import type { Input } from "../../../shell/driver/driver-io.ts";
 import type { ServerRequest } from "../../../shell/driver/requests.ts";
 import type { RequestError } from "../../../shell/interfaces/server.ts";
 import type { Journal } from "../../../shell/interfaces/services.ts";

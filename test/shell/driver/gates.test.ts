@@ -8,7 +8,7 @@ import {
   noConfiguration,
 } from "../../../kernel/index.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
-import type { DriverOptions, Input } from "../../../shell/driver/host.ts";
+import type { DriverOptions, Input } from "../../../shell/driver/driver-io.ts";
 import { setUpAdmission } from "../../../shell/identity/admission-setup.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { emptyLedger } from "../../../shell/outcomes/ledger.ts";

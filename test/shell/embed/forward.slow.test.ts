@@ -17,8 +17,7 @@ import {
   startServer,
   Transport,
 } from "../../../shell/index.ts";
-import { forwardingProposals } from "../../../shell/transport/forward-proposals.ts";
-import { askLeader } from "../../../shell/transport/forwarder.ts";
+import { askLeader, forwardingProposals } from "../../../shell/runtime/forwarding.ts";
 import { type AnswerPeer, PeerRequests } from "../../../shell/transport/requests.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { stub } from "../../service/api/host.ts";

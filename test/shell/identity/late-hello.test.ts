@@ -1,7 +1,7 @@
 /** The network may hold the hello of a coordinator's run until its next run has been met. */
 import { expect, it } from "vitest";
 import { AdmissionController } from "../../../shell/identity/admission-controller.ts";
-import { PeerCheck } from "../../../shell/transport/peer-check.ts";
+import { PeerCheck } from "../../../shell/transport/settings.ts";
 
 function founder(id: string, run: string) {
   const host = {

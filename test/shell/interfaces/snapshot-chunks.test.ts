@@ -1,7 +1,7 @@
 /** Snapshots come in small chunks, each made when it is asked for. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { CHUNK, chunksOfBytes, chunksOfText } from "../../../shell/interfaces/snapshot-chunks.ts";
+import { CHUNK, chunksOfBytes, chunksOfText } from "../../../shell/interfaces/snapshot-source.ts";
 
 describe("the chunks of a text", () => {
   it("are its bytes, wherever its parts are cut", () => {

@@ -1,6 +1,6 @@
 /** The queue between the socket and the disk of an incoming snapshot. */
 import { expect, it, vi } from "vitest";
-import { ChunkQueue } from "../../../shell/transport/chunk-queue.ts";
+import { ChunkQueue } from "../../../shell/transport/snapshot-receiver.ts";
 
 it("a full queue asks its writer to pause, and calls it once when there is room", async () => {
   const queue = new ChunkQueue(3);

@@ -2,8 +2,8 @@
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { Refused } from "../../../shell/index.ts";
-import { Expired } from "../../../shell/interfaces/expired.ts";
-import { readOutlastingHandover } from "../../../shell/transport/handover.ts";
+import { Expired } from "../../../shell/interfaces/internals.ts";
+import { readAcrossLeaderChange } from "../../../shell/runtime/forwarding.ts";
 import { committing, stub } from "../../service/api/host.ts";
 
 it.each([
@@ -17,6 +17,6 @@ it.each([
     return Effect.fail(error);
   });
   const server = stub({ read, status: committing().server.status });
-  expect(await Effect.runPromise(Effect.flip(readOutlastingHandover(server, 10)))).toBe(error);
+  expect(await Effect.runPromise(Effect.flip(readAcrossLeaderChange(server, 10)))).toBe(error);
   expect(made).toBe(attempts);
 });

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { NotLeader, OutcomeUnknown } from "../../../shell/index.ts";
-import { forwardingProposals } from "../../../shell/transport/forward-proposals.ts";
+import { forwardingProposals } from "../../../shell/runtime/forwarding.ts";
 import { PeerRequests } from "../../../shell/transport/requests.ts";
 import { stub } from "../../service/api/host.ts";
 

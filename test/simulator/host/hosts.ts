@@ -3,7 +3,7 @@
 import * as Effects from "effect/Effect";
 import * as kernel from "../../../kernel/index.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
-import type { Host, Input } from "../../../shell/driver/host.ts";
+import type { DriverIo, Input } from "../../../shell/driver/driver-io.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
 import type { HostEnvironment, HostOutcome, HostUnderTest } from "../../../simulator/index.ts";
@@ -214,7 +214,7 @@ export function driverHost(env: HostEnvironment): HostUnderTest {
     cancel();
     cancel = env.after(driver.nextDeadline(env.now()) - env.now(), () => handle({ kind: "wake" }));
   };
-  const io: Host = {
+  const io: DriverIo = {
     send: (message) => env.send(message),
     sendSnapshot: (message) => {
       env.send(message, env.disk.read(fileOf(message.snapshot)));

@@ -60,7 +60,7 @@ export type MachineInput<S> =
       readonly result: Restored<S> | StorageError;
     }
   | SnapshotInput
-  /** `Host.readSnapshot` has ended. */
+  /** `DriverIo.readSnapshot` has ended. */
   | {
       readonly kind: "snapshot-read";
       readonly snapshot: Snapshot;
@@ -84,7 +84,7 @@ export type SnapshotInput =
   | { readonly kind: "snapshot-dropped"; readonly snapshot: Snapshot };
 
 /** The driver's I/O. No call blocks: outcomes come back as inputs. */
-export interface Host {
+export interface DriverIo {
   readonly send: (message: Message) => void;
   readonly sendSnapshot: (message: InstallSnapshotRequest) => void;
   /** Whether the snapshot for `peer` is still being read, so that its transfer has not begun. */
@@ -130,7 +130,7 @@ export interface MachineDisk<S> {
   readonly storesOnlySuccesses: boolean;
   readonly images: ImageHealth;
   readonly view: () => S;
-  /** In the place of `Host.saveSnapshot`. The machine is `at` that snapshot, or ahead of it. */
+  /** In the place of `DriverIo.saveSnapshot`. The machine is `at` that snapshot, or ahead of it. */
   readonly save: (snapshot: Snapshot, at: Restored<S>, isForPeer: boolean) => void;
   readonly install: (snapshot: Snapshot) => void;
 }

@@ -1,0 +1,277 @@
+/** A running server for programs that use promises, around one that uses Effect. */
+import { addAbortListener } from "node:events";
+import * as Cause from "effect/Cause";
+import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
+import {
+  type KernelConfig,
+  kernelConfig,
+  type ServerId,
+  type Snapshot,
+} from "../../kernel/index.ts";
+import { base64Length } from "../../state-machine/base64.ts";
+import type { CommandCodec } from "../../state-machine/command-codec.ts";
+import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { type Events, internals, internalsOf, submitOf } from "../interfaces/internals.ts";
+import { type Logger, logFunctionOf, warningLogger } from "../interfaces/log.ts";
+import {
+  type Counters,
+  type MembersWanted,
+  OutcomeUnknown,
+  Refused,
+  type Server,
+  type Status,
+  type Stopped,
+} from "../interfaces/server.ts";
+import type { StartOptions } from "./options.ts";
+import type { LeaderWork } from "./while-leader.ts";
+
+/** A method that takes `CallOptions` last. The first form keeps `commands.map(propose)` valid. */
+export interface Abortable<Arguments extends readonly unknown[], A> {
+  (...given: Arguments): Promise<A>;
+  (...given: [...Arguments, options?: CallOptions]): Promise<A>;
+}
+
+/**
+ * A running server. Its promises reject with `NotLeader`, `Refused` or `Stopped` if nothing
+ * happened, and with `OutcomeUnknown` if the request may have taken effect or still may. It takes
+ * commands of type `C`, and its subscribers get them as `A`.
+ */
+export interface PromiseServer<S, R, C = string, A = C extends string ? string : unknown> {
+  readonly id: ServerId;
+  /**
+   * Resolves when this server knows a leader and has applied all that was committed before. Rejects
+   * with `Stopped` if the server stops before that. After five seconds, it warns for whom it waits.
+   */
+  readonly ready: Abortable<[], void>;
+  /** Returns the machine's response once the command is committed and applied. */
+  readonly propose: Abortable<[command: C], R>;
+  /** The machine's state. It includes every command that was answered before this call (§6.4). */
+  readonly read: Abortable<[], S>;
+  /** The machine's state on this server, which may be old. */
+  readonly stale: () => S;
+  /**
+   * The commands that this server applies from now on, in the order of the log. They end after
+   * `stop` and `crash`, and throw `Stopped` if the server stops by itself. Throws RangeError for
+   * bad options.
+   */
+  readonly subscribe: (options?: SubscribeOptions) => AsyncEvents<AppliedEvent<S, R, A>>;
+  /** Changes the members. Resolves when the new configuration is committed (§4.3). */
+  readonly changeMembers: Abortable<[members: MembersWanted], void>;
+  /** Transfers leadership to `to`. Resolves when this server follows it (§3.10). */
+  readonly transfer: Abortable<[to: ServerId], void>;
+  /** Stores a snapshot now, and compacts the log up to it, both durably (§5.1). */
+  readonly takeSnapshot: Abortable<[], Snapshot>;
+  readonly status: () => Status;
+  readonly counters: () => Counters;
+  /** Sets the addresses of the servers, `host:port` each. */
+  readonly setPeers: (addresses: ReadonlyMap<ServerId, string>) => void;
+  /** Resolves with the reason when the server has stopped. */
+  readonly failed: Promise<Stopped>;
+  /** Stops the server. A leader first tries a leadership transfer, for up to two seconds. */
+  readonly stop: () => Promise<void>;
+  /** Stops the server at once, as a crash would, even during `stop`. */
+  readonly crash: () => Promise<void>;
+  /** The same as `stop`. */
+  readonly [Symbol.asyncDispose]: () => Promise<void>;
+}
+
+/** What `startServer` gives. A mock of `PromiseServer` needs none of these members. */
+export interface EmbeddedServer<S, R, C = string, A = C extends string ? string : unknown>
+  extends PromiseServer<S, R, C, A> {
+  /**
+   * Calls `work` whenever this server leads and has applied all earlier entries, and aborts its
+   * signal when that ends. A run begins only after the last one has ended. If `work` throws, it is
+   * called again after an election timeout. The result cancels it, and waits for its last run.
+   */
+  readonly whileLeader: (work: LeaderWork) => () => Promise<void>;
+}
+
+export function withPromises<S, R, A>(
+  server: Server<S, R>,
+  setPeers: PromiseServer<S, R>["setPeers"],
+  leave: Effect.Effect<void>,
+  crash: () => Promise<void>,
+  decode: (text: string) => A,
+  logger: Logger | undefined,
+): PromiseServer<S, R, string, A> {
+  let stopping: Promise<void> | null = null;
+  const stop = (): Promise<void> => {
+    stopping ??= Effect.runPromise(leave).then(crash);
+    return stopping;
+  };
+  return {
+    id: server.id,
+    ready: (call?: CallOptions) => runQuery(ready(server, logger), call),
+    propose: proposer(server.propose),
+    read: (call?: CallOptions) => runQuery(server.read, call),
+    stale: () => Effect.runSync(server.stale),
+    subscribe: (options) =>
+      iterableOf(internalsOf(server).subscribe(options) as Events<S, R>, decode),
+    changeMembers: (members: MembersWanted, call?: CallOptions) =>
+      runChange(server.changeMembers(members), call),
+    transfer: (to: ServerId, call?: CallOptions) => runChange(server.transfer(to), call),
+    takeSnapshot: (call?: CallOptions) => runChange(server.takeSnapshot, call),
+    status: () => Effect.runSync(server.status),
+    counters: () => Effect.runSync(server.counters),
+    setPeers,
+    failed: Effect.runPromise(server.failed),
+    stop,
+    crash,
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+export interface CallOptions {
+  /**
+   * Ends the wait, not the request. The promise rejects with the signal's reason if nothing can
+   * have changed, and else with `OutcomeUnknown`, whose `cause` is that reason.
+   */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Runs a request that changes nothing. */
+export function runQuery<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Promise<A> {
+  return run(request, options?.signal, (reason) => reason);
+}
+
+/** Runs a request that may take effect from the moment when it begins. */
+export function runChange<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Promise<A> {
+  return run(request, options?.signal, (cause) => {
+    const message = `the request was aborted, but may still take effect: ${messageOf(cause)}`;
+    return Object.assign(new OutcomeUnknown({ message }), { cause });
+  });
+}
+
+/** `propose` with promises. Only a call with a signal needs a fiber. */
+export function proposer<R>(
+  propose: Server<unknown, R>["propose"],
+): (command: string, options?: CallOptions) => Promise<R> {
+  const submit = submitOf(propose);
+  return (command, options) => {
+    if (options?.signal) return runChange(propose(command), options);
+    return new Promise((resolve, reject) =>
+      submit(command, (exit) =>
+        Exit.isSuccess(exit) ? resolve(exit.value) : reject(Cause.squash(exit.cause)),
+      ),
+    );
+  };
+}
+
+function run<A, E>(
+  request: Effect.Effect<A, E>,
+  signal: AbortSignal | undefined,
+  errorOf: (reason: unknown) => unknown,
+): Promise<A> {
+  if (!signal) return Effect.runPromise(request);
+  if (typeof signal.addEventListener !== "function") {
+    return Promise.reject(new TypeError("signal: expected an AbortSignal"));
+  }
+  if (signal.aborted) return Promise.reject(signal.reason);
+  const aborted = Effect.callback<never, unknown>((resume) => {
+    const abort = (): void => resume(Effect.fail(errorOf(signal.reason)));
+    if (signal.aborted) return abort();
+    const listener = addAbortListener(signal, abort);
+    return Effect.sync(() => listener[Symbol.dispose]());
+  });
+  return Effect.runPromise(Effect.raceFirst(request, aborted));
+}
+
+const POLL_INTERVAL = "10 millis";
+/** Servers that are started together find each other sooner. */
+const PATIENCE_MS = 5000;
+
+/** A read is answered only when all that was committed before is applied. */
+export function ready<S, R>(
+  server: Server<S, R>,
+  logger: Logger = warningLogger,
+): Effect.Effect<void, Stopped> {
+  const log = logFunctionOf(server.id, logger);
+  let warnAt = performance.now() + PATIENCE_MS;
+  const retry = (): Effect.Effect<void, Stopped> => {
+    if (performance.now() >= warnAt) {
+      warnAt = Number.POSITIVE_INFINITY;
+      log("warn", "not-ready", reasonOf(server));
+    }
+    return Effect.andThen(Effect.sleep(POLL_INTERVAL), attempt);
+  };
+  const attempt: Effect.Effect<void, Stopped> = server.read.pipe(
+    Effect.asVoid,
+    Effect.catchIf((error) => error._tag !== "Stopped", retry),
+  );
+  return attempt;
+}
+
+function reasonOf<S, R>(server: Server<S, R>): string {
+  const { awaits = [], leaderId } = Effect.runSync(server.status);
+  if (awaits.length > 0) return `waits for ${awaits.join(", ")}: a first start needs all members`;
+  const why = internals.get(server.read)?.whyNot("ready");
+  if (why) return `is not ready: ${why}`;
+  if (leaderId === null) return "waits for a leader, which needs a majority of the voters";
+  return `waits to catch up with the leader ${leaderId}`;
+}
+
+interface Proposing<R, C> {
+  readonly propose: (command: C, call?: CallOptions) => Promise<R>;
+  readonly status: () => Status;
+}
+
+/** For a machine of bytes, `kernel.maxCommandChars` counts the program's bytes. */
+export async function startEncoding<S, R, T extends Proposing<R, string>>(
+  options: StartOptions<S, R>,
+  { isBytes, encode, decode }: CommandCodec,
+  start: (options: StartOptions<S, R>, decode: CommandCodec["decode"]) => Promise<T>,
+): Promise<Omit<T, "propose"> & Proposing<R, unknown>> {
+  const { maxCommandChars: maxBytes } = kernelConfig(options.id, options.kernel);
+  const maxCommandChars = Math.min(base64Length(maxBytes), Number.MAX_SAFE_INTEGER);
+  const kernel: Partial<KernelConfig> = { ...options.kernel, maxCommandChars };
+  const server = await start(isBytes ? { ...options, kernel } : options, decode);
+  const refuse = (reason: Refused["reason"], detail: string): Promise<never> =>
+    Promise.reject(new Refused({ reason, leaderId: server.status().leaderId, detail }));
+  const propose = (command: unknown, call?: CallOptions): Promise<R> => {
+    const bytes = isBytes && ArrayBuffer.isView(command) ? command.byteLength : 0;
+    if (bytes > maxBytes) {
+      return refuse("too-large", `the command is too large: ${bytes} bytes, at most ${maxBytes}`);
+    }
+    try {
+      return server.propose(encode(command), call);
+    } catch (error) {
+      return refuse("malformed", messageOf(error));
+    }
+  };
+  return { ...server, propose };
+}
+
+/** Values for `for await`. To leave the loop ends them, as do `return` and `await using`. */
+export interface AsyncEvents<A> extends AsyncIterableIterator<A, undefined>, AsyncDisposable {
+  return(): Promise<IteratorResult<A, undefined>>;
+}
+
+function iterableOf<S, R, A>(
+  events: Events<S, R>,
+  decode: (text: string) => A,
+): AsyncEvents<AppliedEvent<S, R, A>> {
+  const end = async (): Promise<IteratorResult<never, undefined>> => {
+    events.close();
+    return { done: true, value: undefined };
+  };
+  return {
+    async next() {
+      try {
+        const event = await events.next();
+        if (event === null) return await end();
+        if (event.kind !== "applied") return { done: false, value: event };
+        return { done: false, value: { ...event, command: decode(event.command) } };
+      } catch (error) {
+        events.close();
+        throw error;
+      }
+    },
+    return: end,
+    [Symbol.asyncDispose]: async () => events.close(),
+    [Symbol.asyncIterator]() {
+      return this;
+    },
+  };
+}

@@ -1,0 +1,391 @@
+/**
+ * How a follower sends a request to its leader, and how requests outlast a change of leader (thesis
+ * §3.10): for the option `forwardProposals`, and for the API of the service.
+ */
+
+import { deserialize, serialize } from "node:v8";
+import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
+import type * as Fiber from "effect/Fiber";
+import { identity } from "effect/Function";
+import * as Option from "effect/Option";
+import * as Schema from "effect/Schema";
+import { isMember, type ServerId } from "../../kernel/index.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { FifoSemaphore } from "../interfaces/fifo-semaphore.ts";
+import {
+  Expired,
+  internals,
+  makeOverloaded,
+  type Route,
+  routeOf,
+} from "../interfaces/internals.ts";
+import {
+  MachineFailed,
+  NotLeader,
+  OutcomeUnknown,
+  Refused,
+  type RequestError,
+  type Server,
+  type Status,
+} from "../interfaces/server.ts";
+import { TransportError } from "../interfaces/services.ts";
+import { Dismissed, NotServed, PeerRequests, QueueFull } from "../transport/requests.ts";
+
+const Proposal = Schema.Struct({ propose: Schema.String });
+const Failure = Schema.Union([NotLeader, Refused, MachineFailed, OutcomeUnknown]);
+/** A response is a structured clone in base64, because JSON would change many values silently. */
+const Answer = Schema.Union([
+  Schema.Struct({ response: Schema.String }),
+  Schema.Struct({ failure: Failure }),
+]);
+
+const isProposal = Schema.is(Proposal);
+// The type of `Refused.reason` hides that its schema needs no services.
+const codec = Answer as unknown as Schema.Codec<typeof Answer.Type, unknown>;
+const encodeAnswer = Schema.encodeSync(codec);
+const decodeAnswer = Schema.decodeUnknownSync(codec);
+
+/**
+ * The same server, which forwards proposals and answers those of other members. Throws RangeError
+ * if the transport does not provide `PeerRequests`. `fits` says whether it can carry a command.
+ * A proposal or a read waits up to `handoverMs` for the next leader.
+ */
+export function forwardingProposals<S, R>(
+  server: Server<S, R>,
+  fits: (command: string) => boolean = () => true,
+  handoverMs = 0,
+): Effect.Effect<Server<S, R>> {
+  return Effect.map(Effect.serviceOption(PeerRequests), (found) => {
+    if (Option.isNone(found)) {
+      throw new RangeError("forwardProposals: the transport does not provide PeerRequests");
+    }
+    const peers = found.value;
+    peers.serve((peer, request) => Effect.map(answerTo(server, peer, request), encodeAnswer));
+    const overloaded = makeOverloaded();
+    const window = new ProposalWindow();
+    const attempt = (command: string, route: Route): Effect.Effect<R, RequestError> => {
+      const leaderId = leaderToAsk(route);
+      // This server refuses what is no text or too large, and says why.
+      if (leaderId === null || typeof command !== "string" || !fits(command))
+        return server.propose(command);
+      return askLeader(routeOf(server), peers, leaderId, { propose: command }).pipe(
+        // It was not sent, so nothing happened.
+        Effect.catchTag("TransportError", (error) =>
+          error instanceof QueueFull
+            ? overloaded(leaderId)
+            : Effect.fail<RequestError>(new NotLeader({ leaderId })),
+        ),
+        Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),
+      );
+    };
+    const queued = (command: string, { leaderId }: Route): Effect.Effect<R, RequestError> => {
+      if (window.isFull) return overloaded(leaderId);
+      return window.run(command, (stalledMs) =>
+        retryAcrossLeaderChange(
+          server,
+          (it) => attempt(command, it),
+          handoverMs - stalledMs,
+          identity,
+        ),
+      );
+    };
+    /** A leader needs no window. If it has just lost its place, the proposal joins the queue. */
+    const asLeader = (command: string, route: Route): Effect.Effect<R, RequestError> =>
+      Effect.catchIf(server.propose(command), isForNextLeader, () => queued(command, route));
+    const propose: Server<S, R>["propose"] = (command) =>
+      Effect.flatMap(routeOf(server), (route) => {
+        if (typeof command !== "string") return server.propose(command);
+        if (route.leaderId !== route.id) return queued(command, route);
+        if (!window.hasWaiters) return asLeader(command, route);
+        if (window.isFull) return overloaded(route.leaderId);
+        // A new leader must not overtake what it has queued as a follower.
+        return Effect.flatMap(window.pass(command), () => asLeader(command, route));
+      });
+    const read = readAcrossLeaderChange(server, handoverMs);
+    const own = internals.get(server.read);
+    if (own !== undefined) internals.set(read, own);
+    return { ...server, propose, read };
+  });
+}
+
+function isForNextLeader(error: RequestError): boolean {
+  return (
+    error._tag === "NotLeader" || (error._tag === "Refused" && error.reason === "transferring")
+  );
+}
+
+/** `server` never forwards a proposal again: if it does not lead, it says so. */
+function answerTo<S, R>(
+  server: Server<S, R>,
+  peer: ServerId,
+  request: unknown,
+): Effect.Effect<typeof Answer.Type> {
+  const proposed = Effect.flatMap(routeOf(server), ({ configuration, leaderId }) => {
+    // A server that was removed still has its certificate.
+    if (!isMember(configuration, peer)) return Effect.fail(new NotLeader({ leaderId }));
+    if (isProposal(request)) return server.propose(request.propose);
+    return Effect.fail(new Refused({ reason: "malformed", leaderId, detail: "it is no proposal" }));
+  });
+  return Effect.match(proposed, {
+    onSuccess: (response) => {
+      try {
+        return { response: serialize(response).toString("base64") };
+      } catch (error) {
+        const why = messageOf(error);
+        const message = `the command is applied, but its response cannot be sent: ${why}`;
+        return { failure: new OutcomeUnknown({ message }) };
+      }
+    },
+    // To the caller, `Stopped` would mean that its own server has stopped.
+    onFailure: (error) => ({
+      failure: error._tag === "Stopped" ? new NotLeader({ leaderId: null }) : error,
+    }),
+  });
+}
+
+function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect<R, RequestError> {
+  try {
+    const read = decodeAnswer(answer);
+    if ("failure" in read) return Effect.fail(read.failure);
+    return Effect.succeed(deserialize(Buffer.from(read.response, "base64")) as R);
+  } catch (error) {
+    const message = `${leaderId} answered something else: ${messageOf(error)}`;
+    return Effect.fail(new OutcomeUnknown({ message }));
+  }
+}
+
+/** Far more under way would delay the leader's timers. */
+const WINDOW = 2_000;
+const MAX_OPEN = 100_000;
+/** For both limits, a proposal counts once more for each so many characters. */
+const CHARS = 2_000;
+
+/** The proposals that a follower has under way, and those that wait behind them. */
+export class ProposalWindow {
+  readonly #permits = new FifoSemaphore(WINDOW);
+  /** When the last proposal ended that a leader may have taken. */
+  #progressAt = -Infinity;
+
+  get isFull(): boolean {
+    return this.#permits.claimed >= MAX_OPEN;
+  }
+
+  get hasWaiters(): boolean {
+    return this.#permits.hasWaiters;
+  }
+
+  /** Calls `propose` in its turn, with the time that it has waited since the last progress. */
+  run<R>(
+    command: string,
+    propose: (stalledMs: number) => Effect.Effect<R, RequestError>,
+  ): Effect.Effect<R, RequestError> {
+    const queuedAt = performance.now();
+    const proposed = Effect.suspend(() =>
+      propose(performance.now() - Math.max(queuedAt, this.#progressAt)),
+    );
+    const noted = Effect.matchEffect(proposed, {
+      onSuccess: (response) => {
+        this.#progressAt = performance.now();
+        return Effect.succeed(response);
+      },
+      onFailure: (error) => {
+        const isRefusal = error._tag === "NotLeader" || error._tag === "Refused";
+        if (!isRefusal) this.#progressAt = performance.now();
+        return Effect.fail(error);
+      },
+    });
+    return this.#permits.use(weightOf(command), noted);
+  }
+
+  /** Waits for the turn of `command`, but keeps no room: so the queue drains under any load. */
+  pass(command: string): Effect.Effect<void> {
+    return this.#permits.use(weightOf(command), Effect.void);
+  }
+}
+
+function weightOf(command: string): number {
+  return 1 + Math.floor(command.length / CHARS);
+}
+
+type Waiter = (route: Exit.Exit<Route>) => void;
+
+interface Poll {
+  readonly fiber: Fiber.Fiber<never>;
+  readonly waiters: Set<Waiter>;
+}
+
+/** All who wait for a change of leader share a poll: a timer for each would starve the server. */
+export class RoutePoll {
+  readonly #ms: number;
+  readonly #polls = new WeakMap<object, Poll>();
+
+  constructor(ms: number) {
+    this.#ms = ms;
+  }
+
+  /** Gives `check` the route at each tick, until its result is not null. */
+  until<A>(route: Effect.Effect<Route>, check: (now: Route) => A | null): Effect.Effect<A> {
+    return Effect.withFiber(({ context }) =>
+      Effect.callback<A>((resume) => {
+        const poll = this.#polls.get(route) ?? this.#begin(route, Effect.runForkWith(context));
+        const leave = (): void => {
+          if (!poll.waiters.delete(waiter) || poll.waiters.size > 0) return;
+          this.#polls.delete(route);
+          poll.fiber.interruptUnsafe();
+        };
+        const waiter: Waiter = (now) => {
+          const result = Exit.map(now, check);
+          if (Exit.isSuccess(result) && result.value === null) return;
+          leave();
+          resume(result as Exit.Exit<A>);
+        };
+        poll.waiters.add(waiter);
+        return Effect.sync(leave);
+      }),
+    );
+  }
+
+  #begin(route: Effect.Effect<Route>, fork: (it: Effect.Effect<never>) => Poll["fiber"]): Poll {
+    const waiters = new Set<Waiter>();
+    const tick = Effect.map(Effect.exit(Effect.delay(route, this.#ms)), (now) => {
+      // A copy, because who is woken may wait again at once.
+      for (const waiter of [...waiters]) waiter(now);
+    });
+    const poll = { waiters, fiber: fork(Effect.forever(tick, { disableYield: true })) };
+    this.#polls.set(route, poll);
+    return poll;
+  }
+}
+
+/** How often a server with waiting requests checks who leads. */
+const POLL_MS = 25;
+/** After a transfer of leadership, the answers of the old leader may still be on their way. */
+const GRACE_MS = 500;
+/** While no leader is known, the old one may well be alive. */
+const LEADERLESS_MS = 5000;
+
+const poll = new RoutePoll(POLL_MS);
+
+/** The server that a request should go to; null if this one should answer or refuse it. */
+export function leaderToAsk({ id, leaderId, trouble }: Route): ServerId | null {
+  return leaderId === id || trouble !== undefined ? null : leaderId;
+}
+
+/**
+ * Asks `leaderId` once. Fails with `TransportError` if the request was not taken. A frozen leader
+ * keeps its connections, so the outcome is also unknown once this server has lost that leader.
+ */
+export function askLeader(
+  route: Effect.Effect<Route>,
+  peers: typeof PeerRequests.Service,
+  leaderId: ServerId,
+  request: unknown,
+): Effect.Effect<unknown, TransportError | OutcomeUnknown> {
+  const asked = Effect.mapError(peers.ask(leaderId, request), (error) =>
+    error instanceof NotServed ? new TransportError({ message: error.message }) : error,
+  );
+  const lost = Effect.suspend(() => whenLost(route, leaderId));
+  return Effect.tapError(Effect.raceFirst(asked, lost), (error) =>
+    error instanceof Dismissed ? whenReplaced(route, leaderId) : Effect.void,
+  );
+}
+
+/** A busy follower may learn that its leader stops before it learns of the next. */
+function whenReplaced(route: Effect.Effect<Route>, asked: ServerId): Effect.Effect<true> {
+  let waitedMs = 0;
+  return poll.until(route, ({ leaderId }) => {
+    waitedMs += POLL_MS;
+    return leaderId !== asked || waitedMs >= GRACE_MS ? true : null;
+  });
+}
+
+function whenLost(
+  route: Effect.Effect<Route>,
+  asked: ServerId,
+): Effect.Effect<never, OutcomeUnknown> {
+  let replacedMs = 0;
+  let leaderlessMs = 0;
+  const lost = poll.until(route, ({ leaderId, role, silentLeader }) => {
+    if (role === "stopped") return `the server stopped before ${asked} answered`;
+    if (leaderId === asked) {
+      replacedMs = 0;
+      leaderlessMs = 0;
+    } else if (leaderId === null) leaderlessMs += POLL_MS;
+    else replacedMs += POLL_MS;
+    const mayAnswer = replacedMs < GRACE_MS && leaderlessMs < LEADERLESS_MS;
+    if (mayAnswer && silentLeader !== asked) return null;
+    return `the leader ${asked} was lost before it answered`;
+  });
+  return Effect.flatMap(lost, (message) => Effect.fail(new OutcomeUnknown({ message })));
+}
+
+const HANDOVER_POLL_MS = 10;
+/** An attempt costs far more than a poll, and thousands may wait during an election. */
+const RETRY_MS = 100;
+
+const handoverPoll = new RoutePoll(HANDOVER_POLL_MS);
+
+/** Whether a proposal that began at `before` certainly had no effect, and a leader may be near. */
+function isHandover(error: RequestError, before: Route, now: Status): boolean {
+  if (error._tag === "Refused") return error.reason === "transferring";
+  if (error._tag !== "NotLeader") return false;
+  // An early election may end soon. Any other pre-candidate has waited for a timeout already.
+  if (now.role === "pre-candidate" && !before.expectsLeader) return false;
+  if (now.removedAt !== null || now.lastIndex === 0) return false;
+  if (now.leaderId === null || now.leaderId !== before.leaderId) return true;
+  return now.term !== before.term || error.leaderId !== before.leaderId;
+}
+
+/**
+ * Repeats `attempt` while leadership changes hands, with pauses of `ms` in all. `causeOf` gives the
+ * server's error that a failure stands for, if any.
+ */
+export function retryAcrossLeaderChange<S, R, A, E>(
+  server: Server<S, R>,
+  attempt: (route: Route) => Effect.Effect<A, E>,
+  ms: number,
+  causeOf: (error: E, route: Route) => RequestError | null,
+): Effect.Effect<A, E> {
+  return Effect.flatMap(routeOf(server), (before) =>
+    Effect.catch(attempt(before), (error) => {
+      const cause = causeOf(error, before);
+      if (ms <= 0 || cause === null) return Effect.fail(error);
+      return Effect.flatMap(server.status, (now) => {
+        if (!isHandover(cause, before, now)) return Effect.fail(error);
+        return Effect.flatMap(pause(routeOf(server), before, Math.min(ms, RETRY_MS)), (paused) =>
+          retryAcrossLeaderChange(server, attempt, ms - paused, causeOf),
+        );
+      });
+    }),
+  );
+}
+
+const NO_LEADER = new NotLeader({ leaderId: null });
+
+function isOrphaned(error: RequestError): boolean {
+  return error._tag === "Refused" && error.reason === "leader-lost" && !(error instanceof Expired);
+}
+
+/** A linearizable read. Unlike a write, it may also be repeated if its leader was lost. */
+export function readAcrossLeaderChange<S, R>(
+  server: Server<S, R>,
+  ms: number,
+): Server<S, R>["read"] {
+  return retryAcrossLeaderChange(
+    server,
+    () => server.read,
+    ms,
+    (error) => (isOrphaned(error) ? NO_LEADER : error),
+  );
+}
+
+/** Waits for another leader than that of `before`, at most `ms`. Returns how long it has waited. */
+function pause(route: Effect.Effect<Route>, before: Route, ms: number): Effect.Effect<number> {
+  let paused = 0;
+  return handoverPoll.until(route, ({ leaderId, term }) => {
+    paused += HANDOVER_POLL_MS;
+    const isNew = leaderId !== null && (leaderId !== before.leaderId || term !== before.term);
+    return isNew || paused >= ms ? paused : null;
+  });
+}

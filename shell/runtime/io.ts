@@ -1,0 +1,282 @@
+/** A driver's I/O on a `Storage` and a `Transport`: what it sends and stores, and what arrives. */
+import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
+import type * as Scope from "effect/Scope";
+import {
+  type Durable,
+  type InstallSnapshotRequest,
+  type ServerId,
+  transferOf,
+} from "../../kernel/index.ts";
+import type { StateMachine, StoredMachine } from "../../state-machine/index.ts";
+import { isStoredMachine } from "../../state-machine/stored-machine.ts";
+import type { Driver } from "../driver/driver.ts";
+import type { DriverIo, Input } from "../driver/driver-io.ts";
+import { copyOf, copyOfMessage, copyOfWrite } from "../interfaces/copies.ts";
+import { memberOf } from "../interfaces/deprecated-members.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
+import {
+  type Received,
+  type Receiver,
+  type Storage,
+  StorageError,
+  type Transport,
+  TransportError,
+} from "../interfaces/services.ts";
+import { chunksOfBytes, SnapshotEncoder, sourceOfBytes } from "../interfaces/snapshot-source.ts";
+import type { Restored } from "../outcomes/apply-entry.ts";
+import { restored } from "../replica/snapshot-contents.ts";
+import { ownerName } from "../replica/stored-replica.ts";
+import type { Inbox, Runtime } from "./runtime.ts";
+import { PeerReads, StoredHost } from "./stored-host.ts";
+
+/** Followers should write to their disks while the leader writes to its own (thesis §10.2.1). */
+const afterSends: Effect.Effect<void> = Effect.promise(() => Promise.resolve());
+
+/** Each I/O operation runs in a fiber. */
+export function driverIoOf<S, R>(
+  { driver, offer, fork, run, whenStored, stop }: Runtime<S, R>,
+  storage: typeof Storage.Service,
+  transport: typeof Transport.Service,
+  stored: StoredHost<S, R> | null,
+  log: LogFunction,
+): DriverIo {
+  const logFailure = transferFailureLog(log);
+  const reads = new PeerReads();
+  const sendWhole = (message: InstallSnapshotRequest): Effect.Effect<void, TransportError | null> =>
+    reads.track(message.to, storage.readSnapshot(message.snapshot)).pipe(
+      // An older snapshot may be deleted by now. The one that the log begins at must be good.
+      Effect.tapError((error) =>
+        driver().status.snapshotIndex === message.snapshot.lastIndex
+          ? stop(`the storage failed: ${error.message}`)
+          : Effect.void,
+      ),
+      Effect.mapError(() => null),
+      Effect.flatMap((data) => transport.sendSnapshot(message, data)),
+    );
+  return {
+    log,
+    snapshotFiles: storage.snapshotFiles,
+    pacing: {
+      stopwatch: () => performance.now(),
+      nextSlice: () => void setImmediate(() => offer({ kind: "slice" })),
+    },
+    readSnapshot: (snapshot) => {
+      const read = Effect.catch(storage.readSnapshot(copyOf(snapshot)), Effect.succeed);
+      whenStored(read, (result) => ({ kind: "snapshot-read", snapshot, result }));
+    },
+    isReadingFor: (peer) => reads.has(peer),
+    quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
+    send: (message) => transport.send(copyOfMessage(message)),
+    write: (write) =>
+      whenStored(Effect.andThen(afterSends, storage.write(copyOfWrite(write))), () => ({
+        kind: "written",
+      })),
+    saveSnapshot: (snapshot, parts, preamble) => {
+      const made = new SnapshotEncoder(parts, preamble);
+      // If the machine gives no snapshot, the log stays and nothing is lost.
+      const saved = storage
+        .saveSnapshot(copyOf(snapshot), made.chunks())
+        .pipe(
+          Effect.catchCause((cause) =>
+            made.failure === null ? Effect.failCause(cause) : Effect.void,
+          ),
+        );
+      whenStored(saved, () => {
+        const { failure, bytes } = made;
+        if (failure === null) return { kind: "snapshot-saved", snapshot, bytes };
+        return { kind: "snapshot-impossible", failure };
+      });
+    },
+    sendSnapshot: (message) =>
+      fork(
+        (stored?.send(transport, copyOf(message), reads) ?? sendWhole(copyOf(message))).pipe(
+          // Unless the kernel hears of the end, it sends this peer nothing more.
+          Effect.catchDefect((it) => Effect.fail(new TransportError({ message: messageOf(it) }))),
+          Effect.tapError((error) => (error === null ? Effect.void : logFailure(message, error))),
+          Effect.tap(() =>
+            Effect.sync(() => {
+              const { to, snapshot } = message;
+              const text = `sent ${to} a snapshot up to entry ${snapshot.lastIndex}`;
+              log("info", "snapshot", text, { to, lastIndex: snapshot.lastIndex });
+            }),
+          ),
+          Effect.match({
+            onSuccess: () => "snapshot-sent" as const,
+            onFailure: () => "snapshot-failed" as const,
+          }),
+          Effect.map((kind) => offer({ kind: "event", event: { kind, ...transferOf(message) } })),
+        ),
+      ),
+  };
+}
+
+/** The kernel retries a failed transfer for ever. This logs each reason once a minute. */
+function transferFailureLog(
+  log: LogFunction,
+): (request: InstallSnapshotRequest, error: TransportError) => Effect.Effect<void> {
+  const throttle = new LogThrottle();
+  return ({ to, snapshot: { lastIndex } }, { message }) =>
+    Effect.sync(() => {
+      const kind = `${to} ${message.replace(/\d+/g, "")}`;
+      if (throttle.missed(kind, performance.now()) === null) return;
+      log("warn", "snapshot", `will try again after a failure: ${message}`, { to, lastIndex });
+    });
+}
+
+/** Queues inbound messages. A snapshot is checked and stored before the kernel sees it. */
+export function receiverOf<S, R>(
+  storage: typeof Storage.Service,
+  driver: Driver<S, R>,
+  options: { readonly stateMachine: StateMachine<S, R>; readonly maxArrivals?: number },
+  inbox: Inbox<Input<S, R>>,
+  stored: StoredHost<S, R> | null,
+  log: LogFunction,
+): Pick<Receiver, "receive" | "hint" | "receiveSnapshot" | "receiveSnapshotStream"> &
+  Required<Pick<Receiver, "reported">> {
+  const { stateMachine: machine, maxArrivals = 10_000 } = options;
+  const { permissions } = driver;
+  const arrives = (input: Input<S, R>): boolean =>
+    permissions.may("receive") && inbox.offerLossy(input, input.kind, maxArrivals);
+  const throttle = new LogThrottle();
+  /** The leader sends the same snapshot again and again, so only an operator can help. */
+  const unrestorable = (
+    { from, snapshot }: InstallSnapshotRequest,
+    why: string,
+  ): TransportError => {
+    if (throttle.missed(from, performance.now()) !== null) {
+      const what = `cannot restore the snapshot of ${from} up to entry ${snapshot.lastIndex}`;
+      const text = `${what}, and cannot catch up without it: ${why}`;
+      log("error", "snapshot", text, { from, lastIndex: snapshot.lastIndex });
+    }
+    return new TransportError({ message: why });
+  };
+  const admitted = Effect.fnUntraced(function* (message: InstallSnapshotRequest) {
+    if (!permissions.may("receive")) {
+      const why = permissions.is("blank") ? "it belongs to no cluster yet" : "it takes no part";
+      return yield* new TransportError({ message: why });
+    }
+    if (driver.nonMemberReason(message) === null) return;
+    const error = `${message.from} is not a member, as far as this server knows`;
+    return yield* new TransportError({ message: error });
+  });
+  const receiveStream =
+    stored &&
+    Effect.fnUntraced(function* (
+      message: InstallSnapshotRequest,
+      chunks: AsyncIterable<Uint8Array>,
+      bytes = 0,
+    ) {
+      yield* admitted(message);
+      const saved = stored
+        .receive(message.snapshot, chunks, bytes)
+        .pipe(Effect.mapError((error) => unrestorable(message, error.message)));
+      yield* handOver(driver, inbox, { message, restored: null, saved });
+    });
+  return {
+    receive: (event) => arrives({ kind: "event", event: copyOfReceived(event) }),
+    hint: (peer, isUp) => void arrives({ kind: "hint", peer, isUp }),
+    reported: (from, report) => {
+      // That a peer sends no reports is said only once.
+      if (report === null) inbox.offer({ kind: "report", from, report });
+      else arrives({ kind: "report", from, report });
+    },
+    ...(receiveStream && { receiveSnapshotStream: receiveStream }),
+    receiveSnapshot: Effect.fnUntraced(function* (message, data) {
+      if (receiveStream)
+        return yield* receiveStream(message, sourceOfBytes(data).read(0), data.length);
+      yield* admitted(message);
+      const state = yield* Effect.try({
+        try: () => restored(machine, message.snapshot, data),
+        catch: (error) => unrestorable(message, messageOf(error)),
+      });
+      const saved = storage.saveSnapshot(message.snapshot, chunksOfBytes(data)).pipe(
+        Effect.as(data.length),
+        Effect.mapError(({ message }) => new TransportError({ message })),
+      );
+      yield* handOver(driver, inbox, { message, restored: state, saved });
+    }),
+  };
+}
+
+function copyOfReceived(event: Received): Received {
+  if (event.kind !== "message") return { ...event };
+  return { kind: "message", message: copyOfMessage(event.message) };
+}
+
+interface Arrival<S> {
+  readonly message: InstallSnapshotRequest;
+  readonly restored: Restored<S> | null;
+  /** Stores the snapshot, and gives its size. */
+  readonly saved: Effect.Effect<number, TransportError>;
+}
+
+/** The driver learns of a snapshot before it is stored, or it might delete the file as unused. */
+function handOver<S, R>(
+  driver: Driver<S, R>,
+  inbox: Inbox<Input<S, R>>,
+  { message: given, restored, saved }: Arrival<S>,
+): Effect.Effect<number, TransportError> {
+  const message = copyOf(given);
+  const { snapshot } = message;
+  const inputOf = (exit: Exit.Exit<number, TransportError>): Input<S, R> =>
+    Exit.isSuccess(exit)
+      ? { kind: "snapshot-received", message, restored, bytes: exit.value }
+      : { kind: "snapshot-dropped", snapshot };
+  return Effect.acquireUseRelease(
+    Effect.sync(() => driver.expectSnapshot(snapshot)),
+    () => saved,
+    (_, exit) => Effect.sync(() => void inbox.offer(inputOf(exit))),
+  );
+}
+
+/** Where a machine stands at the start, and bytes that stand for the snapshot, if there is one. */
+export interface Opened<S> {
+  readonly at: Restored<S> | null;
+  readonly data: Uint8Array | null;
+  /** The size of the whole snapshot. */
+  readonly bytes: number;
+}
+
+export interface ServerMachine<S, R> {
+  /** What the driver applies commands to. */
+  readonly machine: StateMachine<S, R>;
+  /** Null if it is in memory. */
+  readonly stored: StoredHost<S, R> | null;
+  readonly open: (durable: Durable) => Effect.Effect<Opened<S>, StorageError, Scope.Scope>;
+}
+
+/** Brings a server's machine to where its storage begins, whether it is in memory or on disk. */
+export function serverMachineOf<S, R>(
+  id: ServerId,
+  given: StateMachine<S, R> | StoredMachine<R, S>,
+  storage: typeof Storage.Service,
+  runtime: Runtime<S, R>,
+): ServerMachine<S, R> {
+  if (!isStoredMachine(given)) {
+    return { machine: given, stored: null, open: (durable) => restoring(storage, given, durable) };
+  }
+  const stored = new StoredHost(given as StoredMachine<R, S>, storage, runtime);
+  const owner = (): string =>
+    ownerName(id, storage.owner?.cluster, memberOf(storage, "peerRegistry")?.own().directory);
+  return { machine: stored.replica.machine, stored, open: (it) => stored.open(owner(), it) };
+}
+
+function restoring<S, R>(
+  storage: typeof Storage.Service,
+  machine: StateMachine<S, R>,
+  { snapshot }: Durable,
+): Effect.Effect<Opened<S>, StorageError> {
+  if (snapshot.lastIndex === 0) return Effect.succeed({ at: null, data: null, bytes: 0 });
+  return Effect.flatMap(storage.readSnapshot(snapshot), (data) =>
+    Effect.try({
+      try: () => ({ at: restored(machine, snapshot, data), data, bytes: data.length }),
+      catch: (error) => {
+        const what = `snapshot ${snapshot.lastIndex} of term ${snapshot.lastTerm}`;
+        const advice = "start this server with the state machine that made it";
+        return new StorageError({ message: `${what}: ${messageOf(error)}; ${advice}` });
+      },
+    }),
+  );
+}
