@@ -2,8 +2,9 @@
  * The replicated key-value service. Its state machines, and how to run it.
  * @module quorate/service
  */
+
+export type { Durations } from "../shell/metrics/exposition.ts";
 export type { Token } from "./api/auth.ts";
-export type { Durations } from "./api/durations.ts";
 export type { KeyValueServer } from "./api/handler.ts";
 export type { Role } from "./api/operations.ts";
 export type { RateLimit } from "./api/rate-limit.ts";

@@ -27,13 +27,11 @@ import {
   PeerRequests,
   type TlsOptions,
   TransportCertificates,
-  TransportStatus,
   tcpTransport,
 } from "../shell/transport/index.ts";
 import { snapshotParts } from "../state-machine/index.ts";
 import { announceAddress, maintainAddressBook } from "./address-book.ts";
 import type { Token } from "./api/auth.ts";
-import { Durations } from "./api/durations.ts";
 import type { KeyValueServer } from "./api/handler.ts";
 import {
   type ApiError,
@@ -47,7 +45,6 @@ import { serviceMachine } from "./machine.ts";
 import type { Address, ClusterState } from "./machines/cluster.ts";
 import type { KeyValueState } from "./machines/key-value.ts";
 import { RecentEvents } from "./recent-events.ts";
-import { timedStorage } from "./timed-storage.ts";
 
 /** Where to listen. Port 0 takes any free port. */
 export interface ListenAt {
@@ -126,13 +123,11 @@ export const runService = Effect.fnUntraced(function* (
   options: ServiceOptions,
 ): Effect.fn.Return<Service, StorageError | TransportError | ApiError | JournalError, Scope.Scope> {
   const { id, cluster, members } = options;
-  const writes = new Durations();
   const events = new RecentEvents();
   const logger = events.before(options.logger ?? processLogger);
-  const context = yield* Layer.build(layerOf(options, writes));
+  const context = yield* Layer.build(layerOf(options));
   const run = Effect.gen(function* () {
     const server = yield* startReplica(options, logger);
-    const { counters } = yield* TransportStatus;
     const registry = memberOf(yield* Storage, "peerRegistry");
     const isRemoved = (it: ServerId): boolean => registry?.isRemoved(it) ?? false;
     const peers = yield* PeerRequests;
@@ -152,7 +147,7 @@ export const runService = Effect.fnUntraced(function* (
     const timing = timingOf(options.timing);
     const api = yield* serveApi({
       ...options.api,
-      server: withCounters(server, counters),
+      server,
       cluster,
       knownAddresses: members,
       peers,
@@ -160,7 +155,6 @@ export const runService = Effect.fnUntraced(function* (
       leases: options.leaseReads,
       handoverMs: 2 * timing.electionTimeout,
       disk: () => diskUsage(options.dataDir),
-      writes,
       expiry,
     });
     yield* Effect.addFinalizer(() => stepDown(server, { forwardProposals: true, timing }));
@@ -177,21 +171,18 @@ export const runService = Effect.fnUntraced(function* (
 });
 
 /** The journal, the storage and the transport. */
-function layerOf(options: ServiceOptions, writes: Durations) {
+function layerOf(options: ServiceOptions) {
   const { id, cluster, journalDir } = options;
   return Layer.mergeAll(
     journalDir === null ? Layer.empty : fileJournal({ directory: journalDir, cluster, server: id }),
     Layer.effect(
       Storage,
-      Effect.map(
-        openStorage({
-          directory: options.dataDir,
-          cluster,
-          server: id,
-          founding: bootstrapConfigurationOf(options),
-        }),
-        (storage) => timedStorage(storage, writes),
-      ),
+      openStorage({
+        directory: options.dataDir,
+        cluster,
+        server: id,
+        founding: bootstrapConfigurationOf(options),
+      }),
     ),
     tcpTransport({
       id,
@@ -275,16 +266,4 @@ function peerAddressesOf(
     if (other !== peer) addresses.set(id, id === own ? peer : `${other},${peer}`);
   }
   return addresses;
-}
-
-/** The server, with the counters of its transport. */
-function withCounters(
-  server: ServiceServer,
-  transport: Effect.Effect<Readonly<Record<string, number>>>,
-): ServiceServer {
-  const named = Effect.map(transport, (counts) =>
-    Object.fromEntries(Object.entries(counts).map(([name, it]) => [`transport_${name}`, it])),
-  );
-  const counters = Effect.zipWith(server.counters, named, (a, b) => ({ ...a, ...b }));
-  return { ...server, counters };
 }

@@ -60,8 +60,9 @@ test("http-api.md has every error code, with its status", () => {
 });
 
 test("http-api.md has every metric", () => {
-  const metrics = read("service/api/metrics.ts");
-  const counters = all(read("service/api/counter-help.ts"), /^ {2}(\w+): "/gm);
+  const [ofServer, help = ""] = read("shell/metrics/server-metrics.ts").split("const BY_NAME");
+  const metrics = ofServer + read("service/api/metrics.ts");
+  const counters = all(help, /^ {2}(\w+): "/gm);
   const defined = [
     ...all(metrics, /"((?:quorate|process)_\w+)"/g),
     ...all(metrics, /^ {2}(\w+): "/gm).map((it) => `quorate_${it}`),

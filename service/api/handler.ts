@@ -13,7 +13,7 @@ import { type LeaderHint, Problem } from "./problem.ts";
 
 export type KeyValueServer = Server<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>>;
 
-export interface ApiContext extends Pick<MetricSources, "http" | "writes"> {
+export interface ApiContext extends MetricSources {
   readonly server: KeyValueServer;
   readonly cluster: string;
   readonly keyValueLimits: KeyValueLimits;
@@ -23,10 +23,6 @@ export interface ApiContext extends Pick<MetricSources, "http" | "writes"> {
   readonly leases: boolean;
   /** How long a request on keys waits for the next leader, in milliseconds. */
   readonly handoverMs: number;
-  /** The disk space that the storage uses; null if it is not known. */
-  readonly disk: () => MetricSources["disk"];
-  /** When the first certificate of this server expires, in milliseconds; null if it has none. */
-  readonly expiry: () => number | null;
   /** Asks other servers; null if this server forwards nothing. */
   readonly peers: typeof PeerRequests.Service | null;
   /** The recent log events of this server. */

@@ -9,6 +9,7 @@ import { createSecureContext } from "node:tls";
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
+import type { Durations } from "../../shell/metrics/exposition.ts";
 import { validatePem, validateReplacement } from "../../shell/transport/certificates.ts";
 import type { PeerRequests } from "../../shell/transport/index.ts";
 import { isLoopback } from "../../shell/transport/options.ts";
@@ -18,7 +19,6 @@ import { type Authorize, makeAuthorize, type Token } from "./auth.ts";
 import { ClientQuota } from "./client-quota.ts";
 import { Connections } from "./connections.ts";
 import { type Dispatch, makeDispatch } from "./dispatch.ts";
-import type { Durations } from "./durations.ts";
 import { answerForwarded } from "./forwarding.ts";
 import type { ApiContext, KeyValueServer } from "./handler.ts";
 import { LargeWrites } from "./large-writes.ts";
@@ -104,7 +104,7 @@ export interface ApiOptions {
   readonly handoverMs?: number;
   /** The disk space that the server's storage uses. */
   readonly disk?: ApiContext["disk"];
-  /** How long durable writes took, for the metrics. */
+  /** @deprecated It has no effect: the server times its writes itself. */
   readonly writes?: Durations;
   /** When the first certificate of the server expires, in milliseconds. */
   readonly expiry?: ApiContext["expiry"];
@@ -207,7 +207,6 @@ function dispatchOf(
       leases: options.leases ?? false,
       handoverMs: options.handoverMs ?? 0,
       disk: options.disk ?? (() => null),
-      writes: options.writes ?? null,
       expiry: options.expiry ?? (() => null),
       http: new HttpMetrics(),
       events: options.events ?? (() => []),

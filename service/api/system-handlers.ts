@@ -1,6 +1,8 @@
 /** Operational endpoints: health and readiness probes, metrics, and the API description. */
 import * as Effect from "effect/Effect";
 import { internalsOf } from "../../shell/interfaces/internals.ts";
+import type { RunningServer } from "../../shell/interfaces/server.ts";
+import { metricsOf } from "../../shell/metrics/server-metrics.ts";
 import { PROTOCOL_VERSION } from "../../shell/transport/frames.ts";
 import { VERSION } from "../../shell/version.ts";
 import { clusterPage } from "./cluster-page.ts";
@@ -12,7 +14,7 @@ import {
   type Handlers,
   type KeyValueServer,
 } from "./handler.ts";
-import { metricsText } from "./metrics.ts";
+import { serviceMetrics } from "./metrics.ts";
 import type { operations } from "./operations.ts";
 import { Problem } from "./problem.ts";
 
@@ -26,10 +28,11 @@ export const systemHandlers: Handlers<typeof operations.system> = {
       return Effect.as(context.upToDate, done);
     }),
   version: () => Effect.succeed({ version: VERSION, protocol: PROTOCOL_VERSION }),
-  metrics: ({ server, disk, http, writes, expiry }) =>
-    Effect.map(Effect.zip(server.status, server.counters), ([status, counters]) =>
-      metricsText({ status, counters, disk: disk(), http, writes, expiry: expiry() }),
-    ),
+  metrics: (context) => {
+    // A program may give `serveApi` a `Server` of its own.
+    const { metrics = metricsOf(context.server) } = context.server as RunningServer<never, never>;
+    return Effect.map(metrics, (text) => text + serviceMetrics(context));
+  },
   page: () => Effect.succeed(clusterPage),
   openapi: () => Effect.sync(openApi),
   docs: () => Effect.sync(documentPage),

@@ -20,6 +20,7 @@ import {
   type MembersWanted,
   OutcomeUnknown,
   Refused,
+  type RunningServer,
   type Server,
   type Status,
   type Stopped,
@@ -86,16 +87,18 @@ export interface EmbeddedServer<S, R, C = string, A = C extends string ? string 
    * called again after an election timeout. The result cancels it, and waits for its last run.
    */
   readonly whileLeader: (work: LeaderWork) => () => Promise<void>;
+  /** The status and the counters, also the transport's, in the text format of Prometheus. */
+  readonly metrics: () => string;
 }
 
 export function withPromises<S, R, A>(
-  server: Server<S, R>,
+  server: RunningServer<S, R>,
   setPeers: PromiseServer<S, R>["setPeers"],
   leave: Effect.Effect<void>,
   crash: () => Promise<void>,
   decode: (text: string) => A,
   logger: Logger | undefined,
-): PromiseServer<S, R, string, A> {
+): Omit<EmbeddedServer<S, R, string, A>, "whileLeader"> {
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => {
     stopping ??= Effect.runPromise(leave).then(crash);
@@ -115,6 +118,7 @@ export function withPromises<S, R, A>(
     takeSnapshot: (call?: CallOptions) => runChange(server.takeSnapshot, call),
     status: () => Effect.runSync(server.status),
     counters: () => Effect.runSync(server.counters),
+    metrics: () => Effect.runSync(server.metrics),
     setPeers,
     failed: Effect.runPromise(server.failed),
     stop,

@@ -17,7 +17,7 @@ import type {
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
 import { type Internals, internals } from "../interfaces/internals.ts";
-import type { Server } from "../interfaces/server.ts";
+import type { RunningServer, Server } from "../interfaces/server.ts";
 import {
   Storage,
   type StorageError,
@@ -146,10 +146,10 @@ async function start<S, R, A = string>(
  *     class Counter extends Context.Service<Counter, Server<number, number>>()("Counter") {}
  *     const counter = serverLayer(Counter, { id: "n1", peers, stateMachine });
  *
- * It fails and throws as `makeServer` does.
+ * With `RunningServer` for `Server`, it has all members. It fails and throws as `makeServer` does.
  */
 export function serverLayer<Self, S, R>(
-  key: Context.Key<Self, Server<S, R>>,
+  key: Context.Key<Self, Server<S, R> | RunningServer<S, R>>,
   options: ServerOptions<S, R> | WithStoredMachine<ServerOptions<S, R>, R, S>,
 ): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
   assertNoEffect3({ key });

@@ -146,7 +146,10 @@ export function removalText({ lastIndex }: Pick<Status, "lastIndex">): string {
     : "was removed from the cluster: stop it, and ask another server";
 }
 
-/** What a server has counted since it started, by the names of the metrics. */
+/**
+ * What a server has counted since it started, such as `writes` or `rejected_not-leader`. A count of
+ * 0 may be absent. `requests_pending` can fall. `metrics` has the transport's counters too.
+ */
 export type Counters = Readonly<Record<string, number>>;
 
 /** A running server with a state machine of states `S` and responses `R`. */
@@ -176,6 +179,12 @@ export interface Server<S, R> {
   readonly counters: Effect.Effect<Counters>;
   /** Completes with the reason when the server has stopped. */
   readonly failed: Effect.Effect<Stopped>;
+}
+
+/** What `makeServer` and `serverLayer` give. A mock of `Server` needs none of these members. */
+export interface RunningServer<S, R> extends Server<S, R> {
+  /** The status and the counters, also the transport's, in the text format of Prometheus. */
+  readonly metrics: Effect.Effect<string>;
 }
 
 /** The status of server `id` in `state`, which has applied its log up to `appliedIndex`. */

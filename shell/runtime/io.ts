@@ -36,7 +36,7 @@ const afterSends: Effect.Effect<void> = Effect.promise(() => Promise.resolve());
 
 /** Each I/O operation runs in a fiber. */
 export function driverIoOf<S, R>(
-  { driver, offer, fork, run, whenStored, stop }: Runtime<S, R>,
+  { driver, offer, fork, run, whenStored, stop, writes }: Runtime<S, R>,
   storage: typeof Storage.Service,
   transport: typeof Transport.Service,
   stored: StoredHost<S, R> | null,
@@ -69,10 +69,13 @@ export function driverIoOf<S, R>(
     isReadingFor: (peer) => reads.has(peer),
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => transport.send(copyOfMessage(message)),
-    write: (write) =>
-      whenStored(Effect.andThen(afterSends, storage.write(copyOfWrite(write))), () => ({
-        kind: "written",
-      })),
+    write: (write) => {
+      const askedAt = performance.now();
+      whenStored(Effect.andThen(afterSends, storage.write(copyOfWrite(write))), () => {
+        writes.add((performance.now() - askedAt) / 1000);
+        return { kind: "written" };
+      });
+    },
     saveSnapshot: (snapshot, parts, preamble) => {
       const made = new SnapshotEncoder(parts, preamble);
       // If the machine gives no snapshot, the log stays and nothing is lost.

@@ -27,7 +27,7 @@ import { copyOfDurable } from "../interfaces/copies.ts";
 import { memberOf, withAliases } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../interfaces/log.ts";
-import type { Server } from "../interfaces/server.ts";
+import type { RunningServer, Server } from "../interfaces/server.ts";
 import {
   Journal,
   type Owner,
@@ -39,7 +39,9 @@ import {
 } from "../interfaces/services.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
 import { withProperties } from "../interfaces/with-properties.ts";
+import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
+import { TransportStatus } from "../transport/status.ts";
 import { forwardingProposals } from "./forwarding.ts";
 import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
 import { reportingOf } from "./reporting.ts";
@@ -118,7 +120,7 @@ function monotonicMs(clock: Clock.Clock): number {
 export const makeServer = Effect.fnUntraced(function* <S, R>(
   given: ServerOptions<S, R> | WithStoredMachine<ServerOptions<S, R>, R, S>,
 ): Effect.fn.Return<
-  Server<S, R>,
+  RunningServer<S, R>,
   StorageError | TransportError,
   Storage | Transport | Scope.Scope
 > {
@@ -192,9 +194,22 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   yield* Scope.provide(startTransport(transport, options, timing, members), runtime.scope);
   startFibers(runtime, clock, timing, admission);
   const server = serverOf(options.id, driver, timing, runtime, subscriptions, stored?.replica);
-  if (options.forwardProposals !== true) return server;
+  return yield* runningServerOf(server, options, runtime);
+});
+
+/** Adds what is built on the members of `Server`. */
+const runningServerOf = Effect.fnUntraced(function* <S, R>(
+  local: Server<S, R>,
+  options: ServerOptions<S, R>,
+  { writes }: Runtime<S, R>,
+): Effect.fn.Return<RunningServer<S, R>, never, Transport> {
+  const transport = yield* Transport;
   const fits = (command: string): boolean => oversizeReason(command, transport) === null;
-  return yield* forwardingProposals(server, fits, 2 * timing.electionTimeout);
+  const handoverMs = 2 * timingOf(options.timing).electionTimeout;
+  const server =
+    options.forwardProposals === true ? yield* forwardingProposals(local, fits, handoverMs) : local;
+  const status = Option.getOrNull(yield* Effect.serviceOption(TransportStatus));
+  return { ...server, metrics: metricsOf(server, status?.counters, writes) };
 });
 
 function assertValid<S, R>(options: ServerOptions<S, R>, timing: Timing): void {

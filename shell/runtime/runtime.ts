@@ -12,6 +12,7 @@ import type { Input } from "../driver/driver-io.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
+import { Durations } from "../metrics/exposition.ts";
 import { isLocal, localCauseOf } from "../outcomes/shared-failure.ts";
 import { adviceFor } from "../storage/errors.ts";
 
@@ -22,6 +23,8 @@ export interface Runtime<S, R> {
   readonly scope: Scope.Scope;
   readonly inbox: Inbox<Input<S, R>>;
   readonly failed: Deferred.Deferred<Stopped>;
+  /** How long the writes of the storage took. */
+  readonly writes: Durations;
   readonly offer: (input: Input<S, R>) => boolean;
   /** Starts a fiber that ends with the scope. */
   readonly fork: <A, E>(effect: Effect.Effect<A, E>) => Fiber.Fiber<A, E>;
@@ -65,7 +68,8 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
       ),
     );
   const ended = Effect.suspend(() => (closing === null ? Effect.void : Fiber.join(closing)));
-  return { driver, scope, inbox, failed, offer, fork, run, whenStored, stop, ended };
+  const writes = new Durations();
+  return { driver, scope, inbox, failed, writes, offer, fork, run, whenStored, stop, ended };
 });
 
 /** The message of a machine's error. One of its disk gets a way out. */

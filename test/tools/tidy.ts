@@ -104,6 +104,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
     "sqlite-machine",
     "transport",
     "journal",
+    "metrics",
     "driver",
     "runtime",
     "embed",

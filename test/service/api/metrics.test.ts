@@ -2,16 +2,31 @@
 import * as Effect from "effect/Effect";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Durations } from "../../../service/api/durations.ts";
-import { HttpMetrics, metricsText } from "../../../service/api/metrics.ts";
+import { HttpMetrics, serviceMetrics } from "../../../service/api/metrics.ts";
+import type { Counters, DiskUsage, Status } from "../../../shell/index.ts";
+import { Durations } from "../../../shell/metrics/exposition.ts";
+import { metricsOf } from "../../../shell/metrics/server-metrics.ts";
 import { readExposition } from "./exposition.ts";
 import { stub } from "./host.ts";
 
 const follower = Effect.runSync(stub({}).status);
 
-function scrape(change: Partial<Parameters<typeof metricsText>[0]> = {}) {
-  const sources = { status: follower, counters: {}, disk: null, http: new HttpMetrics() };
-  const text = metricsText({ ...sources, writes: null, expiry: null, ...change });
+interface Sources {
+  readonly status?: Status;
+  readonly counters?: Counters;
+  readonly writes?: Durations;
+  readonly disk?: DiskUsage;
+  readonly expiry?: number;
+  readonly http?: HttpMetrics;
+}
+
+function scrape(sources: Sources = {}) {
+  const { status = follower, counters = {}, writes, http = new HttpMetrics() } = sources;
+  const { disk = null, expiry = null } = sources;
+  const server = { status: Effect.succeed(status), counters: Effect.succeed(counters) };
+  const text =
+    Effect.runSync(metricsOf(server, undefined, writes)) +
+    serviceMetrics({ http, disk: () => disk, expiry: () => expiry });
   const families = readExposition(text);
   /** The values of a metric, by their labels. */
   const values = (name: string) =>
