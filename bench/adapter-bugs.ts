@@ -7,6 +7,8 @@
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { quoted } from "../cli/common/shell-quote.ts";
+import { Chance } from "../lib/tables/chance.ts";
+import { randomNumbers } from "../lib/tables/random-numbers.ts";
 import {
   checkRandomly,
   DEFAULT_RUNS,
@@ -15,8 +17,6 @@ import {
 import { DEFAULT_TIMEOUT_SECONDS, withAdapter } from "../model-checker/raft/adapter/connection.ts";
 import { AdapterError } from "../model-checker/raft/adapter/wire.ts";
 import { bugGroups, bugNamed } from "../model-checker/raft/catalog/bugs/index.ts";
-import { Chance } from "../tables/chance.ts";
-import { randomNumbers } from "../tables/random-numbers.ts";
 import { median, timedRun } from "./measure.ts";
 
 const LIMIT_SECONDS = 60;

@@ -5,6 +5,7 @@
  */
 import { parseArgs } from "node:util";
 import fc from "fast-check";
+import { randomNumbers } from "../lib/tables/random-numbers.ts";
 import {
   type Bug,
   bugNamed,
@@ -13,7 +14,6 @@ import {
   kernelProperty,
   kernelWith,
 } from "../model-checker/raft/random/testing/index.ts";
-import { randomNumbers } from "../tables/random-numbers.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

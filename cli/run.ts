@@ -14,9 +14,9 @@ import * as Path from "effect/Path";
 import * as ChildProcessSpawner from "effect/process/ChildProcessSpawner";
 import * as Stdio from "effect/Stdio";
 import * as Terminal from "effect/Terminal";
+import { printableMessage } from "../lib/text/printable.ts";
 import { CheckpointError } from "../model-checker/search/checkpoint.ts";
 import { VERSION } from "../shell/version.ts";
-import { printableMessage } from "../text/printable.ts";
 import { EXIT, exitCodesHelp, UsageError } from "./common/exit-codes.ts";
 import { endWhenOutputFails, setExitCode } from "./common/process-exit.ts";
 

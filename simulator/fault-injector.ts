@@ -1,6 +1,6 @@
 /** The effects of the active faults on messages and writes. */
 import type { ServerId } from "../kernel/index.ts";
-import { randomNumbers } from "../tables/random-numbers.ts";
+import { randomNumbers } from "../lib/tables/random-numbers.ts";
 import type { Fault, FaultKind } from "./plan.ts";
 
 export interface ActiveFault {

@@ -1,5 +1,5 @@
 /** The faults that only a whole server has: those of its files, its program and its operator. */
-import { randomNumbers } from "../tables/random-numbers.ts";
+import { randomNumbers } from "../lib/tables/random-numbers.ts";
 
 /** These happen among the other faults. */
 const SUDDEN = {

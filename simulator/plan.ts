@@ -3,8 +3,8 @@
  * It is plain data, so that it can be shrunk, and serialised as a replay token.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { randomNumbers } from "../lib/tables/random-numbers.ts";
 import { callPure } from "../state-machine/purity.ts";
-import { randomNumbers } from "../tables/random-numbers.ts";
 import { allIncidents, drawIncidents, type Incident, type IncidentKind } from "./incidents.ts";
 
 /** The kinds of faults, with their descriptions. */

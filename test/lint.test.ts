@@ -49,7 +49,7 @@ const CASES: readonly Case[] = [
     ]),
   ),
   ["kernel", '// Date, Math.random, async\nexport const text = "await the Date";', null],
-  ...["kernel", "host", "state-machine", "spec", "tables", "linearizability"].flatMap(
+  ...["kernel", "host", "state-machine", "spec", "lib/tables", "linearizability"].flatMap(
     (folder): Case[] => [
       [folder, 'import "node:fs";', "noRestrictedImports"],
       [folder, 'export * from "effect/Schema";', "noRestrictedImports"],

@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { TextError } from "../text/decode.ts";
-import { readText } from "../text/read.ts";
+import { TextError } from "../lib/text/decode.ts";
+import { readText } from "../lib/text/read.ts";
 import { loadModel, type ModelOptions, type TlaModel } from "./exploration/model.ts";
 import { library, type ModuleWords, standardModules, standardWords } from "./standard/index.ts";
 import { numberTexts, numberValues } from "./string-order.ts";

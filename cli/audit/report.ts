@@ -1,5 +1,6 @@
 /** An audit's report: the verdict, the checks, the gaps, and the first violation. */
 
+import { counted } from "../../lib/text/format.ts";
 import type {
   AuditCounts,
   AuditReport,
@@ -8,7 +9,6 @@ import type {
   ServerReport,
 } from "../../model-checker/raft/audit/report.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
-import { counted } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { paintVerdict } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";

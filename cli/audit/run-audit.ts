@@ -1,10 +1,10 @@
 /** Runs `quorate audit`, from the directories to the conclusion. */
 
+import { MAX_BYTES } from "../../lib/text/read.ts";
 import { checkLinearizability } from "../../linearizability/index.ts";
 import { reconstructTrace } from "../../model-checker/raft/audit/reconstruct-trace.ts";
 import type { AuditReport, AuditViolation } from "../../model-checker/raft/audit/report.ts";
 import { formatTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
-import { MAX_BYTES } from "../../text/read.ts";
 import { exploreLine } from "../check/run-check.ts";
 import type { Conclusion, ProgressHandle, Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";

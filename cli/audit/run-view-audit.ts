@@ -1,13 +1,13 @@
 /** `quorate audit --views FILE...`: the safety of another Raft system, by its recorded views. */
 
 import { resolve } from "node:path";
+import { counted } from "../../lib/text/format.ts";
+import { MAX_BYTES } from "../../lib/text/read.ts";
 import {
   auditViews,
   parseViews,
   type ViewAudit,
 } from "../../model-checker/raft/adapter/audit-views.ts";
-import { counted } from "../../text/format.ts";
-import { MAX_BYTES } from "../../text/read.ts";
 import { asUsageError } from "../common/adapter-error.ts";
 import type { Conclusion } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";

@@ -1,9 +1,10 @@
 /** What a check through an adapter covered, and what it left out. */
+
+import { counted } from "../../lib/text/format.ts";
 import { DRAWN_SERVERS } from "../../model-checker/raft/adapter/drawn-bounds.ts";
 import { PROGRESS } from "../../model-checker/raft/adapter/progress.ts";
 import type { AdapterResult } from "../../model-checker/raft/adapter/result.ts";
 import type { Feature, Greeting } from "../../model-checker/raft/adapter/wire.ts";
-import { counted } from "../../text/format.ts";
 
 const FEATURES = { duplications: "duplicates", preVote: "PreVote", changes: "membership changes" };
 

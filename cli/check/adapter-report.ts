@@ -1,12 +1,12 @@
 /** The report of a check through an adapter. */
 
+import { counted, wrapped } from "../../lib/text/format.ts";
 import { runLines } from "../../model-checker/raft/adapter/format.ts";
 import type { LiveRun } from "../../model-checker/raft/adapter/live-run.ts";
 import { PROGRESS } from "../../model-checker/raft/adapter/progress.ts";
 import type { AdapterResult } from "../../model-checker/raft/adapter/result.ts";
 import { VOTES_FOR_SUCCESSOR } from "../../model-checker/raft/adapter/situations.ts";
 import type { Greeting } from "../../model-checker/raft/adapter/wire.ts";
-import { counted, wrapped } from "../../text/format.ts";
 import type { Conclusion } from "../common/conclusion.ts";
 import { type Judgement, judge, unreachedGap } from "../common/judge.ts";
 import { duration, grouped, statesText } from "../common/progress.ts";

@@ -1,11 +1,11 @@
 /** The modes of `quorate check`. One table gives the dispatch, the refusals and the help. */
 import { isDeepStrictEqual } from "node:util";
 import * as Option from "effect/Option";
+import { wrapped } from "../../lib/text/format.ts";
 import { ADAPTER_BOUNDS } from "../../model-checker/raft/adapter/bounds.ts";
 import { check } from "../../model-checker/raft/check/check.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { boundNames } from "../../model-checker/raft/trace/trace.ts";
-import { wrapped } from "../../text/format.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";

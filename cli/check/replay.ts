@@ -1,6 +1,7 @@
 /** `quorate replay FILE`: replays a trace, and shows its chart or the first mismatch. */
 
 import * as Command from "effect/cli/Command";
+import { counted } from "../../lib/text/format.ts";
 import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
 import { customScope } from "../../model-checker/raft/catalog/scopes/custom.ts";
 import { unlimited } from "../../model-checker/raft/trace/prefix.ts";
@@ -22,7 +23,6 @@ import {
   type TraceAction,
   type TraceSyntaxError,
 } from "../../model-checker/raft/trace/trace.ts";
-import { counted } from "../../text/format.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";

@@ -1,5 +1,6 @@
 /** The report of a check: the verdict in one sentence, its bounds, then details. */
 
+import { counted, wrapped } from "../../lib/text/format.ts";
 import { BEYOND_A_THROW } from "../../model-checker/raft/check/property-results.ts";
 import type { CheckResult } from "../../model-checker/raft/check/result.ts";
 import { isExercisable } from "../../model-checker/raft/conformance/contract.ts";
@@ -10,7 +11,6 @@ import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
 import { titleOf, titlesOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { PropertyResult } from "../../model-checker/search/verdict.ts";
 import { FAIR_PROGRESS } from "../../spec/index.ts";
-import { counted, wrapped } from "../../text/format.ts";
 import { type Judgement, judge } from "../common/judge.ts";
 import { duration, grouped, memory, rounded, statesText } from "../common/progress.ts";
 import { tableLines } from "../common/table.ts";

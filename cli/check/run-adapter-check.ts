@@ -1,3 +1,4 @@
+import { counted } from "../../lib/text/format.ts";
 import {
   type AdapterBounds,
   boundsFor,
@@ -18,7 +19,6 @@ import {
 import { adapterTraceText } from "../../model-checker/raft/adapter/trace-file.ts";
 import type { Adapter } from "../../model-checker/raft/adapter/wire.ts";
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
-import { counted } from "../../text/format.ts";
 import { ADAPTER_ERROR, asUsageError } from "../common/adapter-error.ts";
 import type { Conclusion, ProgressHandle, Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";

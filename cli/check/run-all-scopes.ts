@@ -1,9 +1,9 @@
 /** `quorate check --all`: checks scopes in parallel, with one table and one exit code. */
 
+import { counted } from "../../lib/text/format.ts";
 import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
-import { counted } from "../../text/format.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { colourOf } from "../common/judge.ts";

@@ -1,3 +1,4 @@
+import { counted } from "../../lib/text/format.ts";
 import { scopeNamed } from "../../model-checker/raft/catalog/scopes.ts";
 import {
   type Canary,
@@ -5,7 +6,6 @@ import {
   verdictOfCanaries,
 } from "../../model-checker/raft/check/canary.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
-import { counted } from "../../text/format.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { tableLines } from "../common/table.ts";

@@ -1,5 +1,6 @@
 /** The checks of a user's protocol: bounded, unbounded, and of a certificate. */
 
+import { counted } from "../../lib/text/format.ts";
 import { normalizeBounds } from "../../model-checker/protocol/deprecated-spellings.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import { losesMessages } from "../../model-checker/protocol/reference-model.ts";
@@ -7,7 +8,6 @@ import type { ProtocolResult } from "../../model-checker/protocol-check/check-pr
 import type { UnboundedProtocolResult } from "../../model-checker/protocol-check/index.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
-import { counted } from "../../text/format.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { type Judgement, judge, unreachedGap } from "../common/judge.ts";
 import { duration, statesText } from "../common/progress.ts";

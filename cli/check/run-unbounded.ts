@@ -1,5 +1,6 @@
 /** Runs the unbounded check of Raft, or the verifier of its certificate. */
 
+import { counted, wrapped } from "../../lib/text/format.ts";
 import {
   checkUnbounded,
   type UnboundedResult,
@@ -12,7 +13,6 @@ import { selectedProperties } from "../../model-checker/raft/model/property-sele
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { titleOf, titlesOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
-import { counted, wrapped } from "../../text/format.ts";
 import type { Conclusion } from "../common/conclusion.ts";
 import type { Judgement } from "../common/judge.ts";
 import { type Paint, screen } from "../common/terminal.ts";

@@ -2,6 +2,7 @@
 
 import * as Command from "effect/cli/Command";
 import * as Flag from "effect/cli/Flag";
+import { wrapped } from "../../lib/text/format.ts";
 import { kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import {
   scopesOfChangedText,
@@ -11,7 +12,6 @@ import {
 import { type Scope, scopes } from "../../model-checker/raft/catalog/scopes.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
-import { wrapped } from "../../text/format.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { switchFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";

@@ -1,6 +1,7 @@
 /** The common part of the subcommands that talk to a running cluster. */
 
 import * as Command from "effect/cli/Command";
+import { printableMessage } from "../../lib/text/printable.ts";
 import {
   type ClientOptions,
   Failed,
@@ -9,7 +10,6 @@ import {
   Unknown,
 } from "../../service/client/index.ts";
 import { validateAuthority } from "../../shell/transport/certificates.ts";
-import { printableMessage } from "../../text/printable.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";

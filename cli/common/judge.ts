@@ -1,5 +1,5 @@
 /** The verdict on a search, whatever was searched and however. */
-import { counted } from "../../text/format.ts";
+import { counted } from "../../lib/text/format.ts";
 import { EXIT } from "./exit-codes.ts";
 import type { Paint } from "./terminal.ts";
 

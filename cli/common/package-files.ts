@@ -14,7 +14,9 @@ export const KERNEL = ["kernel/*.ts", "state-machine/*.ts", "{kernel,state-machi
 /** The properties, and the programs that check them. */
 export const CHECKERS = [
   "spec/*.ts",
+  // Programs read the hashes by these patterns, so one stays as it is when a folder moves.
   "{cli,model-checker,tla-checker,tables,text}/**/*.ts",
+  "lib/{tables,text}/*.ts",
   "spec/{cluster,contract}/*.ts",
   "spec/clients/*.ts",
   "spec/{clients/invariants,duties,liveness,rankings}/*.ts",

@@ -1,7 +1,7 @@
 /** Terminal capabilities, colours, and safe printing. */
 
+import { printable } from "../../lib/text/printable.ts";
 import type { Screen, Tone } from "../../model-checker/raft/trace/render/sequence.ts";
-import { printable } from "../../text/printable.ts";
 
 const PLAIN_WIDTH = 80;
 const WIDEST = 120;

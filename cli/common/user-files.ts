@@ -2,7 +2,7 @@
 
 import { accessSync, constants, existsSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { readText } from "../../text/read.ts";
+import { readText } from "../../lib/text/read.ts";
 import { UsageError } from "./exit-codes.ts";
 
 /** @throws UsageError if it cannot be read. `namedBy` is the flag that named the file. */

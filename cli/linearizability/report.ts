@@ -1,5 +1,6 @@
 /** The report of a linearizability check: as text with a table of operations, and as JSON. */
 
+import { counted, wrapped } from "../../lib/text/format.ts";
 import type {
   Data,
   Failure,
@@ -9,7 +10,6 @@ import type {
   ReadOperation,
 } from "../../linearizability/index.ts";
 import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
-import { counted, wrapped } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { paintVerdict, STOPPED } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";

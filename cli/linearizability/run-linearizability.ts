@@ -1,5 +1,6 @@
 /** Runs `quorate linearizability`, from the history's file to the conclusion. */
 
+import { MAX_BYTES, readStream, readText } from "../../lib/text/read.ts";
 import {
   type HistoryFormat,
   independentCalls,
@@ -9,7 +10,6 @@ import {
   operationsOf,
   parseHistory,
 } from "../../linearizability/index.ts";
-import { MAX_BYTES, readStream, readText } from "../../text/read.ts";
 import type { Conclusion, ProgressHandle, Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { duration, grouped, rounded } from "../common/progress.ts";

@@ -1,6 +1,7 @@
 /** `quorate prove --explain`: the premises and goals of cases, and what each premise rests on. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { wrapped } from "../../lib/text/format.ts";
 import { isPremise, type Line } from "../../prover/argument/argument.ts";
 import { KEPT_BY_HOST } from "../../prover/argument/formulas.ts";
 import { type Argued, Graph, type Node } from "../../prover/argument/graph.ts";
@@ -9,7 +10,6 @@ import { CHAIN, type Texts } from "../../prover/cluster/chain.ts";
 import { InexactNumber } from "../../prover/smt/terms.ts";
 import { Unsupported } from "../../prover/symbolic/values.ts";
 import { ALL_ASSUMPTIONS } from "../../spec/assumptions.ts";
-import { wrapped } from "../../text/format.ts";
 import { TlaError } from "../../tla-checker/syntax/tree.ts";
 import { type Conclusion, listing } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";

@@ -1,10 +1,10 @@
 /** The outcome of `quorate prove`, as data and in words. */
 
+import { counted, wrapped } from "../../lib/text/format.ts";
 import { CONCLUSIONS } from "../../prover/argument/formulas.ts";
 import { Graph } from "../../prover/argument/graph.ts";
 import { CHAIN, type LinkName } from "../../prover/cluster/chain.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";
-import { counted, wrapped } from "../../text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { paintVerdict, STOPPED } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";

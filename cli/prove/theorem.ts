@@ -1,10 +1,11 @@
 /** The theorem of `spec/cluster/` and `spec/clients/` in plain words, with all that it assumes. */
+
+import { wrapped } from "../../lib/text/format.ts";
 import {
   ASSUMPTIONS,
   ASSUMPTIONS_OF_PROGRESS,
   ASSUMPTIONS_WITH_HOST,
 } from "../../spec/assumptions.ts";
-import { wrapped } from "../../text/format.ts";
 
 export const THEOREM = {
   about:

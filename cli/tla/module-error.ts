@@ -1,5 +1,5 @@
 /** An error in a TLA+ module, with an excerpt of its source. */
-import { readText } from "../../text/read.ts";
+import { readText } from "../../lib/text/read.ts";
 import type { Span, TlaError } from "../../tla-checker/syntax/tree.ts";
 
 /** The message with its place, and the lines there. */

@@ -1,8 +1,8 @@
 /** The report of a proof, as text and as JSON. A counterexample has TLC's layout. */
 
 import { existsSync } from "node:fs";
-import { counted } from "../../text/format.ts";
-import { readText } from "../../text/read.ts";
+import { counted } from "../../lib/text/format.ts";
+import { readText } from "../../lib/text/read.ts";
 import { assumedBy, type Statement } from "../../tla-checker/proof/conditions.ts";
 import type { Assigned, Counterexample } from "../../tla-checker/proof/counterexample.ts";
 import type { CrossCheck } from "../../tla-checker/proof/cross-check.ts";

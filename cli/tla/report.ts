@@ -1,8 +1,8 @@
 /** The report of a TLA+ check, as text and as JSON. Traces have TLC's layout. */
 
 import { basename } from "node:path";
-import { expectedCollisions } from "../../tables/visited.ts";
-import { counted } from "../../text/format.ts";
+import { expectedCollisions } from "../../lib/tables/visited.ts";
+import { counted } from "../../lib/text/format.ts";
 import type { TlaResult, TlaViolation } from "../../tla-checker/exploration/explore.ts";
 import type { TlaAction, TlaModel } from "../../tla-checker/exploration/model.ts";
 import { gapsOf } from "../../tla-checker/exploration/premises.ts";

@@ -1,7 +1,7 @@
 /** Runs `quorate tla check`, from the files to the conclusion. */
 
 import { existsSync, statSync } from "node:fs";
-import { printable } from "../../text/printable.ts";
+import { printable } from "../../lib/text/printable.ts";
 import {
   type ExploreOptions,
   explore,

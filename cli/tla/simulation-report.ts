@@ -1,6 +1,6 @@
 /** The outcome of random walks through a TLA+ module, in words and as data. */
 
-import { counted } from "../../text/format.ts";
+import { counted } from "../../lib/text/format.ts";
 import type {
   SimulationProgress,
   SimulationResult,

@@ -1,6 +1,6 @@
 /** The report as one HTML page, without scripts or other files. */
 
-import { counted } from "../../text/format.ts";
+import { counted } from "../../lib/text/format.ts";
 import { escaped } from "../audit/html-report.ts";
 import { duration } from "../common/progress.ts";
 import { ownKernelSentence } from "./own-kernel.ts";

@@ -1,5 +1,5 @@
 /** The report as data, with its verdict. The JSON file is exactly this, and the page shows it. */
-import { counted } from "../../text/format.ts";
+import { counted } from "../../lib/text/format.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { THEOREM } from "../prove/theorem.ts";
 import { LINKS, type Link, type LinkName, NOT_COVERED } from "./links.ts";

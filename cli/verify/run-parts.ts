@@ -1,6 +1,6 @@
 /** Runs parts side by side, each in processes of its own, so that a crash ends only that part. */
 import { execFile } from "node:child_process";
-import { printableMessage } from "../../text/printable.ts";
+import { printableMessage } from "../../lib/text/printable.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { ownCommand } from "../common/own-command.ts";
 import { duration } from "../common/progress.ts";

@@ -1,7 +1,7 @@
 /** The part that takes random schedules of clusters too large to search. */
 
+import { counted } from "../../lib/text/format.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
-import { counted } from "../../text/format.ts";
 import { unreachedGap } from "../common/judge.ts";
 import { grouped } from "../common/progress.ts";
 import { type Claim, computed, type Outcome, outcome, type Part } from "./part.ts";

@@ -1,5 +1,6 @@
 /** The work of the parts of the explicit-state search, each on one thread. */
 
+import { counted } from "../../lib/text/format.ts";
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import { exactCount } from "../../model-checker/protocol/exact-count.ts";
 import type { Scope } from "../../model-checker/raft/catalog/scopes.ts";
@@ -22,7 +23,6 @@ import { startAfter } from "../../model-checker/raft/trace/prefix.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { formatTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
-import { counted } from "../../text/format.ts";
 import { conformanceOf } from "../check/run-check.ts";
 import { unreachedGap } from "../common/judge.ts";
 import { grouped, statesText } from "../common/progress.ts";

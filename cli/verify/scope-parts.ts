@@ -1,9 +1,10 @@
 /** The parts of the explicit-state search: a scope, its canaries, and its second count. */
+
+import { counted } from "../../lib/text/format.ts";
 import type { Bug } from "../../model-checker/raft/catalog/bugs/bug.ts";
 import type { Scope } from "../../model-checker/raft/catalog/scopes.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { boundsPhrases, omissionPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
-import { counted } from "../../text/format.ts";
 import { CONFORMANCE } from "./links.ts";
 import { type Claim, commandOf, computed, type Part } from "./part.ts";
 import { type Variant, variantArguments } from "./variant.ts";

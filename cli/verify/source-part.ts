@@ -1,5 +1,5 @@
 /** The part that proves the theorem: a run of `quorate prove`. */
-import { counted } from "../../text/format.ts";
+import { counted } from "../../lib/text/format.ts";
 import { grouped } from "../common/progress.ts";
 import { commandOf, outcome, type Part, resultOf } from "./part.ts";
 import { type Variant, variantArguments } from "./variant.ts";

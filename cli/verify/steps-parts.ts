@@ -1,8 +1,8 @@
 /** The parts that draw inputs from the whole contract, without the model of a cluster. */
 
+import { counted } from "../../lib/text/format.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { staleArrivals } from "../../spec/stale-messages.ts";
-import { counted } from "../../text/format.ts";
 import { unreachedGap } from "../common/judge.ts";
 import { grouped } from "../common/progress.ts";
 import { type Claim, computed, type Outcome, outcome, type Part } from "./part.ts";

@@ -1,6 +1,6 @@
 /** The report for a terminal: a line for each link, and for each part that did not pass. */
 
-import { counted } from "../../text/format.ts";
+import { counted } from "../../lib/text/format.ts";
 import { paintVerdict } from "../common/judge.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";

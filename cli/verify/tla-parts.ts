@@ -1,7 +1,7 @@
 /** The parts about the TLA+ modules. Each is a run of `quorate tla`. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { counted } from "../../text/format.ts";
+import { counted } from "../../lib/text/format.ts";
 import { ROOT } from "../common/package-files.ts";
 import { grouped, statesText } from "../common/progress.ts";
 import { FINGERPRINTS, TLA_CHECKER } from "./links.ts";

@@ -2,12 +2,12 @@
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { counted } from "../../lib/text/format.ts";
 import type { Scope } from "../../model-checker/raft/catalog/scopes.ts";
 import type { UnboundedResult } from "../../model-checker/raft/check/check-unbounded.ts";
 import { lifted } from "../../model-checker/raft/check/unbounded-cluster.ts";
 import { titleOf, titlesOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
-import { counted } from "../../text/format.ts";
 import { sha256 } from "../common/package-files.ts";
 import { grouped } from "../common/progress.ts";
 import { CONFORMANCE } from "./links.ts";

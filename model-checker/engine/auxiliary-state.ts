@@ -2,8 +2,8 @@
  * The auxiliary state: the history variable and the used budgets. There are few distinct changes of
  * it, so their results are memoised.
  */
-import { Int32List } from "../../tables/growable.ts";
-import { PairTable } from "../../tables/pair-table.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
+import { PairTable } from "../../lib/tables/pair-table.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import { countOf } from "../protocol/reference-model.ts";
 import type { NamePermutation } from "../protocol/symmetry.ts";

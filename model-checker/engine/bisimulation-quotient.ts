@@ -3,7 +3,7 @@
  * states, and no dead messages. See `model-checker/engine/README.md`.
  */
 
-import { Int32List } from "../../tables/growable.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
 import { BisimulationClasses } from "./bisimulation.ts";
 import { CHANGE, CHANGE_AGAIN, DROPPED, NO_MOVE, QUOTES, TO, TRIGGERED, WIDTH } from "./layout.ts";
 import type { Closure } from "./local-closure.ts";

@@ -2,7 +2,7 @@
  * Bisimulation of local states, by partition refinement. Two states are bisimilar if properties see
  * them as equal, and every event has the same visible effect on both and leads to bisimilar states.
  */
-import { Tuples } from "../../tables/tuples.ts";
+import { Tuples } from "../../lib/tables/tuples.ts";
 import { CHANGE, NO_CHANGE, QUOTES, TO, TRIGGERED, WIDTH } from "./layout.ts";
 import type { Closure } from "./local-closure.ts";
 import type { LocalTransitions } from "./local-transitions.ts";

@@ -1,5 +1,5 @@
 /** Counts the states in which each bound cuts a step off. The loop counts those of the network. */
-import { PairTable } from "../../tables/pair-table.ts";
+import { PairTable } from "../../lib/tables/pair-table.ts";
 import { AUXILIARY, COUNT, HEAD, NONE, UNKNOWN } from "./layout.ts";
 import type { CutOffRules, Task } from "./task.ts";
 

@@ -2,8 +2,8 @@
  * The evaluated states, for a checkpoint. Its visited set has only fingerprints, and the code of a
  * property may change between two runs. So a resumed search evaluates these states again.
  */
-import { Int32List } from "../../tables/growable.ts";
-import { Tuples } from "../../tables/tuples.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
+import { Tuples } from "../../lib/tables/tuples.ts";
 import { CheckpointError } from "../search/checkpoint.ts";
 import type { LocalTransitions } from "./local-transitions.ts";
 

@@ -1,5 +1,5 @@
 /** The local transition relation, memoised: equal arguments call the protocol once. */
-import type { Int32List } from "../../tables/growable.ts";
+import type { Int32List } from "../../lib/tables/growable.ts";
 import type {
   ByzantineMessage,
   ProtocolAction,

@@ -2,8 +2,8 @@
  * The local transitions as flat tables of numbers, which is all that the search reads. A move is
  * one local transition, and its slot is its row. Rows are filled on demand, or all in advance.
  */
-import { doubled, Int32List } from "../../tables/growable.ts";
-import { PairTable } from "../../tables/pair-table.ts";
+import { doubled, Int32List } from "../../lib/tables/growable.ts";
+import { PairTable } from "../../lib/tables/pair-table.ts";
 import {
   ACTOR,
   ARRIVES,

@@ -2,7 +2,7 @@
  * Interned messages in flight. On FIFO links a packet includes its rank in the queue, so that a sum
  * of keys still distinguishes two orders.
  */
-import { Int32List } from "../../tables/growable.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
 import type { ByzantineMessage, Packet } from "../protocol/protocol.ts";
 import { signed } from "../protocol/reference-model.ts";
 import type { NamePermutation } from "../protocol/symmetry.ts";

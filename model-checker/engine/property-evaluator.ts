@@ -3,9 +3,9 @@
  * is triggered where it is false, a `sometimes` where it is true. Sets of triggered properties are
  * interned.
  */
-import { Int32List } from "../../tables/growable.ts";
-import { PairTable } from "../../tables/pair-table.ts";
-import { Tuples } from "../../tables/tuples.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
+import { PairTable } from "../../lib/tables/pair-table.ts";
+import { Tuples } from "../../lib/tables/tuples.ts";
 import type { Property, TakenStep } from "../protocol/protocol.ts";
 import { Interned } from "../search/interned.ts";
 import type { AnyProtocol, AuxiliaryStates } from "./auxiliary-state.ts";

@@ -1,5 +1,5 @@
 /** The breadth-first search. It knows no protocol, only tables of moves and keys. */
-import { VisitedSet } from "../../tables/visited.ts";
+import { VisitedSet } from "../../lib/tables/visited.ts";
 import {
   type Checkpoint,
   CheckpointError,

@@ -3,7 +3,7 @@
  * that is invariant under permutations. Only those that sort the processes by signature are tried,
  * all of them where signatures tie. The least image represents the orbit (`assembly/keys.ts`).
  */
-import { Int32List } from "../../tables/growable.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
 import type { Permutation } from "../protocol/symmetry.ts";
 import type { KeyedBy } from "./loop-tables.ts";
 

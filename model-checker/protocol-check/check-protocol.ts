@@ -1,5 +1,5 @@
 /** The exhaustive check of any protocol. */
-import { expectedCollisions } from "../../tables/visited.ts";
+import { expectedCollisions } from "../../lib/tables/visited.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { type Planned, type Replayed, replayed } from "../engine/plan.ts";
 import { runToEnd } from "../engine/protocol-search.ts";

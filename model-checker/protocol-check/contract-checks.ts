@@ -4,7 +4,7 @@
  * `symmetry`. The search relies on all four, and would miss states otherwise.
  */
 
-import { randomIntegers } from "../../tables/random-numbers.ts";
+import { randomIntegers } from "../../lib/tables/random-numbers.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { textOf } from "../protocol/format-counterexample.ts";
 import { copyOf, ProtocolError } from "../protocol/plain-data.ts";

@@ -1,5 +1,5 @@
 /** Seeded samples of a symmetry group. Neighbours in its list differ only in the last names. */
-import { randomIntegers } from "../../tables/random-numbers.ts";
+import { randomIntegers } from "../../lib/tables/random-numbers.ts";
 import type { NamePermutation } from "../protocol/symmetry.ts";
 
 type Permutations = readonly NamePermutation[];

@@ -4,7 +4,7 @@
  * out hash collisions, at several times the cost.
  */
 
-import { Tuples } from "../../tables/tuples.ts";
+import { Tuples } from "../../lib/tables/tuples.ts";
 
 /** The part of `InternTable` that is needed here: the image of `id` under permutation `r`. */
 export interface Images {

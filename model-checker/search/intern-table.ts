@@ -4,7 +4,7 @@
  * once from its content.
  */
 
-import { Int32List } from "../../tables/growable.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
 import { encode, type Key, keyOf } from "./canonical.ts";
 
 /** An element of the symmetry group. */

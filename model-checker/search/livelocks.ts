@@ -3,8 +3,8 @@
  * in TLA+: a step that is enabled infinitely often is taken infinitely often. Steps without a
  * fairness constraint, such as faults, may happen for ever or never.
  */
-import { type FairnessConstraint, fairLasso } from "../../tables/fair-cycles.ts";
-import { Int32List } from "../../tables/growable.ts";
+import { type FairnessConstraint, fairLasso } from "../../lib/tables/fair-cycles.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
 import { completed } from "./slices.ts";
 
 /** A transition. */

@@ -1,7 +1,7 @@
 /**
  * Runs a search in slices until it ends or reaches a limit, and yields to the event loop between.
  */
-import { isHeapNearlyFull } from "../../tables/heap.ts";
+import { isHeapNearlyFull } from "../../lib/tables/heap.ts";
 import type { CheckStatus, StopReason } from "./verdict.ts";
 
 /** States expanded between two looks at the clock. */

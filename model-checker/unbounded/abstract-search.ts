@@ -4,7 +4,7 @@
  * states and a set of packets. It stands for every combination of those states, with any of the
  * packets in flight any number of times. At the fixed point the boxes are an inductive invariant.
  */
-import { Tuples } from "../../tables/tuples.ts";
+import { Tuples } from "../../lib/tables/tuples.ts";
 import type { Permutation } from "../protocol/symmetry.ts";
 import { EMPTY } from "./id-sets.ts";
 import type { Inboxes, MonotonicModel } from "./monotonic-model.ts";

@@ -3,7 +3,7 @@
  * search of the exact semantics, directed by the distance in the abstract graph. States that bring
  * nothing new go last, as in the width-based search of planning (Lipovetzky and Geffner, 2017).
  */
-import { Tuples } from "../../tables/tuples.ts";
+import { Tuples } from "../../lib/tables/tuples.ts";
 import { EMPTY_SET, IMPOSSIBLE } from "../engine/layout.ts";
 import type { AbstractSearch } from "./abstract-search.ts";
 import type { Inboxes, MonotonicModel } from "./monotonic-model.ts";

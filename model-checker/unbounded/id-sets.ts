@@ -1,5 +1,5 @@
 /** Interned sets of ids, with memoised unions. */
-import { PairTable } from "../../tables/pair-table.ts";
+import { PairTable } from "../../lib/tables/pair-table.ts";
 
 /** The id of the empty set. */
 export const EMPTY = 0;

@@ -2,7 +2,7 @@
  * A protocol on a monotonic network: a message that was sent stays deliverable for ever. This
  * covers any loss, delay, reordering and duplication, and more messages never disable a step.
  */
-import { PairTable } from "../../tables/pair-table.ts";
+import { PairTable } from "../../lib/tables/pair-table.ts";
 import { CHANGE, QUOTES, SENT_COUNT, TO, TRIGGERED, WIDTH } from "../engine/layout.ts";
 import type { OrbitMember } from "../engine/local-orbits.ts";
 import type { LocalTransitions } from "../engine/local-transitions.ts";

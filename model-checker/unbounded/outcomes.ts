@@ -2,7 +2,7 @@
  * Local transitions without their source and event. Most deliveries to a process have one of a few
  * outcomes, above all "nothing changes", so a closure follows each outcome only once.
  */
-import { Tuples } from "../../tables/tuples.ts";
+import { Tuples } from "../../lib/tables/tuples.ts";
 import { NO_CHANGE, QUOTES } from "../engine/layout.ts";
 import type { OrbitMember } from "../engine/local-orbits.ts";
 import { EMPTY, widened } from "./id-sets.ts";

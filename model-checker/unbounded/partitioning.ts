@@ -2,8 +2,8 @@
  * State partitioning: which states the abstraction keeps apart. Every choice is sound. One that is
  * too coarse raises false alarms, and one that is too fine is slow.
  */
-import { PairTable } from "../../tables/pair-table.ts";
-import { Tuples } from "../../tables/tuples.ts";
+import { PairTable } from "../../lib/tables/pair-table.ts";
+import { Tuples } from "../../lib/tables/tuples.ts";
 import type { Packet } from "../protocol/protocol.ts";
 import { Interned } from "../search/interned.ts";
 import { EMPTY, widened } from "./id-sets.ts";

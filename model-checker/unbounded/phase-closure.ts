@@ -1,5 +1,5 @@
 /** The local fixed point: all that one process can do within its phase, and the moves out of it. */
-import { Tuples } from "../../tables/tuples.ts";
+import { Tuples } from "../../lib/tables/tuples.ts";
 import { EMPTY_SET, IMPOSSIBLE, NO_CHANGE } from "../engine/layout.ts";
 import type { Inboxes, MonotonicModel } from "./monotonic-model.ts";
 import { type Outcome, Outcomes, SAME } from "./outcomes.ts";

@@ -18,6 +18,7 @@ import {
   type Snapshot,
   transferOf,
 } from "../../kernel/index.ts";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { Driver } from "../../shell/driver/driver.ts";
 import type { DriverIo, Input, Reporting } from "../../shell/driver/driver-io.ts";
 import type { SnapshotPolicy } from "../../shell/driver/snapshot-policy.ts";
@@ -30,7 +31,6 @@ import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import { textOf } from "../../state-machine/text-of.ts";
 import { versionOf } from "../../state-machine/version.ts";
-import { randomNumbers } from "../../tables/random-numbers.ts";
 import { Agreement, type Finding } from "../agreement.ts";
 import type { Bugs, DiskBugs, KernelCode } from "../system-under-test.ts";
 import { type View, watchReplica } from "./watched-replica.ts";

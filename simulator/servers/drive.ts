@@ -1,6 +1,6 @@
 /** The hardware under one server's files, with its faults. */
 
-import type { Chance } from "../../tables/chance.ts";
+import type { Chance } from "../../lib/tables/chance.ts";
 import type { Drive } from "../world/process.ts";
 import type { Stage } from "./stage.ts";
 

@@ -1,6 +1,6 @@
 /** The faults of processes, disks, clocks and the network, each from its beginning to its end. */
 
-import type { Chance } from "../../tables/chance.ts";
+import type { Chance } from "../../lib/tables/chance.ts";
 import type { ActiveFault } from "../fault-injector.ts";
 import type { Fault, FaultKind } from "../plan.ts";
 import { transfer } from "./calls.ts";

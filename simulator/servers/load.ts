@@ -1,6 +1,6 @@
 /** The simulator's own requests, beside those of the clients. They go to any server. */
 
-import type { Chance } from "../../tables/chance.ts";
+import type { Chance } from "../../lib/tables/chance.ts";
 import { propose, read } from "./calls.ts";
 import type { CallKind } from "./envelope.ts";
 import type { ServerRun } from "./server-run.ts";

@@ -1,7 +1,7 @@
 /** The operator's procedures that change the members. Each goes on until it is committed. */
 import type { ServerId } from "../../kernel/index.ts";
+import type { Chance } from "../../lib/tables/chance.ts";
 import type { MembersWanted } from "../../shell/index.ts";
-import type { Chance } from "../../tables/chance.ts";
 import { changeMembers, takeSnapshot } from "./calls.ts";
 import { membersText } from "./committed-log.ts";
 import type { Computer } from "./computer.ts";

@@ -1,8 +1,8 @@
 /** Draws the settings of a cluster, and those of each server apart. */
 import type { KernelConfig } from "../../kernel/index.ts";
+import type { Chance } from "../../lib/tables/chance.ts";
 import type { SnapshotPolicy, Timing, TransportLimits } from "../../shell/index.ts";
 import { CHUNK } from "../../shell/interfaces/snapshot-source.ts";
-import type { Chance } from "../../tables/chance.ts";
 import { hasSqliteMachine } from "../world/node-sqlite.ts";
 import type { Stage } from "./stage.ts";
 

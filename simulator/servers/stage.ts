@@ -3,7 +3,7 @@ import { createHash, type Hash } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Chance } from "../../tables/chance.ts";
+import { Chance } from "../../lib/tables/chance.ts";
 import type { Finding } from "../agreement.ts";
 import { EventQueue } from "../event-queue.ts";
 import { type Counts, FaultInjector } from "../fault-injector.ts";

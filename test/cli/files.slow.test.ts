@@ -1,7 +1,7 @@
 /** The commands on awkward files: other encodings and line endings, deep nesting, large or old. */
 import { writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { ENCODINGS } from "../text/encodings.ts";
+import { ENCODINGS } from "../lib/text/encodings.ts";
 import { file, quorate, quorateJson, reportOf, steady } from "./run.ts";
 
 const moduleWith = (init: string) =>

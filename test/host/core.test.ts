@@ -19,7 +19,7 @@ import {
   kernelConfig,
   type PersistEffect,
 } from "../../kernel/index.ts";
-import { randomNumbers } from "../../tables/random-numbers.ts";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { SEED } from "../tools/seed.ts";
 
 const blank = initialDurable({ voters: ["n1"], outgoingVoters: [], learners: [] });

@@ -8,7 +8,7 @@ import {
   recover,
   transferOf,
 } from "../../kernel/index.ts";
-import { randomNumbers } from "../../tables/random-numbers.ts";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { type Input, Model } from "./model.ts";
 
 const IDS = ["n1", "n2", "n3"];

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { randomNumbers } from "../../tables/random-numbers.ts";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { UNSHARE } from "../e2e/partitions/namespaces.ts";
 import { Availability } from "./availability.ts";
 import { Cluster, type LoadSettings } from "./cluster.ts";

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { sqliteMachine } from "../../shell/sqlite-machine/sqlite-machine.ts";
 import {
   type Json,
@@ -11,7 +12,6 @@ import {
   sessionCommand,
   withSessions,
 } from "../../state-machine/index.ts";
-import { randomNumbers } from "../../tables/random-numbers.ts";
 import { SEED } from "../tools/seed.ts";
 import { sessionOracle } from "./session-oracle.ts";
 

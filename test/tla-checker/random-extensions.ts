@@ -1,5 +1,5 @@
 /** Modules that extend a proved one and assume its proof, for the differential test. */
-import { randomNumbers } from "../../tables/random-numbers.ts";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import type { Statement } from "../../tla-checker/proof/conditions.ts";
 
 const tla = String.raw;

@@ -1,5 +1,5 @@
 /** Random whole modules, each with a small instance, for the differential test of the prover. */
-import { randomNumbers } from "../../tables/random-numbers.ts";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 
 /** Alternatives, apart by `;`. */
 function list(text: TemplateStringsArray): readonly string[] {

@@ -1,5 +1,5 @@
 /** Seeded sampling of cases that are too many for every `npm test`. The seed is printed. */
-import { randomNumbers } from "../../tables/random-numbers.ts";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 
 /** The seed of this run. `QUORATE_SEED` sets it; `npm test` draws one. */
 export const SEED = Number(process.env["QUORATE_SEED"] ?? 1);

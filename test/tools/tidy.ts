@@ -12,8 +12,6 @@ export const PRODUCT = [
   "host",
   "state-machine",
   "spec",
-  "tables",
-  "text",
   "lib",
   "prover",
   "tla-checker",
@@ -37,25 +35,29 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
   host: ["host", "kernel"],
   "state-machine": ["state-machine", "kernel"],
   spec: ["spec", "host", "state-machine", "kernel"],
-  tables: ["tables"],
-  text: ["text"],
   lib: ["lib"],
   prover: ["prover", "tla-checker", "lib", "spec", "host", "state-machine", "kernel"],
-  "tla-checker": ["tla-checker", "lib", "tables", "text"],
+  "tla-checker": ["tla-checker", "lib"],
   linearizability: ["linearizability"],
   "model-checker": [
     "model-checker",
     "tla-checker",
     "linearizability",
     "lib",
-    "tables",
-    "text",
     "spec",
     "state-machine",
     "kernel",
   ],
-  shell: ["shell", "host", "tables", "state-machine", "kernel"],
-  simulator: ["simulator", "shell", "host", "linearizability", "tables", "state-machine", "kernel"],
+  shell: ["shell", "host", "lib/tables", "state-machine", "kernel"],
+  simulator: [
+    "simulator",
+    "shell",
+    "host",
+    "linearizability",
+    "lib/tables",
+    "state-machine",
+    "kernel",
+  ],
   service: ["service", "shell", "state-machine", "kernel"],
   compat: PRODUCT.filter((it) => it !== "cli" && it !== "explorer"),
   cli: PRODUCT.filter((it) => it !== "compat"),
@@ -124,7 +126,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
 
 /** These serve any protocol, so they know nothing of Raft. */
 const GENERAL = /^model-checker\/(?:search|protocol|engine|unbounded|protocol-check)\//;
-const FOR_GENERAL = /^(?:tables|state-machine)\//;
+const FOR_GENERAL = /^(?:lib\/tables|state-machine)\//;
 
 const MAX_COLUMNS = 100;
 
@@ -168,7 +170,7 @@ function directionError(path: string, specifier: string): string | null {
     return "the engine serves any protocol, so it imports nothing of Raft";
   }
   if (target === folder) return layerError(path, file);
-  if (MAY_IMPORT[folder].includes(target)) return null;
+  if (MAY_IMPORT[folder].some((it) => file.startsWith(`${it}/`))) return null;
   return `${folder}/ may import from ${MAY_IMPORT[folder].join(", ")}, not from ${target}/`;
 }
 

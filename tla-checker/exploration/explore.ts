@@ -3,8 +3,8 @@
  * states and depth are TLC's. Specifying Systems §14.3.
  */
 
-import { isHeapNearlyFull } from "../../tables/heap.ts";
-import { VisitedSet } from "../../tables/visited.ts";
+import { isHeapNearlyFull } from "../../lib/tables/heap.ts";
+import { VisitedSet } from "../../lib/tables/visited.ts";
 import type { TlaState } from "../evaluator/machine.ts";
 import { Preempted, preemptible } from "../preemption.ts";
 import { FailedAssertion, run } from "../standard/index.ts";

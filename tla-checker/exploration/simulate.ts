@@ -3,7 +3,7 @@
  * exhaust. A simulation can find a violation, but cannot show that there is none.
  */
 
-import { randomNumbers } from "../../tables/random-numbers.ts";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import type { TlaState } from "../evaluator/machine.ts";
 import { Preempted, preemptible } from "../preemption.ts";
 import { run } from "../standard/index.ts";

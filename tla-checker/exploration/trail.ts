@@ -2,7 +2,7 @@
  * The trail: a fingerprint and a parent pointer for each visited state. A counterexample is
  * reconstructed by replaying the steps.
  */
-import { Int32List } from "../../tables/growable.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
 import type { TlaState } from "../evaluator/machine.ts";
 import { run } from "../standard/index.ts";
 import type { Fingerprint } from "./fingerprint.ts";

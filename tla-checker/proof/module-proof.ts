@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from "node:fs";
-import { readText } from "../../text/read.ts";
+import { readText } from "../../lib/text/read.ts";
 import { type Modules, readModules } from "../load.ts";
 import { type Linked, linkOpen } from "../scopes/link.ts";
 import { type FindModule, TlaError } from "../syntax/tree.ts";

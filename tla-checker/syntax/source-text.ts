@@ -4,7 +4,7 @@
  * in the rest keep their line and column. A tab reaches to the next multiple of eight columns,
  * as in TLC, since the alignment of bulleted lists depends on it.
  */
-import { withLineFeeds } from "../../text/decode.ts";
+import { withLineFeeds } from "../../lib/text/decode.ts";
 import { type Span, TlaError } from "./tree.ts";
 
 /** Blanked text of one file, and the way from an offset in it to a line and column. */

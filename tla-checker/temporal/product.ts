@@ -1,7 +1,7 @@
 /** The product of the state graph and an automaton: its runs are behaviours that the two share. */
-import type { Digraph } from "../../tables/fair-cycles.ts";
-import { Int32List } from "../../tables/growable.ts";
-import { PairTable } from "../../tables/pair-table.ts";
+import type { Digraph } from "../../lib/tables/fair-cycles.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
+import { PairTable } from "../../lib/tables/pair-table.ts";
 import { type Automaton, FULFILLED, type Transition } from "./automaton.ts";
 import type { StateGraph } from "./state-graph.ts";
 

@@ -10,7 +10,7 @@ import {
   hasFairCycle,
   ShortestPaths,
   type Unfairness,
-} from "../../tables/fair-cycles.ts";
+} from "../../lib/tables/fair-cycles.ts";
 import { Automaton, isTrueOn } from "./automaton.ts";
 import { type Ltl, type NormalForms, partsOf, type StreettPair } from "./formula.ts";
 import { Product } from "./product.ts";

@@ -2,8 +2,8 @@
  * The states that a search has found and the steps between them. States are numbered in the order
  * of the search. A step is a number too: `~state` is the stuttering step of a state.
  */
-import { Int32List } from "../../tables/growable.ts";
-import { PairTable } from "../../tables/pair-table.ts";
+import { Int32List } from "../../lib/tables/growable.ts";
+import { PairTable } from "../../lib/tables/pair-table.ts";
 import type { TlaState } from "../evaluator/machine.ts";
 import type { Atom } from "./formula.ts";
 

@@ -2,8 +2,8 @@
  * A worker's replica of the tables. Only the coordinator can call the protocol, so a worker that
  * meets a new auxiliary state requests the missing rows.
  */
-import { Int32List } from "../../../tables/growable.ts";
-import { PairTable } from "../../../tables/pair-table.ts";
+import { Int32List } from "../../../lib/tables/growable.ts";
+import { PairTable } from "../../../lib/tables/pair-table.ts";
 import { UNKNOWN } from "../layout.ts";
 import type { LocalTransitions } from "../local-transitions.ts";
 import type { Column, KeyedBy, LoopTables } from "../loop-tables.ts";

@@ -8,7 +8,7 @@
  *
  * The pipeline hides latency, and finds states in the same order as a sequential search.
  */
-import { VisitedSet } from "../../../tables/visited.ts";
+import { VisitedSet } from "../../../lib/tables/visited.ts";
 import { type Findings, type Keys, Loop } from "../loop.ts";
 import { lookUp } from "../search.ts";
 import type { Plan } from "../task.ts";

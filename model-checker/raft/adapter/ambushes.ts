@@ -4,7 +4,7 @@
  * members, a correct library gives no opening for an election, and these cost no step.
  */
 
-import type { Chance } from "../../../tables/chance.ts";
+import type { Chance } from "../../../lib/tables/chance.ts";
 import { type Action, actorOf } from "./actions.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import { EXCHANGE, type Moves, type Script, star } from "./moves.ts";

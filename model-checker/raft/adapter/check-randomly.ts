@@ -1,7 +1,7 @@
 /** Runs random schedules on a library's servers, and shrinks the first that violates a property. */
 
-import { Chance } from "../../../tables/chance.ts";
-import { randomIntegers, randomNumbers } from "../../../tables/random-numbers.ts";
+import { Chance } from "../../../lib/tables/chance.ts";
+import { randomIntegers, randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import { type Limits, Run } from "../../search/run-search.ts";
 import { type AdapterBounds, boundsFor, setupOf } from "./bounds.ts";
 import { drawBounds, drawnBoundsOf } from "./drawn-bounds.ts";

@@ -1,6 +1,6 @@
 /** Each random run draws the bounds that no flag gives, as far as the adapter supports them. */
 
-import type { Chance } from "../../../tables/chance.ts";
+import type { Chance } from "../../../lib/tables/chance.ts";
 import { type AdapterBounds, boundsFor, namesOf } from "./bounds.ts";
 import type { Greeting } from "./wire.ts";
 

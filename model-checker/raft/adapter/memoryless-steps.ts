@@ -3,7 +3,7 @@
  * isolates servers for a while: often a leader that was just elected, or has just committed.
  */
 
-import type { Chance } from "../../../tables/chance.ts";
+import type { Chance } from "../../../lib/tables/chance.ts";
 import type { Action, Input } from "./actions.ts";
 import type { Allowance } from "./allowance.ts";
 import { isEnabled } from "./bounds.ts";

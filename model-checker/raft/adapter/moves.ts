@@ -1,6 +1,6 @@
 /** The moves of which a reign consists. They read views and terms, never the kind of a message. */
 
-import type { Chance } from "../../../tables/chance.ts";
+import type { Chance } from "../../../lib/tables/chance.ts";
 import type { Packet } from "../../protocol/protocol.ts";
 import type { Action, Envelope, Input } from "./actions.ts";
 import type { Allowance } from "./allowance.ts";

@@ -1,5 +1,5 @@
 /** Progress: once faults have ended, a leader commits a new command, and every voter applies it. */
-import { counted } from "../../../text/format.ts";
+import { counted } from "../../../lib/text/format.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import type { LiveStep } from "./live-run.ts";
 import type { Violation } from "./properties.ts";

@@ -2,7 +2,7 @@
  * The end-to-end properties of `spec/end-to-end.ts`, on the views of any Raft implementation. Each
  * function returns null if its property holds, and else says what is wrong.
  */
-import { counted } from "../../../text/format.ts";
+import { counted } from "../../../lib/text/format.ts";
 import type { History } from "./history.ts";
 import {
   committedIndexOf,

@@ -4,7 +4,7 @@
  * quorums, whatever its members are. A quorum often begins with those that the last one left out.
  */
 
-import type { Chance } from "../../../tables/chance.ts";
+import type { Chance } from "../../../lib/tables/chance.ts";
 import type { Envelope } from "./actions.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import { EXCHANGE, type Moves, type Script, star } from "./moves.ts";

@@ -1,6 +1,6 @@
 /** The faulty part of a random run: reigns, memoryless steps, or both in turn. */
 
-import type { Chance } from "../../../tables/chance.ts";
+import type { Chance } from "../../../lib/tables/chance.ts";
 import { Allowance } from "./allowance.ts";
 import { Ambushes } from "./ambushes.ts";
 import type { AdapterBounds } from "./bounds.ts";

@@ -2,7 +2,7 @@
  * A schedule of reigns: a chosen majority elects a server, which reaches only some of the others.
  * Deep bugs need several reigns, and a message that waits through all of them.
  */
-import type { Chance } from "../../../tables/chance.ts";
+import type { Chance } from "../../../lib/tables/chance.ts";
 import type { LiveCluster } from "./live-cluster.ts";
 import { EXCHANGE, type Filter, type Moves, type Script, star } from "./moves.ts";
 import { Quorums } from "./quorums.ts";

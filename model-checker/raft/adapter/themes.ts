@@ -3,7 +3,7 @@
  * or low together, so a run draws a theme, and then one value from each of the theme's lists.
  */
 
-import type { Chance } from "../../../tables/chance.ts";
+import type { Chance } from "../../../lib/tables/chance.ts";
 import type { Setup } from "./bounds.ts";
 
 const ANY = {

@@ -4,7 +4,7 @@
  * reply must be the one that the search used. Single steps are not enough, because omitted state
  * may take several steps to show. The walks are a sample, and prove nothing.
  */
-import { randomIntegers } from "../../../tables/random-numbers.ts";
+import { randomIntegers } from "../../../lib/tables/random-numbers.ts";
 import { encode } from "../../search/canonical.ts";
 import { assertBatchAgrees } from "./batches.ts";
 import { type LocalStates, notDeterministic, pathText, type Transition } from "./local-states.ts";

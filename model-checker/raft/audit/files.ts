@@ -2,7 +2,7 @@
 
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type RawLine, readLines } from "../../../text/lines.ts";
+import { type RawLine, readLines } from "../../../lib/text/lines.ts";
 import { AuditInputError } from "./report.ts";
 
 /** A file of a journal. */

@@ -1,6 +1,6 @@
 import type { Message } from "../../../kernel/index.ts";
+import { expectedCollisions } from "../../../lib/tables/visited.ts";
 import { requestsKeepTheContract } from "../../../spec/request-invariants.ts";
-import { expectedCollisions } from "../../../tables/visited.ts";
 import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
 import type { Planned } from "../../engine/plan.ts";
 import { ProtocolSearch, runToEnd } from "../../engine/protocol-search.ts";

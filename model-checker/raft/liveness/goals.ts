@@ -1,7 +1,7 @@
 /** The goals of Progress as bit masks, memoised by process and by pair of processes. */
 import { configurationOf, isMember } from "../../../kernel/index.ts";
+import { PairTable } from "../../../lib/tables/pair-table.ts";
 import { type Goal, goals, quiescence, type RunningServer } from "../../../spec/index.ts";
-import { PairTable } from "../../../tables/pair-table.ts";
 import { HEAD, NONE, UNKNOWN } from "../../engine/layout.ts";
 import { type Bounds, kernelConfigOf, serverNames } from "../model/bounds.ts";
 import type { Up } from "../model/process.ts";

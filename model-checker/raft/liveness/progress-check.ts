@@ -20,8 +20,8 @@
  * kernel are symmetric in the servers.
  */
 
-import { Int32List } from "../../../tables/growable.ts";
-import { PairTable } from "../../../tables/pair-table.ts";
+import { Int32List } from "../../../lib/tables/growable.ts";
+import { PairTable } from "../../../lib/tables/pair-table.ts";
 import { Loop } from "../../engine/loop.ts";
 import type { PlanOptions } from "../../engine/plan.ts";
 import type { Limits } from "../../search/run-search.ts";

@@ -4,8 +4,8 @@
  * another kernel revision may differ: `notCovered` reports that.
  */
 import { KERNEL_REVISION } from "../../../kernel/index.ts";
+import { counted } from "../../../lib/text/format.ts";
 import { type Always, always, FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
-import { counted } from "../../../text/format.ts";
 import { CONFORMANCE, type Conformance, firstNonconformance } from "../conformance/contract.ts";
 import { missingGoals } from "../liveness/progress.ts";
 import { KERNEL_INVARIANTS, violationOf } from "../model/evaluate.ts";

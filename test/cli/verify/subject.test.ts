@@ -18,6 +18,7 @@ const SOURCES = [
   "spec/contract/a.ts",
   "spec/duties/a.ts",
   "spec/clients/invariants/a.ts",
+  "lib/text/a.ts",
   "prover/raft/hints.ts",
   "prover/raft/a.ts",
 ];

@@ -12,7 +12,7 @@ import {
   step,
   transferOf,
 } from "../../../kernel/index.ts";
-import { randomNumbers } from "../../../tables/random-numbers.ts";
+import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 
 const NAMES = ["n1", "n2", "n3", "n4", "n5"];
 const STEPS = 50_000;

@@ -2,6 +2,10 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { Int32List } from "../../../lib/tables/growable.ts";
+import { PairTable } from "../../../lib/tables/pair-table.ts";
+import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
+import { expectedCollisions, VisitedSet } from "../../../lib/tables/visited.ts";
 import { type Bounds, defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
 import { canonicalWorld } from "../../../model-checker/raft/model/canonical-world.ts";
 import {
@@ -19,10 +23,6 @@ import {
 import { encode, keyOf } from "../../../model-checker/search/canonical.ts";
 import { SpillStore } from "../../../model-checker/search/spill-store.ts";
 import { Trail } from "../../../model-checker/search/trail.ts";
-import { Int32List } from "../../../tables/growable.ts";
-import { PairTable } from "../../../tables/pair-table.ts";
-import { randomNumbers } from "../../../tables/random-numbers.ts";
-import { expectedCollisions, VisitedSet } from "../../../tables/visited.ts";
 
 /** Random 32-bit integers. */
 function randomWords(seed: number): () => number {

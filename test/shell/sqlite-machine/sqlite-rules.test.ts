@@ -1,8 +1,8 @@
 /** The rules that 0.2.0 lacks: they leave healthy SQL and old logs alone. */
 import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
 import { expect, it } from "vitest";
+import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import { isLocal, isStrictRefusal } from "../../../shell/outcomes/shared-failure.ts";
-import { randomNumbers } from "../../../tables/random-numbers.ts";
 import { ignoring, opened, type Work } from "./opened.ts";
 
 const DATES = `

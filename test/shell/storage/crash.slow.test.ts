@@ -15,6 +15,7 @@ import {
   type PersistEffect,
   type Snapshot,
 } from "../../../kernel/index.ts";
+import { randomIntegers } from "../../../lib/tables/random-numbers.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import {
   type DatabaseFormat,
@@ -22,7 +23,6 @@ import {
   type StorageOptions,
 } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
-import { randomIntegers } from "../../../tables/random-numbers.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { FAST, newOptions, newOptionsOf, using } from "./directories.ts";
 import { type Image, imageOf, spliced, startOn, zeroed } from "./images.ts";

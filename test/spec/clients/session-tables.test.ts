@@ -1,5 +1,6 @@
 /** What the proof of sessions trusts, against its plain model: tables, commands and snapshots. */
 import { expect, it } from "vitest";
+import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import * as plain from "../../../spec/clients/plain-table.ts";
 import { atMostOnce, sessionInvariant } from "../../../spec/clients/session-rules.ts";
 import { falseIn } from "../../../spec/contract/evaluate.ts";
@@ -12,7 +13,6 @@ import {
 } from "../../../state-machine/index.ts";
 import { keptResponse } from "../../../state-machine/json.ts";
 import * as real from "../../../state-machine/session-table.ts";
-import { randomNumbers } from "../../../tables/random-numbers.ts";
 import { SEED } from "../../tools/seed.ts";
 
 const random = randomNumbers(SEED);

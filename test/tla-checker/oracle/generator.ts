@@ -1,5 +1,5 @@
 /** The state of the generator of one module. Forms generate their parts through `Site`. */
-import { randomNumbers } from "../../../tables/random-numbers.ts";
+import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import { type Name, SET_NOTATIONS, type SetNotation, type Sort } from "./sorts.ts";
 import type { Term, Unit } from "./terms.ts";
 

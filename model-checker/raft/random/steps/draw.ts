@@ -1,5 +1,5 @@
 /** The choices of one move, made from one number that fast-check drew. */
-import { randomIntegers } from "../../../../tables/random-numbers.ts";
+import { randomIntegers } from "../../../../lib/tables/random-numbers.ts";
 
 export class Draw {
   /** A whole number from 0 up to the argument, which is left out. */

@@ -1,6 +1,7 @@
 /** What random runs have reached. A passing test that reached little has shown little. */
+
+import { counted, wrapped } from "../../../../lib/text/format.ts";
 import { type Named, sometimes } from "../../../../spec/index.ts";
-import { counted, wrapped } from "../../../../text/format.ts";
 import type { Simulation } from "../adversary/simulate.ts";
 
 /** The runs so far, without the attempts of shrinking. */

@@ -5,8 +5,8 @@ import {
   type KernelConfig,
   type State,
 } from "../../../../kernel/index.ts";
+import { wrapped } from "../../../../lib/text/format.ts";
 import { entriesOf } from "../../../../spec/index.ts";
-import { wrapped } from "../../../../text/format.ts";
 import type { ServerEvent } from "../../model/process.ts";
 import type { ServerStep } from "../../model/step-process.ts";
 import type { HostStep } from "../steps/host.ts";

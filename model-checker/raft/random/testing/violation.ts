@@ -1,6 +1,7 @@
 /** The error of a failed random run: the property, the sequence chart, and the trace. */
+
+import { counted, wrapped } from "../../../../lib/text/format.ts";
 import { always } from "../../../../spec/index.ts";
-import { counted, wrapped } from "../../../../text/format.ts";
 import { KERNEL_INVARIANTS } from "../../model/evaluate.ts";
 import { counterexampleLines } from "../../trace/render/counterexample.ts";
 import { replay } from "../../trace/replay.ts";

@@ -1,6 +1,6 @@
 /** Bounds in words. Every verdict is printed with them. */
 
-import { counted } from "../../../../text/format.ts";
+import { counted } from "../../../../lib/text/format.ts";
 import type { Bounds } from "../../model/bounds.ts";
 import { featuresOff, inputsLeftOut } from "../../model/omissions.ts";
 

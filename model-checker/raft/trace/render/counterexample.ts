@@ -1,5 +1,6 @@
 /** A counterexample as text: the violation, its explanation and the sequence chart. */
 
+import { counted, wrapped } from "../../../../lib/text/format.ts";
 import {
   always,
   FAIR_PROGRESS,
@@ -8,7 +9,6 @@ import {
   PROGRESS_RULE,
   situations,
 } from "../../../../spec/index.ts";
-import { counted, wrapped } from "../../../../text/format.ts";
 import { CONFORMANCE } from "../../conformance/contract.ts";
 import { KERNEL_INVARIANTS } from "../../model/evaluate.ts";
 import type { PlayedStep } from "../lasso.ts";

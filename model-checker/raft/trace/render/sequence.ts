@@ -4,7 +4,7 @@
  */
 
 import type { Term } from "../../../../kernel/index.ts";
-import { wrapped } from "../../../../text/format.ts";
+import { wrapped } from "../../../../lib/text/format.ts";
 import type { ServerStatus } from "../server-status.ts";
 import type { Chart, Flight, Row } from "./chart.ts";
 import { titleOf } from "./titles.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Entry } from "../../../../kernel/index.ts";
-import { wrapped } from "../../../../text/format.ts";
+import { wrapped } from "../../../../lib/text/format.ts";
 import type { Explanation } from "../explain.ts";
 import type { PlayedStep } from "../lasso.ts";
 import type { ServerLog, ServerStatus } from "../server-status.ts";

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
+import { Chance } from "../../../../lib/tables/chance.ts";
+import { randomNumbers } from "../../../../lib/tables/random-numbers.ts";
 import {
   type AdapterBounds,
   validateAdapterBounds,
 } from "../../../../model-checker/raft/adapter/bounds.ts";
 import { drawBounds } from "../../../../model-checker/raft/adapter/drawn-bounds.ts";
 import type { Greeting } from "../../../../model-checker/raft/adapter/wire.ts";
-import { Chance } from "../../../../tables/chance.ts";
-import { randomNumbers } from "../../../../tables/random-numbers.ts";
 import { kernelAdapter } from "./in-process.ts";
 
 const { greeting: ALL } = kernelAdapter();

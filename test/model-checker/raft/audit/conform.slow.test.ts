@@ -10,6 +10,7 @@ import {
   recover,
   type State,
 } from "../../../../kernel/index.ts";
+import { randomNumbers } from "../../../../lib/tables/random-numbers.ts";
 import { StepCheck } from "../../../../model-checker/raft/audit/conform.ts";
 import { diskOf, type Host } from "../../../../model-checker/raft/audit/host.ts";
 import type { Transition } from "../../../../model-checker/raft/audit/replay.ts";
@@ -20,7 +21,6 @@ import {
   type Conformance,
 } from "../../../../model-checker/raft/conformance/contract.ts";
 import type { Up } from "../../../../model-checker/raft/model/process.ts";
-import { randomNumbers } from "../../../../tables/random-numbers.ts";
 import { busyWorkload, transitionsOf } from "./journals.ts";
 import { mutated } from "./mutate-step.ts";
 import { WORKLOADS } from "./workloads.ts";

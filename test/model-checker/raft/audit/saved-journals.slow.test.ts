@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { KERNEL_REVISION } from "../../../../kernel/index.ts";
 import { previousRun } from "../../../../shell/journal/previous-run.ts";
 import { quorate } from "../../../cli/run.ts";
-import { ENCODINGS } from "../../../text/encodings.ts";
+import { ENCODINGS } from "../../../lib/text/encodings.ts";
 import {
   busyWorkload,
   contentsOf,

@@ -1,5 +1,6 @@
 /** Searches that start after a prefix. */
 import { describe, expect, test } from "vitest";
+import { randomNumbers } from "../../../../lib/tables/random-numbers.ts";
 import { bugNamed } from "../../../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../../../model-checker/raft/catalog/bugs/load.ts";
 import { scopes } from "../../../../model-checker/raft/catalog/scopes.ts";
@@ -22,7 +23,6 @@ import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { formatAction, parseAction } from "../../../../model-checker/raft/trace/schedule.ts";
 import { digestOfWorld, formatTrace, traceOf } from "../../../../model-checker/raft/trace/trace.ts";
 import { explore } from "../../../../model-checker/search/reference-search.ts";
-import { randomNumbers } from "../../../../tables/random-numbers.ts";
 import { SEED } from "../../../tools/seed.ts";
 import { clusterModel } from "../model/cluster-model.ts";
 import { symmetriesOf } from "../model/world-symmetry.ts";

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { wrapped } from "../../../../lib/text/format.ts";
 import { defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { boundsPhrases } from "../../../../model-checker/raft/trace/render/bounds.ts";
 import { chartOf } from "../../../../model-checker/raft/trace/render/chart.ts";
@@ -14,7 +15,6 @@ import { svgOf } from "../../../../model-checker/raft/trace/render/svg.ts";
 import { entriesText, entryText } from "../../../../model-checker/raft/trace/render/vocabulary.ts";
 import { type ReplayStep, replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { traceOf } from "../../../../model-checker/raft/trace/trace.ts";
-import { wrapped } from "../../../../text/format.ts";
 
 const bounds = { ...defaultBounds, messages: 9, duplications: 1, loss: true };
 

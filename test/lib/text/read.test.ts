@@ -2,11 +2,11 @@
 import { truncateSync, writeFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
-import { decodeText } from "../../text/decode.ts";
-import { readLines } from "../../text/lines.ts";
-import { printable } from "../../text/printable.ts";
-import { readStream, readText } from "../../text/read.ts";
-import { file } from "../cli/run.ts";
+import { decodeText } from "../../../lib/text/decode.ts";
+import { readLines } from "../../../lib/text/lines.ts";
+import { printable } from "../../../lib/text/printable.ts";
+import { readStream, readText } from "../../../lib/text/read.ts";
+import { file } from "../../cli/run.ts";
 import { ENCODINGS } from "./encodings.ts";
 
 it.each(ENCODINGS)("a file in %s is read as a whole and by lines", (_, save) => {
