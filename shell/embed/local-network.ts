@@ -9,6 +9,7 @@ import type { Message, ServerId } from "../../kernel/index.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import { OutcomeUnknown } from "../interfaces/server.ts";
 import { type Receiver, Transport, TransportError } from "../interfaces/services.ts";
+import { isCall } from "../transport/request-handler.ts";
 import { type AnswerPeer, PeerRequests } from "../transport/requests.ts";
 
 interface Reported {
@@ -20,6 +21,7 @@ interface Reported {
 export class LocalNetwork {
   private readonly receivers = new Map<ServerId, Receiver>();
   private readonly requestHandlers = new Map<ServerId, AnswerPeer>();
+  private readonly callHandlers = new Map<ServerId, AnswerPeer>();
   private readonly isolated = new Set<ServerId>();
   private inFlight: (Message | Reported)[] = [];
 
@@ -54,6 +56,7 @@ export class LocalNetwork {
       return Context.add(Context.make(Transport, transport), PeerRequests, {
         ask: (to, request) => Effect.suspend(() => this.ask(id, to, reaches(to), request)),
         serve: (answer) => void this.requestHandlers.set(id, answer),
+        serveCalls: (answer) => void this.callHandlers.set(id, answer),
       });
     });
   }
@@ -74,7 +77,8 @@ export class LocalNetwork {
     isReached: boolean,
     request: unknown,
   ): Effect.Effect<unknown, TransportError | OutcomeUnknown> {
-    const answer = isReached ? this.requestHandlers.get(to) : undefined;
+    const handlers = isCall(request) ? this.callHandlers : this.requestHandlers;
+    const answer = isReached ? handlers.get(to) : undefined;
     if (answer === undefined) {
       return Effect.fail(new TransportError({ message: `request to ${to}: nobody takes it` }));
     }
@@ -100,6 +104,7 @@ export class LocalNetwork {
     const detach = Effect.sync(() => {
       this.receivers.delete(id);
       this.requestHandlers.delete(id);
+      this.callHandlers.delete(id);
       // As when a connection breaks. Nobody notices this of a server that is only cut off.
       for (const [other, { receive }] of this.receivers) {
         if (!this.isCut(id, other)) receive({ kind: "peer-unreachable", peer: id });

@@ -1,6 +1,6 @@
 /**
  * How a follower sends a request to its leader, and how requests outlast a change of leader (thesis
- * §3.10): for the option `forwardProposals`, and for the API of the service.
+ * §3.10): for the server's own calls, the option `forwardProposals`, and the API of the service.
  */
 
 import { deserialize, serialize } from "node:v8";
@@ -30,6 +30,7 @@ import {
   type Status,
 } from "../interfaces/server.ts";
 import { TransportError } from "../interfaces/services.ts";
+import { type AnswerPeer, CALL, isCall } from "../transport/request-handler.ts";
 import { Dismissed, NotServed, PeerRequests, QueueFull } from "../transport/requests.ts";
 
 const Proposal = Schema.Struct({ propose: Schema.String });
@@ -55,13 +56,21 @@ export function forwardingProposals<S, R>(
   server: Server<S, R>,
   fits: (command: string) => boolean = () => true,
   handoverMs = 0,
+  calls?: LeaderCalls,
 ): Effect.Effect<Server<S, R>> {
   return Effect.map(Effect.serviceOption(PeerRequests), (found) => {
     if (Option.isNone(found)) {
       throw new RangeError("forwardProposals: the transport does not provide PeerRequests");
     }
     const peers = found.value;
-    peers.serve((peer, request) => Effect.map(answerTo(server, peer, request), encodeAnswer));
+    peers.serve((peer, request) => {
+      if (calls !== undefined && isCall(request)) return calls.answer(peer, request);
+      return answerTo(routeOf(server), peer, (leaderId) => {
+        if (isProposal(request)) return server.propose(request.propose);
+        const detail = "it is no proposal";
+        return Effect.fail(new Refused({ reason: "malformed", leaderId, detail }));
+      });
+    });
     const overloaded = makeOverloaded();
     const window = new ProposalWindow();
     const attempt = (command: string, route: Route): Effect.Effect<R, RequestError> => {
@@ -70,12 +79,7 @@ export function forwardingProposals<S, R>(
       if (leaderId === null || typeof command !== "string" || !fits(command))
         return server.propose(command);
       return askLeader(routeOf(server), peers, leaderId, { propose: command }).pipe(
-        // It was not sent, so nothing happened.
-        Effect.catchTag("TransportError", (error) =>
-          error instanceof QueueFull
-            ? overloaded(leaderId)
-            : Effect.fail<RequestError>(new NotLeader({ leaderId })),
-        ),
+        Effect.catchTag("TransportError", (error) => notTaken(error, leaderId, overloaded)),
         Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),
       );
     };
@@ -115,19 +119,82 @@ function isForNextLeader(error: RequestError): boolean {
   );
 }
 
-/** `server` never forwards a proposal again: if it does not lead, it says so. */
-function answerTo<S, R>(
-  server: Server<S, R>,
+type Call = (argument: unknown) => Effect.Effect<unknown, RequestError>;
+
+/** What a server does for the other members while it leads, by name. */
+export class LeaderCalls {
+  readonly #route: Effect.Effect<Route>;
+  readonly #peers: typeof PeerRequests.Service | undefined;
+  readonly #calls = new Map<unknown, Call>();
+  readonly #overloaded = makeOverloaded();
+
+  constructor(route: Effect.Effect<Route>, peers: typeof PeerRequests.Service | undefined) {
+    this.#route = route;
+    this.#peers = peers;
+    peers?.serveCalls?.(this.answer);
+  }
+
+  /**
+   * Gives a function that asks the leader once to `run` with an argument, which must be JSON. This
+   * server runs it itself if it leads or can ask nobody, so `run` must refuse at a follower.
+   */
+  define<B>(
+    name: string,
+    run: (argument: unknown) => Effect.Effect<B, RequestError>,
+  ): (argument: unknown) => Effect.Effect<B, RequestError> {
+    this.#calls.set(name, run);
+    return (argument) =>
+      Effect.flatMap(this.#route, (route) => {
+        const leaderId = leaderToAsk(route);
+        if (leaderId === null || this.#peers === undefined) return run(argument);
+        return askLeader(this.#route, this.#peers, leaderId, { [CALL]: name, argument }).pipe(
+          Effect.catchTag("TransportError", (error) =>
+            error instanceof Unanswered
+              ? unknownTo(leaderId, name)
+              : notTaken(error, leaderId, this.#overloaded),
+          ),
+          Effect.flatMap((answer) => {
+            // Null stands for an answer that was too large.
+            if (answer !== null && !isCall(answer)) return unknownTo(leaderId, name);
+            return outcomeOf<B>(answer?.[CALL], leaderId);
+          }),
+        );
+      });
+  }
+
+  readonly answer: AnswerPeer = (peer, request) => {
+    const { [CALL]: name, argument } = request as Readonly<Record<string, unknown>>;
+    const run = (id: ServerId) => this.#calls.get(name)?.(argument) ?? unknownTo(id, name);
+    return Effect.map(answerTo(this.#route, peer, run), (answer) => ({ [CALL]: answer }));
+  };
+}
+
+function unknownTo(leaderId: ServerId, name: unknown): Effect.Effect<never, Refused> {
+  const detail = `the leader ${leaderId} does not answer the call "${name}": upgrade it`;
+  return Effect.fail(new Refused({ reason: "malformed", leaderId, detail }));
+}
+
+/** The request was not sent or not taken, so nothing happened. */
+function notTaken(
+  error: TransportError,
+  leaderId: ServerId,
+  overloaded: ReturnType<typeof makeOverloaded>,
+): Effect.Effect<never, RequestError> {
+  if (error instanceof QueueFull) return overloaded(leaderId);
+  return Effect.fail(new NotLeader({ leaderId }));
+}
+
+/** A request is never forwarded again: a server that does not lead says so. */
+function answerTo(
+  route: Effect.Effect<Route>,
   peer: ServerId,
-  request: unknown,
-): Effect.Effect<typeof Answer.Type> {
-  const proposed = Effect.flatMap(routeOf(server), ({ configuration, leaderId }) => {
+  run: (id: ServerId) => Effect.Effect<unknown, RequestError>,
+): Effect.Effect<unknown> {
+  const outcome = Effect.flatMap(route, ({ id, configuration, leaderId }) =>
     // A server that was removed still has its certificate.
-    if (!isMember(configuration, peer)) return Effect.fail(new NotLeader({ leaderId }));
-    if (isProposal(request)) return server.propose(request.propose);
-    return Effect.fail(new Refused({ reason: "malformed", leaderId, detail: "it is no proposal" }));
-  });
-  return Effect.match(proposed, {
+    isMember(configuration, peer) ? run(id) : Effect.fail(new NotLeader({ leaderId })),
+  );
+  const answer: Effect.Effect<typeof Answer.Type> = Effect.match(outcome, {
     onSuccess: (response) => {
       try {
         return { response: serialize(response).toString("base64") };
@@ -142,6 +209,7 @@ function answerTo<S, R>(
       failure: error._tag === "Stopped" ? new NotLeader({ leaderId: null }) : error,
     }),
   });
+  return Effect.map(answer, encodeAnswer);
 }
 
 function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect<R, RequestError> {
@@ -272,6 +340,9 @@ export function leaderToAsk({ id, leaderId, trouble }: Route): ServerId | null {
   return leaderId === id || trouble !== undefined ? null : leaderId;
 }
 
+/** The leader answers no requests of this kind. */
+class Unanswered extends TransportError {}
+
 /**
  * Asks `leaderId` once. Fails with `TransportError` if the request was not taken. A frozen leader
  * keeps its connections, so the outcome is also unknown once this server has lost that leader.
@@ -283,7 +354,7 @@ export function askLeader(
   request: unknown,
 ): Effect.Effect<unknown, TransportError | OutcomeUnknown> {
   const asked = Effect.mapError(peers.ask(leaderId, request), (error) =>
-    error instanceof NotServed ? new TransportError({ message: error.message }) : error,
+    error instanceof NotServed ? new Unanswered({ message: error.message }) : error,
   );
   const lost = Effect.suspend(() => whenLost(route, leaderId));
   return Effect.tapError(Effect.raceFirst(asked, lost), (error) =>

@@ -26,6 +26,7 @@ import { MAX_RECORD_CHARS } from "../identity/record.ts";
 import { copyOfDurable } from "../interfaces/copies.ts";
 import { memberOf, withAliases } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import { routeOf } from "../interfaces/internals.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../interfaces/log.ts";
 import type { RunningServer, Server } from "../interfaces/server.ts";
 import {
@@ -41,8 +42,9 @@ import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces
 import { withProperties } from "../interfaces/with-properties.ts";
 import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
+import { PeerRequests } from "../transport/requests.ts";
 import { TransportStatus } from "../transport/status.ts";
-import { forwardingProposals } from "./forwarding.ts";
+import { forwardingProposals, LeaderCalls } from "./forwarding.ts";
 import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
 import { reportingOf } from "./reporting.ts";
 import { failureIn, makeRuntime, type Runtime, wakeTimerOf } from "./runtime.ts";
@@ -206,8 +208,12 @@ const runningServerOf = Effect.fnUntraced(function* <S, R>(
   const transport = yield* Transport;
   const fits = (command: string): boolean => oversizeReason(command, transport) === null;
   const handoverMs = 2 * timingOf(options.timing).electionTimeout;
+  const peers = Option.getOrUndefined(yield* Effect.serviceOption(PeerRequests));
+  const calls = new LeaderCalls(routeOf(local), peers);
   const server =
-    options.forwardProposals === true ? yield* forwardingProposals(local, fits, handoverMs) : local;
+    options.forwardProposals === true
+      ? yield* forwardingProposals(local, fits, handoverMs, calls)
+      : local;
   const status = Option.getOrNull(yield* Effect.serviceOption(TransportStatus));
   return { ...server, metrics: metricsOf(server, status?.counters, writes) };
 });

@@ -16,6 +16,13 @@ export type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>;
 
 export const NOT_SERVED = "this server answers no requests";
 
+/** The field that marks the shell's own requests, and their answers. */
+export const CALL = "quorate.call";
+
+export function isCall(it: unknown): it is { readonly [CALL]: unknown } {
+  return typeof it === "object" && it !== null && CALL in it;
+}
+
 /** Writes at the end of this turn of the event loop, with all others. */
 export function write(socket: Socket, bytes: Buffer): void {
   if (socket.writableCorked === 0) {
@@ -36,6 +43,7 @@ export class RequestHandler {
   readonly #settings: Settings;
   readonly #connections = new Set<Connection>();
   #answer: AnswerPeer | null = null;
+  #answerCall: AnswerPeer | null = null;
   /** Null until it drains. */
   #onDrained: (() => void) | null = null;
 
@@ -45,6 +53,10 @@ export class RequestHandler {
 
   readonly serve = (answer: AnswerPeer): void => {
     this.#answer = answer;
+  };
+
+  readonly serveCalls = (answer: AnswerPeer): void => {
+    this.#answerCall = answer;
   };
 
   readonly drain: Effect.Effect<void> = Effect.callback((resume) => {
@@ -57,18 +69,18 @@ export class RequestHandler {
   readonly handler = (fork: Fork): ConnectionHandler => {
     const { limits, counts } = this.#settings;
     return (peer, socket, reader) => {
-      const answer = this.#answer;
-      // Requests that nobody answers would fill the memory.
-      if (answer === null) return () => refuse(socket, NOT_SERVED);
       reader.maxBody = limits.maxFrameBytes;
       const connection = this.#open(socket);
       return (type, body) => {
-        const { id, request } = (decode(body) ?? {}) as { id?: unknown; request?: unknown };
+        const { id, request, single } = (decode(body) ?? {}) as Record<string, unknown>;
         if (type !== FRAME.request || typeof id !== "number") {
           counts.add("refused_frame_type");
           socket.destroy();
           return false;
         }
+        const answer = isCall(request) ? this.#answerCall : this.#answer;
+        // An earlier release understands only the refusal of its whole connection.
+        if (answer === null && single !== true) return refuse(socket, NOT_SERVED);
         if (this.#onDrained !== null) {
           this.#dismissIfAnswered(connection);
           return false;
@@ -76,7 +88,9 @@ export class RequestHandler {
         counts.add("requests_received");
         connection.lastId = Math.max(connection.lastId, id);
         connection.unanswered++;
-        fork(Effect.map(answer(peer, request), (it) => this.#reply(connection, id, it)));
+        const reply = (it: object): void => this.#reply(connection, id, it);
+        if (answer === null) reply({ reason: NOT_SERVED });
+        else fork(Effect.map(answer(peer, request), (it) => reply({ answer: it })));
         return true;
       };
     };
@@ -94,11 +108,11 @@ export class RequestHandler {
     return connection;
   }
 
-  #reply(connection: Connection, id: number, answer: unknown): void {
+  #reply(connection: Connection, id: number, fields: object): void {
     const { socket } = connection;
     const { maxQueuedBytes, maxFrameBytes } = this.#settings.limits;
     if (socket.destroyed) return;
-    const bytes = frame(FRAME.answer, encode({ id, answer }));
+    const bytes = frame(FRAME.answer, encode({ id, ...fields }));
     // A frame that is too large would end the connection, and all other requests with it.
     const fits = bytes.length <= maxFrameBytes;
     write(socket, fits ? bytes : frame(FRAME.answer, encode({ id, answer: null })));

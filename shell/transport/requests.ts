@@ -32,6 +32,11 @@ export class PeerRequests extends Context.Service<
     /** Answers the requests of others from now on. Before that, nobody may ask. */
     readonly serve: (answer: AnswerPeer) => void;
     /**
+     * As `serve`, for the server's own requests: objects with the field `quorate.call`. Without it,
+     * sessions and changes of members reach this server from others only with `forwardProposals`.
+     */
+    readonly serveCalls?: (answer: AnswerPeer) => void;
+    /**
      * For a server that stops: takes no more requests. Ends when each peer has its answers, and
      * knows that its other requests had no effect. A frozen peer holds that up.
      */
@@ -39,8 +44,10 @@ export class PeerRequests extends Context.Service<
   }
 >()("quorate/shell/transport/requests/PeerRequests") {}
 
-/** The peer answers no requests at all. So this one had no effect, whatever the tag says. */
+/** The peer answers no such requests. So this one had no effect, whatever the tag says. */
 export class NotServed extends OutcomeUnknown {}
+
+const notServed = (): NotServed => new NotServed({ message: "it answers no requests" });
 
 /** The request was not sent, because too many bytes wait for the peer. */
 export class QueueFull extends TransportError {}
@@ -73,7 +80,7 @@ class RequestChannel {
     return Effect.callback<unknown, TransportError | OutcomeUnknown>((resume) => {
       if (this.#ended !== null) return resume(Effect.fail(this.#ended));
       const id = ++this.#count;
-      const bytes = frame(FRAME.request, encode({ id, request }));
+      const bytes = frame(FRAME.request, encode({ id, request, single: true }));
       const { maxFrameBytes, maxQueuedBytes } = this.#settings.limits;
       const queued = this.#bytes + (this.#socket?.writableLength ?? 0);
       if (bytes.length > maxFrameBytes || queued + bytes.length > maxQueuedBytes) {
@@ -111,7 +118,8 @@ class RequestChannel {
         if (type === FRAME.refusal && typeof lastId === "number") this.#dismissed(socket, lastId);
         isRefused ||= type === FRAME.refusal && reason === NOT_SERVED;
         if (type !== FRAME.answer || typeof id !== "number") return false;
-        this.#waiting.get(id)?.(Effect.succeed(answer));
+        const isServed = reason !== NOT_SERVED;
+        this.#waiting.get(id)?.(isServed ? Effect.succeed(answer) : Effect.fail(notServed()));
         this.#waiting.delete(id);
         return true;
       });
@@ -124,9 +132,7 @@ class RequestChannel {
       });
       const ended = (): void => {
         const message = "the connection broke before the answer came";
-        const error = isRefused
-          ? new NotServed({ message: "it answers no requests" })
-          : new OutcomeUnknown({ message });
+        const error = isRefused ? notServed() : new OutcomeUnknown({ message });
         this.#end(error);
         resume(Effect.void);
       };

@@ -67,6 +67,7 @@ function servicesOf(transport: TcpTransport): Context.Context<TcpServices> {
     Context.add(PeerRequests, {
       ask: transport.ask,
       serve: transport.answers.serve,
+      serveCalls: transport.answers.serveCalls,
       drain: transport.answers.drain,
     }),
   );
