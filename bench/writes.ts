@@ -19,11 +19,17 @@ import { parseArgs } from "node:util";
 import { tableLines } from "../cli/common/table.ts";
 import { cloneAndBuild, REPOSITORY } from "../test/compatibility/clone.ts";
 import { median } from "./measure.ts";
-import { ready } from "./shell/crashes.ts";
 import { startEtcd } from "./shell/etcd.ts";
 import type { Point } from "./shell/load.ts";
-import { cleanUp, isInstalled, makeTempDirectory, processorMicros } from "./shell/process.ts";
+import {
+  cleanUp,
+  isInstalled,
+  makeTempDirectory,
+  processorMicros,
+  residentBytes,
+} from "./shell/process.ts";
 import { startQuorate } from "./shell/quorate.ts";
+import { ready } from "./shell/system.ts";
 import {
   batchedPuts,
   buildHashicorp,
@@ -45,6 +51,8 @@ interface Row extends Omit<Point, "done"> {
   readonly inFlight: number;
   /** Processor time of the three servers together, for one write. */
   readonly cpuMicros: number;
+  /** The memory of the largest server after a round. */
+  readonly bytes: number;
   /** Of each round: writes a second, or with one in flight the inverse of the median latency. */
   readonly speeds: readonly number[];
 }
@@ -74,15 +82,17 @@ async function sample(contender: Contender, inFlight: number): Promise<Row> {
   // A round without an answer has no latency, and must not pass for a fast one.
   const stalled = done === 0 && { p50: Infinity, p99: Infinity };
   const speed = inFlight === 1 && done > 0 ? 1 / point.p50 : point.perSecond;
-  return { ...point, ...stalled, name: contender.name, inFlight, cpuMicros, speeds: [speed] };
+  const costs = { cpuMicros, bytes: Math.max(...contender.pids().map(residentBytes)) };
+  return { ...point, ...stalled, ...costs, name: contender.name, inFlight, speeds: [speed] };
 }
 
 function medianRow(samples: readonly Row[]): Row {
-  const of = (field: "perSecond" | "p50" | "p99" | "cpuMicros"): number =>
+  const of = (field: "perSecond" | "p50" | "p99" | "cpuMicros" | "bytes"): number =>
     median(samples.map((it) => it[field]));
   return {
     ...(samples[0] as Row),
     ...{ perSecond: of("perSecond"), p50: of("p50"), p99: of("p99"), cpuMicros: of("cpuMicros") },
+    bytes: of("bytes"),
     speeds: samples.flatMap(({ speeds }) => speeds),
     errors: samples.reduce((sum, { errors }) => sum + errors, 0),
   };
@@ -90,9 +100,10 @@ function medianRow(samples: readonly Row[]): Row {
 
 const whole = (it: number): string => Math.round(it).toLocaleString("en-US");
 
-function cellsOf({ name, inFlight, perSecond, p50, p99, cpuMicros, errors }: Row): string[] {
+function cellsOf({ name, inFlight, perSecond, p50, p99, cpuMicros, bytes, errors }: Row): string[] {
   const latencies = [p50, p99].map((it) => (it / 1000).toFixed(2));
-  return [name, `${inFlight}`, whole(perSecond), ...latencies, whole(cpuMicros), `${errors}`];
+  const costs = [cpuMicros, bytes / 2 ** 20].map(whole);
+  return [name, `${inFlight}`, whole(perSecond), ...latencies, ...costs, `${errors}`];
 }
 
 /** Measures and prints a table. Those of `cold` run JavaScript, whose compiler must warm up. */
@@ -116,7 +127,7 @@ async function table(
     }
     rows.push(...all.map(({ samples }) => medianRow(samples)));
   }
-  const head = ["", "in flight", "a second", "p50 ms", "p99 ms", "CPU us", "errors"];
+  const head = ["", "in flight", "a second", "p50 ms", "p99 ms", "CPU us", "MiB", "errors"];
   const lines = tableLines([head, ...rows.map(cellsOf)], { words: 1, isIndented: true });
   console.log([title, ...lines].join("\n"));
   return rows;

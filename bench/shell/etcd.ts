@@ -74,10 +74,8 @@ export function startEtcd(place: string): System {
     name: "etcd",
     urls: SERVERS.map(clientUrl),
     put: { method: "POST", path: "/v3/kv/put", body: JSON.stringify({ key: "KEY", value }) },
-    get: { method: "POST", path: "/v3/kv/range", body: JSON.stringify({ key: "KEY" }) },
     grpc: {
       put: { path: "/etcdserverpb.KV/Put", request: (key) => Buffer.concat([keyField(key), held]) },
-      get: { path: "/etcdserverpb.KV/Range", request: keyField },
     },
     ready: "/health",
     async leader() {
@@ -89,16 +87,5 @@ export function startEtcd(place: string): System {
       return null;
     },
     pid: (server) => members[server]?.pid as number,
-    crash(server) {
-      const child = members[server] as ChildProcess;
-      const restarted = new Promise<number>((done) => {
-        child.once("close", () => {
-          members[server] = startMember(place, server);
-          done(performance.now());
-        });
-      });
-      child.kill("SIGKILL");
-      return { restarted };
-    },
   };
 }

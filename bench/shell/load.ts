@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { start } from "./process.ts";
-import { ask, KEY_DIGITS, type System, type Template } from "./system.ts";
+import { KEY_DIGITS, type Template } from "./system.ts";
 
 /** The result of one load run; latencies in microseconds. */
 export interface Point {
@@ -80,23 +80,4 @@ export async function runLoad(
   const { requests, refused, errors, microseconds, p50, p99 } = JSON.parse(line) as Summary;
   const done = requests - refused;
   return { done, perSecond: done / (microseconds / 1e6), p50, p99, errors };
-}
-
-/** How many requests the loader has in flight. */
-const AT_ONCE = 256;
-
-/** Puts each of the keys below `keys` once, at the leader; throws where one is refused. */
-export async function loadKeys(system: System, leader: number, keys: number): Promise<void> {
-  const url = system.urls[leader] as string;
-  let next = 0;
-  const work = async (): Promise<void> => {
-    while (next < keys) {
-      const key = next++;
-      const answer = await ask(url, system.put, key);
-      if (answer?.status !== 200) {
-        throw new Error(`${system.name}: put of key ${key} gave ${answer?.status ?? "no answer"}`);
-      }
-    }
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, work));
 }

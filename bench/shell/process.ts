@@ -38,7 +38,7 @@ export function makeTempDirectory(): string {
 /** Asks all processes to end, waits until they have, and removes what they wrote. */
 export async function cleanUp(): Promise<void> {
   isEnding = true;
-  // One that was about to be started again after a crash may still join.
+  // One that was about to be started again may still join.
   while (running.size > 0) {
     const ends = [...running].map((child) => {
       child.kill("SIGTERM");

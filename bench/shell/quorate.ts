@@ -19,7 +19,6 @@ interface Note {
 export function startQuorate(place: string, root: string = ROOT, port = 18_401): System {
   const main = join(root, "dist/cli/main.js");
   const pids: number[] = [];
-  const waiting = new Map<number, (at: number) => void>();
   const words = ["cluster", "--servers", "3", "--port", String(port), "--json"];
   const child = start(process.execPath, [main, ...words, "--data-dir", join(place, "quorate")], {
     // Ctrl-C is for this process, which asks the cluster to end.
@@ -30,16 +29,13 @@ export function startQuorate(place: string, root: string = ROOT, port = 18_401):
     const { event, id, pid, text } = JSON.parse(line) as Note;
     if (event === "broken") giveUp(`quorate: ${text}`);
     if (event !== "started" || id === null || pid === null) return;
-    const server = Number(id.slice(1)) - 1;
-    pids[server] = pid;
-    waiting.get(server)?.(performance.now());
+    pids[Number(id.slice(1)) - 1] = pid;
   });
   const urls = [0, 1, 2].map((at) => `http://127.0.0.1:${port + at}`);
   return {
     name: "quorate",
     urls,
     put: { method: "PUT", path: "/v1/kv/KEY", body: JSON.stringify({ value: VALUE }) },
-    get: { method: "GET", path: "/v1/kv/KEY", body: "" },
     ready: "/ready",
     async leader() {
       for (const [at, url] of urls.entries()) {
@@ -49,10 +45,5 @@ export function startQuorate(place: string, root: string = ROOT, port = 18_401):
       return null;
     },
     pid: (server) => pids[server] as number,
-    crash(server) {
-      const restarted = new Promise<number>((done) => waiting.set(server, done));
-      process.kill(pids[server] as number, "SIGKILL");
-      return { restarted };
-    },
   };
 }

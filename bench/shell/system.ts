@@ -27,21 +27,14 @@ export interface System {
   readonly name: string;
   readonly urls: readonly string[];
   readonly put: Template;
-  /** A linearizable read. */
-  readonly get: Template;
-  /** The same two in gRPC, if that is what its clients speak. The load uses these then. */
-  readonly grpc?: Readonly<Record<"put" | "get", GrpcCall>>;
+  /** The same in gRPC, if that is what its clients speak. The load uses these then. */
+  readonly grpc?: { readonly put: GrpcCall };
   /** Answers 200 once the server has caught up with a leader. */
   readonly ready: string;
   /** The number of the server that leads, null while none says so. */
   leader(): Promise<number | null>;
   /** The process that is this server now. */
   pid(server: number): number;
-  /**
-   * Kills the server (SIGKILL) and starts it again, at once or soon; gives when its new process
-   * was started, by `performance.now()`.
-   */
-  crash(server: number): { readonly restarted: Promise<number> };
 }
 
 /** One request; null where no answer came. Never rejects. */
@@ -81,4 +74,12 @@ export async function until<A>(
 
 export function leaderOf(system: System): Promise<number> {
   return until(`a leader of ${system.name}`, 50, () => system.leader());
+}
+
+export async function ready(system: System, server: number): Promise<void> {
+  const request = { method: "GET", path: system.ready, body: "" };
+  await until(`${system.name}: server ${server} ready`, 10, async () => {
+    const status = (await ask(system.urls[server] as string, request))?.status ?? 0;
+    return status >= 200 && status < 300 ? true : null;
+  });
 }

@@ -3,7 +3,7 @@
  * backup is such a file that belongs to no server.
  *
  * Snapshots could be rows of the database instead. But then the thread that runs the server would
- * do the work: `npm run bench:parts` shows how much more. Files are written off that thread.
+ * do the work. Files are written off that thread.
  */
 
 import { createHash, randomUUID } from "node:crypto";

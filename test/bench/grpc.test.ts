@@ -1,10 +1,9 @@
-/** The gRPC load of `npm run bench:shell` speaks HTTP/2, and counts what it says it counts. */
+/** The gRPC load of `npm run bench:writes` speaks HTTP/2, and counts what it says it counts. */
 import { once } from "node:events";
 import { createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
-import { bestRatio } from "../../bench/shell/compare.ts";
 import { runGrpcLoad } from "../../bench/shell/grpc.ts";
 
 it("every call arrives whole, and one that fails counts as an error", async () => {
@@ -32,10 +31,4 @@ it("every call arrives whole, and one that fails counts as an error", async () =
   const failed = Math.floor(seen.length / 3);
   expect(failed).toBeGreaterThan(0);
   expect(point).toMatchObject({ done: seen.length - failed, errors: failed });
-});
-
-it("the ratio is to the best of the others, and there is none after an error", () => {
-  const results = [120, 50, 100, 80].map((perSecond) => ({ perSecond, errors: 0 }));
-  expect(bestRatio(results)).toBe(1.2);
-  expect(bestRatio([...results, { perSecond: 1, errors: 1 }])).toBeNull();
 });
