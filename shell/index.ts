@@ -31,6 +31,7 @@ export type {
   ClusterIdentity,
   Credentials,
   Introduction,
+  MemberAddress,
   PeerRefusal,
   RunStart,
   StoredIdentity,

@@ -15,6 +15,7 @@ import type {
   step,
 } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import type { AddressBook } from "../identity/address-book.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
@@ -162,6 +163,7 @@ export interface DriverOptions<S, R> {
   readonly oversizeReason?: (command: string) => string | null;
   readonly peerRegistry?: PeerRegistry;
   readonly admission?: AdmissionController;
+  readonly addresses?: AddressBook;
   /** Without it, this server records no outcomes, and is not compared with others. */
   readonly reporting?: Reporting<S>;
   /** Called with the machine's state after entries were applied. */

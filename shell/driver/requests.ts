@@ -1,20 +1,28 @@
 /** The requests of a server, and the core's answers in the shell's words. */
 import * as Effect from "effect/Effect";
 import type { Answer as CoreAnswer, UnknownReason } from "../../host/index.ts";
-import type { RejectEffect, ServerId, Snapshot, State } from "../../kernel/index.ts";
+import type { Configuration, RejectEffect, ServerId, Snapshot, State } from "../../kernel/index.ts";
 import { NotLeader, OutcomeUnknown, Refused, type RequestError } from "../interfaces/server.ts";
 import type { Outcome } from "../outcomes/apply-entry.ts";
 
 export type Answer<A> = (outcome: Effect.Effect<A, RequestError>) => void;
 
 export type ServerRequest<S, R> =
-  | { readonly kind: "propose"; readonly command: string; readonly answer: Answer<R> }
+  | {
+      readonly kind: "propose";
+      readonly command: string;
+      /** It is an identity record of the server's own, which has no response. */
+      readonly isRecord?: true;
+      readonly answer: Answer<R>;
+    }
   | { readonly kind: "read"; readonly answer: Answer<S> }
   | {
       readonly kind: "propose-configuration";
       readonly voters: readonly ServerId[];
       readonly learners: readonly ServerId[];
       readonly force?: boolean;
+      /** It is refused if the kernel's configuration is no longer this object. */
+      readonly basedOn?: Configuration;
       readonly answer: Answer<void>;
     }
   | { readonly kind: "transfer-leadership"; readonly to: ServerId; readonly answer: Answer<void> }
@@ -28,7 +36,7 @@ function failureOf({ reason, leaderId, silent }: RejectEffect): RequestError {
 /** The error for a request that never reached the kernel. */
 export function refused(
   reason: Refused["reason"],
-  { leaderId }: State,
+  { leaderId }: Pick<State, "leaderId">,
   detail?: string,
 ): Effect.Effect<never, RequestError> {
   return Effect.fail(new Refused({ reason, leaderId, ...(detail && { detail }) }));
@@ -47,6 +55,7 @@ export function deliver<S, R>(
   switch (answer.kind) {
     case "applied": {
       const outcome = answer.response;
+      if ("isRecord" in request) return (request.answer as Answer<void>)(Effect.void);
       // The machine never got the entry.
       if (outcome === undefined) return request.answer(displaced);
       if (outcome.failure !== null) return request.answer(Effect.fail(outcome.failure));

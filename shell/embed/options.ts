@@ -58,7 +58,7 @@ export interface SimpleOptions<M>
   readonly machine: M;
   /** Certificates. Without them, servers must be on loopback addresses. */
   readonly tls?: TlsOptions;
-  /** The server is not a bootstrap member, and waits until `changeMembers` adds it. */
+  /** The server is not a bootstrap member, and waits until `addMember` adds it. */
   readonly join?: boolean;
 }
 

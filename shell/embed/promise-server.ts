@@ -17,6 +17,8 @@ import { type Events, internals, internalsOf, submitOf } from "../interfaces/int
 import { type Logger, logFunctionOf, warningLogger } from "../interfaces/log.ts";
 import {
   type Counters,
+  type MemberOptions,
+  type Membership,
   type MembersWanted,
   OutcomeUnknown,
   Refused,
@@ -66,7 +68,7 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly takeSnapshot: Abortable<[], Snapshot>;
   readonly status: () => Status;
   readonly counters: () => Counters;
-  /** Sets the addresses of the servers, `host:port` each. */
+  /** As in `Membership`. */
   readonly setPeers: (addresses: ReadonlyMap<ServerId, string>) => void;
   /** Resolves with the reason when the server has stopped. */
   readonly failed: Promise<Stopped>;
@@ -80,7 +82,8 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
 
 /** What `startServer` gives. A mock of `PromiseServer` needs none of these members. */
 export interface EmbeddedServer<S, R, C = string, A = C extends string ? string : unknown>
-  extends PromiseServer<S, R, C, A> {
+  extends Omit<PromiseServer<S, R, C, A>, "setPeers">,
+    Membership<Promise<void>, MemberOptions & CallOptions> {
   /**
    * Calls `work` whenever this server leads and has applied all earlier entries, and aborts its
    * signal when that ends. A run begins only after the last one has ended. If `work` throws, it is
@@ -93,7 +96,6 @@ export interface EmbeddedServer<S, R, C = string, A = C extends string ? string 
 
 export function withPromises<S, R, A>(
   server: RunningServer<S, R>,
-  setPeers: PromiseServer<S, R>["setPeers"],
   leave: Effect.Effect<void>,
   crash: () => Promise<void>,
   decode: (text: string) => A,
@@ -119,11 +121,23 @@ export function withPromises<S, R, A>(
     status: () => Effect.runSync(server.status),
     counters: () => Effect.runSync(server.counters),
     metrics: () => Effect.runSync(server.metrics),
-    setPeers,
+    ...membershipOf(server),
     failed: Effect.runPromise(server.failed),
     stop,
     crash,
     [Symbol.asyncDispose]: stop,
+  };
+}
+
+function membershipOf(own: Membership): Membership<Promise<void>, MemberOptions & CallOptions> {
+  return {
+    addMember: (id, address, call) => runChange(own.addMember(id, address, call), call),
+    promoteMember: (id, call) => runChange(own.promoteMember(id, call), call),
+    removeMember: (id, call) => runChange(own.removeMember(id, call), call),
+    replaceMember: (old, id, address, call) =>
+      runChange(own.replaceMember(old, id, address, call), call),
+    moveMember: (id, address, call) => runChange(own.moveMember(id, address, call), call),
+    setPeers: own.setPeers,
   };
 }
 

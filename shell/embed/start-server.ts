@@ -21,7 +21,7 @@ import type { RunningServer, Server } from "../interfaces/server.ts";
 import {
   Storage,
   type StorageError,
-  Transport,
+  type Transport,
   type TransportError,
 } from "../interfaces/services.ts";
 import { withProperties } from "../interfaces/with-properties.ts";
@@ -118,17 +118,16 @@ async function start<S, R, A = string>(
   );
   const started = Effect.gen(function* () {
     const context = yield* Layer.build(services);
-    const run = Effect.all([makeServer(withProperties(options, { onLeader })), Transport]);
-    const [server, { setPeers }] = yield* Effect.provide(run, context);
-    return { server, setPeers, context };
+    const run = makeServer(withProperties(options, { onLeader }));
+    return { server: yield* Effect.provide(run, context), context };
   });
   try {
-    const { server, setPeers, context } = await Effect.runPromise(Scope.provide(started, scope));
+    const { server, context } = await Effect.runPromise(Scope.provide(started, scope));
     const leave = Effect.andThen(
       Effect.sync(() => leadership.close()),
       Effect.provide(stepDown(server, options), context),
     );
-    const promises = withPromises(server, setPeers, leave, close, decode, options.logger);
+    const promises = withPromises(server, leave, close, decode, options.logger);
     const own = internals.get(server.read) as Internals;
     internals.set(promises.read, own);
     own.onDemoted?.(() => leadership.end());

@@ -22,6 +22,7 @@ import {
   type Credentials,
   type DataIdentity,
   hasWritten,
+  type MemberAddress,
   type PeerRefusal,
   valueFor,
 } from "../interfaces/identity.ts";
@@ -68,12 +69,26 @@ export interface AdmissionHost {
   readonly exclude: (why: string) => void;
 }
 
+/** Peers hear of these before any message that depends on them, and only once they are durable. */
+const DURABLE = [
+  "cluster",
+  "addresses",
+  "backup",
+  "promised",
+  "excluded",
+  "accusers",
+  "contradictions",
+  "configuredFrom",
+] as const;
+
 function refusalText(peer: ServerId, why: string): string {
   return `refuses a server that runs as ${peer}: ${why}`;
 }
 
 /** Its methods throw `StorageError` if the identity cannot be stored. */
 export class AdmissionController implements PeerAdmission {
+  /** Takes the addresses that a member presents. */
+  onAddresses: (addresses: readonly MemberAddress[]) => void = () => {};
   readonly #host: AdmissionHost;
   #self: Admission;
   readonly #encounters: Encounters;
@@ -146,6 +161,14 @@ export class AdmissionController implements PeerAdmission {
     return this.#self.stored.cluster?.id;
   }
 
+  get addresses(): readonly MemberAddress[] {
+    return this.#self.stored.addresses ?? [];
+  }
+
+  storeAddresses(addresses: readonly MemberAddress[]): void {
+    this.#transition({ ...this.#self, stored: { ...this.#self.stored, addresses } });
+  }
+
   /** Whom a blank bootstrap member waits for; undefined for any other server. */
   get awaits(): readonly ServerId[] | undefined {
     const { id, blank } = this.#self;
@@ -176,7 +199,9 @@ export class AdmissionController implements PeerAdmission {
     const later = this.#unconfirmed ? rest : { ...rest, votersHash: votersHash(configuration) };
     const isGone = !whole.isMember && this.#host.isRemoved(peer);
     const removal = isGone && { removedAt: this.#configuredAt };
-    const identity = { ...(isHandshake ? whole : later), ...removal };
+    const addresses = this.addresses.filter(({ id }) => !this.#host.isRemoved(id));
+    const book = whole.isMember && addresses.length > 0 && { addresses };
+    const identity = { ...(isHandshake ? whole : { ...later, ...book }), ...removal };
     const data = this.#host.own();
     const { cluster } = identity;
     if (cluster === undefined) return { data, identity };
@@ -209,6 +234,7 @@ export class AdmissionController implements PeerAdmission {
     }
     this.#transition(next);
     if (refusal === null) this.#confirmSnapshot(id, presented);
+    if (refusal === null) this.#takeAddresses(id, presented);
     const hasBootstrapped = next.blank === null && !next.stored.isAdded;
     if (before.blank?.bootstrapMembers.length && hasBootstrapped) this.#logBootstrap();
     return refusal;
@@ -326,18 +352,17 @@ export class AdmissionController implements PeerAdmission {
     this.#setUnconfirmed(null);
   }
 
+  /** A server that has just joined knows no members yet, and believes whoever has added it. */
+  #takeAddresses(peer: ServerId, { identity }: Credentials): void {
+    const { blank, configuration } = this.#self;
+    const isBelieved = isMember(configuration, peer) || configuration.voters.length === 0;
+    if (identity?.addresses && blank === null && isBelieved) this.onAddresses(identity.addresses);
+  }
+
   #transition(next: Admission): void {
     const before = this.#self;
-    const { cluster, backup, promised, excluded, accusers, contradictions } = next.stored;
-    // Peers hear of these before any message that depends on them, and only once they are durable.
     const hasChanged =
-      cluster !== before.stored.cluster ||
-      backup !== before.stored.backup ||
-      promised !== before.stored.promised ||
-      excluded !== before.stored.excluded ||
-      accusers !== before.stored.accusers ||
-      contradictions !== before.stored.contradictions ||
-      next.stored.configuredFrom !== before.stored.configuredFrom ||
+      DURABLE.some((field) => next.stored[field] !== before.stored[field]) ||
       (next.blank === null) !== (before.blank === null);
     if (next.stored !== before.stored) this.#host.store.write(next.stored, hasChanged);
     // Peers hear of this server before its kernel starts anew, and must not hear of void voters.

@@ -1,6 +1,6 @@
 /**
- * Identity records: the log entries by which a cluster binds the incarnation of a new member, and
- * by which a restored or upgraded cluster gets its id. The state machine never sees them.
+ * Identity records: the log entries by which a cluster binds the incarnation and the address of a
+ * member, and by which a restored or upgraded cluster gets its id. The machine never sees them.
  */
 import type { ServerId } from "../../kernel/index.ts";
 
@@ -15,6 +15,8 @@ export interface IdentityRecord {
   readonly incarnations: Readonly<Record<ServerId, string>>;
   /** In the first entry of a restored cluster: the argument of `StateMachine.afterRestore`. */
   readonly floor?: number;
+  /** The new addresses of these members. */
+  readonly addresses?: Readonly<Record<ServerId, string>>;
   /** A record of the ledger, which `outcomes/ledger.ts` reads. */
   readonly ledger?: unknown;
 }

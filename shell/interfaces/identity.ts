@@ -36,9 +36,18 @@ export interface ClusterIdentity {
   readonly replaced?: Readonly<Record<ServerId, string>>;
 }
 
+/** Where a member is, according to the log entry at `index`. */
+export interface MemberAddress {
+  readonly id: ServerId;
+  readonly address: string;
+  readonly index: LogIndex;
+}
+
 /** What a server keeps on its disk, beside its log. */
 export interface StoredIdentity {
   readonly cluster?: ClusterIdentity;
+  /** The replicated addresses. Only members are told them, and never in a handshake. */
+  readonly addresses?: readonly MemberAddress[];
   /** The fingerprint of the backup from which its cluster was restored. */
   readonly backup?: string;
   /** Before the bootstrap: the one cluster id that it would accept from the coordinator. */
@@ -62,7 +71,8 @@ export interface StoredIdentity {
 }
 
 /** The identity that a server presents in the handshake, and again whenever it changes. */
-export interface Introduction extends Pick<StoredIdentity, "cluster" | "backup" | "promised"> {
+export interface Introduction
+  extends Pick<StoredIdentity, "cluster" | "addresses" | "backup" | "promised"> {
   /**
    * Present while it is blank: the fingerprint of its bootstrap members, or "" if it waits to be
    * added.

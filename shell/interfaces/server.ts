@@ -181,8 +181,52 @@ export interface Server<S, R> {
   readonly failed: Effect.Effect<Stopped>;
 }
 
+/** The addresses of servers, `host:port` each. */
+export type Peers = ReadonlyMap<ServerId, string> | Readonly<Record<ServerId, string>>;
+
+/** How to change a member. */
+export interface MemberOptions {
+  /** The new server stays a learner. It is sent the log, and the call does not wait for that. */
+  readonly learner?: boolean;
+  /** As in `MembersWanted`. A new server becomes a voter even if it has not caught up. */
+  readonly force?: boolean;
+  /** Another member may have this address too, as when two servers swap theirs. */
+  readonly mayShareAddress?: boolean;
+  /**
+   * No attempt begins after so many milliseconds. By default a call waits 20 election timeouts for
+   * a leader (at least 10 s), and three times as long for a new server that makes no progress.
+   */
+  readonly waitMs?: number;
+}
+
+/** What a membership call gives in Effect. */
+export type MemberChange = Effect.Effect<void, RequestError>;
+
+/**
+ * Any member takes these calls, and they outlast changes of leader. After `OutcomeUnknown`, repeat
+ * the call: it goes on where it was, and succeeds if all is done. Any other error has changed
+ * nothing. They return `A`, and take the options `O`.
+ */
+export interface Membership<A = MemberChange, O = MemberOptions> {
+  /** Replicates the address, adds a learner, and promotes it once it has caught up. */
+  readonly addMember: (id: ServerId, address: string, options?: O) => A;
+  /** Makes a learner a voter, once it has caught up. */
+  readonly promoteMember: (id: ServerId, options?: O) => A;
+  /** Removes a voter or a learner. Its name cannot be used again. */
+  readonly removeMember: (id: ServerId, options?: O) => A;
+  /** As `addMember`, but the promotion also removes `old`, whose address the server may have. */
+  readonly replaceMember: (old: ServerId, id: ServerId, address: string, options?: O) => A;
+  /** Replicates another address of a member, before or after it has moved there. */
+  readonly moveMember: (id: ServerId, address: string, options?: O) => A;
+  /**
+   * Sets addresses on this server only, until it stops. They are tried beside the replicated ones.
+   * A member that is left out keeps its address. Throws TypeError for anything but addresses.
+   */
+  readonly setPeers: (addresses: Peers) => void;
+}
+
 /** What `makeServer` and `serverLayer` give. A mock of `Server` needs none of these members. */
-export interface RunningServer<S, R> extends Server<S, R> {
+export interface RunningServer<S, R> extends Server<S, R>, Membership {
   /** The status and the counters, also the transport's, in the text format of Prometheus. */
   readonly metrics: Effect.Effect<string>;
 }

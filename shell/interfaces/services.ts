@@ -276,6 +276,11 @@ export class Transport extends Context.Service<
      * can answer.
      */
     readonly setPeers: (addresses: ReadonlyMap<ServerId, string>) => void;
+    /**
+     * The text that all spellings of one address have in common; null if it is no address. Without
+     * it, a member may have any address, also that of another.
+     */
+    readonly canonicalAddress?: (address: string) => string | null;
   }
 >()("quorate/shell/driver/services/Transport") {}
 

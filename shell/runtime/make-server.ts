@@ -20,6 +20,7 @@ import { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/driver-io.ts";
 import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
 import { Subscriptions } from "../driver/subscriptions.ts";
+import { AddressBook } from "../identity/address-book.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
 import { type AdmissionOptions, setUpAdmission } from "../identity/admission-setup.ts";
 import { MAX_RECORD_CHARS } from "../identity/record.ts";
@@ -46,15 +47,16 @@ import { PeerRequests } from "../transport/requests.ts";
 import { TransportStatus } from "../transport/status.ts";
 import { forwardingProposals, LeaderCalls } from "./forwarding.ts";
 import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
+import { membershipOf } from "./membership.ts";
 import { reportingOf } from "./reporting.ts";
 import { failureIn, makeRuntime, type Runtime, wakeTimerOf } from "./runtime.ts";
-import { serverOf } from "./server-handle.ts";
+import { requestsTo, serverOf } from "./server-handle.ts";
 
 /** What a server needs beside its storage and transport. */
 export interface ServerOptions<S, R> {
   readonly id: ServerId;
   readonly stateMachine: StateMachine<S, R>;
-  /** The addresses of the servers, `host:port` each. `setPeers` can change them later. */
+  /** The addresses of the servers, `host:port` each. Replicated ones are tried before them. */
   readonly peers: ReadonlyMap<ServerId, string>;
   readonly kernel?: Partial<KernelConfig>;
   /** Times that are not given follow from `electionTimeout`. */
@@ -156,13 +158,10 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
     },
   );
   const admission = identity?.controller;
+  const addresses = new AddressBook(options, transport, admission, peerRegistry);
   const isCancelled = (): boolean => driver.hasStopped;
-  const reporting = reportingOf(options, transport, {
-    offer,
-    log,
-    isCancelled,
-    stored: stored?.replica,
-  });
+  const wiring = { offer, log, isCancelled, stored: stored?.replica };
+  const reporting = reportingOf(options, transport, wiring);
   const applied = snapshotState ?? { index: 0, state: options.stateMachine.initial };
   const subscriptions = new Subscriptions<S, R>(applied, kindOf(machine, Boolean(stored)));
   const driver: Driver<S, R> = new Driver(
@@ -174,6 +173,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
       ...(stored && { disk: stored.disk }),
       ...(stored?.disk.canSkipImage && { snapshots: { ...cheapSnapshots, ...options.snapshots } }),
       subscriptions,
+      addresses,
     },
     driverIoOf(runtime, storage, transport, stored, log),
     journal,
@@ -193,21 +193,24 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
   const { reported, ...receiver } = receiverOf(storage, driver, options, inbox, stored, log);
   const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }), log };
+  addresses.publish();
   yield* Scope.provide(startTransport(transport, options, timing, members), runtime.scope);
-  startFibers(runtime, clock, timing, admission);
+  startFibers(runtime, clock, timing, admission, addresses);
   const server = serverOf(options.id, driver, timing, runtime, subscriptions, stored?.replica);
-  return yield* runningServerOf(server, options, runtime);
+  return yield* runningServerOf(server, options, runtime, addresses);
 });
 
 /** Adds what is built on the members of `Server`. */
 const runningServerOf = Effect.fnUntraced(function* <S, R>(
   local: Server<S, R>,
   options: ServerOptions<S, R>,
-  { writes }: Runtime<S, R>,
+  { writes, driver, inbox }: Runtime<S, R>,
+  addresses: AddressBook,
 ): Effect.fn.Return<RunningServer<S, R>, never, Transport> {
   const transport = yield* Transport;
   const fits = (command: string): boolean => oversizeReason(command, transport) === null;
-  const handoverMs = 2 * timingOf(options.timing).electionTimeout;
+  const { electionTimeout } = timingOf(options.timing);
+  const handoverMs = 2 * electionTimeout;
   const peers = Option.getOrUndefined(yield* Effect.serviceOption(PeerRequests));
   const calls = new LeaderCalls(routeOf(local), peers);
   const server =
@@ -215,7 +218,13 @@ const runningServerOf = Effect.fnUntraced(function* <S, R>(
       ? yield* forwardingProposals(local, fits, handoverMs, calls)
       : local;
   const status = Option.getOrNull(yield* Effect.serviceOption(TransportStatus));
-  return { ...server, metrics: metricsOf(server, status?.counters, writes) };
+  const { ask } = requestsTo(driver(), inbox);
+  const parts = { driver: driver(), ask, addresses, transport, electionTimeout };
+  return {
+    ...server,
+    ...membershipOf(parts, calls),
+    metrics: metricsOf(server, status?.counters, writes),
+  };
 });
 
 function assertValid<S, R>(options: ServerOptions<S, R>, timing: Timing): void {
@@ -280,11 +289,10 @@ function settingsOf<S, R>(
 
 function startTransport<S, R>(
   transport: typeof Transport.Service,
-  { peers, kernel }: ServerOptions<S, R>,
+  { kernel }: ServerOptions<S, R>,
   { electionTimeout: own }: Timing,
   receiver: Receiver,
 ): Effect.Effect<void, TransportError, Scope.Scope> {
-  transport.setPeers(peers);
   const timeouts = { own, least: kernel?.leaseReads === true ? own : 0 };
   return transport.start(withAliases({ ...receiver, timeouts }));
 }
@@ -294,9 +302,13 @@ function startFibers<S, R>(
   clock: Clock.Clock,
   { heartbeatInterval }: Timing,
   admission: AdmissionController | undefined,
+  addresses: AddressBook,
 ): void {
   if (admission !== undefined) {
-    const tick = Effect.sync(() => admission.tick());
+    const tick = Effect.sync(() => {
+      admission.tick();
+      addresses.forgetRemoved(driver().route.leaderId);
+    });
     fork(Effect.forever(Effect.delay(tick, Math.min(heartbeatInterval, CREDENTIALS_INTERVAL_MS))));
   }
   const wakeBy = wakeTimerOf({ offer, fork });

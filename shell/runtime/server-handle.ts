@@ -11,6 +11,22 @@ import type { Timing } from "../interfaces/timers.ts";
 import { changeMembers } from "./change-members.ts";
 import type { Runtime } from "./runtime.ts";
 
+/** Gives the driver a request, and waits for its answer. */
+export type Ask<S, R> = <A>(
+  make: (answer: Answer<A>) => ServerRequest<S, R>,
+) => Effect.Effect<A, RequestError>;
+
+export function requestsTo<S, R>(
+  driver: Driver<S, R>,
+  inbox: Runtime<S, R>["inbox"],
+): { readonly enqueue: (request: ServerRequest<S, R>) => void; readonly ask: Ask<S, R> } {
+  const enqueue = (request: ServerRequest<S, R>): void => {
+    if (driver.hasStopped) driver.refuseAll([{ kind: "request", request }]);
+    else inbox.offer({ kind: "request", request });
+  };
+  return { enqueue, ask: (make) => Effect.callback((resume) => enqueue(make(resume))) };
+}
+
 /** The server whose driver takes its inputs from `inbox`. */
 export function serverOf<S, R>(
   id: ServerId,
@@ -20,14 +36,7 @@ export function serverOf<S, R>(
   subscriptions: Subscriptions<S, R>,
   stored: object | undefined,
 ): Server<S, R> {
-  const enqueue = (request: ServerRequest<S, R>): void => {
-    if (driver.hasStopped) driver.refuseAll([{ kind: "request", request }]);
-    else inbox.offer({ kind: "request", request });
-  };
-  const ask = <A>(
-    make: (answer: Answer<A>) => ServerRequest<S, R>,
-  ): Effect.Effect<A, RequestError> =>
-    Effect.callback<A, RequestError>((resume) => enqueue(make(resume)));
+  const { enqueue, ask } = requestsTo(driver, inbox);
   const read = ask<S>((answer) => ({ kind: "read", answer }));
   internals.set(read, {
     stored,

@@ -112,3 +112,10 @@ export function parseAddress(
   const port = Number(match[3]);
   return port >= 1 && port <= 65_535 ? { host: match[1] ?? match[2] ?? "", port } : null;
 }
+
+/** As `Transport.canonicalAddress`. It resolves no name. */
+export function canonicalAddress(address: string): string | null {
+  const { host = "", port } = parseAddress(address) ?? {};
+  if (!/^[\w.:%-]{1,253}$/.test(host)) return null;
+  return `${host.toLowerCase().replace(/^localhost$/, "127.0.0.1")}:${port}`;
+}

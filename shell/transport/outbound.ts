@@ -44,6 +44,8 @@ export class Outbound {
   at = "";
   /** When the peer last answered on this connection. */
   heardAt = 0;
+  /** Which of the addresses is tried next. */
+  private turn = 0;
   private readonly settings: Settings;
   private readonly events: OutboundEvents;
   private socket: Socket | null = null;
@@ -139,9 +141,9 @@ export class Outbound {
   /** Keeps the connection open until interrupted. */
   readonly run: Effect.Effect<never> = Effect.gen({ self: this }, function* () {
     let failures = 0;
-    let turn = 0;
     for (;;) {
       const addresses = this.address.split(",");
+      const { turn } = this;
       this.at = addresses[turn % addresses.length] as string;
       const end = yield* Effect.scoped(this.connection()).pipe(
         Effect.as("lost" as const),
@@ -149,7 +151,7 @@ export class Outbound {
         Effect.raceFirst(Effect.as(this.woken, "given up" as const)),
       );
       this.dialledAt = null;
-      if (end !== "lost") turn++;
+      if (end !== "lost" && this.turn === turn) this.turn++;
       if (end === "given up") continue;
       failures = end === "lost" ? 0 : failures + 1;
       yield* Effect.race(backoffOfMessages(this.settings, failures), this.woken);
@@ -157,10 +159,14 @@ export class Outbound {
   });
 
   /**
-   * Dials the peer at `address` from now on. Returns false if it is connected somewhere else.
+   * Dials the peer at `address` from now on, and first where it was not known to be. Returns false
+   * if it is connected somewhere else.
    */
   retarget(address: string): boolean {
-    if (this.socket !== null && !address.split(",").includes(this.at)) return false;
+    const [known, next] = [this.address.split(","), address.split(",")];
+    if (this.socket !== null && !next.includes(this.at)) return false;
+    const fresh = next.findIndex((it) => !known.includes(it));
+    this.turn = fresh >= 0 ? fresh : Math.max(0, next.indexOf(this.at));
     this.address = address;
     if (this.socket === null) this.wake();
     return true;

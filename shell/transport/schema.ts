@@ -46,6 +46,9 @@ const credentials = {
           replaced: Schema.optionalKey(Schema.Record(Name, Short)),
         }),
       ),
+      addresses: Schema.optionalKey(
+        Schema.Array(Schema.Struct({ id: Name, address: Name, index: Count })),
+      ),
       backup: Schema.optionalKey(Short),
       promised: Schema.optionalKey(Short),
       founding: Schema.optionalKey(Schema.String.check(Schema.isMaxLength(64))),

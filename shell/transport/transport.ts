@@ -14,7 +14,12 @@ import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-sourc
 import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
 import { Inbound, messagesTo } from "./inbound.ts";
 import { MessageFilter } from "./message-filter.ts";
-import { maxMessageBytesOf, parseAddress, type TransportOptions } from "./options.ts";
+import {
+  canonicalAddress,
+  maxMessageBytesOf,
+  parseAddress,
+  type TransportOptions,
+} from "./options.ts";
 import { Outbound } from "./outbound.ts";
 import { RequestHandler } from "./request-handler.ts";
 import { PeerRequests, Requests } from "./requests.ts";
@@ -58,6 +63,7 @@ function servicesOf(transport: TcpTransport): Context.Context<TcpServices> {
     sendSnapshot: (message, data) => transport.streamSnapshot(message, sourceOfBytes(data)),
     streamSnapshot: transport.streamSnapshot,
     setPeers: transport.setPeers,
+    canonicalAddress,
   }).pipe(
     Context.add(TransportStatus, {
       counters: Effect.sync(() => transport.counters()),

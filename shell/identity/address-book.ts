@@ -1,0 +1,119 @@
+/**
+ * Where a server dials its peers: at the addresses that the log has replicated, and at those that
+ * its program has configured. All servers may have moved, and then no leader could correct the log.
+ */
+import { type Configuration, type Entry, isMember, type ServerId } from "../../kernel/index.ts";
+import type { MemberAddress } from "../interfaces/identity.ts";
+import type { Peers } from "../interfaces/server.ts";
+import type { PeerRegistry, Transport } from "../interfaces/services.ts";
+import type { AdmissionController } from "./admission-controller.ts";
+import { recordOf } from "./record.ts";
+
+/** A peer's earlier addresses are still tried in this run, so a wrong move cuts nobody off. */
+const MAX_TRIED = 3;
+
+export class AddressBook {
+  readonly #id: ServerId;
+  readonly #transport: Transport["Service"];
+  readonly #admission: AdmissionController | undefined;
+  readonly #registry: PeerRegistry | undefined;
+  readonly #replicated = new Map<ServerId, MemberAddress>();
+  /** The replicated addresses of this run, latest first. */
+  readonly #tried = new Map<ServerId, readonly string[]>();
+  #configured: ReadonlyMap<ServerId, string>;
+  #removed: readonly ServerId[];
+
+  /** Without `admission`, the replicated addresses are neither stored nor passed on. */
+  constructor(
+    { id, peers }: { readonly id: ServerId; readonly peers: ReadonlyMap<ServerId, string> },
+    transport: Transport["Service"],
+    admission: AdmissionController | undefined,
+    registry: PeerRegistry | undefined,
+  ) {
+    this.#id = id;
+    this.#transport = transport;
+    this.#admission = admission;
+    this.#registry = registry;
+    this.#configured = new Map(peers);
+    this.#removed = registry?.removed() ?? [];
+    this.#merge(admission?.addresses ?? []);
+    if (admission) admission.onAddresses = (addresses) => this.#learn(addresses);
+  }
+
+  replicated(id: ServerId): string | undefined {
+    return this.#replicated.get(id)?.address;
+  }
+
+  addressOf(id: ServerId): string | undefined {
+    return this.replicated(id) ?? this.#configured.get(id);
+  }
+
+  /**
+   * Whether `id` needs an address before it becomes a member. Until the cluster replicates
+   * addresses it does not: programs for earlier releases may call `setPeers` after the change.
+   */
+  lacks(id: ServerId): boolean {
+    const isStrict = this.#replicated.size > 0 && this.#transport.canonicalAddress !== undefined;
+    return isStrict && this.addressOf(id) === undefined;
+  }
+
+  /** Replaces the configured addresses, but keeps those of `members` that it is not given. */
+  configure(peers: Peers, members: Configuration): void {
+    const given = Symbol.iterator in Object(peers) ? peers : Object.entries(peers ?? 0);
+    const entries = [...(given as Iterable<[ServerId, string]>)];
+    const isPair = (it: unknown): boolean => Array.isArray(it) && typeof it[1] === "string";
+    if (Object(peers) !== peers || !entries.every(isPair)) {
+      throw new TypeError('setPeers: expected a Map, or an object such as { n4: "10.0.0.4:9101" }');
+    }
+    const kept = [...this.#configured].filter(([id]) => id === this.#id || isMember(members, id));
+    this.#configured = new Map([...kept, ...entries]);
+    this.publish();
+  }
+
+  /** Called for each committed entry. Throws `StorageError`. */
+  applied({ index, payload }: Entry): void {
+    const addresses = payload.kind === "command" && recordOf(payload.command)?.addresses;
+    if (!addresses) return;
+    this.#learn(Object.entries(addresses).map(([id, address]) => ({ id, address, index })));
+  }
+
+  /** Stops dialling the removed servers, unless one of them may still hand over (§4.2.2). */
+  forgetRemoved(leaderId: ServerId | null): void {
+    const removed = this.#registry?.removed() ?? [];
+    if (removed.length === this.#removed.length) return;
+    if (leaderId === null || removed.includes(leaderId)) return;
+    this.#removed = removed;
+    if (this.#replicated.size > 0) this.publish();
+  }
+
+  /** Gives the transport all addresses. */
+  publish(): void {
+    const all = new Map(this.#configured);
+    for (const [id, tried] of this.#tried) {
+      const configured = all.get(id);
+      // A server knows best where it is itself.
+      if (id === this.#id) all.set(id, configured ?? (tried[0] as string));
+      else if (this.#removed.includes(id)) all.delete(id);
+      else all.set(id, [...new Set([...tried, configured || []].flat().join().split(","))].join());
+    }
+    this.#transport.setPeers(all);
+  }
+
+  #learn(addresses: readonly MemberAddress[]): void {
+    if (!this.#merge(addresses)) return;
+    this.#admission?.storeAddresses([...this.#replicated.values()]);
+    this.publish();
+  }
+
+  /** The address of the later entry wins. Returns whether any was news. */
+  #merge(addresses: readonly MemberAddress[]): boolean {
+    const news = addresses.filter(
+      ({ id, index }) => index > (this.#replicated.get(id)?.index ?? 0),
+    );
+    for (const it of news) {
+      this.#replicated.set(it.id, it);
+      this.#tried.set(it.id, [it.address, ...(this.#tried.get(it.id) ?? [])].slice(0, MAX_TRIED));
+    }
+    return news.length > 0;
+  }
+}
