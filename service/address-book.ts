@@ -1,18 +1,16 @@
-/** Maintains the replicated address book, by which servers and clients find each other. */
+/** Maintains the state machine's address book, for clients and for servers of 0.3.0. */
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
-import { isMember, type ServerId } from "../kernel/index.ts";
+import { isMember, otherVoters, type ServerId } from "../kernel/index.ts";
 import type { PeerRequests } from "../shell/transport/index.ts";
+import { enter } from "./api/cluster-handlers.ts";
 import { askPeer } from "./api/forwarding.ts";
-import type { KeyValueServer } from "./api/handler.ts";
+import type { ApiContext, KeyValueServer } from "./api/handler.ts";
 import { type Address, addressCommand } from "./machines/cluster.ts";
 
 const INTERVAL = "500 millis";
 
-/**
- * The leader adds missing bootstrap members, and deletes removed servers: a leader that removed
- * itself could not delete its own address.
- */
+/** The leader adds missing bootstrap members, and deletes removed servers. */
 export function maintainAddressBook(
   server: KeyValueServer,
   configured: ReadonlyMap<ServerId, Address>,
@@ -44,7 +42,7 @@ export function maintainAddressBook(
  * while it was down. Then the leader cannot reach it yet, so it asks all others who leads.
  */
 export function announceAddress(
-  server: KeyValueServer,
+  server: ApiContext["server"],
   configured: ReadonlyMap<ServerId, Address>,
   peers: typeof PeerRequests.Service,
 ): Effect.Effect<void> {
@@ -53,16 +51,9 @@ export function announceAddress(
   const attempt = Effect.gen(function* () {
     const { role, configuration, removedAt } = yield* server.status;
     if (own === undefined || removedAt !== null) return true;
-    if (role === "leader") {
-      const listed = (yield* server.read).addresses.get(id);
-      const isRight = listed?.peer === own.peer && listed.client === own.client;
-      if (!isRight) yield* server.propose(addressCommand(id, own));
-      return true;
-    }
-    const { voters, outgoingVoters } = configuration;
-    const others = [...new Set([...voters, ...outgoingVoters])].filter((other) => other !== id);
+    if (role === "leader") return yield* Effect.as(enter(server, { id, ...own }), true);
     const answers = yield* Effect.forEach(
-      others,
+      otherVoters(configuration, id),
       (other) => askPeer(peers, other, "cluster.addMember", { id, ...own }),
       { concurrency: "unbounded" },
     );

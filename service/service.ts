@@ -6,7 +6,8 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
-import type { Configuration, ServerId } from "../kernel/index.ts";
+import type { ServerId } from "../kernel/index.ts";
+import { diskAndTcp } from "../shell/embed/options.ts";
 import { stepDown } from "../shell/embed/step-down.ts";
 import { memberOf } from "../shell/interfaces/deprecated-members.ts";
 import { type Logger, logFunctionOf, processLogger } from "../shell/interfaces/log.ts";
@@ -15,20 +16,14 @@ import {
   type JournalError,
   Storage,
   type StorageError,
-  Transport,
   TransportError,
 } from "../shell/interfaces/services.ts";
 import { type Timing, timingOf } from "../shell/interfaces/timers.ts";
 import { fileJournal } from "../shell/journal/journal.ts";
 import { makeServer } from "../shell/runtime/make-server.ts";
-import { diskUsage, openStorage } from "../shell/storage/index.ts";
+import { diskUsage } from "../shell/storage/index.ts";
 import { daily, warnOfExpiry } from "../shell/transport/certificates.ts";
-import {
-  PeerRequests,
-  type TlsOptions,
-  TransportCertificates,
-  tcpTransport,
-} from "../shell/transport/index.ts";
+import { PeerRequests, type TlsOptions, TransportCertificates } from "../shell/transport/index.ts";
 import { snapshotParts } from "../state-machine/index.ts";
 import { announceAddress, maintainAddressBook } from "./address-book.ts";
 import type { Token } from "./api/auth.ts";
@@ -172,52 +167,40 @@ export const runService = Effect.fnUntraced(function* (
 
 /** The journal, the storage and the transport. */
 function layerOf(options: ServiceOptions) {
-  const { id, cluster, journalDir } = options;
+  const { id, cluster, journalDir, peerListen: listen, peerTls: tls, insecure } = options;
+  const tcp = { id, cluster, listen, tls, ...(insecure && { insecure }) };
+  const voters = options.join ? [] : [...options.members.keys()];
+  const { storage, transport } = diskAndTcp(tcp, options.dataDir, voters);
   return Layer.mergeAll(
     journalDir === null ? Layer.empty : fileJournal({ directory: journalDir, cluster, server: id }),
-    Layer.effect(
-      Storage,
-      openStorage({
-        directory: options.dataDir,
-        cluster,
-        server: id,
-        founding: bootstrapConfigurationOf(options),
-      }),
-    ),
-    tcpTransport({
-      id,
-      cluster,
-      listen: options.peerListen,
-      tls: options.peerTls,
-      ...(options.insecure === null ? {} : { insecure: options.insecure }),
-    }),
+    storage,
+    transport,
   );
 }
 
-/** Starts the Raft server, whose transport follows the replicated address book. */
+/** Starts the Raft server. It also dials the book's addresses: 0.3.0 has stored no others. */
 const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logger: Logger) {
   const { id, members } = options;
-  const transport = yield* Transport;
-  let known: ReadonlyMap<ServerId, Address> | null = null;
-  const updatePeers = ({ addresses }: ClusterState<KeyValueState>): void => {
-    if (addresses === known) return;
-    known = addresses;
-    transport.setPeers(peerAddressesOf(id, members, addresses));
-  };
+  let onApplied = (_: ClusterState<KeyValueState>): void => {};
   const stateMachine = serviceMachine();
-  const server: ServiceServer = yield* makeServer({
+  const server = yield* makeServer({
     id,
     stateMachine,
     digest: (state) => snapshotParts(stateMachine, state),
-    peers: peersOf(members),
+    peers: peersOf(id, members),
     kernel: { leaseReads: options.leaseReads },
     ...(options.timing === undefined ? {} : { timing: options.timing }),
     ignoresUnknownCommands: true,
-    onApplied: updatePeers,
+    onApplied: (state) => onApplied(state),
     logger,
   });
+  let book: ReadonlyMap<ServerId, Address> | null = null;
+  onApplied = ({ addresses }) => {
+    if (addresses !== book) server.setPeers(peersOf(id, [...addresses, ...members]));
+    book = addresses;
+  };
   // The snapshot at which it starts may have addresses already.
-  updatePeers(yield* server.stale);
+  onApplied(yield* server.stale);
   return server;
 });
 
@@ -242,28 +225,12 @@ function named(purpose: string): (error: { readonly message: string }) => Transp
   return ({ message }) => new TransportError({ message: `for ${purpose}: ${message}` });
 }
 
-function bootstrapConfigurationOf({ join, members }: ServiceOptions): Configuration {
-  return { voters: join ? [] : [...members.keys()], outgoingVoters: [], learners: [] };
-}
-
-function peersOf(addresses: ReadonlyMap<ServerId, Address>): ReadonlyMap<ServerId, string> {
-  return new Map([...addresses].map(([id, { peer }]) => [id, peer]));
-}
-
-/**
- * The addresses to dial: that of the address book, and the configured one. All servers may have
- * moved, and then no leader could correct the book.
- */
-function peerAddressesOf(
-  own: ServerId,
-  configured: ReadonlyMap<ServerId, Address>,
-  book: ReadonlyMap<ServerId, Address>,
-): ReadonlyMap<ServerId, string> {
-  const addresses = new Map(peersOf(new Map([...configured, ...book])));
-  for (const [id, { peer }] of configured) {
-    const other = addresses.get(id) as string;
-    // For this server itself, the configured address wins.
-    if (other !== peer) addresses.set(id, id === own ? peer : `${other},${peer}`);
+/** All addresses of each peer, to be tried in turn, and the last one of the server itself. */
+function peersOf(own: ServerId, all: Iterable<[ServerId, Address]>): Map<ServerId, string> {
+  const peers = new Map<ServerId, string>();
+  for (const [id, { peer }] of all) {
+    const first = peers.get(id) ?? peer;
+    peers.set(id, id === own || first === peer ? peer : `${first},${peer}`);
   }
-  return addresses;
+  return peers;
 }

@@ -1,9 +1,10 @@
 /** Operations on the cluster itself: its members (thesis §4), leadership, snapshots. */
 import * as Effect from "effect/Effect";
-import * as Schedule from "effect/Schedule";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
 import { successorOf } from "../../shell/driver/leadership-transfer.ts";
-import { OutcomeUnknown, type Refused, type RequestError } from "../../shell/interfaces/server.ts";
+import type { MemberOptions, Refused, RequestError } from "../../shell/interfaces/server.ts";
+import { inDoubt } from "../../shell/runtime/membership.ts";
+import { parseAddress } from "../../shell/transport/options.ts";
 import { VERSION } from "../../shell/version.ts";
 import { backupOf } from "../backup.ts";
 import { type Address, addressCommand, validateAddress } from "../machines/cluster.ts";
@@ -33,7 +34,7 @@ export const clusterHandlers: Handlers<Cluster> = {
   addMember: ({ server }, request) =>
     Effect.gen(function* () {
       const force = yield* forceOf(request);
-      yield* addLearner(server, yield* memberOf(request), force);
+      yield* enter(server, yield* memberOf(request), force);
       return done;
     }),
   promoteMember,
@@ -64,11 +65,9 @@ function status(context: ApiContext): Answer<AnswerTo<Cluster["status"]>> {
 function members({ server, knownAddresses }: ApiContext): Answer<AnswerTo<Cluster["members"]>> {
   return Effect.map(stateAndStatus(server), ([{ addresses: book }, { configuration }]) => {
     const isNew = configuration.voters.length === 0;
-    const configured = [...knownAddresses].filter(([id]) => isNew || isMember(configuration, id));
-    const addresses = [...new Map([...configured, ...book])].map(([id, address]) => ({
-      id,
-      ...address,
-    }));
+    const addresses = [...new Map([...knownAddresses, ...book])]
+      .filter(([id]) => isNew || isMember(configuration, id))
+      .map(([id, address]) => ({ id, ...address }));
     return { ...configuration, addresses };
   });
 }
@@ -93,46 +92,43 @@ function memberOf({ body }: ApiRequest): Effect.Effect<Member, Problem> {
 const leaderConfiguration = (server: KeyValueServer): Effect.Effect<Configuration, RequestError> =>
   Effect.map(Effect.andThen(server.read, server.status), ({ configuration }) => configuration);
 
-function address(
-  server: KeyValueServer,
-  id: ServerId,
-  to: Address | null,
-): Effect.Effect<void, Problem | RequestError> {
-  return Effect.flatMap(server.propose(addressCommand(id, to)), (response) =>
-    response.kind === "refused" ? malformed(response.detail) : Effect.void,
-  );
-}
-
 function notFound(detail: string): Effect.Effect<never, Problem> {
   return Effect.fail(new Problem({ code: "not-found", detail }));
 }
 
-/** Adds a learner. Its address comes first, because the leader needs it to send the log. */
-function addLearner(server: KeyValueServer, { id, ...place }: Member, force: boolean) {
-  return Effect.gen(function* () {
-    const { voters, learners } = yield* leaderConfiguration(server);
-    const listed = (yield* server.stale).addresses.get(id);
-    const isListed = listed?.peer === place.peer && listed.client === place.client;
-    if (!isListed) yield* address(server, id, place);
-    // An earlier attempt, whose outcome was unknown, may have added it.
-    if (voters.includes(id) || learners.includes(id)) return;
-    yield* server.changeMembers({ voters, learners: [...learners, id], force });
-  });
-}
+/** A route makes one attempt, because the client repeats it. */
+const ONCE: MemberOptions = { waitMs: 0, mayShareAddress: true };
+
+/**
+ * Adds a learner, or moves a member. The state machine's book gets both addresses too: clients need
+ * the URL, and servers of 0.3.0 know their peers from nowhere else.
+ */
+export const enter = Effect.fnUntraced(function* (
+  server: ApiContext["server"],
+  { id, ...place }: Member,
+  force = false,
+): Effect.fn.Return<void, RequestError> {
+  const members = yield* leaderConfiguration(server);
+  const listed = (yield* server.stale).addresses.get(id);
+  const hasMoved = listed && listed.peer !== place.peer && parseAddress(place.peer) !== null;
+  if (!isMember(members, id))
+    yield* server.addMember(id, place.peer, { ...ONCE, force, learner: true });
+  else if (hasMoved || members.learners.includes(id))
+    yield* server.moveMember(id, place.peer, ONCE);
+  if (listed?.peer === place.peer && listed.client === place.client) return;
+  const proposed = server.propose(addressCommand(id, place));
+  const response = yield* Effect.mapError(proposed, inDoubt(`${id} is a member`));
+  if (response.kind === "refused")
+    return yield* inDoubt(`${id} is a member`)({ message: response.detail });
+});
 
 function promoteMember({ server }: ApiContext, request: OfMember): Answer<typeof done> {
   const { id } = request.params;
   return Effect.gen(function* () {
     const force = yield* forceOf(request);
-    const { voters, learners } = yield* leaderConfiguration(server);
-    if (voters.includes(id)) return done;
-    if (!learners.includes(id)) return yield* notFound(`${id} is not a learner`);
-    yield* server.changeMembers({
-      voters: [...voters, id],
-      learners: learners.filter((other) => other !== id),
-      force,
-    });
-    return done;
+    const members = yield* leaderConfiguration(server);
+    if (!isMember(members, id)) return yield* notFound(`${id} is not a learner`);
+    return yield* Effect.as(server.promoteMember(id, { ...ONCE, force }), done);
   });
 }
 
@@ -140,75 +136,31 @@ function removeMember({ server }: ApiContext, request: OfMember): Answer<typeof 
   const { id } = request.params;
   return Effect.gen(function* () {
     const force = yield* forceOf(request);
-    const { voters, learners } = yield* leaderConfiguration(server);
-    const others = (ids: readonly ServerId[]) => ids.filter((other) => other !== id);
-    if (!voters.includes(id) && !learners.includes(id)) {
-      return yield* notFound(`${id} is not a member`);
-    }
-    if (voters.length === 1 && voters[0] === id) {
-      return yield* malformed(`${id} is the only voter: it cannot be removed`);
-    }
-    yield* server.changeMembers({ voters: others(voters), learners: others(learners), force });
-    yield* forget(server, id);
-    return done;
+    const members = yield* leaderConfiguration(server);
+    if (!isMember(members, id)) return yield* notFound(`${id} is not a member`);
+    return yield* Effect.as(server.removeMember(id, { ...ONCE, force }), done);
   });
 }
 
-/** Removes an address. It may fail, because a leader that removed itself leads no longer. */
-function forget(server: KeyValueServer, id: ServerId): Effect.Effect<void> {
-  return id === server.id ? Effect.void : Effect.ignore(address(server, id, null));
-}
-
-/** A new server has not answered yet, or lacks entries. */
-const isBehind = (error: RequestError): boolean =>
-  error._tag === "Refused" && (error.reason === "not-caught-up" || error.reason === "silent");
-
-/** The progress of a learner that did not catch up, with advice. */
-function behind(server: KeyValueServer, { id, peer }: Member, old: ServerId) {
-  return Effect.map(server.status, ({ peers, lastIndex }) => {
-    const entries = peers.find((it) => it.id === id)?.matchIndex ?? 0;
-    const has = `has ${entries} of ${lastIndex} entries so far`;
-    const stays = `it stays a learner, which is sent the log, and ${old} a voter`;
-    const look = `see that ${id} runs, is reached at ${peer} and reaches the others`;
-    return `it ${has} and did not catch up in time: ${stays}; ${look}, then ask again or remove it`;
-  });
-}
-
-/** Adds the new server as a learner. Once it has the log, it replaces the old one in one change. */
 function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof done> {
   const old = request.params.id;
   return Effect.gen(function* () {
     const giveUpAt = performance.now() + request.progressAfter;
     const force = yield* forceOf(request);
     const member = yield* memberOf(request);
-    if (member.id === old) return yield* malformed(`id: ${old} cannot replace itself`);
-    const before = yield* leaderConfiguration(server);
-    if (!before.voters.includes(old)) return yield* notFound(`${old} is not a voter`);
-    yield* addLearner(server, member, force);
-    const { voters, learners } = yield* leaderConfiguration(server);
-    yield* server
-      .changeMembers({
-        voters: [...new Set([...voters.filter((id) => id !== old), member.id])],
-        learners: learners.filter((id) => id !== member.id),
-        force,
-      })
-      .pipe(
-        Effect.retry({
-          // It ends only between attempts: one that was accepted is waited for.
-          schedule: Schedule.spaced("50 millis"),
-          while: (error) => isBehind(error) && performance.now() < giveUpAt,
-        }),
-        // This is not a definite failure, because the learner was added.
-        Effect.catch((error) =>
-          Effect.gen(function* () {
-            const why = isBehind(error) ? yield* behind(server, member, old) : error.message;
-            const message = `${member.id} was added as a learner, then: ${why}`;
-            return yield* new OutcomeUnknown({ message });
-          }),
-        ),
-      );
-    yield* forget(server, old);
-    return done;
+    const { id, peer } = member;
+    if (id === old) return yield* malformed(`id: ${old} cannot replace itself`);
+    const { voters } = yield* leaderConfiguration(server);
+    if (!voters.includes(old)) return yield* notFound(`${old} is not a voter`);
+    yield* enter(server, member, force);
+    const options = { ...ONCE, force, waitMs: Math.max(0, giveUpAt - performance.now()) };
+    const replaced = voters.includes(id)
+      ? server.removeMember(old, options)
+      : server.replaceMember(old, id, peer, options);
+    return yield* Effect.mapError(
+      Effect.as(replaced, done),
+      inDoubt(`${id} was added as a learner`),
+    );
   });
 }
 

@@ -1,7 +1,12 @@
 /** The types of handlers, their requests and their context, and shared helpers. */
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import { type RequestError, removalText, type Server } from "../../shell/interfaces/server.ts";
+import {
+  type Membership,
+  type RequestError,
+  removalText,
+  type Server,
+} from "../../shell/interfaces/server.ts";
 import type { PeerRequests } from "../../shell/transport/index.ts";
 import type { Address, ClusterResponse, ClusterState } from "../machines/cluster.ts";
 import type { KeyValueResponse, KeyValueState } from "../machines/key-value.ts";
@@ -14,7 +19,7 @@ import { type LeaderHint, Problem } from "./problem.ts";
 export type KeyValueServer = Server<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>>;
 
 export interface ApiContext extends MetricSources {
-  readonly server: KeyValueServer;
+  readonly server: KeyValueServer & Membership;
   readonly cluster: string;
   readonly keyValueLimits: KeyValueLimits;
   /** Addresses of servers that are not in the cluster's address book, or not yet. */

@@ -4,7 +4,7 @@
  */
 import type { Server as HttpServer } from "node:http";
 import { createServer as createTlsServer, Server as TlsServer } from "node:https";
-import { type AddressInfo, Server as TcpServer } from "node:net";
+import { Server as TcpServer } from "node:net";
 import { createSecureContext } from "node:tls";
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
@@ -13,6 +13,7 @@ import type { Durations } from "../../shell/metrics/exposition.ts";
 import { validatePem, validateReplacement } from "../../shell/transport/certificates.ts";
 import type { PeerRequests } from "../../shell/transport/index.ts";
 import { isLoopback } from "../../shell/transport/options.ts";
+import { listen } from "../../shell/transport/transport.ts";
 import { keyValueLimits } from "../machines/key-value-command.ts";
 import { makeIsAllowedHost } from "./allowed-hosts.ts";
 import { type Authorize, makeAuthorize, type Token } from "./auth.ts";
@@ -20,7 +21,7 @@ import { ClientQuota } from "./client-quota.ts";
 import { Connections } from "./connections.ts";
 import { type Dispatch, makeDispatch } from "./dispatch.ts";
 import { answerForwarded } from "./forwarding.ts";
-import type { ApiContext, KeyValueServer } from "./handler.ts";
+import type { ApiContext } from "./handler.ts";
 import { LargeWrites } from "./large-writes.ts";
 import { HttpMetrics } from "./metrics.ts";
 import { makeRateLimit, type RateLimit } from "./rate-limit.ts";
@@ -68,7 +69,7 @@ export interface ApiTls {
 }
 
 export interface ApiOptions {
-  readonly server: KeyValueServer;
+  readonly server: ApiContext["server"];
   /** The cluster's name, for backups; `quorate`. */
   readonly cluster?: string;
   /** Port 0 takes any free port. */
@@ -159,7 +160,10 @@ export function serveApi(options: ApiOptions): Effect.Effect<ServedApi, ApiError
       }),
       (it) => close(it, connections, Math.min(IDLE_MS, options.handoverMs ?? 0)),
     );
-    const bound = yield* listen(http, host, port);
+    const bound = yield* Effect.mapError(
+      listen(http, { host, port }),
+      ({ message }) => new ApiError({ message }),
+    );
     const scheme = options.tls === undefined ? "http" : "https";
     const name = bound.family === "IPv6" ? `[${bound.address}]` : bound.address;
     return {
@@ -268,21 +272,6 @@ function readyCertificate(
       return () => http.setSecureContext({ cert, key });
     },
     catch: (error) => new ApiError({ message: `tls: ${(error as Error).message}` }),
-  });
-}
-
-function listen(
-  http: HttpServer,
-  host: string,
-  port: number,
-): Effect.Effect<AddressInfo, ApiError> {
-  return Effect.callback((resume) => {
-    http.once("error", ({ message }) => resume(Effect.fail(new ApiError({ message }))));
-    http.listen(port, host, () => {
-      // From now on an error concerns a single connection.
-      http.on("error", () => {});
-      resume(Effect.succeed(http.address() as AddressInfo));
-    });
   });
 }
 

@@ -1,6 +1,6 @@
 /** The options of an embedded server, in the general and the simple form. */
 import type * as Layer from "effect/Layer";
-import { type Configuration, kernelConfig, type ServerId } from "../../kernel/index.ts";
+import { kernelConfig, type ServerId } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
 import { logFunctionOf, warningLogger } from "../interfaces/log.ts";
@@ -20,6 +20,7 @@ import {
   parseAddress,
   type TlsOptions,
   type TransportLimits,
+  type TransportOptions,
 } from "../transport/options.ts";
 import { tcpTransport } from "../transport/transport.ts";
 
@@ -90,23 +91,26 @@ export function generalOptions<S, R>(
   const listen = own === undefined ? advertised : listenAddressOf(String(own));
   if (listen === null) throw new RangeError("listen: expected host:port, such as 0.0.0.0:9101");
   warnOfBadAddresses(options);
-  const voters = join ? [] : Object.keys(members);
-  const bootstrap: Configuration = { voters, outgoingVoters: [], learners: [] };
+  const insecure = tls === null && { insecure: "loopback" as const };
+  const tcp = { id, cluster, listen, tls, limits, ...insecure };
   return {
     ...rest,
     id,
     stateMachine: machine,
     peers: new Map(Object.entries(members)),
-    storage: sqliteStorage({ directory: dataDir, cluster, server: id, founding: bootstrap }),
-    transport: tcpTransport({
-      id,
-      cluster,
-      listen,
-      tls,
-      limits,
-      ...(tls === null ? { insecure: "loopback" } : {}),
-    }),
+    ...diskAndTcp(tcp, dataDir, join ? [] : Object.keys(members)),
   };
+}
+
+/** The storage and the transport of a server. `voters` found the cluster, if it is new. */
+export function diskAndTcp(
+  tcp: TransportOptions,
+  directory: string,
+  voters: readonly ServerId[],
+): { storage: Layer.Layer<Storage, StorageError>; transport: ReturnType<typeof tcpTransport> } {
+  const founding = { voters, outgoingVoters: [], learners: [] };
+  const storage = sqliteStorage({ directory, cluster: tcp.cluster, server: tcp.id, founding });
+  return { storage, transport: tcpTransport(tcp) };
 }
 
 /** They are no errors, because `setPeers` may correct them. */

@@ -211,8 +211,12 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
   );
 });
 
-function inDoubt(done: string): (error: RequestError) => OutcomeUnknown {
-  return ({ message }) => new OutcomeUnknown({ message: `${done}, then: ${message}` });
+/** No failure is definite after something was `done`. */
+export function inDoubt(done: string): (error: { readonly message: string }) => OutcomeUnknown {
+  return (error) =>
+    error instanceof OutcomeUnknown
+      ? error
+      : new OutcomeUnknown({ message: `${done}, then: ${error.message}` });
 }
 
 /** After the read, this leader has applied all earlier changes and records. */

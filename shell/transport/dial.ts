@@ -10,7 +10,7 @@ import type { ServerId } from "../../kernel/index.ts";
 import { TransportError } from "../interfaces/services.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";
-import { FRAME, FrameReader, frame, PREAMBLE } from "./frames.ts";
+import { FRAME, FrameReader, frame, PREAMBLE, readFrames } from "./frames.ts";
 import { parseAddress } from "./options.ts";
 import { pingIntervalMs } from "./pings.ts";
 import {
@@ -121,7 +121,8 @@ function greet(
     let error = "it closed the connection";
     let isConnected = false;
     const finish = (result: Effect.Effect<Greeting, TransportError>): false => {
-      socket.off(connected, onConnected).off("data", onData).off("close", onClose);
+      socket.off(connected, onConnected).off("close", onClose);
+      endReading();
       resume(result);
       return false;
     };
@@ -147,17 +148,13 @@ function greet(
       isConnected = true;
       socket.write(Buffer.concat([PREAMBLE, frame(FRAME.hello, encode(hello))]));
     };
-    const onData = (piece: Buffer): void => {
-      try {
-        reader.push(piece);
-      } catch (cause) {
-        finish(Effect.fail(fail("malformed", (cause as Error).message)));
-      }
-    };
+    const endReading = readFrames(socket, reader, ({ message }) =>
+      finish(Effect.fail(fail("malformed", message))),
+    );
     const onClose = (): void => {
       finish(Effect.fail(fail(isConnected ? "closed" : "connect", error)));
     };
-    socket.on(connected, onConnected).on("data", onData).on("close", onClose);
+    socket.on(connected, onConnected).on("close", onClose);
     socket.on("error", (cause) => {
       const { code = "" } = cause as NodeJS.ErrnoException;
       const isForeign = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY)/.test(code);

@@ -2,6 +2,7 @@
  * A frame is 4 bytes of length (big-endian, of the rest), a byte for its type, and a body. A
  * connection begins with a preamble: the name of the protocol and its version.
  */
+import type { Socket } from "node:net";
 
 /**
  * The version of the protocol. A server refuses connections of another one. Raise it with any
@@ -116,6 +117,23 @@ export class FrameReader {
     }
     return LENGTH_BYTES + length;
   }
+}
+
+/** Gives `reader` the bytes of `socket`. Returns the function that ends this. */
+export function readFrames(
+  socket: Socket,
+  reader: FrameReader,
+  onError: (error: Error) => void = () => socket.destroy(),
+): () => void {
+  const onData = (piece: Buffer): void => {
+    try {
+      reader.push(piece);
+    } catch (error) {
+      onError(error as Error);
+    }
+  };
+  socket.on("data", onData);
+  return () => socket.off("data", onData);
 }
 
 function checkPreamble(bytes: Buffer): void {

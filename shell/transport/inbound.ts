@@ -12,7 +12,7 @@ import { validateIdentity } from "./certificates.ts";
 import { decode, decoderOf, encode } from "./codec.ts";
 import { ConnectionSlots } from "./connection-slots.ts";
 import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
-import { FRAME, FrameError, FrameReader, frame } from "./frames.ts";
+import { FRAME, FrameError, FrameReader, frame, readFrames } from "./frames.ts";
 import type { MessageFilter } from "./message-filter.ts";
 import { messageInBlock } from "./message-frame.ts";
 import { answerPings, supportsEarlyElection } from "./pings.ts";
@@ -156,18 +156,15 @@ export class Inbound {
       handler = this.greeted(socket, reader, type, body);
       return handler !== null;
     });
-    socket.on("data", (piece: Buffer) => {
-      counts.add("bytes_received", piece.length);
-      try {
-        reader.push(piece);
-      } catch (error) {
-        if (!(error instanceof FrameError)) throw error;
-        counts.add(`refused_${error.reason.replace("-", "_")}`);
-        const advice = handler === null ? "" : "; give all servers the same limits.maxFrameBytes";
-        this.logRefused(error.reason, error.message + advice, socket.remoteAddress);
-        if (handler === null) refuse(socket, error.message);
-        else socket.destroy();
-      }
+    socket.on("data", (piece: Buffer) => counts.add("bytes_received", piece.length));
+    readFrames(socket, reader, (error) => {
+      if (!(error instanceof FrameError)) throw error;
+      const { reason, message } = error;
+      counts.add(`refused_${reason.replace("-", "_")}`);
+      const advice = handler === null ? "" : "; give all servers the same limits.maxFrameBytes";
+      this.logRefused(reason, message + advice, socket.remoteAddress);
+      if (handler === null) refuse(socket, message);
+      else socket.destroy();
     });
     socket.on("close", () => clearTimeout(timer));
   }

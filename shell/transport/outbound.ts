@@ -10,7 +10,7 @@ import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import type { TransportError } from "../interfaces/services.ts";
 import { encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
-import { FRAME, FRAME_OVERHEAD, FrameReader, frame, frameHead } from "./frames.ts";
+import { FRAME, FRAME_OVERHEAD, FrameReader, frame, frameHead, readFrames } from "./frames.ts";
 import { frameOf } from "./message-frame.ts";
 import { maxMessageBytesOf } from "./options.ts";
 import { endIfSilent, supportsEarlyElection } from "./pings.ts";
@@ -245,14 +245,10 @@ export class Outbound {
       if (type !== FRAME.pong) socket.destroy();
       return !socket.destroyed;
     });
-    socket.on("data", (piece: Buffer) => {
+    socket.on("data", () => {
       this.heardAt = performance.now();
-      try {
-        reader.push(piece);
-      } catch {
-        socket.destroy();
-      }
     });
+    readFrames(socket, reader);
     if (this.welcome.pongs === true) endIfSilent(socket, this.settings, this.peer, dialledAt);
     endIfStalled(socket, this.settings);
   }

@@ -10,7 +10,7 @@ import { OutcomeUnknown } from "../interfaces/server.ts";
 import { TransportError } from "../interfaces/services.ts";
 import { decode, encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
-import { FRAME, FrameReader, frame } from "./frames.ts";
+import { FRAME, FrameReader, frame, readFrames } from "./frames.ts";
 import { endIfSilent } from "./pings.ts";
 import { type AnswerPeer, type Fork, NOT_SERVED, write } from "./request-handler.ts";
 import type { Settings } from "./settings.ts";
@@ -123,13 +123,7 @@ class RequestChannel {
         this.#waiting.delete(id);
         return true;
       });
-      socket.on("data", (piece: Buffer) => {
-        try {
-          reader.push(piece);
-        } catch {
-          socket.destroy();
-        }
-      });
+      readFrames(socket, reader);
       const ended = (): void => {
         const message = "the connection broke before the answer came";
         const error = isRefused ? notServed() : new OutcomeUnknown({ message });

@@ -10,7 +10,7 @@ import { TransportError } from "../interfaces/services.ts";
 import type { SnapshotSource } from "../interfaces/snapshot-source.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { dial, MAX_HANDSHAKE_BYTES, refusalReason } from "./dial.ts";
-import { FRAME, FrameReader, frame } from "./frames.ts";
+import { FRAME, FrameReader, frame, readFrames } from "./frames.ts";
 import { type SnapshotHeader, SnapshotOffsetSchema } from "./schema.ts";
 import type { Settings } from "./settings.ts";
 import { backoff } from "./settings.ts";
@@ -132,13 +132,7 @@ function transfer(
       pump().catch((error: unknown) => end(messageOf(error), true));
       return true;
     });
-    socket.on("data", (piece: Buffer) => {
-      try {
-        reader.push(piece);
-      } catch (error) {
-        end((error as Error).message, false);
-      }
-    });
+    readFrames(socket, reader, ({ message }) => end(message, false));
     socket.on("close", () => end("the connection broke", false));
     socket.setTimeout(stallMs, () => end("the receiver takes no more", false));
     socket.write(frame(FRAME.snapshotHeader, encode(header)));

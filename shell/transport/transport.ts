@@ -144,16 +144,20 @@ class TcpTransport {
       snapshots: snapshots.handler,
       requests: this.answers.handler(fork),
     });
-    const server = yield* Effect.acquireRelease(listening(inbound.server(), this.listen), (it) =>
+    const server = inbound.server();
+    const listening = Effect.mapError(listen(server, this.listen), (error) => {
+      const { host, port } = this.listen;
+      return new TransportError({ message: `cannot listen on ${host}:${port}: ${error.message}` });
+    });
+    const address = yield* Effect.acquireRelease(listening, () =>
       Effect.callback<void>((resume) => {
         this.running = null;
         this.outbound.clear();
-        it.close(() => resume(Effect.void));
+        server.close(() => resume(Effect.void));
         inbound.close();
         snapshots.close();
       }),
     );
-    const address = server.address() as AddressInfo;
     this.running = { receiver, inbound, server, address, fork };
     receiver.admission?.watch(() => {
       inbound.recheck();
@@ -282,22 +286,15 @@ class TcpTransport {
   }
 }
 
-function listening(
+/** Makes `server` listen, and gives its address. */
+export function listen(
   server: Server,
   { host, port }: TransportOptions["listen"],
-): Effect.Effect<Server, TransportError> {
-  return Effect.callback<Server, TransportError>((resume) => {
-    const failed = (error: Error): void => {
-      const message = `cannot listen on ${host}:${port}: ${error.message}`;
-      resume(Effect.fail(new TransportError({ message })));
-    };
-    server.once("error", failed);
-    server.listen({ host, port }, () => {
-      server.off("error", failed);
-      // From now on an error concerns a single connection.
-      server.on("error", () => {});
-      resume(Effect.succeed(server));
-    });
+): Effect.Effect<AddressInfo, Error> {
+  return Effect.callback((resume) => {
+    // Once it listens, an error concerns a single connection, and is ignored.
+    server.on("error", (error) => resume(Effect.fail(error)));
+    server.listen({ host, port }, () => resume(Effect.succeed(server.address() as AddressInfo)));
   });
 }
 

@@ -11,13 +11,15 @@ import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
 import { LocalNetwork } from "../../../shell/embed/local-network.ts";
 import { type Internals, internals } from "../../../shell/interfaces/internals.ts";
-import { NotLeader, type RequestError } from "../../../shell/interfaces/server.ts";
+import type { RequestError } from "../../../shell/interfaces/server.ts";
 import { Storage } from "../../../shell/interfaces/services.ts";
 import { makeServer } from "../../../shell/runtime/make-server.ts";
 import { memoryStorage } from "../../../shell/storage/memory.ts";
 
+type ApiServer = ApiOptions["server"];
+
 export interface Hosted {
-  readonly server: KeyValueServer;
+  readonly server: ApiServer;
   readonly api: ServedApi;
   readonly close: () => Promise<void>;
 }
@@ -25,7 +27,7 @@ export interface Hosted {
 export type HostOptions = Partial<Omit<ApiOptions, "server">>;
 
 /** Serves the API of `server` on a free port. */
-export async function host(server: KeyValueServer, options: HostOptions = {}): Promise<Hosted> {
+export async function host(server: ApiServer, options: HostOptions = {}): Promise<Hosted> {
   const scope = await Effect.runPromise(Scope.make());
   const listen = { host: "127.0.0.1", port: 0 };
   const api = await Effect.runPromise(
@@ -34,24 +36,25 @@ export async function host(server: KeyValueServer, options: HostOptions = {}): P
   return { server, api, close: () => Effect.runPromise(Scope.close(scope, Exit.void)) };
 }
 
-/** Starts a server of its own, which leads, and serves its API. */
-export async function hostOwn(options: HostOptions = {}): Promise<Hosted> {
+/** Starts a server of its own, and serves its API. n1 leads alone, and any other waits to be added. */
+export async function hostOwn(
+  options: HostOptions = {},
+  network = new LocalNetwork(),
+  id = "n1",
+): Promise<Hosted> {
   const scope = await Effect.runPromise(Scope.make());
-  const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
+  const bootstrap = { voters: id === "n1" ? [id] : [], outgoingVoters: [], learners: [] };
   const storage = Layer.succeed(Storage, memoryStorage(bootstrap));
   const { promise: leads, resolve } = Promise.withResolvers<void>();
   const server = await Effect.runPromise(
     makeServer({
-      id: "n1",
+      id,
       stateMachine: clusterMachine(keyValueMachine(), { maxSessions: 100 }),
-      peers: new Map(),
+      peers: new Map([["n1", "here"]]),
       onApplied: () => resolve(),
-    }).pipe(
-      Scope.provide(scope),
-      Effect.provide(Layer.merge(storage, new LocalNetwork().transport("n1"))),
-    ),
+    }).pipe(Scope.provide(scope), Effect.provide(Layer.merge(storage, network.transport(id)))),
   );
-  await leads;
+  if (id === "n1") await leads;
   const hosted = await host(server, options);
   const close = async () => {
     await hosted.close();
@@ -64,16 +67,22 @@ export async function hostOwn(options: HostOptions = {}): Promise<Hosted> {
 export function stub({
   whyNot = () => null,
   ...parts
-}: Partial<KeyValueServer & Pick<Internals, "whyNot">>): KeyValueServer {
+}: Partial<KeyValueServer & Pick<Internals, "whyNot">>): ApiServer {
   const machine = clusterMachine(keyValueMachine(), { maxSessions: 100 });
   const never = Effect.never as Effect.Effect<never, RequestError>;
-  const server: KeyValueServer = {
+  const server: ApiServer = {
     id: "n1",
     propose: () => never,
     read: never,
     stale: Effect.succeed(machine.initial),
     subscribe: () => Stream.never,
     changeMembers: () => never,
+    addMember: () => never,
+    promoteMember: () => never,
+    removeMember: () => never,
+    replaceMember: () => never,
+    moveMember: () => never,
+    setPeers: () => {},
     transfer: () => never,
     takeSnapshot: never,
     status: Effect.succeed({
@@ -105,31 +114,22 @@ export function stub({
   return { ...server, read };
 }
 
-export interface Refusals {
-  /** The errors with which the next membership changes fail. */
-  readonly change?: RequestError[];
-  /** Whether addresses are refused from the given command on. */
-  readonly addressesFrom?: number;
-}
-
 /** A leader n1 of n1, n2 and n3 that commits whatever it is told. n3 is ahead of n2. */
-export function committing({ change = [], addressesFrom = Infinity }: Refusals = {}) {
+export function committing() {
   const machine = clusterMachine(keyValueMachine(), { maxSessions: 10 });
   let state = machine.initial;
-  let configuration: Configuration = {
+  const configuration: Configuration = {
     voters: ["n1", "n2", "n3"],
     outgoingVoters: [],
     learners: [],
   };
   let commands = 0;
   const transfers: string[] = [];
-  const forced: (boolean | undefined)[] = [];
   const base = Effect.runSync(stub({}).status);
   const server = stub({
     propose: (command) =>
       Effect.suspend(() => {
-        if (commands++ >= addressesFrom) return Effect.fail(new NotLeader({ leaderId: null }));
-        const next = machine.apply(state, command, commands);
+        const next = machine.apply(state, command, ++commands);
         state = next.state;
         return Effect.succeed(next.response);
       }),
@@ -147,16 +147,7 @@ export function committing({ change = [], addressesFrom = Infinity }: Refusals =
         { id: "n3", matchIndex: 7, mode: "replicate" as const },
       ],
     })),
-    changeMembers: ({ force, ...members }) =>
-      Effect.suspend(() => {
-        forced.push(force);
-        const failure = change.shift();
-        if (failure !== undefined) return Effect.fail(failure);
-        configuration = { ...members, outgoingVoters: [] };
-        return Effect.void;
-      }),
     transfer: (to) => Effect.sync(() => void transfers.push(to)),
   });
-  const members = (): Configuration => configuration;
-  return { server, transfers, forced, members, addresses: () => state.addresses };
+  return { server, transfers };
 }
