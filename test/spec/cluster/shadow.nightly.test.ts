@@ -13,9 +13,10 @@ it("the cluster's invariant holds in the simulator, with all faults", () => {
 });
 
 it("the cluster's invariant holds in the adversary's schedules", () => {
-  const outcomes = [...modelPlans(1, 300), ...modelPlans(2, 700)].map((plan) => {
+  const outcomes = [...modelPlans(1, 300), ...modelPlans(2, 700)].map((plan, at) => {
     const { events } = modelled(plan);
-    return shadow(events, { every: events.length < 100 ? 1 : 200, watched: 20 });
+    const every = at < 160 ? 40 : 200;
+    return shadow(events, { every: events.length < 100 ? 1 : every, watched: 20 });
   });
   expect(failuresOf(outcomes)).toEqual([]);
   expect(missedBy(outcomes, SITUATIONS.model)).toEqual([]);

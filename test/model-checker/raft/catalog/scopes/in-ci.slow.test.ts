@@ -17,11 +17,9 @@ const ALSO_REACHED: Record<string, string[]> = {
   "snapshot-members": ["snapshot during a change", "vote for a stranger"],
 };
 
-test("CI exhausts every scope on leases or progress, which are not proved", () => {
-  const unproved = scopes.filter(
-    ({ bounds, progress, fair }) => bounds.leaseReads || progress || fair,
-  );
-  expect(unproved.length).toBeGreaterThan(10);
+test("CI exhausts every scope on progress, whose proof ends on paper", () => {
+  const unproved = scopes.filter(({ progress, fair }) => progress || fair);
+  expect(unproved.length).toBeGreaterThan(1);
   expect(unproved.filter((it) => !IN_CI.includes(it)).map(({ name }) => name)).toEqual([]);
 });
 

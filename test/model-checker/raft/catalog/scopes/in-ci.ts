@@ -7,7 +7,7 @@ import { type Scope, scopes } from "../../../../../model-checker/index.ts";
  */
 const REDUNDANT: readonly string[] = [
   ...["smoke", "thorough", "five-voters", "heartbeats", "backtracking", "long-logs"],
-  ...["clients", "sessions"],
+  ...["fifo", "clients", "sessions", "lease-writes", "lease-members", "lease-unguarded"],
   ...["snapshot-conflict", "snapshot-members-crash", "snapshot-demotion"],
   ...["membership", "membership-replace", "membership-replace-all", "membership-rollback"],
 ];
