@@ -24,7 +24,7 @@ export type {
   EmbeddedServer,
   PromiseServer,
 } from "./embed/promise-server.ts";
-export { serverLayer, startServer } from "./embed/start-server.ts";
+export { type OptionsWith, serverLayer, startServer } from "./embed/start-server.ts";
 export type { LeaderWork } from "./embed/while-leader.ts";
 export type * from "./interfaces/applied-event.ts";
 export type {

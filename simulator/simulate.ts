@@ -2,7 +2,7 @@
 import type { Model } from "../linearizability/index.ts";
 import type {
   BytesMachine,
-  Json,
+  JsonLike,
   StateMachine,
   TypedMachineOptions,
 } from "../state-machine/index.ts";
@@ -75,7 +75,7 @@ export function simulate<S, R>(
   options: TypedSimulateOptions<S, R, Uint8Array>,
 ): Simulation;
 /** Simulates a machine with typed commands, as `startServer` takes it. */
-export function simulate<S, R, I, O extends Json>(
+export function simulate<S, R, I, O extends JsonLike<O>>(
   machine: TypedMachineOptions<S, R, I, O>,
   options: TypedSimulateOptions<S, R, I, O>,
 ): Simulation;

@@ -6,7 +6,8 @@
 export { type BytesMachine, bytesMachine, type StoredBytesMachine } from "./bytes-machine.ts";
 export { continuedAbove } from "./continued-above.ts";
 export * from "./determinism.ts";
-export type { Json } from "./json.ts";
+export type { Json, JsonLike, JsonPart } from "./json.ts";
+export type { AnyMachine, MachineWith } from "./machine-forms.ts";
 export * from "./session-command.ts";
 export type { Sessions } from "./session-snapshot.ts";
 export type { SessionTable } from "./session-table.ts";

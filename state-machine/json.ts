@@ -9,6 +9,27 @@ export type Json =
   | readonly Json[]
   | { readonly [name: string]: Json };
 
+/**
+ * The constraint `T extends JsonLike<T>` holds if `T` is plain JSON. Unlike `T extends Json`, it
+ * also holds for an `interface`, which lacks an index signature. No function passes.
+ */
+export type JsonLike<T> =
+  | Json
+  | (object & { readonly [Symbol.hasInstance]?: never } & {
+      readonly [K in keyof T]: JsonPart<T[K]>;
+    });
+
+/** `T`, with `never` for each part that is not plain JSON. */
+export type JsonPart<T> = T extends Json
+  ? T
+  : T extends readonly (infer Item)[]
+    ? readonly JsonPart<Item>[]
+    : T extends CallableFunction | NewableFunction
+      ? never
+      : T extends object
+        ? { readonly [K in keyof T]: JsonPart<T[K]> }
+        : never;
+
 /** The first part of `value` that is not plain JSON, such as `at .list[2]: NaN`, or null. */
 export function validateJson(value: unknown, path = ""): string | null {
   if (value === null || typeof value === "boolean" || typeof value === "string") return null;
@@ -33,11 +54,11 @@ export function validateJson(value: unknown, path = ""): string | null {
  * A machine's response, to be stored. It may be a part of a state that a later command changes in
  * place, so it is copied. Throws TypeError unless it is plain JSON.
  */
-export function keptResponse<R extends Json>(response: R, isImmutable: boolean): R {
+export function keptResponse<R>(response: R, isImmutable: boolean): R & Json {
   const error = validateJson(response);
   if (error !== null) throw new TypeError(`the machine's response is not plain JSON: ${error}`);
-  if (isImmutable || typeof response !== "object") return response;
-  return JSON.parse(JSON.stringify(response)) as R;
+  if (isImmutable || typeof response !== "object") return response as R & Json;
+  return JSON.parse(JSON.stringify(response)) as R & Json;
 }
 
 function located(path: string, what: string): string {

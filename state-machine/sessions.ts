@@ -24,7 +24,7 @@
 
 import type { LogIndex } from "../kernel/types.ts";
 import { continuedAbove } from "./continued-above.ts";
-import { type Json, keptResponse } from "./json.ts";
+import { type JsonLike, keptResponse } from "./json.ts";
 import { parseSessionCommand } from "./session-command.ts";
 import { type Sessions, sessionSnapshots } from "./session-snapshot.ts";
 import {
@@ -63,7 +63,7 @@ type Step<S, R> = Applied<Sessions<S>, SessionResponse<R>>;
  * RangeError if `maxSessions` is not a whole number from 1 on. A cluster must have sessions from
  * its first command on: a server whose log has earlier commands refuses to serve.
  */
-export function withSessions<S, R extends Json>(
+export function withSessions<S, R extends JsonLike<R>>(
   machine: StateMachine<S, R>,
   { maxSessions }: SessionOptions,
 ): StateMachine<Sessions<S>, SessionResponse<R>> {
@@ -119,7 +119,7 @@ function withRoom(table: SessionTable, maxSessions: number): SessionTable {
   return table.size < maxSessions ? table : withoutSession(table, table.oldest);
 }
 
-function applyOnce<S, R extends Json>(
+function applyOnce<S, R extends JsonLike<R>>(
   machine: StateMachine<S, R>,
   state: Sessions<S>,
   command: { readonly client: number; readonly sequence: number; readonly command: string },

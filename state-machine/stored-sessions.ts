@@ -1,7 +1,7 @@
 /** The client sessions of `withSessions`, for a machine that keeps its state on disk. */
 import type { LogIndex } from "../kernel/types.ts";
 import { continuedAbove } from "./continued-above.ts";
-import type { Json } from "./json.ts";
+import type { JsonLike } from "./json.ts";
 import { parseSessionCommand } from "./session-command.ts";
 import { emptySessionTable, type Session, sessionOf, useSession } from "./session-table.ts";
 import { type SessionOptions, type SessionResponse, withSessions } from "./sessions.ts";
@@ -28,7 +28,7 @@ interface Counters {
 const COUNTERS = 0;
 
 /** Sessions around `apply`, which give it each command once. Throws as `withSessions` does. */
-export function storedSessions<R extends Json>(
+export function storedSessions<R extends JsonLike<R>>(
   store: SessionStore,
   apply: (command: string, index: LogIndex, version: number) => R,
   options: SessionOptions,

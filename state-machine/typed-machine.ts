@@ -4,7 +4,7 @@
  */
 import type { LogIndex } from "../kernel/types.ts";
 import { isOfEffect3 } from "./effect-3.ts";
-import { type Json, validateJson } from "./json.ts";
+import { type JsonLike, validateJson } from "./json.ts";
 import { inheritSource } from "./source.ts";
 import { type Applied, SnapshotError, type StateMachine } from "./state-machine.ts";
 import type { StoredMachine } from "./stored-machine.ts";
@@ -29,7 +29,7 @@ export interface SchemaIssue {
 }
 
 /** What to make a typed machine from. */
-export interface TypedMachineOptions<S, R, I, O extends Json> {
+export interface TypedMachineOptions<S, R, I, O extends JsonLike<O>> {
   readonly command: CommandSchema<I, O>;
   readonly initial: S;
   /** As `StateMachine.isImmutable`. */
@@ -61,7 +61,7 @@ export interface StoredTypedMachine<R, V, I, O> extends StoredMachine<R, V> {
 }
 
 /** Makes a state machine with typed commands. The schema must answer at once, not by a promise. */
-export function typedMachine<S, R, I, O extends Json>(
+export function typedMachine<S, R, I, O extends JsonLike<O>>(
   options: TypedMachineOptions<S, R, I, O>,
 ): TypedMachine<S, R, I> {
   // All that does not take a command is passed on as it is.

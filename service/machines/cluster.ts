@@ -14,7 +14,7 @@
 
 import type { ServerId } from "../../kernel/index.ts";
 import {
-  type Json,
+  type JsonLike,
   type SessionOptions,
   type SessionResponse,
   type Sessions,
@@ -57,7 +57,7 @@ export function addressCommand(id: ServerId, address: Address | null): string {
 }
 
 /** The cluster machine around `inner`. All servers must have the same options for ever. */
-export function clusterMachine<S, R extends Json>(
+export function clusterMachine<S, R extends JsonLike<R>>(
   inner: StateMachine<S, R>,
   options: SessionOptions,
 ): StateMachine<ClusterState<S>, ClusterResponse<R>> {

@@ -5,13 +5,12 @@
 import * as Effect from "effect/Effect";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import {
-  type BytesMachine,
-  type Json,
-  type StateMachine,
+  type AnyMachine,
   type StoredBytesMachine,
+  type JsonLike,
+  type StateMachine,
   type StoredMachine,
   snapshotParts,
-  type TypedMachineOptions,
 } from "../../state-machine/index.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { messageOf } from "../interfaces/error-message.ts";
@@ -36,13 +35,7 @@ import { checkSimple, type SimpleOptions } from "./options.ts";
 import type { PromiseServer } from "./promise-server.ts";
 
 /** The options of `startServer`. Each function of a backup takes some of them. */
-export type BackupOptions<S, R, I, O extends Json> = SimpleOptions<
-  | StateMachine<S, R>
-  | TypedMachineOptions<S, R, I, O>
-  | StoredMachine<R, S>
-  | BytesMachine<S, R>
-  | StoredBytesMachine<R, S>
->;
+export type BackupOptions<S, R, I, O extends JsonLike<O>> = SimpleOptions<AnyMachine<S, R, I, O>>;
 
 /** What a backup holds. */
 export interface BackupSummary {
@@ -118,7 +111,7 @@ async function save<S, R>(
  * Writes the state of a running server to the new `file`. It has every command that was answered
  * before this call. Rejects as `read` does, and with StorageError if no backup can be written.
  */
-export async function backupServer<S, R, I, O extends Json>(
+export async function backupServer<S, R, I, O extends JsonLike<O>>(
   file: string,
   server: Pick<PromiseServer<S, R, never>, "read" | "stale" | "status">,
   { cluster, machine: given }: Pick<BackupOptions<S, R, I, O>, "cluster" | "machine">,
@@ -154,7 +147,7 @@ export async function backupServer<S, R, I, O extends Json>(
  * It may lack the latest commands, and may have some that no client was told of. Rejects with
  * StorageError if the server runs, its directory is damaged, or `machine` is plainly not its own.
  */
-export async function backupDirectory<S, R, I, O extends Json>(
+export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   file: string,
   options: Pick<BackupOptions<S, R, I, O>, "dataDir" | "machine"> & {
     /** Leave out each command at which `machine` throws, even an acknowledged one. */
@@ -204,7 +197,7 @@ export async function backupDirectory<S, R, I, O extends Json>(
  * with the same file, and then `startServer`. Rejects with StorageError if the backup is damaged or
  * of another machine, if `cluster` is the old name, or if the directory is not empty.
  */
-export async function restoreDirectory<S, R, I, O extends Json>(
+export async function restoreDirectory<S, R, I, O extends JsonLike<O>>(
   file: string,
   options: Pick<BackupOptions<S, R, I, O>, "id" | "cluster" | "members" | "dataDir" | "machine">,
 ): Promise<void> {

@@ -9,7 +9,8 @@ import { textMachineOf } from "../../state-machine/command-codec.ts";
 import { assertNoEffect3 } from "../../state-machine/effect-3.ts";
 import type {
   BytesMachine,
-  Json,
+  JsonLike,
+  MachineWith,
   StateMachine,
   StoredBytesMachine,
   StoredMachine,
@@ -36,6 +37,25 @@ import {
 import { type EmbeddedServer, startEncoding, withPromises } from "./promise-server.ts";
 import { stepDown } from "./step-down.ts";
 import { withLeadership } from "./while-leader.ts";
+
+/**
+ * The options that a call is meant to have, by their names `N` and the names `K` in `machine`.
+ * TypeScript reports only why the last overload fails, so that one takes these. The last case never
+ * holds: the names are inferred from it.
+ */
+export type OptionsWith<
+  N extends PropertyKey,
+  K extends PropertyKey,
+  C,
+  S,
+  R,
+  O extends JsonLike<O>,
+> = [N] extends [PropertyKey]
+  ? Extract<"storage" | "transport", N> extends never
+    ? SimpleOptions<MachineWith<K, C, S, O>>
+    : StartOptions<S, R>
+  : Record<N, unknown> & { machine: Record<K, unknown> & { command?: C } };
+
 /** Starts a server on a directory and TCP, whose commands are bytes. */
 export async function startServer<S, R>(
   options: SimpleOptions<BytesMachine<S, R>>,
@@ -50,38 +70,39 @@ export async function startServer<R, V = null>(
  *     const machine = { command: schema, initial: 0, apply: (n, { by }) => ... };
  *     await startServer({ id: "n1", cluster: "shop", members, dataDir: "data/n1", machine });
  */
-export async function startServer<S, R, I, O extends Json>(
+export async function startServer<S, R, I, O extends JsonLike<O>>(
   options: SimpleOptions<TypedMachineOptions<S, R, I, O>>,
 ): Promise<EmbeddedServer<S, R, I, O>>;
 /** Starts a server whose commands a schema checks, and whose machine keeps its state on disk. */
-export async function startServer<R, V, I, O extends Json>(
+export async function startServer<R, V, I, O extends JsonLike<O>>(
   options: SimpleOptions<StoredTypedMachine<R, V, I, O>>,
 ): Promise<EmbeddedServer<V, R, I, O>>;
 /** Starts a server whose machine keeps its state on disk, such as `sqliteMachine`. */
 export async function startServer<R, V = null>(
   options: SimpleOptions<StoredMachine<R, V>> | WithStoredMachine<StartOptions<V, R>, R, V>,
 ): Promise<EmbeddedServer<V, R>>;
-/** Starts a server on a directory and TCP. */
+/** Starts a server on a directory and TCP, or with a storage and a transport of your choice. */
 export async function startServer<S, R>(
-  options: SimpleOptions<StateMachine<S, R>>,
+  options: SimpleOptions<StateMachine<S, R>> | StartOptions<S, R>,
 ): Promise<EmbeddedServer<S, R>>;
 /**
  * Starts a server, which runs until `stop` or `crash`, or until its storage fails. Rejects with
  * `StorageError` if the storage cannot be trusted, `TransportError` if the transport cannot listen,
  * `JournalError` if the journal cannot be written, and RangeError for bad options.
  */
-export async function startServer<S, R>(options: StartOptions<S, R>): Promise<EmbeddedServer<S, R>>;
-export async function startServer<S, R, I, O extends Json>(
-  given:
-    | StartOptions<S, R>
-    | WithStoredMachine<StartOptions<S, R>, R, S>
-    | SimpleOptions<StateMachine<S, R> | TypedMachineOptions<S, R, I, O> | StoredMachine<R, S>>
-    | SimpleOptions<BytesMachine<S, R> | StoredBytesMachine<R, S>>,
+export async function startServer<
+  S,
+  R,
+  N extends PropertyKey,
+  K extends PropertyKey,
+  C,
+  O extends JsonLike<O>,
+>(options: OptionsWith<N, K, C, S, R, O>): Promise<EmbeddedServer<S, R>>;
+export async function startServer<S, R>(
+  given: object,
 ): Promise<EmbeddedServer<S, R, never, unknown>> {
   // `makeServer` tells a stored machine from one in memory.
-  const options = given as
-    | StartOptions<S, R>
-    | SimpleOptions<StateMachine<S, R> | TypedMachineOptions<S, R, I, O>>;
+  const options = given as StartOptions<S, R> | SimpleOptions<StateMachine<S, R>>;
   if ("storage" in Object(options)) {
     warnOfUnknownOptions(options, "general");
     return start(options as StartOptions<S, R>);

@@ -4,6 +4,7 @@ import type { DatabaseSync } from "node:sqlite";
 import type { LogIndex } from "../../kernel/index.ts";
 import {
   type Json,
+  type JsonLike,
   parseSessionCommand,
   type SessionOptions,
   type SessionResponse,
@@ -73,15 +74,15 @@ export function sqliteMachine<R>(
   options: SqliteMachineOptions<R, Uint8Array> & { readonly command: "bytes" },
 ): StoredBytesMachine<R, DatabaseSync>;
 /** With typed commands in sessions. A client sends the text that `encode` makes. */
-export function sqliteMachine<R extends Json, I, O extends Json>(
+export function sqliteMachine<R extends JsonLike<R>, I, O extends JsonLike<O>>(
   options: TypedOptions<R, I, O> & { readonly sessions: SessionOptions },
 ): StoredMachine<SessionResponse<R>, DatabaseSync> & Encoding<I>;
 /** With commands that a schema checks, as those of `typedMachine`. */
-export function sqliteMachine<R, I, O extends Json>(
+export function sqliteMachine<R, I, O extends JsonLike<O>>(
   options: TypedOptions<R, I, O>,
 ): StoredTypedMachine<R, DatabaseSync, I, O> & Encoding<I>;
 /** With the client sessions of `withSessions`, which it keeps in the database. */
-export function sqliteMachine<R extends Json>(
+export function sqliteMachine<R extends JsonLike<R>>(
   options: SqliteMachineOptions<R> & { readonly sessions: SessionOptions },
 ): StoredMachine<SessionResponse<R>, DatabaseSync>;
 /**
