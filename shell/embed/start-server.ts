@@ -152,7 +152,7 @@ async function start<S, R, A = string>(
     const own = internals.get(server.read) as Internals;
     internals.set(promises.read, own);
     own.onDemoted?.(() => leadership.end());
-    return { ...promises, whileLeader: (work) => leadership.add(work, promises) };
+    return { ...promises, whileLeader: (work) => leadership.add(work, promises.ready) };
   } catch (error) {
     await close();
     throw error;

@@ -1,10 +1,9 @@
 /** Runs a program's work on the leader only. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isVoter, type ServerId, type Term } from "../../kernel/index.ts";
+import type { ServerId, Term } from "../../kernel/index.ts";
 import type { OnLeader } from "../driver/announcements.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, logFunctionOf } from "../interfaces/log.ts";
-import type { Status } from "../interfaces/server.ts";
 import { timingOf } from "../interfaces/timers.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
 
@@ -17,11 +16,8 @@ interface LeadershipHost {
   readonly log: LogFunction;
 }
 
-/** The calls of a server that decide when work may begin. */
-interface Led {
-  readonly ready: (options: { readonly signal: AbortSignal }) => Promise<void>;
-  readonly status: () => Status;
-}
+/** The `ready` of a server, which decides when work may begin. */
+type Ready = (options: { readonly signal: AbortSignal }) => Promise<void>;
 
 /** A time in which this server leads and serves without a break. A term may have several. */
 interface Tenure {
@@ -76,13 +72,13 @@ class Leadership {
   }
 
   /** Returns a function that cancels the work, and resolves when its last run has ended. */
-  add(work: LeaderWork, server: Led): () => Promise<void> {
+  add(work: LeaderWork, ready: Ready): () => Promise<void> {
     if (typeof work !== "function") throw new TypeError("whileLeader: expected a function");
     const cancel = new AbortController();
     let last = Promise.resolve();
     const begin = ({ term, end }: Tenure): void => {
       const signal = AbortSignal.any([end.signal, cancel.signal]);
-      last = this.#after(last, signal).then(() => this.#supervise(work, server, signal, term));
+      last = this.#after(last, signal).then(() => this.#supervise(work, ready, signal, term));
     };
     this.#listeners.add(begin);
     if (this.#tenure !== null) begin(this.#tenure);
@@ -106,17 +102,16 @@ class Leadership {
   }
 
   /** Runs `work` until it returns or `tenure` aborts. Never rejects. */
-  async #supervise(work: LeaderWork, server: Led, tenure: AbortSignal, term: Term): Promise<void> {
-    const { id, electionTimeout, log } = this.#host;
+  async #supervise(work: LeaderWork, ready: Ready, tenure: AbortSignal, term: Term): Promise<void> {
+    const { electionTimeout, log } = this.#host;
     while (!tenure.aborted) {
       const run = new AbortController();
       const abort = (): void => run.abort(tenure.reason);
       tenure.addEventListener("abort", abort, { once: true });
       try {
-        await server.ready({ signal: run.signal });
-        // A server that is no voter leads only until it can hand over.
-        const isMeantToLead = isVoter(server.status().configuration, id);
-        if (isMeantToLead && !tenure.aborted) await work(run.signal, term);
+        await ready({ signal: run.signal });
+        // A leader that is no voter hands over at its first commit, so its tenure is over by now.
+        if (!tenure.aborted) await work(run.signal, term);
         return;
       } catch (error) {
         if (tenure.aborted) return;

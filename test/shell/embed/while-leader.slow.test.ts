@@ -3,7 +3,6 @@
 import { once } from "node:events";
 import * as Effect from "effect/Effect";
 import { expect, it, vi } from "vitest";
-import { withLeadership } from "../../../shell/embed/while-leader.ts";
 import {
   type EmbeddedServer,
   LocalCluster,
@@ -61,17 +60,34 @@ it("work moves with leadership, and each run has a higher term", async () => {
 });
 
 it("work does not run on a learner that leads", async () => {
-  const { leadership, onLeader } = withLeadership({ id: "n1" });
-  let configuration = { voters: ["n2"], outgoingVoters: [], learners: ["n1"] };
-  const status = vi.fn(() => ({ configuration }) as never);
-  const terms: number[] = [];
-  leadership.add((_, term) => terms.push(term), { ready: async () => {}, status });
-  onLeader("n1", 1);
-  await until(() => status.mock.calls.length > 0);
-  configuration = { voters: ["n1", "n2"], outgoingVoters: [], learners: [] };
-  onLeader("n1", 2);
-  await until(() => terms.length > 0);
-  expect(terms).toEqual([2]);
+  // Only n1 has the entry that makes it a learner, so only n1 can be elected.
+  const network = new LocalNetwork();
+  const ids = ["n1", "n2"];
+  const both = { voters: ids, outgoingVoters: [], learners: [] };
+  const configurations = [
+    { voters: ["n2"], outgoingVoters: ids, learners: [] },
+    { voters: ["n2"], outgoingVoters: [], learners: [] },
+  ];
+  const entries = configurations.map((configuration, at) => {
+    return { index: at + 1, term: 1, payload: { kind: "configuration", configuration } as const };
+  });
+  const led: string[] = [];
+  const worked: string[] = [];
+  for (const id of ids) {
+    const storage = memoryStorage(both);
+    const own = id === "n1" ? entries : entries.slice(0, 1);
+    const hard = { kind: "persist", currentTerm: 1, votedFor: null, snapshot: null } as const;
+    const log = { replaceFrom: 1, entries: own, lastIndex: own.length, lastTerm: 1 };
+    await Effect.runPromise(storage.write({ ...hard, ...log }));
+    const server = await startServer({
+      ...{ id, storage, stateMachine: sum, transport: network.transport(id) },
+      peers: new Map(ids.map((it) => [it, it])),
+      onLeader: (leaderId) => void (leaderId === id && led.push(id)),
+    });
+    owned(server).whileLeader(() => worked.push(id));
+  }
+  await until(() => worked.length > 0);
+  expect([led[0], worked]).toEqual(["n1", ["n2"]]);
 });
 
 it("work ends when its leader has become a learner, before it hands over", async () => {
