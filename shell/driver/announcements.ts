@@ -13,6 +13,9 @@ import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 /** Called when another server leads, with its name, or when none is known, with null. */
 export type OnLeader = (leaderId: ServerId | null, term: Term) => void;
 
+/** A handover or an election leaves a server without a leader for less time. */
+const LEADERLESS_MS = 5000;
+
 export class Announcements {
   readonly #id: ServerId;
   readonly #log: LogFunction;
@@ -21,6 +24,8 @@ export class Announcements {
   #leaderId: ServerId | null = null;
   #term: Term = 0;
   #campaign: Term = 0;
+  /** When to warn that the last leader has no successor. */
+  #warnAt = Number.POSITIVE_INFINITY;
   /** Called while this server is no voter, and leads only until it has handed over. */
   onDemoted = (): void => {};
 
@@ -31,11 +36,17 @@ export class Announcements {
   }
 
   /** Announces what has changed since the previous state. */
-  at(state: State): void {
+  at(state: State, now: number): void {
     const { role, leaderId, currentTerm: term } = state;
     if (role.kind === "candidate" && term !== this.#campaign) {
       this.#campaign = term;
       this.#log("info", "election", `asks for votes in term ${term}`, { term });
+    }
+    if (leaderId !== null) this.#warnAt = Number.POSITIVE_INFINITY;
+    else if (this.#leaderId !== null) this.#warnAt = now + LEADERLESS_MS;
+    else if (now >= this.#warnAt) {
+      this.#warnAt = Number.POSITIVE_INFINITY;
+      this.#log("warn", "leader", "still knows no leader", { leader: null, term });
     }
     this.#leads(leaderId, term);
     const handsOver = role.kind === "leader" && role.transferTo !== null;
@@ -50,7 +61,7 @@ export class Announcements {
   #leads(leaderId: ServerId | null, term: Term): void {
     if (!this.#changes(leaderId, term)) return;
     const facts = { leader: leaderId, term };
-    if (leaderId === null) this.#log("warn", "leader", "knows no leader", facts);
+    if (leaderId === null) this.#log("info", "leader", "knows no leader", facts);
     else if (leaderId === this.#id) this.#log("info", "leader", `leads term ${term}`, facts);
     else this.#log("info", "leader", `follows ${leaderId} in term ${term}`, facts);
   }

@@ -438,8 +438,7 @@ export class AdmissionController implements PeerAdmission {
   /** If all disks were lost at once, only an operator can tell that this bootstrap is wrong. */
   #logBootstrap(): void {
     if (!this.#host.isChecked) return;
-    const advice = "if there was one with data, stop all servers and mount their disks";
     const { clusterId } = this;
-    this.#host.log("warn", "founding", `bootstraps a new, empty cluster: ${advice}`, { clusterId });
+    this.#host.log("info", "founding", "bootstraps a new, empty cluster", { clusterId });
   }
 }

@@ -1,4 +1,5 @@
 /** The structured event log of a server. */
+import { inspect } from "node:util";
 import type { ServerId } from "../../kernel/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 
@@ -40,12 +41,19 @@ export const processLogger: Logger = {
 /** For the warnings that a program without a logger must see too. */
 export const warningLogger: Logger = { ...processLogger, warn: processLogger.error };
 
+/** Strips control characters, also against log injection. */
+function oneLine(text: string): string {
+  return text.slice(0, MAX_TEXT).replace(/\s*\p{Cc}+\s*/gu, " ");
+}
+
 export function logFunctionOf(server: ServerId, logger: Logger = processLogger): LogFunction {
   return (level, event, text, facts = {}) => {
-    // Strips control characters, against log injection.
-    const line = `${server} ${text}`.slice(0, MAX_TEXT).replace(/\s*\p{Cc}+\s*/gu, " ");
+    const fields = { event, server, ...facts };
+    // `console` would spread the fields over several lines.
+    const value = (): string => oneLine(inspect({ ...fields }, { compact: true }));
+    Object.defineProperty(fields, inspect.custom, { value });
     try {
-      silenceIfPromise(logger[level](line, { event, server, ...facts }));
+      silenceIfPromise(logger[level](oneLine(`${server} ${text}`), fields));
     } catch {
       // A failing logger must not stop the server.
     }

@@ -27,6 +27,8 @@ const HANGING = 0.1;
 const NOTICE_MS = 5;
 /** Credentials grow to 2 kB. If the same were repeated more often, they could fill a slow link. */
 const REPEAT_MS = 225;
+/** The errors of a peer that has stopped or not started yet. Only if they last are they trouble. */
+const NOT_RUNNING = /ECONNREFUSED|ECONNRESET|EPIPE|ENOTFOUND|closed the connection|disconnected/;
 
 export interface OutboundEvents {
   readonly connected: () => void;
@@ -56,6 +58,7 @@ export class Outbound {
   /** The credentials that this connection has carried last. */
   private introduced: { readonly body: Buffer; readonly at: number } | null = null;
   private attachedAt = 0;
+  private detachedAt = performance.now();
   private pending: Buffer[] = [];
   private pendingBytes = 0;
   /** The latest notice that is not written yet. It goes ahead of the pending messages. */
@@ -172,13 +175,14 @@ export class Outbound {
     return true;
   }
 
-  /** Logs why the peer is unreachable, each reason once. */
+  /** Logs why the peer is unreachable, each reason once at each level. */
   private failed({ message }: TransportError, earlierFailures: number): "failed" {
-    if (!this.logged.has(message)) {
-      this.logged.add(message);
-      this.settings.log("warn", "peer-unreachable", `cannot reach ${message}`, {
-        peer: this.peer,
-      });
+    const { peer, settings, logged } = this;
+    const isBrief = performance.now() - this.detachedAt <= settings.limits.stallMs;
+    const level = isBrief && NOT_RUNNING.test(message) ? "info" : "warn";
+    if (!logged.has(level + message)) {
+      logged.add(level + message);
+      settings.log(level, "peer-unreachable", `cannot reach ${message}`, { peer });
     }
     // A proxy closes the connection if nobody listens behind it, but so does a single reset.
     const isRefused = message.includes("ECONNREFUSED") || earlierFailures > 0;
@@ -231,7 +235,8 @@ export class Outbound {
       if (socket.closed) resume(Effect.void);
       else socket.once("close", () => resume(Effect.void));
     });
-    this.settings.log("warn", "peer-lost", `lost the connection to ${this.peer}`, { peer });
+    this.detachedAt = performance.now();
+    this.settings.log("info", "peer-lost", `lost the connection to ${this.peer}`, { peer });
     this.events.lost();
   });
 

@@ -1,6 +1,8 @@
 /** A server's log events, and their throttling. */
+import { format } from "node:util";
 import { expect, it } from "vitest";
 import { lineLogger } from "../../../cli/server/log.ts";
+import type { State } from "../../../kernel/index.ts";
 import { Announcements } from "../../../shell/driver/announcements.ts";
 import { logFunctionOf } from "../../../shell/interfaces/log.ts";
 
@@ -22,6 +24,27 @@ it("an event is one line with time, level and server, whatever input it quotes",
     term: 3,
     message: "n1 leads term 3",
   });
+});
+
+it("`console` prints an event on one line, and other loggers get its fields", () => {
+  const facts = { awaits: Array.from({ length: 30 }, (_, at) => `n${at}`), why: "a\nb".repeat(50) };
+  const given: unknown[][] = [];
+  const keep = (...all: unknown[]): number => given.push(all);
+  logFunctionOf("n1", { info: keep, warn: keep, error: keep })("info", "founding", "is new", facts);
+  expect(given).toEqual([["n1 is new", { event: "founding", server: "n1", ...facts }]]);
+  expect(format(...(given[0] ?? []))).toMatch(/^n1 is new \{ event: 'founding', .*'n29'.* \}$/);
+});
+
+it("a server warns once that it has no leader, and only if that lasts", () => {
+  const log = logFunctionOf("n1", lineLogger("text", write));
+  const announcements = new Announcements("n1", log, () => {});
+  const at = (now: number, leaderId: string | null): readonly string[] => {
+    announcements.at({ role: { kind: "follower" }, leaderId, currentTerm: 1 } as State, now);
+    return output().flatMap((line) => (line.includes("warn") ? [line.slice(25)] : []));
+  };
+  const calm = [at(0, "n2"), at(1, null), at(900, "n3"), at(9000, null), at(13_000, null)];
+  expect(calm.flat()).toEqual([]);
+  expect([at(14_000, null), at(30_000, null)]).toEqual([["warn  n1 still knows no leader\n"], []]);
 });
 
 it("a logger that fails stops nobody", () => {
