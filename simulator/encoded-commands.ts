@@ -1,8 +1,14 @@
-/** Simulations of a typed machine or one of bytes, as simulations with text commands. */
+/** Simulations of a machine in any form, as simulations of one in memory with text commands. */
 import type { Model } from "../linearizability/index.ts";
-import { type CommandCodec, textMachineOf } from "../state-machine/command-codec.ts";
+import {
+  type CommandCodec,
+  type TextMachine,
+  textMachineOf,
+} from "../state-machine/command-codec.ts";
 import { isOfEffect3 } from "../state-machine/effect-3.ts";
 import type { StateMachine } from "../state-machine/index.ts";
+import { isStoredMachine } from "../state-machine/stored-machine.ts";
+import { databaseOf, inMemory } from "./database-machine.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
 type AnyModel<I, R> = Model<unknown, I, R>;
@@ -13,19 +19,34 @@ function isEncoding(machine: unknown): machine is object {
   return command === "bytes" || "~standard" in Object(command) || isOfEffect3(command);
 }
 
+/** What is no machine stays, to be refused later. */
+function simulatedFormOf<S, R>(given: unknown): TextMachine<S, R> {
+  const { machine, codec } = isEncoding(given)
+    ? textMachineOf<S, R>(given)
+    : { machine: given as StateMachine<S, R>, codec: null };
+  return { machine: isStoredMachine(given) ? (inMemory(given) as typeof machine) : machine, codec };
+}
+
 /** The system with text commands, and the text of a command of the user's. */
 export function systemOf<S, R>(
   given: unknown,
   options: object,
 ): { readonly system: SystemUnderTest<S, R>; readonly textOf: ((it: unknown) => string) | null } {
-  const { upgradeFrom, model } = options as { upgradeFrom?: unknown; model?: AnyModel<unknown, R> };
-  const { machine, codec } = isEncoding(given)
-    ? textMachineOf<S, R>(given)
-    : { machine: given as StateMachine<S, R>, codec: null };
+  const { upgradeFrom, model, invariant } = options as {
+    upgradeFrom?: unknown;
+    model?: AnyModel<unknown, R>;
+    invariant?: unknown;
+  };
+  const { machine, codec } = simulatedFormOf<S, R>(given);
   const system = {
     ...options,
     machine,
-    ...(isEncoding(upgradeFrom) && { upgradeFrom: textMachineOf(upgradeFrom).machine }),
+    ...(upgradeFrom !== undefined && { upgradeFrom: simulatedFormOf(upgradeFrom).machine }),
+    ...(isStoredMachine(given) &&
+      typeof invariant === "function" && {
+        invariant: (state: S, before: S) =>
+          invariant(databaseOf(given, state), databaseOf(given, before)),
+      }),
     ...(codec && typeof model?.step === "function" && { model: overText(model, codec) }),
   };
   return { system, textOf: codec && ((command) => encoded(command, codec)) };

@@ -5,8 +5,16 @@
  * @module quorate/simulator/fast-check
  */
 import * as fc from "fast-check";
-import type { StateMachine } from "../state-machine/index.ts";
+import type {
+  BytesMachine,
+  CommandSchema,
+  JsonLike,
+  StateMachine,
+  TypedMachineOptions,
+} from "../state-machine/index.ts";
 import { assertKnownOptions } from "../state-machine/known-options.ts";
+import type { DatabaseMachine } from "./database-machine.ts";
+import { systemOf } from "./encoded-commands.ts";
 import { SimulationError } from "./failure.ts";
 import { drawIncidents } from "./incidents.ts";
 import {
@@ -30,6 +38,7 @@ import {
 } from "./plan.ts";
 import { runPlan } from "./run.ts";
 import { sizeOf } from "./shrink.ts";
+import type { TypedSimulateOptions } from "./simulate.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
 export type { ClientOperation, Deployment, Fault, Plan } from "./plan.ts";
@@ -46,6 +55,12 @@ export interface PlanOptions extends ClusterOptions, DepthOptions {
 export interface PropertyOptions<S, R>
   extends PlanOptions,
     Omit<SystemUnderTest<S, R>, "machine" | "upgradeFrom"> {}
+
+/** The options for a machine that is proposed commands `I`, and applies them as `O`. */
+export interface TypedPropertyOptions<S, R, I, O = I>
+  extends Omit<TypedSimulateOptions<S, R, I, O>, "commands" | "seed" | "runs"> {
+  readonly commands: fc.Arbitrary<NoInfer<I> | ((now: number) => NoInfer<I>)>;
+}
 
 /** Milliseconds in which a run begins its commands and faults, for each command. */
 const PACE = 60;
@@ -110,23 +125,48 @@ function withDeployments(
     .map(([plan, deployments]) => readable({ ...plan, deployments: byTime(deployments) }));
 }
 
+/** The property for a machine of bytes. */
+export function clusterProperty<S, R>(
+  machine: BytesMachine<S, R> | (DatabaseMachine<S> & { readonly command: "bytes" }),
+  options: TypedPropertyOptions<S, R, Uint8Array>,
+): fc.IPropertyWithHooks<[Plan]>;
+/** The property for a machine with typed commands. */
+export function clusterProperty<S, R, I, O extends JsonLike<O>>(
+  machine:
+    | TypedMachineOptions<S, R, I, O>
+    | (DatabaseMachine<S> & { readonly command: CommandSchema<I, O> }),
+  options: TypedPropertyOptions<S, R, I, O>,
+): fc.IPropertyWithHooks<[Plan]>;
 /**
  * The property that a cluster with this machine works, whatever goes wrong. It checks the same as
  * `simulate`, and throws the same `SimulationError`.
  */
 export function clusterProperty<S, R>(
-  machine: StateMachine<S, R>,
+  machine: StateMachine<S, R> | DatabaseMachine<S>,
   options: PropertyOptions<S, R>,
+): fc.IPropertyWithHooks<[Plan]>;
+export function clusterProperty(
+  machine: object,
+  given: { readonly commands: fc.Arbitrary<unknown> },
 ): fc.IPropertyWithHooks<[Plan]> {
-  assertKnownOptions("clusterProperty", options, COMMON);
-  const system = { ...options, machine };
+  assertKnownOptions("clusterProperty", given, COMMON);
+  const { system, textOf } = systemOf(machine, given);
   assertSimulatable(system);
-  return fc.property(clusterPlans(options), (plan) => {
+  const commands = textOf ? drawnTexts(given.commands, textOf) : given.commands;
+  return fc.property(clusterPlans({ ...given, commands } as PlanOptions), (plan) => {
     const run = runPlan(system, plan);
     if (run.finding === null) return;
     const repeat = "fc.assert(clusterProperty(machine, OPTIONS))";
     throw new SimulationError(run.finding, run, plan, [], repeat);
   });
+}
+
+/** What is no arbitrary stays, to be refused later. */
+function drawnTexts(commands: fc.Arbitrary<unknown>, textOf: (it: unknown) => string): unknown {
+  if (typeof commands?.generate !== "function") return commands;
+  return commands.map(
+    (it): DrawnCommand => (typeof it === "function" ? (now) => textOf(it(now)) : textOf(it)),
+  );
 }
 
 function byTime<T extends ClientOperation | Fault | Deployment>(

@@ -4,6 +4,7 @@
  * @module quorate/simulator
  */
 export type { Finding } from "./agreement.ts";
+export type { DatabaseMachine } from "./database-machine.ts";
 export { SimulationError } from "./failure.ts";
 export type { Counts } from "./fault-injector.ts";
 export type * from "./host/environment.ts";

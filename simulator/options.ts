@@ -2,7 +2,6 @@
 
 import { validateMachine } from "../state-machine/contract.ts";
 import type { StateMachine } from "../state-machine/index.ts";
-import { isStoredMachine } from "../state-machine/stored-machine.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { allIncidents, LEAST_SERVERS } from "./incidents.ts";
 import { allFaults, type FaultKind } from "./plan.ts";
@@ -120,8 +119,6 @@ export function assertSimulatable<S, R>(system: SystemUnderTest<S, R>): void {
 }
 
 function assertMachine(machine: StateMachine<unknown, unknown>, prefix: string): void {
-  if (isStoredMachine(machine))
-    throw new TypeError(`${prefix}a stored machine is for \`simulateStored\``);
   const error = validateMachine(machine);
   if (error !== null) throw new TypeError(prefix + error);
   const { initial } = machine;

@@ -1,7 +1,9 @@
 /** Runs a plan in virtual time. The same plan always gives the same run, and the same hash. */
 import { withPurityChecks } from "../state-machine/purity.ts";
+import { removeScratches } from "./database-machine.ts";
 import type { HostObserver } from "./drivers/cluster.ts";
 import { DriverRun } from "./drivers/run-drivers.ts";
+import { onCopies } from "./in-place.ts";
 import { checkWithoutCluster } from "./machine-checker.ts";
 import type { Plan } from "./plan.ts";
 import type { Run } from "./result.ts";
@@ -10,20 +12,29 @@ import type { SystemUnderTest } from "./system-under-test.ts";
 
 /** Runs `plan` until a violation is found or all work is done. */
 export function runPlan<S, R>(
-  system: SystemUnderTest<S, R>,
+  own: SystemUnderTest<S, R>,
   given: Plan,
   observer?: HostObserver,
 ): Run {
-  const { machine } = system;
+  const { machine, upgradeFrom } = own;
+  const system = {
+    ...own,
+    machine: onCopies(machine),
+    upgradeFrom: upgradeFrom && onCopies(upgradeFrom),
+  };
   // The leader refuses some commands before they are in the log.
   const planned = given.orders.filter(({ command }) => {
     return command === null || (machine.check?.(command) ?? null) === null;
   });
   const plan = { ...given, orders: planned };
   const commands = planned.flatMap(({ command }) => (command === null ? [] : [command]));
-  const finding = checkWithoutCluster(system, commands);
-  if (finding !== null) return { finding, hash: "", counts: {}, lines: [], milliseconds: 0 };
-  return withPurityChecks(() => runCluster(system, plan, observer));
+  try {
+    const finding = checkWithoutCluster(system, commands);
+    if (finding !== null) return { finding, hash: "", counts: {}, lines: [], milliseconds: 0 };
+    return withPurityChecks(() => runCluster(system, plan, observer));
+  } finally {
+    removeScratches();
+  }
 }
 
 function runCluster<S, R>(system: SystemUnderTest<S, R>, plan: Plan, observer?: HostObserver): Run {

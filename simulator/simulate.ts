@@ -2,6 +2,7 @@
 import type { Model } from "../linearizability/index.ts";
 import type {
   BytesMachine,
+  CommandSchema,
   JsonLike,
   StateMachine,
   TypedMachineOptions,
@@ -9,6 +10,7 @@ import type {
 import { assertKnownOptions } from "../state-machine/known-options.ts";
 import { withPurityChecks } from "../state-machine/purity.ts";
 import type { Finding } from "./agreement.ts";
+import type { DatabaseMachine } from "./database-machine.ts";
 import { commandTexts, systemOf } from "./encoded-commands.ts";
 import { SimulationError } from "./failure.ts";
 import type { Counts } from "./fault-injector.ts";
@@ -49,7 +51,7 @@ export interface TypedSimulateOptions<S, R, I, O = I>
   // biome-ignore lint/suspicious/noExplicitAny: its states matter to nobody else
   readonly model?: Model<any, O, R> | undefined;
   /** The release that runs today, in any form that `startServer` takes. */
-  readonly upgradeFrom?: { readonly initial: unknown; readonly apply: unknown } | undefined;
+  readonly upgradeFrom?: { readonly initial?: unknown; readonly apply: unknown } | undefined;
 }
 
 /** The summary of a simulation that found no violation. */
@@ -71,12 +73,14 @@ const SEED_STRIDE = 0x9e3779b1;
 
 /** Simulates a machine of bytes, as `startServer` takes it. A trace shows commands as base64. */
 export function simulate<S, R>(
-  machine: BytesMachine<S, R>,
+  machine: BytesMachine<S, R> | (DatabaseMachine<S> & { readonly command: "bytes" }),
   options: TypedSimulateOptions<S, R, Uint8Array>,
 ): Simulation;
 /** Simulates a machine with typed commands, as `startServer` takes it. */
 export function simulate<S, R, I, O extends JsonLike<O>>(
-  machine: TypedMachineOptions<S, R, I, O>,
+  machine:
+    | TypedMachineOptions<S, R, I, O>
+    | (DatabaseMachine<S> & { readonly command: CommandSchema<I, O> }),
   options: TypedSimulateOptions<S, R, I, O>,
 ): Simulation;
 /**
@@ -86,7 +90,7 @@ export function simulate<S, R, I, O extends JsonLike<O>>(
  * and TypeError for what is no state machine.
  */
 export function simulate<S, R>(
-  machine: StateMachine<S, R>,
+  machine: StateMachine<S, R> | DatabaseMachine<S>,
   options: SimulateOptions<S, R>,
 ): Simulation;
 export function simulate<S, R>(machine: object, given: { readonly commands: unknown }): Simulation {

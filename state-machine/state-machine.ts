@@ -7,8 +7,8 @@ import type { LogIndex } from "../kernel/types.ts";
 
 /**
  * A state machine with states `S` and responses `R`. Its functions must be deterministic: they read
- * no clock, no random numbers and no other memory. On a server, `apply` may change its state in
- * place. `checkDeterminism` and the simulator need one that does not.
+ * no clock, no random numbers and no other memory. `apply` may change its state in place, except
+ * under `checkDeterminism`.
  */
 export interface StateMachine<S, R> {
   /** The state before the first command. */

@@ -88,6 +88,10 @@ export function isStoredMachine(machine: unknown): machine is StoredMachine<unkn
   return !("initial" in parts) && ["open", "capture", "install"].some((name) => name in parts);
 }
 
+/** By the `apply` of a machine, what opens an empty one like it in `file`, for the simulator. */
+export const scratchCopies: WeakMap<object, (file: string) => StoredMachine<unknown, unknown>> =
+  new WeakMap();
+
 export const NEEDS_BYTES_MACHINE = "commands are text here: give `bytesMachine(machine)`";
 
 /** Validates the shape of a machine. Returns the error, or null. */

@@ -6,9 +6,9 @@ import * as Effect from "effect/Effect";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import {
   type AnyMachine,
-  type StoredBytesMachine,
   type JsonLike,
   type StateMachine,
+  type StoredBytesMachine,
   type StoredMachine,
   snapshotParts,
 } from "../../state-machine/index.ts";

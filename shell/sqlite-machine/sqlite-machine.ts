@@ -15,6 +15,7 @@ import {
 } from "../../state-machine/index.ts";
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { inheritSource, sourceOf } from "../../state-machine/source.ts";
+import { scratchCopies } from "../../state-machine/stored-machine.ts";
 import {
   assertSchema,
   type CommandSchema,
@@ -120,12 +121,13 @@ function typedMachineOf(options: TextOptions, command: unknown): object {
 function machineOf(
   options: TextOptions,
   decode = (text: string): string => text,
+  scratch?: SqliteFile,
 ): StoredMachine<unknown, DatabaseSync> {
   const { file: path, schema = "", check, isMigration, version, afterRestore } = options;
   if (typeof path !== "string" || path === "" || path === ":memory:") {
     throw new TypeError("file: expected the path of a database");
   }
-  const file = new SqliteFile(path, schema);
+  const file = scratch ?? new SqliteFile(path, schema);
   const apply = (command: string, index: LogIndex, inForce: number): Json => {
     const response = file.command((db) => options.apply(db, decode(command), index, inForce));
     if (silenceIfPromise(response)) throw new TypeError("`apply` is async. Return at once");
@@ -169,6 +171,11 @@ function machineOf(
     view: () => file.reader,
     close: () => file.close(),
   };
+  scratchCopies.set(machine.apply, (place) => {
+    const copy = new SqliteFile(place, schema);
+    copy.open("the simulator");
+    return machineOf(options, decode, copy);
+  });
   // It decides outcomes too, so servers must notice if they differ in it.
   return inheritSource(machine, { apply: sourceOf(options) + (isMigration ?? "") });
 }

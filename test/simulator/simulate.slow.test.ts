@@ -206,9 +206,10 @@ describe("a machine that is not deterministic is caught, and told why", () => {
     expect(message).toContain(expected);
   });
 
-  it("one that changes its state in place, with a token for a new process", () => {
+  it("one that declares `isImmutable` and changes its state, with a token for a new process", () => {
     const made = (): StateMachine<{ n: number }, number> => ({
       initial: { n: 0 },
+      isImmutable: true,
       apply: (state) => ({ state, response: ++state.n }),
       snapshot: (state) => JSON.stringify(state),
       restore: (text) => JSON.parse(text),

@@ -93,6 +93,15 @@ const CORRECT = [
       `{ const it = await startServer({ ...options, machine: ${machine} }); same<typeof it, shell.EmbeddedServer<${server}>>(true); }`,
   ),
   ...PLAIN.flatMap(usesOf),
+  ...Object.entries(FORMS).flatMap(([name, [machine, server]]) => {
+    const [state, , command = "string"] = server.split(", ");
+    const invariant = `invariant: (it) => same<typeof it, ${state}>(true)`;
+    if (name === "stored") return [];
+    return [
+      `simulate(${machine}, { commands: [a<${command}>()], ${invariant} });`,
+      `clusterProperty(${machine}, { commands: a<fc.Arbitrary<${command}>>(), ${invariant} });`,
+    ];
+  }),
   `startServer<number, string>({ ...options, machine: ${FORMS["plain"]?.[0]} });`,
   `startServer<number, Add, Add, Add>({ ...options, machine: ${FORMS["typed"]?.[0]} });`,
   `startServer<string>({ ...options, machine: ${FORMS["stored"]?.[0]} });`,
