@@ -23,6 +23,7 @@ export type {
   CallOptions,
   EmbeddedServer,
   PromiseServer,
+  PromiseSession,
 } from "./embed/promise-server.ts";
 export { type OptionsWith, serverLayer, startServer } from "./embed/start-server.ts";
 export type { LeaderWork } from "./embed/while-leader.ts";

@@ -6,6 +6,7 @@
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
+import { makeSessionPool } from "../../shell/interfaces/session-pool.ts";
 import { type AnswerTo, type Operation, operations, type Parameters } from "../api/operations.ts";
 import { inBatches } from "./batches.ts";
 import { call } from "./call.ts";
@@ -13,7 +14,6 @@ import { Endpoints } from "./endpoints.ts";
 import { Failover } from "./failover.ts";
 import { Failed, type Repeat, Unknown } from "./outcome.ts";
 import { makeSend, type Outgoing, type Send } from "./send.ts";
-import { makeSessions } from "./sessions.ts";
 
 /** The options of a client. */
 export interface ClientOptions {
@@ -146,12 +146,14 @@ export function clientOver(send: Send, options: ClientOptions): Client {
       error instanceof Failed ? error : new Failed({ code: "no-session", message: error.message }),
     ),
   );
-  const withSession = makeSessions(openSession, maxSessions);
+  const withSession = makeSessionPool<Failed | Unknown>(openSession, maxSessions, isExpired);
   /** Asks for a command: in a session, unless the client does without. */
   const write = <O extends Operation>(operation: O, given: Given<O>): Outcome<AnswerTo<O>> =>
     options.sessions === false
       ? ask(operation, given, "harmful")
-      : withSession((idempotencyKey) => ask(operation, given, "once", { idempotencyKey }));
+      : withSession((client, sequence) =>
+          ask(operation, given, "once", { idempotencyKey: `${client}.${sequence}` }),
+        );
   const change = <O extends Operation>(operation: O, given: Given<O>): Outcome<void> =>
     Effect.asVoid(ask(operation, given, "harmful"));
   const members: Client["members"] = {
@@ -220,4 +222,8 @@ function outgoingOf<O extends Operation>(operation: O, given: Given<O>): Outgoin
   const op = BATCHED.get(operation);
   const command = op === undefined ? {} : { command: { ...(body as object), op, ...params } };
   return { method, path: target, ...(body === undefined ? {} : { body }), ...command };
+}
+
+function isExpired(error: Failed | Unknown): boolean {
+  return error instanceof Failed && /^(session-expired|unknown-session)$/.test(error.code);
 }

@@ -13,6 +13,8 @@ export type ServerRequest<S, R> =
       readonly command: string;
       /** It is an identity record of the server's own, which has no response. */
       readonly isRecord?: true;
+      /** In a session, this precedes the command in the log. */
+      readonly header?: string;
       readonly answer: Answer<R>;
     }
   | { readonly kind: "read"; readonly answer: Answer<S> }
@@ -46,6 +48,10 @@ const displaced: Effect.Effect<never, RequestError> = Effect.fail(
   new NotLeader({ leaderId: null }),
 );
 
+export function effectOf<R>(outcome: Outcome<R>): Effect.Effect<R, RequestError> {
+  return outcome.failure === null ? Effect.succeed(outcome.response) : Effect.fail(outcome.failure);
+}
+
 /** Tells a client the core's answer. A read that succeeds needs a state, and goes another way. */
 export function deliver<S, R>(
   answer: CoreAnswer<ServerRequest<S, R>, Outcome<R> | undefined>,
@@ -58,8 +64,7 @@ export function deliver<S, R>(
       if ("isRecord" in request) return (request.answer as Answer<void>)(Effect.void);
       // The machine never got the entry.
       if (outcome === undefined) return request.answer(displaced);
-      if (outcome.failure !== null) return request.answer(Effect.fail(outcome.failure));
-      return (request.answer as Answer<R>)(Effect.succeed(outcome.response));
+      return (request.answer as Answer<R>)(effectOf(outcome));
     }
     case "done":
       return (request.answer as Answer<void>)(Effect.void);

@@ -18,6 +18,7 @@ import type {
 import type { Stopped } from "../interfaces/server.ts";
 import type { Outcome, Restored } from "../outcomes/apply-entry.ts";
 import type { MachineKind } from "../outcomes/replica-state.ts";
+import { withoutHeader } from "../outcomes/sessions.ts";
 
 /** Why a subscription ended: a shutdown, or a failure of the server. */
 type End = "shut-down" | Stopped;
@@ -148,7 +149,7 @@ export class Subscriptions<S, R> {
   applied({ index, term, payload }: Entry, outcome: Outcome<R> | undefined, at: At<S>): void {
     this.#at = at;
     if (this.#all.size === 0 || payload.kind !== "command") return;
-    const { command } = payload;
+    const command = withoutHeader(payload.command);
     if (outcome === undefined) {
       // `afterRestore` has changed the state without a command.
       if (recordOf(command)?.floor === undefined) return;

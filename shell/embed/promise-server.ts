@@ -80,10 +80,22 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly [Symbol.asyncDispose]: () => Promise<void>;
 }
 
+/** Proposes commands of type `C` that take effect at most once, however often they must be sent. */
+export interface PromiseSession<R, C = string> {
+  /**
+   * Returns the machine's response, at any server. It sends the command again across changes of
+   * leader, for 20 election timeouts and at least 15 seconds. After an attempt in doubt it rejects
+   * only with `MachineFailed` or `OutcomeUnknown`. Concurrent calls take effect in any order.
+   */
+  readonly propose: Abortable<[command: C], R>;
+}
+
 /** What `startServer` gives. A mock of `PromiseServer` needs none of these members. */
 export interface EmbeddedServer<S, R, C = string, A = C extends string ? string : unknown>
   extends Omit<PromiseServer<S, R, C, A>, "setPeers">,
     Membership<Promise<void>, MemberOptions & CallOptions> {
+  /** For exactly-once commands. It costs nothing, and needs no closing. */
+  readonly session: () => PromiseSession<R, C>;
   /**
    * Calls `work` whenever this server leads and has applied all earlier entries, and aborts its
    * signal when that ends. A run begins only after the last one has ended. If `work` throws, it is
@@ -110,6 +122,7 @@ export function withPromises<S, R, A>(
     id: server.id,
     ready: (call?: CallOptions) => runQuery(ready(server, logger), call),
     propose: proposer(server.propose),
+    session: () => ({ propose: proposer(server.session().propose) }),
     read: (call?: CallOptions) => runQuery(server.read, call),
     stale: () => Effect.runSync(server.stale),
     subscribe: (options) =>
@@ -230,8 +243,11 @@ function reasonOf<S, R>(server: Server<S, R>): string {
   return `waits to catch up with the leader ${leaderId}`;
 }
 
+type Propose<R, C> = (command: C, call?: CallOptions) => Promise<R>;
+
 interface Proposing<R, C> {
-  readonly propose: (command: C, call?: CallOptions) => Promise<R>;
+  readonly propose: Propose<R, C>;
+  readonly session: () => { readonly propose: Propose<R, C> };
   readonly status: () => Status;
 }
 
@@ -240,25 +256,28 @@ export async function startEncoding<S, R, T extends Proposing<R, string>>(
   options: StartOptions<S, R>,
   { isBytes, encode, decode }: CommandCodec,
   start: (options: StartOptions<S, R>, decode: CommandCodec["decode"]) => Promise<T>,
-): Promise<Omit<T, "propose"> & Proposing<R, unknown>> {
+): Promise<Omit<T, "propose" | "session"> & Proposing<R, unknown>> {
   const { maxCommandChars: maxBytes } = kernelConfig(options.id, options.kernel);
   const maxCommandChars = Math.min(base64Length(maxBytes), Number.MAX_SAFE_INTEGER);
   const kernel: Partial<KernelConfig> = { ...options.kernel, maxCommandChars };
   const server = await start(isBytes ? { ...options, kernel } : options, decode);
   const refuse = (reason: Refused["reason"], detail: string): Promise<never> =>
     Promise.reject(new Refused({ reason, leaderId: server.status().leaderId, detail }));
-  const propose = (command: unknown, call?: CallOptions): Promise<R> => {
-    const bytes = isBytes && ArrayBuffer.isView(command) ? command.byteLength : 0;
-    if (bytes > maxBytes) {
-      return refuse("too-large", `the command is too large: ${bytes} bytes, at most ${maxBytes}`);
-    }
-    try {
-      return server.propose(encode(command), call);
-    } catch (error) {
-      return refuse("malformed", messageOf(error));
-    }
-  };
-  return { ...server, propose };
+  const encoding =
+    (propose: Propose<R, string>): Propose<R, unknown> =>
+    (command, call) => {
+      const bytes = isBytes && ArrayBuffer.isView(command) ? command.byteLength : 0;
+      if (bytes > maxBytes) {
+        return refuse("too-large", `the command is too large: ${bytes} bytes, at most ${maxBytes}`);
+      }
+      try {
+        return propose(encode(command), call);
+      } catch (error) {
+        return refuse("malformed", messageOf(error));
+      }
+    };
+  const session = { propose: encoding(server.session().propose) };
+  return { ...server, propose: encoding(server.propose), session: () => session };
 }
 
 /** Values for `for await`. To leave the loop ends them, as do `return` and `await using`. */

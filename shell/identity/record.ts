@@ -7,6 +7,9 @@ import type { ServerId } from "../../kernel/index.ts";
 /** The number is the version of the format. */
 const PREFIX = "quorate-identity/1 ";
 
+/** A command of a session begins so, and is no record. No client can propose such a text. */
+export const SESSION_PREFIX: string = `${PREFIX}session `;
+
 /** Enough for a thousand members. */
 export const MAX_RECORD_CHARS: number = 1 << 17;
 
@@ -33,7 +36,7 @@ export function isReserved(command: string): boolean {
 
 /** The record that `command` is; null if it is for the state machine. */
 export function recordOf(command: string): IdentityRecord | null {
-  if (!isReserved(command)) return null;
+  if (!isReserved(command) || command.startsWith(SESSION_PREFIX)) return null;
   try {
     const record = JSON.parse(command.slice(PREFIX.length)) as IdentityRecord;
     const isWhole = Object.values(record.incarnations).every((it) => typeof it === "string");

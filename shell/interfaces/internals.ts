@@ -10,7 +10,8 @@ import { Refused, type RequestError, type Server, type Status } from "./server.t
 export type Pin = (parts: Iterable<string>) => Iterable<string>;
 
 /** The part of a status that says where a request goes. Its configuration is the kernel's own. */
-export interface Route extends Pick<Status, "id" | "term" | "role" | "leaderId" | "configuration"> {
+export interface Route
+  extends Pick<Status, "id" | "term" | "role" | "leaderId" | "configuration" | "appliedIndex"> {
   readonly trouble?: string | undefined;
   /** The leader before this one, if it was replaced because it had fallen silent. */
   readonly silentLeader?: string | undefined;

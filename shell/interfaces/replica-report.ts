@@ -14,6 +14,8 @@ export interface ReplicaReport {
   readonly health: "sound" | "diverged" | "stopped";
   /** The version that its machine declares. Absent if its release keeps no ledger. */
   readonly version?: number;
+  /** The highest format of ledger records that it reads. Absent before release 0.4.0. */
+  readonly ledgerFormat?: number;
   /** Absent if it takes no digests. */
   readonly checkpoints?: CheckpointReport;
   /** Absent if its release is 0.2.0 or earlier. */

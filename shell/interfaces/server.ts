@@ -225,8 +225,20 @@ export interface Membership<A = MemberChange, O = MemberOptions> {
   readonly setPeers: (addresses: Peers) => void;
 }
 
+/** Proposes commands that take effect at most once, however often they must be sent. */
+export interface Session<R> {
+  /**
+   * Returns the machine's response, at any server. It sends the command again across changes of
+   * leader, for 20 election timeouts and at least 15 seconds. After an attempt in doubt it fails
+   * only with `MachineFailed` or `OutcomeUnknown`. Concurrent calls take effect in any order.
+   */
+  readonly propose: (command: string) => Effect.Effect<R, RequestError>;
+}
+
 /** What `makeServer` and `serverLayer` give. A mock of `Server` needs none of these members. */
 export interface RunningServer<S, R> extends Server<S, R>, Membership {
+  /** For exactly-once commands. It costs nothing, and needs no closing. */
+  readonly session: () => Session<R>;
   /** The status and the counters, also the transport's, in the text format of Prometheus. */
   readonly metrics: Effect.Effect<string>;
 }

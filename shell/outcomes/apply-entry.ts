@@ -8,6 +8,14 @@ import { recordOf } from "../identity/record.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
 import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf, type Range } from "./ledger.ts";
+import {
+  afterCommand,
+  headerOf,
+  isSkipped,
+  noSessions,
+  type Skipped,
+  withoutHeader,
+} from "./sessions.ts";
 import { isExhaustion, isLocal, isStrictRefusal } from "./shared-failure.ts";
 import { takeInitial } from "./state-copies.ts";
 
@@ -72,12 +80,24 @@ export function applyEntry<S, R>(
     return { at: { ...at, state: machine.afterRestore(at.state, record.floor, index) } };
   }
   if (record !== null) return applyRecord(versionOf(machine), at, entry);
-  return applyCommand(machine, at, payload.command);
+  const next = inSession(at, entry);
+  // For the rule of outcomes it is a success, and so on every replica.
+  if (isSkipped(next)) return { at, outcome: { failure: null, response: next as R } };
+  return applyCommand(machine, next, withoutHeader(payload.command));
+}
+
+/** Notes the command of `entry` in its session, if it has one. That stays if the command fails. */
+export function inSession<S>(at: Restored<S>, entry: Entry): Restored<S> | Skipped {
+  const header = headerOf(entry);
+  if (header === null) return at;
+  const sessions = afterCommand(at.ledger.sessions ?? noSessions, header, at.index);
+  return isSkipped(sessions) ? sessions : { ...at, ledger: { ...at.ledger, sessions } };
 }
 
 /** The command of a client that `entry` holds; null if it is one of Raft or of the server. */
 export function commandOf({ payload }: Entry): string | null {
-  return payload.kind === "command" && recordOf(payload.command) === null ? payload.command : null;
+  if (payload.kind !== "command" || recordOf(payload.command) !== null) return null;
+  return withoutHeader(payload.command);
 }
 
 /** Gives the machine `command` as the entry `at.index`. If it throws, the state stays. */
@@ -130,6 +150,8 @@ function applyRecord<S, R>(own: number, at: Restored<S>, entry: Entry): Step<S, 
   if (record.kind === "checkpoint")
     return record.verdict ? { at } : { at, mark: "checkpoint", range: record.range };
   if (record.kind === "failure") return failedStep(at, record.command, record.message);
+  if (record.kind === "sessions")
+    return { at: { ...at, ledger: { sessions: noSessions, ...at.ledger } } };
   const ledger = afterOpening(at.ledger, record, entry);
   const halt = versionShortfall(own, ledger);
   return { at: { ...at, ledger }, ...(halt && { halt }) };

@@ -5,10 +5,13 @@
  */
 import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import { recordCommand, recordOf } from "../identity/record.ts";
+import type { Sessions } from "./sessions.ts";
 
 const FORMAT = 1;
 /** Of a verdict on a `StrictRefusal`. 0.2.0 has applied that command, so it must stop. */
 const STRICT_FORMAT = 2;
+/** Of the record `sessions`. Earlier releases would give the machine headers, so they must stop. */
+export const SESSIONS_FORMAT = 3;
 /** Of the fields `judge` and `verdict`. 0.2.0 stops at another `FORMAT`, but ignores these. */
 const REVISION = 2;
 
@@ -74,6 +77,8 @@ export interface Range {
 
 export type LedgerRecord =
   | Opening
+  /** Precedes the first command of a session. */
+  | { readonly kind: "sessions" }
   /** Only in logs of 0.2.0: stands in the place of a command at which the leader threw. */
   | { readonly kind: "failure"; readonly command: string; readonly message: string }
   /** Without a verdict, each replica takes a digest of its state here, or of one `range`. */
@@ -84,6 +89,8 @@ export interface Ledger extends Omit<Opening, "kind"> {
   /** The entry of the last opening. */
   readonly index: LogIndex;
   readonly term: Term;
+  /** Absent until a session is used. */
+  readonly sessions?: Sessions;
 }
 
 export const emptyLedger: Ledger = {
@@ -100,7 +107,7 @@ export function afterOpening(ledger: Ledger, opening: Opening, { index, term }: 
   const { by, code, isRehearsed, judge } = opening;
   const version = Math.max(ledger.version, opening.version);
   const isInSnapshots = ledger.isInSnapshots || opening.isInSnapshots;
-  return { version, by, code, isRehearsed, judge, isInSnapshots, index, term };
+  return { ...ledger, version, by, code, isRehearsed, judge, isInSnapshots, index, term };
 }
 
 /** Whether the next command is known to be a success, if it is of `term`. */
@@ -113,9 +120,13 @@ export function judgeIn(ledger: Ledger, term: Term): Judge | undefined {
   return ledger.term === term ? ledger.judge : undefined;
 }
 
+function formatOf(record: LedgerRecord): number {
+  if (record.kind === "sessions") return SESSIONS_FORMAT;
+  return record.kind === "checkpoint" && record.verdict?.failure?.isStrict ? STRICT_FORMAT : FORMAT;
+}
+
 export function ledgerCommand(clusterId: string, record: LedgerRecord): string {
-  const isStrict = record.kind === "checkpoint" && record.verdict?.failure?.isStrict;
-  const ledger = { format: isStrict ? STRICT_FORMAT : FORMAT, revision: REVISION, ...record };
+  const ledger = { format: formatOf(record), revision: REVISION, ...record };
   return recordCommand({ id: clusterId, incarnations: {}, ledger });
 }
 
@@ -126,13 +137,12 @@ export function ledgerRecordOf({ index, payload }: Entry): LedgerRecord | "unkno
   const fields = Object(found) as Record<string, unknown>;
   const { format, revision = REVISION, kind, command, message, verdict } = fields;
   const isKnown =
+    kind === "sessions" ||
     (kind === "checkpoint" && (verdict === undefined || isVerdict(verdict, index))) ||
     (kind === "opening" && hasRules(found)) ||
     (kind === "failure" && typeof command === "string" && typeof message === "string");
-  const isStrict = (verdict as Verdict | undefined)?.failure?.isStrict;
-  return format === (isStrict ? STRICT_FORMAT : FORMAT) && revision === REVISION && isKnown
-    ? (found as LedgerRecord)
-    : "unknown";
+  const record = found as LedgerRecord;
+  return isKnown && format === formatOf(record) && revision === REVISION ? record : "unknown";
 }
 
 export function verdictOf(entry: Entry): Verdict | undefined {

@@ -10,6 +10,7 @@ import {
   commandOf,
   failedStep,
   type Halt,
+  inSession,
   type Restored,
   type Step,
 } from "./apply-entry.ts";
@@ -29,7 +30,13 @@ import {
   type Tried,
 } from "./replica-state.ts";
 import { rerun } from "./reruns.ts";
-import { readSessions, type SessionCheck, sessionCheckAt, sessionHalt } from "./session-check.ts";
+import {
+  checkEntry,
+  declaredIn,
+  type SessionCheck,
+  sessionCheckAt,
+  sessionHalt,
+} from "./session-check.ts";
 import { type Strictness, withStrictness } from "./strictness.ts";
 import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
@@ -55,7 +62,7 @@ export class Replica<S, R> {
   ) {
     this.#machine = machine;
     this.settings = settings;
-    this.#sessions = sessionCheckAt(at, log);
+    this.#sessions = sessionCheckAt(at, settings, log);
     this.state = replicaStateAt(settings, at);
   }
 
@@ -96,7 +103,7 @@ export class Replica<S, R> {
   committed(entry: Entry): void {
     const { verdicts, at, judgedAfter, held } = this.state;
     const { doubtAt } = this.#sessions;
-    readSessions(this.#sessions, this.settings, entry);
+    checkEntry(this.#sessions, this.settings, entry);
     if (held[0]?.entry.index === doubtAt && held[0].step.halt && this.#sessions.doubtAt > doubtAt) {
       this.state.held = [];
       this.state.halt = null;
@@ -109,8 +116,8 @@ export class Replica<S, R> {
 
   /** The entry at which `session-check.ts` will halt it, among all after `at`; 0 if none. */
   foreseenHalt(entries: readonly Entry[]): LogIndex {
-    const check = { ...this.#sessions, declared: sessionCheckAt(this.at).declared };
-    for (const entry of entries) readSessions(check, this.settings, entry);
+    const check = { ...this.#sessions, declared: declaredIn(this.at.ledger) };
+    for (const entry of entries) checkEntry(check, this.settings, entry);
     const index = Math.min(check.conflictAt, check.doubtAt);
     return index === Infinity ? 0 : index;
   }
@@ -234,7 +241,7 @@ export class Replica<S, R> {
   /** Goes on from a snapshot, also after a halt. */
   install(at: Restored<S>): void {
     this.state = replicaStateAt(this.settings, at, this.state.reruns);
-    this.#sessions = sessionCheckAt(at);
+    this.#sessions = sessionCheckAt(at, this.settings);
   }
 
   /** Takes the state up to `at` that was made anew, or the reason why that has failed. */
@@ -293,7 +300,8 @@ export class Replica<S, R> {
 
   #repeatFailure(before: Restored<S>, entry: Entry): Step<S, R> {
     const { state } = this;
-    const at = { ...before, index: entry.index, term: entry.term };
+    // A command that is skipped cannot fail.
+    const at = inSession({ ...before, index: entry.index, term: entry.term }, entry) as Restored<S>;
     const command = commandOf(entry) as string;
     const { message, isExhausted, term } = state.verdicts.failures[at.index] as RecordedFailure;
     if (this.settings.kind !== "in-place" || isExhausted) return failedStep(at, command, message);

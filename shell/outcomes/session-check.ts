@@ -1,5 +1,5 @@
 /**
- * Stops a replica whose machine has gained or lost client sessions since an entry was written.
+ * Stops a replica whose machine has gained or lost `withSessions` since an entry was written.
  * Sessions refuse a plain command by a response, so a replay would drop all of them in silence.
  * Applying them is no cure: a machine that had sessions then has told its client of a refusal.
  *
@@ -9,7 +9,7 @@
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import { parseSessionCommand } from "../../state-machine/session-command.ts";
 import { commandOf, type Halt, type Restored } from "./apply-entry.ts";
-import { ledgerRecordOf } from "./ledger.ts";
+import { type Ledger, ledgerRecordOf } from "./ledger.ts";
 
 export interface SessionSettings {
   /** Undefined if the machine has switched the check off. */
@@ -28,22 +28,30 @@ export interface SessionCheck {
   doubtAt: LogIndex;
 }
 
+export function declaredIn({ term, judge }: Ledger): SessionCheck["declared"] {
+  return { term, hasSessions: judge?.hasSessions };
+}
+
 /** `log` is what the server has stored: a machine on disk begins after some of those entries. */
 export function sessionCheckAt(
   { index, ledger }: Restored<unknown>,
+  own: SessionSettings,
   log: readonly Entry[] = [],
 ): SessionCheck {
-  const applied = log.flatMap((entry) => (entry.index <= index && commandOf(entry)) || []);
+  // Only a machine that refuses plain commands asks whether sessions were used.
+  const applied = (own.refusesPlain ? log : []).flatMap(
+    (entry) => (entry.index <= index && commandOf(entry)) || [],
+  );
   const areAllPlain = applied.every((it) => parseSessionCommand(it).kind === "malformed");
   return {
-    declared: { term: ledger.term, hasSessions: ledger.judge?.hasSessions },
+    declared: declaredIn(ledger),
     wereSessionsUsed: index > 0 && (applied.length === 0 || !areAllPlain),
     conflictAt: Infinity,
     doubtAt: Infinity,
   };
 }
 
-export function readSessions(check: SessionCheck, own: SessionSettings, entry: Entry): void {
+export function checkEntry(check: SessionCheck, own: SessionSettings, entry: Entry): void {
   if (own.hasSessions === undefined) return;
   const { index, term } = entry;
   const command = commandOf(entry);

@@ -14,7 +14,7 @@ import type { LogFunction } from "../interfaces/log.ts";
 import type { CheckpointReport, FailureVote, ReplicaReport } from "../interfaces/replica-report.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Step } from "../outcomes/apply-entry.ts";
-import type { Range } from "../outcomes/ledger.ts";
+import { type Range, SESSIONS_FORMAT } from "../outcomes/ledger.ts";
 import type { Replica } from "../outcomes/replica.ts";
 import { Checkpoints, type Digesting } from "./checkpoints.ts";
 import { compareDigests } from "./digests.ts";
@@ -244,6 +244,7 @@ export class Monitor<S, R> {
     const checkpoints = this.checkpoints.report(now);
     return {
       ...this.#briefReport(false),
+      ledgerFormat: SESSIONS_FORMAT,
       ...(checkpoints && { checkpoints }),
       // Without an answer, a replica of an earlier release would wait for ever.
       votes: asked.flatMap((index) =>

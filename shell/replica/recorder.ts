@@ -12,10 +12,12 @@ import {
   type Term,
 } from "../../kernel/index.ts";
 import type { LogFunction } from "../interfaces/log.ts";
+import { Refused } from "../interfaces/server.ts";
 import {
   type LedgerRecord,
   ledgerCommand,
   type Opening,
+  SESSIONS_FORMAT,
   type Verdict,
 } from "../outcomes/ledger.ts";
 import type { Leadership } from "../outcomes/outcome-rule.ts";
@@ -55,6 +57,8 @@ export class Recorder<S, R> {
   /** While the kernel has no room for a verdict: the commit index at which it refused one. */
   #refusedAt: LogIndex | null = null;
   #carriesOpenings = false;
+  /** The last term in which it has proposed the record `sessions`. */
+  #sessionsTerm: Term = 0;
 
   constructor(replica: Replica<S, R>, monitor: Monitor<S, R>, host: RecorderHost) {
     this.#replica = replica;
@@ -86,6 +90,30 @@ export class Recorder<S, R> {
       if (room < 0) return count;
     }
     return proposals.length;
+  }
+
+  /**
+   * Why the log can take no command of a session now; null if it can. `hears` says whether a member
+   * runs: then its first report is worth the wait. One that is down stops later if it is too old.
+   */
+  admitSessions(hears: (peer: ServerId) => boolean): Refused | null {
+    if (this.#replica.at.ledger.sessions !== undefined || !this.#leads()) return null;
+    if (this.#sessionsTerm === this.#led.term) return null;
+    const { config, mayMeetEarlierReleases, hasReports, clusterId } = this.#host;
+    const refusal = (reason: Refused["reason"], detail: string): Refused =>
+      new Refused({ reason, leaderId: config.id, detail });
+    const unheard = this.#members().filter((id) => !this.#monitor.heard(id));
+    const earlier = this.#members().filter((id) => {
+      const heard = this.#monitor.heard(id);
+      return heard && (heard.report?.ledgerFormat ?? 0) < SESSIONS_FORMAT;
+    });
+    const need = "sessions need quorate 0.4.0 or later on all members";
+    if (earlier.length > 0) return refusal("malformed", `${need}: upgrade ${earlier.join(", ")}`);
+    if (clusterId() === null || (hasReports && mayMeetEarlierReleases && unheard.some(hears)))
+      return refusal("not-ready", `${need}, and not all have said what they run`);
+    if (!this.#propose({ kind: "sessions" })) return refusal("overloaded", "the log has no room");
+    this.#sessionsTerm = this.#led.term;
+    return null;
   }
 
   /** Appends the verdicts that are due on this occasion. Returns whether it has appended any. */

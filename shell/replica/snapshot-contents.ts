@@ -1,7 +1,8 @@
 /**
  * The bytes of a snapshot. Version 1 is the machine's text in UTF-8. Version 2 has a line with the
  * ledger before it. That line begins with a byte that UTF-8 lacks, so no text is taken for it, and
- * earlier releases refuse it. Version 3 is the same with `ImageInfo.ahead`.
+ * earlier releases refuse it. Version 3 is the same with `ImageInfo.ahead`, and version 4
+ * with sessions.
  */
 
 import type { LogIndex, Snapshot } from "../../kernel/index.ts";
@@ -10,12 +11,11 @@ import { versionOf } from "../../state-machine/version.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { haltText, type Restored, versionShortfall } from "../outcomes/apply-entry.ts";
 import { emptyLedger, isLedger, type Ledger } from "../outcomes/ledger.ts";
+import { numbersOf, sessionsOf } from "../outcomes/sessions.ts";
 
 const MARK = 0xff;
 /** What becomes of the mark in a storage or a transport that keeps snapshots as text. */
 const REPLACED = Buffer.from("\ufffdquorate-state/");
-const NAME = "quorate-state/2 ";
-const NAME_IF_AHEAD = "quorate-state/3 ";
 const NEWLINE = 0x0a;
 
 /** What the first line says in the snapshot of a machine on disk. */
@@ -32,13 +32,13 @@ export interface ImageInfo {
   readonly ahead?: Pick<Restored<unknown>, "index" | "term" | "openAfter"> | undefined;
 }
 
-function nameOf(image?: ImageInfo): string {
-  return image?.ahead ? NAME_IF_AHEAD : NAME;
+function nameOf({ ledger, image }: Preamble): string {
+  return `quorate-state/${ledger.sessions ? 4 : image?.ahead ? 3 : 2} `;
 }
 
 interface Preamble {
   readonly ledger: Ledger;
-  readonly image?: ImageInfo;
+  readonly image?: ImageInfo | undefined;
 }
 
 /** A restart reads only this line of an image, and so cannot use the checksum of the whole. */
@@ -48,10 +48,12 @@ function sumOf(said: object): string {
 
 /** The bytes that precede the machine's. */
 export function preambleOf(ledger: Ledger, image?: ImageInfo): Uint8Array {
-  if (!ledger.isInSnapshots && ledger.version === 0 && !image) return new Uint8Array();
-  const said = { ...ledger, image };
-  const line = `${nameOf(image)}${JSON.stringify(image ? { ...said, sum: sumOf(said) } : said)}\n`;
-  return Uint8Array.of(MARK, ...new TextEncoder().encode(line));
+  const { isInSnapshots, version, sessions } = ledger;
+  if (!isInSnapshots && version === 0 && !image && !sessions) return new Uint8Array();
+  const said = { ...ledger, sessions: sessions && numbersOf(sessions), image };
+  const json = JSON.stringify(image ? { ...said, sum: sumOf(said) } : said);
+  const bytes = new TextEncoder().encode(` ${nameOf({ ledger, image })}${json}\n`);
+  return bytes.fill(MARK, 0, 1);
 }
 
 /** Reads the first line, and says where the machine's bytes `start`. Throws `SnapshotError`. */
@@ -89,10 +91,11 @@ export function restored<S, R>(
 
 function parsed(line: string): Preamble {
   try {
-    const { sum, ...said } = JSON.parse(line.slice(NAME.length)) as Record<string, unknown>;
-    const { image, ...ledger } = said as { image?: ImageInfo };
+    const { sum, ...said } = JSON.parse(line.slice(line.indexOf(" "))) as Record<string, unknown>;
+    const { image, sessions, ...rules } = said as { image?: ImageInfo; sessions?: number[] };
+    const ledger = sessions === undefined ? rules : { ...rules, sessions: sessionsOf(sessions) };
     const isWhole = (sum ?? image) === undefined || sum === sumOf(said);
-    if (line.startsWith(nameOf(image)) && isLedger(ledger) && isWhole)
+    if (isLedger(ledger) && line.startsWith(nameOf({ ledger, image })) && isWhole)
       return { ledger, ...(image && { image }) };
   } catch {
     // Refused below.

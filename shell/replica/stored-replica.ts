@@ -24,8 +24,8 @@ export interface OpenedImage {
   readonly rest: AsyncIterable<Uint8Array>;
 }
 
-/** No first line is longer. */
-const MAX_PREAMBLE = 1 << 16;
+/** No first line is longer, even with a full table of sessions. */
+const MAX_PREAMBLE = 1 << 20;
 
 const opened = new WeakMap<object, StoredReplica<unknown, unknown>>();
 

@@ -393,7 +393,7 @@ function whenLost(
 
 const HANDOVER_POLL_MS = 10;
 /** An attempt costs far more than a poll, and thousands may wait during an election. */
-const RETRY_MS = 100;
+export const RETRY_MS = 100;
 
 const handoverPoll = new RoutePoll(HANDOVER_POLL_MS);
 
@@ -452,7 +452,11 @@ export function readAcrossLeaderChange<S, R>(
 }
 
 /** Waits for another leader than that of `before`, at most `ms`. Returns how long it has waited. */
-function pause(route: Effect.Effect<Route>, before: Route, ms: number): Effect.Effect<number> {
+export function pause(
+  route: Effect.Effect<Route>,
+  before: Route,
+  ms: number,
+): Effect.Effect<number> {
   let paused = 0;
   return handoverPoll.until(route, ({ leaderId, term }) => {
     paused += HANDOVER_POLL_MS;

@@ -43,6 +43,7 @@ import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces
 import { withProperties } from "../interfaces/with-properties.ts";
 import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
+import { MAX_HEADER_CHARS } from "../outcomes/sessions.ts";
 import { PeerRequests } from "../transport/requests.ts";
 import { TransportStatus } from "../transport/status.ts";
 import { forwardingProposals, LeaderCalls } from "./forwarding.ts";
@@ -51,6 +52,7 @@ import { membershipOf } from "./membership.ts";
 import { reportingOf } from "./reporting.ts";
 import { failureIn, makeRuntime, type Runtime, wakeTimerOf } from "./runtime.ts";
 import { requestsTo, serverOf } from "./server-handle.ts";
+import { ServerSession } from "./session.ts";
 
 /** What a server needs beside its storage and transport. */
 export interface ServerOptions<S, R> {
@@ -220,9 +222,11 @@ const runningServerOf = Effect.fnUntraced(function* <S, R>(
   const status = Option.getOrNull(yield* Effect.serviceOption(TransportStatus));
   const { ask } = requestsTo(driver(), inbox);
   const parts = { driver: driver(), ask, addresses, transport, electionTimeout };
+  const session = new ServerSession({ ...parts, fits, maxRequests: options.maxRequests }, calls);
   return {
     ...server,
     ...membershipOf(parts, calls),
+    session: () => session,
     metrics: metricsOf(server, status?.counters, writes),
   };
 });
@@ -270,11 +274,12 @@ function settingsOf<S, R>(
   const given = kernelConfig(options.id, { ...kernelDefaults, ...options.kernel });
   const config = fittedTo(transport, withTiming(given, timing), log);
   const { maxCommandChars } = config;
+  const withHeader = Math.min(maxCommandChars + MAX_HEADER_CHARS, Number.MAX_SAFE_INTEGER);
   return {
-    // The user's limit is for commands. A record must always fit.
+    // The user's limit is for commands. A record must always fit, and so must a session's header.
     config:
       maxCommandChars > 0
-        ? { ...config, maxCommandChars: Math.max(maxCommandChars, MAX_RECORD_CHARS) }
+        ? { ...config, maxCommandChars: Math.max(withHeader, MAX_RECORD_CHARS) }
         : config,
     maxCommandChars,
     oversizeReason: (command: string) => oversizeReason(command, transport),

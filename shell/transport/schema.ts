@@ -122,6 +122,7 @@ export const ReportSchema = Schema.Struct({
   ).check(Schema.isMaxLength(MAX_REPORTED)),
   digests: Digests,
   version: Schema.optionalKey(Count),
+  ledgerFormat: Schema.optionalKey(Count),
   checkpoints: Schema.optionalKey(
     Schema.Struct({ scheme: Short, digests: Digests, wantsNext: Schema.Boolean }),
   ),

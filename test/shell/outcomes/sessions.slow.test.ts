@@ -5,11 +5,7 @@ import * as Effect from "effect/Effect";
 import { afterEach, describe, expect, it } from "vitest";
 import { sqliteMachine, startServer } from "../../../shell/index.ts";
 import { beginningOf } from "../../../shell/outcomes/apply-entry.ts";
-import {
-  readSessions,
-  sessionCheckAt,
-  sessionHalt,
-} from "../../../shell/outcomes/session-check.ts";
+import { checkEntry, sessionCheckAt, sessionHalt } from "../../../shell/outcomes/session-check.ts";
 import {
   openSession,
   type StateMachine,
@@ -162,8 +158,8 @@ it("a database that has used sessions takes a plain command of an earlier leader
   const own = { kind: "stored", hasSessions: true, refusesPlain: true };
   const at = { ...beginningOf(plain), index: 2 };
   const haltAfter = (applied: string) => {
-    const check = sessionCheckAt(at, writeOf([applied]).entries);
-    readSessions(check, own, entries[1]!);
+    const check = sessionCheckAt(at, own, writeOf([applied]).entries);
+    checkEntry(check, own, entries[1]!);
     return sessionHalt(check, own, 3);
   };
   expect(haltAfter(openSession)).toBeNull();

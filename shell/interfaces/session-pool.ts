@@ -6,8 +6,7 @@ import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Option from "effect/Option";
-import { FifoSemaphore } from "../../shell/interfaces/fifo-semaphore.ts";
-import { Failed, type Unknown } from "./outcome.ts";
+import { FifoSemaphore } from "./fifo-semaphore.ts";
 
 interface Session {
   readonly client: number;
@@ -15,22 +14,20 @@ interface Session {
   sequence: number;
 }
 
-/** Runs a command in a free session. `idempotencyKey` is its `CLIENT.SEQUENCE`. */
-export type WithSession = <A>(
-  use: (idempotencyKey: string) => Effect.Effect<A, Failed | Unknown>,
-) => Effect.Effect<A, Failed | Unknown>;
-
-const isExpired = (error: Failed | Unknown): boolean =>
-  error instanceof Failed && /^(session-expired|unknown-session)$/.test(error.code);
+/** Runs a command in a free session. */
+export type WithSession<E> = <A>(
+  use: (client: number, sequence: number) => Effect.Effect<A, E>,
+) => Effect.Effect<A, E>;
 
 /**
  * Makes at most `max` sessions, and opens each when it is first needed. If a session has expired,
  * the command had no effect, and is sent again in another session.
  */
-export function makeSessions(
-  open: Effect.Effect<number, Failed | Unknown>,
+export function makeSessionPool<E>(
+  open: Effect.Effect<number, E>,
   max: number,
-): WithSession {
+  isExpired: (error: E) => boolean,
+): WithSession<E> {
   const idle: Session[] = [];
   const permits = new FifoSemaphore(max);
   const acquire = Effect.suspend(() => {
@@ -38,10 +35,10 @@ export function makeSessions(
     if (session !== undefined) return Effect.succeed(session);
     return Effect.map(open, (client): Session => ({ client, sequence: 0 }));
   });
-  const attempt: WithSession = (use) =>
+  const attempt: WithSession<E> = (use) =>
     Effect.flatMap(acquire, (session) => {
       session.sequence++;
-      return use(`${session.client}.${session.sequence}`).pipe(
+      return use(session.client, session.sequence).pipe(
         // Also after an unknown outcome: a late copy of this command is then refused as stale.
         Effect.onExit((exit) =>
           Effect.sync(() => {

@@ -1,0 +1,247 @@
+import { join } from "node:path";
+import * as Context from "effect/Context";
+import * as Effect from "effect/Effect";
+import * as Layer from "effect/Layer";
+import * as Schema from "effect/Schema";
+import { expect, it, onTestFinished, vi } from "vitest";
+import {
+  backupDirectory,
+  type EmbeddedServer,
+  LocalNetwork,
+  MachineFailed,
+  memoryStorage,
+  NotLeader,
+  OutcomeUnknown,
+  PeerRequests,
+  Refused,
+  restoreDirectory,
+  Stopped,
+  sqliteMachine,
+  startServer,
+  Transport,
+} from "../../../shell/index.ts";
+import type { StateMachine } from "../../../state-machine/index.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { freePort } from "../../tools/free-port.ts";
+import { owned, sum } from "./servers.ts";
+
+type Ask = PeerRequests["Service"]["ask"];
+type Asked = ReturnType<Ask>;
+
+const IDS = ["n1", "n2", "n3"];
+const lost = Effect.fail(new OutcomeUnknown({ message: "the answer was lost" }));
+
+/** Three servers. `hooks` change their requests and reports. */
+async function cluster<R>(machine: () => StateMachine<number, R>) {
+  const network = new LocalNetwork();
+  const hooks = { ask: (asked: Asked): Asked => asked, earlier: "" };
+  const voters = { voters: IDS, outgoingVoters: [], learners: [] };
+  const storages = new Map(IDS.map((id) => [id, memoryStorage(voters)]));
+  const transport = (id: string) =>
+    Layer.effectContext(
+      Effect.map(Layer.build(network.transport(id)), (context) => {
+        const [own, peers] = [Context.get(context, Transport), Context.get(context, PeerRequests)];
+        const ask: Ask = (to, request) => hooks.ask(peers.ask(to, request));
+        const report: typeof own.report = (to, it) =>
+          own.report?.(to, hooks.earlier === id ? { ...it, ledgerFormat: 0 } : it);
+        return Context.add(Context.make(Transport, { ...own, report }), PeerRequests, {
+          ...peers,
+          ask,
+        });
+      }),
+    );
+  const start = async (id: string): Promise<EmbeddedServer<number, R>> =>
+    owned(
+      await startServer({
+        id,
+        stateMachine: machine(),
+        peers: new Map(IDS.map((it) => [it, "here"])),
+        storage: storages.get(id)!,
+        transport: transport(id),
+        timing: { electionTimeout: 300 },
+        snapshots: { trailing: 0 },
+        kernel: { maxCommandChars: 200_000 },
+      }),
+    );
+  const all = await Promise.all(IDS.map(start));
+  await Promise.all(all.map((it) => it.ready()));
+  const leader = all.find((it) => it.status().role === "leader")!;
+  const [follower, third] = all.filter((it) => it !== leader) as [typeof leader, typeof leader];
+  return { network, hooks, leader, follower, third, start };
+}
+
+it("thousands of calls at any server count once through the crash of the leader", async () => {
+  const { leader, follower, third } = await cluster(() => sum);
+  const events = third.subscribe();
+  const calls = Array.from({ length: 3000 }, (_, at) =>
+    (at % 2 ? follower : third).session().propose("1"),
+  );
+  await calls[0];
+  await leader.crash();
+  const totals = await Promise.all(calls);
+  expect(totals.toSorted((a, b) => a - b)).toEqual(calls.map((_, at) => at + 1));
+  await follower.session().propose("0.5");
+  const commands: string[] = [];
+  for await (const event of events) {
+    if (event.kind === "applied") commands.push(event.command);
+    if (commands.at(-1) === "0.5") break;
+  }
+  expect(commands).toEqual([...calls.map(() => "1"), "0.5"]);
+  expect(await third.read()).toBe(3000.5);
+});
+
+it("a command whose answer is lost runs once, also if it throws", async () => {
+  const runs: string[] = [];
+  const { hooks, follower } = await cluster(() => ({
+    ...sum,
+    isImmutable: true,
+    apply: (total, command, index) => {
+      runs.push(command);
+      return sum.apply(total, command, index);
+    },
+  }));
+  // Each request arrives twice, and only the second is answered.
+  hooks.ask = (asked) => Effect.andThen(asked, asked);
+  expect(await follower.session().propose("2")).toBe(2);
+  await expect(follower.session().propose("x")).rejects.toThrow(MachineFailed);
+  expect(await follower.read()).toBe(2);
+  expect(runs.filter((it) => it === "x")).toEqual(["x"]);
+});
+
+it("a snapshot keeps the sessions, and the loss of a response is admitted", async () => {
+  const { network, hooks, leader, follower, third, start } = await cluster(() => sum);
+  hooks.ask = (asked) => {
+    hooks.ask = (it) => it;
+    const forget = async (): Promise<void> => {
+      await leader.propose("0");
+      await third.read();
+      for (const server of [leader, third]) await server.takeSnapshot();
+      for (const server of [leader, third]) await server.crash();
+      const again = await Promise.all([leader, third].map(({ id }) => start(id)));
+      await Promise.all(again.map((it) => it.ready()));
+      network.reconnect(follower.id);
+    };
+    const cut = Effect.sync(() => network.isolate(follower.id));
+    return Effect.all([asked, cut], { concurrency: 2 }).pipe(
+      Effect.ignore,
+      Effect.andThen(Effect.promise(() => vi.waitUntil(async () => (await leader.read()) === 5))),
+      Effect.andThen(Effect.promise(forget)),
+      Effect.andThen(lost),
+      Effect.uninterruptible,
+    );
+  };
+  const error = await follower
+    .session()
+    .propose("5")
+    .catch((it: unknown) => it);
+  expect(error).toBeInstanceOf(OutcomeUnknown);
+  expect(String(error)).toContain("has run once");
+  expect(await follower.read()).toBe(5);
+});
+
+it("a response that no peer can be sent comes from the server's own machine", async () => {
+  class Money {
+    cents = 7;
+  }
+  const responses: Record<string, unknown> = { money: new Money(), function: Number };
+  const { follower } = await cluster(() => ({
+    ...sum,
+    apply: (state, command) => ({ state, response: responses[command] }),
+  }));
+  expect(await follower.session().propose("money")).toBeInstanceOf(Money);
+  expect(await follower.session().propose("function")).toBe(Number);
+  expect(await follower.session().propose("nothing")).toBeUndefined();
+});
+
+it("bad commands are refused at once, and the header does not count for the limit", async () => {
+  const check = (command: string) => (command === "bad" ? "it is bad" : null);
+  const { leader, follower } = await cluster(() => ({ ...sum, check }));
+  const forged = "quorate-identity/1 session 1 1 0:1";
+  for (const { propose } of [leader.session(), follower.session()]) {
+    for (const bad of ["bad", "\ud800", 1n as never, forged, "0".repeat(200_001)]) {
+      await expect(propose(bad)).rejects.toThrow(Refused);
+    }
+    expect(await propose("0".repeat(200_000))).toBe(0);
+  }
+  await expect(leader.propose(forged)).rejects.toThrow(Refused);
+});
+
+it("only a call without an attempt in doubt says that nothing happened", async () => {
+  const { network, hooks, follower } = await cluster(() => sum);
+  hooks.ask = () => {
+    hooks.ask = (it) => it;
+    network.isolate(follower.id);
+    return lost;
+  };
+  const session = follower.session();
+  const outcomes = () => Promise.allSettled([session.propose("1"), session.propose("2")]);
+  const reasons = async (all: ReturnType<typeof outcomes>) =>
+    (await all).map((it) => it.status === "rejected" && it.reason.constructor);
+  const first = outcomes();
+  await vi.waitUntil(() => follower.status().leaderId === null, 10_000);
+  const now = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 15_000);
+  onTestFinished(() => clock.mockRestore());
+  expect(await reasons(first)).toEqual([OutcomeUnknown, NotLeader]);
+  const second = outcomes();
+  await follower.crash();
+  expect(await reasons(second)).toEqual([Stopped, Stopped]);
+});
+
+it("a refusal after a lost answer leaves the outcome unknown", async () => {
+  const { hooks, follower } = await cluster(() => sum);
+  hooks.ask = () => {
+    // So answers a leader of an earlier release.
+    hooks.ask = () => Effect.succeed({ code: "malformed" });
+    return lost;
+  };
+  await expect(follower.session().propose("1")).rejects.toThrow(OutcomeUnknown);
+  await expect(follower.session().propose("1")).rejects.toThrow(/does not answer the call/);
+});
+
+it("no session begins while a member runs an earlier release", async () => {
+  const { hooks, leader, third } = await cluster(() => sum);
+  hooks.earlier = third.id;
+  const index = await leader.propose("0").then(() => leader.status().lastIndex);
+  const hasReported = () => leader.status().peers.every((it) => (it.appliedIndex ?? 0) >= index);
+  await vi.waitUntil(hasReported, 10_000);
+  await expect(leader.session().propose("1")).rejects.toThrow(`upgrade ${third.id}`);
+  expect(await leader.propose("1")).toBe(1);
+});
+
+it("typed commands reach a database, beside plain ones, and a backup has them", async () => {
+  const machine = (folder: string) =>
+    sqliteMachine({
+      file: join(folder, "state.sqlite"),
+      schema: "CREATE TABLE deposits (cents INTEGER)",
+      command: Schema.toStandardSchemaV1(Schema.Struct({ cents: Schema.Number })),
+      apply: (db, { cents }): number => {
+        db.prepare("INSERT INTO deposits VALUES (?)").run(cents);
+        return Number(db.prepare("SELECT sum(cents) AS total FROM deposits").get()?.["total"]);
+      },
+    });
+  const members = { n1: `127.0.0.1:${await freePort()}` };
+  const place = (cluster: string, folder: string) => ({
+    id: "n1",
+    cluster,
+    members,
+    dataDir: join(folder, "data"),
+    machine: machine(folder),
+  });
+  const [folder, other] = [newFolder(), newFolder()];
+  for (const before of [0, 3]) {
+    await using server = await startServer(place("old", folder));
+    const total: number = await server.session().propose({ cents: 1 });
+    expect(total).toBe(before + 1);
+    await server.takeSnapshot();
+    await server.propose({ cents: 1 });
+    await server.session().propose({ cents: 1 }, { signal: new AbortController().signal });
+    // @ts-expect-error: the command keeps its type.
+    await expect(server.session().propose({ cents: "1" })).rejects.toThrow(Refused);
+  }
+  const file = join(other, "backup");
+  await backupDirectory(file, { ...place("old", folder), scratch: machine(newFolder()) });
+  await restoreDirectory(file, place("new", other));
+  await using restored = await startServer(place("new", other));
+  expect(await restored.session().propose({ cents: 1 })).toBe(7);
+});

@@ -1,0 +1,47 @@
+import { expect, it } from "vitest";
+import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
+import {
+  afterCommand,
+  EXPIRED,
+  KeptOutcomes,
+  MAX_SESSIONS,
+  noSessions,
+  REPEATED,
+  type Sessions,
+} from "../../../shell/outcomes/sessions.ts";
+import { preambleOf, splitPreamble } from "../../../shell/replica/snapshot-contents.ts";
+
+const header = (client: number, sequence = 1, since = 0) => ({ client, sequence, since });
+
+/** Client n has had its first command in entry n, and the first two sessions have expired. */
+let full = noSessions;
+for (let n = 1; n <= MAX_SESSIONS + 2; n++) {
+  full = afterCommand(full, header(n, 1, n - 1), n) as Sessions;
+}
+
+it("a command runs once, and not after a later one of its session", () => {
+  const next = afterCommand(full, header(3, 5), 9000) as Sessions;
+  expect(next.table.size).toBe(MAX_SESSIONS);
+  for (const sequence of [4, 5])
+    expect(afterCommand(next, header(3, sequence), 9001)).toBe(REPEATED);
+});
+
+it("an expired session takes only a command that began after its last one", () => {
+  expect(afterCommand(full, header(2, 1, 1), 9000)).toBe(EXPIRED);
+  expect(afterCommand(full, header(2, 2, 2), 9000)).toMatchObject({ expiredUpTo: 3 });
+});
+
+it("a snapshot has the whole table, in a version that earlier releases refuse", () => {
+  const ledger = { ...emptyLedger, sessions: full };
+  const bytes = preambleOf(ledger);
+  expect(Buffer.from(bytes.subarray(1, 17)).toString()).toBe("quorate-state/4 ");
+  expect(JSON.stringify(splitPreamble(bytes).ledger)).toBe(JSON.stringify(ledger));
+  expect(preambleOf(emptyLedger)).toHaveLength(0);
+});
+
+it("a replica keeps the latest outcome of a bounded number of sessions", () => {
+  const kept = new KeptOutcomes<number>();
+  for (let n = 1; n <= MAX_SESSIONS + 1; n++) kept.keep(header(n), n);
+  const asked = [header(1), header(2), header(2, 2)];
+  expect(asked.map((it) => kept.of(it))).toEqual([undefined, 2, undefined]);
+});
