@@ -38,10 +38,10 @@ export const conformanceConfiguration: Configuration = {
 };
 
 type Service = Storage["Service"];
-type Use<A> = (storage: Service) => Effect.Effect<A, StorageError>;
+type Use<A> = (storage: Service) => Effect.fn.Return<A, StorageError>;
 
 function using<A>(place: StoragePlace, use: Use<A>): Promise<A> {
-  return Effect.runPromise(Effect.scoped(Effect.flatMap(place.open, use)));
+  return Effect.runPromise(Effect.scoped(Effect.flatMap(place.open, Effect.fnUntraced(use))));
 }
 
 function command(index: number, term: number, text: string): Entry {
@@ -64,20 +64,19 @@ function put(
   return { kind: "persist", ...hard, replaceFrom, entries, ...end };
 }
 
-/** Makes the writes, and compares what is durable, also after a restart. */
-async function follows(place: StoragePlace, writes: readonly PersistEffect[]): Promise<void> {
+/** Makes each list of writes after a restart, and compares what is durable before and after. */
+async function follows(place: StoragePlace, ...runs: (readonly PersistEffect[])[]): Promise<void> {
   let expected: Durable = initialDurable(conformanceConfiguration);
-  await using(place, (storage) =>
-    Effect.gen(function* () {
+  for (const writes of [...runs, []]) {
+    await using(place, function* (storage) {
       deepStrictEqual(yield* storage.load, expected);
       for (const write of writes) {
         if (write.snapshot !== null) yield* storage.saveSnapshot(write.snapshot, chunks("s"));
         yield* storage.write(write);
         expected = durableAfter(expected, write);
       }
-    }),
-  );
-  deepStrictEqual(await using(place, ({ load }) => load), expected);
+    });
+  }
 }
 
 function bytes(text: string): Uint8Array {
@@ -146,64 +145,58 @@ const writeCases: Readonly<Record<string, readonly PersistEffect[]>> = {
   ],
 };
 
+const readBack: Use<Uint8Array> = function* (storage) {
+  return yield* storage.readSnapshot(at);
+};
+
 const snapshotCases: Readonly<Record<string, (place: StoragePlace) => Promise<void>>> = {
   "a snapshot's bytes come back, also when reopened": async (place) => {
     const all = Uint8Array.from({ length: 256 }, (_, i) => i);
-    const read: Use<Uint8Array> = (storage) => storage.readSnapshot(at);
-    const first = await using(place, (storage) =>
-      Effect.andThen(
-        Effect.andThen(storage.load, storage.write(six)),
-        Effect.andThen(storage.saveSnapshot(at, [all]), read(storage)),
-      ),
-    );
+    const first = await using(place, function* (storage) {
+      yield* storage.load;
+      yield* storage.write(six);
+      yield* storage.saveSnapshot(at, [all]);
+      return yield* readBack(storage);
+    });
     deepStrictEqual(new Uint8Array(first), all);
-    deepStrictEqual(new Uint8Array(await using(place, read)), all);
+    deepStrictEqual(new Uint8Array(await using(place, readBack)), all);
   },
   "chunks are one snapshot, and writes go on meanwhile": async (place) => {
     const texts = Array.from({ length: 50 }, (_, i) => `${i} `);
-    const read = await using(place, (storage) =>
-      Effect.gen(function* () {
-        const saving = yield* Effect.forkChild(storage.saveSnapshot(at, chunks(...texts, "")));
-        yield* storage.write(six);
-        yield* storage.write(put(2, commands(7, 7, 2), { lastIndex: 7, lastTerm: 2 }));
-        yield* Fiber.join(saving);
-        return [yield* storage.readSnapshot(at), (yield* storage.load).entries.length] as const;
-      }),
-    );
+    const read = await using(place, function* (storage) {
+      const saving = yield* Effect.forkChild(storage.saveSnapshot(at, chunks(...texts, "")));
+      yield* storage.write(six);
+      yield* storage.write(put(2, commands(7, 7, 2), { lastIndex: 7, lastTerm: 2 }));
+      yield* Fiber.join(saving);
+      return [yield* storage.readSnapshot(at), (yield* storage.load).entries.length] as const;
+    });
     deepStrictEqual([new Uint8Array(read[0]), read[1]], [bytes(texts.join("")), 7]);
   },
   "a snapshot that is broken off is not stored, and can be stored again": async (place) => {
-    const read: Use<Uint8Array> = (storage) => storage.readSnapshot(at);
-    const first = await using(place, (storage) =>
-      Effect.gen(function* () {
-        yield* Effect.exit(Effect.suspend(() => storage.saveSnapshot(at, broken())));
-        yield* asError(storage.readSnapshot(at));
-        yield* storage.saveSnapshot(at, chunks("whole"));
-        return yield* read(storage);
-      }),
-    );
+    const first = await using(place, function* (storage) {
+      yield* Effect.exit(Effect.suspend(() => storage.saveSnapshot(at, broken())));
+      yield* asError(storage.readSnapshot(at));
+      yield* storage.saveSnapshot(at, chunks("whole"));
+      return yield* readBack(storage);
+    });
     deepStrictEqual(new Uint8Array(first), bytes("whole"));
-    deepStrictEqual(new Uint8Array(await using(place, read)), bytes("whole"));
+    deepStrictEqual(new Uint8Array(await using(place, readBack)), bytes("whole"));
   },
   "a snapshot that is stored is left as it is": async (place) => {
-    const read = await using(place, (storage) =>
-      Effect.gen(function* () {
-        yield* storage.saveSnapshot(at, chunks("first"));
-        yield* storage.saveSnapshot(at, chunks("second"));
-        return yield* storage.readSnapshot(at);
-      }),
-    );
+    const read = await using(place, function* (storage) {
+      yield* storage.saveSnapshot(at, chunks("first"));
+      yield* storage.saveSnapshot(at, chunks("second"));
+      return yield* storage.readSnapshot(at);
+    });
     deepStrictEqual(new Uint8Array(read), bytes("first"));
   },
   "snapshots of one index and two terms are two": async (place) => {
     const other = { ...at, lastTerm: 2 };
-    const read = await using(place, (storage) =>
-      Effect.gen(function* () {
-        yield* storage.saveSnapshot(at, chunks("of 1"));
-        yield* storage.saveSnapshot(other, chunks(""));
-        return [yield* storage.readSnapshot(at), yield* storage.readSnapshot(other)];
-      }),
-    );
+    const read = await using(place, function* (storage) {
+      yield* storage.saveSnapshot(at, chunks("of 1"));
+      yield* storage.saveSnapshot(other, chunks(""));
+      return [yield* storage.readSnapshot(at), yield* storage.readSnapshot(other)];
+    });
     deepStrictEqual(
       read.map((it) => new Uint8Array(it)),
       [bytes("of 1"), bytes("")],
@@ -212,13 +205,15 @@ const snapshotCases: Readonly<Record<string, (place: StoragePlace) => Promise<vo
   "the durable snapshot's bytes outlive the writes and a restart": async (place) => {
     const later = put(2, commands(7, 8, 2), { lastIndex: 8, lastTerm: 2 });
     await follows(place, [six, put(1, [], { lastIndex: 6, lastTerm: 1 }, at), later]);
-    const read = await using(place, (storage) =>
-      Effect.flatMap(storage.load, ({ snapshot }) => storage.readSnapshot(snapshot)),
-    );
+    const read = await using(place, function* (storage) {
+      return yield* storage.readSnapshot((yield* storage.load).snapshot);
+    });
     deepStrictEqual(new Uint8Array(read), bytes("s"));
   },
   "a snapshot that is not stored cannot be read": async (place) => {
-    const error = await using(place, (storage) => asError(storage.readSnapshot(at)));
+    const error = await using(place, function* (storage) {
+      return yield* asError(storage.readSnapshot(at));
+    });
     deepStrictEqual(error instanceof StorageError, true);
   },
 };
@@ -231,29 +226,18 @@ function asError<A>(effect: Effect.Effect<A, StorageError>): Effect.Effect<Stora
 
 /** Random writes, with restarts between them. */
 function randomCheck(newPlace: () => StoragePlace, seed: number): StorageCheck {
-  const name = `random writes come back: seed ${seed}`;
-  return {
-    name,
-    run: async () => {
-      const place = newPlace();
-      let expected = initialDurable(conformanceConfiguration);
-      const next = randomWrites(seed);
-      for (let opening = 0; opening < 5; opening++) {
-        await using(place, (storage) =>
-          Effect.gen(function* () {
-            deepStrictEqual(yield* storage.load, expected, name);
-            for (let i = 0; i < 20; i++) {
-              const write = next(expected);
-              if (write.snapshot !== null) yield* storage.saveSnapshot(write.snapshot, chunks("s"));
-              yield* storage.write(write);
-              expected = durableAfter(expected, write);
-            }
-          }),
-        );
-      }
-      deepStrictEqual(await using(place, ({ load }) => load), expected, name);
-    },
+  const run = async (): Promise<void> => {
+    let expected = initialDurable(conformanceConfiguration);
+    const next = randomWrites(seed);
+    const write = (): PersistEffect => {
+      const drawn = next(expected);
+      expected = durableAfter(expected, drawn);
+      return drawn;
+    };
+    const runs = Array.from({ length: 5 }, () => Array.from({ length: 20 }, write));
+    await follows(newPlace(), ...runs);
   };
+  return { name: `random writes come back: seed ${seed}`, run };
 }
 
 /**

@@ -214,12 +214,6 @@ export async function wholeOf({ bytes, read }: SnapshotSource): Promise<Uint8Arr
   return data;
 }
 
-/** Reads and checks a snapshot or backup. Rejects as `openSnapshotFile` does. */
-export async function readSnapshotFile(path: string, advice: string): Promise<SnapshotFile> {
-  await using file = await openSnapshotFile(path, advice);
-  return { header: file.header, data: await wholeOf(file) };
-}
-
 /** The header of a file that begins with `bytes`, and where the state machine's bytes begin. */
 function readHeader(
   path: string,
