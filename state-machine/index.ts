@@ -7,7 +7,7 @@ export { type BytesMachine, bytesMachine, type StoredBytesMachine } from "./byte
 export { continuedAbove } from "./continued-above.ts";
 export * from "./determinism.ts";
 export type { Json, JsonLike, JsonPart } from "./json.ts";
-export type { AnyMachine, MachineWith } from "./machine-forms.ts";
+export type { AnyMachine, CommandOf, MachineWith } from "./machine-forms.ts";
 export * from "./session-command.ts";
 export type { Sessions } from "./session-snapshot.ts";
 export type { SessionTable } from "./session-table.ts";

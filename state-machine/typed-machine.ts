@@ -29,7 +29,7 @@ export interface SchemaIssue {
 }
 
 /** What to make a typed machine from. */
-export interface TypedMachineOptions<S, R, I, O extends JsonLike<O>> {
+export interface TypedMachineOptions<S, R, I, O> {
   readonly command: CommandSchema<I, O>;
   readonly initial: S;
   /** As `StateMachine.isImmutable`. */

@@ -75,20 +75,16 @@ export class Announcements {
     return true;
   }
 
-  slowWrite(ms: number, now: number): void {
-    this.#warnOfDelay("slow-disk", `waited ${Math.round(ms)} ms for its disk`, ms, now);
-  }
-
-  blockedWrite(ms: number, now: number): void {
-    const what = `had its event loop blocked for ${Math.round(ms)} ms during a write`;
-    const text = `${what} (by synchronous code or I/O, or a pause of the process)`;
-    this.#warnOfDelay("blocked-event-loop", text, ms, now);
-  }
-
-  #warnOfDelay(event: string, text: string, ms: number, now: number): void {
+  slowWrite({ cause, ms }: { cause: "disk" | "event-loop"; ms: number }, now: number): void {
+    const event = cause === "disk" ? "slow-disk" : "blocked-event-loop";
     const missed = this.#throttle.missed(event, now);
     if (missed === null) return;
     const more = missed === 0 ? "" : `, and ${missed} times since the last warning`;
+    const blocked = `had its event loop blocked for ${Math.round(ms)} ms during a write`;
+    const text =
+      cause === "disk"
+        ? `waited ${Math.round(ms)} ms for its disk`
+        : `${blocked} (by synchronous code or I/O, or a pause of the process)`;
     this.#log("warn", event, text + more, { ms: Math.round(ms) });
   }
 

@@ -36,23 +36,16 @@ import {
 } from "./options.ts";
 import { type EmbeddedServer, startEncoding, withPromises } from "./promise-server.ts";
 import { stepDown } from "./step-down.ts";
-import { withLeadership } from "./while-leader.ts";
+import { Leadership } from "./while-leader.ts";
 
 /**
  * The options that a call is meant to have, by their names `N` and the names `K` in `machine`.
  * TypeScript reports only why the last overload fails, so that one takes these. The last case never
  * holds: the names are inferred from it.
  */
-export type OptionsWith<
-  N extends PropertyKey,
-  K extends PropertyKey,
-  C,
-  S,
-  R,
-  O extends JsonLike<O>,
-> = [N] extends [PropertyKey]
+export type OptionsWith<N extends string, K extends string, C, S, R> = [N] extends [string]
   ? Extract<"storage" | "transport", N> extends never
-    ? SimpleOptions<MachineWith<K, C, S, O>>
+    ? SimpleOptions<MachineWith<K, C, S>>
     : StartOptions<S, R>
   : Record<N, unknown> & { machine: Record<K, unknown> & { command?: C } };
 
@@ -90,14 +83,9 @@ export async function startServer<S, R>(
  * `StorageError` if the storage cannot be trusted, `TransportError` if the transport cannot listen,
  * `JournalError` if the journal cannot be written, and RangeError for bad options.
  */
-export async function startServer<
-  S,
-  R,
-  N extends PropertyKey,
-  K extends PropertyKey,
-  C,
-  O extends JsonLike<O>,
->(options: OptionsWith<N, K, C, S, R, O>): Promise<EmbeddedServer<S, R>>;
+export async function startServer<S, R, N extends string, K extends string, C>(
+  options: OptionsWith<N, K, C, S, R>,
+): Promise<EmbeddedServer<S, R>>;
 export async function startServer<S, R>(
   given: object,
 ): Promise<EmbeddedServer<S, R, never, unknown>> {
@@ -122,7 +110,7 @@ async function start<S, R, A = string>(
   decode: (text: string) => A = (text) => text as A,
 ): Promise<EmbeddedServer<S, R, string, A>> {
   const scope = Scope.makeUnsafe();
-  const { leadership, onLeader } = withLeadership(options);
+  const leadership = new Leadership(options);
   let closing: Promise<void> | null = null;
   // Only once, because a second close would not wait for the first.
   const close = (): Promise<void> => {
@@ -139,7 +127,7 @@ async function start<S, R, A = string>(
   );
   const started = Effect.gen(function* () {
     const context = yield* Layer.build(services);
-    const run = makeServer(withProperties(options, { onLeader }));
+    const run = makeServer(withProperties(options, { onLeader: leadership.onLeader }));
     return { server: yield* Effect.provide(run, context), context };
   });
   try {

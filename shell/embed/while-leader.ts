@@ -1,6 +1,6 @@
 /** Runs a program's work on the leader only. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ServerId, Term } from "../../kernel/index.ts";
+import type { Term } from "../../kernel/index.ts";
 import type { OnLeader } from "../driver/announcements.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, logFunctionOf } from "../interfaces/log.ts";
@@ -9,12 +9,6 @@ import type { ServerOptions } from "../runtime/make-server.ts";
 
 /** Work for a leader. It must end soon after `signal` aborts. Later leaders have higher terms. */
 export type LeaderWork = (signal: AbortSignal, term: Term) => unknown;
-
-interface LeadershipHost {
-  readonly id: ServerId;
-  readonly electionTimeout: number;
-  readonly log: LogFunction;
-}
 
 /** The `ready` of a server, which decides when work may begin. */
 type Ready = (options: { readonly signal: AbortSignal }) => Promise<void>;
@@ -25,39 +19,33 @@ interface Tenure {
   readonly end: AbortController;
 }
 
-/** The leadership of a server, which must be given `onLeader` in the place of the program's. */
-export function withLeadership(
-  options: Pick<ServerOptions<never, never>, "id" | "timing" | "logger" | "onLeader">,
-): { readonly leadership: Leadership; readonly onLeader: OnLeader } {
-  const { id, timing, logger } = options;
-  const { electionTimeout } = timingOf(timing);
-  const leadership = new Leadership({ id, electionTimeout, log: logFunctionOf(id, logger) });
-  const onLeader: OnLeader = (leaderId, term) => {
-    leadership.changed(leaderId, term);
-    return options.onLeader?.(leaderId, term);
-  };
-  return { leadership, onLeader };
-}
+type Options = Pick<ServerOptions<never, never>, "id" | "timing" | "logger" | "onLeader">;
 
 /** Follows what the driver announces, and tells each piece of work. */
-class Leadership {
-  readonly #host: LeadershipHost;
+export class Leadership {
+  readonly #options: Options;
+  readonly #electionTimeout: number;
+  readonly #log: LogFunction;
   readonly #listeners = new Set<(tenure: Tenure) => void>();
   #tenure: Tenure | null = null;
   #isClosed = false;
 
-  constructor(host: LeadershipHost) {
-    this.#host = host;
+  constructor(options: Options) {
+    this.#options = options;
+    this.#electionTimeout = timingOf(options.timing).electionTimeout;
+    this.#log = logFunctionOf(options.id, options.logger);
   }
 
-  /** As `onLeader`, which gives null also when the server withdraws or stops. */
-  changed(leaderId: ServerId | null, term: Term): void {
+  /** The server gets it in the place of the program's. Null comes also if it withdraws or stops. */
+  readonly onLeader: OnLeader = (leaderId, term) => {
     this.end();
-    if (leaderId !== this.#host.id || this.#isClosed) return;
-    const tenure = { term, end: new AbortController() };
-    this.#tenure = tenure;
-    for (const listener of this.#listeners) listener(tenure);
-  }
+    if (leaderId === this.#options.id && !this.#isClosed) {
+      const tenure = { term, end: new AbortController() };
+      this.#tenure = tenure;
+      for (const listener of this.#listeners) listener(tenure);
+    }
+    return this.#options.onLeader?.(leaderId, term);
+  };
 
   /** The server is about to stop. */
   close(): void {
@@ -91,19 +79,17 @@ class Leadership {
 
   /** Waits for the earlier run, and says so if that takes long. */
   async #after(earlier: Promise<void>, signal: AbortSignal): Promise<void> {
-    const { electionTimeout, log } = this.#host;
     const timer = setTimeout(() => {
       if (signal.aborted) return;
       const text = "leads again, but whileLeader waits for an earlier run that ignores its signal";
-      log("error", "callback", text);
-    }, electionTimeout).unref();
+      this.#log("error", "callback", text);
+    }, this.#electionTimeout).unref();
     await earlier;
     clearTimeout(timer);
   }
 
   /** Runs `work` until it returns or `tenure` aborts. Never rejects. */
   async #supervise(work: LeaderWork, ready: Ready, tenure: AbortSignal, term: Term): Promise<void> {
-    const { electionTimeout, log } = this.#host;
     while (!tenure.aborted) {
       const run = new AbortController();
       const abort = (): void => run.abort(tenure.reason);
@@ -117,9 +103,9 @@ class Leadership {
         if (tenure.aborted) return;
         tenure.removeEventListener("abort", abort);
         run.abort(error);
-        log("error", "callback", `called whileLeader, which threw: ${messageOf(error)}`);
+        this.#log("error", "callback", `called whileLeader, which threw: ${messageOf(error)}`);
       }
-      await sleep(electionTimeout, null, { signal: tenure }).catch(() => {});
+      await sleep(this.#electionTimeout, null, { signal: tenure }).catch(() => {});
     }
   }
 }

@@ -60,7 +60,8 @@ it("a logger that fails stops nobody", () => {
 it("a disk that stays slow is logged once a minute", () => {
   const log = logFunctionOf("n1", lineLogger("text", write));
   const announcements = new Announcements("n1", log, () => {});
-  for (const now of [0, 1000, 59_000, 61_000]) announcements.slowWrite(900.4, now);
+  for (const now of [0, 1000, 59_000, 61_000])
+    announcements.slowWrite({ cause: "disk", ms: 900.4 }, now);
   expect(output().map((line) => line.slice(25))).toEqual([
     "warn  n1 waited 900 ms for its disk\n",
     "warn  n1 waited 900 ms for its disk, and 2 times since the last warning\n",
