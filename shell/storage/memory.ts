@@ -23,10 +23,8 @@ export function memoryStorage(bootstrap: Configuration): Storage["Service"] {
   // Changed in place: `durableAfter` would copy the whole log at each write.
   const entries: Entry[] = [];
   const snapshots = new Map<string, { readonly index: LogIndex; readonly data: Uint8Array }>();
-  const forgetOld = (): void => {
-    for (const [name, { index }] of snapshots) {
-      if (index < base.lastIndex) snapshots.delete(name);
-    }
+  const forget = (isUnused = (index: LogIndex): boolean => index < base.lastIndex): void => {
+    for (const [name, { index }] of snapshots) if (isUnused(index)) snapshots.delete(name);
   };
   return {
     load: Effect.sync(() => ({
@@ -46,7 +44,7 @@ export function memoryStorage(bootstrap: Configuration): Storage["Service"] {
           base = write.snapshot;
         }
         for (const entry of write.entries) entries.push(entry);
-        forgetOld();
+        forget();
       }),
     saveSnapshot: Effect.fnUntraced(function* (snapshot, chunks) {
       const name = nameOf(snapshot);
@@ -58,15 +56,11 @@ export function memoryStorage(bootstrap: Configuration): Storage["Service"] {
         yield* nextTurn;
       }
       snapshots.set(name, { index: snapshot.lastIndex, data: new Uint8Array(Buffer.concat(all)) });
-      forgetOld();
+      forget();
     }),
     snapshotFiles: {
       list: () => [...snapshots.values()].map(({ index }) => index),
-      delete: (lastIndex) => {
-        for (const [name, { index }] of snapshots) {
-          if (index === lastIndex) snapshots.delete(name);
-        }
-      },
+      delete: (lastIndex) => forget((index) => index === lastIndex),
     },
     readSnapshot: (snapshot) =>
       Effect.suspend(() => {

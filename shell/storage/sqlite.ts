@@ -16,10 +16,6 @@ function failure(error: unknown): Effect.Effect<never, StorageError> {
   return error instanceof StorageError ? Effect.fail(error) : Effect.die(error);
 }
 
-function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
-  return abortable(work, failure);
-}
-
 /**
  * Opens the storage of one server, until the scope closes. Fails with StorageError if the directory
  * is in use, belongs to another server, is damaged, or cannot be read and written.
@@ -37,15 +33,15 @@ export function openStorage(
       load: sync(() => store.load()),
       write: (write) => awaited(() => store.write(write), failure),
       saveSnapshot: (snapshot, chunks) =>
-        attempt((signal) => store.saveSnapshot(snapshot, chunks, signal)),
-      readSnapshot: (snapshot) => attempt(() => store.readSnapshot(snapshot)),
+        abortable((signal) => store.saveSnapshot(snapshot, chunks, signal), failure),
+      readSnapshot: (snapshot) => abortable(() => store.readSnapshot(snapshot), failure),
       snapshotStreams: {
         folder: snapshotsFolder(options.directory),
         save: (snapshot, chunks) =>
-          attempt((signal) => store.replaceSnapshot(snapshot, chunks, signal)),
+          abortable((signal) => store.replaceSnapshot(snapshot, chunks, signal), failure),
         open: (snapshot) =>
           Effect.acquireRelease(
-            attempt(() => store.openSnapshot(snapshot)),
+            abortable(() => store.openSnapshot(snapshot), failure),
             (file) => Effect.promise(() => file[Symbol.asyncDispose]()),
           ),
       },
