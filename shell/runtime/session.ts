@@ -1,6 +1,5 @@
 /** How `server.session()` sends a command until its outcome is known. */
 import { randomBytes } from "node:crypto";
-import { isDeepStrictEqual } from "node:util";
 import * as Effect from "effect/Effect";
 import type { Driver } from "../driver/driver.ts";
 import { refused } from "../driver/requests.ts";
@@ -15,6 +14,9 @@ import type { requestsTo } from "./server-handle.ts";
 const POOL_SIZE = 1024;
 /** A command is sent again for so many election timeouts, and at least so many milliseconds. */
 const PATIENCE = { timeouts: 20, leastMs: 15_000 };
+
+/** A response that is nested deeper may have a cycle. */
+const MAX_DEPTH = 32;
 
 const PASSING: readonly Refused["reason"][] = [
   "overloaded",
@@ -32,13 +34,15 @@ type Reply<R> = { readonly response: R } | "applied" | "expired";
 /** 52 random bits, so that no two sessions in a table have the same number. */
 const newClient = Effect.sync(() => Number(randomBytes(8).readBigUInt64BE() >> 12n) + 1);
 
-/** Whether a peer would get the same value, which is not so for an instance of a class. */
-function survivesCloning(value: unknown): boolean {
-  try {
-    return isDeepStrictEqual(structuredClone(value), value);
-  } catch {
-    return false;
-  }
+/** Whether a clone of `value` would do, which is not so for a function or most instances. */
+function isPlainData(value: unknown, depth = 0): boolean {
+  if (Object(value) !== value) return typeof value !== "symbol";
+  // By name, because a test runner may have classes of its own.
+  const kind = Object.getPrototypeOf(value)?.constructor?.name ?? "Object";
+  if (kind !== "Object" && kind !== "Array") return ["Date", "Uint8Array", "Buffer"].includes(kind);
+  // A getter might throw.
+  const fields = Object.values(Object.getOwnPropertyDescriptors(value));
+  return depth < MAX_DEPTH && fields.every((it) => !it.get && isPlainData(it.value, depth + 1));
 }
 
 /** What a session needs of its server. */
@@ -139,7 +143,7 @@ export class ServerSession<S, R> implements Session<R> {
     const header = typeof text === "string" ? headerIn(text) : null;
     if (header === null) return refused("malformed", driver.route, "it has no header of a session");
     const replyWith = (response: R): Reply<R> =>
-      from === driver.route.id || survivesCloning(response) ? { response } : "applied";
+      from === driver.route.id || isPlainData(response) ? { response } : "applied";
     const proposal = { kind: "propose", header: headerText(header), command } as const;
     return Effect.flatMap(
       ask<R>((answer) => ({ ...proposal, answer })),

@@ -16,26 +16,41 @@ export interface Proposal {
   readonly text?: string;
   /** The caller aborts after so many milliseconds. */
   readonly patience?: number | undefined;
+  /** It goes through `server.session()`. */
+  readonly inSession?: boolean;
 }
+
+/** A session looks for a leader at least so long, even by a clock that is fast. */
+const SESSION_PATIENCE_MS = 10_000;
 
 export function propose(
   run: ServerRun,
-  { kind, text = "", patience }: Proposal,
+  { kind, text = "", patience, inSession = false }: Proposal,
   done: (outcome: Settled<Response>) => void = () => {},
 ): void {
   const { stage, log, machines } = run.site;
   stage.count("calls of propose");
   const call = { number: stage.counts["calls of propose"] as number, kind, text };
   const work = (server: Server): Promise<Response> => {
-    if (patience === undefined) return server.propose(commandOf(call));
+    const door = inSession ? server.session() : server;
+    if (patience === undefined) return door.propose(commandOf(call));
     const abort = new AbortController();
     run.process.after(patience, () => abort.abort());
-    return server.propose(commandOf(call), { signal: abort.signal });
+    return door.propose(commandOf(call), { signal: abort.signal });
   };
+  const began = stage.now;
   run.call("propose", work, (outcome) => {
     const index = log.places.get(call.number);
     if ("error" in outcome && tagOf(outcome.error) !== "MachineFailed") {
       const answer = `${run.id} has answered its proposal with ${outcome.error}`;
+      const isEarly = inSession && stage.now < began + SESSION_PATIENCE_MS;
+      if (
+        isEarly &&
+        tagOf(outcome.error) === "NotLeader" &&
+        !run.status?.trouble &&
+        !run.isStopping
+      )
+        stage.find("Progress", `${answer}, although a session must try again`);
       if (tagOf(outcome.error) === "OutcomeUnknown") stage.count("outcomes unknown");
       else log.refused(call, answer);
     } else if (index === undefined) {

@@ -57,7 +57,8 @@ export class Clients {
         if (request.kind === "read") {
           read(run, (it) => request.answer(effectOf(it, ({ view }) => view.state)));
         } else if (request.kind === "propose") {
-          propose(run, { kind: "user", text: request.command }, (it) =>
+          const inSession = site.usesSession();
+          propose(run, { kind: "user", text: request.command, inSession }, (it) =>
             request.answer(effectOf(it, ({ inner }) => inner as SessionResponse<string>)),
           );
         }

@@ -49,6 +49,8 @@ export abstract class Cluster {
   stir: () => void = () => {};
   /** Is told of a server that has stored a cut of its log, or installed a snapshot. */
   ambush: ((id: ServerId) => void) | null = null;
+  /** Draws whether a call of a client or of the load goes through `server.session()`. */
+  readonly usesSession: () => boolean;
   /** The checksums by which the log names the builds of the later release. */
   readonly #laterSources = new Set<string>();
   readonly #onDisk = new Set<LogIndex>();
@@ -70,6 +72,9 @@ export abstract class Cluster {
     const first = origin?.state ?? { last: 0, scratches: 0, view };
     this.machines = new MachineWatch(stage, this.log, program, first);
     this.names = [...founders];
+    const chance = stage.chance("sessions");
+    const share = chance.pick([0, 0, 0.3, 0.9]);
+    this.usesSession = () => chance.happens(share);
   }
 
   /** The servers that the operator has not retired. */

@@ -1,7 +1,7 @@
 /** What the kernels of one cluster have committed, and who has led. No shell is asked. */
 import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import { type Judge, ledgerRecordOf, verdictOf } from "../../shell/outcomes/ledger.ts";
-import { type Call, callOf } from "./envelope.ts";
+import { type Call, callOf, sentOf } from "./envelope.ts";
 import type { Stage } from "./stage.ts";
 
 export function membersText({ voters, outgoingVoters, learners }: Configuration): string {
@@ -21,6 +21,8 @@ export class CommittedLog {
   readonly configurations: { readonly index: LogIndex; readonly members: Configuration }[];
   /** What was said of each call that certainly has no effect. */
   readonly #refusals = new Map<number, string>();
+  /** The number of each session's latest command. No run has so many that one expires. */
+  readonly #sequences = new Map<string, number>();
   readonly #entries: Entry[] = [];
   readonly #stage: Stage;
   hasTerm = false;
@@ -96,7 +98,7 @@ export class CommittedLog {
     if (payload.kind === "configuration") {
       this.configurations.push({ index, members: payload.configuration });
     }
-    const call = payload.kind === "command" ? callOf(payload.command) : null;
+    const call = payload.kind === "command" ? this.#callToRun(payload.command) : null;
     if (call === null) return;
     const earlier = this.places.get(call.number);
     if (earlier !== undefined) {
@@ -106,6 +108,16 @@ export class CommittedLog {
     this.calls.set(index, call);
     this.places.set(call.number, index);
     this.#checkRefusal(call.number);
+  }
+
+  /** Null also for a command whose session is past it: no machine may get that. */
+  #callToRun(text: string): Call | null {
+    const sent = sentOf(text);
+    if (sent === null) return callOf(text);
+    const isNew = sent.sequence > (this.#sequences.get(sent.client) ?? 0);
+    if (isNew) this.#sequences.set(sent.client, sent.sequence);
+    this.#stage.count(isNew ? "commands of server sessions" : "repeats in server sessions");
+    return isNew ? callOf(sent.command) : null;
   }
 
   #checkRefusal(number: number): void {

@@ -27,6 +27,20 @@ export function commandOf({ number, kind, text }: Call): string {
   return `${number} ${kind} ${text}`;
 }
 
+/** A command that a server has sent for a session. */
+export interface Sent {
+  readonly client: string;
+  readonly sequence: number;
+  readonly command: string;
+}
+
+/** Reads the format of the manual, without the shell's help. Null for any other text. */
+export function sentOf(text: string): Sent | null {
+  const [head, client = "", sequence] = /^\S+ session (\d+) (\d+) \d+:/.exec(text) ?? [];
+  if (head === undefined) return null;
+  return { client, sequence: Number(sequence), command: text.slice(head.length) };
+}
+
 /** Null for the records of the servers themselves. */
 export function callOf(command: string): Call | null {
   const [head, number, kind] = /^(\d+) (\w+) /.exec(command) ?? [];

@@ -79,6 +79,7 @@ export class Load {
     if (chance.happens(0.3)) return read(run);
     const patience = chance.happens(0.1) ? 1 + chance.below(20) : undefined;
     const text = chance.happens(0.2) ? ODD_TEXT + padding : padding;
-    propose(run, { kind: this.#isPlain ? "note" : chance.pick(this.#kinds), text, patience });
+    const kind = this.#isPlain ? "note" : chance.pick(this.#kinds);
+    propose(run, { kind, text, patience, inSession: this.#site.usesSession() });
   }
 }

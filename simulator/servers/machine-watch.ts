@@ -69,6 +69,11 @@ export class MachineWatch {
 
   /** A replica has given its machine a command. */
   attempt({ id: by, viewOf }: Replica, { index, call, version, before, step }: Attempt): void {
+    const place = this.#log.places.get(call.number) ?? index;
+    if (place < index) {
+      const what = `${by} applies the command of entry ${place} again as entry ${index}`;
+      return this.#stage.find("Commands Take Effect Once", what);
+    }
     if (this.#log.calls.get(index)?.number !== call.number || call.kind === "bad") {
       const what = `${by} applies as entry ${index} what is no committed and checked command`;
       return this.#stage.find("Assumptions Hold", what);

@@ -14,6 +14,7 @@ import { forwarding, healthy } from "./health.ts";
 import { Load } from "./load.ts";
 import { deploy, Operator } from "./operator.ts";
 import type { ServerRun } from "./server-run.ts";
+import { sessionsInDoubt } from "./session-drill.ts";
 import { drawProgram } from "./settings.ts";
 import { Site } from "./site.ts";
 import { type Script, Stage } from "./stage.ts";
@@ -73,6 +74,7 @@ function* story(site: Site, clients: Clients): Script {
   }
   load.isOn = false;
   site.ambush = null;
+  if (site.usesSession()) yield* sessionsInDoubt(site);
   yield* atRest(site);
   const lost = incidents.find(({ kind }) => kind === "lost-majority");
   const survivor = lost && site.target(lost.pick);

@@ -110,6 +110,7 @@ it("a command whose answer is lost runs once, also if it throws", async () => {
 
 it("a snapshot keeps the sessions, and the loss of a response is admitted", async () => {
   const { network, hooks, leader, follower, third, start } = await cluster(() => sum);
+  await follower.session().propose("0");
   hooks.ask = (asked) => {
     hooks.ask = (it) => it;
     const forget = async (): Promise<void> => {
