@@ -108,7 +108,8 @@ export class Recorder<S, R> {
       return heard && (heard.report?.ledgerFormat ?? 0) < SESSIONS_FORMAT;
     });
     const need = "sessions need quorate 0.4.0 or later on all members";
-    if (earlier.length > 0) return refusal("malformed", `${need}: upgrade ${earlier.join(", ")}`);
+    // No final refusal: the last report may be from before an upgrade.
+    if (earlier.length > 0) return refusal("not-ready", `${need}: upgrade ${earlier.join(", ")}`);
     if (clusterId() === null || (hasReports && mayMeetEarlierReleases && unheard.some(hears)))
       return refusal("not-ready", `${need}, and not all have said what they run`);
     if (!this.#propose({ kind: "sessions" })) return refusal("overloaded", "the log has no room");

@@ -70,6 +70,13 @@ async function cluster<R>(machine: () => StateMachine<number, R>) {
   return { network, hooks, leader, follower, third, start };
 }
 
+/** Moves the clock past the deadline of the calls that have begun. */
+function exhaustPatience(): void {
+  const now = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 15_000);
+  onTestFinished(() => clock.mockRestore());
+}
+
 it("thousands of calls at any server count once through the crash of the leader", async () => {
   const { leader, follower, third } = await cluster(() => sum);
   const events = third.subscribe();
@@ -180,9 +187,7 @@ it("only a call without an attempt in doubt says that nothing happened", async (
     (await all).map((it) => it.status === "rejected" && it.reason.constructor);
   const first = outcomes();
   await vi.waitUntil(() => follower.status().leaderId === null, 10_000);
-  const now = performance.now.bind(performance);
-  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 15_000);
-  onTestFinished(() => clock.mockRestore());
+  exhaustPatience();
   expect(await reasons(first)).toEqual([OutcomeUnknown, NotLeader]);
   const second = outcomes();
   await follower.crash();
@@ -206,8 +211,13 @@ it("no session begins while a member runs an earlier release", async () => {
   const index = await leader.propose("0").then(() => leader.status().lastIndex);
   const hasReported = () => leader.status().peers.every((it) => (it.appliedIndex ?? 0) >= index);
   await vi.waitUntil(hasReported, 10_000);
-  await expect(leader.session().propose("1")).rejects.toThrow(`upgrade ${third.id}`);
+  const refused = leader.session().propose("1").catch(String);
   expect(await leader.propose("1")).toBe(1);
+  exhaustPatience();
+  expect(await refused).toMatch(new RegExp(`^Refused.*upgrade ${third.id}`));
+  const waiting = leader.session().propose("1");
+  hooks.earlier = "";
+  expect(await waiting).toBe(2);
 });
 
 it("typed commands reach a database, beside plain ones, and a backup has them", async () => {
