@@ -1,36 +1,18 @@
-/** A cluster of real servers, each with its own host and disk, for the nemesis. */
+/** A cluster of the key-value service, and its clients, for the nemesis. */
 import { execFile } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
 import { Load, request } from "../e2e/load.ts";
-import { Namespaces } from "../e2e/partitions/namespaces.ts";
-import { CLUSTER, type Link } from "../e2e/partitions/network.ts";
+import { CLUSTER } from "../e2e/partitions/network.ts";
 import { TOKEN, tokenFlags } from "../e2e/partitions/servers.ts";
 import { type ExitStatus, ServerProcess, serve } from "../e2e/server-process.ts";
-import { Disk } from "./disk.ts";
+import { BOOTSTRAP_MEMBERS, Fleet, type Status } from "./fleet.ts";
 import type { Programs } from "./programs.ts";
 import { RELEASE, versionOfRelease } from "./releases/machine.ts";
-import { Server } from "./server.ts";
+import type { Server } from "./server.ts";
 import { Violation } from "./violation.ts";
-
-const HOSTS: readonly string[] = ["h1", "h2", "h3", "h4", "h5"];
-const BOOTSTRAP_MEMBERS = 3;
-/** The deadline of every wait: long enough for the busiest machine. */
-const DEADLINE_MS = 900_000;
-
-/** The fields of `/v1/status` that the nemesis reads. */
-export interface Status {
-  readonly id: string;
-  readonly role: string;
-  readonly term: number;
-  readonly commitIndex: number;
-  readonly appliedIndex: number;
-  readonly lastIndex: number;
-  readonly leader: { readonly id: string } | null;
-  readonly trouble?: string;
-}
 
 /** An operator's mistake in starting a server. */
 export interface OperatorError {
@@ -44,26 +26,17 @@ export type StartOutcome =
   /** It ended by itself, or does not participate. */
   | { readonly kind: "refused"; readonly why: string };
 
-const wait = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
-
-/** The cluster. */
-export class Cluster {
+export class Cluster extends Fleet {
   /** The servers whose stored machine was harmed, so that an alarm about them is right. */
   readonly damagedMachines = new Set<string>();
-  readonly directory: string;
-  readonly network: Namespaces = new Namespaces(HOSTS);
   readonly client: PromiseClient;
   readonly load: Load;
   readonly #tokens: readonly string[];
   readonly #programs: Programs;
-  readonly #servers = new Set<Server>();
   /** The name of the cluster, and the journals of its servers. A restore begins another one. */
   readonly generations: { readonly name: string; readonly journals: string[] }[] = [
     { name: CLUSTER, journals: [] },
   ];
-  #names = 0;
-  /** Why membership changes did not happen at once. */
-  readonly refusals: string[] = [];
   /** Each start of a server. */
   readonly runs: { readonly process: ServerProcess; readonly release: number }[] = [];
   /** The voters, as the cluster last listed them. */
@@ -72,14 +45,13 @@ export class Cluster {
   mend: (() => Promise<void>) | null = null;
   /** The highest version of the machine that all members have had at one time. */
   commonVersion = 0;
-  readonly #brokenLinks = new Set<string>();
   readonly #inFlight = new Set<Promise<void>>();
   isPaused = false;
   /** Clients begin no more requests. */
   isOver = false;
 
   private constructor(directory: string, programs: Programs, load: LoadSettings) {
-    this.directory = directory;
+    super(directory);
     this.#programs = programs;
     this.#tokens = tokenFlags(directory);
     const { urls } = this.network;
@@ -90,19 +62,10 @@ export class Cluster {
 
   static async found(directory: string, programs: Programs, load: LoadSettings): Promise<Cluster> {
     const cluster = new Cluster(directory, programs, load);
-    for (let at = 0; at < BOOTSTRAP_MEMBERS; at++) cluster.#add(true);
+    for (let at = 0; at < BOOTSTRAP_MEMBERS; at++) cluster.add(true);
     cluster.voters = cluster.servers.map(({ id }) => id);
     await cluster.startAll();
     return cluster;
-  }
-
-  setLink(from: string, to: string, link: Link): void {
-    this.network.set(from, to, link);
-    this.#brokenLinks[link === "down" || link === "silent" ? "add" : "delete"](`${from}>${to}`);
-  }
-
-  reaches(from: Server, to: Server): boolean {
-    return !this.#brokenLinks.has(`${from.host}>${to.host}`);
   }
 
   /** Makes a request beside those of `load`, unless clients pause. */
@@ -129,24 +92,11 @@ export class Cluster {
     return makePromiseClient({ endpoints: this.network.urls, token: TOKEN, deadline: 30_000 });
   }
 
-  /** The members. */
-  get servers(): readonly Server[] {
-    return [...this.#servers];
-  }
-
-  get spareHosts(): readonly string[] {
-    return HOSTS.filter((host) => !this.servers.some((server) => server.host === host));
-  }
-
-  #add(isBootstrapMember: boolean): Server {
-    const id = `n${++this.#names}`;
-    const [host] = this.spareHosts;
-    if (host === undefined) throw new Error("no host is left");
-    const server = new Server(id, host, new Disk(this.directory, id), isBootstrapMember);
-    server.release = Math.max(0, ...this.servers.map(({ release }) => release));
-    server.runsEarlier =
-      this.#programs.earlier !== null && this.servers.every((it) => it.runsEarlier);
-    this.#servers.add(server);
+  protected override add(isBootstrapMember: boolean): Server {
+    const others = this.servers;
+    const server = super.add(isBootstrapMember);
+    server.release = Math.max(0, ...others.map(({ release }) => release));
+    server.runsEarlier = this.#programs.earlier !== null && others.every((it) => it.runsEarlier);
     return server;
   }
 
@@ -206,50 +156,13 @@ export class Cluster {
     throw new Violation(`${server.id} does not start again: ${JSON.stringify(begun)}: ${words}`);
   }
 
-  /** Starts all that do not run. */
-  async startAll(): Promise<void> {
-    const stopped = this.servers.filter((server) => server.process?.isRunning !== true);
-    await Promise.all(stopped.map((server) => this.start(server)));
-  }
-
   async status({ place }: Server): Promise<Status | null> {
     const reply = await request("GET", `${place.client}/v1/status`, undefined, TOKEN);
     return reply.status === 200 ? (reply.body as unknown as Status) : null;
   }
 
-  /** Polls until there is a result, or the timeout. @throws Broken */
-  async soon<T>(what: string, promise: Promise<T>): Promise<T> {
-    const { promise: late, reject } = Promise.withResolvers<never>();
-    const timer = setTimeout(() => {
-      const words = this.servers.map(({ id, process: it }) => `${id}: ${it?.said.slice(-3)}`);
-      words.push(...this.refusals.slice(-3));
-      reject(new Violation(`${what}: not in ${DEADLINE_MS / 1000} s\n${words.join("\n")}`));
-    }, DEADLINE_MS);
-    try {
-      return await Promise.race([promise, late]);
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-
-  /** Asks again until there is an answer. @throws Broken */
-  async until<T>(what: string, ask: () => Promise<T | null>): Promise<T> {
-    let isLate = false;
-    const asking = async (): Promise<T> => {
-      for (;;) {
-        this.#assertNoneHasDiverged();
-        const answer = await ask();
-        if (answer !== null || isLate) return answer as T;
-        await wait(50);
-      }
-    };
-    return await this.soon(what, asking()).finally(() => {
-      isLate = true;
-    });
-  }
-
   /** While all have run one machine, no replica differs or must stop. @throws Violation */
-  #assertNoneHasDiverged(): void {
+  protected assertNoneHasDiverged(): void {
     if (this.runs.some(({ release }) => release > 0)) return;
     this.#assertNoFalseAlarm();
     const stopped = this.servers.find((it) => it.hasOwnData && it.disk.isSound && it.complaint);
@@ -278,44 +191,18 @@ export class Cluster {
     });
   }
 
-  /** The server that leads and says so. */
-  async leader(): Promise<Server> {
-    return await this.until("a server leads", async () => {
-      const asked = this.servers.filter((server) => !server.isUnresponsive);
-      const all = await Promise.all(asked.map((server) => this.status(server)));
-      const leaders = all.filter((status) => status?.role === "leader");
-      const latest = leaders.toSorted((a, b) => (b?.term ?? 0) - (a?.term ?? 0))[0];
-      return asked.find(({ id }) => id === latest?.id) ?? null;
-    });
-  }
-
   /** Clients go on. */
   async works(operations = 20): Promise<void> {
     await this.soon("clients go on", this.load.progress(operations));
   }
 
-  /** Whether one leads, and the others follow and have what it has committed. */
-  async areInStep(): Promise<boolean> {
-    const statuses = () => Promise.all(this.servers.map((server) => this.status(server)));
-    const leader = (await statuses()).find((it) => it?.role === "leader");
-    if (!leader) return false;
-    return (await statuses()).every(
-      (it) =>
-        it?.term === leader.term &&
-        it.leader?.id === leader.id &&
-        it.appliedIndex >= leader.commitIndex &&
-        it.trouble === undefined,
-    );
+  override async isWell(): Promise<void> {
+    await this.mend?.();
+    await super.isWell();
   }
 
-  /** All servers are in step, and clients go on. */
-  async isWell(): Promise<void> {
-    await this.mend?.();
-    await this.until(
-      "all servers follow one leader, and have its entries",
-      async () => (await this.areInStep()) || null,
-    );
-    await this.works();
+  async write(key: string, value: string): Promise<void> {
+    await this.client.put(key, value).catch(() => {});
   }
 
   /** No server leaves a request open. Clients pause between requests, so each is idle at times. */
@@ -352,21 +239,9 @@ export class Cluster {
     });
   }
 
-  /** A new server, which is no member yet. */
-  async joining(): Promise<Server> {
-    const server = this.#add(false);
-    await this.start(server);
-    return server;
-  }
-
   /** A new server that does not run yet, and that takes itself for a bootstrap member. */
   falseBootstrapMember(): Server {
-    return this.#add(true);
-  }
-
-  /** Ends all servers. */
-  async killAll(): Promise<void> {
-    await Promise.all(this.servers.map((server) => server.kill()));
+    return this.add(true);
   }
 
   /** Loses all data, and starts a cluster of another name from `file`, as an operator does. */
@@ -414,22 +289,13 @@ export class Cluster {
     });
   }
 
-  /** Stops a server that is no member any more, and frees its host. */
-  async retire(server: Server): Promise<void> {
-    await server.kill();
-    server.disk.discard();
-    this.#servers.delete(server);
+  override async retire(server: Server): Promise<void> {
+    await super.retire(server);
     this.#noteVersions();
   }
 
-  /** Ends all. @throws Broken where a server does not end well. */
-  async stop(): Promise<void> {
-    this.#assertNoneHasDiverged();
-    for (const { id, process: it } of this.servers) {
-      const ending = it === null ? null : await this.soon(`${id} stops`, it.end("SIGTERM"));
-      if (ending?.code !== 0) throw new Violation(`${id} ended with ${JSON.stringify(ending)}`);
-    }
-    for (const { disk } of this.servers) disk.discard();
+  override async stop(): Promise<void> {
+    await super.stop();
     await this.client.close();
   }
 }

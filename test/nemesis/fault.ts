@@ -1,5 +1,6 @@
 /** The interface of a fault. */
 import type { Cluster } from "./cluster.ts";
+import type { Fleet } from "./fleet.ts";
 import type { Operator } from "./releases/operator.ts";
 import type { Server } from "./server.ts";
 
@@ -21,7 +22,7 @@ export class Prng {
   }
 
   /** The leader every other time, else any server. */
-  async server(cluster: Cluster): Promise<Server> {
+  async server(cluster: Fleet): Promise<Server> {
     const any = this.oneOf(cluster.servers);
     return this.below(2) === 0 ? await cluster.leader() : any;
   }
@@ -36,10 +37,10 @@ export interface Injected {
 }
 
 /** A kind of fault. After each, all servers must be well again. */
-export interface Fault {
+export interface Fault<C extends Fleet = Cluster> {
   readonly name: string;
   /** Whether clients must be served while it lasts, because a majority is left. */
   readonly staysAvailable: boolean;
   /** There is an operator if the servers run releases of a machine. */
-  readonly inject: (cluster: Cluster, random: Prng, operator?: Operator) => Promise<Injected>;
+  readonly inject: (cluster: C, random: Prng, operator?: Operator) => Promise<Injected>;
 }

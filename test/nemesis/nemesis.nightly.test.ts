@@ -57,6 +57,22 @@ describe.skipIf(!isAble)("the nemesis", () => {
     expect(code).toBe(0);
   });
 
+  it.each(["--earlier", "--earlier --stored"])(
+    "finds none in embedded servers with %s",
+    (flags) => {
+      const { code, said: output } = attack("--minutes", "3", "--embedded", ...flags.split(" "));
+      expect(output).toContain("Everything held");
+      expect(code).toBe(0);
+    },
+  );
+
+  it("finds that a retry without a session counts twice", () => {
+    const flags = ["--embedded", "--plant", "blind-retries", "--only", "kill -9 of a server"];
+    const { code, said: output } = attack("--minutes", "3", ...flags);
+    expect(output).toContain("counts twice");
+    expect(code).toBe(1);
+  });
+
   it("finds that 0.2.0 is unsafe for a machine that changes in place", () => {
     const flags = ["--in-place", "--plant", "early-apply", "--only", "kill -9 of all"];
     const { code, said: output } = attack("--minutes", "2", ...flags);

@@ -1,5 +1,5 @@
 /** Why a healthy majority does not serve at one moment, by what its servers say. */
-import type { Status } from "./cluster.ts";
+import type { Status } from "./fleet.ts";
 
 export interface Sighting {
   readonly id: string;

@@ -13,17 +13,20 @@ import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { UNSHARE } from "../e2e/partitions/namespaces.ts";
 import { Availability } from "./availability.ts";
 import { Cluster, type LoadSettings } from "./cluster.ts";
+import { EmbeddedCluster } from "./embedded/cluster.ts";
+import { embeddedFaults } from "./embedded/faults.ts";
 import { type Fault, Prng } from "./fault.ts";
 import { FAULTS } from "./faults/index.ts";
 import { earlierFaults, releaseFaults } from "./faults/releases.ts";
+import type { Fleet } from "./fleet.ts";
 import { hasPayments, MAIN, programsOf, type Workload } from "./programs.ts";
 import { LEDGER_BUGS } from "./releases/bundle.ts";
 import { Operator } from "./releases/operator.ts";
-import { type Report, reportOf, textOf } from "./report.ts";
+import { reportOf, textOf } from "./report.ts";
 import { Violation } from "./violation.ts";
 
 const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases] [--in-place] [--stored]
-                   [--earlier] [--only TEXT] [--plant BUG] [--json FILE] [--keep]
+                   [--earlier] [--embedded] [--only TEXT] [--plant BUG] [--json FILE] [--keep]
 
   --minutes N   go on for N minutes, and until every kind of fault came (5)
   --seed S      which faults, in which order, and to whom (1)
@@ -33,11 +36,15 @@ const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases] [--in-pla
   --in-place    the machine changes a Map in place, and servers take snapshots often. Without
                 --releases it also changes the Map before it throws
   --earlier     also move servers between the latest pinned release of quorate and this tree
+  --embedded    programs that embed a server take the place of the service. Their clients use
+                sessions, and their operator the membership calls. With --earlier, the run begins
+                with a rolling upgrade. Not with --releases or --in-place
   --only TEXT   only faults whose names contain this
   --plant BUG   no-sync: servers acknowledge what no disk has; lost-writes: clients take a write
                 for done that they never sent; stale-reads: clients ask for old values.
                 With --releases also failures-settled, failures-unrecorded and version-ignored.
-                With --in-place also early-apply: all servers run 0.2.0
+                With --in-place also early-apply: all servers run 0.2.0.
+                With --embedded only blind-retries: clients repeat a plain proposal
   --json FILE   write the verdict and the figures to FILE
   --keep        keep journals and the history, also if all is well
 
@@ -52,6 +59,7 @@ interface Options extends Workload {
   readonly only: string;
   readonly json?: string;
   readonly keep: boolean;
+  readonly embedded: boolean;
 }
 
 /** The cluster, and those who watch it. */
@@ -81,23 +89,24 @@ function chosenBy({ only, releases, stored, earlier }: Options): readonly Fault[
 }
 
 /** The faults in the order that the seed draws: each kind once, then each once more. */
-function* plan(chosen: readonly Fault[], seed: number): Generator<readonly [Fault, Prng]> {
+function* plan<F>(chosen: readonly F[], seed: number): Generator<readonly [F, Prng]> {
   const random = new Prng(randomNumbers(seed));
   for (;;) {
     const rest = [...chosen];
     while (rest.length > 0) {
       const [fault] = rest.splice(random.below(rest.length), 1);
       // Each fault has its own PRNG, so that its draws do not change the next fault.
-      yield [fault as Fault, new Prng(randomNumbers(random.below(2 ** 31)))];
+      yield [fault as F, new Prng(randomNumbers(random.below(2 ** 31)))];
     }
   }
 }
 
 /** Injects a fault, looks whether clients are served, and heals it. */
-async function injectAndHeal(
-  { cluster, operator }: Bench,
-  fault: Fault,
+async function injectAndHeal<C extends Fleet>(
+  cluster: C,
+  fault: Fault<C>,
   random: Prng,
+  operator?: Operator,
 ): Promise<void> {
   say(fault.name);
   const { what, heal } = await fault.inject(cluster, random, operator);
@@ -112,21 +121,22 @@ async function injectAndHeal(
 }
 
 /** `counts` has every kind, and learns how often it came. */
-async function attack(bench: Bench, options: Options, counts: Map<string, number>): Promise<void> {
-  const { cluster, availability } = bench;
+async function attack<F extends { readonly name: string }>(
+  faults: readonly F[],
+  options: Options,
+  counts: Map<string, number>,
+  inject: (fault: F, random: Prng) => Promise<void>,
+): Promise<void> {
   let isOver = false;
   process.once("SIGINT", () => {
     isOver = true;
     say("interrupted: this is the last fault");
   });
   const end = performance.now() + options.minutes * 60_000;
-  let round = 0;
-  for (const [fault, random] of plan(chosenBy(options), options.seed)) {
+  for (const [fault, random] of plan(faults, options.seed)) {
     // However slow the machine is, no kind is left out.
     if (isOver || (performance.now() > end && ![...counts.values()].includes(0))) return;
-    cluster.load.prefix = `${++round}.`;
-    availability.fault = fault.name;
-    await injectAndHeal(bench, fault, random);
+    await inject(fault, random);
     counts.set(fault.name, (counts.get(fault.name) ?? 0) + 1);
   }
 }
@@ -185,7 +195,12 @@ async function run(options: Options): Promise<number> {
   await cluster.isWell();
   const operator = hasPayments(options) ? new Operator(cluster) : undefined;
   const bench = { cluster, operator, availability: new Availability(cluster) };
-  let error = await attack(bench, options, counts).catch((it: unknown) => it);
+  let round = 0;
+  let error = await attack(chosenBy(options), options, counts, (fault, random) => {
+    cluster.load.prefix = `${++round}.`;
+    bench.availability.fault = fault.name;
+    return injectAndHeal(cluster, fault, random, operator);
+  }).catch((it: unknown) => it);
   cluster.isOver = true;
   const measured = bench.availability.stop();
   error ??= await finish(bench).catch((it: unknown) => it);
@@ -203,11 +218,34 @@ async function run(options: Options): Promise<number> {
   return code;
 }
 
-function conclude(options: Options, code: number, report: Report): void {
-  const { minutes, seed, releases, stored, inPlace, earlier, only, plant, json } = options;
+async function runEmbedded(options: Options): Promise<number> {
+  const directory = mkdtempSync(join(tmpdir(), "quorate-nemesis-"));
+  const cluster = new EmbeddedCluster(directory, options);
+  const faults = embeddedFaults.filter(({ name }) => name.includes(options.only));
+  const counts = new Map(faults.map(({ name }) => [name, 0]));
+  let code = 0;
+  try {
+    await cluster.found(say);
+    await attack(faults, options, counts, (fault, random) => injectAndHeal(cluster, fault, random));
+    await cluster.stop();
+  } catch (error) {
+    console.log(error);
+    code = error instanceof Violation ? 1 : 70;
+  }
+  const report = { faults: Object.fromEntries(counts), deposits: cluster.deposits.outcomes };
+  console.log(report);
+  conclude(options, code, report);
+  if (code === 0 && !options.keep) rmSync(directory, { recursive: true, force: true });
+  else console.log(`The servers' logs are in ${cluster.saveLogs()}`);
+  return code;
+}
+
+function conclude(options: Options, code: number, report: object): void {
+  const { minutes, seed, releases, stored, inPlace, earlier, embedded, only, plant, json } =
+    options;
   const again = [
     `npm run nemesis -- --minutes ${minutes} --seed ${seed}`,
-    ...Object.entries({ releases, stored, "in-place": inPlace, earlier })
+    ...Object.entries({ releases, stored, "in-place": inPlace, earlier, embedded })
       .filter(([, isGiven]) => isGiven)
       .map(([flag]) => `--${flag}`),
     ...(only ? [`--only "${only}"`] : []),
@@ -230,6 +268,7 @@ function parse(): Options | null {
       stored: { type: "boolean", default: false },
       "in-place": { type: "boolean", default: false },
       earlier: { type: "boolean", default: false },
+      embedded: { type: "boolean", default: false },
       json: { type: "string" },
       only: { type: "string", default: "" },
       plant: { type: "string" },
@@ -242,10 +281,11 @@ function parse(): Options | null {
   const bugs = [undefined, "no-sync", ...CLIENT_BUGS];
   if (options.releases) bugs.push(...Object.keys(LEDGER_BUGS));
   if (options.inPlace && !options.earlier) bugs.push("early-apply");
-  const isPlant = bugs.includes(options.plant);
+  const isPlant = (options.embedded ? [undefined, "blind-retries"] : bugs).includes(options.plant);
   if (values.help || !(minutes >= 0) || !Number.isSafeInteger(seed) || !isPlant) return null;
-  if (options.stored && (options.releases || options.inPlace)) return null;
-  return chosenBy(options).length === 0 ? null : options;
+  if ((options.stored || options.embedded) && (options.releases || options.inPlace)) return null;
+  const faults = options.embedded ? embeddedFaults : chosenBy(options);
+  return faults.some(({ name }) => name.includes(options.only)) ? options : null;
 }
 
 /** The command that gives another one namespaces of its own, and ends all with it. */
@@ -263,5 +303,5 @@ if (options === null) {
   if (error !== undefined) console.error(`${error.message}\n${HELP}`);
   process.exitCode = status ?? 1;
 } else {
-  process.exit(await run(options));
+  process.exit(await (options.embedded ? runEmbedded : run)(options));
 }

@@ -1,15 +1,15 @@
 /** Disks that are full, fail, hang, or lose their power. */
-import type { Cluster } from "../cluster.ts";
 import type { Fault } from "../fault.ts";
+import type { Fleet } from "../fleet.ts";
 import type { Server } from "../server.ts";
 import { Violation } from "../violation.ts";
 
 /** Writes until a server can write no more. It must end by itself, and say why. */
-async function ends(cluster: Cluster, { id, process: it }: Server): Promise<void> {
+async function ends(cluster: Fleet, { id, process: it }: Server): Promise<void> {
   const value = "x".repeat(200_000);
   let isOver = false;
   const writing = async (key: string): Promise<void> => {
-    while (!isOver) await cluster.client.put(key, value).catch(() => {});
+    while (!isOver) await cluster.write(key, value);
   };
   const written = ["large.1", "large.2", "large.3"].map(writing);
   const ending = await cluster.soon(`${id} ends, because it cannot write`, it?.ended as never);
@@ -26,7 +26,7 @@ async function losesPower(server: Server): Promise<void> {
   await server.kill();
 }
 
-export const diskFaults: readonly Fault[] = [
+export const diskFaults: readonly Fault<Fleet>[] = [
   {
     name: "a disk is full",
     staysAvailable: true,

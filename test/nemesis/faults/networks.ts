@@ -1,20 +1,20 @@
 /** Links between servers that break. */
 import type { Link } from "../../e2e/partitions/network.ts";
-import type { Cluster } from "../cluster.ts";
 import type { Fault, Injected } from "../fault.ts";
+import type { Fleet } from "../fleet.ts";
 import type { Server } from "../server.ts";
 
 type Pair = readonly [from: string, to: string];
 
 const wait = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
 
-function pairsOf({ servers }: Cluster): readonly Pair[] {
+function pairsOf({ servers }: Fleet): readonly Pair[] {
   const hosts = servers.map(({ host }) => host);
   return hosts.flatMap((from) => hosts.filter((to) => to !== from).map((to): Pair => [from, to]));
 }
 
 /** Breaks the links of `pairs` until it is healed. */
-function broken(cluster: Cluster, what: string, pairs: readonly Pair[], link: Link): Injected {
+function broken(cluster: Fleet, what: string, pairs: readonly Pair[], link: Link): Injected {
   const set = (to: Link): void => {
     for (const pair of pairs) cluster.setLink(...pair, to);
   };
@@ -23,7 +23,11 @@ function broken(cluster: Cluster, what: string, pairs: readonly Pair[], link: Li
 }
 
 /** A fault that cuts one server off, in the way that `isCut` says. */
-function cutOff(name: string, link: Link, isCut: (pair: Pair, server: Server) => boolean): Fault {
+function cutOff(
+  name: string,
+  link: Link,
+  isCut: (pair: Pair, server: Server) => boolean,
+): Fault<Fleet> {
   return {
     name,
     staysAvailable: true,
@@ -35,7 +39,7 @@ function cutOff(name: string, link: Link, isCut: (pair: Pair, server: Server) =>
   };
 }
 
-export const networkFaults: readonly Fault[] = [
+export const networkFaults: readonly Fault<Fleet>[] = [
   cutOff("partition: a server is isolated", "silent", (pair, { host }) => pair.includes(host)),
   cutOff("a server's links are down", "down", (pair, { host }) => pair.includes(host)),
   cutOff(

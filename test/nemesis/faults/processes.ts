@@ -1,9 +1,10 @@
 /** Servers that crash or pause. */
 import type { Fault } from "../fault.ts";
+import type { Fleet } from "../fleet.ts";
 
 const wait = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
 
-export const processFaults: readonly Fault[] = [
+export const processFaults: readonly Fault<Fleet>[] = [
   {
     name: "kill -9 of a server",
     staysAvailable: true,
