@@ -1,6 +1,7 @@
 /** Builds and packs the package, and installs it into an empty project. */
 
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -24,6 +25,7 @@ import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 import { OLDEST_NODE } from "../tools/other-node.ts";
 import { writeProject } from "../tools/typescript-project.ts";
+import { runBank } from "./bank.ts";
 import { MODULES, packAndInstall, ROOT, run } from "./installed.ts";
 import { testOnNode } from "./other-node.ts";
 
@@ -174,6 +176,16 @@ describe("the package", () => {
     run(project, process.execPath, "main.ts");
     compile("--module", "esnext", "--moduleResolution", "bundler", "--types", "node", "main.ts");
     compile("--module", "nodenext", "--types", "node", "main.ts");
+  });
+
+  it("has a short bank that compiles, and counts each deposit once while members change", async () => {
+    link("@types/node");
+    const bank = join(project, "bank");
+    cpSync(join(installed, "examples/bank"), bank, { recursive: true });
+    expect(readFileSync(join(bank, "main.ts"), "utf8").split("\n").length).toBeLessThanOrEqual(30);
+    const imports = ["--module", "nodenext", "--allowImportingTsExtensions", "--types", "node"];
+    compile(...imports, "--skipLibCheck", "bank/main.ts");
+    await runBank(bank);
   });
 
   it("proves its own kernel, once the solver is there", () => {
