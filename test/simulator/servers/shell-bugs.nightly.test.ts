@@ -6,6 +6,7 @@ it.each([
   { set: "put-back", least: 11 },
   { set: "blind", least: 17 },
   { set: "quiet", least: 8 },
+  { set: "sessions", least: 5 },
 ])(
   "quorate simulate finds $least of the $set edits of the shell",
   ({ set, least }) => {
