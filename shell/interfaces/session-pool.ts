@@ -14,9 +14,10 @@ interface Session {
   sequence: number;
 }
 
-/** Runs a command in a free session. */
+/** Runs a command in a free session. It takes the room of `weight` commands, by default one. */
 export type WithSession<E> = <A>(
   use: (client: number, sequence: number) => Effect.Effect<A, E>,
+  weight?: number,
 ) => Effect.Effect<A, E>;
 
 /**
@@ -48,5 +49,6 @@ export function makeSessionPool<E>(
         ),
       );
     });
-  return (use) => permits.use(1, attempt(use).pipe(Effect.retry({ while: isExpired, times: max })));
+  return (use, weight = 1) =>
+    permits.use(weight, attempt(use).pipe(Effect.retry({ while: isExpired, times: max })));
 }

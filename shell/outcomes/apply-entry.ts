@@ -151,7 +151,7 @@ function applyRecord<S, R>(own: number, at: Restored<S>, entry: Entry): Step<S, 
     return record.verdict ? { at } : { at, mark: "checkpoint", range: record.range };
   if (record.kind === "failure") return failedStep(at, record.command, record.message);
   if (record.kind === "sessions")
-    return { at: { ...at, ledger: { sessions: noSessions, ...at.ledger } } };
+    return { at: { ...at, ledger: { ...at.ledger, sessions: at.ledger.sessions ?? noSessions } } };
   const ledger = afterOpening(at.ledger, record, entry);
   const halt = versionShortfall(own, ledger);
   return { at: { ...at, ledger }, ...(halt && { halt }) };

@@ -90,7 +90,7 @@ export interface Ledger extends Omit<Opening, "kind"> {
   readonly index: LogIndex;
   readonly term: Term;
   /** Absent until a session is used. */
-  readonly sessions?: Sessions;
+  readonly sessions?: Sessions | undefined;
 }
 
 export const emptyLedger: Ledger = {
@@ -107,7 +107,8 @@ export function afterOpening(ledger: Ledger, opening: Opening, { index, term }: 
   const { by, code, isRehearsed, judge } = opening;
   const version = Math.max(ledger.version, opening.version);
   const isInSnapshots = ledger.isInSnapshots || opening.isInSnapshots;
-  return { ...ledger, version, by, code, isRehearsed, judge, isInSnapshots, index, term };
+  const { sessions } = ledger;
+  return { version, by, code, isRehearsed, judge, isInSnapshots, index, term, sessions };
 }
 
 /** Whether the next command is known to be a success, if it is of `term`. */

@@ -272,7 +272,7 @@ export class ProposalWindow {
   }
 }
 
-function weightOf(command: string): number {
+export function weightOf(command: string): number {
   return 1 + Math.floor(command.length / CHARS);
 }
 

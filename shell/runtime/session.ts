@@ -7,10 +7,10 @@ import type { Route } from "../interfaces/internals.ts";
 import { OutcomeUnknown, Refused, type RequestError, type Session } from "../interfaces/server.ts";
 import { makeSessionPool, type WithSession } from "../interfaces/session-pool.ts";
 import { EXPIRED, type Header, headerIn, headerText, REPEATED } from "../outcomes/sessions.ts";
-import { type LeaderCalls, pause, RETRY_MS } from "./forwarding.ts";
+import { type LeaderCalls, pause, RETRY_MS, weightOf } from "./forwarding.ts";
 import type { requestsTo } from "./server-handle.ts";
 
-/** The commands that one server has under way. Later ones wait for their turn. */
+/** The commands that one server has under way, or fewer long ones. Later ones wait for their turn. */
 const POOL_SIZE = 1024;
 /** A command is sent again for so many election timeouts, and at least so many milliseconds. */
 const PATIENCE = { timeouts: 20, leastMs: 15_000 };
@@ -84,7 +84,7 @@ export class ServerSession<S, R> implements Session<R> {
     Effect.suspend(() => {
       const calledAt = performance.now();
       const ms = Math.max(PATIENCE.leastMs, PATIENCE.timeouts * this.#parts.electionTimeout);
-      return this.#inSession((client, sequence) => {
+      const inTurn = (client: number, sequence: number): Effect.Effect<R, RequestError> => {
         // The wait for a turn counts only while no command is answered.
         const deadline = Math.max(calledAt, this.#answeredAt) + ms;
         const sent = this.#send({ client, sequence, command, deadline });
@@ -93,7 +93,8 @@ export class ServerSession<S, R> implements Session<R> {
           if (now < deadline || exit._tag === "Success") this.#answeredAt = now;
           return exit;
         });
-      });
+      };
+      return this.#inSession(inTurn, typeof command === "string" ? weightOf(command) : 1);
     });
 
   #send(sending: Sending): Effect.Effect<R, RequestError> {
