@@ -7,7 +7,7 @@ import type { Storage } from "../interfaces/services.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import { memoryStorage } from "../storage/memory.ts";
 import { LocalNetwork } from "./local-network.ts";
-import type { EmbeddedServer } from "./promise-server.ts";
+import type { EmbeddedServer, PromiseServer } from "./promise-server.ts";
 import { startServer } from "./start-server.ts";
 
 /** In milliseconds. */
@@ -38,7 +38,7 @@ export class LocalCluster<S, R> {
     this.storages = new Map(options.ids.map((id) => [id, memoryStorage(bootstrap)]));
   }
 
-  get servers(): readonly EmbeddedServer<S, R>[] {
+  get servers(): readonly PromiseServer<S, R>[] {
     return [...this.running.values()];
   }
 
