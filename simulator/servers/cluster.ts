@@ -22,6 +22,8 @@ export interface ClusterOptions {
   readonly founders: readonly ServerId[];
   /** Its servers begin with the earlier release of their program. */
   readonly hasUpgrade: boolean;
+  /** Its operator calls `addMember` and the like, never `setPeers`, and never renews `members`. */
+  readonly replicatesAddresses?: boolean;
   /** The entry after which a restored cluster begins, and its state there. */
   readonly origin?: { readonly index: LogIndex; readonly state: Expected };
 }
@@ -42,6 +44,8 @@ export abstract class Cluster {
   network: Network;
   /** The names of all servers that it ever had. */
   readonly names: ServerId[];
+  /** How often each server has moved to another port. */
+  readonly moves: Map<ServerId, number> = new Map();
   deploysEarlier: boolean;
   /** Counts the changes of the program's text that keep its behaviour. */
   build = 0;
@@ -86,7 +90,11 @@ export abstract class Cluster {
   }
 
   addresses(ids: readonly ServerId[]): Map<ServerId, string> {
-    return new Map(ids.map((id) => [id, `127.0.0.1:${FIRST_PORT + Number(id.slice(1))}`]));
+    return new Map(ids.map((id) => [id, this.addressOf(id)]));
+  }
+
+  addressOf(id: ServerId, moves = this.moves.get(id) ?? 0): string {
+    return `127.0.0.1:${FIRST_PORT + 100 * moves + Number(id.slice(1))}`;
   }
 
   releaseFor(

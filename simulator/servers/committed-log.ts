@@ -1,5 +1,6 @@
 /** What the kernels of one cluster have committed, and who has led. No shell is asked. */
 import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
+import { recordOf } from "../../shell/identity/record.ts";
 import { type Judge, ledgerRecordOf, verdictOf } from "../../shell/outcomes/ledger.ts";
 import { type Call, callOf, sentOf } from "./envelope.ts";
 import type { Stage } from "./stage.ts";
@@ -19,6 +20,8 @@ export class CommittedLog {
   /** Where each call is, by its number. */
   readonly places: Map<number, LogIndex> = new Map();
   readonly configurations: { readonly index: LogIndex; readonly members: Configuration }[];
+  /** The latest replicated address of each server. */
+  readonly addresses: Map<ServerId, string> = new Map();
   /** What was said of each call that certainly has no effect. */
   readonly #refusals = new Map<number, string>();
   /** The number of each session's latest command. No run has so many that one expires. */
@@ -98,6 +101,8 @@ export class CommittedLog {
     if (payload.kind === "configuration") {
       this.configurations.push({ index, members: payload.configuration });
     }
+    const record = payload.kind === "command" ? recordOf(payload.command) : null;
+    for (const [id, at] of Object.entries(record?.addresses ?? {})) this.addresses.set(id, at);
     const call = payload.kind === "command" ? this.#callToRun(payload.command) : null;
     if (call === null) return;
     const earlier = this.places.get(call.number);

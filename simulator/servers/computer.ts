@@ -38,6 +38,8 @@ export class Computer {
   settings: Settings;
   /** Its option `members`, if that is not the list of all servers. */
   members: readonly ServerId[] | null = null;
+  /** The addresses with which it was first started, if its operator never renews them. */
+  firstPeers: ReadonlyMap<ServerId, string> | null = null;
   /** Its option `listen`. */
   listen: string | null = null;
   joins = false;

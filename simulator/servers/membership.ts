@@ -1,12 +1,15 @@
 /** The operator's procedures that change the members. Each goes on until it is committed. */
-import type { ServerId } from "../../kernel/index.ts";
+import { isMember, type ServerId } from "../../kernel/index.ts";
 import type { Chance } from "../../lib/tables/chance.ts";
-import type { MembersWanted } from "../../shell/index.ts";
+import type { CallOptions, MembersWanted } from "../../shell/index.ts";
 import { changeMembers, takeSnapshot } from "./calls.ts";
 import { membersText } from "./committed-log.ts";
 import type { Computer } from "./computer.ts";
+import type { Server } from "./outer-machine.ts";
+import { type CallName, tagOf } from "./rejections.ts";
 import type { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
+import { DATA } from "./volume.ts";
 
 const PAUSE_MS = 100;
 /** A cluster grows by at most so many servers. */
@@ -25,6 +28,69 @@ export function* reach(site: Site, wanted: MembersWanted): Script {
   yield PAUSE_MS / 4;
 }
 
+/**
+ * Makes a membership call at any member, aborts some attempts, and repeats it until it succeeds.
+ * `isDone` must hold then. Nothing may have changed for `id` while all attempts were refused.
+ */
+function* call(
+  site: Site,
+  name: CallName,
+  id: ServerId,
+  work: (server: Server, options: CallOptions) => Promise<void>,
+  isDone: () => boolean,
+): Script {
+  const { stage, log } = site;
+  const chance = stage.chance(`${name} of ${id}`);
+  const state = (): string =>
+    `${site.members.voters.includes(id)} ${isMember(site.members, id)} ${log.addresses.get(id)}`;
+  const before = state();
+  let [isOver, isInDoubt] = [false, false];
+  stage.trace(`the operator calls ${name} for ${id}`, `calls of ${name}`);
+  stage.spawn(stage.expect(() => !isOver && `${name} does not succeed for ${id}`));
+  for (; !isOver; yield PAUSE_MS) {
+    const runs = site.runs.filter((it) => isMember(site.members, it.id));
+    if (runs.length === 0) continue;
+    const run = chance.pick(runs);
+    const patience = chance.pick([chance.below(50), chance.below(500), 3000, 3000]);
+    let error: Error | undefined;
+    const attempt = (server: Server): Promise<void> => {
+      const abort = new AbortController();
+      run.process.after(patience, () => abort.abort());
+      return work(server, { signal: abort.signal });
+    };
+    const check = (): void => {
+      if (isDone()) return;
+      stage.find("Answers Are True", `${run.id} has done ${name} for ${id}, but the log has not`);
+    };
+    isOver = yield* run.ask(name, attempt, check, (it) => {
+      error = it;
+    });
+    isInDoubt ||= error === undefined || tagOf(error) === "OutcomeUnknown";
+    if (isInDoubt || state() === before) continue;
+    stage.find("Answers Are True", `${name} has changed ${id}, but ${run.id} said ${error}`);
+  }
+}
+
+function add(site: Site, id: ServerId, learner: boolean): Script {
+  const isDone = (): boolean => site.members[learner ? "learners" : "voters"].includes(id);
+  const address = site.addressOf(id);
+  const work = (it: Server, options: CallOptions) =>
+    it.addMember(id, address, { ...options, learner });
+  return call(site, "addMember", id, work, isDone);
+}
+
+/** Which member has not stored the replicated address of another; undefined if all have. */
+export function lackingAddress({ computers, members, log }: Site): string | undefined {
+  for (const { id, volume } of computers.filter((it) => isMember(members, it.id))) {
+    const stored = String(volume.disk.fileAt(`${DATA}/peers.json`)?.bytes);
+    for (const [peer, address] of log.addresses) {
+      if (!isMember(members, peer) || stored.includes(`"${peer}","address":"${address}"`)) continue;
+      return `${id} has not stored that ${peer} is at ${address}`;
+    }
+  }
+  return undefined;
+}
+
 export const without = (ids: readonly ServerId[], id: ServerId): ServerId[] =>
   ids.filter((it) => it !== id);
 
@@ -33,6 +99,8 @@ export function* startNew(site: Site, count: number, joins: boolean): Script<rea
   const added = Array.from({ length: count }, () => site.add());
   for (const computer of added) {
     computer.joins = joins;
+    if (site.options.replicatesAddresses)
+      computer.firstPeers = site.addresses(joins ? [] : site.ids);
     if (!joins) site.forgotJoinAt = site.stage.now;
     computer.start();
     site.stage.trace(`${computer.id} is new, and starts ${joins ? "with" : "without"} join`);
@@ -41,6 +109,10 @@ export function* startNew(site: Site, count: number, joins: boolean): Script<rea
 }
 
 export function* addLearners(site: Site, added: readonly Computer[]): Script {
+  if (site.options.replicatesAddresses) {
+    for (const { id } of added) yield* add(site, id, true);
+    return;
+  }
   const { voters, learners } = site.members;
   yield* reach(site, { voters, learners: [...learners, ...added.map(({ id }) => id)] });
 }
@@ -50,15 +122,58 @@ export function* replace(site: Site, old: Computer): Script {
   const added = yield* startNew(site, 1, true);
   const { id } = added[0] as Computer;
   const { voters, learners } = site.members;
+  if (site.options.replicatesAddresses && isMember(site.members, old.id)) {
+    const learner = learners.includes(old.id);
+    const work = (it: Server, options: CallOptions) =>
+      it.replaceMember(old.id, id, site.addressOf(id), { ...options, learner });
+    const isDone = (): boolean =>
+      site.members[learner ? "learners" : "voters"].includes(id) && !isMember(site.members, old.id);
+    return yield* call(site, "replaceMember", id, work, isDone);
+  }
   const swapped = (ids: readonly ServerId[]): ServerId[] =>
     ids.map((it) => (it === old.id ? id : it));
   yield* addLearners(site, added);
   yield* reach(site, { voters: swapped(voters), learners: swapped(learners) });
 }
 
+/** The server is told last, so that the others know where to look for it. */
+function* move(site: Site, target: Computer): Script {
+  const { id } = target;
+  const moves = (site.moves.get(id) ?? 0) + 1;
+  const address = site.addressOf(id, moves);
+  const isDone = (): boolean => site.log.addresses.get(id) === address;
+  yield* call(site, "moveMember", id, (it, call) => it.moveMember(id, address, call), isDone);
+  site.moves.set(id, moves);
+  yield* target.downFor("kill", () => undefined);
+}
+
+function* callForMember(site: Site, target: Computer, chance: Chance, mayGrow: boolean): Script {
+  const { id } = target;
+  const { voters, learners } = site.members;
+  const [learner] = learners;
+  if (learner !== undefined && chance.happens(0.7)) {
+    const work = (it: Server, options: CallOptions) => it.promoteMember(learner, options);
+    const isDone = (): boolean => site.members.voters.includes(learner);
+    return yield* call(site, "promoteMember", learner, work, isDone);
+  }
+  if (chance.happens(0.2)) return yield* move(site, target);
+  if (without(voters, id).length > 0 && (!mayGrow || chance.happens(0.3))) {
+    const isDone = (): boolean => !isMember(site.members, id);
+    return yield* call(site, "removeMember", id, (it, call) => it.removeMember(id, call), isDone);
+  }
+  if (!mayGrow) return;
+  if (chance.happens(0.5)) return yield* replace(site, target);
+  const added = yield* startNew(site, chance.pick([1, 1, 2]), true);
+  yield* site.stage.together(added.map((it) => add(site, it.id, chance.happens(0.2))));
+}
+
 export function* changeAnyMember(site: Site, target: Computer, chance: Chance): Script {
   const { voters, learners } = site.members;
   const mayGrow = site.computers.length < site.stage.plan.servers + MOST_ADDED;
+  if (site.options.replicatesAddresses) {
+    if (isMember(site.members, target.id)) yield* callForMember(site, target, chance, mayGrow);
+    return;
+  }
   const others = without(voters, target.id);
   const force = chance.happens(0.5);
   if (learners.length > 0 && chance.happens(0.7)) {

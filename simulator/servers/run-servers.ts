@@ -12,6 +12,7 @@ import { DRILLS } from "./drills.ts";
 import { blowOf, suffer } from "./faults.ts";
 import { forwarding, healthy } from "./health.ts";
 import { Load } from "./load.ts";
+import { lackingAddress } from "./membership.ts";
 import { deploy, Operator } from "./operator.ts";
 import type { ServerRun } from "./server-run.ts";
 import { sessionsInDoubt } from "./session-drill.ts";
@@ -32,6 +33,7 @@ export function runServers(system: SystemUnderTest<unknown, unknown>, plan: Plan
     hasEarlierMachine,
     program: drawProgram(stage, stage.chance("program")),
     name: "simulated",
+    replicatesAddresses: stage.chance("addresses").happens(0.6),
     founders: Array.from({ length: plan.servers }, (_, at) => `n${at + 1}`),
     hasUpgrade: hasEarlierMachine || (plan.incidents ?? []).some(({ kind }) => kind === "upgrade"),
   });
@@ -137,6 +139,7 @@ function unfinished({ id, open, listeners, status }: ServerRun): string | null |
 function* atRest(site: Site): Script {
   yield* site.stage.expect(() => site.runs.map(unfinished).find(Boolean));
   yield* checkAtRest(site);
+  yield* site.stage.expect(() => lackingAddress(site));
   yield* forwarding(site);
   yield* healthy(site);
 }

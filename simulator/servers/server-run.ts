@@ -35,6 +35,8 @@ export interface Launch extends Pick<Release, "isEarlier" | "faults"> {
   readonly volume: Volume;
   readonly drive: FaultyDrive;
   readonly members: readonly ServerId[] | null;
+  readonly firstPeers: ReadonlyMap<ServerId, string> | null;
+  readonly mistake: object | null;
   readonly listen: string | null;
   readonly joins: boolean;
   newProcess(kernel: KernelWatch, onSend: (bytes: Buffer) => void): Process;
@@ -138,12 +140,14 @@ export class ServerRun implements Replica {
     name: CallName,
     work: (it: Server) => Promise<A>,
     check?: (it: A) => void,
+    failed?: (error: Error) => void,
   ): Script<boolean> {
     let isSuccess: boolean | null = null;
     if (this.server === null) return false;
     this.call(name, work, (outcome) => {
       isSuccess = "value" in outcome;
       if ("value" in outcome) check?.(outcome.value);
+      else failed?.(outcome.error);
     });
     const lack = `a call of ${name} at ${this.id} does not end`;
     yield* this.site.stage.expect(() => isSuccess === null && this.process.isAlive && lack);
@@ -171,10 +175,13 @@ export class ServerRun implements Replica {
     this.site.stage.find("Answers Are True", what);
   }
 
-  #options({ members, joins, listen }: Launch): SimpleOptions<OuterMachine> {
+  #options(launch: Launch): SimpleOptions<OuterMachine> {
     const { site, id } = this;
     const { hasJournal: _, ...settings } = this.settings;
-    const addresses = Object.fromEntries(site.addresses(members ?? site.ids));
+    const { members, firstPeers, mistake, joins, listen } = launch;
+    // A server that lists only itself and has lost its disk would found another cluster.
+    const peers = (mistake === null && firstPeers) || site.addresses(members ?? site.ids);
+    const addresses = { ...Object.fromEntries(peers), [id]: site.addressOf(id) };
     const options: SimpleOptions<OuterMachine> = {
       ...settings,
       id,
@@ -216,7 +223,8 @@ export class ServerRun implements Replica {
     }
     const server = outcome.value;
     this.server = server;
-    server.setPeers(this.site.addresses(this.site.ids));
+    const { site } = this;
+    if (!site.options.replicatesAddresses) server.setPeers(site.addresses(site.ids));
     this.listeners.attach(server);
     this.settle(
       () => server.failed,

@@ -18,6 +18,8 @@ export class Site extends Cluster {
   constructor(options: ClusterOptions) {
     super(options);
     this.computers = options.founders.map((id) => new Computer(this, id));
+    if (!options.replicatesAddresses) return;
+    for (const computer of this.computers) computer.firstPeers = this.addresses(options.founders);
   }
 
   get ids(): readonly ServerId[] {
@@ -97,6 +99,7 @@ export class Site extends Cluster {
 
   #setComputers(computers: readonly Computer[]): void {
     this.computers = computers;
+    if (this.options.replicatesAddresses) return;
     for (const { process, server } of this.runs) {
       process.after(0, () => server?.setPeers(this.addresses(this.ids)));
     }

@@ -136,6 +136,22 @@ it("what a server had appended before it was removed is unknown once it learns t
   expect([command(), change()]).toEqual([unknown, unknown]);
 });
 
+it("a change that was made for other members than the present ones is refused", () => {
+  const { lead, status, ask } = lone();
+  lead();
+  const { configuration, lastIndex } = status();
+  const wanted = { voters: configuration.voters, learners: ["n4"], force: true };
+  const basedOn = { ...configuration, voters: ["n1", "n2"] };
+  const change = ask<void>((answer) => ({
+    kind: "propose-configuration",
+    ...wanted,
+    basedOn,
+    answer,
+  }));
+  expect(change()).toMatch(/^Refused.*change/);
+  expect(status().lastIndex).toBe(lastIndex);
+});
+
 describe("a snapshot", () => {
   const configuration = { voters: ["n1", "n2", "n3"], outgoingVoters: [], learners: [] };
   /** The snapshot of `taken` commands, up to the entry of that index. */
