@@ -19,6 +19,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { parse, type Token, tokTypes } from "acorn";
 import { build, type Metafile, transformSync } from "esbuild";
 import { SOURCES, writeBuildRecord } from "./cli/common/build-record.ts";
 import {
@@ -33,12 +34,16 @@ import { bundleGuest } from "./simulator/world/guest-bundle.ts";
 
 const { resolve } = createRequire(import.meta.url);
 
+function minified(file: string): string {
+  const options = { minify: true, format: "esm", target: "node22" } as const;
+  return transformSync(readFileSync(file, "utf8"), options).code;
+}
+
 /** Our own code keeps its names, for stack traces. Parts that hold only libraries need none. */
 function minifyLibraries({ outputs }: Metafile): void {
   for (const [file, { inputs }] of Object.entries(outputs)) {
     if (!Object.keys(inputs).every((input) => input.includes("node_modules/"))) continue;
-    const options = { minify: true, format: "esm", target: "node22" } as const;
-    writeFileSync(file, transformSync(readFileSync(file, "utf8"), options).code);
+    writeFileSync(file, minified(file));
   }
 }
 
@@ -104,15 +109,20 @@ function packSimulatedServer(): void {
   writeFileSync("dist/simulator/simulated-server.js.gz", gzipSync(code, { level: 9 }));
 }
 
-/** A sixth of what `tsc` writes is indentation. A file keeps it if a string has some of it. */
-function indentByTabs(): void {
-  const meaningOf = (code: string): string => transformSync(code, { minifyWhitespace: true }).code;
-  for (const file of globSync(
-    "dist/{linearizability,model-checker,service,shell,spec,tla-checker}/**/*.js",
-  )) {
+/** A sixth of what a compiler writes is indentation. That within a template is text, and stays. */
+function indentByTabs(pattern: string, width: number): void {
+  const indentation = new RegExp(`^(?: {${width}})+`, "gm");
+  for (const file of globSync(pattern)) {
     const code = readFileSync(file, "utf8");
-    const shorter = code.replaceAll(/^(?: {4})+/gm, ({ length }) => "\t".repeat(length / 4));
-    if (meaningOf(shorter) === meaningOf(code)) writeFileSync(file, shorter);
+    const texts: Token[] = [];
+    const onToken = (it: Token): unknown => it.type === tokTypes.template && texts.push(it);
+    if (file.endsWith(".js")) parse(code, { ecmaVersion: "latest", sourceType: "module", onToken });
+    const shorter = code.replaceAll(indentation, (spaces, at: number) =>
+      texts.some(({ start, end }) => start <= at && at < end)
+        ? spaces
+        : "\t".repeat(spaces.length / width),
+    );
+    writeFileSync(file, shorter);
   }
 }
 
@@ -121,9 +131,9 @@ function copyTreeSitter(): readonly string[] {
   const grammar = readFileSync(resolve("@tlaplus/tree-sitter-tlaplus/tree-sitter-tlaplus.wasm"));
   mkdirSync("dist/tree-sitter", { recursive: true });
   writeFileSync("dist/tree-sitter/tlaplus.wasm.gz", gzipSync(grammar, { level: 9 }));
-  for (const file of ["web-tree-sitter.js", "web-tree-sitter.wasm"]) {
-    copyFileSync(`node_modules/web-tree-sitter/${file}`, `dist/tree-sitter/${file}`);
-  }
+  const [from, to] = ["node_modules/web-tree-sitter", "dist/tree-sitter"];
+  copyFileSync(`${from}/web-tree-sitter.wasm`, `${to}/web-tree-sitter.wasm`);
+  writeFileSync(`${to}/web-tree-sitter.js`, minified(`${from}/web-tree-sitter.js`));
   return ["web-tree-sitter", "@tlaplus/tree-sitter-tlaplus"];
 }
 
@@ -207,11 +217,13 @@ function packKernel(): void {
 const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
 removeUnusedDeclarations();
-indentByTabs();
+indentByTabs("dist/{linearizability,model-checker,service,shell,spec,tla-checker}/**/*.js", 4);
+indentByTabs("dist/**/*.d.ts", 4);
 packKernel();
 const parsers = copyTreeSitter();
 await writeExplorer();
 await bundleSimulator();
+indentByTabs("dist/compat/simulator*.js", 2);
 packSimulatedServer();
 const names = [...(await bundleCommand()), ...parsers];
 const licences = names.map((name) => {
