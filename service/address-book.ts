@@ -38,8 +38,8 @@ export function maintainAddressBook(
 }
 
 /**
- * A member announces its own address to the leader once. It may have moved
- * while it was down. Then the leader cannot reach it yet, so it asks all others who leads.
+ * A member announces its own address to the leader when it starts. It may have moved while it was
+ * down. Then the leader cannot reach it yet, so it asks all others who leads.
  */
 export function announceAddress(
   server: ApiContext["server"],
@@ -59,14 +59,6 @@ export function announceAddress(
     );
     return answers.some((answer) => answer !== null);
   });
-  // With a wrong address in the book the leader does not reach this server, and its read fails.
-  const isOverwritten = Effect.gen(function* () {
-    const book = Effect.map(Effect.timeout(server.read, INTERVAL), ({ addresses }) => addresses);
-    const listed = (yield* Effect.orElseSucceed(book, () => null))?.get(id);
-    const { configuration, removedAt } = yield* server.status;
-    if (own === undefined || removedAt !== null || !isMember(configuration, id)) return false;
-    return listed?.peer !== own.peer || listed.client !== own.client;
-  });
   return Effect.flatMap(server.status, ({ configuration }) => {
     // The request that adds a new server carries its address.
     if (!isMember(configuration, id)) return Effect.void;
@@ -74,8 +66,7 @@ export function announceAddress(
       Effect.orElseSucceed(() => false),
       Effect.repeat({ schedule: Schedule.spaced(INTERVAL), until: (isDone) => isDone }),
       // At the same moment a leader may have filled the book with its own configured address.
-      Effect.andThen(Effect.delay(isOverwritten, INTERVAL)),
-      Effect.repeat({ while: (again) => again, times: 5 }),
+      Effect.repeat({ schedule: Schedule.spaced(INTERVAL), times: 2 }),
       Effect.asVoid,
     );
   });

@@ -321,7 +321,13 @@ export class ClaimedAddresses {
   /** `peer` has connected, and gives this address for itself; null if it gives none. */
   heard(peer: ServerId, socket: Socket, address: string | null): void {
     if (address === null) this.claims.delete(peer);
-    else this.hold(peer, { address, socket });
+    else this.claims.set(peer, { address, socket });
+    socket.once("close", () => {
+      // The peer may have connected again.
+      if (this.claims.get(peer)?.socket !== socket) return;
+      this.claims.delete(peer);
+      this.onChange();
+    });
     this.onChange();
   }
 
@@ -337,15 +343,5 @@ export class ClaimedAddresses {
       if (!addresses.includes(address)) all.set(peer, [...addresses, address].join());
     }
     return all;
-  }
-
-  private hold(peer: ServerId, claim: Claim): void {
-    this.claims.set(peer, claim);
-    claim.socket.once("close", () => {
-      // The peer may have connected again.
-      if (this.claims.get(peer) !== claim) return;
-      this.claims.delete(peer);
-      this.onChange();
-    });
   }
 }
