@@ -12,7 +12,7 @@ import { decode, encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FrameReader, frame, readFrames } from "./frames.ts";
 import { endIfSilent } from "./pings.ts";
-import { type AnswerPeer, type Fork, NOT_SERVED, write } from "./request-handler.ts";
+import { type AnswerPeer, NOT_SERVED, write } from "./request-handler.ts";
 import type { Settings } from "./settings.ts";
 
 export type { AnswerPeer };
@@ -58,7 +58,7 @@ export class Dismissed extends TransportError {}
 type Outcome = Effect.Effect<unknown, TransportError | OutcomeUnknown>;
 
 /** The requests to one peer that wait for an answer, and their connection. */
-class RequestChannel {
+export class RequestChannel {
   readonly #settings: Settings;
   readonly #heardAt: () => number;
   readonly #waiting = new Map<number, (outcome: Outcome) => void>();
@@ -71,6 +71,7 @@ class RequestChannel {
   #bytes = 0;
   #count = 0;
 
+  /** `heardAt` says when the peer last answered on the connection of messages. */
   constructor(settings: Settings, heardAt: () => number) {
     this.#settings = settings;
     this.#heardAt = heardAt;
@@ -157,30 +158,5 @@ class RequestChannel {
     this.#ended ??= new TransportError({ message: error.message });
     for (const resume of this.#waiting.values()) resume(Effect.fail(error));
     this.#waiting.clear();
-  }
-}
-
-/** All requests of one server. */
-export class Requests {
-  readonly #settings: Settings;
-  readonly #heardAt: (peer: ServerId) => number;
-  readonly #channels = new Map<ServerId, RequestChannel>();
-
-  /** `heardAt` says when a peer last answered on the connection of messages. */
-  constructor(settings: Settings, heardAt: (peer: ServerId) => number) {
-    this.#settings = settings;
-    this.#heardAt = heardAt;
-  }
-
-  ask(peer: ServerId, address: string, request: unknown, fork: Fork): Outcome {
-    return Effect.suspend(() => {
-      const known = this.#channels.get(peer);
-      if (known !== undefined) return known.ask(request);
-      const channel = new RequestChannel(this.#settings, () => this.#heardAt(peer));
-      this.#channels.set(peer, channel);
-      const forget = Effect.sync(() => this.#channels.delete(peer));
-      fork(Effect.ensuring(channel.run(peer, address), forget));
-      return channel.ask(request);
-    });
   }
 }

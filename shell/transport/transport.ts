@@ -8,8 +8,7 @@ import * as Fiber from "effect/Fiber";
 import * as Layer from "effect/Layer";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../kernel/index.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
-import type { ReplicaReport } from "../interfaces/replica-report.ts";
-import { type Owner, type Receiver, Transport, TransportError } from "../interfaces/services.ts";
+import { type Receiver, Transport, TransportError } from "../interfaces/services.ts";
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
 import { Inbound, messagesTo } from "./inbound.ts";
@@ -22,7 +21,7 @@ import {
 } from "./options.ts";
 import { Outbound } from "./outbound.ts";
 import { RequestHandler } from "./request-handler.ts";
-import { PeerRequests, Requests } from "./requests.ts";
+import { PeerRequests, RequestChannel } from "./requests.ts";
 import { contextOptions, PeerCheck, type Settings, settingsOf, tlsSettingsOf } from "./settings.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { transferSnapshot } from "./snapshot-sender.ts";
@@ -46,35 +45,8 @@ export type TcpServices = Transport | TransportStatus | TransportCertificates | 
 export function tcpTransport(options: TransportOptions): Layer.Layer<TcpServices, TransportError> {
   return Layer.effectContext(
     Effect.try({
-      try: () => servicesOf(new TcpTransport(settingsOf(options), options.listen)),
+      try: () => new TcpTransport(settingsOf(options), options.listen).services(),
       catch: (error) => new TransportError({ message: (error as Error).message }),
-    }),
-  );
-}
-
-function servicesOf(transport: TcpTransport): Context.Context<TcpServices> {
-  return Context.make(Transport, {
-    owner: transport.owner,
-    introduces: true,
-    maxMessageBytes: transport.maxMessageBytes,
-    start: transport.start,
-    send: transport.send,
-    report: transport.report,
-    sendSnapshot: (message, data) => transport.streamSnapshot(message, sourceOfBytes(data)),
-    streamSnapshot: transport.streamSnapshot,
-    setPeers: transport.setPeers,
-    canonicalAddress,
-  }).pipe(
-    Context.add(TransportStatus, {
-      counters: Effect.sync(() => transport.counters()),
-      address: Effect.sync(() => transport.address),
-    }),
-    Context.add(TransportCertificates, { ready: transport.readyCertificates }),
-    Context.add(PeerRequests, {
-      ask: transport.ask,
-      serve: transport.answers.serve,
-      serveCalls: transport.answers.serveCalls,
-      drain: transport.answers.drain,
     }),
   );
 }
@@ -84,12 +56,12 @@ class TcpTransport {
   private readonly listen: TransportOptions["listen"];
   private readonly filter: MessageFilter;
   private addresses: ReadonlyMap<ServerId, string> = new Map();
-  private readonly claimed = new ClaimedAddresses(() => this.connect());
+  private readonly claims = new Map<ServerId, { address: string; socket: Socket }>();
   private readonly outbound = new Map<ServerId, readonly [Outbound, Fiber.Fiber<never>]>();
   /** Since when messages to each peer have lacked an address; infinite once that is logged. */
   private readonly unaddressed = new Map<ServerId, number>();
-  private readonly requests: Requests;
-  readonly answers: RequestHandler;
+  private readonly channels = new Map<ServerId, RequestChannel>();
+  private readonly answers: RequestHandler;
   private running: Running | null = null;
   private wasStarted = false;
 
@@ -97,23 +69,34 @@ class TcpTransport {
     this.settings = settings;
     this.listen = listen;
     this.filter = new MessageFilter(settings);
-    this.requests = new Requests(settings, (peer) => this.outbound.get(peer)?.[0].heardAt ?? 0);
     this.answers = new RequestHandler(settings);
   }
 
-  get owner(): Owner {
-    return { cluster: this.settings.cluster, server: this.settings.id };
+  services(): Context.Context<TcpServices> {
+    const { id, cluster, limits } = this.settings;
+    const { serve, serveCalls, drain } = this.answers;
+    return Context.make(Transport, {
+      owner: { cluster, server: id },
+      introduces: true,
+      maxMessageBytes: maxMessageBytesOf(limits),
+      start: this.start,
+      send: this.send,
+      report: (peer, report) => this.outbound.get(peer)?.[0].report(report),
+      sendSnapshot: (message, data) => this.streamSnapshot(message, sourceOfBytes(data)),
+      streamSnapshot: this.streamSnapshot,
+      setPeers: this.setPeers,
+      canonicalAddress,
+    }).pipe(
+      Context.add(TransportStatus, {
+        counters: Effect.sync(() => this.counters()),
+        address: Effect.sync(() => this.running?.address ?? null),
+      }),
+      Context.add(TransportCertificates, { ready: this.readyCertificates }),
+      Context.add(PeerRequests, { ask: this.ask, serve, serveCalls, drain }),
+    );
   }
 
-  get maxMessageBytes(): number {
-    return maxMessageBytesOf(this.settings.limits);
-  }
-
-  get address(): AddressInfo | null {
-    return this.running?.address ?? null;
-  }
-
-  counters(): Record<string, number> {
+  private counters(): Record<string, number> {
     const up = [...this.outbound.values()].filter(([it]) => it.isConnected).length;
     const inbound = this.running?.inbound.size ?? 0;
     return { ...this.settings.counts.all(), inbound, outbound: up };
@@ -136,7 +119,7 @@ class TcpTransport {
       messages: (peer, socket, reader, hello) => {
         const end = hello.data && receiver.admission?.connected?.(peer, hello.data.run);
         if (end) socket.once("close", end);
-        this.claimed.heard(peer, socket, hello.address ?? null);
+        this.noteClaim(peer, socket, hello.address);
         this.outbound.get(peer)?.[0].heard();
         receiver.hint?.(peer, true);
         return messages(peer, socket, reader, hello);
@@ -173,10 +156,28 @@ class TcpTransport {
     fork(daily(() => warnOfExpiry(this.settings.tls, log)));
   });
 
+  /**
+   * Notes the address that a peer gives for itself. A server that joins may be called by a leader
+   * that it does not know, and needs this address to answer. A peer that has moved may be needed to
+   * elect the leader that would announce it. A peer can only speak for itself, because its identity
+   * was checked. Its address counts only beside the known ones, and only while `socket` lasts.
+   */
+  private noteClaim(peer: ServerId, socket: Socket, address: string | undefined): void {
+    if (address === undefined) this.claims.delete(peer);
+    else this.claims.set(peer, { address, socket });
+    socket.once("close", () => {
+      // The peer may have connected again.
+      if (this.claims.get(peer)?.socket !== socket) return;
+      this.claims.delete(peer);
+      this.connect();
+    });
+    this.connect();
+  }
+
   readonly setPeers = (addresses: ReadonlyMap<ServerId, string>): void => {
     for (const [peer, address] of this.addresses) {
       // A new address supersedes the one that the peer claimed.
-      if (addresses.get(peer) !== address) this.claimed.forget(peer);
+      if (addresses.get(peer) !== address) this.claims.delete(peer);
       // A peer that was removed must connect again before this server answers it. It does so at
       // once, and hears that it was removed.
       if (!addresses.has(peer)) this.running?.inbound.drop(peer);
@@ -206,10 +207,6 @@ class TcpTransport {
       log("warn", "peer-unreachable", `cannot reach ${peer}: it has no address`, { peer });
   }
 
-  readonly report = (peer: ServerId, report: ReplicaReport): void => {
-    this.outbound.get(peer)?.[0].report(report);
-  };
-
   /** The address at which `peer` is reached now, or else where it should be. */
   private addressOf(peer: ServerId): string | undefined {
     return this.outbound.get(peer)?.[0].at || this.addresses.get(peer);
@@ -221,7 +218,14 @@ class TcpTransport {
       if (this.running === null || address === undefined) {
         return Effect.fail(new TransportError({ message: `${peer}: no address is known` }));
       }
-      return this.requests.ask(peer, address, request, this.running.fork);
+      const known = this.channels.get(peer);
+      if (known !== undefined) return known.ask(request);
+      const heardAt = (): number => this.outbound.get(peer)?.[0].heardAt ?? 0;
+      const channel = new RequestChannel(this.settings, heardAt);
+      this.channels.set(peer, channel);
+      const forget = Effect.sync(() => this.channels.delete(peer));
+      this.running.fork(Effect.ensuring(channel.run(peer, address), forget));
+      return channel.ask(request);
     });
 
   readonly streamSnapshot = (
@@ -260,7 +264,11 @@ class TcpTransport {
   private connect(): void {
     if (this.running === null) return;
     const { receiver, inbound, fork } = this.running;
-    const addresses = this.claimed.beside(this.addresses);
+    const addresses = new Map(this.addresses);
+    for (const [peer, { address }] of this.claims) {
+      const known = addresses.get(peer)?.split(",") ?? [];
+      if (!known.includes(address)) addresses.set(peer, [...known, address].join());
+    }
     const drop = (peer: ServerId): void => {
       const [, fiber] = this.outbound.get(peer) ?? [];
       this.outbound.delete(peer);
@@ -296,52 +304,4 @@ export function listen(
     server.on("error", (error) => resume(Effect.fail(error)));
     server.listen({ host, port }, () => resume(Effect.succeed(server.address() as AddressInfo)));
   });
-}
-
-interface Claim {
-  readonly address: string;
-  readonly socket: Socket;
-}
-
-/**
- * The addresses that connected peers give for themselves. A server that joins may be called by a
- * leader that it does not know, and needs this address to answer. A peer that has moved may be
- * needed to elect the leader that would announce it. A peer can only speak for itself, because its
- * identity was checked. Its address counts only beside the known ones, and only while its
- * connection lasts.
- */
-export class ClaimedAddresses {
-  private readonly claims = new Map<ServerId, Claim>();
-  private readonly onChange: () => void;
-
-  constructor(onChange: () => void) {
-    this.onChange = onChange;
-  }
-
-  /** `peer` has connected, and gives this address for itself; null if it gives none. */
-  heard(peer: ServerId, socket: Socket, address: string | null): void {
-    if (address === null) this.claims.delete(peer);
-    else this.claims.set(peer, { address, socket });
-    socket.once("close", () => {
-      // The peer may have connected again.
-      if (this.claims.get(peer)?.socket !== socket) return;
-      this.claims.delete(peer);
-      this.onChange();
-    });
-    this.onChange();
-  }
-
-  forget(peer: ServerId): void {
-    this.claims.delete(peer);
-  }
-
-  /** `known`, and what is claimed beside it. */
-  beside(known: ReadonlyMap<ServerId, string>): ReadonlyMap<ServerId, string> {
-    const all = new Map(known);
-    for (const [peer, { address }] of this.claims) {
-      const addresses = known.get(peer)?.split(",") ?? [];
-      if (!addresses.includes(address)) all.set(peer, [...addresses, address].join());
-    }
-    return all;
-  }
 }
