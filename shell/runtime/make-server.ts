@@ -45,7 +45,7 @@ import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
 import { MAX_HEADER_CHARS } from "../outcomes/sessions.ts";
 import { PeerRequests } from "../transport/requests.ts";
-import { TransportStatus } from "../transport/status.ts";
+import { TransportStatus } from "../transport/settings.ts";
 import { forwardingProposals, LeaderCalls } from "./forwarding.ts";
 import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
 import { membershipOf } from "./membership.ts";

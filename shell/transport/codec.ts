@@ -1,7 +1,11 @@
 /** Values as bytes: JSON in UTF-8, which is exact for every string, lone surrogates included. */
+
 import { isUtf8 } from "node:buffer";
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
+import type { Message } from "../../kernel/index.ts";
+import { decodeBlock, encodeBlock, fitsBlock } from "../interfaces/entry-block.ts";
+import { FRAME } from "./frames.ts";
 
 /** The maximum length of an error message, which may quote the input. */
 const MAX_EXPLANATION = 300;
@@ -31,4 +35,23 @@ export function decoderOf<A>(schema: Schema.Decoder<A>): Decoder<A> {
     if (value === undefined) return Result.fail("it is not JSON in UTF-8");
     return Result.mapError(read(value), ({ message }) => message.slice(0, MAX_EXPLANATION));
   };
+}
+
+/**
+ * A message as JSON, or as a block whose label is the rest of the message. A block is never larger
+ * than the JSON, so the limits of a message hold for both.
+ */
+export function frameOf(message: Message, readsBlocks: boolean): [type: number, body: Buffer] {
+  if (!readsBlocks || message.kind !== "append-entries-request" || !fitsBlock(message.entries)) {
+    return [FRAME.message, encode(message)];
+  }
+  const { entries, ...label } = message;
+  return [FRAME.block, encodeBlock({ label, entries })];
+}
+
+/** The message of a block, not validated yet; undefined if `body` is no block. */
+export function messageInBlock(body: Buffer): unknown {
+  const block = decodeBlock(body);
+  if (block === null || typeof block.label !== "object") return undefined;
+  return { ...block.label, entries: block.entries };
 }

@@ -5,16 +5,15 @@ import { createServer as createTlsServer, TLSSocket } from "node:tls";
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 import type { ServerId } from "../../kernel/index.ts";
+import { type Message, validateMessage } from "../../kernel/index.ts";
 import { LogThrottle } from "../interfaces/log.ts";
 import type { OutcomeReport, ReplicaReport } from "../interfaces/replica-report.ts";
 import type { Receiver } from "../interfaces/services.ts";
 import { validateIdentity } from "./certificates.ts";
-import { decode, decoderOf, encode } from "./codec.ts";
+import { decode, decoderOf, encode, messageInBlock } from "./codec.ts";
 import { ConnectionSlots } from "./connection-slots.ts";
 import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
 import { FRAME, FrameError, FrameReader, frame, readFrames } from "./frames.ts";
-import type { MessageFilter } from "./message-filter.ts";
-import { messageInBlock } from "./message-frame.ts";
 import { answerPings, supportsEarlyElection } from "./pings.ts";
 import {
   CredentialsSchema,
@@ -324,4 +323,35 @@ function briefReportOf({ after, upTo, needs }: OutcomeReport): ReplicaReport | n
     digests: [],
     outcomes,
   };
+}
+
+/** Why a message was refused, as the name of a counter. */
+export type Refusal = "malformed" | "wrong_sender" | "wrong_receiver" | "term_jump";
+
+/** Validates the shape, sender and receiver of messages, and their term against the highest. */
+export class MessageFilter {
+  private readonly settings: Settings;
+  private highestTerm = 0;
+
+  constructor(settings: Settings) {
+    this.settings = settings;
+  }
+
+  /** A message of this term was sent, so answers may have this term too. */
+  sent(term: number): void {
+    if (term > this.highestTerm) this.highestTerm = term;
+  }
+
+  /** The message that `value` is, if `peer` may send it on its connection. */
+  admit(value: unknown, peer: ServerId): Message | Refusal {
+    // The kernel checks messages too. But the host journals and stores them before that.
+    if (validateMessage(value) !== null) return "malformed";
+    const message = value as Message;
+    const { id, limits } = this.settings;
+    if (message.from !== peer) return "wrong_sender";
+    if (message.to !== id) return "wrong_receiver";
+    if (message.term - this.highestTerm > limits.maxTermJump) return "term_jump";
+    this.sent(message.term);
+    return message;
+  }
 }

@@ -9,5 +9,5 @@ export {
   type TransportOptions,
 } from "./options.ts";
 export { type AnswerPeer, PeerRequests } from "./requests.ts";
-export { type TransportCounters, TransportStatus } from "./status.ts";
+export { type TransportCounters, TransportStatus } from "./settings.ts";
 export { type TcpServices, tcpTransport } from "./transport.ts";

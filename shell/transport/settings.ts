@@ -1,7 +1,9 @@
-/** The settings that all connections of one transport share. */
+/** The settings and the counters that all connections of one transport share. */
 
 import { X509Certificate } from "node:crypto";
+import type { AddressInfo } from "node:net";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
+import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Random from "effect/Random";
 import type { ServerId } from "../../kernel/index.ts";
@@ -18,7 +20,6 @@ import {
   validateOptions,
 } from "./options.ts";
 import type { Greeting } from "./schema.ts";
-import { Counts } from "./status.ts";
 
 export interface Settings {
   readonly id: ServerId;
@@ -168,4 +169,30 @@ export function backoffOfMessages(settings: Settings, failures: number): Effect.
 export function silenceMs({ limits, givenLimits, timeouts }: Settings): number {
   if (timeouts === null) return limits.stallMs;
   return Math.max(givenLimits.stallMs ?? LEAST_SILENCE_MS, SILENT_TIMEOUTS * timeouts.own);
+}
+
+/**
+ * Counters since the start, by name:
+ *
+ * - `refused_*`: frames and messages that were refused, by reason
+ * - `handshake_failures_*`: connections that failed, in either direction
+ * - `dropped_*`: good messages for which there was no connection or no room
+ * - `addresses_claimed`: addresses of peers that only the peer itself had given
+ * - `inbound`, `outbound`: connections at this moment
+ */
+export type TransportCounters = Readonly<Record<string, number>>;
+
+export class TransportStatus extends Context.Service<
+  TransportStatus,
+  {
+    readonly counters: Effect.Effect<TransportCounters>;
+    /** Where it listens; null if it does not listen yet. */
+    readonly address: Effect.Effect<AddressInfo | null>;
+  }
+>()("quorate/shell/transport/status/TransportStatus") {}
+
+class Counts extends Map<string, number> {
+  add(name: string, by = 1): void {
+    this.set(name, (this.get(name) ?? 0) + by);
+  }
 }

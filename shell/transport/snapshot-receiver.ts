@@ -13,8 +13,8 @@ import { LogThrottle } from "../interfaces/log.ts";
 import type { Receiver, TransportError } from "../interfaces/services.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, frame } from "./frames.ts";
+import type { MessageFilter } from "./inbound.ts";
 import { type ConnectionHandler, type FrameHandler, refusalFrame, refuse } from "./inbound.ts";
-import type { MessageFilter } from "./message-filter.ts";
 import { type SnapshotHeader, SnapshotHeaderSchema } from "./schema.ts";
 import type { Settings } from "./settings.ts";
 

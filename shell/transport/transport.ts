@@ -11,8 +11,7 @@ import { memberOf } from "../interfaces/deprecated-members.ts";
 import { type Receiver, Transport, TransportError } from "../interfaces/services.ts";
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
-import { Inbound, messagesTo } from "./inbound.ts";
-import { MessageFilter } from "./message-filter.ts";
+import { Inbound, MessageFilter, messagesTo } from "./inbound.ts";
 import {
   canonicalAddress,
   maxMessageBytesOf,
@@ -22,10 +21,16 @@ import {
 import { Outbound } from "./outbound.ts";
 import { RequestHandler } from "./request-handler.ts";
 import { PeerRequests, RequestChannel } from "./requests.ts";
-import { contextOptions, PeerCheck, type Settings, settingsOf, tlsSettingsOf } from "./settings.ts";
+import {
+  contextOptions,
+  PeerCheck,
+  type Settings,
+  settingsOf,
+  TransportStatus,
+  tlsSettingsOf,
+} from "./settings.ts";
 import { SnapshotReceiver } from "./snapshot-receiver.ts";
 import { transferSnapshot } from "./snapshot-sender.ts";
-import { TransportStatus } from "./status.ts";
 
 interface Running {
   readonly receiver: Receiver;
@@ -99,7 +104,7 @@ class TcpTransport {
   private counters(): Record<string, number> {
     const up = [...this.outbound.values()].filter(([it]) => it.isConnected).length;
     const inbound = this.running?.inbound.size ?? 0;
-    return { ...this.settings.counts.all(), inbound, outbound: up };
+    return { ...Object.fromEntries(this.settings.counts), inbound, outbound: up };
   }
 
   readonly start = Effect.fnUntraced({ self: this }, function* (receiver: Receiver) {

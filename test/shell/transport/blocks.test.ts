@@ -6,9 +6,8 @@ import fc from "fast-check";
 import { afterEach, expect, it, onTestFinished } from "vitest";
 import type { Entry, Message, Payload } from "../../../kernel/index.ts";
 import { decodeBlock, encodeBlock } from "../../../shell/interfaces/entry-block.ts";
-import { encode } from "../../../shell/transport/codec.ts";
+import { encode, frameOf, messageInBlock } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
-import { frameOf, messageInBlock } from "../../../shell/transport/message-frame.ts";
 import { until } from "../../tools/until.ts";
 import { closeAll, closed, heartbeat, hello, open, plain, raw, termsOf } from "./network.ts";
 

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Message, validateMessage } from "../../../kernel/index.ts";
 import { decode, decoderOf, encode } from "../../../shell/transport/codec.ts";
-import { MessageFilter } from "../../../shell/transport/message-filter.ts";
+import { MessageFilter } from "../../../shell/transport/inbound.ts";
 import { HelloSchema } from "../../../shell/transport/schema.ts";
 import { settingsOf } from "../../../shell/transport/settings.ts";
 import {
