@@ -30,7 +30,7 @@ interface Partial {
   readonly hash: Hash;
   received: number;
   /** Discards it. The timer runs while no connection continues the transfer. */
-  timer: NodeJS.Timeout | null;
+  timer?: NodeJS.Timeout;
 }
 
 export class SnapshotReceiver {
@@ -174,10 +174,9 @@ export class SnapshotReceiver {
     const term = this.receiver.receiveSnapshotStream ? header.message.term : 0;
     const key = `${term} ${lastIndex} ${lastTerm} ${header.bytes} ${header.sha256}`;
     const found = this.partials.get(peer);
-    if (found?.timer != null) clearTimeout(found.timer);
+    clearTimeout(found?.timer);
     if (found?.key === key) {
       this.settings.counts.add("snapshots_resumed");
-      found.timer = null;
       return found;
     }
     this.forget(peer);
@@ -191,14 +190,14 @@ export class SnapshotReceiver {
       : memorySink(this.receiver, header.bytes);
     if (sink === null) return null;
     const hash = createHash("sha256");
-    const partial: Partial = { key, sink, hash, received: 0, timer: null, refuse: () => {} };
+    const partial: Partial = { key, sink, hash, received: 0, refuse: () => {} };
     this.partials.set(peer, partial);
     return partial;
   }
 
   private keepForAWhile(peer: ServerId, partial: Partial): void {
     if (this.partials.get(peer) !== partial) return;
-    if (partial.timer !== null) clearTimeout(partial.timer);
+    clearTimeout(partial.timer);
     const { limits, counts } = this.settings;
     partial.timer = setTimeout(() => {
       counts.add("snapshots_forgotten");
@@ -207,8 +206,7 @@ export class SnapshotReceiver {
   }
 
   private forget(peer: ServerId): void {
-    const timer = this.partials.get(peer)?.timer ?? null;
-    if (timer !== null) clearTimeout(timer);
+    clearTimeout(this.partials.get(peer)?.timer);
     this.partials.get(peer)?.sink.discard();
     this.partials.delete(peer);
   }
@@ -217,7 +215,7 @@ export class SnapshotReceiver {
 /** Bytes that may wait for the disk. */
 const BUFFERED = 1 << 22;
 
-export interface SnapshotSink {
+interface SnapshotSink {
   /** Returns false if it is full. Then it calls `onRoom` when it takes more. */
   readonly write: (body: Uint8Array, at: number, onRoom: () => void) => boolean;
   /** All bytes have come, and match their checksum. Completes when the snapshot is stored. */
@@ -226,7 +224,7 @@ export interface SnapshotSink {
 }
 
 /** Null if there is not enough memory. */
-export function memorySink(receiver: Receiver, bytes: number): SnapshotSink | null {
+function memorySink(receiver: Receiver, bytes: number): SnapshotSink | null {
   let data: Buffer;
   try {
     // Not zeroed: all of it is written before use.
@@ -245,7 +243,7 @@ export function memorySink(receiver: Receiver, bytes: number): SnapshotSink | nu
 }
 
 /** `onRefusal` is called if `receive` fails before it has got all bytes. */
-export function streamSink(
+function streamSink(
   receive: (chunks: AsyncIterable<Uint8Array>) => Effect.Effect<void, TransportError>,
   fork: (effect: Effect.Effect<void>) => void,
   onRefusal: (reason: string) => void,
@@ -313,28 +311,19 @@ export class ChunkQueue {
   async *read(): AsyncGenerator<Uint8Array> {
     for (;;) {
       if (this.#failure !== null) throw this.#failure;
-      const chunk = this.#take();
-      if (chunk !== null) yield chunk;
-      else if (this.#hasEnded) return;
-      else await this.#change();
+      const chunk = this.#chunks.shift();
+      if (chunk === undefined) {
+        if (this.#hasEnded) return;
+        await new Promise<void>((resolve) => {
+          this.#wakeReader = resolve;
+        });
+        continue;
+      }
+      this.#bytes -= chunk.length;
+      const onRoom = this.#bytes < this.#capacity ? this.#onRoom : null;
+      if (onRoom !== null) this.#onRoom = null;
+      onRoom?.();
+      yield chunk;
     }
-  }
-
-  #take(): Uint8Array | null {
-    const chunk = this.#chunks.shift();
-    if (chunk === undefined) return null;
-    this.#bytes -= chunk.length;
-    const onRoom = this.#onRoom;
-    if (onRoom !== null && this.#bytes < this.#capacity) {
-      this.#onRoom = null;
-      onRoom();
-    }
-    return chunk;
-  }
-
-  #change(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#wakeReader = resolve;
-    });
   }
 }
