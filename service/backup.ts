@@ -5,10 +5,11 @@
  *     {"format":"quorate backup 1","cluster":"books","index":7,"term":2,"configuration":{...},...}
  *     {"revision":5,"items":[["key","value",5]]}
  */
+
 import { open, readFile } from "node:fs/promises";
 import type { Snapshot } from "../kernel/index.ts";
 import { isReserved } from "../shell/identity/record.ts";
-import { messageOf } from "../shell/interfaces/error-message.ts";
+import { messageOf, parsedJson } from "../shell/interfaces/error-message.ts";
 import type { Status } from "../shell/interfaces/server.ts";
 import { replay } from "../shell/replica/replay.ts";
 import { type Backup, readBackup, restoreContents } from "../shell/storage/backup.ts";
@@ -34,7 +35,7 @@ interface Head {
 
 /** Whether the service can have proposed `text`. It checks a command on keys before it does. */
 function isOfService(text: string): boolean {
-  if (text.startsWith("address ")) return "id" in Object(parsed(text.slice(8)));
+  if (text.startsWith("address ")) return "id" in Object(parsedJson(text.slice(8)));
   const ofSession = parseSessionCommand(text);
   if (ofSession.kind === "open") return true;
   const bare = text.startsWith("bare ") ? text.slice(5) : null;
@@ -93,7 +94,7 @@ export type { Backup };
  */
 export function snapshotOfBackup(text: string): Backup {
   const end = text.indexOf("\n");
-  const head = parsed(text.slice(0, Math.max(0, end)));
+  const head = parsedJson(text.slice(0, Math.max(0, end))) as Head | null | undefined;
   if (head?.format !== FORMAT) throw new SnapshotError("the text is not a backup");
   const { cluster = "" } = head;
   if (typeof cluster !== "string") throw new SnapshotError("line 1: cluster: expected a text");
@@ -152,13 +153,5 @@ async function beginsAsJson(file: string): Promise<boolean> {
     return new TextDecoder().decode(buffer).startsWith("{");
   } catch {
     return false;
-  }
-}
-
-function parsed(line: string): Head | null {
-  try {
-    return JSON.parse(line) as Head | null;
-  } catch {
-    return null;
   }
 }

@@ -1,6 +1,7 @@
 /**
  * Sends one request over HTTP. Without an answer it tells whether the request may have been sent.
  */
+
 import { constants } from "node:buffer";
 import * as http from "node:http";
 import * as https from "node:https";
@@ -8,6 +9,7 @@ import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 import * as Effect from "effect/Effect";
 import type * as Scope from "effect/Scope";
+import { parsedJson } from "../../shell/interfaces/error-message.ts";
 import { LEADER_HEADER } from "../api/operations.ts";
 import type { Attempt } from "./outcome.ts";
 
@@ -146,9 +148,7 @@ function answerOf(response: http.IncomingMessage, chunks: readonly Buffer[]): At
   const leader = response.headers[LEADER_HEADER];
   const answer = { kind: "answer", status, ...(typeof leader === "string" && { leader }) } as const;
   if (!/json/.test(response.headers["content-type"] ?? "")) return { ...answer, body: text };
-  try {
-    return { ...answer, body: JSON.parse(text) };
-  } catch {
-    return { kind: "broken", detail: `status ${status} with a body that is not JSON` };
-  }
+  const body = parsedJson(text);
+  if (body !== undefined) return { ...answer, body };
+  return { kind: "broken", detail: `status ${status} with a body that is not JSON` };
 }

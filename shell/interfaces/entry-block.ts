@@ -4,8 +4,10 @@
  * size from 0 is the length of a command, -1 is a no-op, and -1 - n is a configuration of length n.
  * Lengths count UTF-16 units.
  */
+
 import { isAscii, isUtf8 } from "node:buffer";
 import type { Entry, Payload } from "../../kernel/index.ts";
+import { parsedJson } from "./error-message.ts";
 
 export interface EntryBlock {
   /** Any value of JSON: the checksum of the block before on disk, and a message on the wire. */
@@ -89,7 +91,7 @@ function bytesOf(texts: readonly string[]): Buffer {
 export function decodeBlock(bytes: Uint8Array): EntryBlock | null {
   const all = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const start = all.indexOf(0x0a) + 1;
-  const line = isUtf8(all) ? parsed(all.toString("utf8", 0, start)) : undefined;
+  const line = isUtf8(all) ? parsedJson(all.toString("utf8", 0, start)) : undefined;
   if (!Array.isArray(line) || line.length < 4 || line.length % 2 !== 0) return null;
   if (line.length > 2 + 2 * MAX_BLOCK_ENTRIES) return null;
   const numbers: number[] = line.slice(1);
@@ -116,15 +118,7 @@ function decodeEntries(numbers: readonly number[], bodies: BodyReader): Entry[] 
 function payloadOf(size: number, body: string): Payload {
   if (size >= 0) return { kind: "command", command: body };
   if (size === -1) return { kind: "no-op" };
-  return { kind: "configuration", configuration: parsed(body) as never };
-}
-
-function parsed(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
-  }
+  return { kind: "configuration", configuration: parsedJson(body) as never };
 }
 
 /** Copies each body, because a slice would keep all of them in memory as long as it lives. */

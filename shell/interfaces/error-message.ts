@@ -1,4 +1,4 @@
-/** Errors thrown by user code, such as the state machine. Any value can be thrown. */
+/** What is thrown, also by user code such as the state machine. It can be any value. */
 
 /** The message of `error`. Never throws, even if a getter of `error` does. */
 export function messageOf(error: unknown): string {
@@ -7,4 +7,18 @@ export function messageOf(error: unknown): string {
   } catch {
     return "an error without a message";
   }
+}
+
+/** The result of `work`; undefined if it throws. */
+export function unlessThrows<A>(work: () => A): A | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Undefined if `text` is no JSON. */
+export function parsedJson(text: string): unknown {
+  return unlessThrows(() => JSON.parse(text));
 }

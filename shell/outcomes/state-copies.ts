@@ -2,9 +2,11 @@
  * Copies of a state, to go back to after a change in place. The initial state needs one too: a
  * machine has only one, but several servers, restarts, backups and rebuilds may begin with it.
  */
+
 import { inspect, isDeepStrictEqual } from "node:util";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { innerMachines } from "../../state-machine/wrapped-initial.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 
 export interface SavedState<S> {
@@ -16,20 +18,16 @@ export interface SavedState<S> {
 /** Null if the machine gives no snapshot. */
 export function savedState<S, R>(machine: StateMachine<S, R>, state: S): SavedState<S> | null {
   const bytes = bytesOf(machine, state);
-  if (bytes === null) return null;
+  if (bytes === undefined) return null;
   return {
     isIntact: () => bytesOf(machine, state)?.equals(bytes) === true,
     copy: () => machine.restore(bytes.toString()),
   };
 }
 
-function bytesOf<S, R>(machine: StateMachine<S, R>, state: S): Buffer | null {
-  try {
-    const encoder = new SnapshotEncoder(snapshotParts(machine, state), new Uint8Array());
-    return Buffer.concat([...encoder.chunks()]);
-  } catch {
-    return null;
-  }
+function bytesOf<S, R>(machine: StateMachine<S, R>, state: S): Buffer | undefined {
+  const encoder = () => new SnapshotEncoder(snapshotParts(machine, state), new Uint8Array());
+  return unlessThrows(() => Buffer.concat([...encoder().chunks()]));
 }
 
 /** The initial states that a replica has taken, as they were then. */

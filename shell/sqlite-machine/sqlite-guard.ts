@@ -2,7 +2,9 @@
  * Keeps a command of `sqliteMachine` inside its transaction, and away from what belongs to one
  * connection. It sees every call into SQLite, so no `catch` of the program hides a fault.
  */
+
 import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
+import { unlessThrows } from "../interfaces/error-message.ts";
 import { localCauseOf } from "../outcomes/shared-failure.ts";
 import { type Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { DATE_FUNCTIONS, replaceDateFunctions } from "./sqlite-clock.ts";
@@ -327,11 +329,8 @@ function isLarge(value: unknown): boolean {
 /** `iterate` binds anew, and runs nothing until it is asked for a row. */
 function unbind(statement: StatementSync): void {
   const native = Object.getPrototypeOf(Object.getPrototypeOf(statement)) as StatementSync;
-  try {
-    Reflect.apply(native.iterate, statement, []);
-  } catch {
-    // The program has closed it, which has freed more.
-  }
+  // The program may have closed it, which has freed more.
+  unlessThrows(() => Reflect.apply(native.iterate, statement, []));
 }
 
 /** Some `all` of Node count the columns before SQLite has compiled for a changed schema. */

@@ -1,6 +1,8 @@
 /** Where the files of a SQLite machine are, and who may read them. */
+
 import { chmodSync, closeSync, existsSync, openSync, realpathSync, statSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
+import { unlessThrows } from "../interfaces/error-message.ts";
 
 /** Makes the database if need be. Gives its real path, beside which SQLite keeps its log. */
 export function privateFile(path: string): string {
@@ -15,11 +17,8 @@ export function privateFile(path: string): string {
 function hideFromOthers(path: string): void {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined || stats.isDirectory() || (stats.mode & 0o007) === 0) return;
-  try {
-    chmodSync(path, stats.mode & 0o700);
-  } catch {
-    // It is another user's, or its file system has no modes.
-  }
+  // It may be another user's, or its file system may have no modes.
+  unlessThrows(() => chmodSync(path, stats.mode & 0o700));
 }
 
 let temporaryFolder = "";

@@ -2,9 +2,11 @@
  * Reads a data directory, and checks whether a server can start from it. Nothing durable changes;
  * SQLite may leave an empty `-wal` and a `-shm` file behind.
  */
+
 import type { DatabaseSync } from "node:sqlite";
 import type { Durable, LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { exclusionOf } from "../identity/admission.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
 import {
   checkDatabase,
   type DatabaseFormat,
@@ -38,12 +40,8 @@ export interface DiskUsage {
  * running.
  */
 export function diskUsage(directory: string): DiskUsage | null {
-  try {
-    const snapshots = sizeOf(snapshotsFolder(directory));
-    return { log: logBytesOf(directory), snapshots };
-  } catch {
-    return null;
-  }
+  const snapshots = snapshotsFolder(directory);
+  return unlessThrows(() => ({ log: logBytesOf(directory), snapshots: sizeOf(snapshots) })) ?? null;
 }
 
 function logBytesOf(directory: string): number {

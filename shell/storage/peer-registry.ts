@@ -3,6 +3,7 @@
  * registry. Format 2 adds fields to the first, which had no number. Earlier releases keep the
  * fields that they do not know.
  */
+
 import { randomUUID } from "node:crypto";
 import {
   closeSync,
@@ -20,6 +21,7 @@ import { detectDataLoss, withMark } from "../identity/admission.ts";
 import { prunedRuns } from "../identity/lineage.ts";
 import { replaceAdvice } from "../interfaces/advice.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
 import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
 import { fail, withErrorContext } from "./errors.ts";
@@ -59,6 +61,7 @@ export function readIdentityFile(directory: string): Contents | null {
   return fail(path, `its format is ${format}, not ${FORMAT}`, "use the version that wrote it");
 }
 
+/** Some errors are ignored: a full or broken disk also fails the next write of the log. */
 class IdentityFile {
   readonly #directory: string;
   readonly #path: string;
@@ -102,37 +105,28 @@ class IdentityFile {
         if (this.#isDirty) this.writeSoon(this.contents);
       }, FLUSH_INTERVAL_MS).unref();
     };
-    const file = attempt(() => openSync(temporary, "w", 0o600));
+    const file = unlessThrows(() => openSync(temporary, "w", 0o600));
     if (file === undefined) return scheduleNext();
-    const isWritten = attempt(() => writeFileSync(file, lineOf(contents)) ?? true);
+    const isWritten = unlessThrows(() => writeFileSync(file, lineOf(contents)) ?? true);
     fsync(file, (error) => {
-      attempt(() => closeSync(file));
+      unlessThrows(() => closeSync(file));
       const isGood = isWritten && error === null && version === this.#version;
-      if (isGood) attempt(() => renameSync(temporary, this.#path));
+      if (isGood) unlessThrows(() => renameSync(temporary, this.#path));
       scheduleNext();
     });
   }
 
   /** Flushes pending contents. Nothing is written afterwards. */
   close(): void {
-    if (this.#isBusy) attempt(() => this.write(this.contents));
+    if (this.#isBusy) unlessThrows(() => this.write(this.contents));
     this.#isDirty = false;
-    attempt(() => rmSync(`${this.#path}.next`, { force: true }));
+    unlessThrows(() => rmSync(`${this.#path}.next`, { force: true }));
   }
 }
 
 function lineOf(contents: Contents): string {
   const text = JSON.stringify({ ...contents, format: FORMAT });
   return `${checksumOf(text)} ${text}\n`;
-}
-
-/** A disk that is full or broken also fails the next write of the log, which stops the server. */
-function attempt<A>(work: () => A): A | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
 }
 
 /** The peer registry of `directory`. `writes` returns the number of its durable writes. */
@@ -145,7 +139,7 @@ export function openPeerRegistry(
   const [run, found] = [randomUUID(), writes()];
   const earlier = prunedRuns(file.contents.runs ?? [], found);
   // A run that could not be recorded has no lineage, like one of an earlier release.
-  const lineage = attempt(() => {
+  const lineage = unlessThrows(() => {
     file.write({ ...file.contents, runs: [...earlier, { run, found }] });
     return { earlier };
   });
@@ -165,7 +159,7 @@ export function openPeerRegistry(
   const removed = (): readonly ServerId[] => file.contents.removed;
   const change = (next: Partial<Contents>): void => {
     file.contents = { ...file.contents, ...next };
-    attempt(() => file.write(file.contents));
+    unlessThrows(() => file.write(file.contents));
   };
   return {
     identity,

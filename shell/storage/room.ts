@@ -1,5 +1,7 @@
 /** Whether a disk can take an image, and still has room for the log. */
+
 import { statfsSync, statSync } from "node:fs";
+import { unlessThrows } from "../interfaces/error-message.ts";
 
 export const TOO_LITTLE_ROOM = "too little room for an image";
 
@@ -18,12 +20,8 @@ export class NoRoom extends Error {
 
 /** Infinite if the file system does not tell. */
 export function freeBytes(folder: string): number {
-  try {
-    const { bavail, blocks, bsize } = statfsSync(folder);
-    return blocks > 0 ? bavail * bsize : Number.POSITIVE_INFINITY;
-  } catch {
-    return Number.POSITIVE_INFINITY;
-  }
+  const disk = unlessThrows(() => statfsSync(folder));
+  return disk && disk.blocks > 0 ? disk.bavail * disk.bsize : Number.POSITIVE_INFINITY;
 }
 
 /** What stays free for the commands that come meanwhile. A larger image takes longer. */

@@ -5,6 +5,7 @@ import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 import type { Message } from "../../kernel/index.ts";
 import { decodeBlock, encodeBlock, fitsBlock } from "../interfaces/entry-block.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
 import { FRAME } from "./frames.ts";
 
 /** The maximum length of an error message, which may quote the input. */
@@ -20,11 +21,8 @@ export function encode(value: unknown): Buffer {
 /** Parses `bytes`; undefined if they are not JSON in UTF-8. */
 export function decode(bytes: Uint8Array): unknown {
   if (!isUtf8(bytes)) return undefined;
-  try {
-    return JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString());
-  } catch {
-    return undefined;
-  }
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return unlessThrows(() => JSON.parse(buffer.toString()));
 }
 
 /** The reader of a schema's values. It drops fields that the schema does not have. */

@@ -3,8 +3,10 @@
  * address with the most connections loses its least recently used one. So a flood evicts only
  * itself, and an operator still reaches the server.
  */
+
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
+import { unlessThrows } from "../interfaces/error-message.ts";
 
 /** The key of a client: an IPv4 address, or the /64 network of an IPv6 address. */
 export function clientKeyOf(address = ""): string {
@@ -20,12 +22,8 @@ export function clientKeyOf(address = ""): string {
 
 /** How many files this process may open; infinite if that is not known. */
 function maxOpenFiles(): number {
-  try {
-    const limits = readFileSync("/proc/self/limits", "utf8");
-    return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? Infinity);
-  } catch {
-    return Infinity;
-  }
+  const limits = unlessThrows(() => readFileSync("/proc/self/limits", "utf8")) ?? "";
+  return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? Infinity);
 }
 
 /** A TLS connection and the TCP connection below it are one. */

@@ -9,6 +9,7 @@ import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type { InstallSnapshotRequest, ServerId } from "../../kernel/index.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
 import { LogThrottle } from "../interfaces/log.ts";
 import type { Receiver, TransportError } from "../interfaces/services.ts";
 import { decoderOf, encode } from "./codec.ts";
@@ -225,13 +226,9 @@ interface SnapshotSink {
 
 /** Null if there is not enough memory. */
 function memorySink(receiver: Receiver, bytes: number): SnapshotSink | null {
-  let data: Buffer;
-  try {
-    // Not zeroed: all of it is written before use.
-    data = Buffer.allocUnsafeSlow(bytes);
-  } catch {
-    return null;
-  }
+  // Not zeroed: all of it is written before use.
+  const data = unlessThrows(() => Buffer.allocUnsafeSlow(bytes));
+  if (data === undefined) return null;
   return {
     write: (body, at) => {
       data.set(body, at);
