@@ -25,10 +25,6 @@ export class IdentityProposer {
     this.#admission = admission;
   }
 
-  stepped(state: State): void {
-    this.#admission.stepped(state);
-  }
-
   /** Called for each committed entry. Throws `StorageError`. */
   applied(entry: Entry): void {
     this.#applied = entry;
