@@ -1,25 +1,28 @@
 /** Hashes the text of a state in slices, so that the event loop is not blocked. */
 
 import { createHash } from "node:crypto";
+import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
+import { versionOf } from "../../state-machine/version.ts";
 import { digest } from "../interfaces/checksum.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
-import type { Digested } from "./checkpoints.ts";
+import type { Restored } from "../outcomes/apply-entry.ts";
+import { readInitial } from "../outcomes/state-copies.ts";
+import type { Digested, Digesting } from "./checkpoints.ts";
 
 export interface DigesterOptions<S> {
-  readonly textOf: (state: S) => Iterable<string>;
-  /** The source of the program's `digest`, or else the version of the machine. */
-  readonly method: { readonly digest: string } | { readonly snapshot: number };
-  readonly initial: S;
-  /** Makes a copy of `initial` from its snapshot. It may throw. */
-  readonly restoreInitial: () => S;
+  readonly machine: StateMachine<S, unknown>;
+  /** The program's option. Without it, the text of a state is its snapshot. */
+  readonly own: ((state: S) => string | Iterable<string>) | undefined;
   readonly log: LogFunction;
   readonly isCancelled: () => boolean;
+  readonly done: (digested: Digested) => void;
 }
 
-export class Digester<S> {
+export class Digester<S> implements Digesting<S> {
+  readonly isBinding: boolean;
   readonly #options: DigesterOptions<S>;
   readonly #scheme: string;
   /** The initial state, or a copy that `apply` never gets. Its digest must never change. */
@@ -29,19 +32,21 @@ export class Digester<S> {
 
   constructor(options: DigesterOptions<S>) {
     this.#options = options;
-    const { method, initial } = options;
+    const { machine, own } = options;
+    this.isBinding = own !== undefined;
+    const initial = readInitial(machine);
     const digest = this.#digestOf(initial);
-    const name = JSON.stringify("digest" in method ? [method, digest] : method);
-    this.#scheme = firstSliceDigest(() => [name]) as string;
-    this.#control = { state: this.#copyOfInitial(digest), digest };
+    const method = own ? [{ digest: String(own) }, digest] : { snapshot: versionOf(machine) };
+    this.#scheme = firstSliceDigest(() => [JSON.stringify(method)]) as string;
+    this.#control = { state: this.#copyOfInitial(initial, digest), digest };
   }
 
   /** A copy that has this digest; `initial` itself if there is none. */
-  #copyOfInitial(digest: string | null): S {
-    const { initial, restoreInitial } = this.#options;
+  #copyOfInitial(initial: S, digest: string | null): S {
+    const { machine } = this.#options;
     const clone = (): S =>
       Object.setPrototypeOf(structuredClone(initial), Object.getPrototypeOf(initial));
-    for (const make of [clone, restoreInitial]) {
+    for (const make of [clone, () => machine.restore(machine.snapshot(initial))]) {
       try {
         const copy = make();
         if (this.#digestOf(copy) === digest) return copy;
@@ -56,13 +61,13 @@ export class Digester<S> {
    * Names the way in which digests are made; null if one state has given two texts. A quorum can
    * stop a replica by a program's own digest, so any sign of another function makes a new scheme.
    */
-  get scheme(): string | null {
+  scheme(): string | null {
     return this.#isUnstable ? null : this.#scheme;
   }
 
   /** Hashes the first slice at once, and each other one in a later turn of the event loop. */
-  digest(state: S, done: (result: Omit<Digested, "index">) => void): void {
-    const text = new TextHash(() => this.#options.textOf(state));
+  begin({ index, state }: Restored<S>): void {
+    const text = new TextHash(() => this.#textOf(state));
     let ms = 0;
     const slice = (): void => {
       if (this.#options.isCancelled()) return;
@@ -70,7 +75,7 @@ export class Digester<S> {
       const digest = this.#takeSlice(text);
       ms += performance.now() - began;
       if (digest === undefined) setImmediate(slice);
-      else done({ digest, ms });
+      else this.#options.done({ index, digest, ms });
     };
     slice();
   }
@@ -89,8 +94,15 @@ export class Digester<S> {
     return null;
   }
 
+  #textOf(state: S): Iterable<string> {
+    const { machine, own } = this.#options;
+    if (own === undefined) return snapshotParts(machine, state);
+    const text = own(state);
+    return typeof text === "object" && Symbol.iterator in Object(text) ? text : [text as string];
+  }
+
   #digestOf(state: S): string | null {
-    return firstSliceDigest(() => this.#options.textOf(state));
+    return firstSliceDigest(() => this.#textOf(state));
   }
 
   #warn(why: string): void {

@@ -15,9 +15,10 @@ import { type KernelConfig, kernelConfig, type ServerId } from "../../kernel/ind
 import { validateMachine } from "../../state-machine/contract.ts";
 import type { StateMachine, StoredMachine } from "../../state-machine/index.ts";
 import { isStoredMachine, validateStoredMachine } from "../../state-machine/stored-machine.ts";
+import { versionOf } from "../../state-machine/version.ts";
 import type { OnLeader } from "../driver/announcements.ts";
 import { Driver } from "../driver/driver.ts";
-import type { Input } from "../driver/driver-io.ts";
+import type { Input, Reporting } from "../driver/driver-io.ts";
 import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
 import { Subscriptions } from "../driver/subscriptions.ts";
 import { AddressBook } from "../identity/address-book.ts";
@@ -33,7 +34,6 @@ import type { RunningServer, Server } from "../interfaces/server.ts";
 import {
   Journal,
   type Owner,
-  type Receiver,
   Storage,
   StorageError,
   Transport,
@@ -44,12 +44,15 @@ import { withProperties } from "../interfaces/with-properties.ts";
 import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
 import { MAX_HEADER_CHARS } from "../outcomes/sessions.ts";
+import type { Digested, Digesting } from "../replica/checkpoints.ts";
+import { Digester } from "../replica/digester.ts";
+import { rangeDigesting } from "../replica/range-digester.ts";
+import type { StoredReplica } from "../replica/stored-replica.ts";
 import { PeerRequests } from "../transport/requests.ts";
 import { TransportStatus } from "../transport/settings.ts";
 import { forwardingProposals, LeaderCalls } from "./forwarding.ts";
 import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
 import { membershipOf } from "./membership.ts";
-import { reportingOf } from "./reporting.ts";
 import { failureIn, makeRuntime, type Runtime, wakeTimerOf } from "./runtime.ts";
 import { requestsTo, serverOf } from "./server-handle.ts";
 import { ServerSession } from "./session.ts";
@@ -161,9 +164,7 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   );
   const admission = identity?.controller;
   const addresses = new AddressBook(options, transport, admission, peerRegistry);
-  const isCancelled = (): boolean => driver.hasStopped;
-  const wiring = { offer, log, isCancelled, stored: stored?.replica };
-  const reporting = reportingOf(options, transport, wiring);
+  const reporting = reportingOf(options, transport, runtime, stored?.replica, log);
   const applied = snapshotState ?? { index: 0, state: options.stateMachine.initial };
   const subscriptions = new Subscriptions<S, R>(applied, kindOf(machine, Boolean(stored)));
   const driver: Driver<S, R> = new Driver(
@@ -196,7 +197,9 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   const { reported, ...receiver } = receiverOf(storage, driver, options, inbox, stored, log);
   const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }), log };
   addresses.publish();
-  yield* Scope.provide(startTransport(transport, options, timing, members), runtime.scope);
+  const own = timing.electionTimeout;
+  const timeouts = { own, least: options.kernel?.leaseReads === true ? own : 0 };
+  yield* Scope.provide(transport.start(withAliases({ ...members, timeouts })), runtime.scope);
   startFibers(runtime, clock, timing, admission, addresses);
   const server = serverOf(options.id, driver, timing, runtime, subscriptions, stored?.replica);
   return yield* runningServerOf(server, options, runtime, addresses);
@@ -292,14 +295,33 @@ function settingsOf<S, R>(
   };
 }
 
-function startTransport<S, R>(
-  transport: typeof Transport.Service,
-  { kernel }: ServerOptions<S, R>,
-  { electionTimeout: own }: Timing,
-  receiver: Receiver,
-): Effect.Effect<void, TransportError, Scope.Scope> {
-  const timeouts = { own, least: kernel?.leaseReads === true ? own : 0 };
-  return transport.start(withAliases({ ...receiver, timeouts }));
+/** Connects the replica with the transport. Undefined if that carries no reports. */
+function reportingOf<S, R>(
+  { stateMachine: machine, digest: own, ignoresUnknownCommands }: ServerOptions<S, R>,
+  { report, introduces }: typeof Transport.Service,
+  { offer, driver }: Runtime<S, R>,
+  stored: StoredReplica<S, R> | undefined,
+  log: LogFunction,
+): Reporting<S> | undefined {
+  const { version } = machine;
+  if (version !== undefined && (version !== versionOf(machine) || report === undefined)) {
+    const why = report ? "it is no whole number from 0" : "the transport has no `report`";
+    log("error", "machine-version", `ignores the \`version\` of its machine: ${why}`);
+  }
+  if (report === undefined) return undefined;
+  const done = (digested: Digested): void => void offer({ kind: "digested", digested });
+  const isCancelled = (): boolean => driver().hasStopped;
+  const digesting = (): Digesting<S> | null => {
+    if (own === false) return null;
+    if (stored) return rangeDigesting(stored, log, done);
+    return new Digester({ machine, own, log, isCancelled, done });
+  };
+  return {
+    send: report,
+    digesting: digesting(),
+    mayMeetEarlierReleases: introduces === true,
+    keepsPlainSnapshots: ignoresUnknownCommands === true,
+  };
 }
 
 function startFibers<S, R>(
