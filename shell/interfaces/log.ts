@@ -75,3 +75,13 @@ export class LogThrottle {
     return last?.missed ?? 0;
   }
 }
+
+/** As `log`, through a `LogThrottle` of its own. */
+export function throttled(
+  log: LogFunction,
+): (kind: string, ...it: Parameters<LogFunction>) => void {
+  const throttle = new LogThrottle();
+  return (kind, ...event) => {
+    if (throttle.missed(kind, performance.now()) !== null) log(...event);
+  };
+}

@@ -1,9 +1,11 @@
 /** The digests of a machine on disk. */
+
 import { createHash } from "node:crypto";
 import type { LogIndex } from "../../kernel/index.ts";
 import { digest as textOf } from "../interfaces/checksum.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import { throttled } from "../interfaces/log.ts";
 import type { Digested, Digesting } from "./checkpoints.ts";
 import type { StoredReplica } from "./stored-replica.ts";
 
@@ -22,13 +24,10 @@ export function rangeDigesting<V, R>(
   const { rangeDigests } = replica;
   if (rangeDigests === undefined) return null;
   const scheme = short(`ranges ${rangeDigests.scheme}`);
-  const throttle = new LogThrottle();
+  const logRarely = throttled(log);
   let throws = 0;
-  const complain = (kind: string, why: string): void => {
-    if (throttle.missed(kind, performance.now()) !== null) {
-      log("error", "digest", `cannot compare its state with other servers: ${why}`);
-    }
-  };
+  const complain = (kind: string, why: string): void =>
+    logRarely(kind, "error", "digest", `cannot compare its state with other servers: ${why}`);
   const take = (index: LogIndex, from: string): Pick<Digested, "digest" | "next"> => {
     if (!replica.isStillAt(index)) return { digest: null, next: from };
     try {

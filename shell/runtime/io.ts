@@ -1,4 +1,5 @@
 /** A driver's I/O on a `Storage` and a `Transport`: what it sends and stores, and what arrives. */
+
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import type * as Scope from "effect/Scope";
@@ -15,7 +16,8 @@ import type { DriverIo, Input } from "../driver/driver-io.ts";
 import { copyOf, copyOfMessage, copyOfWrite } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import { throttled } from "../interfaces/log.ts";
 import {
   type Received,
   type Receiver,
@@ -29,6 +31,7 @@ import type { Restored } from "../outcomes/apply-entry.ts";
 import { restored } from "../replica/snapshot-contents.ts";
 import { ownerName } from "../replica/stored-replica.ts";
 import type { Inbox, Runtime } from "./runtime.ts";
+import type { Opened } from "./stored-host.ts";
 import { PeerReads, StoredHost } from "./stored-host.ts";
 
 /** Followers should write to their disks while the leader writes to its own (thesis §10.2.1). */
@@ -42,7 +45,7 @@ export function driverIoOf<S, R>(
   stored: StoredHost<S, R> | null,
   log: LogFunction,
 ): DriverIo {
-  const logFailure = transferFailureLog(log);
+  const logRarely = throttled(log);
   const reads = new PeerReads();
   const sendWhole = (message: InstallSnapshotRequest): Effect.Effect<void, TransportError | null> =>
     reads.track(message.to, storage.readSnapshot(message.snapshot)).pipe(
@@ -92,40 +95,30 @@ export function driverIoOf<S, R>(
         return { kind: "snapshot-impossible", failure };
       });
     },
-    sendSnapshot: (message) =>
-      fork(
-        (stored?.send(transport, copyOf(message), reads) ?? sendWhole(copyOf(message))).pipe(
-          // Unless the kernel hears of the end, it sends this peer nothing more.
-          Effect.catchDefect((it) => Effect.fail(new TransportError({ message: messageOf(it) }))),
-          Effect.tapError((error) => (error === null ? Effect.void : logFailure(message, error))),
-          Effect.tap(() =>
-            Effect.sync(() => {
-              const { to, snapshot } = message;
-              const text = `sent ${to} a snapshot up to entry ${snapshot.lastIndex}`;
-              log("info", "snapshot", text, { to, lastIndex: snapshot.lastIndex });
-            }),
-          ),
-          Effect.match({
-            onSuccess: () => "snapshot-sent" as const,
-            onFailure: () => "snapshot-failed" as const,
-          }),
-          Effect.map((kind) => offer({ kind: "event", event: { kind, ...transferOf(message) } })),
-        ),
-      ),
+    sendSnapshot: (message) => {
+      const sent = stored?.send(transport, copyOf(message), reads) ?? sendWhole(copyOf(message));
+      const ended = (error: TransportError | null | "sent"): void => {
+        const [{ to }, { lastIndex }] = [message, message.snapshot];
+        if (error === "sent") {
+          log("info", "snapshot", `sent ${to} a snapshot up to entry ${lastIndex}`, {
+            to,
+            lastIndex,
+          });
+        } else if (error !== null) {
+          // The kernel retries a failed transfer for ever, so each reason is logged once a minute.
+          const kind = `${to} ${error.message.replace(/\d+/g, "")}`;
+          const text = `will try again after a failure: ${error.message}`;
+          logRarely(kind, "warn", "snapshot", text, { to, lastIndex });
+        }
+        const kind = error === "sent" ? "snapshot-sent" : "snapshot-failed";
+        offer({ kind: "event", event: { kind, ...transferOf(message) } });
+      };
+      // Unless the kernel hears of the end, it sends this peer nothing more.
+      const failure = (it: unknown) => Effect.fail(new TransportError({ message: messageOf(it) }));
+      const outcome = Effect.catchDefect(sent, failure);
+      fork(Effect.match(outcome, { onSuccess: () => ended("sent"), onFailure: ended }));
+    },
   };
-}
-
-/** The kernel retries a failed transfer for ever. This logs each reason once a minute. */
-function transferFailureLog(
-  log: LogFunction,
-): (request: InstallSnapshotRequest, error: TransportError) => Effect.Effect<void> {
-  const throttle = new LogThrottle();
-  return ({ to, snapshot: { lastIndex } }, { message }) =>
-    Effect.sync(() => {
-      const kind = `${to} ${message.replace(/\d+/g, "")}`;
-      if (throttle.missed(kind, performance.now()) === null) return;
-      log("warn", "snapshot", `will try again after a failure: ${message}`, { to, lastIndex });
-    });
 }
 
 /** Queues inbound messages. A snapshot is checked and stored before the kernel sees it. */
@@ -142,17 +135,12 @@ export function receiverOf<S, R>(
   const { permissions } = driver;
   const arrives = (input: Input<S, R>): boolean =>
     permissions.may("receive") && inbox.offerLossy(input, input.kind, maxArrivals);
-  const throttle = new LogThrottle();
+  const logRarely = throttled(log);
   /** The leader sends the same snapshot again and again, so only an operator can help. */
-  const unrestorable = (
-    { from, snapshot }: InstallSnapshotRequest,
-    why: string,
-  ): TransportError => {
-    if (throttle.missed(from, performance.now()) !== null) {
-      const what = `cannot restore the snapshot of ${from} up to entry ${snapshot.lastIndex}`;
-      const text = `${what}, and cannot catch up without it: ${why}`;
-      log("error", "snapshot", text, { from, lastIndex: snapshot.lastIndex });
-    }
+  const unrestorable = ({ from, snapshot }: InstallSnapshotRequest, why: string) => {
+    const what = `cannot restore the snapshot of ${from} up to entry ${snapshot.lastIndex}`;
+    const text = `${what}, and cannot catch up without it: ${why}`;
+    logRarely(from, "error", "snapshot", text, { from, lastIndex: snapshot.lastIndex });
     return new TransportError({ message: why });
   };
   const admitted = Effect.fnUntraced(function* (message: InstallSnapshotRequest) {
@@ -175,7 +163,7 @@ export function receiverOf<S, R>(
       const saved = stored
         .receive(message.snapshot, chunks, bytes)
         .pipe(Effect.mapError((error) => unrestorable(message, error.message)));
-      yield* handOver(driver, inbox, { message, restored: null, saved });
+      yield* handOver(driver, inbox, message, null, saved);
     });
   return {
     receive: (event) => arrives({ kind: "event", event: copyOfReceived(event) }),
@@ -198,7 +186,7 @@ export function receiverOf<S, R>(
         Effect.as(data.length),
         Effect.mapError(({ message }) => new TransportError({ message })),
       );
-      yield* handOver(driver, inbox, { message, restored: state, saved });
+      yield* handOver(driver, inbox, message, state, saved);
     }),
   };
 }
@@ -208,18 +196,14 @@ function copyOfReceived(event: Received): Received {
   return { kind: "message", message: copyOfMessage(event.message) };
 }
 
-interface Arrival<S> {
-  readonly message: InstallSnapshotRequest;
-  readonly restored: Restored<S> | null;
-  /** Stores the snapshot, and gives its size. */
-  readonly saved: Effect.Effect<number, TransportError>;
-}
-
 /** The driver learns of a snapshot before it is stored, or it might delete the file as unused. */
 function handOver<S, R>(
   driver: Driver<S, R>,
   inbox: Inbox<Input<S, R>>,
-  { message: given, restored, saved }: Arrival<S>,
+  given: InstallSnapshotRequest,
+  restored: Restored<S> | null,
+  /** Stores the snapshot, and gives its size. */
+  saved: Effect.Effect<number, TransportError>,
 ): Effect.Effect<number, TransportError> {
   const message = copyOf(given);
   const { snapshot } = message;
@@ -232,14 +216,6 @@ function handOver<S, R>(
     () => saved,
     (_, exit) => Effect.sync(() => void inbox.offer(inputOf(exit))),
   );
-}
-
-/** Where a machine stands at the start, and bytes that stand for the snapshot, if there is one. */
-export interface Opened<S> {
-  readonly at: Restored<S> | null;
-  readonly data: Uint8Array | null;
-  /** The size of the whole snapshot. */
-  readonly bytes: number;
 }
 
 export interface ServerMachine<S, R> {

@@ -59,6 +59,14 @@ function streamsOf(storage: typeof Storage.Service): SnapshotStreams {
   );
 }
 
+/** Where a machine stands at the start, and bytes that stand for the snapshot, if there is one. */
+export interface Opened<S> {
+  readonly at: Restored<S> | null;
+  readonly data: Uint8Array | null;
+  /** The size of the whole snapshot. */
+  readonly bytes: number;
+}
+
 export class StoredHost<V, R> {
   readonly replica: StoredReplica<V, R>;
   readonly #own: StoredMachine<R, V>;
@@ -83,15 +91,8 @@ export class StoredHost<V, R> {
     this.#images = new ImageWatch(this.#canSkipImage ? this.#streams.folder : undefined);
   }
 
-  /** Opens the machine until the scope closes. `data` stands for the bytes of the snapshot. */
-  open(
-    owner: string,
-    durable: Durable,
-  ): Effect.Effect<
-    { at: Restored<V>; data: Uint8Array | null; bytes: number },
-    StorageError,
-    Scope.Scope
-  > {
+  /** Opens the machine until the scope closes. */
+  open(owner: string, durable: Durable): Effect.Effect<Opened<V>, StorageError, Scope.Scope> {
     const { snapshot } = durable;
     const source = snapshot.lastIndex > 0 ? this.#streams.open(snapshot) : Effect.succeed(null);
     const resumed = Effect.flatMap(source, (it) =>
@@ -233,14 +234,11 @@ export class StoredHost<V, R> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#saving = promise;
     const beganAt = performance.now();
-    let made: SavedImage = { bytes: 0 };
     const saved =
       isForPeer || !this.#canSkipImage
-        ? Effect.map(this.#saveImage(snapshot, at, isForPeer), (it) => {
-            made = it;
-          })
-        : this.#saveMetadataOnly(snapshot, at.ledger);
-    this.#runtime.whenStored(Effect.ensuring(saved, Effect.sync(resolve)), () => {
+        ? this.#saveImage(snapshot, at, isForPeer)
+        : Effect.as(this.#saveMetadataOnly(snapshot, at.ledger), { bytes: 0 });
+    this.#runtime.whenStored<SavedImage>(Effect.ensuring(saved, Effect.sync(resolve)), (made) => {
       if ("error" in made) {
         this.#images.captureFailed(made.error, beganAt);
         const message = `the state machine gives no snapshot: ${messageOf(made.error)}`;
@@ -271,11 +269,7 @@ export class StoredHost<V, R> {
     this.#images.captureBegins();
     try {
       const ahead = index > snapshot.lastIndex ? { index, term, openAfter } : undefined;
-      return saveImage(this.replica.capture(ledger, ahead), {
-        save: (chunks) => this.#streams.save(snapshot, chunks),
-        folder: this.#streams.folder,
-        isOptional: isForPeer,
-      });
+      return saveImage(this.replica.capture(ledger, ahead), snapshot, this.#streams, isForPeer);
     } catch (error) {
       return Effect.succeed({ error });
     }
@@ -296,20 +290,17 @@ export class StoredHost<V, R> {
   }
 }
 
-export type SavedImage = { readonly bytes: number } | { readonly error: unknown };
-
-export interface ImageTarget {
-  readonly save: (chunks: AsyncIterable<Uint8Array>) => Effect.Effect<void, StorageError>;
-  readonly folder: string | undefined;
-  /** The server can do without the image, so not even an error of the storage stops it. */
-  readonly isOptional: boolean;
-}
+type SavedImage = { readonly bytes: number } | { readonly error: unknown };
 
 /** Stores the image that a machine gives, and leaves room for the log. */
-export function saveImage(
+function saveImage(
   image: AsyncIterableIterator<Uint8Array>,
-  { save, folder, isOptional }: ImageTarget,
+  snapshot: Snapshot,
+  streams: SnapshotStreams,
+  /** The server can do without the image, so not even an error of the storage stops it. */
+  isOptional: boolean,
 ): Effect.Effect<SavedImage, StorageError> {
+  const { folder } = streams;
   let bytes = 0;
   let failed: SavedImage | undefined;
   let isShort = false;
@@ -338,7 +329,7 @@ export function saveImage(
     return { error: new NoRoom(where, needed, needed - freeBytes(where)) };
   };
   return Effect.gen(function* () {
-    const exit = yield* Effect.exit(save(chunks()));
+    const exit = yield* Effect.exit(streams.save(snapshot, chunks()));
     if (Exit.isSuccess(exit)) return { bytes };
     if (failed !== undefined) return failed;
     if (isShort && folder !== undefined)
