@@ -27,7 +27,6 @@ export type {
 } from "./embed/promise-server.ts";
 export { type OptionsWith, serverLayer, startServer } from "./embed/start-server.ts";
 export type { LeaderWork } from "./embed/while-leader.ts";
-export type * from "./interfaces/applied-event.ts";
 export type {
   ClusterIdentity,
   Credentials,

@@ -13,9 +13,9 @@ import type {
   AppliedEvent,
   FailedCommand,
   Gap,
+  Stopped,
   SubscribeOptions,
-} from "../interfaces/applied-event.ts";
-import type { Stopped } from "../interfaces/server.ts";
+} from "../interfaces/server.ts";
 import type { Outcome, Restored } from "../outcomes/apply-entry.ts";
 import type { MachineKind } from "../outcomes/replica-state.ts";
 import { withoutHeader } from "../outcomes/sessions.ts";

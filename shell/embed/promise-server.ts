@@ -11,10 +11,10 @@ import {
 } from "../../kernel/index.ts";
 import { base64Length } from "../../state-machine/base64.ts";
 import type { CommandCodec } from "../../state-machine/command-codec.ts";
-import type { AppliedEvent, SubscribeOptions } from "../interfaces/applied-event.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type Events, internals, internalsOf, submitOf } from "../interfaces/internals.ts";
 import { type Logger, logFunctionOf, warningLogger } from "../interfaces/log.ts";
+import type { AppliedEvent, SubscribeOptions } from "../interfaces/server.ts";
 import {
   type Counters,
   type MemberOptions,

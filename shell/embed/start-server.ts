@@ -25,8 +25,12 @@ import {
   type Transport,
   type TransportError,
 } from "../interfaces/services.ts";
-import { withProperties } from "../interfaces/with-properties.ts";
-import { makeServer, type ServerOptions, type WithStoredMachine } from "../runtime/make-server.ts";
+import {
+  makeServer,
+  type ServerOptions,
+  type WithStoredMachine,
+  withProperties,
+} from "../runtime/make-server.ts";
 import {
   checkSimple,
   generalOptions,

@@ -6,7 +6,6 @@
  * and excludes only itself. So an empty, foreign or stray server expels no running member.
  */
 import { isQuorum, noConfiguration, otherMembers, type ServerId } from "../../kernel/index.ts";
-import { RESTORE, replaceAdvice } from "../interfaces/advice.ts";
 import {
   type ClusterIdentity,
   type DataIdentity,
@@ -17,6 +16,7 @@ import {
   type StoredIdentity,
   valueFor,
 } from "../interfaces/identity.ts";
+import { RESTORE, replaceAdvice } from "../participation/messages.ts";
 import { type Admission, hasNothingToLose, type Peer } from "./admission-state.ts";
 import { afterBootstrapStep } from "./bootstrap.ts";
 import { haveForked, lastWritingRun, missingWrites } from "./lineage.ts";

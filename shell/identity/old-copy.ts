@@ -8,8 +8,8 @@
  * until the accuser is shown to be a stray.
  */
 import { isQuorum, isVoter, otherMembers, type ServerId } from "../../kernel/index.ts";
-import { replaceAdvice } from "../interfaces/advice.ts";
 import { type DataIdentity, valueFor } from "../interfaces/identity.ts";
+import { replaceAdvice } from "../participation/messages.ts";
 import { type Admission, hasNothingToLose, type Peer, without } from "./admission-state.ts";
 import { commonWrites, descendsFrom, haveForked, missingWrites } from "./lineage.ts";
 

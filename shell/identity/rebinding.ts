@@ -6,8 +6,8 @@
  * one, and nobody will. If one of them had a term, the others return to the old directory.
  */
 import type { ServerId } from "../../kernel/index.ts";
-import { replaceAdvice } from "../interfaces/advice.ts";
 import { type ClusterIdentity, hasWritten, valueFor } from "../interfaces/identity.ts";
+import { replaceAdvice } from "../participation/messages.ts";
 import { type Admission, type Peer, without } from "./admission-state.ts";
 
 /** Whether `peer` will bind the name of this blank server anew, when it meets it. */

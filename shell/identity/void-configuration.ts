@@ -15,9 +15,9 @@ import {
   type Snapshot,
   type State,
 } from "../../kernel/index.ts";
-import { RESTORE } from "../interfaces/advice.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import type { Introduction, StoredIdentity } from "../interfaces/identity.ts";
+import { RESTORE } from "../participation/messages.ts";
 
 export function loggedConfigurations({ entries }: Durable): readonly Configuration[] {
   return entries.flatMap(({ payload }) =>

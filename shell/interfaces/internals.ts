@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import type { ServerId } from "../../kernel/index.ts";
 import type { Activity } from "../participation/vocabulary.ts";
-import type { AppliedEvent, SubscribeOptions } from "./applied-event.ts";
+import type { AppliedEvent, SubscribeOptions } from "./server.ts";
 import { Refused, type RequestError, type Server, type Status } from "./server.ts";
 
 /** Keeps lazy `parts` of the state as they are now, whatever later commands do. */

@@ -1,4 +1,4 @@
-/** The messages of the table that several sources give. */
+/** The messages of the table that several sources give, and the ways out that they name. */
 import type { Configuration, ServerId } from "../../kernel/index.ts";
 
 /** For a blank server that waits for the bootstrap members in `awaits`. */
@@ -14,4 +14,14 @@ export function unjoinedText(id: ServerId, { voters }: Configuration): string {
   }
   const advice = "add it as a member, or mount its disk if it had one";
   return `${id} has not joined yet: ${advice}`;
+}
+
+/** For a cluster that cannot change its members any more. */
+export const RESTORE: string =
+  "if no majority is left, back up the newest directory and restore it as a new cluster, " +
+  "or restore your last backup";
+
+/** For a server whose data is lost or cannot be trusted. */
+export function replaceAdvice(server: string): string {
+  return `replace ${server} by a server with a new name and an empty directory; ${RESTORE}`;
 }

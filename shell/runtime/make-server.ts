@@ -40,7 +40,6 @@ import {
   type TransportError,
 } from "../interfaces/services.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
-import { withProperties } from "../interfaces/with-properties.ts";
 import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
 import { MAX_HEADER_CHARS } from "../outcomes/sessions.ts";
@@ -416,4 +415,12 @@ export function fittedTo(
   }
   // `oversizeReason` caps commands, by their bytes.
   return { ...config, maxEntriesPerMessage, maxCharsPerMessage };
+}
+
+/** `base` with other properties. Unlike a spread, it keeps those that an instance inherits. */
+export function withProperties<B extends object, M extends object>(
+  base: B,
+  properties: M,
+): Omit<B, keyof M> & M {
+  return Object.setPrototypeOf({ ...base, ...properties }, base);
 }

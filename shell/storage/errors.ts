@@ -1,6 +1,7 @@
 /** The errors of a storage. Each says what is wrong, where, and what an operator can do. */
-import { RESTORE } from "../interfaces/advice.ts";
+
 import { StorageError } from "../interfaces/services.ts";
+import { RESTORE } from "../participation/messages.ts";
 
 /** Throws a `StorageError`. `where` names the file, and the table and index if there is one. */
 export function fail(where: string, what: string, advice: string): never {

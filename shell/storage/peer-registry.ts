@@ -19,11 +19,11 @@ import { join } from "node:path";
 import type { ServerId } from "../../kernel/index.ts";
 import { detectDataLoss, withMark } from "../identity/admission.ts";
 import { prunedRuns } from "../identity/lineage.ts";
-import { replaceAdvice } from "../interfaces/advice.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
+import { replaceAdvice } from "../participation/messages.ts";
 import { fail, withErrorContext } from "./errors.ts";
 import { syncPath } from "./files.ts";
 

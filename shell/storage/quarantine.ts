@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { replaceAdvice } from "../interfaces/advice.ts";
+import { replaceAdvice } from "../participation/messages.ts";
 import { fail } from "./errors.ts";
 import { syncPath } from "./files.ts";
 
