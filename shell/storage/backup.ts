@@ -57,8 +57,7 @@ export async function openBackup(file: string): Promise<OpenSnapshotFile> {
  */
 export async function restoreBackup(file: string, options: StorageOptions): Promise<Snapshot> {
   const { header, data } = await readBackup(file);
-  const { cluster, snapshot } = header;
-  return restoreContents(file, { cluster, snapshot, data }, options);
+  return restoreContents(file, { ...header, data }, options);
 }
 
 export interface Backup {

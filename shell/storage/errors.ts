@@ -45,7 +45,6 @@ const CODES: Readonly<Record<string, string>> = {
 interface SystemError extends Error {
   readonly code?: string;
   readonly errcode?: number;
-  readonly errstr?: string;
 }
 
 /** What to do about an error of SQLite or the system. */

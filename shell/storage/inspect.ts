@@ -107,23 +107,19 @@ export async function readStoredWith<D>(
   directory: string,
   read: (...where: Parameters<typeof loadSnapshot>) => Promise<D>,
 ): Promise<Omit<Stored, "data"> & { readonly data: D | null }> {
-  const database = openToRead(directory);
-  try {
-    checkDatabase(database, directory);
-    const meta = withErrorContext(databasePath(directory), () => loadMeta(database, directory));
-    const entries = loadEntries(database, directory, meta);
-    const { cluster, server, currentTerm, votedFor, snapshot } = meta;
-    const durable = { currentTerm, votedFor, snapshot, entries };
-    const hasData = snapshot.lastIndex > 0;
-    const advice = "use the directory of another server";
-    const data = hasData ? await read(directory, meta, snapshot, advice) : null;
-    const warnings: string[] = [];
-    checked(warnings, directory, () => checkMark(meta, directory));
-    checked(warnings, directory, () => checkQuarantine(directory));
-    return { cluster, server, durable, data, ...(warnings.length > 0 && { warnings }) };
-  } finally {
-    database.close();
-  }
+  using database = openToRead(directory);
+  checkDatabase(database, directory);
+  const meta = withErrorContext(databasePath(directory), () => loadMeta(database, directory));
+  const entries = loadEntries(database, directory, meta);
+  const { cluster, server, currentTerm, votedFor, snapshot } = meta;
+  const durable = { currentTerm, votedFor, snapshot, entries };
+  const hasData = snapshot.lastIndex > 0;
+  const advice = "use the directory of another server";
+  const data = hasData ? await read(directory, meta, snapshot, advice) : null;
+  const warnings: string[] = [];
+  checked(warnings, directory, () => checkMark(meta, directory));
+  checked(warnings, directory, () => checkQuarantine(directory));
+  return { cluster, server, durable, data, ...(warnings.length > 0 && { warnings }) };
 }
 
 /** Runs `work`. If it throws, adds the message to `errors` and returns null. */
@@ -193,12 +189,8 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
  * result.
  */
 export async function inspectStorage(directory: string): Promise<Inspection> {
-  const database = openToRead(directory);
-  try {
-    return await inspect(database, directory);
-  } catch (error) {
+  using database = openToRead(directory);
+  return await inspect(database, directory).catch((error) => {
     throw storageError(databasePath(directory), error);
-  } finally {
-    database.close();
-  }
+  });
 }

@@ -36,13 +36,8 @@ export class Mark {
   readonly #file: number;
   readonly #owner: string;
 
-  private constructor(file: number, owner: string) {
-    this.#file = file;
-    this.#owner = owner;
-  }
-
   /** Opens the mark of a directory. If it does not exist, it begins at `sequence`. */
-  static open(directory: string, identity: Identity, sequence: number): Mark {
+  constructor(directory: string, identity: Identity, sequence: number) {
     const path = markPath(directory);
     const owner = ownerOf(identity);
     if (!existsSync(path)) {
@@ -54,7 +49,8 @@ export class Mark {
     // It may be a copy that nobody has synced.
     syncPath(path);
     syncPath(directory);
-    return new Mark(openSync(path, "r+"), owner);
+    this.#file = openSync(path, "r+");
+    this.#owner = owner;
   }
 
   note(sequence: number): void {

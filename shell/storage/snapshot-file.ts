@@ -72,17 +72,8 @@ export function listSnapshots(directory: string): readonly ListedSnapshot[] {
     });
 }
 
-/** Deletes the snapshots of a directory from before the beginning of its log. */
-export function removeOldSnapshots(directory: string, beginning: Snapshot): void {
-  for (const { path, lastIndex } of listSnapshots(directory)) {
-    if (lastIndex < beginning.lastIndex) rmSync(path);
-  }
-}
-
-export function removeSnapshot(directory: string, index: LogIndex): void {
-  for (const { path, lastIndex } of listSnapshots(directory)) {
-    if (lastIndex === index) rmSync(path);
-  }
+export function removeSnapshots(directory: string, isUnused: (index: LogIndex) => boolean): void {
+  for (const { path, lastIndex } of listSnapshots(directory)) if (isUnused(lastIndex)) rmSync(path);
 }
 
 /** Deletes what crashes left half-written. */

@@ -48,8 +48,7 @@ import { chainStart, encodeMeta, type Meta } from "./records.ts";
 import {
   listSnapshots,
   type OpenSnapshotFile,
-  removeOldSnapshots,
-  removeSnapshot,
+  removeSnapshots,
   removeTemporaryFiles,
   snapshotPath,
   snapshotsFolder,
@@ -193,9 +192,9 @@ export class Store {
     rebuildIfMostlyFree(database, () => this.#table.compact(meta.snapshot.lastIndex));
     // Until now a power cut could take the log back to an older snapshot.
     syncFound(database, directory, meta.snapshot);
-    removeOldSnapshots(directory, meta.snapshot);
+    removeSnapshots(directory, (index) => index < meta.snapshot.lastIndex);
     this.#firstStored = this.#table.leastToCompact() ?? meta.lastIndex + 1;
-    this.#mark = Mark.open(directory, meta, meta.sequence);
+    this.#mark = new Mark(directory, meta, meta.sequence);
     this.peerRegistry = openPeerRegistry(
       directory,
       () => this.#meta.sequence,
@@ -229,7 +228,7 @@ export class Store {
     this.#guarded(() => {
       this.#meta = meta;
       this.#mark.note(meta.sequence);
-      if (snapshot !== null) removeOldSnapshots(this.directory, snapshot);
+      if (snapshot !== null) removeSnapshots(this.directory, (it) => it < snapshot.lastIndex);
       // Under load one write follows the other, and the timer finds no gap.
       if (this.#reclaiming !== undefined) this.#returnPages();
       if (this.#pages >= CHECKPOINT_PAGES) this.#checkpoint();
@@ -342,7 +341,7 @@ export class Store {
 
   readonly snapshotFiles: SnapshotFiles = {
     list: () => this.#guarded(() => listSnapshots(this.directory).map((it) => it.lastIndex)),
-    delete: (lastIndex) => this.#guarded(() => removeSnapshot(this.directory, lastIndex)),
+    delete: (index) => this.#guarded(() => removeSnapshots(this.directory, (it) => it === index)),
   };
 
   #placeOf(snapshot: Snapshot): Parameters<typeof openSnapshot> {
