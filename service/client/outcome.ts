@@ -75,21 +75,12 @@ export function verdictOf(attempt: Attempt): Verdict {
   if (attempt.kind === "broken") return { kind: "unknown", detail: attempt.detail };
   const { status, body } = attempt;
   if (status >= 200 && status < 300) return { kind: "success", body };
-  const problem = problemIn(body);
+  const { code, detail, leader: hint } = Object(body) as Record<string, unknown>;
   // A proxy or another program answered, so the outcome is unknown.
-  if (problem === null) return { kind: "unknown", detail: `status ${status} without a problem` };
-  const { code, detail } = problem;
+  if (typeof code !== "string" || typeof detail !== "string")
+    return { kind: "unknown", detail: `status ${status} without a problem` };
   if (code === "outcome-unknown" || code === "internal") return { kind: "unknown", detail };
-  if (TRANSIENT.has(code)) return { kind: "again", code, detail, leader: problem.leader };
-  return { kind: "refused", code, detail };
-}
-
-function problemIn(
-  body: unknown,
-): { readonly code: string; readonly detail: string; readonly leader: string | null } | null {
-  if (typeof body !== "object" || body === null) return null;
-  const { code, detail, leader } = body as Record<string, unknown>;
-  if (typeof code !== "string" || typeof detail !== "string") return null;
-  const url = (leader as { url?: unknown } | null | undefined)?.url;
-  return { code, detail, leader: typeof url === "string" ? url : null };
+  if (!TRANSIENT.has(code)) return { kind: "refused", code, detail };
+  const { url } = Object(hint) as { url?: unknown };
+  return { kind: "again", code, detail, leader: typeof url === "string" ? url : null };
 }

@@ -38,38 +38,24 @@ export interface SendOptions {
 
 /** Makes a `Send` that keeps its connections open until the scope closes. */
 export function makeSend({ token, ca }: SendOptions): Effect.Effect<Send, never, Scope.Scope> {
-  return Effect.acquireRelease(
-    Effect.sync(() => {
-      const plain = new http.Agent({ keepAlive: true });
-      const tls = new https.Agent({ keepAlive: true, ...(ca === undefined ? {} : { ca }) });
-      return { plain, tls };
-    }),
-    ({ plain, tls }) =>
-      Effect.sync(() => {
-        plain.destroy();
-        tls.destroy();
-      }),
-  ).pipe(
-    Effect.map(({ plain, tls }): Send => {
-      return (url, request) => {
-        const isTls = url.startsWith("https:");
-        const open = isTls ? https.request : http.request;
-        return attempt(
-          (answer) =>
-            open(
-              `${url}${request.path}`,
-              {
-                method: request.method,
-                agent: isTls ? tls : plain,
-                headers: headersOf(request, token),
-              },
-              answer,
-            ),
-          request.body,
-        );
-      };
-    }),
-  );
+  return Effect.suspend(() => {
+    const plain = new http.Agent({ keepAlive: true });
+    const tls = new https.Agent({ keepAlive: true, ...(ca === undefined ? {} : { ca }) });
+    const send: Send = (url, request) => {
+      const { method, path, body } = request;
+      const [open, agent] = url.startsWith("https:") ? [https.request, tls] : [http.request, plain];
+      const options = { method, agent, headers: headersOf(request, token) };
+      return attempt((answer) => open(`${url}${path}`, options, answer), body);
+    };
+    const close = Effect.sync(() => {
+      plain.destroy();
+      tls.destroy();
+    });
+    return Effect.as(
+      Effect.addFinalizer(() => close),
+      send,
+    );
+  });
 }
 
 function headersOf({ body, idempotencyKey, wait }: Outgoing, token: string | undefined) {
