@@ -14,7 +14,7 @@ import { type Connections, endIfUnread, type Turn } from "./connections.ts";
 import { type ApiContext, type ApiRequest, explained } from "./handler.ts";
 import type { LargeWrites } from "./large-writes.ts";
 import { LEADER_HEADER, type Operation, operations } from "./operations.ts";
-import { PROBLEMS, Problem, problemBody, problemIn, truncated } from "./problem.ts";
+import { PROBLEMS, Problem, problemDetails, problemIn, truncated } from "./problem.ts";
 import type { TakeToken } from "./rate-limit.ts";
 import { find, type Match } from "./router.ts";
 
@@ -130,26 +130,22 @@ function asBatch(
 }
 
 /** Answers a problem. A connection with an unread body cannot take another request. */
-function refuse(
-  { context, timeout, maxBodyBytes }: DispatchOptions,
-  response: ServerResponse,
-  problem: Problem,
-): void {
+function refuse(options: DispatchOptions, response: ServerResponse, problem: Problem): void {
   const { req: request } = response;
   // A new connection for each refusal would add to the overload. Node skips the body.
-  const isSkippable = isSending(request) && bodyBytes(request) <= maxBodyBytes;
+  const isSkippable = isSending(request) && bodyBytes(request) <= options.maxBodyBytes;
   if (problem.code === "overloaded" && isSkippable && response.shouldKeepAlive) {
-    return answerProblem(context, response, problem, timeout);
+    return answerProblem(options, response, problem);
   }
   if (hasBody(request) && !request.complete) response.shouldKeepAlive = false;
-  if (!isSending(request)) return answerProblem(context, response, problem, timeout);
+  if (!isSending(request)) return answerProblem(options, response, problem);
   // If the connection closed now, a client that still sends would not see the answer.
-  answerProblem(context, response, problem, timeout, false);
+  answerProblem(options, response, problem, false);
   const end = (): void => {
     clearTimeout(timer);
     response.end();
   };
-  const timer = setTimeout(end, timeout);
+  const timer = setTimeout(end, options.timeout);
   request.once("end", end).once("close", end).resume();
 }
 
@@ -289,7 +285,7 @@ function serve(
       clearTimeout(timer);
       if (response.headersSent || response.destroyed) return;
       if (Exit.isFailure(exit)) {
-        return answerProblem(context, response, problemIn(exit.cause, operation), timeout);
+        return answerProblem(options, response, problemIn(exit.cause, operation));
       }
       const send = (): void => answer(options, turn, response, operation, exit.value);
       // One round of ReadIndex ends a thousand reads at once, and their answers may be long.
@@ -302,7 +298,7 @@ function serve(
   timer = setTimeout(() => {
     const detail = `not answered within ${milliseconds} ms`;
     const code = operation.method === "GET" ? "timed-out" : "outcome-unknown";
-    answerProblem(context, response, new Problem({ code, detail }), timeout);
+    answerProblem(options, response, new Problem({ code, detail }));
     cancel();
   }, milliseconds);
   turn.atEnd.push(() => {
@@ -332,7 +328,7 @@ function answer(
   const length = typeof body === "string" ? Buffer.byteLength(body) : null;
   // A refusal would deny writes that have happened. The limit on commands bounds their answers.
   const refusal = operation === BATCH ? null : checkMemoryLimit(options, turn, length ?? 0);
-  if (refusal !== null) return answerProblem(options.context, response, refusal, options.timeout);
+  if (refusal !== null) return answerProblem(options, response, refusal);
   const headers: Record<string, string | number> = {
     "content-type": isText ? type : "application/json",
     "cache-control": "no-store",
@@ -349,15 +345,14 @@ function answer(
 
 /** Answers a problem. Without `isWhole`, the caller ends the response later. */
 function answerProblem(
-  context: ApiContext,
+  { context, timeout }: DispatchOptions,
   response: ServerResponse,
   found: Problem,
-  timeout: number,
   isWhole = true,
 ): void {
   if (response.headersSent || response.destroyed) return;
   const [problem, leader] = explained(context, found);
-  const body = problemBody(problem, leader);
+  const body = JSON.stringify(problemDetails(problem, leader));
   const kind: { readonly status: number; readonly retryAfter?: number } = PROBLEMS[problem.code];
   const retryAfter = problem.retryAfter ?? kind.retryAfter;
   if (retryAfter !== undefined) response.setHeader("retry-after", retryAfter);

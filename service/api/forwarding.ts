@@ -103,20 +103,13 @@ function askOnce(
 const TIMEOUT_MS = 1000;
 
 /** A peer's own answer to an operation without parameters; null if it gives none. */
-export function askOther(
-  { peers }: ApiContext,
-  id: string,
-  name: string,
-): Effect.Effect<unknown | null> {
-  return peers === null ? Effect.succeed(null) : askPeer(peers, id, name);
-}
-
 export function askPeer(
-  peers: NonNullable<ApiContext["peers"]>,
+  peers: ApiContext["peers"],
   id: string,
   name: string,
   body: Readonly<Record<string, unknown>> = {},
 ): Effect.Effect<unknown | null> {
+  if (peers === null) return Effect.succeed(null);
   const times = { patience: TIMEOUT_MS, timeout: TIMEOUT_MS };
   const asked: typeof Forwarded.Type = { name, params: {}, query: "", body, ...times };
   return peers.ask(id, asked).pipe(

@@ -1,7 +1,8 @@
 /** All servers of the cluster, as one of them sees them now. */
+
 import * as Effect from "effect/Effect";
-import { askOther } from "./forwarding.ts";
-import { type Answer, type ApiContext, stateAndStatus } from "./handler.ts";
+import { askPeer } from "./forwarding.ts";
+import { type Answer, type ApiContext, leaderHint, stateAndStatus } from "./handler.ts";
 import type { AnswerTo, operations } from "./operations.ts";
 
 type Cluster = typeof operations.cluster;
@@ -15,36 +16,24 @@ export function overviewOf(
   own: Answer<AnswerTo<Cluster["status"]>>,
 ): Answer<Overview> {
   return Effect.gen(function* () {
-    const [{ addresses }, { id: self, configuration }] = yield* stateAndStatus(context.server);
+    const [state, { id: self, configuration }] = yield* stateAndStatus(context.server);
     const { voters, outgoingVoters, learners } = configuration;
     const members = [...new Set([...voters, ...outgoingVoters, ...learners, self])].sort();
     const ownStatus = yield* own;
-    const answers = yield* Effect.forEach(
-      members,
-      (id) => {
-        const url = (addresses.get(id) ?? context.knownAddresses.get(id))?.client ?? null;
-        if (id === self) {
-          return Effect.succeed({ id, url, status: ownStatus, events: context.events() });
-        }
-        return Effect.map(
-          Effect.all(
-            [
-              askOther(context, id, "cluster.status") as Effect.Effect<typeof ownStatus | null>,
-              askOther(context, id, "cluster.events") as Effect.Effect<Events | null>,
-            ],
-            { concurrency: 2 },
-          ),
-          ([status, events]) => ({ id, url, status, events: events?.events ?? [] }),
-        );
-      },
-      { concurrency: "unbounded" },
-    );
-    const events = answers.flatMap((answer) => answer.events);
+    const ask = (id: string, name: string) => askPeer(context.peers, id, `cluster.${name}`);
+    const answersOf = (id: string): Effect.Effect<unknown[]> =>
+      id === self
+        ? Effect.succeed([ownStatus, { events: context.events() }])
+        : Effect.all([ask(id, "status"), ask(id, "events")], { concurrency: 2 });
+    const all = yield* Effect.forEach(members, answersOf, { concurrency: "unbounded" });
+    const answers = all as [typeof ownStatus | null, AnswerTo<Cluster["events"]> | null][];
+    const events = answers.flatMap(([, it]) => it?.events ?? []);
     return {
-      servers: answers.map(({ id, url, status }) => ({ id, url, status })),
+      servers: members.map((id, at) => {
+        const url = leaderHint(context, state, id)?.url ?? null;
+        return { id, url, status: answers[at]?.[0] ?? null };
+      }),
       events: events.toSorted((a, b) => (a.time < b.time ? -1 : 1)).slice(-MAX_EVENTS),
     };
   });
 }
-
-type Events = AnswerTo<Cluster["events"]>;

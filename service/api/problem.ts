@@ -125,7 +125,3 @@ export function problemDetails(
   const hint = code === "not-leader" ? { leader } : {};
   return { type: "about:blank", status, title, detail, code, ...hint };
 }
-
-export function problemBody(problem: Problem, leader: LeaderHint | null): string {
-  return JSON.stringify(problemDetails(problem, leader));
-}

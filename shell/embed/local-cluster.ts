@@ -98,13 +98,7 @@ export class LocalCluster<S, R> {
    * is unknown. Rejects with every other `RequestError`, and if no server runs.
    */
   async propose(command: string, { repeatable = false } = {}): Promise<R> {
-    for (;;) {
-      try {
-        return await this.withLeader((leader) => leader.propose(command));
-      } catch (error) {
-        if (!(repeatable && error instanceof OutcomeUnknown)) throw error;
-      }
-    }
+    return this.withLeader((leader) => leader.propose(command), repeatable);
   }
 
   /** The machine's state, with every command that was answered before. Retries like `propose`. */
@@ -112,12 +106,15 @@ export class LocalCluster<S, R> {
     return this.withLeader((leader) => leader.read());
   }
 
-  private async withLeader<A>(ask: (leader: EmbeddedServer<S, R>) => Promise<A>): Promise<A> {
+  private async withLeader<A>(
+    ask: (leader: EmbeddedServer<S, R>) => Promise<A>,
+    repeatable = false,
+  ): Promise<A> {
     for (;;) {
       try {
         return await ask(await this.leader());
       } catch (error) {
-        if (!isRetriable(error)) throw error;
+        if (!isRetriable(error) && !(repeatable && error instanceof OutcomeUnknown)) throw error;
         await sleep(POLL_INTERVAL);
       }
     }
