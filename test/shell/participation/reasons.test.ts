@@ -5,9 +5,9 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { ROWS, rowOf } from "../../../shell/participation/explain.ts";
 import { REASONS } from "../../../shell/participation/reasons.ts";
 import { ACTIVITIES, type Activity } from "../../../shell/participation/vocabulary.ts";
+import { ROWS, rowOf } from "../../../simulator/servers/explain.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 

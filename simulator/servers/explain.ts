@@ -1,6 +1,6 @@
 /** Looks a message up in the table, as an operator does in the manual. */
-import { REASONS } from "./reasons.ts";
-import type { Case, Reason } from "./vocabulary.ts";
+import { REASONS } from "../../shell/participation/reasons.ts";
+import type { Case, Reason } from "../../shell/participation/vocabulary.ts";
 
 export interface Row extends Case {
   readonly reason: Reason;
