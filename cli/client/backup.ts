@@ -1,6 +1,12 @@
 /** `quorate backup FILE`: the keys of a cluster in one file. */
-import { backupOfStored, snapshotOfBackup } from "../../service/backup.ts";
+import { backupOf, isOfService, snapshotOfBackup } from "../../service/backup.ts";
+import { serviceMachine } from "../../service/machine.ts";
+import { isReserved } from "../../shell/identity/record.ts";
+import { replay } from "../../shell/replica/replay.ts";
+import { fail } from "../../shell/storage/errors.ts";
 import { readStored, saveBackup } from "../../shell/storage/index.ts";
+import type { Stored } from "../../shell/storage/inspect.ts";
+import { SnapshotError } from "../../state-machine/index.ts";
 import { positional, textFlag } from "../common/flags.ts";
 import { asUsageError } from "../common/storage-error.ts";
 import { clientCommand } from "./client-command.ts";
@@ -56,3 +62,29 @@ export const command = clientCommand(
     }
   },
 );
+
+/**
+ * The backup of a server that does not run, from its whole log: see `replay`. Throws StorageError
+ * if it has anything that the service does not write, because the backup would lack that.
+ */
+export function backupOfStored({ cluster, server, durable, data }: Stored): string {
+  const refuse = (what: string): never =>
+    fail(
+      `server ${server} of cluster ${cluster}`,
+      `${what}, so it has another state machine than quorate serve`,
+      "a program backs up its own with backupDirectory of quorate/shell",
+    );
+  const foreign = durable.entries.find(
+    ({ payload }) =>
+      payload.kind === "command" && !isReserved(payload.command) && !isOfService(payload.command),
+  );
+  if (foreign !== undefined) refuse(`entry ${foreign.index} is no command on keys`);
+  try {
+    const { state, snapshot } = replay(serviceMachine(), durable, data);
+    const { lastIndex: appliedIndex, lastTerm: term, configuration } = snapshot;
+    return [...backupOf(cluster, state, { appliedIndex, term, configuration })].join("");
+  } catch (error) {
+    if (!(error instanceof SnapshotError)) throw error;
+    return refuse(`its snapshot is not one of keys (${error.message})`);
+  }
+}

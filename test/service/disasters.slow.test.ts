@@ -2,7 +2,8 @@
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, test } from "vitest";
-import { backupOfStored, snapshotOfBackup } from "../../service/backup.ts";
+import { backupOfStored } from "../../cli/client/backup.ts";
+import { snapshotOfBackup } from "../../service/backup.ts";
 import { OutcomeUnknown } from "../../shell/interfaces/server.ts";
 import { readStored, restoreBackup, saveBackup } from "../../shell/storage/index.ts";
 import { host, stub } from "./api/host.ts";

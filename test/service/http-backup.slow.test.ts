@@ -2,7 +2,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
-import { restoreServiceBackup } from "../../service/backup.ts";
+import { restoreServiceBackup } from "../../cli/server/restore.ts";
 import { cleanUp, clientOf, freeAddress, newFolder, run } from "./in-process.ts";
 
 afterEach(cleanUp);

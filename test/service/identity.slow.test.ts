@@ -4,7 +4,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, test } from "vitest";
-import { restoreServiceBackup } from "../../service/backup.ts";
+import { restoreServiceBackup } from "../../cli/server/restore.ts";
 import { makePromiseClient } from "../../service/client/index.ts";
 import type { Address } from "../../service/machines/cluster.ts";
 import type { ServiceOptions } from "../../service/service.ts";
