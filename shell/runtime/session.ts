@@ -10,7 +10,7 @@ import { EXPIRED, type Header, headerIn, headerText, REPEATED } from "../outcome
 import { type LeaderCalls, pause, RETRY_MS, weightOf } from "./forwarding.ts";
 import type { requestsTo } from "./server-handle.ts";
 
-/** The commands that one server has under way, or fewer long ones. Later ones wait for their turn. */
+/** The commands that one server has under way, or fewer long ones. Later ones wait their turn. */
 const POOL_SIZE = 1024;
 /** A command is sent again for so many election timeouts, and at least so many milliseconds. */
 const PATIENCE = { timeouts: 20, leastMs: 15_000 };

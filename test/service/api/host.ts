@@ -118,7 +118,7 @@ export function stub({
 export function committing() {
   const machine = clusterMachine(keyValueMachine(), { maxSessions: 10 });
   let state = machine.initial;
-  const configuration: Configuration = {
+  let configuration: Configuration = {
     voters: ["n1", "n2", "n3"],
     outgoingVoters: [],
     learners: [],
@@ -126,7 +126,19 @@ export function committing() {
   let commands = 0;
   const transfers: string[] = [];
   const base = Effect.runSync(stub({}).status);
+  /** Takes `out` from the members, and then adds `id` to the list `to`. */
+  const change = (out: string, id?: string, to: "voters" | "learners" = "voters") =>
+    Effect.sync(() => {
+      const voters = configuration.voters.filter((it) => it !== out && it !== id);
+      const learners = configuration.learners.filter((it) => it !== out && it !== id);
+      if (id !== undefined) ({ voters, learners })[to].push(id);
+      configuration = { ...configuration, voters, learners };
+    });
   const server = stub({
+    addMember: (id) => change(id, id, "learners"),
+    promoteMember: (id) => change(id, id),
+    removeMember: (id) => change(id),
+    replaceMember: (old, id) => change(old, id),
     propose: (command) =>
       Effect.suspend(() => {
         const next = machine.apply(state, command, ++commands);
