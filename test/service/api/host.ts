@@ -5,7 +5,6 @@ import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import * as Stream from "effect/Stream";
 import type { Configuration } from "../../../kernel/index.ts";
-import type { KeyValueServer } from "../../../service/api/handler.ts";
 import { type ApiOptions, type ServedApi, serveApi } from "../../../service/api/server.ts";
 import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
@@ -67,7 +66,7 @@ export async function hostOwn(
 export function stub({
   whyNot = () => null,
   ...parts
-}: Partial<KeyValueServer & Pick<Internals, "whyNot">>): ApiServer {
+}: Partial<ApiServer & Pick<Internals, "whyNot">>): ApiServer {
   const machine = clusterMachine(keyValueMachine(), { maxSessions: 100 });
   const never = Effect.never as Effect.Effect<never, RequestError>;
   const server: ApiServer = {
