@@ -38,8 +38,8 @@ const ON_DISK: Edit = [
 
 const FREQUENT_SNAPSHOTS: Edit = [
   "service/service.ts",
-  "onApplied: updatePeers,",
-  "onApplied: updatePeers, snapshots: { every: 100, trailing: 20, expansion: 0 },",
+  "kernel: { leaseReads",
+  "snapshots: { every: 100, trailing: 20, expansion: 0 }, kernel: { leaseReads",
 ];
 
 const NO_DIGESTS: Edit = [
