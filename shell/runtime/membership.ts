@@ -311,6 +311,9 @@ function conflictOf<S, R>(
   if (!isMember(members, id)) {
     if (kind === "promote" || kind === "move" || isAdded) return `${id} is not a member`;
     if (wasRemoved(id)) return reusedNameText(id);
+    const own = driver.route.id;
+    if (transport.canonicalAddress && addresses.addressOf(own)?.endsWith(":0"))
+      return `${own} has port 0, so ${id} could not reach it: start ${own} with a fixed port`;
   }
   if (address === undefined || isAdded) return null;
   const isAt = (member: ServerId): boolean =>

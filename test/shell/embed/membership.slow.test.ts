@@ -219,6 +219,14 @@ describe("a membership call", () => {
     expect(await members()).toBe("n1,n2,n3 + n4");
   });
 
+  it("adds nobody to a server on port 0, which nobody could dial", async () => {
+    const alone = { id: "n1", cluster: "c", members: { n1: "127.0.0.1:0" }, machine: sum };
+    await using n1 = await startServer({ ...alone, dataDir: newFolder() });
+    const added = n1.addMember("n2", await freeAddress());
+    await expect(added).rejects.toMatchObject(refusal("start n1 with a fixed port"));
+    expect(n1.status().configuration.learners).toEqual([]);
+  });
+
   it("works on a storage without a registry, and keeps the last voter", async () => {
     const network = new LocalNetwork();
     const start = async (id: string): Promise<Server> => {
