@@ -272,7 +272,7 @@ export class ProposalWindow {
   }
 }
 
-export function weightOf(command: string): number {
+export function weightOf(command: string | Uint8Array): number {
   return 1 + Math.floor(command.length / CHARS);
 }
 

@@ -1,5 +1,6 @@
 /** How `server.session()` sends a command until its outcome is known. */
 import { randomBytes } from "node:crypto";
+import { types } from "node:util";
 import * as Effect from "effect/Effect";
 import type { Driver } from "../driver/driver.ts";
 import { refused } from "../driver/requests.ts";
@@ -15,8 +16,9 @@ const POOL_SIZE = 1024;
 /** A command is sent again for so many election timeouts, and at least so many milliseconds. */
 const PATIENCE = { timeouts: 20, leastMs: 15_000 };
 
-/** A response that is nested deeper may have a cycle. */
-const MAX_DEPTH = 32;
+/** A leader sends no response of more values: its timers would wait. Long texts count more. */
+const MAX_VALUES = 2000;
+const CLONED: readonly string[] = ["Date", "Uint8Array", "Buffer"];
 
 const PASSING: readonly Refused["reason"][] = [
   "overloaded",
@@ -26,6 +28,8 @@ const PASSING: readonly Refused["reason"][] = [
   "leader-lost",
 ];
 
+const IN_DOUBT = "an attempt may have taken effect, and the last one failed: ";
+
 type Attempt = Readonly<Record<"from" | "header" | "command", string>>;
 
 /** `applied`: the command has run, but the leader cannot give its outcome. */
@@ -34,15 +38,27 @@ type Reply<R> = { readonly response: R } | "applied" | "expired";
 /** 52 random bits, so that no two sessions in a table have the same number. */
 const newClient = Effect.sync(() => Number(randomBytes(8).readBigUInt64BE() >> 12n) + 1);
 
-/** Whether a clone of `value` would do, which is not so for a function or most instances. */
-function isPlainData(value: unknown, depth = 0): boolean {
-  if (Object(value) !== value) return typeof value !== "symbol";
-  // By name, because a test runner may have classes of its own.
-  const kind = Object.getPrototypeOf(value)?.constructor?.name ?? "Object";
-  if (kind !== "Object" && kind !== "Array") return ["Date", "Uint8Array", "Buffer"].includes(kind);
-  // A getter might throw.
-  const fields = Object.values(Object.getOwnPropertyDescriptors(value));
-  return depth < MAX_DEPTH && fields.every((it) => !it.get && isPlainData(it.value, depth + 1));
+/** Whether `response` is small, and a clone would do: not so for a function or most instances. */
+function isPlainData(response: unknown): boolean {
+  let room = MAX_VALUES;
+  const isPlain = (value: unknown): boolean => {
+    room -= typeof value === "string" || types.isUint8Array(value) ? weightOf(value) : 1;
+    if (room < 0 || types.isProxy(value) || (Array.isArray(value) && value.length > room))
+      return false;
+    if (Object(value) !== value) return typeof value !== "symbol";
+    // By name, because a test runner may have classes of its own.
+    const kind = Object.getPrototypeOf(value)?.constructor?.name ?? "Object";
+    if (kind !== "Object" && kind !== "Array") return CLONED.includes(kind);
+    return Object.keys(value as object).every((key) => {
+      const field = Object.getOwnPropertyDescriptor(value, key);
+      return !field?.get && isPlain(field?.value);
+    });
+  };
+  try {
+    return isPlain(response);
+  } catch {
+    return false;
+  }
 }
 
 /** What a session needs of its server. */
@@ -105,13 +121,14 @@ export class ServerSession<S, R> implements Session<R> {
     const failed = (error: RequestError, isInDoubt: boolean): Effect.Effect<R, RequestError> => {
       if (error._tag === "MachineFailed") return Effect.fail(error);
       const isPassing = error._tag !== "Refused" || PASSING.includes(error.reason);
-      if (isPassing && performance.now() < deadline && driver.permissions.may("reveal")) {
+      if (isPassing && performance.now() < deadline && hasProspects(driver)) {
         const next = { ...sending, inDoubt: isInDoubt ? header : undefined };
         const paused = pause(this.#route, before, RETRY_MS);
         return Effect.flatMap(paused, () => driver.keptOutcome(header) ?? this.#send(next));
       }
-      if (!isInDoubt || error._tag === "OutcomeUnknown") return Effect.fail(error);
-      return unknown(`an attempt may have taken effect, and the last one failed: ${error.message}`);
+      if (!isInDoubt) return Effect.fail(error);
+      const why = error._tag === "OutcomeUnknown" ? "" : IN_DOUBT;
+      return driver.keptOutcome(header) ?? unknown(why + error.message);
     };
     /** After a read, this server has passed each attempt that is committed. */
     const lookHere = (message: string): Effect.Effect<R, RequestError> =>
@@ -156,6 +173,11 @@ export class ServerSession<S, R> implements Session<R> {
       },
     );
   }
+}
+
+/** No leader answers a server that was removed. One without a log may still be added. */
+function hasProspects<S, R>({ permissions, route }: Driver<S, R>): boolean {
+  return permissions.may("reveal") && !(permissions.is("removed") && route.appliedIndex > 0);
 }
 
 function unknown(message: string): Effect.Effect<never, OutcomeUnknown> {

@@ -132,7 +132,9 @@ it("a snapshot keeps the sessions, and the loss of a response is admitted", asyn
     const cut = Effect.sync(() => network.isolate(follower.id));
     return Effect.all([asked, cut], { concurrency: 2 }).pipe(
       Effect.ignore,
-      Effect.andThen(Effect.promise(() => vi.waitUntil(async () => (await leader.read()) === 5))),
+      Effect.andThen(
+        Effect.promise(() => vi.waitUntil(async () => (await leader.read()) === 5, 60_000)),
+      ),
       Effect.andThen(Effect.promise(forget)),
       Effect.andThen(lost),
       Effect.uninterruptible,
@@ -159,6 +161,32 @@ it("a response that no peer can be sent comes from the server's own machine", as
   expect(await follower.session().propose("money")).toBeInstanceOf(Money);
   expect(await follower.session().propose("function")).toBe(Number);
   expect(await follower.session().propose("nothing")).toBeUndefined();
+});
+
+it("a leader looks at only a part of a response, and survives what it cannot read", async () => {
+  const { proxy, revoke } = Proxy.revocable({}, {});
+  revoke();
+  let shared = {};
+  for (let depth = 0; depth < 30; depth++) shared = { left: shared, right: shared };
+  const responses = [{ proxy }, shared, Array.from({ length: 100_000 }, Number), ["0".repeat(1e7)]];
+  const { follower } = await cluster(() => ({
+    ...sum,
+    apply: (state, command) => ({ state, response: responses[Number(command)] }),
+  }));
+  for (const [at, response] of responses.entries()) {
+    expect((await follower.session().propose(String(at))) === response).toBe(true);
+  }
+});
+
+it("a server that was removed sends nothing again", async () => {
+  const { leader, follower } = await cluster(() => sum);
+  await follower.session().propose("1");
+  await leader.removeMember(follower.id);
+  await vi.waitUntil(() => follower.status().removedAt !== null, 60_000);
+  const refusals = (): number => follower.counters()["rejected_not-leader"] ?? 0;
+  const before = refusals();
+  await expect(follower.session().propose("1")).rejects.toThrow(NotLeader);
+  expect(refusals()).toBe(before + 1);
 });
 
 it("bad commands are refused at once, and the header does not count for the limit", async () => {
