@@ -93,9 +93,10 @@ export class AddressBook {
       const configured = all.get(id);
       // A server knows best where it is itself.
       if (id === this.#id) all.set(id, configured ?? (tried[0] as string));
-      else if (this.#removed.includes(id)) all.delete(id);
       else all.set(id, [...new Set([...tried, configured || []].flat().join().split(","))].join());
     }
+    const gone = this.#replicated.size > 0 ? this.#removed : [];
+    for (const id of gone) if (id !== this.#id) all.delete(id);
     this.#transport.setPeers(all);
   }
 
