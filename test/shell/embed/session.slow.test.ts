@@ -83,7 +83,7 @@ it("thousands of calls at any server count once through the crash of the leader"
   const calls = Array.from({ length: 3000 }, (_, at) =>
     (at % 2 ? follower : third).session().propose("1"),
   );
-  await calls[0];
+  await Promise.race(calls);
   await leader.crash();
   const totals = await Promise.all(calls);
   expect(totals.toSorted((a, b) => a - b)).toEqual(calls.map((_, at) => at + 1));
