@@ -5,7 +5,6 @@
  */
 
 export type { OnLeader } from "./driver/announcements.ts";
-export { transferLeadership } from "./driver/leadership-transfer.ts";
 export type { SnapshotPolicy } from "./driver/snapshot-policy.ts";
 export {
   type BackupOptions,
@@ -26,6 +25,7 @@ export type {
   PromiseSession,
 } from "./embed/promise-server.ts";
 export { type OptionsWith, serverLayer, startServer } from "./embed/start-server.ts";
+export { transferLeadership } from "./embed/step-down.ts";
 export type { LeaderWork } from "./embed/while-leader.ts";
 export type {
   ClusterIdentity,

@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Scope from "effect/Scope";
 import { runService, type Service } from "../../service/service.ts";
-import { successorOf } from "../../shell/driver/leadership-transfer.ts";
+import { successorOf } from "../../shell/embed/step-down.ts";
 import { messageOf } from "../../shell/interfaces/error-message.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../../shell/interfaces/log.ts";
 import { isLoopback } from "../../shell/transport/index.ts";

@@ -1,7 +1,7 @@
 /** Operations on the cluster itself: its members (thesis §4), leadership, snapshots. */
 import * as Effect from "effect/Effect";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
-import { successorOf } from "../../shell/driver/leadership-transfer.ts";
+import { successorOf } from "../../shell/embed/step-down.ts";
 import type { MemberOptions, Refused, RequestError } from "../../shell/interfaces/server.ts";
 import { inDoubt } from "../../shell/runtime/membership.ts";
 import { parseAddress } from "../../shell/transport/options.ts";

@@ -1,12 +1,17 @@
-/** What an embedded server does before it stops. */
+/** What a server does before it stops: a leadership transfer (thesis §3.10). */
+
 import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
-import { settleAndTransfer, successorOf } from "../driver/leadership-transfer.ts";
-import type { Server } from "../interfaces/server.ts";
+import type { ServerId } from "../../kernel/index.ts";
+import { successorsOf } from "../driver/health.ts";
+import { internals } from "../interfaces/internals.ts";
+import type { Server, Status } from "../interfaces/server.ts";
 import { timingOf } from "../interfaces/timers.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
 import { PeerRequests } from "../transport/requests.ts";
 
+const TRANSFER_TIMEOUT = "2 seconds";
+const SETTLE_TIMEOUT = "500 millis";
 /** How many heartbeat intervals a former leader stays at most. */
 const MOST_INTERVALS = 5;
 /** How long it then waits at most for its followers to read their answers. */
@@ -21,7 +26,9 @@ export const stepDown = Effect.fnUntraced(function* <S, R>(
   { forwardProposals, timing }: Pick<ServerOptions<S, R>, "forwardProposals" | "timing">,
 ): Effect.fn.Return<void> {
   const hasSuccessor = successorOf(yield* server.status) !== null;
-  yield* settleAndTransfer(server);
+  // It first puts the outcomes of its last commands into the log.
+  yield* Effect.timeoutOption(internals.get(server.read)?.settle ?? Effect.void, SETTLE_TIMEOUT);
+  yield* transferLeadership(server);
   if (!hasSuccessor || forwardProposals !== true) return;
   for (let left = MOST_INTERVALS; left > 0; left--) {
     const [{ role }, counters] = [yield* server.status, yield* server.counters];
@@ -32,3 +39,19 @@ export const stepDown = Effect.fnUntraced(function* <S, R>(
   const drain = Option.getOrUndefined(yield* Effect.serviceOption(PeerRequests))?.drain;
   if (drain !== undefined) yield* Effect.timeoutOption(drain, DRAIN_TIMEOUT);
 });
+
+/** The voter that should lead next. Null if this server is not the leader or the only voter. */
+export function successorOf(status: Status): ServerId | null {
+  return successorsOf(status)[0]?.id ?? null;
+}
+
+/**
+ * Transfers leadership to the best other voter, if this server leads and there is one. Ends when
+ * that server leads, when it is certain that it does not, or after two seconds. Never fails.
+ */
+export function transferLeadership<S, R>(server: Server<S, R>): Effect.Effect<void> {
+  return Effect.gen(function* () {
+    const successor = successorOf(yield* server.status);
+    if (successor !== null) yield* server.transfer(successor);
+  }).pipe(Effect.timeoutOption(TRANSFER_TIMEOUT), Effect.ignore);
+}

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as TestClock from "effect/testing/TestClock";
 import { expect, it } from "vitest";
-import { successorOf, transferLeadership } from "../../../shell/driver/leadership-transfer.ts";
+import { successorOf, transferLeadership } from "../../../shell/embed/step-down.ts";
 import type { PeerStatus, Status } from "../../../shell/interfaces/server.ts";
 import { OutcomeUnknown } from "../../../shell/interfaces/server.ts";
 import { stub } from "../../service/api/host.ts";

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, it } from "vitest";
-import { successorOf } from "../../../shell/driver/leadership-transfer.ts";
+import { successorOf } from "../../../shell/embed/step-down.ts";
 import { Transport } from "../../../shell/index.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
