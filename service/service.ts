@@ -20,7 +20,7 @@ import {
 } from "../shell/interfaces/services.ts";
 import { type Timing, timingOf } from "../shell/interfaces/timers.ts";
 import { fileJournal } from "../shell/journal/journal.ts";
-import { makeServer } from "../shell/runtime/make-server.ts";
+import { makeInnerServer } from "../shell/runtime/make-server.ts";
 import { diskUsage } from "../shell/storage/index.ts";
 import { daily, warnOfExpiry } from "../shell/transport/certificates.ts";
 import { PeerRequests, type TlsOptions, TransportCertificates } from "../shell/transport/index.ts";
@@ -183,7 +183,7 @@ const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logge
   const { id, members } = options;
   let onApplied = (_: ClusterState<KeyValueState>): void => {};
   const stateMachine = serviceMachine();
-  const server = yield* makeServer({
+  const server = yield* makeInnerServer({
     id,
     stateMachine,
     digest: (state) => snapshotParts(stateMachine, state),

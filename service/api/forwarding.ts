@@ -8,7 +8,7 @@ import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 import { Finite, String as Text, Unknown } from "effect/Schema";
 import { isMember } from "../../kernel/index.ts";
-import { type Route, routeOf } from "../../shell/interfaces/internals.ts";
+import type { Route } from "../../shell/interfaces/internals.ts";
 import type { RequestError } from "../../shell/interfaces/server.ts";
 import { askLeader, leaderToAsk } from "../../shell/runtime/forwarding.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
@@ -64,7 +64,7 @@ export function forwarding(named: Named): Handler<Operation> {
     if (peers === null) return handler(context, request);
     const attempt = (route: Route, asked = request) => askOnce(named, context, peers, route, asked);
     // A change of the members has several steps, and a transfer is a handover itself.
-    if (operation.role === "admin") return Effect.flatMap(routeOf(server), (it) => attempt(it));
+    if (operation.role === "admin") return Effect.flatMap(server.inner.route, (it) => attempt(it));
     if (operation !== operations.keys.batch)
       return writeAcrossLeaderChange(context, request, attempt);
     const ofBatch = attempt as (route: Route, asked: ApiRequest) => Answer<never>;
@@ -89,7 +89,7 @@ function askOnce(
   atLeader?.(leaderHint(context, Effect.runSync(server.stale), leaderId)?.url ?? null);
   const key = idempotencyKey === undefined ? {} : { idempotencyKey };
   const asked: typeof Forwarded.Type = { name, query: `${query}`, patience, ...rest, ...key };
-  return askLeader(routeOf(server), peers, leaderId, asked).pipe(
+  return askLeader(server.inner.route, peers, leaderId, asked).pipe(
     // It was not sent, so nothing happened.
     Effect.catchTag("TransportError", ({ message }) => {
       const detail = `${leaderId} leads, but does not take requests from ${route.id}: ${message}`;
@@ -143,7 +143,7 @@ export function answerForwarded(
   const refusal = (code: ProblemCode, detail: string): Effect.Effect<typeof Answered.Type> =>
     Effect.succeed({ code, detail });
   return (peer, asked) =>
-    Effect.flatMap(routeOf(context.server), ({ id, leaderId, configuration }) => {
+    Effect.flatMap(context.server.inner.route, ({ id, leaderId, configuration }) => {
       const read = readForwarded(asked);
       if (Result.isFailure(read)) return refusal("malformed", read.failure.message);
       const { name } = read.success;

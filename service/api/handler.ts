@@ -1,6 +1,8 @@
 /** The types of handlers, their requests and their context, and shared helpers. */
+
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
+import type { InnerServer } from "../../shell/interfaces/internals.ts";
 import {
   type Membership,
   type RequestError,
@@ -19,7 +21,8 @@ import { type LeaderHint, Problem } from "./problem.ts";
 export type KeyValueServer = Server<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>>;
 
 export interface ApiContext extends MetricSources {
-  readonly server: KeyValueServer & Membership;
+  readonly server: InnerServer<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>> &
+    Membership;
   readonly cluster: string;
   readonly keyValueLimits: KeyValueLimits;
   /** Addresses of servers that are not in the cluster's address book, or not yet. */

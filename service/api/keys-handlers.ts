@@ -1,6 +1,5 @@
 /** Operations on keys, and sessions for them. */
 import * as Effect from "effect/Effect";
-import { internalsOf } from "../../shell/interfaces/internals.ts";
 import { openSession } from "../../state-machine/index.ts";
 import type { ClusterState } from "../machines/cluster.ts";
 import { getKey, type KeyValueState, listKeys } from "../machines/key-value.ts";
@@ -58,12 +57,12 @@ const caughtUp = new WeakSet<KeyValueServer>();
  * The state of this server, which may be old. After a start a server does not know which entries of
  * its log are committed. Until it hears that, its state may lack everything.
  */
-function staleOf(server: KeyValueServer): Answer<ClusterState<KeyValueState>> {
+function staleOf({ server }: ApiContext): Answer<ClusterState<KeyValueState>> {
   return Effect.flatMap(
     Effect.zip(server.status, server.counters),
     ([{ id, appliedIndex, lastIndex }, { entries_applied: applied = 0 }]) => {
       // Its state may be wrong, not only old.
-      const trouble = internalsOf(server).whyNot("forward");
+      const trouble = server.inner.whyNot("forward");
       if (trouble !== null) return Effect.fail(new Problem({ code: "stopped", detail: trouble }));
       if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex) && !caughtUp.has(server)) {
         const detail = `${id} has heard no leader since its start, so its keys are not loaded yet`;
@@ -78,7 +77,7 @@ function staleOf(server: KeyValueServer): Answer<ClusterState<KeyValueState>> {
 function stateFor(context: ApiContext, request: ApiRequest): Answer<ClusterState<KeyValueState>> {
   const consistency = request.query.get("consistency") ?? "linearizable";
   if (consistency === "linearizable") return patientRead(context, request);
-  if (consistency === "stale") return staleOf(context.server);
+  if (consistency === "stale") return staleOf(context);
   if (consistency !== "lease") {
     return malformed("consistency: expected linearizable, lease or stale");
   }

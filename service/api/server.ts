@@ -2,6 +2,7 @@
  * The HTTP API of a server. It runs on Node's own HTTP server, because that is most of what a read
  * or write of a key costs.
  */
+
 import type { Server as HttpServer } from "node:http";
 import { createServer as createTlsServer, Server as TlsServer } from "node:https";
 import { Server as TcpServer } from "node:net";
@@ -9,6 +10,7 @@ import { createSecureContext } from "node:tls";
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
+import type { Membership } from "../../shell/interfaces/server.ts";
 import type { Durations } from "../../shell/metrics/exposition.ts";
 import { validatePem, validateReplacement } from "../../shell/transport/certificates.ts";
 import type { PeerRequests } from "../../shell/transport/index.ts";
@@ -21,7 +23,7 @@ import { ClientQuota } from "./client-quota.ts";
 import { Connections } from "./connections.ts";
 import { type Dispatch, makeDispatch } from "./dispatch.ts";
 import { answerForwarded } from "./forwarding.ts";
-import type { ApiContext } from "./handler.ts";
+import type { ApiContext, KeyValueServer } from "./handler.ts";
 import { LargeWrites } from "./large-writes.ts";
 import { HttpMetrics } from "./metrics.ts";
 import { makeRateLimit, type RateLimit } from "./rate-limit.ts";
@@ -69,7 +71,7 @@ export interface ApiTls {
 }
 
 export interface ApiOptions {
-  readonly server: ApiContext["server"];
+  readonly server: KeyValueServer & Membership;
   /** The cluster's name, for backups; `quorate`. */
   readonly cluster?: string;
   /** Port 0 takes any free port. */
@@ -111,6 +113,8 @@ export interface ApiOptions {
   readonly expiry?: ApiContext["expiry"];
 }
 
+type OwnOptions = ApiOptions & Pick<ApiContext, "server">;
+
 /** A running API. */
 export interface ServedApi {
   readonly host: string;
@@ -135,7 +139,7 @@ export class ApiError extends Schema.TaggedError<ApiError>()("ApiError", {
  * Serves the API until the scope closes. Fails if it cannot listen, or if others could use it
  * without tokens. Throws RangeError for bad tokens and limits.
  */
-export function serveApi(options: ApiOptions): Effect.Effect<ServedApi, ApiError, Scope.Scope> {
+export function serveApi(options: OwnOptions): Effect.Effect<ServedApi, ApiError, Scope.Scope> {
   return Effect.gen(function* () {
     const { host, port } = options.listen;
     const tokens = options.tokens ?? [];
@@ -180,7 +184,7 @@ export function serveApi(options: ApiOptions): Effect.Effect<ServedApi, ApiError
 }
 
 function dispatchOf(
-  options: ApiOptions,
+  options: OwnOptions,
   connections: Connections,
   authorize: Authorize,
 ): Effect.Effect<Dispatch, never, Scope.Scope> {

@@ -1,6 +1,5 @@
 /** Operational endpoints: health and readiness probes, metrics, and the API description. */
 import * as Effect from "effect/Effect";
-import { internalsOf } from "../../shell/interfaces/internals.ts";
 import type { RunningServer } from "../../shell/interfaces/server.ts";
 import { metricsOf } from "../../shell/metrics/server-metrics.ts";
 import { PROTOCOL_VERSION } from "../../shell/transport/frames.ts";
@@ -23,14 +22,16 @@ export const systemHandlers: Handlers<typeof operations.system> = {
   ready: (context) =>
     Effect.flatMap(Effect.andThen(health(context), context.server.status), (status) => {
       const leaderless = status.leaderId === null ? "no leader is known" : null;
-      const detail = internalsOf(context.server).whyNot("ready") ?? leaderless;
+      const detail = context.server.inner.whyNot("ready") ?? leaderless;
       if (detail !== null) return Effect.fail(new Problem({ code: "not-ready", detail }));
       return Effect.as(context.upToDate, done);
     }),
   version: () => Effect.succeed({ version: VERSION, protocol: PROTOCOL_VERSION }),
   metrics: (context) => {
     // A program may give `serveApi` a `Server` of its own.
-    const { metrics = metricsOf(context.server) } = context.server as RunningServer<never, never>;
+    const { metrics = metricsOf(context.server) } = context.server as Partial<
+      RunningServer<unknown, unknown>
+    >;
     return Effect.map(metrics, (text) => text + serviceMetrics(context));
   },
   page: () => Effect.succeed(clusterPage),
@@ -40,7 +41,7 @@ export const systemHandlers: Handlers<typeof operations.system> = {
 
 function health({ server, stopped }: ApiContext): Answer<typeof done> {
   return Effect.suspend(() => {
-    const detail = stopped() ?? internalsOf(server).whyNot("health");
+    const detail = stopped() ?? server.inner.whyNot("health");
     if (detail === null) return Effect.succeed(done);
     return Effect.fail(new Problem({ code: "stopped", detail }));
   });

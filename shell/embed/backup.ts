@@ -14,7 +14,7 @@ import {
 } from "../../state-machine/index.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { internals, type Pin } from "../interfaces/internals.ts";
+import type { Pin } from "../interfaces/internals.ts";
 import type { Status } from "../interfaces/server.ts";
 import { StorageError } from "../interfaces/services.ts";
 import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
@@ -33,6 +33,7 @@ import { NoRoom } from "../storage/room.ts";
 import { wholeOf } from "../storage/snapshot-file.ts";
 import { checkSimple, type SimpleOptions } from "./options.ts";
 import type { PromiseServer } from "./promise-server.ts";
+import { internals } from "./promise-server.ts";
 
 /** The options of `startServer`. Each function of a backup takes some of them. */
 export type BackupOptions<S, R, I, O extends JsonLike<O>> = SimpleOptions<AnyMachine<S, R, I, O>>;

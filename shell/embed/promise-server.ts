@@ -12,7 +12,12 @@ import {
 import { base64Length } from "../../state-machine/base64.ts";
 import type { CommandCodec } from "../../state-machine/command-codec.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { type Events, internals, internalsOf, submitOf } from "../interfaces/internals.ts";
+import {
+  type Events,
+  type InnerServer,
+  type Internals,
+  submitOf,
+} from "../interfaces/internals.ts";
 import { type Logger, logFunctionOf, warningLogger } from "../interfaces/log.ts";
 import type { AppliedEvent, SubscribeOptions } from "../interfaces/server.ts";
 import {
@@ -106,8 +111,11 @@ export interface EmbeddedServer<S, R, C = string, A = C extends string ? string 
   readonly metrics: () => string;
 }
 
+/** By a `read` of `startServer`, which the objects that are made of its members have too. */
+export const internals: WeakMap<object, Internals> = new WeakMap();
+
 export function withPromises<S, R, A>(
-  server: RunningServer<S, R>,
+  server: RunningServer<S, R> & InnerServer<S, R>,
   leave: Effect.Effect<void>,
   crash: () => Promise<void>,
   decode: (text: string) => A,
@@ -125,8 +133,7 @@ export function withPromises<S, R, A>(
     session: () => ({ propose: proposer(server.session().propose) }),
     read: (call?: CallOptions) => runQuery(server.read, call),
     stale: () => Effect.runSync(server.stale),
-    subscribe: (options) =>
-      iterableOf(internalsOf(server).subscribe(options) as Events<S, R>, decode),
+    subscribe: (options) => iterableOf(server.inner.subscribe(options), decode),
     changeMembers: (members: MembersWanted, call?: CallOptions) =>
       runChange(server.changeMembers(members), call),
     transfer: (to: ServerId, call?: CallOptions) => runChange(server.transfer(to), call),
@@ -163,12 +170,12 @@ export interface CallOptions {
 }
 
 /** Runs a request that changes nothing. */
-export function runQuery<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Promise<A> {
+function runQuery<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Promise<A> {
   return run(request, options?.signal, (reason) => reason);
 }
 
 /** Runs a request that may take effect from the moment when it begins. */
-export function runChange<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Promise<A> {
+function runChange<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Promise<A> {
   return run(request, options?.signal, (cause) => {
     const message = `the request was aborted, but may still take effect: ${messageOf(cause)}`;
     return Object.assign(new OutcomeUnknown({ message }), { cause });
@@ -176,7 +183,7 @@ export function runChange<A, E>(request: Effect.Effect<A, E>, options?: CallOpti
 }
 
 /** `propose` with promises. Only a call with a signal needs a fiber. */
-export function proposer<R>(
+function proposer<R>(
   propose: Server<unknown, R>["propose"],
 ): (command: string, options?: CallOptions) => Promise<R> {
   const submit = submitOf(propose);
@@ -214,8 +221,8 @@ const POLL_INTERVAL = "10 millis";
 const PATIENCE_MS = 5000;
 
 /** A read is answered only when all that was committed before is applied. */
-export function ready<S, R>(
-  server: Server<S, R>,
+function ready<S, R>(
+  server: InnerServer<S, R>,
   logger: Logger = warningLogger,
 ): Effect.Effect<void, Stopped> {
   const log = logFunctionOf(server.id, logger);
@@ -234,10 +241,10 @@ export function ready<S, R>(
   return attempt;
 }
 
-function reasonOf<S, R>(server: Server<S, R>): string {
+function reasonOf<S, R>(server: InnerServer<S, R>): string {
   const { awaits = [], leaderId } = Effect.runSync(server.status);
   if (awaits.length > 0) return `waits for ${awaits.join(", ")}: a first start needs all members`;
-  const why = internals.get(server.read)?.whyNot("ready");
+  const why = server.inner.whyNot("ready");
   if (why) return `is not ready: ${why}`;
   if (leaderId === null) return "waits for a leader, which needs a majority of the voters";
   return `waits to catch up with the leader ${leaderId}`;

@@ -17,7 +17,6 @@ import type {
   StoredTypedMachine,
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
-import { type Internals, internals } from "../interfaces/internals.ts";
 import type { RunningServer, Server } from "../interfaces/server.ts";
 import {
   Storage,
@@ -26,7 +25,7 @@ import {
   type TransportError,
 } from "../interfaces/services.ts";
 import {
-  makeServer,
+  makeInnerServer,
   type ServerOptions,
   type WithStoredMachine,
   withProperties,
@@ -38,7 +37,7 @@ import {
   type StartOptions,
   warnOfUnknownOptions,
 } from "./options.ts";
-import { type EmbeddedServer, startEncoding, withPromises } from "./promise-server.ts";
+import { type EmbeddedServer, internals, startEncoding, withPromises } from "./promise-server.ts";
 import { stepDown } from "./step-down.ts";
 import { Leadership } from "./while-leader.ts";
 
@@ -131,7 +130,7 @@ async function start<S, R, A = string>(
   );
   const started = Effect.gen(function* () {
     const context = yield* Layer.build(services);
-    const run = makeServer(withProperties(options, { onLeader: leadership.onLeader }));
+    const run = makeInnerServer(withProperties(options, { onLeader: leadership.onLeader }));
     return { server: yield* Effect.provide(run, context), context };
   });
   try {
@@ -141,9 +140,8 @@ async function start<S, R, A = string>(
       Effect.provide(stepDown(server, options), context),
     );
     const promises = withPromises(server, leave, close, decode, options.logger);
-    const own = internals.get(server.read) as Internals;
-    internals.set(promises.read, own);
-    own.onDemoted?.(() => leadership.end());
+    internals.set(promises.read, server.inner);
+    server.inner.onDemoted(() => leadership.end());
     return { ...promises, whileLeader: (work) => leadership.add(work, promises.ready) };
   } catch (error) {
     await close();
@@ -166,7 +164,7 @@ export function serverLayer<Self, S, R>(
 ): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
   assertNoEffect3({ key });
   warnOfUnknownOptions(options, "layer");
-  const server = Effect.tap(makeServer(options as ServerOptions<S, R>), (it) =>
+  const server = Effect.tap(makeInnerServer(options as ServerOptions<S, R>), (it) =>
     Effect.addFinalizer(() => stepDown(it, options)),
   );
   return Layer.effect(key, server);

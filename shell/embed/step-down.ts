@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
 import type { ServerId } from "../../kernel/index.ts";
 import { successorsOf } from "../driver/health.ts";
-import { internals } from "../interfaces/internals.ts";
+import type { InnerServer } from "../interfaces/internals.ts";
 import type { Server, Status } from "../interfaces/server.ts";
 import { timingOf } from "../interfaces/timers.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
@@ -22,12 +22,12 @@ const DRAIN_TIMEOUT = "1 second";
  * the next leader, and have their answers: a broken connection would leave their outcomes unknown.
  */
 export const stepDown = Effect.fnUntraced(function* <S, R>(
-  server: Server<S, R>,
+  server: InnerServer<S, R>,
   { forwardProposals, timing }: Pick<ServerOptions<S, R>, "forwardProposals" | "timing">,
 ): Effect.fn.Return<void> {
   const hasSuccessor = successorOf(yield* server.status) !== null;
   // It first puts the outcomes of its last commands into the log.
-  yield* Effect.timeoutOption(internals.get(server.read)?.settle ?? Effect.void, SETTLE_TIMEOUT);
+  yield* Effect.timeoutOption(server.inner.settle, SETTLE_TIMEOUT);
   yield* transferLeadership(server);
   if (!hasSuccessor || forwardProposals !== true) return;
   for (let left = MOST_INTERVALS; left > 0; left--) {

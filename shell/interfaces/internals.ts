@@ -25,38 +25,29 @@ export interface Events<S, R> {
   close(): void;
 }
 
-export interface Internals {
+export interface Internals<S = unknown, R = unknown> {
   /** The replica of its stored machine, if it has one. */
   readonly stored?: object | undefined;
   readonly route: Effect.Effect<Route>;
   /** Why the server must not do this now; null if it may. */
   readonly whyNot: (activity: Activity) => string | null;
   /** Opens a subscription now. A stream would begin only when it is pulled. */
-  readonly subscribe: (options?: SubscribeOptions) => Events<unknown, unknown>;
+  readonly subscribe: (options?: SubscribeOptions) => Events<S, R>;
   /** Sets the one listener for when a leader that is no voter hands over. */
-  readonly onDemoted?: (listener: () => void) => void;
+  readonly onDemoted: (listener: () => void) => void;
   /** A read that calls `use` at once, while the machine is at its applied index. */
   readonly whileRead: <A>(use: (pin: Pin) => A) => Effect.Effect<A, RequestError>;
   /** A leader takes no more proposals, and puts the outcomes of the earlier ones into the log. */
   readonly settle: Effect.Effect<void>;
 }
 
-/** By a server's `read`, which the objects that are made of its members have too. */
-export const internals: WeakMap<object, Internals> = new WeakMap();
-
-/** Cheap enough for each request, unless `server` is a mock. */
-export function routeOf<S, R>(server: Server<S, R>): Effect.Effect<Route> {
-  return internals.get(server.read)?.route ?? server.status;
+/** A server that `makeServer` has made. */
+export interface InnerServer<S, R> extends Server<S, R> {
+  readonly inner: Internals<S, R>;
 }
 
-/** Throws TypeError unless `makeServer` has made `server`. */
-export function internalsOf<S, R>(server: Server<S, R>): Internals {
-  const found = internals.get(server.read);
-  if (found === undefined) throw new TypeError("expected a server that makeServer has made");
-  return found;
-}
-
-type Propose<R> = Server<unknown, R>["propose"];
+/** `enqueue` is of the function and not of its server, so that no wrapper of it is bypassed. */
+type Propose<R> = Server<unknown, R>["propose"] & { readonly enqueue?: Enqueue<R> };
 
 /** Proposes `command`, and calls `answer` once. `answer` must not throw. */
 export type Submit<R> = (
@@ -69,19 +60,15 @@ type Enqueue<R> = (
   answer: (outcome: Effect.Effect<R, RequestError>) => void,
 ) => void;
 
-/** By the function and not by its server, so that whoever wraps `propose` is not bypassed. */
-const known = new WeakMap<object, Enqueue<unknown>>();
-
 /** The `propose` of a server that takes its proposals by `enqueue`. */
 export function proposeBy<R>(enqueue: Enqueue<R>): Propose<R> {
   const propose: Propose<R> = (command) => Effect.callback((resume) => enqueue(command, resume));
-  known.set(propose, enqueue);
-  return propose;
+  return Object.assign(propose, { enqueue });
 }
 
 /** `propose` with a callback. It saves a fiber, which costs about as much as a proposal. */
 export function submitOf<R>(propose: Propose<R>): Submit<R> {
-  const enqueue = known.get(propose) as Enqueue<R> | undefined;
+  const { enqueue } = propose;
   if (enqueue === undefined) return (command, answer) => settle(propose(command), answer);
   return (command, answer) => enqueue(command, (outcome) => settle(outcome, answer));
 }

@@ -13,13 +13,8 @@ import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { FifoSemaphore } from "../interfaces/fifo-semaphore.ts";
-import {
-  Expired,
-  internals,
-  makeOverloaded,
-  type Route,
-  routeOf,
-} from "../interfaces/internals.ts";
+import type { InnerServer } from "../interfaces/internals.ts";
+import { Expired, makeOverloaded, type Route } from "../interfaces/internals.ts";
 import {
   MachineFailed,
   NotLeader,
@@ -53,11 +48,11 @@ const decodeAnswer = Schema.decodeUnknownSync(codec);
  * A proposal or a read waits up to `handoverMs` for the next leader.
  */
 export function forwardingProposals<S, R>(
-  server: Server<S, R>,
+  server: InnerServer<S, R>,
   fits: (command: string) => boolean = () => true,
   handoverMs = 0,
   calls?: LeaderCalls,
-): Effect.Effect<Server<S, R>> {
+): Effect.Effect<InnerServer<S, R>> {
   return Effect.map(Effect.serviceOption(PeerRequests), (found) => {
     if (Option.isNone(found)) {
       throw new RangeError("forwardProposals: the transport does not provide PeerRequests");
@@ -65,7 +60,7 @@ export function forwardingProposals<S, R>(
     const peers = found.value;
     peers.serve((peer, request) => {
       if (calls !== undefined && isCall(request)) return calls.answer(peer, request);
-      return answerTo(routeOf(server), peer, (leaderId) => {
+      return answerTo(server.inner.route, peer, (leaderId) => {
         if (isProposal(request)) return server.propose(request.propose);
         const detail = "it is no proposal";
         return Effect.fail(new Refused({ reason: "malformed", leaderId, detail }));
@@ -78,7 +73,7 @@ export function forwardingProposals<S, R>(
       // This server refuses what is no text or too large, and says why.
       if (leaderId === null || typeof command !== "string" || !fits(command))
         return server.propose(command);
-      return askLeader(routeOf(server), peers, leaderId, { propose: command }).pipe(
+      return askLeader(server.inner.route, peers, leaderId, { propose: command }).pipe(
         Effect.catchTag("TransportError", (error) => notTaken(error, leaderId, overloaded)),
         Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),
       );
@@ -98,7 +93,7 @@ export function forwardingProposals<S, R>(
     const asLeader = (command: string, route: Route): Effect.Effect<R, RequestError> =>
       Effect.catchIf(server.propose(command), isForNextLeader, () => queued(command, route));
     const propose: Server<S, R>["propose"] = (command) =>
-      Effect.flatMap(routeOf(server), (route) => {
+      Effect.flatMap(server.inner.route, (route) => {
         if (typeof command !== "string") return server.propose(command);
         if (route.leaderId !== route.id) return queued(command, route);
         if (!window.hasWaiters) return asLeader(command, route);
@@ -106,10 +101,7 @@ export function forwardingProposals<S, R>(
         // A new leader must not overtake what it has queued as a follower.
         return Effect.flatMap(window.pass(command), () => asLeader(command, route));
       });
-    const read = readAcrossLeaderChange(server, handoverMs);
-    const own = internals.get(server.read);
-    if (own !== undefined) internals.set(read, own);
-    return { ...server, propose, read };
+    return { ...server, propose, read: readAcrossLeaderChange(server, handoverMs) };
   });
 }
 
@@ -413,18 +405,18 @@ function isHandover(error: RequestError, before: Route, now: Status): boolean {
  * server's error that a failure stands for, if any.
  */
 export function retryAcrossLeaderChange<S, R, A, E>(
-  server: Server<S, R>,
+  server: InnerServer<S, R>,
   attempt: (route: Route) => Effect.Effect<A, E>,
   ms: number,
   causeOf: (error: E, route: Route) => RequestError | null,
 ): Effect.Effect<A, E> {
-  return Effect.flatMap(routeOf(server), (before) =>
+  return Effect.flatMap(server.inner.route, (before) =>
     Effect.catch(attempt(before), (error) => {
       const cause = causeOf(error, before);
       if (ms <= 0 || cause === null) return Effect.fail(error);
       return Effect.flatMap(server.status, (now) => {
         if (!isHandover(cause, before, now)) return Effect.fail(error);
-        return Effect.flatMap(pause(routeOf(server), before, Math.min(ms, RETRY_MS)), (paused) =>
+        return Effect.flatMap(pause(server.inner.route, before, Math.min(ms, RETRY_MS)), (paused) =>
           retryAcrossLeaderChange(server, attempt, ms - paused, causeOf),
         );
       });
@@ -440,7 +432,7 @@ function isOrphaned(error: RequestError): boolean {
 
 /** A linearizable read. Unlike a write, it may also be repeated if its leader was lost. */
 export function readAcrossLeaderChange<S, R>(
-  server: Server<S, R>,
+  server: InnerServer<S, R>,
   ms: number,
 ): Server<S, R>["read"] {
   return retryAcrossLeaderChange(

@@ -28,9 +28,9 @@ import { MAX_RECORD_CHARS } from "../identity/record.ts";
 import { copyOfDurable } from "../interfaces/copies.ts";
 import { memberOf, withAliases } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { routeOf } from "../interfaces/internals.ts";
+import type { InnerServer } from "../interfaces/internals.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../interfaces/log.ts";
-import type { RunningServer, Server } from "../interfaces/server.ts";
+import type { RunningServer } from "../interfaces/server.ts";
 import {
   Journal,
   type Owner,
@@ -121,14 +121,11 @@ function monotonicMs(clock: Clock.Clock): number {
   return Number(clock.monotonicTimeNanosUnsafe()) / 1e6;
 }
 
-/**
- * Starts a server, which runs until the scope closes or its storage fails. Fails if the storage
- * cannot be trusted, or if the transport cannot listen. Throws RangeError for bad options.
- */
-export const makeServer = Effect.fnUntraced(function* <S, R>(
+/** `makeServer`, with the type that the shell and the service need. */
+export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
   given: ServerOptions<S, R> | WithStoredMachine<ServerOptions<S, R>, R, S>,
 ): Effect.fn.Return<
-  RunningServer<S, R>,
+  RunningServer<S, R> & InnerServer<S, R>,
   StorageError | TransportError,
   Storage | Transport | Scope.Scope
 > {
@@ -204,19 +201,31 @@ export const makeServer = Effect.fnUntraced(function* <S, R>(
   return yield* runningServerOf(server, options, runtime, addresses);
 });
 
+/**
+ * Starts a server, which runs until the scope closes or its storage fails. Fails if the storage
+ * cannot be trusted, or if the transport cannot listen. Throws RangeError for bad options.
+ */
+export const makeServer: <S, R>(
+  given: ServerOptions<S, R> | WithStoredMachine<ServerOptions<S, R>, R, S>,
+) => Effect.Effect<
+  RunningServer<S, R>,
+  StorageError | TransportError,
+  Storage | Transport | Scope.Scope
+> = makeInnerServer;
+
 /** Adds what is built on the members of `Server`. */
 const runningServerOf = Effect.fnUntraced(function* <S, R>(
-  local: Server<S, R>,
+  local: InnerServer<S, R>,
   options: ServerOptions<S, R>,
   { writes, driver, inbox }: Runtime<S, R>,
   addresses: AddressBook,
-): Effect.fn.Return<RunningServer<S, R>, never, Transport> {
+): Effect.fn.Return<RunningServer<S, R> & InnerServer<S, R>, never, Transport> {
   const transport = yield* Transport;
   const fits = (command: string): boolean => oversizeReason(command, transport) === null;
   const { electionTimeout } = timingOf(options.timing);
   const handoverMs = 2 * electionTimeout;
   const peers = Option.getOrUndefined(yield* Effect.serviceOption(PeerRequests));
-  const calls = new LeaderCalls(routeOf(local), peers);
+  const calls = new LeaderCalls(local.inner.route, peers);
   const server =
     options.forwardProposals === true
       ? yield* forwardingProposals(local, fits, handoverMs, calls)

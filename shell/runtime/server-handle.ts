@@ -5,8 +5,9 @@ import type { Driver } from "../driver/driver.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
 import { copyOf } from "../interfaces/copies.ts";
-import { internals, proposeBy } from "../interfaces/internals.ts";
-import type { RequestError, Server } from "../interfaces/server.ts";
+import type { InnerServer, Internals } from "../interfaces/internals.ts";
+import { proposeBy } from "../interfaces/internals.ts";
+import type { RequestError } from "../interfaces/server.ts";
 import { type MembersWanted, Refused, type Status } from "../interfaces/server.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Runtime } from "./runtime.ts";
@@ -35,10 +36,9 @@ export function serverOf<S, R>(
   { inbox, failed }: Pick<Runtime<S, R>, "inbox" | "failed">,
   subscriptions: Subscriptions<S, R>,
   stored: object | undefined,
-): Server<S, R> {
+): InnerServer<S, R> {
   const { enqueue, ask } = requestsTo(driver, inbox);
-  const read = ask<S>((answer) => ({ kind: "read", answer }));
-  internals.set(read, {
+  const inner: Internals<S, R> = {
     stored,
     route: Effect.sync(() => driver.route),
     whyNot: (activity) => driver.permissions.whyNot(activity),
@@ -55,11 +55,12 @@ export function serverOf<S, R>(
       if (driver.hasStopped) done();
       else inbox.offer({ kind: "stopping", done });
     }),
-  });
+  };
   return {
     id,
+    inner,
     propose: proposeBy<R>((command, answer) => enqueue({ kind: "propose", command, answer })),
-    read,
+    read: ask<S>((answer) => ({ kind: "read", answer })),
     stale: Effect.sync(() => driver.machineState),
     subscribe: (options) => subscriptions.stream(options),
     changeMembers: (wanted) =>

@@ -11,8 +11,9 @@ import { type Operation, operations, ProblemDetails } from "../../../service/api
 import { PROBLEMS } from "../../../service/api/problem.ts";
 import { addressCommand, clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
+import { internals } from "../../../shell/embed/promise-server.ts";
 import { LocalNetwork, memoryStorage, startServer } from "../../../shell/index.ts";
-import { type Internals, internals } from "../../../shell/interfaces/internals.ts";
+import type { Internals } from "../../../shell/interfaces/internals.ts";
 import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../../../shell/interfaces/server.ts";
 import { readExposition } from "./exposition.ts";
 import { type Hosted, type HostOptions, host, hostOwn, stub } from "./host.ts";

@@ -1,21 +1,23 @@
 /** A single server on services in memory, with its API, for tests. */
+
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import * as Stream from "effect/Stream";
 import type { Configuration } from "../../../kernel/index.ts";
+import type { ApiContext } from "../../../service/api/handler.ts";
 import { type ApiOptions, type ServedApi, serveApi } from "../../../service/api/server.ts";
 import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
 import { LocalNetwork } from "../../../shell/embed/local-network.ts";
-import { type Internals, internals } from "../../../shell/interfaces/internals.ts";
+import type { Internals } from "../../../shell/interfaces/internals.ts";
 import type { RequestError } from "../../../shell/interfaces/server.ts";
 import { Storage } from "../../../shell/interfaces/services.ts";
-import { makeServer } from "../../../shell/runtime/make-server.ts";
+import { makeInnerServer } from "../../../shell/runtime/make-server.ts";
 import { memoryStorage } from "../../../shell/storage/memory.ts";
 
-type ApiServer = ApiOptions["server"];
+type ApiServer = ApiContext["server"];
 
 export interface Hosted {
   readonly server: ApiServer;
@@ -46,7 +48,7 @@ export async function hostOwn(
   const storage = Layer.succeed(Storage, memoryStorage(bootstrap));
   const { promise: leads, resolve } = Promise.withResolvers<void>();
   const server = await Effect.runPromise(
-    makeServer({
+    makeInnerServer({
       id,
       stateMachine: clusterMachine(keyValueMachine(), { maxSessions: 100 }),
       peers: new Map([["n1", "here"]]),
@@ -69,7 +71,7 @@ export function stub({
 }: Partial<ApiServer & Pick<Internals, "whyNot">>): ApiServer {
   const machine = clusterMachine(keyValueMachine(), { maxSessions: 100 });
   const never = Effect.never as Effect.Effect<never, RequestError>;
-  const server: ApiServer = {
+  const server: Omit<ApiServer, "inner"> = {
     id: "n1",
     propose: () => never,
     read: never,
@@ -101,16 +103,15 @@ export function stub({
     failed: Effect.never,
     ...parts,
   };
-  // Each stub needs a `read` of its own, which is the key.
-  const read = Effect.suspend(() => server.read);
-  internals.set(read, {
+  const inner: ApiServer["inner"] = {
     route: server.status,
     whyNot,
     subscribe: () => ({ next: async () => null, close: () => {} }),
     whileRead: () => never,
     settle: Effect.void,
-  });
-  return { ...server, read };
+    onDemoted: () => {},
+  };
+  return { ...server, inner };
 }
 
 /** A leader n1 of n1, n2 and n3 that commits whatever it is told. n3 is ahead of n2. */
