@@ -153,12 +153,19 @@ export const runService = Effect.fnUntraced(function* (
       expiry,
     });
     yield* Effect.addFinalizer(() => stepDown(server, { forwardProposals: true, timing }));
-    const replace = replacing(yield* TransportCertificates, api);
-    const replaceCertificates: Service["replaceCertificates"] = ({ peer, client }) =>
-      Effect.map(replace({ peer, client }), () => {
-        certificates = { peer: peer ?? certificates.peer, client: client ?? certificates.client };
-        warn();
-      });
+    const { ready } = yield* TransportCertificates;
+    const replaceCertificates = Effect.fnUntraced(function* ({
+      peer,
+      client,
+    }: ServiceCertificates) {
+      const usePeer = peer && (yield* named("peers", ready(peer)));
+      const useClient = client && (yield* named("clients", api.readyCertificate(client)));
+      // All of them are good, so all can be used.
+      usePeer?.();
+      useClient?.();
+      certificates = { peer: peer ?? certificates.peer, client: client ?? certificates.client };
+      warn();
+    });
     const { replaceTokens } = api;
     return { server, api, failed: server.failed, replaceCertificates, replaceTokens };
   });
@@ -204,25 +211,15 @@ const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logge
   return server;
 });
 
-function replacing(
-  peers: typeof TransportCertificates.Service,
-  clients: ServedApi,
-): Service["replaceCertificates"] {
-  return Effect.fnUntraced(function* ({ peer, client }) {
-    const uses = [
-      ...(peer === null ? [] : [yield* peers.ready(peer).pipe(Effect.mapError(named("peers")))]),
-      ...(client === null
-        ? []
-        : [yield* clients.readyCertificate(client).pipe(Effect.mapError(named("clients")))]),
-    ];
-    // All of them are good, so all can be used.
-    for (const use of uses) use();
-  });
-}
-
 /** Prefixes an error with the purpose of the certificate. */
-function named(purpose: string): (error: { readonly message: string }) => TransportError {
-  return ({ message }) => new TransportError({ message: `for ${purpose}: ${message}` });
+function named<A>(
+  purpose: string,
+  ready: Effect.Effect<A, Error>,
+): Effect.Effect<A, TransportError> {
+  return Effect.mapError(
+    ready,
+    (it) => new TransportError({ message: `for ${purpose}: ${it.message}` }),
+  );
 }
 
 /** All addresses of each peer, to be tried in turn, and the last one of the server itself. */

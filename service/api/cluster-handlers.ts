@@ -37,8 +37,8 @@ export const clusterHandlers: Handlers<Cluster> = {
       yield* enter(server, yield* memberOf(request), force);
       return done;
     }),
-  promoteMember,
-  removeMember,
+  promoteMember: ofMember("promoteMember", "learner"),
+  removeMember: ofMember("removeMember", "member"),
   replaceMember,
   transfer,
   snapshot: ({ server }) =>
@@ -122,23 +122,14 @@ export const enter = Effect.fnUntraced(function* (
     return yield* inDoubt(`${id} is a member`)({ message: response.detail });
 });
 
-function promoteMember({ server }: ApiContext, request: OfMember): Answer<typeof done> {
-  const { id } = request.params;
-  return Effect.gen(function* () {
+/** The handler that makes `change` to a member. `what` says what any other server is not. */
+function ofMember(change: "promoteMember" | "removeMember", what: string) {
+  return Effect.fnUntraced(function* ({ server }: ApiContext, request: OfMember) {
+    const { id } = request.params;
     const force = yield* forceOf(request);
     const members = yield* leaderConfiguration(server);
-    if (!isMember(members, id)) return yield* notFound(`${id} is not a learner`);
-    return yield* Effect.as(server.promoteMember(id, { ...ONCE, force }), done);
-  });
-}
-
-function removeMember({ server }: ApiContext, request: OfMember): Answer<typeof done> {
-  const { id } = request.params;
-  return Effect.gen(function* () {
-    const force = yield* forceOf(request);
-    const members = yield* leaderConfiguration(server);
-    if (!isMember(members, id)) return yield* notFound(`${id} is not a member`);
-    return yield* Effect.as(server.removeMember(id, { ...ONCE, force }), done);
+    if (!isMember(members, id)) return yield* notFound(`${id} is not a ${what}`);
+    return yield* Effect.as(server[change](id, { ...ONCE, force }), done);
   });
 }
 

@@ -456,3 +456,13 @@ export function pause(
     return isNew || paused >= ms ? paused : null;
   });
 }
+
+/** These refusals come from the state of the cluster, which soon changes. */
+export const PASSING: readonly Refused["reason"][] = [
+  "overloaded",
+  "transferring",
+  "not-ready",
+  "change-in-progress",
+  "timed-out",
+  "leader-lost",
+];

@@ -3,6 +3,7 @@
  * Each attempt does what is still to do, judged by the committed members alone: so no leader
  * remembers a call, and any can go on with it.
  */
+
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
@@ -26,6 +27,7 @@ import {
 import type { Transport } from "../interfaces/services.ts";
 import { ledgerCommand } from "../outcomes/ledger.ts";
 import type { LeaderCalls } from "./forwarding.ts";
+import { PASSING } from "./forwarding.ts";
 import type { Ask } from "./server-handle.ts";
 import { changeMembers } from "./server-handle.ts";
 
@@ -83,15 +85,6 @@ export function membershipOf<S, R>(parts: MembershipParts<S, R>, calls: LeaderCa
 }
 
 const RETRY_MS = 50;
-/** These refusals come from the state of the cluster, which soon changes. */
-const PASSING: readonly Refused["reason"][] = [
-  "overloaded",
-  "transferring",
-  "not-ready",
-  "change-in-progress",
-  "timed-out",
-  "leader-lost",
-];
 
 const repeated = Effect.fnUntraced(function* <S, R>(
   { driver, electionTimeout }: MembershipParts<S, R>,

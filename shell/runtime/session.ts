@@ -1,4 +1,5 @@
 /** How `server.session()` sends a command until its outcome is known. */
+
 import { randomBytes } from "node:crypto";
 import { types } from "node:util";
 import * as Effect from "effect/Effect";
@@ -8,7 +9,7 @@ import type { Route } from "../interfaces/internals.ts";
 import { OutcomeUnknown, Refused, type RequestError, type Session } from "../interfaces/server.ts";
 import { makeSessionPool, type WithSession } from "../interfaces/session-pool.ts";
 import { EXPIRED, type Header, headerIn, headerText, REPEATED } from "../outcomes/sessions.ts";
-import { type LeaderCalls, pause, RETRY_MS, weightOf } from "./forwarding.ts";
+import { type LeaderCalls, PASSING, pause, RETRY_MS, weightOf } from "./forwarding.ts";
 import type { requestsTo } from "./server-handle.ts";
 
 /** The commands that one server has under way, or fewer long ones. Later ones wait their turn. */
@@ -19,14 +20,6 @@ const PATIENCE = { timeouts: 20, leastMs: 15_000 };
 /** A leader sends no response of more values: its timers would wait. Long texts count more. */
 const MAX_VALUES = 2000;
 const CLONED: readonly string[] = ["Date", "Uint8Array", "Buffer"];
-
-const PASSING: readonly Refused["reason"][] = [
-  "overloaded",
-  "transferring",
-  "not-ready",
-  "timed-out",
-  "leader-lost",
-];
 
 const IN_DOUBT = "an attempt may have taken effect, and the last one failed: ";
 

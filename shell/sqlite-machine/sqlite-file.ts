@@ -21,11 +21,17 @@ import { freeBytes } from "../storage/room.ts";
 import { Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { hasTable } from "./sqlite-drops.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
-import { assertForeignKeys, assertNoKeyToPosition } from "./sqlite-migration.ts";
 import { keepTemporaryFilesIn, privateFile } from "./sqlite-place.ts";
 import { readOfLocal } from "./sqlite-rules.ts";
 import { isWorthShrinking, pagesIn, shrink } from "./sqlite-shrink.ts";
-import { FORMAT, positionOf, SET_OWNER, TABLES } from "./sqlite-tables.ts";
+import {
+  assertForeignKeys,
+  assertNoKeyToPosition,
+  FORMAT,
+  positionOf,
+  SET_OWNER,
+  TABLES,
+} from "./sqlite-tables.ts";
 
 /** A database of this size may be tried in memory, however little room its disk has. */
 const SMALL_BYTES = 1 << 25;

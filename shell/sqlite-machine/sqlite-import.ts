@@ -14,9 +14,8 @@ import { fail } from "../storage/errors.ts";
 import { assertRoom } from "../storage/room.ts";
 import { damageOf } from "./sqlite-check.ts";
 import { assertPath, withDraft } from "./sqlite-draft.ts";
-import { KEYS_TO_POSITION } from "./sqlite-migration.ts";
 import { quoted } from "./sqlite-rows.ts";
-import { FORMAT, TABLES } from "./sqlite-tables.ts";
+import { FORMAT, KEYS_TO_POSITION, TABLES } from "./sqlite-tables.ts";
 import { literal, REWRITING, type SlowReader, slowReader, withFunctions } from "./sqlite-thread.ts";
 
 /** The whole database counts as the first command. */

@@ -1,5 +1,7 @@
-/** The tables that `sqliteMachine` keeps beside the program's. */
+/** The tables that `sqliteMachine` keeps beside the program's, and foreign keys among them all. */
+
 import type { OpenedMachine } from "../../state-machine/index.ts";
+import { StrictRefusal } from "../outcomes/strictness.ts";
 import { fail } from "../storage/errors.ts";
 import type { OwnConnection } from "./sqlite-guard.ts";
 
@@ -24,4 +26,23 @@ export function positionOf(database: OwnConnection, path: string): OpenedMachine
     fail(path, `its format is ${row["format"]}, not ${FORMAT}`, "use the version that wrote it");
   }
   return { index: Number(row["applied"]), owner: String(row["owner"]) };
+}
+
+/** With a foreign key to the table that holds the index, every later command would fail. */
+export const KEYS_TO_POSITION = `
+  SELECT it.name FROM sqlite_schema AS it, temp.pragma_foreign_key_list(it.name) AS link
+  WHERE it.type = 'table' AND link."table" = 'quorate_machine' COLLATE NOCASE`;
+
+export function assertForeignKeys(database: OwnConnection): void {
+  const broken = database
+    .prepare('SELECT "table", parent FROM temp.pragma_foreign_key_check')
+    .get();
+  if (broken === undefined) return;
+  const { table, parent } = broken;
+  throw new Error(`the migration leaves a row of ${table} whose FOREIGN KEY is not in ${parent}`);
+}
+
+export function assertNoKeyToPosition(database: OwnConnection): void {
+  if (database.prepare(KEYS_TO_POSITION).get() === undefined) return;
+  throw new StrictRefusal("a command must not make a FOREIGN KEY to quorate_machine");
 }

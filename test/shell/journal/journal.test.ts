@@ -18,8 +18,7 @@ import {
 import { audit } from "../../../model-checker/raft/audit/audit.ts";
 import * as read from "../../../model-checker/raft/audit/format.ts";
 import { Journal, JournalError } from "../../../shell/interfaces/services.ts";
-import { fileJournal } from "../../../shell/journal/journal.ts";
-import { previousRun } from "../../../shell/journal/previous-run.ts";
+import { fileJournal, previousRun } from "../../../shell/journal/journal.ts";
 import { digestOf, fileName, NO_HASH } from "../../../shell/journal/record.ts";
 import type { JournalOptions } from "../../../shell/journal/writer.ts";
 import { IN_PACKAGE, newFolder } from "../../tools/folders.ts";

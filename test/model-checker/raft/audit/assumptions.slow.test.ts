@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { type Durable, type Event, kernelConfig, recover, step } from "../../../../kernel/index.ts";
 import { audit } from "../../../../model-checker/raft/audit/audit.ts";
 import type { AuditReport } from "../../../../model-checker/raft/audit/report.ts";
-import { previousRun } from "../../../../shell/journal/previous-run.ts";
+import { previousRun } from "../../../../shell/journal/journal.ts";
 import { JournalWriter } from "../../../../shell/journal/writer.ts";
 import { ASSUMPTIONS } from "../../../../spec/assumptions.ts";
 import { quorate } from "../../../cli/run.ts";

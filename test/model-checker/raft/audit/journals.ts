@@ -8,7 +8,7 @@ import { type Prescan, prescan } from "../../../../model-checker/raft/audit/pres
 import { ServerReplay, type Transition } from "../../../../model-checker/raft/audit/replay.ts";
 import { loadConformanceOf } from "../../../../model-checker/raft/conformance/conformance.ts";
 import type { Conformance } from "../../../../model-checker/raft/conformance/contract.ts";
-import { previousRun } from "../../../../shell/journal/previous-run.ts";
+import { previousRun } from "../../../../shell/journal/journal.ts";
 import { JournalWriter } from "../../../../shell/journal/writer.ts";
 import { Cluster, type ClusterOptions } from "../../../shell/driver/cluster.ts";
 import { inFolder } from "../../../tools/folders.ts";

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { KERNEL_REVISION } from "../../../../kernel/index.ts";
-import { previousRun } from "../../../../shell/journal/previous-run.ts";
+import { previousRun } from "../../../../shell/journal/journal.ts";
 import { quorate } from "../../../cli/run.ts";
 import { ENCODINGS } from "../../../lib/text/encodings.ts";
 import {

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { kernelConfig, recover, step } from "../../../../kernel/index.ts";
 import { audit } from "../../../../model-checker/raft/audit/audit.ts";
-import { previousRun } from "../../../../shell/journal/previous-run.ts";
+import { previousRun } from "../../../../shell/journal/journal.ts";
 import { JournalWriter } from "../../../../shell/journal/writer.ts";
 import { contentsOf, inDirectory, rechained, withLines, write } from "./journals.ts";
 
