@@ -59,76 +59,67 @@ function partOf(attempt: Attempt, at: number, count: number): Attempt {
   return { kind: "broken", detail: "the answer to a batch lacks the result of this write" };
 }
 
-class Batcher {
-  readonly #send: Send;
+/** The same as `send`, with fewer requests. */
+export function inBatches(send: Send): Send {
   /** The batch that is being filled, by server. */
-  readonly #open = new Map<string, Batch>();
-  readonly #pausedUntil = new Map<string, number>();
+  const filling = new Map<string, Batch>();
+  const pausedUntil = new Map<string, number>();
 
-  constructor(send: Send) {
-    this.#send = send;
-  }
-
-  readonly send: Send = (url, request) => {
-    const chars = charsOf(request);
-    const isPaused = performance.now() < (this.#pausedUntil.get(url) ?? 0);
-    if (isPaused || chars > MAX_CHARS / 2) return this.#send(url, request);
-    return Effect.callback((resume) => {
-      const [batch, write] = [this.#withRoom(url, chars), { request, resume }];
-      batch.writes.add(write);
-      batch.chars += chars;
-      if (batch.writes.size === MAX_COMMANDS) this.#flush(batch);
-      return Effect.sync(() => {
-        batch.writes.delete(write);
-        if (batch.writes.size === 0) batch.cancel?.();
-      });
-    });
-  };
-
-  #withRoom(url: string, chars: number): Batch {
-    const open = this.#open.get(url);
+  function withRoom(url: string, chars: number): Batch {
+    const open = filling.get(url);
     if (open !== undefined && open.chars + chars <= MAX_CHARS) return open;
-    if (open !== undefined) this.#flush(open);
+    if (open !== undefined) flush(open);
     const batch: Batch = { url, writes: new Set(), chars: 0, cancel: null };
-    this.#open.set(url, batch);
-    setImmediate(() => this.#flush(batch));
+    filling.set(url, batch);
+    setImmediate(() => flush(batch));
     return batch;
   }
 
-  #flush(batch: Batch): void {
+  function flush(batch: Batch): void {
     const { url } = batch;
-    if (this.#open.get(url) !== batch) return;
-    this.#open.delete(url);
+    if (filling.get(url) !== batch) return;
+    filling.delete(url);
     const writes = [...batch.writes];
-    if (writes.length <= 1) return this.#sendAlone(url, writes);
+    if (writes.length <= 1) return sendAlone(url, writes);
     const onExit = (exit: Exit.Exit<Attempt>): void => {
-      if (Exit.isSuccess(exit)) this.#answer(url, writes, exit.value);
+      if (Exit.isSuccess(exit)) answer(url, writes, exit.value);
       else for (const { resume } of writes) resume(exit);
     };
-    batch.cancel = Effect.runCallback(this.#send(url, requestOf(writes)), { onExit });
+    batch.cancel = Effect.runCallback(send(url, requestOf(writes)), { onExit });
   }
 
-  #answer(url: string, writes: readonly Write[], attempt: Attempt): void {
+  function answer(url: string, writes: readonly Write[], attempt: Attempt): void {
     const { kind } = verdictOf(attempt);
     // An older server or leader, a smaller body limit, or a proxy that knows only other routes.
     const status = attempt.kind === "answer" ? attempt.status : 0;
     if (kind !== "again" && status >= 400 && status < 500) {
-      this.#pausedUntil.set(url, performance.now() + PAUSE_MS);
+      pausedUntil.set(url, performance.now() + PAUSE_MS);
     }
     // Only a server's own refusal shows that nothing has happened.
-    if (kind === "refused") return this.#sendAlone(url, writes);
+    if (kind === "refused") return sendAlone(url, writes);
     for (const [at, { resume }] of writes.entries()) {
       resume(Effect.succeed(partOf(attempt, at, writes.length)));
     }
   }
 
   /** A call that was interrupted ignores this, so its write is not sent. */
-  #sendAlone(url: string, writes: readonly Write[]): void {
-    for (const { request, resume } of writes) resume(this.#send(url, request));
+  function sendAlone(url: string, writes: readonly Write[]): void {
+    for (const { request, resume } of writes) resume(send(url, request));
   }
-}
 
-/** The same as `send`, with fewer requests. */
-export function inBatches(send: Send): Send {
-  return new Batcher(send).send;
+  return (url, request) => {
+    const chars = charsOf(request);
+    const isPaused = performance.now() < (pausedUntil.get(url) ?? 0);
+    if (isPaused || chars > MAX_CHARS / 2) return send(url, request);
+    return Effect.callback((resume) => {
+      const [batch, write] = [withRoom(url, chars), { request, resume }];
+      batch.writes.add(write);
+      batch.chars += chars;
+      if (batch.writes.size === MAX_COMMANDS) flush(batch);
+      return Effect.sync(() => {
+        batch.writes.delete(write);
+        if (batch.writes.size === 0) batch.cancel?.();
+      });
+    });
+  };
 }
