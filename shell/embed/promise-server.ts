@@ -3,14 +3,7 @@ import { addAbortListener } from "node:events";
 import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import {
-  type KernelConfig,
-  kernelConfig,
-  type ServerId,
-  type Snapshot,
-} from "../../kernel/index.ts";
-import { base64Length } from "../../state-machine/base64.ts";
-import type { CommandCodec } from "../../state-machine/command-codec.ts";
+import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import {
   type Events,
@@ -26,13 +19,11 @@ import {
   type Membership,
   type MembersWanted,
   OutcomeUnknown,
-  Refused,
   type RunningServer,
   type Server,
   type Status,
   type Stopped,
 } from "../interfaces/server.ts";
-import type { StartOptions } from "./options.ts";
 import type { LeaderWork } from "./while-leader.ts";
 
 /** A method that takes `CallOptions` last. The first form keeps `commands.map(propose)` valid. */
@@ -248,43 +239,6 @@ function reasonOf<S, R>(server: InnerServer<S, R>): string {
   if (why) return `is not ready: ${why}`;
   if (leaderId === null) return "waits for a leader, which needs a majority of the voters";
   return `waits to catch up with the leader ${leaderId}`;
-}
-
-type Propose<R, C> = (command: C, call?: CallOptions) => Promise<R>;
-
-interface Proposing<R, C> {
-  readonly propose: Propose<R, C>;
-  readonly session: () => { readonly propose: Propose<R, C> };
-  readonly status: () => Status;
-}
-
-/** For a machine of bytes, `kernel.maxCommandChars` counts the program's bytes. */
-export async function startEncoding<S, R, T extends Proposing<R, string>>(
-  options: StartOptions<S, R>,
-  { isBytes, encode, decode }: CommandCodec,
-  start: (options: StartOptions<S, R>, decode: CommandCodec["decode"]) => Promise<T>,
-): Promise<Omit<T, "propose" | "session"> & Proposing<R, unknown>> {
-  const { maxCommandChars: maxBytes } = kernelConfig(options.id, options.kernel);
-  const maxCommandChars = Math.min(base64Length(maxBytes), Number.MAX_SAFE_INTEGER);
-  const kernel: Partial<KernelConfig> = { ...options.kernel, maxCommandChars };
-  const server = await start(isBytes ? { ...options, kernel } : options, decode);
-  const refuse = (reason: Refused["reason"], detail: string): Promise<never> =>
-    Promise.reject(new Refused({ reason, leaderId: server.status().leaderId, detail }));
-  const encoding =
-    (propose: Propose<R, string>): Propose<R, unknown> =>
-    (command, call) => {
-      const bytes = isBytes && ArrayBuffer.isView(command) ? command.byteLength : 0;
-      if (bytes > maxBytes) {
-        return refuse("too-large", `the command is too large: ${bytes} bytes, at most ${maxBytes}`);
-      }
-      try {
-        return propose(encode(command), call);
-      } catch (error) {
-        return refuse("malformed", messageOf(error));
-      }
-    };
-  const session = { propose: encoding(server.session().propose) };
-  return { ...server, propose: encoding(server.propose), session: () => session };
 }
 
 /** Values for `for await`. To leave the loop ends them, as do `return` and `await using`. */

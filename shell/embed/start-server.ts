@@ -5,6 +5,9 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
+import { type KernelConfig, kernelConfig } from "../../kernel/index.ts";
+import { base64Length } from "../../state-machine/base64.ts";
+import type { CommandCodec } from "../../state-machine/command-codec.ts";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import { assertNoEffect3 } from "../../state-machine/effect-3.ts";
 import type {
@@ -17,7 +20,9 @@ import type {
   StoredTypedMachine,
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
+import { messageOf } from "../interfaces/error-message.ts";
 import type { RunningServer, Server } from "../interfaces/server.ts";
+import { Refused } from "../interfaces/server.ts";
 import {
   Storage,
   type StorageError,
@@ -37,7 +42,8 @@ import {
   type StartOptions,
   warnOfUnknownOptions,
 } from "./options.ts";
-import { type EmbeddedServer, internals, startEncoding, withPromises } from "./promise-server.ts";
+import type { CallOptions } from "./promise-server.ts";
+import { type EmbeddedServer, internals, withPromises } from "./promise-server.ts";
 import { stepDown } from "./step-down.ts";
 import { Leadership } from "./while-leader.ts";
 
@@ -104,7 +110,37 @@ export async function startServer<S, R>(
   const simple = options as Exclude<typeof options, StartOptions<S, R>>;
   const { machine, codec } = textMachineOf<S, R>(simple.machine);
   const general = generalOptions({ ...simple, machine });
-  return codec === null ? start(general) : startEncoding(general, codec, start<S, R, unknown>);
+  return codec === null ? start(general) : startEncoding(general, codec);
+}
+
+type Propose<R, C> = (command: C, call?: CallOptions) => Promise<R>;
+
+/** For a machine of bytes, `kernel.maxCommandChars` counts the program's bytes. */
+async function startEncoding<S, R>(
+  options: StartOptions<S, R>,
+  { isBytes, encode, decode }: CommandCodec,
+): Promise<EmbeddedServer<S, R, unknown, unknown>> {
+  const { maxCommandChars: maxBytes } = kernelConfig(options.id, options.kernel);
+  const maxCommandChars = Math.min(base64Length(maxBytes), Number.MAX_SAFE_INTEGER);
+  const kernel: Partial<KernelConfig> = { ...options.kernel, maxCommandChars };
+  const server = await start(isBytes ? { ...options, kernel } : options, decode);
+  const refuse = (reason: Refused["reason"], detail: string): Promise<never> =>
+    Promise.reject(new Refused({ reason, leaderId: server.status().leaderId, detail }));
+  const encoding =
+    (propose: Propose<R, string>): Propose<R, unknown> =>
+    (command, call) => {
+      const bytes = isBytes && ArrayBuffer.isView(command) ? command.byteLength : 0;
+      if (bytes > maxBytes) {
+        return refuse("too-large", `the command is too large: ${bytes} bytes, at most ${maxBytes}`);
+      }
+      try {
+        return propose(encode(command), call);
+      } catch (error) {
+        return refuse("malformed", messageOf(error));
+      }
+    };
+  const session = { propose: encoding(server.session().propose) };
+  return { ...server, propose: encoding(server.propose), session: () => session };
 }
 
 /** `decode` makes the commands that subscribers get of the texts in the log. */
