@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect";
 import type { Route } from "../../shell/interfaces/internals.ts";
 import { NotLeader, Refused, type RequestError } from "../../shell/interfaces/server.ts";
-import { readAcrossLeaderChange, retryAcrossLeaderChange } from "../../shell/runtime/forwarding.ts";
+import { retryAcrossLeaderChange } from "../../shell/runtime/forwarding.ts";
 import { type Result, type Results, resultOf } from "./batch.ts";
 import type { Answer, ApiContext, ApiRequest } from "./handler.ts";
 import { operations } from "./operations.ts";
@@ -23,7 +23,7 @@ function causeOf(error: Problem | RequestError, { leaderId }: Route): RequestErr
 }
 
 /** Leaves time for the last attempt, so that a certain refusal does not become a timeout. */
-function patienceOf({ handoverMs }: ApiContext, { progressAfter }: ApiRequest): number {
+export function patienceOf({ handoverMs }: ApiContext, { progressAfter }: ApiRequest): number {
   return Math.min(handoverMs, progressAfter / 2);
 }
 
@@ -34,13 +34,6 @@ export function writeAcrossLeaderChange<A>(
   attempt: (route: Route) => Answer<A>,
 ): Answer<A> {
   return retryAcrossLeaderChange(context.server, attempt, patienceOf(context, request), causeOf);
-}
-
-export function patientRead(
-  context: ApiContext,
-  request: ApiRequest,
-): ApiContext["server"]["read"] {
-  return readAcrossLeaderChange(context.server, patienceOf(context, request));
 }
 
 /** Repeats only the commands of a batch that were refused: the others may have taken effect. */

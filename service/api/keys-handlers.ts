@@ -1,5 +1,7 @@
 /** Operations on keys, and sessions for them. */
+
 import * as Effect from "effect/Effect";
+import { readAcrossLeaderChange } from "../../shell/runtime/forwarding.ts";
 import { openSession } from "../../state-machine/index.ts";
 import type { ClusterState } from "../machines/cluster.ts";
 import { getKey, type KeyValueState, listKeys } from "../machines/key-value.ts";
@@ -13,7 +15,7 @@ import {
   type KeyValueServer,
   malformed,
 } from "./handler.ts";
-import { patientRead } from "./handover.ts";
+import { patienceOf } from "./handover.ts";
 import type { AnswerTo, operations } from "./operations.ts";
 import { Problem } from "./problem.ts";
 import { proposalOf, putOperation, unexpected, type Written, writtenIn } from "./writes.ts";
@@ -76,12 +78,12 @@ function staleOf({ server }: ApiContext): Answer<ClusterState<KeyValueState>> {
 
 function stateFor(context: ApiContext, request: ApiRequest): Answer<ClusterState<KeyValueState>> {
   const consistency = request.query.get("consistency") ?? "linearizable";
-  if (consistency === "linearizable") return patientRead(context, request);
+  if (consistency === "linearizable" || (consistency === "lease" && context.leases))
+    return readAcrossLeaderChange(context.server, patienceOf(context, request));
   if (consistency === "stale") return staleOf(context);
   if (consistency !== "lease") {
     return malformed("consistency: expected linearizable, lease or stale");
   }
-  if (context.leases) return patientRead(context, request);
   const detail = "this server runs without leaseReads: ask for linearizable";
   return Effect.fail(new Problem({ code: "lease-unavailable", detail }));
 }
