@@ -32,8 +32,7 @@ import { readIdentityFile } from "../storage/peer-registry.ts";
 import { NoRoom } from "../storage/room.ts";
 import { wholeOf } from "../storage/snapshot-file.ts";
 import { checkSimple, type SimpleOptions } from "./options.ts";
-import type { PromiseServer } from "./promise-server.ts";
-import { internals } from "./promise-server.ts";
+import { internals, type PromiseServer } from "./promise-server.ts";
 
 /** The options of `startServer`. Each function of a backup takes some of them. */
 export type BackupOptions<S, R, I, O extends JsonLike<O>> = SimpleOptions<AnyMachine<S, R, I, O>>;

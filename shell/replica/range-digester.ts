@@ -4,8 +4,7 @@ import { createHash } from "node:crypto";
 import type { LogIndex } from "../../kernel/index.ts";
 import { digest as textOf } from "../interfaces/checksum.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import type { LogFunction } from "../interfaces/log.ts";
-import { throttled } from "../interfaces/log.ts";
+import { type LogFunction, throttled } from "../interfaces/log.ts";
 import type { Digested, Digesting } from "./checkpoints.ts";
 import type { StoredReplica } from "./stored-replica.ts";
 

@@ -13,8 +13,7 @@ import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { FifoSemaphore } from "../interfaces/fifo-semaphore.ts";
-import type { InnerServer } from "../interfaces/internals.ts";
-import { Expired, makeOverloaded, type Route } from "../interfaces/internals.ts";
+import { Expired, type InnerServer, makeOverloaded, type Route } from "../interfaces/internals.ts";
 import {
   MachineFailed,
   NotLeader,

@@ -16,8 +16,7 @@ import type { DriverIo, Input } from "../driver/driver-io.ts";
 import { copyOf, copyOfMessage, copyOfWrite } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import type { LogFunction } from "../interfaces/log.ts";
-import { throttled } from "../interfaces/log.ts";
+import { type LogFunction, throttled } from "../interfaces/log.ts";
 import {
   type Received,
   type Receiver,
@@ -31,8 +30,7 @@ import type { Restored } from "../outcomes/apply-entry.ts";
 import { restored } from "../replica/snapshot-contents.ts";
 import { ownerName } from "../replica/stored-replica.ts";
 import type { Inbox, Runtime } from "./runtime.ts";
-import type { Opened } from "./stored-host.ts";
-import { PeerReads, StoredHost } from "./stored-host.ts";
+import { type Opened, PeerReads, StoredHost } from "./stored-host.ts";
 
 /** Followers should write to their disks while the leader writes to its own (thesis §10.2.1). */
 const afterSends: Effect.Effect<void> = Effect.promise(() => Promise.resolve());

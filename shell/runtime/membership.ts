@@ -26,10 +26,8 @@ import {
 } from "../interfaces/server.ts";
 import type { Transport } from "../interfaces/services.ts";
 import { ledgerCommand } from "../outcomes/ledger.ts";
-import type { LeaderCalls } from "./forwarding.ts";
-import { PASSING } from "./forwarding.ts";
-import type { Ask } from "./server-handle.ts";
-import { changeMembers } from "./server-handle.ts";
+import { type LeaderCalls, PASSING } from "./forwarding.ts";
+import { type Ask, changeMembers } from "./server-handle.ts";
 
 /** `id` is to be a member, and `old` none. A removal has only `old`. */
 interface Change extends Omit<MemberOptions, "waitMs"> {

@@ -4,8 +4,7 @@ import { createServer as createTcpServer, type Server, type Socket } from "node:
 import { createServer as createTlsServer, TLSSocket } from "node:tls";
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
-import type { ServerId } from "../../kernel/index.ts";
-import { type Message, validateMessage } from "../../kernel/index.ts";
+import { type Message, type ServerId, validateMessage } from "../../kernel/index.ts";
 import { LogThrottle } from "../interfaces/log.ts";
 import type { OutcomeReport, ReplicaReport } from "../interfaces/replica-report.ts";
 import type { Receiver } from "../interfaces/services.ts";

@@ -14,8 +14,7 @@ import { FRAME, FRAME_OVERHEAD, FrameReader, frame, frameHead, readFrames } from
 import { maxMessageBytesOf } from "./options.ts";
 import { endIfSilent, supportsEarlyElection } from "./pings.ts";
 import type { Greeting } from "./schema.ts";
-import type { Settings } from "./settings.ts";
-import { backoffOfMessages } from "./settings.ts";
+import { backoffOfMessages, type Settings } from "./settings.ts";
 
 /** An attempt hangs if it has taken this part of the time for a handshake. */
 const HANGING = 0.1;

@@ -6,8 +6,7 @@
 import type { Socket } from "node:net";
 import type { ServerId } from "../../kernel/index.ts";
 import { FRAME, frame } from "./frames.ts";
-import type { Settings } from "./settings.ts";
-import { silenceMs } from "./settings.ts";
+import { type Settings, silenceMs } from "./settings.ts";
 
 /** A connection is silent after so many pings in a row without a byte in return. */
 const PINGS = 5;

@@ -12,8 +12,7 @@ import { decoderOf, encode } from "./codec.ts";
 import { dial, MAX_HANDSHAKE_BYTES, refusalReason } from "./dial.ts";
 import { FRAME, FrameReader, frame, readFrames } from "./frames.ts";
 import { type SnapshotHeader, SnapshotOffsetSchema } from "./schema.ts";
-import type { Settings } from "./settings.ts";
-import { backoff } from "./settings.ts";
+import { backoff, type Settings } from "./settings.ts";
 
 const readOffset = decoderOf(SnapshotOffsetSchema);
 /** After so many attempts in a row without progress, the transfer fails. */
