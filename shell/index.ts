@@ -13,8 +13,7 @@ export {
   backupServer,
   restoreDirectory,
 } from "./embed/backup.ts";
-export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts";
-export { LocalNetwork } from "./embed/local-network.ts";
+export { LocalCluster, type LocalClusterOptions, LocalNetwork } from "./embed/local-cluster.ts";
 export type { SimpleOptions, StartOptions } from "./embed/options.ts";
 export type {
   Abortable,
