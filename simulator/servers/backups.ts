@@ -47,7 +47,7 @@ export function* backUp(computer: Computer, backups: Backup[]): Script<boolean> 
   const keep = ({ lastIndex }: BackupSummary): void => {
     backups.push(collect(computer, file, lastIndex, least));
   };
-  for (const delay of [0, 4, 8]) site.stage.events.after(delay, site.stir);
+  for (const delay of [0, 4, 8]) site.stage.events.after(delay, site.sendLoad);
   const { backupServer } = sandbox().shell;
   return yield* run.ask("backupServer", (it) => backupServer(file, it, options), keep);
 }

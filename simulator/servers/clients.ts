@@ -33,7 +33,7 @@ export class Clients {
   }
 
   /** Null if all are done. */
-  get lack(): string | null {
+  get pendingCondition(): string | null {
     if (this.#clients.every(({ isDone }) => isDone)) return null;
     const [waiting] = this.unanswered;
     if (waiting === undefined) return "a client gets no session";

@@ -50,7 +50,7 @@ export abstract class Cluster {
   /** Counts the changes of the program's text that keep its behaviour. */
   build = 0;
   /** Something begins that commands could disturb, so now is the time for some. */
-  stir: () => void = () => {};
+  sendLoad: () => void = () => {};
   /** Is told of a server that has stored a cut of its log, or installed a snapshot. */
   ambush: ((id: ServerId) => void) | null = null;
   /** Draws whether a call of a client or of the load goes through `server.session()`. */
@@ -116,7 +116,7 @@ export abstract class Cluster {
       version,
       faults,
       onAttempt,
-      onCapture: () => this.stir(),
+      onCapture: () => this.sendLoad(),
     };
   }
 

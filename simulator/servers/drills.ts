@@ -2,7 +2,7 @@
 import type { DrillKind } from "../incidents.ts";
 import { File } from "../world/disk.ts";
 import type { Computer } from "./computer.ts";
-import { type Blow, skip, untilBack } from "./faults.ts";
+import { type FaultContext, skip, untilBack } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
 import { amongFaults, backlog, catchUp, isSpare, loseInChange, outage } from "./outages.ts";
 import { Site } from "./site.ts";
@@ -14,7 +14,7 @@ import { copyOfVolume, DATA, emptyVolume, type Volume } from "./volume.ts";
 const MARKS_MS = 1100;
 
 /** Each server writes, and all others see that. */
-function* leaveMarks({ site, stage }: Blow): Script {
+function* leaveMarks({ site, stage }: FaultContext): Script {
   site.ambush = null;
   yield* stage.expect(() => site.unconnected);
   yield* healthy(site);
@@ -22,8 +22,8 @@ function* leaveMarks({ site, stage }: Blow): Script {
   for (const { volume } of site.computers) volume.disk.writeBack();
 }
 
-function mount(blow: Blow, computer: Computer, volume: Volume, isOwnLost: boolean): void {
-  const { stage, site, lasts } = blow;
+function mount(fault: FaultContext, computer: Computer, volume: Volume, isOwnLost: boolean): void {
+  const { stage, site, lasts } = fault;
   computer.end("kill");
   const own = isOwnLost ? undefined : computer.volume;
   site.blame(computer, { kind: "disk", own, noticedAt: stage.now + lasts });
@@ -32,46 +32,46 @@ function mount(blow: Blow, computer: Computer, volume: Volume, isOwnLost: boolea
   computer.start();
 }
 
-function* untilMended({ stage, site }: Blow): Script {
+function* untilMended({ stage, site }: FaultContext): Script {
   yield* stage.expect(() => {
     const wrong = site.computers.find(({ mistake }) => mistake !== null);
     return wrong && `${wrong.id} does not say what is wrong with its ${wrong.mistake?.kind}`;
   });
 }
 
-function* startOn(blow: Blow, volume: Volume): Script {
-  mount(blow, blow.target, volume, isSpare(blow) && blow.chance.happens(0.5));
-  yield* amongFaults(blow);
-  yield* untilMended(blow);
+function* startOn(fault: FaultContext, volume: Volume): Script {
+  mount(fault, fault.target, volume, isSpare(fault) && fault.chance.happens(0.5));
+  yield* amongFaults(fault);
+  yield* untilMended(fault);
 }
 
-function* loseDisks(blow: Blow): Script {
-  const { stage, site, target, chance } = blow;
-  if (site.computers.length < 2) return skip(blow);
-  yield* leaveMarks(blow);
+function* loseDisks(fault: FaultContext): Script {
+  const { stage, site, target, chance } = fault;
+  if (site.computers.length < 2) return skip(fault);
+  yield* leaveMarks(fault);
   stage.count("disks lost");
   const survivor = chance.pick(site.computers.filter((it) => it !== target));
   for (const computer of site.computers) {
     computer.joins = chance.happens(0.5);
     if (computer === target || computer === survivor || chance.happens(0.6)) continue;
-    mount(blow, computer, emptyVolume("an empty disk"), false);
+    mount(fault, computer, emptyVolume("an empty disk"), false);
   }
-  yield* startOn(blow, emptyVolume("an empty disk"));
+  yield* startOn(fault, emptyVolume("an empty disk"));
 }
 
-function* putBackOldCopy(blow: Blow): Script {
-  const { stage, site, target, chance } = blow;
-  if (site.members.voters.length < 2) return skip(blow);
+function* putBackOldCopy(fault: FaultContext): Script {
+  const { stage, site, target, chance } = fault;
+  if (site.members.voters.length < 2) return skip(fault);
   const copy = copyOfVolume(target.volume, "an old copy of its disk");
   stage.trace(`the disk of ${target.id} is copied`, "old copies");
   for (let left = chance.below(3); left > 0; left--) {
     yield* target.downFor("stop", () => undefined);
     yield* healthy(site);
   }
-  yield* leaveMarks(blow);
+  yield* leaveMarks(fault);
   for (const other of site.computers)
     if (other !== target && chance.happens(0.3)) other.end("kill");
-  yield* startOn(blow, copy);
+  yield* startOn(fault, copy);
 }
 
 /** Runs the servers of `elsewhere` until they have written, and stops them. */
@@ -82,12 +82,12 @@ function* rehearse(elsewhere: Site): Script {
   for (const computer of elsewhere.computers) computer.end("kill");
 }
 
-function* runStrayCopy(blow: Blow): Script {
-  const { stage, site, target } = blow;
-  if (site.members.voters.length < 2) return skip(blow);
+function* runStrayCopy(fault: FaultContext): Script {
+  const { stage, site, target } = fault;
+  if (site.members.voters.length < 2) return skip(fault);
   stage.trace("all disks are copied, and the copies run elsewhere", "stray copies");
   const elsewhere = site.fork();
-  yield* stage.together([rehearse(elsewhere), leaveMarks(blow)]);
+  yield* stage.together([rehearse(elsewhere), leaveMarks(fault)]);
   const stray = elsewhere.named(target.id) as Computer;
   stage.trace(`the copy of ${target.id} dials the real servers`);
   site.mistakes.set("stray", Number.POSITIVE_INFINITY);
@@ -95,33 +95,33 @@ function* runStrayCopy(blow: Blow): Script {
   stray.listen = "127.0.0.1:9000";
   stray.volume.flaw = "a stray copy of its disk";
   stray.start();
-  yield* amongFaults(blow);
+  yield* amongFaults(fault);
   yield* commitNote(site);
   stage.trace(`the copy of ${target.id} is stopped`);
   stray.end("kill");
   site.mistakes.set("stray", stage.now);
 }
 
-function* mountForeignDisk(blow: Blow): Script {
-  const { stage, site, target, chance } = blow;
-  if (site.members.voters.length < 2) return skip(blow);
+function* mountForeignDisk(fault: FaultContext): Script {
+  const { stage, site, target, chance } = fault;
+  if (site.members.voters.length < 2) return skip(fault);
   stage.count("foreign disks");
   if (chance.happens(0.3)) {
     const other = chance.pick(site.computers.filter((it) => it !== target));
-    mount(blow, target, copyOfVolume(other.volume, `a copy of the disk of ${other.id}`), false);
-    return yield* untilMended(blow);
+    mount(fault, target, copyOfVolume(other.volume, `a copy of the disk of ${other.id}`), false);
+    return yield* untilMended(fault);
   }
   stage.trace("another cluster with the same names runs elsewhere");
   const elsewhere = new Site({ ...site.options, founders: site.ids, hasUpgrade: false });
   yield* rehearse(elsewhere);
   const { volume } = elsewhere.named(target.id) as Computer;
-  yield* startOn(blow, copyOfVolume(volume, "the disk of another cluster"));
+  yield* startOn(fault, copyOfVolume(volume, "the disk of another cluster"));
 }
 
-function* damageFile(blow: Blow): Script {
-  const { stage, target, chance } = blow;
-  if (!isSpare(blow)) return skip(blow);
-  yield* leaveMarks(blow);
+function* damageFile(fault: FaultContext): Script {
+  const { stage, target, chance } = fault;
+  if (!isSpare(fault)) return skip(fault);
+  yield* leaveMarks(fault);
   const volume = copyOfVolume(target.volume, null);
   const { disk } = volume;
   const path = chance.pick(
@@ -133,16 +133,16 @@ function* damageFile(blow: Blow): Script {
   if (how === "changed" && at < bytes.length) bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
   disk.link(path, new File(how === "changed" ? bytes : bytes.subarray(0, at)));
   stage.trace(`${path} of ${target.id} is ${how} at byte ${at}`, "files damaged");
-  mount(blow, target, volume, true);
+  mount(fault, target, volume, true);
   // Nothing may read that byte.
-  yield* untilBack(blow);
+  yield* untilBack(fault);
 }
 
-function* skewState(blow: Blow): Script {
-  const { stage, site, target, lasts } = blow;
+function* skewState(fault: FaultContext): Script {
+  const { stage, site, target, lasts } = fault;
   const { digest, form } = site.program;
   const isCompared = digest !== "none" && !(form === "stored" && site.hasEarlierMachine);
-  if (!isSpare(blow) || !isCompared) return skip(blow);
+  if (!isSpare(fault) || !isCompared) return skip(fault);
   stage.trace(`the state of ${target.id} goes wrong`, "wrong states");
   target.faults.skews = true;
   site.blame(target, { kind: "state", noticedAt: Number.POSITIVE_INFINITY });
@@ -154,10 +154,12 @@ function* skewState(blow: Blow): Script {
     );
   });
   site.blame(target, { kind: "state", noticedAt: stage.now + lasts });
-  yield* untilMended(blow);
+  yield* untilMended(fault);
 }
 
-export const DRILLS: Readonly<Record<Exclude<DrillKind, "lost-majority">, (it: Blow) => Script>> = {
+export const DRILLS: Readonly<
+  Record<Exclude<DrillKind, "lost-majority">, (it: FaultContext) => Script>
+> = {
   "lost-disk": loseDisks,
   "old-copy": putBackOldCopy,
   "stray-copy": runStrayCopy,
@@ -168,5 +170,5 @@ export const DRILLS: Readonly<Record<Exclude<DrillKind, "lost-majority">, (it: B
   "catch-up": catchUp,
   backlog,
   "lost-in-change": loseInChange,
-  "cold-start": (blow) => cutPower({ ...blow, lasts: 0 }),
+  "cold-start": (fault) => cutPower({ ...fault, lasts: 0 }),
 };

@@ -16,7 +16,7 @@ export class FaultyDrive implements Drive {
   hasFailed = false;
   wasSlow = false;
   /** At the call after so many more, `act` runs, and may give that call an error. */
-  fuse: { calls: number; readonly act: () => "EIO" | null } | null = null;
+  failAfterCalls: { calls: number; readonly act: () => "EIO" | null } | null = null;
   readonly #stage: Stage;
   readonly #id: string;
   readonly #chance: Chance;
@@ -50,9 +50,9 @@ export class FaultyDrive implements Drive {
   }
 
   #burn(): "EIO" | null {
-    const { fuse } = this;
-    if (fuse === null || fuse.calls-- > 0) return null;
-    this.fuse = null;
-    return fuse.act();
+    const { failAfterCalls } = this;
+    if (failAfterCalls === null || failAfterCalls.calls-- > 0) return null;
+    this.failAfterCalls = null;
+    return failAfterCalls.act();
   }
 }

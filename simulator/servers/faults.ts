@@ -11,7 +11,7 @@ import type { Site } from "./site.ts";
 import type { Script, Stage } from "./stage.ts";
 
 /** A fault or an incident at its beginning. */
-export interface Blow {
+export interface FaultContext {
   readonly kind: string;
   readonly stage: Stage;
   readonly site: Site;
@@ -35,10 +35,10 @@ const ENDINGS = {
   torn: { text: "loses its power, and a part of what is not durable", counter: "writes torn" },
 };
 
-export function blowOf(
+export function contextOf(
   site: Site,
   { kind, lasts, pick }: Omit<Fault, "kind"> & { kind: string },
-): Blow {
+): FaultContext {
   const { stage } = site;
   return {
     kind,
@@ -51,20 +51,20 @@ export function blowOf(
   };
 }
 
-/** The blow does not fit the cluster as it is now. */
-export function skip({ stage, kind }: Blow): void {
+/** The fault does not fit the cluster as it is now. */
+export function skip({ stage, kind }: FaultContext): void {
   stage.trace(`${kind} does not fit the cluster, and is skipped`, `skipped: ${kind}`);
 }
 
 /** For a mistake that may do no harm: the target takes part, or the operator has mended it. */
-export function* untilBack({ stage, target }: Blow): Script {
+export function* untilBack({ stage, target }: FaultContext): Script {
   const isOut = (): boolean => target.mistake !== null && !target.run?.kernel.hasHeard;
   yield* stage.expect(() => isOut() && `${target.id} neither takes part nor says why`);
   target.mistake = null;
 }
 
-/** Ends the target now, or between two of its next calls on files, until the blow is over. */
-export function* crash({ stage, target, lasts, chance }: Blow, how: Ending): Script {
+/** Ends the target now, or between two of its next calls on files, until the fault is over. */
+export function* crash({ stage, target, lasts, chance }: FaultContext, how: Ending): Script {
   let isDown = false;
   const act = (): null => {
     isDown = true;
@@ -73,18 +73,18 @@ export function* crash({ stage, target, lasts, chance }: Blow, how: Ending): Scr
     stage.trace(`${target.id} ${ENDINGS[how].text}`, ENDINGS[how].counter);
     return null;
   };
-  const fuse = { calls: chance.below(chance.pick([4, MOST_CALLS])), act };
+  const failAfterCalls = { calls: chance.below(chance.pick([4, MOST_CALLS])), act };
   if (chance.happens(0.3)) act();
-  else target.drive.fuse = fuse;
+  else target.drive.failAfterCalls = failAfterCalls;
   yield* stage.suffer(lasts);
-  if (target.drive.fuse === fuse) target.drive.fuse = null;
+  if (target.drive.failAfterCalls === failAfterCalls) target.drive.failAfterCalls = null;
   if (!isDown) return;
   target.holds--;
   target.start();
   if (target.run !== null) stage.trace(`${target.id} starts again`);
 }
 
-function* drift({ stage, target, lasts, pick }: Blow): Script {
+function* drift({ stage, target, lasts, pick }: FaultContext): Script {
   const rate = (pick >> 4) % 2 === 0 ? 1 - DRIFT : 1 + DRIFT;
   const text = `the clock of ${target.id} runs at ${rate} times its speed for ${lasts} ms`;
   stage.trace(text, "clocks drifting");
@@ -93,7 +93,7 @@ function* drift({ stage, target, lasts, pick }: Blow): Script {
   target.clock.setRate(stage.now, 1);
 }
 
-function* suspend({ stage, target, lasts }: Blow): Script {
+function* suspend({ stage, target, lasts }: FaultContext): Script {
   if (target.clock.isSuspended) return;
   stage.trace(`the machine of ${target.id} sleeps for ${lasts} ms`, "suspends");
   target.clock.suspend(stage.now);
@@ -101,7 +101,7 @@ function* suspend({ stage, target, lasts }: Blow): Script {
   target.clock.resume(stage.now, stage.bugs.ignoresWallClock ? 0 : lasts);
 }
 
-function* changeSettings({ stage, site, target, lasts }: Blow): Script {
+function* changeSettings({ stage, site, target, lasts }: FaultContext): Script {
   const restart = (computer: Computer, settings: Settings, which: string): void => {
     computer.settings = settings;
     if (computer.run === null) return;
@@ -121,7 +121,7 @@ function* changeSettings({ stage, site, target, lasts }: Blow): Script {
   for (const [computer, settings] of usual) restart(computer, settings, "its usual");
 }
 
-function* changeLeader({ site, pick }: Blow): Script {
+function* changeLeader({ site, pick }: FaultContext): Script {
   const run = site.leader?.run;
   const others = site.members.voters.filter((id) => id !== run?.id);
   const to = others[pick % others.length];
@@ -129,28 +129,28 @@ function* changeLeader({ site, pick }: Blow): Script {
 }
 
 /** A fault that the injector carries out. */
-function* inject({ stage, lasts }: Blow, active: ActiveFault, text: string): Script {
+function* inject({ stage, lasts }: FaultContext, active: ActiveFault, text: string): Script {
   stage.trace(`${text} for ${lasts} ms`);
   stage.injector.begin(active);
   yield* stage.suffer(lasts);
   stage.injector.end(active);
 }
 
-function partition(blow: Blow, active: ActiveFault): Script {
-  const side = blow.site.ids.filter((id) => blow.stage.injector.sideOf(active, id));
-  blow.stage.count("partitions");
-  return inject(blow, active, `the network cuts off ${side.join(" and ") || "new servers"}`);
+function partition(fault: FaultContext, active: ActiveFault): Script {
+  const side = fault.site.ids.filter((id) => fault.stage.injector.sideOf(active, id));
+  fault.stage.count("partitions");
+  return inject(fault, active, `the network cuts off ${side.join(" and ") || "new servers"}`);
 }
 
-const SCRIPTS: Readonly<Record<FaultKind, (blow: Blow, active: ActiveFault) => Script>> = {
-  crash: (blow) => crash(blow, "kill"),
-  "lost-write": (blow) => crash(blow, "lost"),
-  "torn-write": (blow) => crash(blow, "torn"),
-  "slow-disk": (blow, active) => inject(blow, active, `the disk of ${active.server} is slow`),
+const SCRIPTS: Readonly<Record<FaultKind, (fault: FaultContext, active: ActiveFault) => Script>> = {
+  crash: (fault) => crash(fault, "kill"),
+  "lost-write": (fault) => crash(fault, "lost"),
+  "torn-write": (fault) => crash(fault, "torn"),
+  "slow-disk": (fault, active) => inject(fault, active, `the disk of ${active.server} is slow`),
   partition,
-  "message-loss": (blow, active) => inject(blow, active, "messages are lost"),
-  "message-delay": (blow, active) => inject(blow, active, "messages overtake each other"),
-  "message-repeat": (blow, active) => inject(blow, active, "messages arrive twice"),
+  "message-loss": (fault, active) => inject(fault, active, "messages are lost"),
+  "message-delay": (fault, active) => inject(fault, active, "messages overtake each other"),
+  "message-repeat": (fault, active) => inject(fault, active, "messages arrive twice"),
   "clock-drift": drift,
   "member-change": ({ site, target, chance }) =>
     site.exclusively(changeAnyMember(site, target, chance)),
@@ -159,11 +159,11 @@ const SCRIPTS: Readonly<Record<FaultKind, (blow: Blow, active: ActiveFault) => S
   suspend,
 };
 
-export function* suffer(site: Site, fault: Fault): Script {
-  const blow = blowOf(site, fault);
-  if (CUTTING.includes(fault.kind) && blow.chance.happens(0.5)) {
-    site.stir();
-    yield blow.chance.below(10);
+export function* suffer(site: Site, planned: Fault): Script {
+  const fault = contextOf(site, planned);
+  if (CUTTING.includes(planned.kind) && fault.chance.happens(0.5)) {
+    site.sendLoad();
+    yield fault.chance.below(10);
   }
-  yield* SCRIPTS[fault.kind](blow, { fault, server: blow.target.id });
+  yield* SCRIPTS[planned.kind](fault, { fault: planned, server: fault.target.id });
 }

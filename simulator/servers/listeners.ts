@@ -70,7 +70,7 @@ export class Listeners {
   }
 
   /** What the program of a healthy server has not been told yet; null if it knows all. */
-  lack({ id, role, leaderId, appliedIndex }: Status): string | null {
+  pendingCondition({ id, role, leaderId, appliedIndex }: Status): string | null {
     if (this.#leader !== leaderId) return `${id} does not tell onLeader of ${leaderId}`;
     const isWorking = this.#work?.signal.aborted === false;
     if (role === "leader" && !isWorking) return `${id} leads, but does not call whileLeader`;

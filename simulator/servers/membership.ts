@@ -17,10 +17,10 @@ const MOST_ADDED = 2;
 
 export function* reach(site: Site, wanted: MembersWanted): Script {
   const text = membersText({ ...wanted, outgoingVoters: [] });
-  const lack = (): string | false =>
+  const pendingCondition = (): string | false =>
     membersText(site.members) !== text && `the members do not become ${text}`;
-  site.stage.spawn(site.stage.expect(lack));
-  while (lack()) {
+  site.stage.spawn(site.stage.expect(pendingCondition));
+  while (pendingCondition()) {
     const run = site.leader?.run;
     if (!run || !(yield* changeMembers(run, wanted))) yield PAUSE_MS;
   }

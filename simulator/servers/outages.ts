@@ -3,7 +3,7 @@ import type { ActiveFault } from "../fault-injector.ts";
 import type { Fault } from "../plan.ts";
 import { changeMembers, propose, read, takeSnapshot } from "./calls.ts";
 import type { Computer } from "./computer.ts";
-import { type Blow, skip, suffer } from "./faults.ts";
+import { type FaultContext, skip, suffer } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
 import { addLearners, reach, startNew, without } from "./membership.ts";
 import type { Script } from "./stage.ts";
@@ -13,13 +13,13 @@ import { failSnapshots, resetConnections } from "./sudden-incidents.ts";
 const BACKLOG = { batches: 8, size: 7 };
 
 /** Whether the others are a majority without `target`. */
-export function isSpare({ site, target }: Blow): boolean {
+export function isSpare({ site, target }: FaultContext): boolean {
   const { voters } = site.members;
   return voters.length >= 3 || !voters.includes(target.id);
 }
 
 /** Some faults of the plan come again. */
-export function* amongFaults({ stage, site, lasts, chance }: Blow): Script {
+export function* amongFaults({ stage, site, lasts, chance }: FaultContext): Script {
   const faults = stage.plan.faults.filter(({ kind }) => kind !== "member-change");
   const again = function* (fault: Fault): Script {
     yield chance.pick([0, chance.below(lasts)]);
@@ -31,22 +31,22 @@ export function* amongFaults({ stage, site, lasts, chance }: Blow): Script {
 }
 
 /** A partition around the target alone. */
-function isolationOf({ target }: Blow): ActiveFault {
+function isolationOf({ target }: FaultContext): ActiveFault {
   return { fault: { kind: "partition", at: 0, lasts: 0, pick: 0 }, server: target.id };
 }
 
 /** Nothing can undo a change whose quorum never answers, so the leader must refuse it. */
-function* proposeFatalChange({ site, target }: Blow): Script {
+function* proposeFatalChange({ site, target }: FaultContext): Script {
   const run = site.leader?.run;
   if (!run || site.members.voters.length < 3) return;
   yield* changeMembers(run, { voters: [run.id, target.id], learners: [] });
   yield* commitNote(site);
 }
 
-export function* outage(blow: Blow): Script {
-  const { stage, site, target, chance } = blow;
+export function* outage(fault: FaultContext): Script {
+  const { stage, site, target, chance } = fault;
   const { run } = target;
-  if (!isSpare(blow) || !run?.server) return skip(blow);
+  if (!isSpare(fault) || !run?.server) return skip(fault);
   const how = chance.pick(["is down", "is cut off", "has a disk that hangs"]);
   stage.trace(`${target.id} ${how}, until the others have served`, "outages");
   const serve = function* (): Script {
@@ -55,10 +55,10 @@ export function* outage(blow: Blow): Script {
     // The leader can refuse only once the target is silent, and that takes a hanging one a while.
     const isSilent = (): boolean => !target.drive.isHanging || Boolean(run.status?.trouble);
     yield* stage.expect(() => !isSilent() && `${target.id} does not say that its disk hangs`);
-    yield* proposeFatalChange(blow);
+    yield* proposeFatalChange(fault);
   };
   if (how === "is down") return yield* target.downFor("lost", serve);
-  const cut = isolationOf(blow);
+  const cut = isolationOf(fault);
   propose(run, { kind: "note" });
   yield chance.below(7);
   if (how === "is cut off") stage.injector.begin(cut);
@@ -77,7 +77,7 @@ export function* outage(blow: Blow): Script {
 
 /** The voters that the leader can spare go away, so the quorum needs the target. */
 function* needFollower(
-  { stage, site, target, chance }: Blow,
+  { stage, site, target, chance }: FaultContext,
   leader: Computer,
   cut: ActiveFault,
 ): Script {
@@ -95,13 +95,13 @@ function* needFollower(
   yield* healthy(site);
 }
 
-export function* catchUp(blow: Blow): Script {
-  const { stage, site, chance } = blow;
+export function* catchUp(fault: FaultContext): Script {
+  const { stage, site, chance } = fault;
   const target = chance.pick(site.computers.filter((it) => it !== site.leader));
-  if (target === undefined || !isSpare({ ...blow, target })) return skip(blow);
+  if (target === undefined || !isSpare({ ...fault, target })) return skip(fault);
   for (let left = chance.pick([1, 2, 3]); left > 0; left--) {
     stage.trace(`${target.id} is cut off, until the leader has compacted its log`, "catch-ups");
-    const cut = isolationOf({ ...blow, target });
+    const cut = isolationOf({ ...fault, target });
     stage.injector.begin(cut);
     target.run?.process.dropConnections();
     yield* commitNote(site);
@@ -109,21 +109,21 @@ export function* catchUp(blow: Blow): Script {
     const leader = site.leader ?? target;
     yield* takeSnapshot(leader);
     if (chance.happens(0.3)) {
-      yield* needFollower({ ...blow, target }, leader, cut);
+      yield* needFollower({ ...fault, target }, leader, cut);
       continue;
     }
     stage.injector.end(cut);
     const trouble = chance.pick([amongFaults, resetConnections, resetConnections, failSnapshots]);
-    yield* trouble({ ...blow, target: leader, lasts: blow.lasts / 2 });
+    yield* trouble({ ...fault, target: leader, lasts: fault.lasts / 2 });
     yield* healthy(site);
   }
 }
 
-export function* backlog(blow: Blow): Script {
-  const { stage, site, chance } = blow;
+export function* backlog(fault: FaultContext): Script {
+  const { stage, site, chance } = fault;
   const { leader } = site;
   const followers = site.computers.filter((it) => it !== leader);
-  if (!leader?.run?.server || site.members.voters.length < 3) return skip(blow);
+  if (!leader?.run?.server || site.members.voters.length < 3) return skip(fault);
   const slow = chance.pick(followers);
   slow.faults.applyMs = chance.pick([30, 80]);
   stage.trace(`${slow.id} needs ${slow.faults.applyMs} ms for each command`, "backlogs");
@@ -136,29 +136,29 @@ export function* backlog(blow: Blow): Script {
   const how = chance.pick(["stop", "stop", "kill"] as const);
   stage.trace(`${leader.id} ends by a ${how}`);
   yield* leader.downFor(how, () => commitNote(site));
-  yield* amongFaults(blow);
+  yield* amongFaults(fault);
   slow.faults.applyMs = 0;
 }
 
 /** Waits a while for a leader other than `former`, and returns it just after its election. */
-function* nextLeader({ stage, site, chance }: Blow, former: Computer): Script<Computer> {
+function* nextLeader({ stage, site, chance }: FaultContext, former: Computer): Script<Computer> {
   for (let left = 2000; left > 0 && site.leader === former; left--) yield* stage.suffer(1);
   yield chance.below(10);
   return site.leader ?? former;
 }
 
 /** A learner is promoted, or replaces a voter. Each set of voters can spare one server. */
-export function* loseInChange(blow: Blow): Script {
-  const { stage, site, target, chance } = blow;
+export function* loseInChange(fault: FaultContext): Script {
+  const { stage, site, target, chance } = fault;
   const { voters, learners } = site.members;
-  if (voters.length < 3) return skip(blow);
+  if (voters.length < 3) return skip(fault);
   const added = yield* startNew(site, 1, true);
   yield* addLearners(site, added);
   yield* healthy(site);
   const leader = site.leader ?? target;
   const staying = chance.happens(0.7) ? voters : without(voters, chance.pick(voters));
   const wanted = { voters: [...staying, ...added.map(({ id }) => id)], learners };
-  const cut = isolationOf({ ...blow, target: leader });
+  const cut = isolationOf({ ...fault, target: leader });
   const force = chance.happens(0.5);
   if (leader.run) stage.spawn(changeMembers(leader.run, { ...wanted, force }));
   yield chance.pick([0, chance.below(30)]);
@@ -166,12 +166,12 @@ export function* loseInChange(blow: Blow): Script {
   if (chance.happens(0.5)) {
     stage.trace(`${leader.id} is cut off`);
     stage.injector.begin(cut);
-    lost = yield* nextLeader(blow, leader);
+    lost = yield* nextLeader(fault, leader);
   }
   stage.trace(`${lost.id} is lost for good`, "servers lost in a change");
   lost.holds++;
   lost.end("lost");
-  yield* amongFaults(blow);
+  yield* amongFaults(fault);
   stage.injector.end(cut);
   yield* commitNote(site);
   yield* reach(site, {

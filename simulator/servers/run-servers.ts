@@ -9,7 +9,7 @@ import { checkAtRest } from "./bounds.ts";
 import { doChores } from "./chores.ts";
 import { Clients } from "./clients.ts";
 import { DRILLS } from "./drills.ts";
-import { blowOf, suffer } from "./faults.ts";
+import { contextOf, suffer } from "./faults.ts";
 import { forwarding, healthy } from "./health.ts";
 import { Load } from "./load.ts";
 import { lackingAddress } from "./membership.ts";
@@ -56,7 +56,7 @@ function* story(site: Site, clients: Clients): Script {
   const { stage } = site;
   const { orders, incidents = [] } = stage.plan;
   const load = new Load(site);
-  site.stir = () => stage.spawn(load.flurry());
+  site.sendLoad = () => stage.spawn(load.flurry());
   const backups: Backup[] = [];
   stage.count("runs on whole servers");
   stage.trace(`whole servers start, with a machine that is ${site.program.form}`);
@@ -66,13 +66,13 @@ function* story(site: Site, clients: Clients): Script {
   stage.spawn(load.steadily());
   yield* stage.together(troubles(site, load, backups));
   site.deploysEarlier = false;
-  yield* stage.expect(() => clients.lack);
+  yield* stage.expect(() => clients.pendingCondition);
   yield* upgraded(site);
   for (const incident of incidents) {
     const { kind } = incident;
     if (!isDrill(kind) || kind === "lost-majority") continue;
     yield* healthy(site);
-    yield* DRILLS[kind](blowOf(site, incident));
+    yield* DRILLS[kind](contextOf(site, incident));
   }
   load.isOn = false;
   site.ambush = null;
@@ -105,7 +105,7 @@ function troubles(site: Site, load: Load, backups: Backup[]): readonly Script[] 
   const sudden = (incident: Incident): readonly Script[] => {
     const { kind } = incident;
     if (isDrill(kind)) return [];
-    const script = (): Script => SUDDEN[kind]({ ...blowOf(site, incident), load, backups });
+    const script = (): Script => SUDDEN[kind]({ ...contextOf(site, incident), load, backups });
     return [later(FOUNDING.includes(kind) ? 0 : incident.at, script)];
   };
   return [
@@ -124,8 +124,8 @@ function* upgraded(site: Site): Script {
     yield* healthy(site);
   } while (isEarlier());
   const isInForce = (): boolean => (site.leader?.run?.status?.machineVersion ?? 0) === site.version;
-  const lack = "the version of the machine does not come into force";
-  yield* site.stage.expect(() => !isInForce() && lack);
+  const pendingCondition = "the version of the machine does not come into force";
+  yield* site.stage.expect(() => !isInForce() && pendingCondition);
   if (site.version > 0) site.stage.count("versions raised");
 }
 
@@ -133,7 +133,7 @@ function unfinished({ id, open, listeners, status }: ServerRun): string | null |
   const [call] = open;
   if (call !== undefined) return `a call of ${call.name} at ${id} does not end`;
   if (status?.alarms) return `${id} keeps an alarm: ${status.alarms[0]}`;
-  return status && listeners.lack(status);
+  return status && listeners.pendingCondition(status);
 }
 
 function* atRest(site: Site): Script {

@@ -149,8 +149,10 @@ export class ServerRun implements Replica {
       if ("value" in outcome) check?.(outcome.value);
       else failed?.(outcome.error);
     });
-    const lack = `a call of ${name} at ${this.id} does not end`;
-    yield* this.site.stage.expect(() => isSuccess === null && this.process.isAlive && lack);
+    const pendingCondition = `a call of ${name} at ${this.id} does not end`;
+    yield* this.site.stage.expect(
+      () => isSuccess === null && this.process.isAlive && pendingCondition,
+    );
     return isSuccess === true;
   }
 
@@ -245,7 +247,7 @@ export class ServerRun implements Replica {
     if (event === "peer-found") this.reaches.add(String(peer));
     if (event === "peer-lost") this.reaches.delete(String(peer));
     if (event !== "snapshot") return;
-    if (text.includes("sent")) this.site.stir();
+    if (text.includes("sent")) this.site.sendLoad();
     if (text.includes("received a snapshot")) {
       stage.trace(text, "snapshots installed");
       this.site.ambush?.(this.id);

@@ -112,10 +112,13 @@ export class Stage {
     yield milliseconds;
   }
 
-  /** Waits until `lack` says that nothing is missing any more. */
-  *expect(lack: () => string | null | false | undefined, rule: Rule = "Progress"): Script {
+  /** Waits until `pendingCondition` says that nothing is missing any more. */
+  *expect(
+    pendingCondition: () => string | null | false | undefined,
+    rule: Rule = "Progress",
+  ): Script {
     const began = this.now;
-    for (let what = lack(); what; what = lack()) {
+    for (let what = pendingCondition(); what; what = pendingCondition()) {
       if (this.now > Math.max(began, this.calmAt) + TIME_TO_RECOVER) {
         this.find(rule, `${what}, ${TIME_TO_RECOVER / 1000} s after the last fault`);
       }

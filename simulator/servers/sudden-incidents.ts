@@ -2,7 +2,7 @@
 import type { DrillKind, IncidentKind } from "../incidents.ts";
 import { type Backup, backUp } from "./backups.ts";
 import { takeSnapshot } from "./calls.ts";
-import { type Blow, crash, skip, untilBack } from "./faults.ts";
+import { crash, type FaultContext, skip, untilBack } from "./faults.ts";
 import { commitNote } from "./health.ts";
 import type { Load } from "./load.ts";
 import { addWithoutJoin } from "./membership.ts";
@@ -10,7 +10,7 @@ import { deploy } from "./operator.ts";
 import type { Script } from "./stage.ts";
 import { DATA, emptyVolume } from "./volume.ts";
 
-export interface SuddenBlow extends Blow {
+export interface SuddenContext extends FaultContext {
   readonly load: Load;
   readonly backups: Backup[];
 }
@@ -20,25 +20,25 @@ type SuddenKind = Exclude<IncidentKind, DrillKind>;
 /** These begin before the first server starts. */
 export const FOUNDING: readonly IncidentKind[] = ["other-members", "wiped-founder", "ambush"];
 
-function* fillDisk({ stage, target, lasts }: Blow): Script {
+function* fillDisk({ stage, target, lasts }: FaultContext): Script {
   stage.trace(`the disk of ${target.id} is full for ${lasts} ms`, "disks full");
   target.drive.fullness++;
   yield* stage.suffer(lasts);
   target.drive.fullness--;
 }
 
-function* failDisk({ stage, target, lasts, chance }: Blow): Script {
+function* failDisk({ stage, target, lasts, chance }: FaultContext): Script {
   const act = (): "EIO" => {
     stage.trace(`a call on the disk of ${target.id} fails`, "disk errors");
     return "EIO";
   };
-  const fuse = { calls: chance.below(40), act };
-  target.drive.fuse = fuse;
+  const failAfterCalls = { calls: chance.below(40), act };
+  target.drive.failAfterCalls = failAfterCalls;
   yield* stage.suffer(lasts);
-  if (target.drive.fuse === fuse) target.drive.fuse = null;
+  if (target.drive.failAfterCalls === failAfterCalls) target.drive.failAfterCalls = null;
 }
 
-export function* cutPower({ stage, site, lasts, chance }: Blow): Script {
+export function* cutPower({ stage, site, lasts, chance }: FaultContext): Script {
   stage.trace("all servers lose their power", "power cuts");
   const outages = site.computers.map((it) =>
     it.downFor(chance.pick(["lost", "torn"]), () => stage.suffer(chance.below(lasts))),
@@ -46,7 +46,7 @@ export function* cutPower({ stage, site, lasts, chance }: Blow): Script {
   yield* stage.together(outages);
 }
 
-export function* resetConnections({ stage, site, lasts, chance }: Blow): Script {
+export function* resetConnections({ stage, site, lasts, chance }: FaultContext): Script {
   stage.trace(`connections break for ${lasts} ms`, "times of broken connections");
   site.network.resetChance = chance.pick([0, 0.02, 0.1, 0.3]);
   site.network.lastResetChance = 0.6;
@@ -59,21 +59,21 @@ export function* resetConnections({ stage, site, lasts, chance }: Blow): Script 
   site.network.lastResetChance = 0;
 }
 
-function* pause({ stage, target, lasts }: Blow): Script {
+function* pause({ stage, target, lasts }: FaultContext): Script {
   stage.trace(`the event loop of ${target.id} is blocked for ${2 * lasts} ms`, "pauses");
   target.run?.process.spend(2 * lasts);
   yield* stage.suffer(2 * lasts);
 }
 
 /** Waits until the target has written, and its peers may have heard of that; a second at most. */
-function* untilWritten({ stage, site, target }: Blow): Script {
-  site.stir();
+function* untilWritten({ stage, site, target }: FaultContext): Script {
+  site.sendLoad();
   for (let left = 20; left > 0 && !target.run?.kernel.writes; left--) yield* stage.suffer(50);
   yield* stage.suffer(target.settings.timing.heartbeatInterval);
 }
 
-function* restartOften(blow: Blow): Script {
-  const { stage, target, chance } = blow;
+function* restartOften(fault: FaultContext): Script {
+  const { stage, target, chance } = fault;
   const count = chance.pick([2, 3, 12, 12]);
   const isPatient = chance.happens(0.5);
   for (let left = count; left > 0; left--) {
@@ -81,16 +81,16 @@ function* restartOften(blow: Blow): Script {
     stage.trace(`${target.id} is restarted by a ${how}`, "restarts");
     yield* target.downFor(how, () => undefined);
     if (isPatient) {
-      yield* untilWritten(blow);
+      yield* untilWritten(fault);
       continue;
     }
-    const lasts = chance.below((2 * blow.lasts) / count);
+    const lasts = chance.below((2 * fault.lasts) / count);
     if (chance.happens(0.7)) yield* stage.suffer(lasts);
-    else yield* crash({ ...blow, lasts }, chance.pick(["kill", "lost", "torn"]));
+    else yield* crash({ ...fault, lasts }, chance.pick(["kill", "lost", "torn"]));
   }
 }
 
-function* snapshot({ stage, target, chance }: Blow): Script {
+function* snapshot({ stage, target, chance }: FaultContext): Script {
   stage.trace(`${target.id} is asked for a snapshot`, "snapshots asked for");
   yield* takeSnapshot(target);
   if (chance.happens(0.5)) return;
@@ -98,7 +98,7 @@ function* snapshot({ stage, target, chance }: Blow): Script {
   yield* target.downFor(chance.pick(["stop", "lost"]), () => undefined);
 }
 
-function* ambush({ stage, site, chance }: Blow): Script {
+function* ambush({ stage, site, chance }: FaultContext): Script {
   let left = 3;
   const restart = (id: string): void => {
     const computer = site.named(id);
@@ -111,7 +111,7 @@ function* ambush({ stage, site, chance }: Blow): Script {
   yield 0;
 }
 
-export function* failSnapshots({ stage, target, lasts }: Blow): Script {
+export function* failSnapshots({ stage, target, lasts }: FaultContext): Script {
   const text = `the machine of ${target.id} gives no snapshot for ${lasts} ms`;
   stage.trace(text, "times without snapshots");
   target.faults.givesNoSnapshot = true;
@@ -119,53 +119,53 @@ export function* failSnapshots({ stage, target, lasts }: Blow): Script {
   target.faults.givesNoSnapshot = false;
 }
 
-function* burst({ stage, target, load }: SuddenBlow): Script {
+function* burst({ stage, target, load }: SuddenContext): Script {
   stage.trace(`${target.id} gets a burst of requests`, "bursts");
   load.burst(target.run);
   yield 0;
 }
 
-function* failingBurst({ stage, target, load }: SuddenBlow): Script {
+function* failingBurst({ stage, target, load }: SuddenContext): Script {
   stage.trace(`${target.id} gets a burst of commands that fail`, "failing bursts");
   load.failures(target.run);
   yield 0;
 }
 
-function* giveOtherMembers(blow: Blow): Script {
-  const { stage, site, target, lasts } = blow;
+function* giveOtherMembers(fault: FaultContext): Script {
+  const { stage, site, target, lasts } = fault;
   // A server reads its voters from `members` only until it has a log.
   const isNew = target.run === null && target.volume.candidates.length === 0;
-  if (site.computers.length < 2 || !isNew || site.mistakes.size > 0) return skip(blow);
+  if (site.computers.length < 2 || !isNew || site.mistakes.size > 0) return skip(fault);
   stage.trace(`${target.id} has one name too many in its members`, "other members");
   target.members = [...site.ids, "n0"];
   site.blame(target, { kind: "members", noticedAt: stage.now + lasts / 4 });
   yield* stage.expect(() => target.mistake && `${target.id} does not say that its members differ`);
 }
 
-function* wipeFounder(blow: Blow): Script {
-  const { stage, site, target, lasts, chance } = blow;
+function* wipeFounder(fault: FaultContext): Script {
+  const { stage, site, target, lasts, chance } = fault;
   yield chance.below(chance.pick([30, 300]));
-  if (site.computers.length < 3 || site.log.hasTerm || site.mistakes.size > 0) return skip(blow);
+  if (site.computers.length < 3 || site.log.hasTerm || site.mistakes.size > 0) return skip(fault);
   stage.trace(`${target.id} loses its disk, and starts again`, "founders wiped");
   target.end("kill");
   target.volume = emptyVolume();
   site.blame(target, { kind: "disk", noticedAt: stage.now + lasts });
   target.start();
-  yield* untilBack(blow);
+  yield* untilBack(fault);
 }
 
-function* upgrade({ stage, site, lasts, chance }: Blow): Script {
+function* upgrade({ stage, site, lasts, chance }: FaultContext): Script {
   for (let left = 2 * site.computers.length; left > 0; left--) {
     yield* deploy(chance.pick(site.computers), chance.happens(0.25), chance.pick(["stop", "kill"]));
     yield* stage.suffer(chance.below(lasts / 2));
   }
 }
 
-function* redeploy({ stage, site, load, lasts, chance }: SuddenBlow): Script {
+function* redeploy({ stage, site, load, lasts, chance }: SuddenContext): Script {
   // A deploy before the first write leaves no command open.
   yield* commitNote(site);
   if (chance.happens(0.5)) load.failures(site.leader?.run ?? null);
-  else site.stir();
+  else site.sendLoad();
   yield chance.below(20);
   const how = chance.pick(["stop", "kill"] as const);
   stage.trace(`all servers end by a ${how}, and get another text of apply`, "redeploys");
@@ -174,10 +174,10 @@ function* redeploy({ stage, site, load, lasts, chance }: SuddenBlow): Script {
   yield* stage.together(site.computers.map((it) => it.downFor(how, away)));
 }
 
-function* migrate(blow: Blow): Script {
-  const { stage, target, chance } = blow;
+function* migrate(fault: FaultContext): Script {
+  const { stage, target, chance } = fault;
   const work = function* (): Script {
-    if (target.volume.candidates.length === 0 || target.mistake !== null) return skip(blow);
+    if (target.volume.candidates.length === 0 || target.mistake !== null) return skip(fault);
     const { faults, format } = yield* target.tool("inspect", (it) => it.inspectStorage(DATA));
     for (const it of faults) stage.find("Servers Run", `${target.id} is healthy, but: ${it}`);
     const other = format === 1 ? 2 : 1;
@@ -187,11 +187,11 @@ function* migrate(blow: Blow): Script {
   yield* target.downFor(chance.pick(["stop", "kill"]), work);
 }
 
-function* backUpTarget({ stage, target, backups }: SuddenBlow): Script {
+function* backUpTarget({ stage, target, backups }: SuddenContext): Script {
   if (!(yield* backUp(target, backups))) stage.count("backups failed");
 }
 
-export const SUDDEN: Readonly<Record<SuddenKind, (blow: SuddenBlow) => Script>> = {
+export const SUDDEN: Readonly<Record<SuddenKind, (fault: SuddenContext) => Script>> = {
   "full-disk": fillDisk,
   "disk-error": failDisk,
   "power-cut": cutPower,
@@ -204,10 +204,10 @@ export const SUDDEN: Readonly<Record<SuddenKind, (blow: SuddenBlow) => Script>> 
   "failing-burst": failingBurst,
   ambush,
   "forgotten-join": ({ site, chance }) => site.exclusively(addWithoutJoin(site, chance)),
-  "other-members": (blow) => blow.site.exclusively(giveOtherMembers(blow)),
-  "wiped-founder": (blow) => blow.site.exclusively(wipeFounder(blow)),
+  "other-members": (fault) => fault.site.exclusively(giveOtherMembers(fault)),
+  "wiped-founder": (fault) => fault.site.exclusively(wipeFounder(fault)),
   upgrade,
   redeploy,
-  migration: (blow) => blow.site.exclusively(migrate(blow)),
+  migration: (fault) => fault.site.exclusively(migrate(fault)),
   backup: backUpTarget,
 };

@@ -11,26 +11,26 @@ import { play } from "./scenario.ts";
 const alone = { servers: 1, seed: 1, form: "stored" } as const;
 const only = (site: Site) => site.computers[0] as Computer;
 
-type Blow = (computer: Computer) => "EIO" | null;
+type Fault = (computer: Computer) => "EIO" | null;
 
-const failCall: Blow = () => "EIO";
-const kill: Blow = (computer) => {
+const failCall: Fault = () => "EIO";
+const kill: Fault = (computer) => {
   computer.end("kill");
   return null;
 };
 /** The system has written the deletions of snapshots back, and nothing else. */
-const cutPower: Blow = (computer) => {
+const cutPower: Fault = (computer) => {
   computer.volume.disk.syncDirectory(SNAPSHOTS);
   computer.end("lost");
   return null;
 };
 
 /** Strikes after `calls` more calls on files, unless `work` ends first. Says whether it did. */
-function* strike(computer: Computer, calls: number, blow: Blow, work: Script<unknown>) {
-  computer.drive.fuse = { calls, act: () => blow(computer) };
+function* strike(computer: Computer, calls: number, fault: Fault, work: Script<unknown>) {
+  computer.drive.failAfterCalls = { calls, act: () => fault(computer) };
   yield* work;
-  const hasStruck = computer.drive.fuse === null;
-  computer.drive.fuse = null;
+  const hasStruck = computer.drive.failAfterCalls === null;
+  computer.drive.failAfterCalls = null;
   computer.end("kill");
   return hasStruck;
 }
@@ -49,7 +49,7 @@ function* keepsWrites(site: Site): Script {
   yield* healthy(site);
 }
 
-/** Runs with 0, 1, 2 and more calls, until the blow comes too late. Returns how many it has hit. */
+/** Runs with 0, 1, 2 and more calls, until the fault is too late. Returns how many it has hit. */
 function atEachCall(run: (calls: number) => boolean): number {
   let calls = 0;
   while (run(calls)) calls++;
@@ -65,14 +65,14 @@ it("directories that an operator has just made survive a power cut", () => {
 });
 
 it.each([
-  { name: "an error of the disk", blow: failCall },
-  { name: "a kill", blow: kill },
-])("writes survive a power cut, wherever $name has ended the first start", ({ blow }) => {
+  { name: "an error of the disk", fault: failCall },
+  { name: "a kill", fault: kill },
+])("writes survive a power cut, wherever $name has ended the first start", ({ fault }) => {
   const hits = atEachCall((calls) => {
     let hasStruck = false;
     const prelude = function* (site: Site): Script {
       only(site).volume = volumeWith([]);
-      hasStruck = yield* strike(only(site), calls, blow, start(only(site)));
+      hasStruck = yield* strike(only(site), calls, fault, start(only(site)));
     };
     play({ ...alone, prelude }, keepsWrites);
     return hasStruck;
