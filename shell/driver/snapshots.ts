@@ -31,9 +31,6 @@ export interface SnapshotsHost extends Pick<DriverIo, "snapshotFiles"> {
   /** Whether `peer` was heard lately. */
   readonly hears: (peer: ServerId) => boolean;
   readonly count: (name: string) => void;
-}
-
-export interface SnapshotsOptions {
   readonly policy: SnapshotPolicy;
   readonly canSkipImage: boolean;
   /** As `ImageHealth.mayServe`. */
@@ -54,7 +51,6 @@ interface Caller {
 const STUCK_REQUESTS = 10;
 
 export class Snapshots {
-  readonly #options: SnapshotsOptions;
   readonly #host: SnapshotsHost;
   readonly #chars = new LogChars();
   readonly #lastAtStart: LogIndex;
@@ -73,11 +69,9 @@ export class Snapshots {
   #callers: Caller[] = [];
 
   constructor(
-    options: SnapshotsOptions,
     host: SnapshotsHost,
     { durable, snapshotBytes = 0 }: Pick<Boot<unknown>, "durable" | "snapshotBytes">,
   ) {
-    this.#options = options;
     this.#host = host;
     this.#durableBase = durable.snapshot;
     this.#lastAtStart = durable.snapshot.lastIndex + durable.entries.length;
@@ -155,7 +149,7 @@ export class Snapshots {
   }
 
   #act(applied: LogIndex | null): void {
-    const { policy, decide = nextSnapshotAction } = this.#options;
+    const { policy, decide = nextSnapshotAction } = this.#host;
     for (;;) {
       const facts = this.#facts(applied);
       const action = decide(policy, facts);
@@ -189,7 +183,7 @@ export class Snapshots {
       applied,
       chars: this.#chars.between,
       imageBytes: this.#imageBytes,
-      canSkipImage: this.#options.canSkipImage,
+      canSkipImage: this.#host.canSkipImage,
       files: this.#files,
       arriving: this.#arriving,
       pending: this.#pending,
@@ -204,7 +198,7 @@ export class Snapshots {
     if (role.kind !== "leader") return [];
     // A peer is silent while it restores a snapshot. If it dies, the transfer fails.
     const live = role.peers.filter(({ id, mode }) => mode === "snapshot" || this.#host.hears(id));
-    const { mayServe = () => true } = this.#options;
+    const { mayServe = () => true } = this.#host;
     const served = live.filter(({ id, mode }) => mode === "replicate" || mayServe(id));
     return served.map((peer) => (peer.mode === "replicate" ? peer.matchIndex : peer.nextIndex - 1));
   }
@@ -239,7 +233,7 @@ export class Snapshots {
     const snapshot = this.#snapshotAt(index);
     if (snapshot === null) return;
     this.#pending = { index, isForPeer, isStored: false, imageBytes: 0 };
-    this.#options.save(snapshot, isForPeer);
+    this.#host.save(snapshot, isForPeer);
   }
 
   #saved({ lastIndex, lastTerm }: Snapshot, bytes: number): void {

@@ -151,10 +151,13 @@ export class World {
     };
     const base = baseIndex(this.#log);
     const entries = entriesBetween(this.#log, base + 1, this.now);
-    return new Snapshots({ policy, canSkipImage, save, decide: this.#decide }, host, {
-      durable: { ...blank, snapshot: snapshotAt(base), entries },
-      snapshotBytes: this.files.get(base) ?? 0,
-    });
+    return new Snapshots(
+      { policy, canSkipImage, save, decide: this.#decide, ...host },
+      {
+        durable: { ...blank, snapshot: snapshotAt(base), entries },
+        snapshotBytes: this.files.get(base) ?? 0,
+      },
+    );
   }
 
   #state(): State {
