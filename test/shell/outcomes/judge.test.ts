@@ -1,7 +1,7 @@
 /** When a leader reveals an outcome, and what it leaves to its successor. */
 
 import * as Effect from "effect/Effect";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { MachineFailed, sqliteMachine } from "../../../shell/index.ts";
 import { ledgerRecordOf, verdictOf } from "../../../shell/outcomes/ledger.ts";
 import { withStackMargin } from "../../../shell/outcomes/stack-margin.ts";
@@ -73,6 +73,8 @@ it.each([
   const watched = counter(() => commitIndexes.add(all.n1.status().commitIndex));
   const machines = [watched, counter(), counter()].map((it) => ({ ...it, isImmutable }));
   const { all } = await cluster(machines);
+  // A slice of applying ends by this clock, and with a commit: on a busy machine, more would.
+  using _clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
   const commands = Array.from({ length: 200 }, (_, at) => (at % 2 === 0 ? command : "1"));
   const answers = await Promise.all(commands.map((it) => told(all.n1.propose(it))));
   expect(answers).toEqual(commands.map((it, at) => (it === "1" ? (at + 1) / 2 : "MachineFailed")));
