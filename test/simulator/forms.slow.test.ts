@@ -176,7 +176,9 @@ it("the manual's test passes in vitest as printed, and finds and shrinks a bug",
   const printed = blocksOf(page).find(({ text }) => text.includes('from "vitest"'))?.text ?? "";
   const cwd = newFolder(IN_PACKAGE);
   writeFileSync(join(cwd, "printed.test.ts"), printed);
-  writeFileSync(join(cwd, "planted.test.ts"), printed.replace(") >= 0;", ") >= -1;"));
+  // How long a run takes to shrink, and how far, depends on the seed.
+  const planted = `${printed.replace(") >= 0;", ") >= -1;")}\nfc.configureGlobal({ seed: 1 });`;
+  writeFileSync(join(cwd, "planted.test.ts"), planted);
   // The only settings make the package's name mean its sources, which Node loads itself.
   const test = {
     execArgv: ["--conditions=quorate-source"],

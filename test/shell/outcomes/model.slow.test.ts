@@ -219,7 +219,7 @@ const bugs: readonly Bug[] = [
   {
     what: "a snapshot lacks the ledger",
     file: "snapshot-contents.ts",
-    from: "!ledger.isInSnapshots && ledger.version === 0 && !image",
+    from: "!isInSnapshots && version === 0 && !image && !sessions",
     to: "true",
     scope: "a rollback, with a snapshot",
     breaks: SETTLED_PAST,
