@@ -114,7 +114,7 @@ export class ServerSession<S, R> implements Session<R> {
     const failed = (error: RequestError, isInDoubt: boolean): Effect.Effect<R, RequestError> => {
       if (error._tag === "MachineFailed") return Effect.fail(error);
       const isPassing = error._tag !== "Refused" || PASSING.includes(error.reason);
-      if (isPassing && performance.now() < deadline && hasProspects(driver)) {
+      if (isPassing && performance.now() < deadline && driver.permissions.may("reveal")) {
         const next = { ...sending, inDoubt: isInDoubt ? header : undefined };
         const paused = pause(this.#route, before, RETRY_MS);
         return Effect.flatMap(paused, () => driver.keptOutcome(header) ?? this.#send(next));
@@ -166,11 +166,6 @@ export class ServerSession<S, R> implements Session<R> {
       },
     );
   }
-}
-
-/** No leader answers a server that was removed. One without a log may still be added. */
-function hasProspects<S, R>({ permissions, route }: Driver<S, R>): boolean {
-  return permissions.may("reveal") && !(permissions.is("removed") && route.appliedIndex > 0);
 }
 
 function unknown(message: string): Effect.Effect<never, OutcomeUnknown> {

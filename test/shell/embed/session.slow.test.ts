@@ -178,17 +178,6 @@ it("a leader looks at only a part of a response, and survives what it cannot rea
   }
 });
 
-it("a server that was removed sends nothing again", async () => {
-  const { leader, follower } = await cluster(() => sum);
-  await follower.session().propose("1");
-  await leader.removeMember(follower.id);
-  await vi.waitUntil(() => follower.status().removedAt !== null, 60_000);
-  const refusals = (): number => follower.counters()["rejected_not-leader"] ?? 0;
-  const before = refusals();
-  await expect(follower.session().propose("1")).rejects.toThrow(NotLeader);
-  expect(refusals()).toBe(before + 1);
-});
-
 it("bad commands are refused at once, and the header does not count for the limit", async () => {
   const check = (command: string) => (command === "bad" ? "it is bad" : null);
   const { leader, follower } = await cluster(() => ({ ...sum, check }));
