@@ -5,10 +5,13 @@ import type { Driver } from "../driver/driver.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
 import { copyOf } from "../interfaces/copies.ts";
-import type { InnerServer, Internals } from "../interfaces/internals.ts";
-import { proposeBy } from "../interfaces/internals.ts";
-import type { RequestError } from "../interfaces/server.ts";
-import { type MembersWanted, Refused, type Status } from "../interfaces/server.ts";
+import { type InnerServer, type Internals, proposeBy } from "../interfaces/internals.ts";
+import {
+  type MembersWanted,
+  Refused,
+  type RequestError,
+  type Status,
+} from "../interfaces/server.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Runtime } from "./runtime.ts";
 

@@ -10,7 +10,7 @@ import { OutcomeUnknown, Refused, type RequestError, type Session } from "../int
 import { makeSessionPool, type WithSession } from "../interfaces/session-pool.ts";
 import { EXPIRED, type Header, headerIn, headerText, REPEATED } from "../outcomes/sessions.ts";
 import { type LeaderCalls, PASSING, pause, RETRY_MS, weightOf } from "./forwarding.ts";
-import type { requestsTo } from "./server-handle.ts";
+import type { Ask } from "./server-handle.ts";
 
 /** The commands that one server has under way, or fewer long ones. Later ones wait their turn. */
 const POOL_SIZE = 1024;
@@ -57,7 +57,7 @@ function isPlainData(response: unknown): boolean {
 /** What a session needs of its server. */
 export interface SessionParts<S, R> {
   readonly driver: Driver<S, R>;
-  readonly ask: ReturnType<typeof requestsTo<S, R>>["ask"];
+  readonly ask: Ask<S, R>;
   readonly electionTimeout: number;
   readonly maxRequests: number | undefined;
   /** Whether peers can be sent this command. */
