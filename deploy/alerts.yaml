@@ -32,7 +32,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} takes no part in the cluster"
-          description: Its /health says why, and what to do.
+          description: Its /health says why. Look its code up in docs/errors.md.
 
       - alert: QuorateAlarm
         expr: quorate_alarms > 0
@@ -40,7 +40,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} serves, but raises an alarm"
-          description: quorate status says why, and what to do.
+          description: quorate status says why. Look its code up in docs/errors.md.
 
       - alert: QuorateLag
         expr: quorate_peer_lag_entries > 10000

@@ -1,4 +1,5 @@
 /** Runs a server as a process: it prints events and handles signals. */
+
 import { isIPv6 } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
@@ -7,6 +8,7 @@ import { runService, type Service } from "../../service/service.ts";
 import { successorOf } from "../../shell/embed/step-down.ts";
 import { messageOf } from "../../shell/interfaces/error-message.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../../shell/interfaces/log.ts";
+import { withCode } from "../../shell/participation/codes.ts";
 import { isLoopback } from "../../shell/transport/index.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { onInterruption } from "../common/interrupt.ts";
@@ -37,7 +39,7 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
   );
   if (Exit.isFailure(started)) {
     await Effect.runPromise(Scope.close(scope, Exit.void));
-    const reason = reasonOf(started);
+    const reason = withCode(reasonOf(started), "cannot-start");
     log("error", "failed", `cannot serve: ${reason}`, { reason });
     done(interruption, hangUp);
     // While a machine starts, its name or address may not be there yet. A port may be busy briefly.

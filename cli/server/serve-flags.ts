@@ -19,8 +19,7 @@ export const SETTINGS: readonly Setting[] = [
   {
     name: "members",
     metavar: "LIST",
-    about:
-      "The bootstrap members: ID=HOST:PORT@URL,... with HOST:PORT for peers and URL for clients",
+    about: "The initial members: ID=HOST:PORT@URL,... with HOST:PORT for peers and URL for clients",
   },
   {
     name: "join",

@@ -45,7 +45,7 @@ export interface SimpleOptions<M>
   /** The cluster's name. Servers and data of other clusters are refused. */
   readonly cluster: string;
   /**
-   * Where the servers are: `{ n1: "10.0.0.1:9101" }`. All bootstrap members must give the same. A
+   * Where the servers are: `{ n1: "10.0.0.1:9101" }`. All initial members need the same list. A
    * server that stays alone may have port 0, which takes any free port.
    */
   readonly members: Readonly<Record<ServerId, string>>;
@@ -53,13 +53,13 @@ export interface SimpleOptions<M>
   readonly listen?: string;
   /** Limits on the resources that peers can use. */
   readonly limits?: Partial<TransportLimits>;
-  /** Made if it does not exist. */
+  /** The directory for the log and the snapshots. It is created if it does not exist. */
   readonly dataDir: string;
   /** A state machine, or the parts of one with typed commands, or a machine of bytes. */
   readonly machine: M;
-  /** Certificates. Without them, servers must be on loopback addresses. */
+  /** The PEM texts `{ ca, cert, key }`. Without them, servers must be on loopback addresses. */
   readonly tls?: TlsOptions;
-  /** The server is not a bootstrap member, and waits until `addMember` adds it. */
+  /** The server is no initial member, and waits until `addMember` adds it. */
   readonly join?: boolean;
 }
 

@@ -62,7 +62,9 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly transfer: Abortable<[to: ServerId], void>;
   /** Stores a snapshot now, and compacts the log up to it, both durably (§5.1). */
   readonly takeSnapshot: Abortable<[], Snapshot>;
+  /** What this server knows about itself and its cluster. */
   readonly status: () => Status;
+  /** What this server has counted since it started. `metrics` has these and more. */
   readonly counters: () => Counters;
   /** As in `Membership`. */
   readonly setPeers: (addresses: ReadonlyMap<ServerId, string>) => void;

@@ -431,7 +431,7 @@ export class AdmissionController implements PeerAdmission {
     const { awaits = [] } = this;
     if (awaits.length === 0 || awaits.join() === this.#loggedAwaits) return;
     this.#loggedAwaits = awaits.join();
-    const text = "is new: it takes part once all other bootstrap members have welcomed it";
+    const text = "is new: it takes part once all other initial members have welcomed it";
     this.#host.log("info", "founding", `${text}: ${awaits.join(", ")}`, { awaits });
   }
 

@@ -1,6 +1,6 @@
 /**
  * The admission protocol, as pure functions: whom a server talks to, and when it participates.
- * `test/shell/identity/model.ts` model-checks it. `docs/operating.md` explains it.
+ * `test/shell/identity/model.ts` model-checks it. `docs/identity.md` explains it.
  *
  * Servers exchange facts, never verdicts. Each refuses the peers that contradict what it knows,
  * and excludes only itself. So an empty, foreign or stray server expels no running member.
@@ -268,8 +268,7 @@ function detectForeignPeer(self: Admission, peer: Peer): string | null {
     const differ =
       blank.bootstrapHash && identity.founding && blank.bootstrapHash !== identity.founding;
     if (!differ) return null;
-    const advice =
-      "delete their data directories, and give all bootstrap members the same `members`";
+    const advice = "delete their data directories, and give all initial members the same `members`";
     return `${peer.id} and ${id} were started with different bootstrap members: ${advice}`;
   }
   if (identity.founding !== undefined) return null;

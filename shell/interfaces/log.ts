@@ -1,7 +1,9 @@
 /** The structured event log of a server. */
+
 import { inspect } from "node:util";
 import type { ServerId } from "../../kernel/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
+import { withCode } from "../participation/codes.ts";
 
 /** `warn` needs attention some day, `error` needs it now. */
 export type LogLevel = "info" | "warn" | "error";
@@ -53,7 +55,8 @@ export function logFunctionOf(server: ServerId, logger: Logger = processLogger):
     const value = (): string => oneLine(inspect({ ...fields }, { compact: true }));
     Object.defineProperty(fields, inspect.custom, { value });
     try {
-      silenceIfPromise(logger[level](oneLine(`${server} ${text}`), fields));
+      const line = oneLine(`${server} ${text}`);
+      silenceIfPromise(logger[level](level === "info" ? line : withCode(line), fields));
     } catch {
       // A failing logger must not stop the server.
     }

@@ -115,15 +115,16 @@ export interface Status {
   readonly commitIndex: LogIndex;
   readonly appliedIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  /** The log begins after it. */
+  /** The log begins after this entry. */
   readonly snapshotIndex: LogIndex;
+  /** The members: `voters`, `learners`, and during a change `outgoingVoters`. */
   readonly configuration: Configuration;
   /**
    * This server is no member any more since this entry, according to its peers or its own log. Null
    * if that is not known, or if it heard a leader since.
    */
   readonly removedAt: LogIndex | null;
-  /** Empty if this server is not the leader. */
+  /** How far each other member has come. Empty if this server is not the leader. */
   readonly peers: readonly PeerStatus[];
   /** The id that its cluster got at its bootstrap, restore or upgrade; absent if it has none. */
   readonly clusterId?: string;
@@ -187,7 +188,7 @@ export type Peers = ReadonlyMap<ServerId, string> | Readonly<Record<ServerId, st
 export interface MemberOptions {
   /** The new server stays a learner. It is sent the log, and the call does not wait for that. */
   readonly learner?: boolean;
-  /** As in `MembersWanted`. A new server becomes a voter even if it has not caught up. */
+  /** Go on although servers are silent or lag. If they never answer, the cluster is blocked. */
   readonly force?: boolean;
   /** Another member may have this address too, as when two servers swap theirs. */
   readonly mayShareAddress?: boolean;
@@ -275,7 +276,7 @@ export interface AppliedCommand<R, C = string> {
   readonly result: R;
 }
 
-/** A committed command at which the machine threw. Its state is as it was before. */
+/** A committed command at which the machine threw. */
 export interface FailedCommand {
   readonly kind: "failed";
   readonly index: LogIndex;

@@ -1,6 +1,6 @@
 /**
- * Each reason why a server does not take full part: what it forbids, its messages, and their ways
- * out. "When a server refuses" in `docs/operating.md` is generated from this table.
+ * Each reason why a server does not take full part: what it forbids, its messages, their codes and
+ * their ways out. `docs/errors.md` has a paragraph for each code.
  */
 import { ACTIVITIES, type Activity, type Reason, type Rule } from "./vocabulary.ts";
 
@@ -20,15 +20,13 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
           "make the file system writable",
           "make the directory readable",
         ],
-        cause: "the disk is full, fails or is read-only",
+        code: "disk-error",
         waysOut: ["mend-disk"],
-        advice: "mend that, and start it again",
       },
       {
         fragments: ["may have changed its initial state, and gave no snapshot of it"],
-        cause: "it must rebuild a state that changes in place, and has nothing to begin with",
+        code: "wrong-machine",
         waysOut: ["restart"],
-        advice: "start it with a machine that is made anew",
       },
     ],
   },
@@ -43,11 +41,8 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
           "compare its data with the other servers",
         ],
         precedence: 4,
-        cause:
-          "a quorum of leaders lacks an entry that is committed here, or a stored machine has" +
-          " a command that failed",
+        code: "conflicting-logs",
         waysOut: ["replace"],
-        advice: "keep the directory, compare it by `quorate inspect`, and replace the server",
       },
     ],
   },
@@ -57,9 +52,8 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     cases: [
       {
         fragments: ["the disk has not finished a write"],
-        cause: "the disk hangs",
+        code: "disk-hangs",
         waysOut: ["wait", "mend-disk"],
-        advice: "wait: another server leads meanwhile",
       },
     ],
   },
@@ -68,32 +62,24 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     cases: [
       {
         fragments: ["had another data directory before"],
-        cause: "the cluster has bound its name to another directory",
+        code: "wrong-directory",
         waysOut: ["own-directory", "replace"],
-        advice: "start it with that one, or replace it",
       },
       {
         fragments: ["belongs to a cluster that … has not founded"],
-        cause: "an empty directory under a voter's name",
+        code: "wrong-directory",
         waysOut: ["own-directory", "join", "replace"],
-        advice:
-          "start it with its own, or replace it. If it is new, and was made a voter by force, " +
-          "empty its directory and start it with `--join`",
       },
       {
         fragments: ["is an old copy, which lacks"],
-        cause: "it [has started without writes](#old-copies-and-stray-copies) that a peer has seen",
+        code: "old-copy",
         waysOut: ["stop-copy", "own-directory", "replace"],
-        advice:
-          "if that peer is a copy, start the real one. Otherwise start this server with its " +
-          "latest data, or replace it",
       },
       {
         fragments: ["has its latest data, start all other voters"],
         precedence: 1,
-        cause: "an earlier release has stored an exclusion",
+        code: "waiting-for-members",
         waysOut: ["start-others", "restore"],
-        advice: "it ends when all other voters have met this server without objection",
       },
     ],
   },
@@ -104,20 +90,14 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
       {
         fragments: ["its state machine has diverged"],
         precedence: 1,
-        cause:
-          "it cannot reproduce a committed success, lacks the version in force, or a quorum " +
-          "has another state",
+        code: "wrong-machine",
         waysOut: ["right-code", "replace"],
-        advice: "[restart it with the code that it names](embedding.md#a-replica-that-has-stopped)",
       },
       {
         fragments: ["has succeeded here, but a later leader has recorded its failure"],
         precedence: 2,
-        cause: "a command that succeeded here threw on a later leader",
+        code: "revoked-success",
         waysOut: ["restart", "replace"],
-        advice:
-          "see whether a client relies on that command. Restart the server, or replace it if " +
-          "its machine is stored",
       },
     ],
   },
@@ -126,9 +106,8 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     cases: [
       {
         fragments: ["is not a member of the cluster, say the others"],
-        cause: "it came after the bootstrap",
+        code: "not-a-member",
         waysOut: ["add-member"],
-        advice: "`quorate members add`",
       },
     ],
   },
@@ -138,33 +117,28 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     cases: [
       {
         fragments: ["were started with different bootstrap members"],
-        cause: "`--members` differ",
+        code: "settings-differ",
         waysOut: ["same-members"],
-        advice: "empty their directories, and give all the same",
       },
       {
         fragments: ["have the data of different clusters"],
-        cause: "the disk of another cluster",
+        code: "wrong-directory",
         waysOut: ["own-directory", "replace"],
-        advice: "start it with its own, or replace it",
       },
       {
         fragments: ["were not restored from the same backup"],
-        cause: "two backup files",
+        code: "settings-differ",
         waysOut: ["same-backup"],
-        advice: "empty the directories of the minority, and restore them from the others' file",
       },
       {
         fragments: ["runs a release that cannot apply the log"],
-        cause: "[an earlier release](#limits-of-identity) after a restore or an identity record",
+        code: "wrong-release",
         waysOut: ["upgrade"],
-        advice: "upgrade that server",
       },
       {
         fragments: ["two servers run as", "has run with copies of other members"],
-        cause: "that peer is a stray copy",
+        code: "refused-peer",
         waysOut: ["stop-copy"],
-        advice: "stop the copy, and start the real one",
       },
     ],
   },
@@ -174,9 +148,8 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     cases: [
       {
         fragments: ["was removed from the cluster"],
-        cause: "a committed membership change",
+        code: "removed",
         waysOut: ["stop-and-delete"],
-        advice: "stop it, and delete its data",
       },
     ],
   },
@@ -185,17 +158,19 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     forbids: ["receive", "send", "persist", "campaign", "ready"],
     cases: [
       {
-        fragments: ["has an empty data directory", "is new: it takes part once"],
-        cause: "the bootstrap needs all initial members, or its disk is not mounted",
+        fragments: [
+          "has an empty data directory",
+          "is new: it takes part once",
+          "a first start needs all members",
+        ],
+        code: "waiting-for-members",
         waysOut: ["start-others", "own-directory"],
-        advice: "start the servers that it names, or mount its disk",
       },
       {
         fragments: ["had another data directory before … if the cluster never held data"],
         precedence: 1,
-        cause: "several initial members have new directories",
+        code: "wrong-directory",
         waysOut: ["own-directory", "empty-all", "replace"],
-        advice: "mount their disks; if there was no data, empty all directories",
       },
     ],
   },
@@ -204,9 +179,8 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     cases: [
       {
         fragments: ["has not joined yet", "is not a member of the cluster that it knows"],
-        cause: "it has `--join`, and its log does not name it yet",
+        code: "not-a-member",
         waysOut: ["add-member", "own-directory"],
-        advice: "`quorate members add`, or mount its disk if it had one",
       },
     ],
   },
@@ -215,10 +189,8 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     cases: [
       {
         fragments: ["does not campaign: an earlier release may have stored voters that never were"],
-        cause:
-          "a [late founder](#late-founders) was upgraded, and no peer has confirmed its voters",
+        code: "waiting-for-members",
         waysOut: ["start-others", "restore"],
-        advice: "start the servers that it names. If they are lost, back up and restore",
       },
     ],
   },
@@ -229,50 +201,39 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
       {
         fragments: ["refuses a server that runs as"],
         precedence: 2,
-        cause: "that peer is in a state of this table, or is a stray copy",
+        code: "refused-peer",
         waysOut: ["stop-copy", "ask-peer"],
-        advice: "stop the copy, or follow that peer's message",
       },
       {
         fragments: ["contradicts the log … if a majority follows it"],
         precedence: 3,
-        cause: "one leader lacks an entry that is committed here",
+        code: "conflicting-logs",
         waysOut: ["stop-copy", "replace"],
-        advice: "replace that leader if it is a copy, and otherwise this server",
       },
       {
         fragments: ["has an election timeout of"],
-        cause:
-          "lease reads need the same on all servers, so it refuses that peer. Only the log " +
-          "says so",
+        code: "settings-differ",
         waysOut: ["same-timeout"],
-        advice: "start all with the same `--election-timeout`",
       },
       {
         fragments: ["its state after entry … differs from that of"],
-        cause: "a [digest](embedding.md#state-digests) differs",
+        code: "states-differ",
         waysOut: ["right-code", "replace"],
-        advice: "restart the wrong server with the right code, or replace it",
       },
       {
         fragments: ["too little room for an image"],
-        cause: "it cannot give or take an [image](stored-machines.md#room-and-damage)",
+        code: "low-space",
         waysOut: ["make-room"],
-        advice: "free what is missing. A leader can also transfer to a server with more room",
       },
       {
         fragments: ["the database is damaged"],
-        cause: "an image has failed its check",
+        code: "damaged-data",
         waysOut: ["replace"],
-        advice: "replace the server that has made it",
       },
       {
         fragments: ["may have succeeded before a later leader recorded its failure"],
-        cause: "a command that may have succeeded threw on a later leader",
+        code: "revoked-success",
         waysOut: ["check-clients", "replace"],
-        advice:
-          "see whether a client relies on that command. Replace the server if its stored " +
-          "machine has it",
       },
     ],
   },
@@ -282,24 +243,21 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
     cases: [
       {
         fragments: ["do not start this server from it", "the checksum does not match"],
-        cause: "damaged or lost data",
+        code: "damaged-data",
         waysOut: ["replace"],
-        advice: "replace it",
       },
       {
         fragments: [
           "it belongs to … give the right directory",
           "it holds … give an empty directory",
         ],
-        cause: "the wrong directory",
+        code: "wrong-directory",
         waysOut: ["own-directory"],
-        advice: "give the right one",
       },
       {
         fragments: ["another process has it open"],
-        cause: "the server runs already, or the directory is that of another",
+        code: "directory-in-use",
         waysOut: ["stop-copy", "own-directory"],
-        advice: "stop the other process, or give the right directory",
       },
       {
         fragments: [
@@ -307,24 +265,27 @@ export const REASONS: Readonly<Record<Reason, Rule>> = {
           "the stored machine has applied entry",
           "the stored machine is at entry",
         ],
-        cause: "the machine's files are of another server, or do not fit the log",
+        code: "wrong-directory",
         waysOut: ["own-directory", "replace"],
-        advice: "give it its own, latest files and directory, or replace it",
       },
       {
         fragments: [
           "start this server with the state machine that made it",
           "is in force, and this one has version",
         ],
-        cause: "its machine cannot restore its snapshot",
+        code: "wrong-machine",
         waysOut: ["right-code"],
-        advice: "start it with the machine that made the snapshot",
       },
       {
         fragments: ["its format is"],
-        cause: "a later release has written it",
+        code: "wrong-release",
         waysOut: ["upgrade"],
-        advice: "use that release",
+      },
+      {
+        fragments: ["check the path", "give a directory, and not a file"],
+        precedence: -1,
+        code: "wrong-directory",
+        waysOut: [],
       },
     ],
   },

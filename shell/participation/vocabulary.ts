@@ -1,6 +1,6 @@
 /** The terms of the table in `reasons.ts`. */
 
-/** What a gate may ask about, with its meaning in the manual. */
+/** What a gate may ask about, with its meaning in the README. */
 export const ACTIVITIES = {
   run: "step its kernel, or do any of the following",
   receive: "take messages and snapshots",
@@ -65,17 +65,16 @@ export type WayOut =
   | "check-clients"
   | "stop-and-delete";
 
-/** One row of the manual's table. */
+/** One kind of message. */
 export interface Case {
   /** A message has one of these. " … " stands for any text. */
   readonly fragments: readonly string[];
   /** A message may quote another. Of the cases that match, the highest wins. The default is 0. */
   readonly precedence?: number;
-  readonly cause: string;
+  /** It stands for one remedy in `docs/errors.md`. Programs match on it, so it never changes. */
+  readonly code: string;
   /** The first that applies. */
   readonly waysOut: readonly WayOut[];
-  /** `waysOut` in the words of the manual. */
-  readonly advice: string;
 }
 
 export interface Rule {

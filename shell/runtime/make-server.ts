@@ -43,6 +43,7 @@ import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces
 import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
 import { MAX_HEADER_CHARS } from "../outcomes/sessions.ts";
+import { withCode } from "../participation/codes.ts";
 import type { Digested, Digesting } from "../replica/checkpoints.ts";
 import { Digester } from "../replica/digester.ts";
 import { rangeDigesting } from "../replica/range-digester.ts";
@@ -52,7 +53,7 @@ import { TransportStatus } from "../transport/settings.ts";
 import { forwardingProposals, LeaderCalls } from "./forwarding.ts";
 import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
 import { membershipOf } from "./membership.ts";
-import { failureIn, makeRuntime, type Runtime, wakeTimerOf } from "./runtime.ts";
+import { failureIn, makeRuntime, type Runtime, SHUT_DOWN, wakeTimerOf } from "./runtime.ts";
 import { requestsTo, serverOf } from "./server-handle.ts";
 import { ServerSession } from "./session.ts";
 
@@ -62,9 +63,11 @@ export interface ServerOptions<S, R> {
   readonly stateMachine: StateMachine<S, R>;
   /** The addresses of the servers, `host:port` each. Replicated ones are tried before them. */
   readonly peers: ReadonlyMap<ServerId, string>;
+  /** The settings of Raft itself, such as `maxCommandChars` and `leaseReads`. */
   readonly kernel?: Partial<KernelConfig>;
   /** Times that are not given follow from `electionTimeout`. */
   readonly timing?: Partial<Timing>;
+  /** When the server takes a snapshot, and so shortens its log. */
   readonly snapshots?: Partial<SnapshotPolicy>;
   /** How many requests may wait for an answer: 10,000. More are refused as `overloaded`. */
   readonly maxRequests?: number;
@@ -93,7 +96,7 @@ export interface ServerOptions<S, R> {
    * that is cut off learns late that another one leads.
    */
   readonly onLeader?: OnLeader;
-  /** Receives the log. By default only errors are logged, as process warnings. */
+  /** Such as `console`. By default only errors are logged, as process warnings. */
   readonly logger?: Logger;
 }
 
@@ -103,8 +106,8 @@ export type WithStoredMachine<O, R, V> = Omit<O, "stateMachine" | "digest"> & {
 };
 
 /** For low-latency networks: few, large messages. */
-const kernelDefaults: Partial<KernelConfig> = { maxInFlight: 4, maxEntriesPerMessage: 512 };
-const snapshotDefaults: SnapshotPolicy = {
+export const kernelDefaults: Partial<KernelConfig> = { maxInFlight: 4, maxEntriesPerMessage: 512 };
+export const snapshotDefaults: SnapshotPolicy = {
   every: 50_000,
   trailing: 5_000,
   expansion: 4,
@@ -187,7 +190,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
     },
   );
   // The storage closes only when everything that uses it has ended.
-  yield* Effect.addFinalizer(() => Effect.andThen(stop("the server was shut down"), runtime.ended));
+  yield* Effect.addFinalizer(() => Effect.andThen(stop(SHUT_DOWN), runtime.ended));
   // Finalizers run in reverse order, so subscribers see an end and no failure.
   yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
   const { reported, ...receiver } = receiverOf(storage, driver, options, inbox, stored, log);
@@ -273,7 +276,11 @@ const load = Effect.fnUntraced(function* <S>(
     catch: (error) => new StorageError({ message: messageOf(error) }),
   });
   return { durable, snapshotState, snapshotBytes, identity };
-});
+}, Effect.mapError(refusalToStart));
+
+function refusalToStart({ message }: StorageError): StorageError {
+  return new StorageError({ message: withCode(message, "cannot-start") });
+}
 
 /** The driver's settings, with defaults. */
 function settingsOf<S, R>(

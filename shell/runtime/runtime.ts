@@ -14,6 +14,7 @@ import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
 import { Durations } from "../metrics/exposition.ts";
 import { isLocal, localCauseOf } from "../outcomes/shared-failure.ts";
+import { withCode } from "../participation/codes.ts";
 import { adviceFor } from "../storage/errors.ts";
 
 export interface Runtime<S, R> {
@@ -40,6 +41,9 @@ export interface Runtime<S, R> {
   readonly ended: Effect.Effect<void>;
 }
 
+/** The one reason for a stop that is no failure, and has no code. */
+export const SHUT_DOWN = "the server was shut down";
+
 export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   driver: () => Driver<S, R>,
 ): Effect.fn.Return<Runtime<S, R>, never, Scope.Scope> {
@@ -50,8 +54,9 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   const inbox = new Inbox<Input<S, R>>();
   const failed = yield* Deferred.make<Stopped>();
   let closing: Fiber.Fiber<void> | null = null;
-  const stop = (reason: string): Effect.Effect<void> =>
+  const stop = (why: string): Effect.Effect<void> =>
     Effect.sync(() => {
+      const reason = why === SHUT_DOWN ? why : withCode(why, "server-failed");
       driver().stop(reason);
       Deferred.doneUnsafe(failed, Exit.succeed(new Stopped({ message: reason })));
       inbox.deliverTo((inputs) => driver().refuseAll(inputs));

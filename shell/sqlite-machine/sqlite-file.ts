@@ -170,7 +170,7 @@ export class SqliteFile {
       this.#opened.guard.run(new Attempt("lax"), (database) => database.exec(this.#schema));
     } catch (error) {
       if (isLocal(error)) throw error;
-      fail(this.#path, `its schema fails: ${messageOf(error)}`, "mend the option `schema`");
+      fail(this.#path, `its schema fails: ${messageOf(error)}`, "fix the option `schema`");
     }
     writer.prepare("INSERT INTO quorate_machine VALUES (?, ?, 0)").run(FORMAT, owner);
     writer.exec("COMMIT");

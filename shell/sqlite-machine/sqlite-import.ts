@@ -119,7 +119,7 @@ async function adapt(from: string, draft: string): Promise<void> {
       if (isLocal(error)) throw error;
       // Only the program can compute an index that needs its functions.
       if (error.errcode !== SQLITE_CONSTRAINT_UNIQUE) return;
-      fail(from, `Node's SQLite computes equal keys for the unique "${name}"`, "mend those rows");
+      fail(from, `Node's SQLite computes equal keys for the unique "${name}"`, "fix those rows");
     });
   }
 }

@@ -1,11 +1,12 @@
 /** The errors of a storage. Each says what is wrong, where, and what an operator can do. */
 
 import { StorageError } from "../interfaces/services.ts";
+import { withCode } from "../participation/codes.ts";
 import { RESTORE } from "../participation/messages.ts";
 
 /** Throws a `StorageError`. `where` names the file, and the table and index if there is one. */
 export function fail(where: string, what: string, advice: string): never {
-  throw new StorageError({ message: `${where}: ${what}; ${advice}` });
+  throw new StorageError({ message: withCode(`${where}: ${what}; ${advice}`) });
 }
 
 /** A machine's files, or an image of them, have failed a check. */
@@ -58,7 +59,7 @@ export function adviceFor(error: unknown): string {
 export function describeError(where: string, error: unknown): string {
   const { message, errcode } = error as SystemError;
   const number = errcode === undefined ? "" : ` (SQLite result ${errcode})`;
-  return `${where}: ${message}${number}; ${adviceFor(error)}`;
+  return withCode(`${where}: ${message}${number}; ${adviceFor(error)}`);
 }
 
 export function storageError(where: string, error: unknown): StorageError {

@@ -10,6 +10,7 @@ import type { InstallSnapshotRequest, Message, ServerId } from "../../kernel/ind
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { type Receiver, Transport, TransportError } from "../interfaces/services.ts";
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
+import { withCode } from "../participation/codes.ts";
 import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
 import { Inbound, MessageFilter, messagesTo } from "./inbound.ts";
 import {
@@ -51,7 +52,7 @@ export function tcpTransport(options: TransportOptions): Layer.Layer<TcpServices
   return Layer.effectContext(
     Effect.try({
       try: () => new TcpTransport(settingsOf(options), options.listen).services(),
-      catch: (error) => new TransportError({ message: (error as Error).message }),
+      catch: (error) => refusalToStart((error as Error).message),
     }),
   );
 }
@@ -135,7 +136,7 @@ class TcpTransport {
     const server = inbound.server();
     const listening = Effect.mapError(listen(server, this.listen), (error) => {
       const { host, port } = this.listen;
-      return new TransportError({ message: `cannot listen on ${host}:${port}: ${error.message}` });
+      return refusalToStart(`cannot listen on ${host}:${port}: ${error.message}`);
     });
     const address = yield* Effect.acquireRelease(listening, () =>
       Effect.callback<void>((resume) => {
@@ -297,6 +298,10 @@ class TcpTransport {
       this.outbound.set(peer, [outbound, fork(outbound.run)]);
     }
   }
+}
+
+function refusalToStart(why: string): TransportError {
+  return new TransportError({ message: withCode(why, "cannot-start") });
 }
 
 /** Makes `server` listen, and gives its address. */

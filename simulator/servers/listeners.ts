@@ -1,11 +1,11 @@
 /** Checks what a server tells its program: subscriptions, `onLeader` and `whileLeader`. */
 import { baseIndex, type LogIndex, type ServerId, type Term } from "../../kernel/index.ts";
 import type { AppliedEvent, Status } from "../../shell/index.ts";
+import { rowOf } from "../../shell/participation/codes.ts";
 import type { Settled } from "../world/guest.ts";
 import type { Process } from "../world/process.ts";
 import type { Cluster } from "./cluster.ts";
 import { callOf } from "./envelope.ts";
-import { rowOf } from "./explain.ts";
 import type { KernelWatch } from "./kernel-watch.ts";
 import type { Replica } from "./machine-watch.ts";
 import {

@@ -3,10 +3,10 @@
  * cause in this run is a finding, and so is one whose ways out do not fit its cause.
  */
 import { isMember, type LogIndex } from "../../kernel/index.ts";
+import { rowOf } from "../../shell/participation/codes.ts";
 import type { WayOut } from "../../shell/participation/vocabulary.ts";
 import { checkRunning } from "./bounds.ts";
 import type { Computer } from "./computer.ts";
-import { rowOf } from "./explain.ts";
 import { replace } from "./membership.ts";
 import type { Site } from "./site.ts";
 import type { Script } from "./stage.ts";

@@ -1,12 +1,12 @@
 /** One run of a server: the program that calls `startServer`, in its simulated process. */
 import type { ServerId } from "../../kernel/index.ts";
 import type { LogFields, SimpleOptions, Status } from "../../shell/index.ts";
+import { rowOf } from "../../shell/participation/codes.ts";
 import type { Settled } from "../world/guest.ts";
 import type { Process } from "../world/process.ts";
 import { sandbox } from "../world/sandbox.ts";
 import type { Cluster } from "./cluster.ts";
 import type { FaultyDrive } from "./drive.ts";
-import { rowOf } from "./explain.ts";
 import { FailureWatch } from "./failure-watch.ts";
 import { KernelWatch } from "./kernel-watch.ts";
 import { Listeners } from "./listeners.ts";

@@ -12,8 +12,8 @@ import type { DriverOptions, Input } from "../../../shell/driver/driver-io.ts";
 import { setUpAdmission } from "../../../shell/identity/admission-setup.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
+import { rowOf } from "../../../shell/participation/codes.ts";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
-import { rowOf } from "../../../simulator/servers/explain.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { sum } from "../embed/servers.ts";
 

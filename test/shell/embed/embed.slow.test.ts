@@ -471,7 +471,9 @@ describe("startServer", () => {
     const storage = { ...memoryStorage(alone), write: () => Effect.fail(fault) };
     const server = await single(storage);
     closing.push(server.stop);
-    expect((await server.failed).message).toBe("the storage failed: the disk is full");
+    expect((await server.failed).message).toBe(
+      "the storage failed: the disk is full [server-failed]",
+    );
   });
 
   test("says why where the journal fails, without a stack trace", async () => {
@@ -487,7 +489,9 @@ describe("startServer", () => {
     const options = { id: "n1", peers: new Map(), stateMachine: list, transport, journal };
     const server = await startServer({ ...options, storage: memoryStorage(alone) });
     closing.push(server.stop);
-    expect((await server.failed).message).toBe("the journal failed: the disk is full");
+    expect((await server.failed).message).toBe(
+      "the journal failed: the disk is full [server-failed]",
+    );
   });
 });
 

@@ -22,7 +22,7 @@ import {
   Transport,
 } from "../../../shell/index.ts";
 import { checksumOf } from "../../../shell/interfaces/checksum.ts";
-import { rowOf } from "../../../simulator/servers/explain.ts";
+import { rowOf } from "../../../shell/participation/codes.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";

@@ -1,5 +1,5 @@
 /**
- * Each state of the table "When a server refuses" in `docs/operating.md`. A test reads the message,
+ * Each state of the table in `shell/participation/reasons.ts`. A test reads the message,
  * does what it says, and ends with a cluster that serves.
  */
 
@@ -8,9 +8,9 @@ import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import { backupServer } from "../../../shell/index.ts";
+import { rowOf } from "../../../shell/participation/codes.ts";
 import { storageError } from "../../../shell/storage/errors.ts";
 import { quarantine } from "../../../shell/storage/quarantine.ts";
-import { rowOf } from "../../../simulator/servers/explain.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
 import { listed, Site, THREE } from "./hosts.ts";

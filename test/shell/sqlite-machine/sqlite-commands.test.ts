@@ -149,7 +149,7 @@ it("a session answers with rows, also the second time", async () => {
 it("a schema that fails is named, and leaves the file free", async () => {
   const withSchema = (schema: string) => sqliteMachine({ file, schema, apply: () => null });
   const file = join(newFolder(), "db");
-  await expect(withSchema("BEGIN").open("n1")).rejects.toThrow("mend the option `schema`");
+  await expect(withSchema("BEGIN").open("n1")).rejects.toThrow("fix the option `schema`");
   const machine = withSchema("CREATE TABLE t (x)");
   expect(await machine.open("n1")).toMatchObject({ index: 0 });
   await machine.close?.();

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { backupServer, type Status, sqliteMachine } from "../../../shell/index.ts";
 import { collected } from "../../../shell/interfaces/snapshot-source.ts";
+import { rowOf } from "../../../shell/participation/codes.ts";
 import { sizeOf } from "../../../shell/storage/files.ts";
-import { rowOf } from "../../../simulator/servers/explain.ts";
 import { until } from "../../tools/until.ts";
 import { hosts } from "./hosts.ts";
 

@@ -1,7 +1,7 @@
 /** A stored machine that stops its server gives a message of the manual's table. */
 import { expect, it } from "vitest";
 import { sqliteMachine } from "../../../shell/index.ts";
-import { rowOf } from "../../../simulator/servers/explain.ts";
+import { rowOf } from "../../../shell/participation/codes.ts";
 import { hosts } from "./hosts.ts";
 
 const machineOf = (file: string, version = 0) => sqliteMachine({ file, version, apply: () => 0 });

@@ -1,6 +1,6 @@
-/** Looks a message up in the table, as an operator does in the manual. */
-import { REASONS } from "../../shell/participation/reasons.ts";
-import type { Case, Reason } from "../../shell/participation/vocabulary.ts";
+/** Looks a message up in the table of reasons, and gives it its code. */
+import { REASONS } from "./reasons.ts";
+import type { Case, Reason } from "./vocabulary.ts";
 
 export interface Row extends Case {
   readonly reason: Reason;
@@ -15,6 +15,17 @@ export function rowOf(message: string): Row | null {
   const matching = ROWS.filter(({ fragments }) => fragments.some((it) => contains(message, it)));
   matching.sort((a, b) => (b.precedence ?? 0) - (a.precedence ?? 0));
   return matching[0] ?? null;
+}
+
+/** For a server that does not start, or stops, with a message that has no row. */
+const FALLBACKS = ["cannot-start", "server-failed"] as const;
+export const CODES: readonly string[] = [...new Set(ROWS.map((it) => it.code)), ...FALLBACKS];
+const TAGS = new RegExp(` \\[(?:${CODES.join("|")})\\]`, "g");
+
+/** `message` with its code at the end, and without the codes of the messages that it quotes. */
+export function withCode(message: string, otherwise?: (typeof FALLBACKS)[number]): string {
+  const code = rowOf(message)?.code ?? otherwise;
+  return code === undefined ? message : `${message.replace(TAGS, "")} [${code}]`;
 }
 
 function contains(message: string, fragment: string): boolean {
