@@ -63,8 +63,8 @@ function terminal(cwd: string) {
   return { type, shows, run };
 }
 
-it("three embedded processes serve, and the first says that it waits for the others", async () => {
-  const [program = "", commands = ""] = await recipe("docs/embedding.md", "Three processes");
+it("three embedded processes wait for each other, and go on without their leader", async () => {
+  const [program = "", commands = ""] = await recipe("docs/embedding.md", "Run three processes");
   const folder = newFolder(IN_PACKAGE);
   writeFileSync(join(folder, "shop.ts"), program);
   const [first = "", ...others] = commands.split("\n");
@@ -74,12 +74,19 @@ it("three embedded processes serve, and the first says that it waits for the oth
   expect(read("docs/embedding.md")).toMatch(waits);
   await user.shows(waits);
   user.type(others.join("\n"));
-  const screen = await user.shows(/(?:^n\d (?:reads|failed).*){3}/ms);
-  // On a busy machine a leader may be lost, and a request with it.
-  const hadOneLeader = screen.match(/ leads term /g)?.length === 1;
-  if (hadOneLeader) expect(screen).toMatch(/^n\d reads 15$/m);
-  expect(screen).toMatch(/ leads term /);
-  await user.run("JOBS=$(jobs -p); kill %1 %2 %3; for job in $JOBS; do wait $job; done");
+  const screen = await user.shows(/^n\d reads \d+, and n\d leads$/m);
+  const [, leader] = /and n(\d) leads/.exec(screen) ?? [];
+  await user.run(`kill -9 %${leader}`);
+  await user.shows(new RegExp(`^n\\d reads \\d+, and n[^${leader}] leads$`, "m"));
+  await user.run("JOBS=$(jobs -pr); kill $JOBS; for job in $JOBS; do wait $job; done");
+});
+
+it("a cluster grows, and replaces a server that has crashed", async () => {
+  const [program = "", command = ""] = await recipe("docs/members.md", "In your program");
+  const folder = newFolder(IN_PACKAGE);
+  writeFileSync(join(folder, "grow.ts"), program);
+  const [, shown] = /console\.log.*; \/\/ (.*)/.exec(program) ?? [];
+  expect(await terminal(folder).run(command)).toContain(`${shown}\n`);
 });
 
 it("a real cluster serves with TLS and a token", async () => {

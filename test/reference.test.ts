@@ -88,18 +88,23 @@ test("formats.md has every action and message kind, and its example replays", ()
   expect(codeIn(/The kinds are([^.]*)/.exec(page)?.[1])).toEqual(kinds);
 });
 
-test("formats.md has every frame type, and the protocol's version", () => {
+test("the transport's README has every frame type, and the protocol's version", () => {
+  const page = read("shell/transport/README.md");
   const spaced = (name: string) => name.replace(/[A-Z]/g, (it) => ` ${it.toLowerCase()}`);
-  expect(rowsOf("formats", "Type").map((row) => row.slice(0, 2))).toEqual(
+  expect(rowsUnder(page, "Type").map((row) => row.slice(0, 2))).toEqual(
     Object.entries(FRAME).map(([name, type]) => [String(type), spaced(name)]),
   );
-  const row = rowsOf("formats", "Format").find(([name]) => name?.startsWith("[peer protocol]"));
-  expect(row?.[1]).toBe(String(PROTOCOL_VERSION));
+  expect(page).toContain(`version ${PROTOCOL_VERSION} of the peer protocol`);
 });
 
-test("install.md has the defaults of its options", () => {
-  const defaults: Record<string, unknown> = { ...keyValueLimits, ...apiLimits, ...defaultLimits };
-  const rows = rowsOf("install", "Of");
+test("limits.md has the defaults of its options", () => {
+  const defaults: Record<string, unknown> = {
+    ...kernelConfig("n1"),
+    ...keyValueLimits,
+    ...apiLimits,
+    ...defaultLimits,
+  };
+  const rows = rowsOf("limits", "Of");
   expect(rows.length).toBeGreaterThan(5);
   expect(rows.map(([, value]) => value)).toEqual(rows.map(([, , it = ""]) => shown(defaults[it])));
 });

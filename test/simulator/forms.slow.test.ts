@@ -171,14 +171,18 @@ describe.runIf("setAuthorizer" in process.getBuiltinModule("node:sqlite").Databa
   },
 );
 
-it("the manual's test passes in vitest as printed, and finds and shrinks a bug", async () => {
+it("the tutorial's test finds its bug in vitest, and passes after the fix", async () => {
   const page = readFileSync(join(ROOT, "docs/simulator.md"), "utf8");
-  const printed = blocksOf(page).find(({ text }) => text.includes('from "vitest"'))?.text ?? "";
-  const cwd = newFolder(IN_PACKAGE);
-  writeFileSync(join(cwd, "printed.test.ts"), printed);
+  const [printed = "", report = "", fix = "", property = ""] = blocksOf(page).map((it) => it.text);
+  const fixed = (text: string): string => text.replace("const now = Number(time);\n", fix);
   // How long a run takes to shrink, and how far, depends on the seed.
-  const planted = `${printed.replace(") >= 0;", ") >= -1;")}\nfc.configureGlobal({ seed: 1 });`;
-  writeFileSync(join(cwd, "planted.test.ts"), planted);
+  const seeded = `${property}\nfc.configureGlobal({ seed: 1 });`;
+  const drawn = printed.slice(0, printed.indexOf('test("')) + seeded;
+  const short = printed.replace("seed: 4,", "seed: 4, runs: 20,");
+  const files = { printed, fixed: fixed(short), drawn, "drawn-fixed": fixed(drawn) };
+  const cwd = newFolder(IN_PACKAGE);
+  for (const [name, text] of Object.entries(files))
+    writeFileSync(join(cwd, `${name}.test.ts`), text);
   // The only settings make the package's name mean its sources, which Node loads itself.
   const test = {
     execArgv: ["--conditions=quorate-source"],
@@ -190,7 +194,8 @@ it("the manual's test passes in vitest as printed, and finds and shrinks a bug",
   const output = await new Promise<string>((resolve) => {
     execFile(process.execPath, words, { cwd, env }, (_, out, errors) => resolve(out + errors));
   });
-  expect(output).toMatch(/✓ printed\.test\.ts/);
-  expect(output).toMatch(/Counterexample: \[[1-3] commands? and 0 faults\]/);
-  expect(output).toMatch(/Your Invariant/);
+  expect(output).toContain(report);
+  expect(output).toMatch(/✓ fixed\.test\.ts/);
+  expect(output).toMatch(/Counterexample: \[\d commands? and \d faults?\]/);
+  expect(output).toMatch(/✓ drawn-fixed\.test\.ts/);
 });
