@@ -182,7 +182,7 @@ function packKernel(): void {
   });
   const manifest = {
     ...{ name: "quorate-kernel", version, license, type, sideEffects },
-    description: "The Raft kernel of quorate: pure, formally specified, and without dependencies",
+    description: "A Raft library for TypeScript whose consensus code is proved safe (kernel only)",
     exports: {
       ".": entry("kernel"),
       "./host": entry("host"),

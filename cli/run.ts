@@ -143,7 +143,7 @@ const services = Layer.mergeAll(
 export async function main(args: readonly string[]): Promise<void> {
   endWhenOutputFails();
   const quorate = Command.make("quorate").pipe(
-    Command.withDescription("A formally specified Raft kernel, with a model checker and a server"),
+    Command.withDescription("A Raft library for TypeScript whose consensus code is proved safe"),
     Command.withSubcommands([...(await subcommandsFor(args))] as Command.Command<
       string,
       unknown

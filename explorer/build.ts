@@ -58,7 +58,7 @@ const siteIntro = (home: string): string => `<p class="install">
   <span>In a clone of the repository:</span> <code>npm ci &amp;&amp; npx quorate check</code>
   <a href="${home}">Documentation</a>
 </p>
-<p>Below, the explorer runs that kernel in your browser. Seed a bug, and see it caught.</p>`;
+<p>Below, the explorer runs that code in your browser. Seed a bug, and see it caught.</p>`;
 
 /** The page as HTML. With `home`, the URL of the documentation, it is the site's first page. */
 export async function buildPage(home?: string): Promise<string> {

@@ -44,7 +44,10 @@ export type Checker = (options: CheckOptions) => Promise<CheckResult>;
  * @throws UsageError if the trace or the picture cannot be written.
  * @throws Error if a counterexample does not replay: engine and reference model disagree.
  */
-export async function runCheck(check: Checker, settings: Settings): Promise<Conclusion> {
+export async function runCheck(
+  check: Checker,
+  settings: Settings,
+): Promise<Conclusion & { readonly result: CheckResult }> {
   const { checkpointFile } = settings;
   const result = await settings.withProgress(({ signal, show }) => {
     show("starting");
@@ -58,6 +61,7 @@ export async function runCheck(check: Checker, settings: Settings): Promise<Conc
   const shown = { ...result, trace: shrunk?.trace ?? null };
   return {
     ...judgeCheck(shown, settings.bug !== null),
+    result,
     data: () => ({ ...subjectData(settings), ...shown }),
     lines: () => [...humanLines(shown, shrunk, settings), ...(hint ? [hint] : [])],
   };

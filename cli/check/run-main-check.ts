@@ -10,6 +10,8 @@ import type { Certificate } from "../../model-checker/unbounded/certificate-form
 import type { Conclusion } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { optimizeForShortRun } from "../common/short-run.ts";
+import type { Paint } from "../common/terminal.ts";
+import { mainLines } from "./main-report.ts";
 import { OverlappingSearches } from "./overlapping-searches.ts";
 import { type Checker, runCheck, type Settings } from "./run-check.ts";
 import { runUnbounded, runVerifier, type UnboundedChecker } from "./run-unbounded.ts";
@@ -44,7 +46,9 @@ export async function runStages(settings: Settings, checks: Checks): Promise<Con
   const stoppedAt = (it: Conclusion) =>
     it.exitCode === EXIT.ok ? { ...it, isInterrupted: true } : it;
   const bounded = await runCheck(checks.check, settings);
-  if (!goesOn(bounded)) return stoppedAt(bounded);
+  const linesOf = (stages: readonly Conclusion[]) => (paint: Paint) =>
+    mainLines(bounded.result, stages, { verbose: settings.verbose, paint });
+  if (!goesOn(bounded)) return { ...stoppedAt(bounded), lines: linesOf([bounded]) };
   const unbounded = await runUnbounded(null, settings, checks.checkUnbounded);
   // The certificate is the evidence for safety. The search has compared its steps with Raft.tla.
   const options = { ...settings.options, symmetry: unbounded.symmetry, conform: false };
@@ -59,11 +63,6 @@ export async function runStages(settings: Settings, checks: Checks): Promise<Con
       unbounded: unbounded.data(),
       ...(verifier && { certificate: verifier.data() }),
     }),
-    lines: (paint) => [
-      ...bounded.lines(paint),
-      "",
-      ...unbounded.lines(paint),
-      ...(verifier === null ? [] : ["", `${verifier.verdict}.`, verifier.figures]),
-    ],
+    lines: linesOf([bounded, unbounded, ...(verifier === null ? [] : [verifier])]),
   };
 }

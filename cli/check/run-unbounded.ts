@@ -88,12 +88,11 @@ export async function runUnbounded(
   };
 }
 
-/** `figures` is the verifier's shortest report. */
 export async function runVerifier(
   certificate: Certificate,
   settings: Settings,
   verifier = verifyCertificate,
-): Promise<Conclusion & { readonly figures: string }> {
+): Promise<Conclusion> {
   const result = await withBoxes((options) => verifier(options, certificate), settings);
   const bounds = lifted(settings.options.bounds);
   const judgement = judgeCertificate(result, bounds.crashes > 0);
@@ -101,7 +100,6 @@ export async function runVerifier(
   const about = { bounds, selection, conformance: Boolean(conform) };
   return {
     ...judgement,
-    figures: certificateFigures(result),
     data: () => ({ ...subjectData(settings), ...result, ...about }),
     lines: (paint) => [
       ...headLines(judgement, bounds, settings, paint),
@@ -147,7 +145,7 @@ function coverageLines(
   if (result.verdict === "inconclusive") {
     return [
       "",
-      "The alarm may be false. Without --unbounded, the search is exact within its bounds.",
+      "The violation may be spurious. Without --unbounded, the search is exact within its bounds.",
     ];
   }
   if (result.verdict !== "verified") return [];

@@ -46,17 +46,17 @@ export function unboundedFigures(outcome: UnboundedOutcome): string {
   const { verdict, boxes, localStates, localTransitions, seconds, peakMemoryBytes } = outcome;
   const what = verdict === "verified" ? "The inductive invariant has" : "The search made";
   return (
-    `${what} ${grouped(boxes)} boxes, of ${grouped(localStates)} local states with ` +
+    `${what} ${grouped(boxes)} abstract states, of ${grouped(localStates)} local states with ` +
     `${grouped(localTransitions)} transitions: ${duration(seconds)}, ${memory(peakMemoryBytes)}.`
   );
 }
 
 export function certificateFigures({ boxes, steps, seconds, verdict }: CertificateResult): string {
   const taken = verdict === "accepted" ? ` with ${grouped(steps)} local steps` : "";
-  return `Checked ${grouped(boxes)} boxes${taken}, in ${duration(seconds)}.`;
+  return `Checked ${grouped(boxes)} abstract states${taken}, in ${duration(seconds)}.`;
 }
 
 export function boxesLine({ distinct, queue, memoryBytes, seconds }: CheckStatus): string {
   const cost = `${memory(memoryBytes)}  ${duration(seconds)}`;
-  return `${grouped(distinct)} boxes  queue ${grouped(queue)}  ${cost}`;
+  return `${grouped(distinct)} abstract states  queue ${grouped(queue)}  ${cost}`;
 }

@@ -55,7 +55,7 @@ export const EXIT_CODES: Readonly<Record<Verdict, number>> = {
 const LINKS: Readonly<Record<LinkName, string>> = {
   kernel: "The kernel's source keeps the contract of one server",
   link: "The contract allows only steps of RaftHosts.tla",
-  RaftHosts: "RaftHosts.tla refines RaftCore.tla",
+  RaftHosts: "RaftHosts.tla refines the abstract model, RaftCore.tla",
   RaftCore: "RaftCore.tla is safe",
   RaftReads: "RaftReads.tla: a quorum or a lease confirms a read",
   host: "The source of host/ keeps its contract",
@@ -63,6 +63,8 @@ const LINKS: Readonly<Record<LinkName, string>> = {
   progress: "Under the duties, each rank of progress falls",
   sessions: "The source of sessions applies a command at most once",
 };
+
+const STEPS_HEADING = "Steps of the proof, with the cases proved (docs/proof.md explains them):";
 
 const having = ({ results }: Proof, verdict: Verdict): readonly CaseAnswer[] =>
   results.filter((it) => it.verdict === verdict);
@@ -187,7 +189,7 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
   ];
   const links = linksOf(proof).map(({ claim, cases, proved, conditions }) => {
     const share = `${proved} of ${cases}`.padStart(10);
-    return `${claim.padEnd(54)}${share} cases${grouped(conditions).padStart(8)} conditions`;
+    return `  ${claim.padEnd(58)}${share} cases${grouped(conditions).padStart(8)} conditions`;
   });
   const solver = last === undefined ? "" : `, ${last.solver}`;
   const counts = `${counted(results.length, "case")}, ${grouped(conditionsOf(results))} conditions`;
@@ -195,10 +197,10 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
     ...(last?.refutation ? [...refutationLines(last.refutation, kernel.folder), ""] : []),
     ...(last?.refusal ? ["prover/README.md says what the prover reads.", ""] : []),
     ...(open.length > 0 ? ["Neither proved nor refuted:", ...open, ...advice] : []),
-    ...(links.length > 0 ? [...links, ""] : []),
+    ...(links.length > 0 ? [STEPS_HEADING, ...links, ""] : []),
     ...(proof.faults.length > 0 ? listed("The cases do not join", proof.faults) : []),
     ...(hasTheorem(proof) ? conclusionLines() : []),
-    ...listed("Trusted", TRUSTED),
+    ...listed("Trusted, and not proved", TRUSTED),
     `Kernel ${kernel.hash.slice(0, 12)}: ${counts}${solver}, ${duration(seconds)}`,
     paintVerdict(proofSentence(proof), EXIT_CODES[verdictOf(proof)], paint),
   ];

@@ -92,15 +92,17 @@ export const ASSUMED_WITHOUT_HOST: readonly string[] = ASSUMED.filter(
 );
 
 export const TRUSTED: readonly string[] = [
-  "spec/cluster/, spec/clients/, spec/liveness/ and spec/rankings/ say what these words say.",
-  "The inductions that join the conditions, the step to linearizability, and that from ranks to " +
-    "progress are on paper, in the READMEs of the first three.",
+  "The code in spec/cluster/, spec/clients/, spec/liveness/ and spec/rankings/ states the same " +
+    "theorem as its English text.",
+  "Three arguments are on paper, in the READMEs of the first three folders: the inductions that " +
+    "join the conditions, the step to linearizability, and the step from ranks to progress.",
   "The provers' models of JavaScript and TLA+ are right, and so are Z3 and Node.",
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
-  "So are the tables of sessions, in memory and on disk, and their commands and snapshots as text.",
-  "Arguments have their declared types, numbers are integers, and no list has a hole.",
-  "A timing is taken for integers. That hostSettings rounds it is tested, not proved.",
-  "That step and recover refuse other events, settings and disks is tested, not proved.",
+  "The tables of sessions, in memory and on disk, and the text form of their commands and " +
+    "snapshots are also modelled and tested, not proved.",
+  "Arguments have their declared types, numbers are integers, and no array has a hole.",
+  "Timeouts are whole milliseconds. It is tested, not proved, that hostSettings rounds them.",
+  "It is tested, not proved, that step and recover refuse all other events, settings and disks.",
   "Terms and indexes stay below 2^53.",
   "Every call ends, within Node's stack and memory. That is not proved.",
 ];

@@ -12,6 +12,7 @@ export interface SimulateSettings extends Session {
   readonly minutes: number;
   readonly seed: number;
   readonly bug: string | null;
+  readonly verbose: boolean;
 }
 
 interface Total {
@@ -61,7 +62,7 @@ function summaryOf({ runs, milliseconds }: Total): string {
 }
 
 function reportOf(
-  { seed, bug, quiet, canColor }: SimulateSettings,
+  { seed, bug, quiet, verbose, canColor }: SimulateSettings,
   total: Total,
   found: Found | null,
   seconds: number,
@@ -70,7 +71,9 @@ function reportOf(
   const summary = `${summaryOf(total)}, in ${duration(seconds)}; seed ${seed}`;
   if (found === null) {
     const verdict = `${ink("Nothing was found", "green")} in ${summary}.`;
-    return quiet ? [verdict] : [verdict, "", ...countLines(total.counts)];
+    const subject = bug === null ? "whole servers" : `kernels with the bug ${bug}`;
+    const head = `Simulated clusters of ${subject}, under random faults.`;
+    return quiet ? [verdict] : [head, "", ...countLines(total.counts, verbose), "", verdict];
   }
   if (found.kind === "difference") {
     const what = `Seed ${found.seed} is not deterministic: its runs differ between two processes`;
@@ -83,12 +86,16 @@ function reportOf(
   return [ink(first, "red"), ...rest, "", `Found after ${summary}.`, "", `See it again: ${again}`];
 }
 
-function countLines(counts: Counts): readonly string[] {
+/** The counts that show, without `--verbose`, that the runs did work and met faults. */
+const MAIN_COUNTS: readonly string[] = [
+  ...["commands", "reads", "elections", "snapshots installed", "changes of members"],
+  ...["crashes", "partitions", "messages lost", "writes torn"],
+];
+
+function countLines(counts: Counts, verbose: boolean): readonly string[] {
   const sorted = Object.entries(counts).sort(([, a], [, b]) => b - a);
-  return tableLines(
-    [["what happened", "times"], ...sorted.map(([name, n]) => [name, grouped(n)])],
-    {
-      words: 1,
-    },
-  );
+  const shown = sorted.filter(([name]) => verbose || MAIN_COUNTS.includes(name));
+  const rows = [["what happened", "times"], ...shown.map(([name, n]) => [name, grouped(n)])];
+  const more = verbose ? [] : [`For all ${sorted.length} counts: --verbose`];
+  return [...tableLines(rows, { words: 1 }), ...more];
 }

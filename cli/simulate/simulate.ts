@@ -18,6 +18,7 @@ const parameters = {
   bug: textFlag("bug", "NAME", "Put a seeded bug into the kernel: see quorate check --bug"),
   replay: textFlag("replay", "TOKEN", "Run only the run that a failure printed"),
   ...outputFlags,
+  verbose: switchFlag("verbose", "Count every kind of event and fault"),
   worker: switchFlag("worker", "Run the blocks that another process sends").pipe(Flag.withHidden),
 };
 
@@ -34,7 +35,7 @@ All processors are used, and some runs are made twice, in two processes: both mu
 simulate a state machine of your own, import quorate/simulator.`;
 
 async function run(input: Input, session: Session): Promise<Conclusion | null> {
-  const { minutes = 1, bug = null, replay } = input;
+  const { minutes = 1, bug = null, replay, verbose } = input;
   const seed = input.seed ?? Math.floor(Math.random() * 1e9);
   if (!Number.isSafeInteger(seed)) throw new UsageError(`--seed: ${seed} is not a whole number`);
   if (!input.worker) assertFreshBuild(HOSTS);
@@ -45,7 +46,7 @@ async function run(input: Input, session: Session): Promise<Conclusion | null> {
     answerRequests(async (first: number) => runBlock(first, bugs));
     return null;
   }
-  if (replay === undefined) return runSimulation({ minutes, seed, bug, ...session });
+  if (replay === undefined) return runSimulation({ minutes, seed, bug, verbose, ...session });
   const { failure } = replayed(replay, bugs);
   const exitCode = failure === null ? EXIT.ok : EXIT.violated;
   return { ...listing({ failure }, [failure?.story ?? "This run has no violation."]), exitCode };

@@ -35,25 +35,25 @@ export const LINKS = {
       "The last step of progress, from a falling rank to its goal, is on paper.",
     assumptions: [],
     hasBug: true,
-    page: "docs/proof.md",
+    page: "docs/theorem.md",
   },
   proof: {
-    title: "Proof of the core",
+    title: "Proof of the abstract model",
     shows: "An inductive invariant implies the safety of RaftCore.tla, with membership changes.",
     limits:
       "Any number of servers, terms and entries; the instances that test the proof are bounded. " +
       "No reads, leases or liveness.",
     assumptions: [],
     hasBug: false,
-    page: "docs/proof.md#the-invariant-of-the-core",
+    page: "tla/README.md#the-invariant-of-the-abstract-model",
   },
   refinement: {
-    title: "Refinement of the core",
-    shows: "Raft.tla refines the proved core.",
+    title: "Refinement of the abstract model",
+    shows: "Raft.tla refines the proved abstract model, RaftCore.tla.",
     limits: "Bounded instances with witnesses, and random walks. Not proved.",
     assumptions: [TLA_CHECKER, FINGERPRINTS],
     hasBug: false,
-    page: "tla/README.md#refinement-of-the-core",
+    page: "tla/README.md#refinement-of-the-abstract-model",
   },
   specification: {
     title: "Specification",
@@ -99,7 +99,7 @@ export const LINKS = {
     limits: "Servers, terms, logs and requests stay bounded. No liveness.",
     assumptions: [MODEL, SYMMETRY],
     hasBug: true,
-    page: "docs/unbounded.md",
+    page: "model-checker/unbounded/README.md",
   },
   "second-count": {
     title: "Second count",
@@ -107,7 +107,7 @@ export const LINKS = {
     limits: "Without conformance. It shares the model and the properties with the engine.",
     assumptions: [MODEL, SYMMETRY],
     hasBug: true,
-    page: "docs/evidence.md#the-second-count",
+    page: "cli/README.md#the-second-count",
   },
   schedules: {
     title: "Random schedules",
@@ -115,7 +115,7 @@ export const LINKS = {
     limits: "Samples: they find bugs and prove nothing. No conformance.",
     assumptions: [MODEL],
     hasBug: true,
-    page: "model-checker/README.md",
+    page: "model-checker/raft/random/README.md",
   },
   steps: {
     title: "Random steps",
@@ -125,7 +125,7 @@ export const LINKS = {
     limits: "Samples, without the model of a cluster. No property of several servers.",
     assumptions: [CONFORMANCE],
     hasBug: true,
-    page: "docs/kernel.md#single-steps",
+    page: "model-checker/raft/random/README.md#single-steps",
   },
 } as const satisfies Readonly<Record<string, Link>>;
 

@@ -27,7 +27,7 @@ export function sourceParts(variant: Variant): readonly Part[] {
   const part: Part = {
     id: THEOREM_PART,
     link: "source",
-    claim: "Every cluster of this kernel is safe and makes progress: see docs/proof.md.",
+    claim: "Every cluster of this kernel is safe and makes progress: see docs/theorem.md.",
     bounds: ["none: any number of servers, terms, entries and messages"],
     assumptions: [],
     details: [commandOf(args)],

@@ -28,14 +28,16 @@ export function reportLines(report: Report, paint: Paint): readonly string[] {
     `  ${partLine(part)}`,
     ...(part.result === "crashed" && part.output !== null ? [part.output.trimEnd()] : []),
   ]);
+  const result = paintVerdict(summary, EXIT_CODES[verdict], paint);
   return [
     ...(bug === null ? [] : [`The kernel has the bug ${bug.name}: ${bug.about}.`, ""]),
     ...(report.kernel === null ? [] : [ownKernelSentence(report.kernel), ""]),
-    paintVerdict(summary, EXIT_CODES[verdict], paint),
+    result,
     "",
     ...(report.theorem === null
       ? []
       : [...theoremLines(), "The report lists what it assumes.", ""]),
+    "The checks, and how their parts ended:",
     ...tableLines(rows, { words: 3, isIndented: true }),
     ...(shown.length === 0 ? [] : ["", ...partLines]),
     "",
@@ -43,5 +45,7 @@ export function reportLines(report: Report, paint: Paint): readonly string[] {
     ...(leftOut.length === 0
       ? []
       : [`This plan leaves out ${counted(leftOut.length, "part")}, which --full runs.`]),
+    // The theorem has pushed the first line off the screen.
+    ...(report.theorem === null ? [] : ["", result]),
   ];
 }

@@ -206,7 +206,7 @@ function livenessInstances(): readonly Instance[] {
 export function tlaParts(): readonly Part[] {
   const ofProof = Object.entries({
     MCRaftCore: "The proved invariant also holds when the model checker evaluates it.",
-    MCRaftCoreRun: "The proof is not vacuous: the core has a run with changes and two leaders.",
+    MCRaftCoreRun: "The proof is not vacuous: RaftCore.tla has a run with changes and two leaders.",
     MCRaftHosts: "What is proved of RaftHosts.tla also holds when the model checker evaluates it.",
     MCRaftHostsLease: "A lease of RaftReads.tla is held, outlives a crash, and ends.",
     MCRaftHostsRun: "RaftHosts.tla has a run that takes every action, and answers a read.",
@@ -216,7 +216,7 @@ export function tlaParts(): readonly Part[] {
     configsOf(module).map((config): Instance => {
       const isSimulated = module === "RaftWalks";
       const where = isSimulated ? "a sample of random walks" : "this instance";
-      const claim = `Raft.tla refines the core in ${where}. ${aboutOf(config)}`;
+      const claim = `Raft.tla refines RaftCore.tla in ${where}. ${aboutOf(config)}`;
       return { link: "refinement", claim, module, config, isSimulated };
     }),
   );

@@ -53,7 +53,7 @@ export function unboundedPart(scope: Scope, variant: Variant, conforms: boolean)
         return outcome(searched, problemOf(found.data), { output });
       }
       const { code, data } = await quorate<CertificateResult>([...verify(file), ...json]);
-      const invariant = `an inductive invariant of ${grouped(boxes)} boxes`;
+      const invariant = `an inductive invariant of ${grouped(boxes)} abstract states`;
       const summary =
         data.verdict === "accepted"
           ? `The verifier accepts ${invariant}.`

@@ -279,7 +279,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     const page = await visit("#3", pathToFileURL(join(folder, "site.html")).href);
 
     expect(await page.locator("body").textContent()).toMatch(
-      /^\s*quorate is a formally specified Raft kernel.*npm ci && npx quorate check.*Story/s,
+      /^\s*quorate is a Raft library for TypeScript.*npm ci && npx quorate check.*Story/s,
     );
     expect(await page.getByRole("link").getAttribute("href")).toBe("./overview.html");
   });

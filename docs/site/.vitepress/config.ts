@@ -46,7 +46,7 @@ const tla = {
 
 export default {
   title: "quorate",
-  description: "A formally specified Raft kernel in TypeScript, with the tools that check it",
+  description: "A Raft library for TypeScript whose consensus code is proved safe",
   lang: "en",
   srcDir: "pages",
   outDir: "dist",

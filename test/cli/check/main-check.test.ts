@@ -19,7 +19,12 @@ const NO_FILES = { traceFile: null, svgFile: null, checkpointFile: null };
 const settings = { options, bug: null, verbose: false, ...NO_FILES };
 
 /** A Ctrl-C comes during the search with the number `interrupted`. */
-async function runWith(one: object, two: object, interrupted: number) {
+async function runWith(
+  one: object,
+  two: object,
+  interrupted: number,
+  output: object = { quiet: true },
+) {
   let searches = 0;
   const ending = (result: object) => async () => {
     if (++searches === interrupted) process.emit("SIGINT", "SIGINT");
@@ -30,9 +35,10 @@ async function runWith(one: object, two: object, interrupted: number) {
     checkUnbounded: ending({ ...second, ...two }),
     verifyCertificate,
   };
-  const run = (session: Session) => runStages({ ...settings, ...session }, checks);
-  const { code, stdout } = await concluded(run, { quiet: true });
-  return { code, searches, word: /\w+/.exec(stdout)?.[0] };
+  const run = (session: Session) => runStages({ ...settings, ...session, ...output }, checks);
+  const { code, stdout } = await concluded(run, output);
+  const lines = stdout.trimEnd().split("\n");
+  return { code, searches, lines, word: /\w+/.exec(lines.at(-1) ?? "")?.[0] };
 }
 
 it.each([
@@ -43,7 +49,26 @@ it.each([
   [{ certificate: { ...second.certificate, boxes: [] } }, 1, "Rejected"],
   [{ verdict: "limit", stoppedBy: "interrupted" }, 130, "Interrupted"],
 ])("gives the verdict of a second search that ends with %j", async (result, code, word) => {
-  expect(await runWith({}, result, code === 130 ? 2 : 0)).toEqual({ code, word, searches: 2 });
+  for (const quiet of [true, false]) {
+    const run = await runWith({}, result, code === 130 ? 2 : 0, { quiet });
+    expect(run).toMatchObject({ code, word, searches: 2 });
+  }
+});
+
+it("a pass fits on one screen, and has the bounds once", async () => {
+  const { lines } = await runWith({}, {}, 0, {});
+  expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.filter((it) => it.length > 80)).toEqual([]);
+  expect(lines.filter((it) => it.includes("1 server, 1 term"))).toHaveLength(1);
+  expect(lines.at(-1)).toBe("Verified: all 3 checks passed, within the bounds above.");
+  const verbose = await runWith({}, {}, 0, { verbose: true });
+  expect(verbose.lines.join("\n")).toMatch(/distinct states.*abstract states.*Accepted/s);
+  expect(verbose.lines.at(-1)).toBe(lines.at(-1));
+});
+
+it("a Ctrl-C between two checks is no pass", async () => {
+  const { lines } = await runWith({}, {}, 1, {});
+  expect(lines.at(-1)).toBe("Interrupted: 1 of the 3 checks passed.");
 });
 
 it.each([

@@ -99,9 +99,9 @@ describe("the report", () => {
         unordered network where a message may never arrive, 4 messages in flight, no duplications
         equal messages in flight count as one
         1 crash, synchronous storage
-        PreVote on, CheckQuorum on, heartbeats on, window 1, batch 2
+        PreVote on, CheckQuorum on, heartbeats on, maxInFlight 1, maxEntriesPerMessage 2
         off: snapshots, membership changes, learners, reads, leases, leadership
-          transfers, campaigns on request, batches, sessions, late writes, duplicates,
+          transfers, campaigns on request, batches, sessions, slow writes, duplicates,
           broken connections, limits on size, settings that differ by server
         never tried: invalid inputs, long commands, real durations
 

@@ -9,35 +9,45 @@ function count(value: number, one: string, many = `${one}s`): string {
   return value === 0 ? `no ${many}` : counted(value, one, many);
 }
 
-/** Everything that `bounds` say, as phrases that can be joined or set one a line. */
-export function boundsPhrases(bounds: Bounds): readonly string[] {
-  const { servers, learners, terms, log, proposals, messages, crashes, duplications } = bounds;
+/** The size of the cluster, and how far its terms and logs may grow. */
+export function sizePhrase(bounds: Bounds): string {
+  const { servers, learners, terms, log, proposals } = bounds;
   const others = [
     learners > 0 ? ` and ${count(learners, "learner")}` : "",
     bounds.joining > 0 ? ` and ${bounds.joining} to join` : "",
   ];
   const members = others.join("");
   const stored = bounds.stored > 0 ? ` that begin with ${bounds.stored}` : "";
+  return (
+    `${count(servers, "server")}${members}, ${count(terms, "term")}, ` +
+    `logs of ${count(log, "entry", "entries")}${stored}, ${count(proposals, "proposal")}` +
+    (bounds.sessions ? " of clients with sessions" : "")
+  );
+}
+
+/** Everything that `bounds` say, as phrases that can be joined or set one a line. */
+export function boundsPhrases(bounds: Bounds): readonly string[] {
+  const { messages, crashes, duplications } = bounds;
   const losing = bounds.loss
     ? "where losing a message is an action"
     : "where a message may never arrive";
   return [
-    `${count(servers, "server")}${members}, ${count(terms, "term")}, ` +
-      `logs of ${count(log, "entry", "entries")}${stored}, ${count(proposals, "proposal")}` +
-      (bounds.sessions ? " of clients with sessions" : ""),
+    sizePhrase(bounds),
     `${bounds.network} network ${losing}, ${count(messages, "message")} in flight, ` +
       count(duplications, "duplication"),
     ...(bounds.network === "fifo" ? [] : ["equal messages in flight count as one"]),
     `${count(crashes, "crash", "crashes")}, ${bounds.storage} storage`,
     ...extras(bounds),
     `PreVote ${onOff(bounds.preVote)}, CheckQuorum ${onOff(bounds.checkQuorum)}, ` +
-      `heartbeats ${onOff(bounds.heartbeats)}, window ${bounds.window}, batch ${bounds.batch}`,
+      `heartbeats ${onOff(bounds.heartbeats)}, ` +
+      `maxInFlight ${bounds.window}, maxEntriesPerMessage ${bounds.batch}`,
   ];
 }
 
 /** What `bounds` leave out of the contract, as such phrases. */
 export function omissionPhrases(bounds: Bounds): readonly string[] {
-  const off = featuresOff(bounds);
+  // The JSON of a result keeps the older name.
+  const off = featuresOff(bounds).map((it) => (it === "late writes" ? "slow writes" : it));
   return [
     ...(off.length === 0 ? [] : [`off: ${off.join(", ")}`]),
     `never tried: ${inputsLeftOut(bounds).join(", ")}`,

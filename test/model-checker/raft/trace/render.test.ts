@@ -330,7 +330,7 @@ describe("words", () => {
       "unordered network where losing a message is an action, 9 messages in flight, 1 duplication",
       "equal messages in flight count as one",
       "no crashes, synchronous storage",
-      "PreVote on, CheckQuorum on, heartbeats on, window 1, batch 2",
+      "PreVote on, CheckQuorum on, heartbeats on, maxInFlight 1, maxEntriesPerMessage 2",
     ]);
   });
 
