@@ -22,6 +22,18 @@ const ledger = read("spec/README.md");
 const kernelFiles = readdirSync(join(root, "kernel")).filter((name) => name.endsWith(".ts"));
 
 describe("README.md", () => {
+  test("has the tagline of the packages, the command, the site and the explorer", () => {
+    const tagline = JSON.parse(read("package.json")).description.replace(/^A /, "");
+    const files = [
+      "README.md",
+      "build.ts",
+      "cli/run.ts",
+      "docs/site/.vitepress/config.ts",
+      "explorer/page.html",
+    ];
+    expect(files.filter((it) => !read(it).includes(tagline))).toEqual([]);
+  });
+
   test("has at most five headlines, whose figures are those of their pages", () => {
     const rows = rowsUnder(read("README.md"), "Result");
     const numbersIn = (text: string): readonly string[] => text.match(/\b\d(?:[\d,.]*\d)?/g) ?? [];
@@ -34,16 +46,16 @@ describe("README.md", () => {
   });
 });
 
-describe("docs/architecture.md", () => {
+describe("the map of the source", () => {
   test("says what each folder is for", () => {
-    const named = rowsUnder(read("docs/architecture.md"), "Folder").flatMap(([names = ""]) =>
+    const named = rowsUnder(read("CONTRIBUTING.md"), "Folder").flatMap(([names = ""]) =>
       [...names.matchAll(/`([\w-]+)\/`/g)].map(([, name]) => name as string),
     );
     expect(named.sort()).toEqual([...FOLDERS, "tla", "deploy"].sort());
   });
 
   test("names sources that exist", () => {
-    const rows = rowsUnder(read("docs/architecture.md"), "Technique");
+    const rows = rowsUnder(read("CONTRIBUTING.md"), "Technique");
     const paths = rows.flatMap(([, sources = ""]) => sources.replaceAll("`", "").split(", "));
     expect(paths.length).toBeGreaterThan(5);
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
@@ -67,6 +79,14 @@ describe("docs/kernel.md", () => {
     const named = rows.flatMap(([names = ""]) => names.match(/[\w-]+/g) ?? []);
     const kinds = [...read("kernel/events.ts").matchAll(/kind: "([\w-]+)"/g)].map(([, it]) => it);
     expect([...new Set(named)].sort()).toEqual([...new Set(kinds)].sort());
+  });
+
+  test("lists every input and every answer of quorate/host", () => {
+    const rows = ["Input", "Answer"].flatMap((it) => rowsUnder(read("docs/kernel.md"), it));
+    const named = rows.map(([name = ""]) => name.replaceAll("`", ""));
+    const source = read("host/inputs.ts").replace(/^export type Action .*/m, "");
+    const kinds = [...source.matchAll(/readonly kind: "([\w-]+)"/g)].map(([, it]) => it);
+    expect(named.sort()).toEqual(kinds.sort());
   });
 });
 
@@ -152,7 +172,7 @@ function bugTables(): string {
     .join("");
 }
 
-describe("the ledger", () => {
+describe("the rule index", () => {
   const rows = rowsUnder(ledger, "Rule");
 
   test("has rows of six cells, none empty", () => {
@@ -203,7 +223,9 @@ describe("the ledger", () => {
   });
 
   test("explains every goal of Progress, on a page of its own", () => {
-    const named = rowsUnder(read("docs/liveness.md"), "Goal").map(([name]) => name);
+    const named = rowsUnder(read("model-checker/raft/liveness/README.md"), "Goal").map(
+      ([name]) => name,
+    );
     expect(named).toEqual(goals.map(({ name }) => name));
   });
 

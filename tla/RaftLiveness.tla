@@ -10,7 +10,7 @@
    6. A server sends what SendsAfter says: Raft.tla only permits these messages.
 
    A timer that fires against 4 or 5 is a fault. README.md says what is left out, and
-   docs/liveness.md what follows for the kernel. *)
+   model-checker/raft/liveness/README.md what follows for the kernel. *)
 EXTENDS Raft
 
 CONSTANTS

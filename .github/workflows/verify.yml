@@ -1,4 +1,4 @@
-# The full plan of `quorate verify`, in shards. docs/evidence.md explains it.
+# The full plan of `quorate verify`, in shards. cli/README.md explains it.
 name: verify
 
 on:

@@ -184,7 +184,7 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
   );
   const advice = [
     adviceFor(having(proof, "unknown")[0]?.link),
-    "To try harder: --steps N or --seed N. See docs/proof.md.",
+    "To try harder: --steps N or --seed N. See prover/README.md.",
     "",
   ];
   const links = linksOf(proof).map(({ claim, cases, proved, conditions }) => {

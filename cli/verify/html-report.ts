@@ -74,7 +74,7 @@ function introduction(report: Report): readonly string[] {
     plan === "full"
       ? ""
       : `<p><strong>The quick plan has ${parts.length} of ${all} parts.</strong> The other ` +
-        `${leftOut.length} were not run. Each link lists them; ${code("--full")} runs them.</p>`,
+        `${leftOut.length} were not run. Each check lists them; ${code("--full")} runs them.</p>`,
   ];
 }
 
@@ -116,7 +116,7 @@ function chain({ links, parts, leftOut }: Report): readonly string[] {
       `<td data-label="Left out">${more === 0 ? "none" : more}</td></tr>`
     );
   });
-  const head = ["Link", "Claim, and how far", "Parts", "Left&nbsp;out"].map(
+  const head = ["Check", "Claim, and how far", "Parts", "Left&nbsp;out"].map(
     (it) => `<th>${it}</th>`,
   );
   return [

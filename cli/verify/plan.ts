@@ -13,7 +13,7 @@ import { tlaParts } from "./tla-parts.ts";
 import { unboundedPart } from "./unbounded-part.ts";
 import { bugOf, type Variant, variantOf } from "./variant.ts";
 
-/** The scopes that the unbounded search is known to decide: `docs/unbounded.md`. */
+/** The scopes that the unbounded search is known to decide: `model-checker/unbounded/README.md`. */
 export const UNBOUNDED_SCOPES: readonly string[] = `
   smoke default clients deep figure-8 five-servers durability reads membership-replace
   async-storage batches duplication durability-pipeline durability-terms durability-votes

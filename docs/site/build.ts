@@ -17,9 +17,10 @@ import {
   pageOf,
   pageOfSource,
   pageOfText,
-  redirectOf,
+  redirectsOf,
   referenceIndex,
   undocumented,
+  withSettings,
 } from "./pages.ts";
 
 const SITE = import.meta.dirname;
@@ -28,7 +29,7 @@ const ROOT = join(SITE, "../..");
 const PAGES = join(SITE, "pages");
 const TEXTS = [
   ...["*.md", "docs/*.md", "*/README.md"],
-  ...["spec/*/*.md", "prover/*/README.md", "model-checker/*/**/README.md"],
+  ...["spec/*/*.md", "{prover,shell}/*/README.md", "model-checker/*/**/README.md"],
 ];
 
 function run(command: string, ...words: readonly string[]): void {
@@ -69,7 +70,7 @@ function writePages(): void {
   for (const path of [...reference, ...texts]) {
     const from = reference.includes(path) ? PAGES : ROOT;
     const { text, linked } = pageOfText(path, readFileSync(join(from, path), "utf8"));
-    writePage(pageOf(path), text);
+    writePage(pageOf(path), withSettings(path, text));
     for (const file of linked) if (!file.endsWith(".md")) sources.add(file);
   }
   for (const path of sources) {
@@ -85,12 +86,12 @@ function writePages(): void {
   }
 }
 
-/** The addresses of pages that are now parts of others. */
+/** The old addresses of pages and sections that have moved. */
 function writeRedirects(): void {
   const moved: Record<string, string> = JSON.parse(readFileSync(join(SITE, "moved.json"), "utf8"));
-  for (const [from, to] of Object.entries(moved)) {
-    writeFileSync(join(SITE, "dist", from.replace(/md$/, "html")), redirectOf(from, to));
-  }
+  const built = (file: string): string => readFileSync(join(SITE, "dist", file), "utf8");
+  for (const [file, html] of redirectsOf(moved, built))
+    writeFileSync(join(SITE, "dist", file), html);
 }
 
 function build(page: string): void {

@@ -42,14 +42,54 @@ export function pageOfSource(path: string, text: string): string {
   return `${settings}\n# ${path}\n\n${fence}${language} source:line-numbers\n${text}${fence}\n`;
 }
 
-/** The HTML at the address of the text `from`, which leads to `to`. It keeps a given anchor. */
-export function redirectOf(from: string, to: string): string {
+const htmlOf = (path: string): string => pageOf(path).replace(/md$/, "html");
+
+/** The page and the `#anchor` of `to`, as a link from the page of the text `from`. */
+function addressOf(from: string, to: string): readonly [string, string] {
   const [file = "", anchor] = to.split("#");
-  const page = posix.relative(posix.dirname(from), pageOf(file).replace(/md$/, "html"));
-  const hash = anchor === undefined ? "" : `#${anchor}`;
+  return [
+    posix.relative(posix.dirname(from), htmlOf(file)),
+    anchor === undefined ? "" : `#${anchor}`,
+  ];
+}
+
+/** The HTML at the address of the text `from`, which leads to `to`. It keeps a given anchor. */
+function redirectOf(from: string, to: string): string {
+  const [page, hash] = addressOf(from, to);
   const go = `location.replace("${page}" + (location.hash || "${hash}"))`;
   const link = `<a href="${page}${hash}">This page has moved.</a>`;
   return `<!doctype html><title>Moved</title><link rel="icon" href="data:,"><script>${go}</script>${link}\n`;
+}
+
+/**
+ * The files of the site that make old addresses work. A key of `moved` is a text that is gone, or
+ * `TEXT#anchor` for a section that has left its text. `read` gives a built page.
+ */
+export function redirectsOf(
+  moved: Readonly<Record<string, string>>,
+  read: (file: string) => string,
+): ReadonlyMap<string, string> {
+  const files = new Map<string, string>();
+  for (const [from, to] of Object.entries(moved)) {
+    const [path = "", anchor] = from.split("#");
+    const file = htmlOf(path);
+    if (anchor === undefined) {
+      files.set(file, redirectOf(path, to));
+      continue;
+    }
+    const go = `if (location.hash === "#${anchor}") location.replace("${addressOf(path, to).join("")}")`;
+    const page = files.get(file) ?? read(file);
+    files.set(file, page.replace("</head>", `<script>${go}</script></head>`));
+  }
+  return files;
+}
+
+/** Long lists, whose many words would bury the guides among the results of a search. */
+const UNSEARCHED = /^(?:api\/|spec\/|CHANGELOG|docs\/(?:scopes|seeded-bugs)\.md)/;
+
+/** `text` with the settings of its page. */
+export function withSettings(path: string, text: string): string {
+  return UNSEARCHED.test(path) ? `---\nsearch: false\n---\n\n${text}` : text;
 }
 
 /** A module of the package: what programs import, and the file that it is made from. */
@@ -111,7 +151,6 @@ export function groupsOf(index: string): readonly Group[] {
 /** The modules of the API reference by task, each with its purpose. */
 const MODULES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "Build a service": {
-    "quorate/host": "the order of effects, timers and answers, for a host of your own",
     "quorate/state-machine": "the state machine interface, and client sessions",
     "quorate/shell": "an embeddable server, with storage and transport",
     "quorate/service": "the key-value service",
@@ -128,7 +167,10 @@ const MODULES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "quorate/spec": "the properties of Raft",
     "quorate/tla-checker": "model checking and proofs of TLA+ modules",
   },
-  "Write a host": { "quorate/kernel": "Raft as a pure function" },
+  "Write a host": {
+    "quorate/kernel": "Raft as a pure function",
+    "quorate/host": "the order of effects, timers and answers",
+  },
 };
 
 /** The index of the API reference, in the form that `groupsOf` reads. */

@@ -1,6 +1,6 @@
 """The protocol half of an adapter in Python. It knows no library: copy it as it is.
 
-Write a subclass of `Server`, and call `serve`. docs/adapters.md describes the protocol.
+Write a subclass of `Server`, and call `serve`. See docs/adapter-protocol.md.
 """
 import hashlib
 import inspect

@@ -1,6 +1,6 @@
 /**
  * A breadth-first search of any finite model that keeps every state as text in a Set. It is public
- * (`docs/protocols.md`), and is the oracle that the engine is tested against.
+ * (`../protocol-check/README.md`), and is the oracle that the engine is tested against.
  */
 
 import { encode as canonicalText } from "./canonical.ts";

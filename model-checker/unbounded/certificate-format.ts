@@ -1,4 +1,4 @@
-/** An inductive invariant as JSON: see `docs/unbounded.md`. Numbers are places in its lists. */
+/** An inductive invariant as JSON: see `README.md`. Numbers are places in its lists. */
 import type { Packet } from "../protocol/protocol.ts";
 
 /**

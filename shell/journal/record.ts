@@ -1,5 +1,5 @@
 /**
- * The lines of a journal, as `docs/audit.md` describes them. Each line ends with a hash of its
+ * The lines of a journal, as `docs/formats.md` describes them. Each line ends with a hash of its
  * text and of the hash before it. So nobody can change, remove or move a line unnoticed.
  */
 import { hash } from "node:crypto";

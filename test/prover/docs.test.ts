@@ -13,7 +13,8 @@ import { rowsUnder } from "../tools/pages.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const read = (path: string) => readFileSync(root + path, "utf8");
-const PAGE = "docs/proof.md";
+const PAGE = "docs/theorem.md";
+const TRUSTED = "prover/README.md";
 
 it("the page has the theorem that the command prints", () => {
   const table = (properties: object) => {
@@ -30,6 +31,7 @@ it("the page has the theorem that the command prints", () => {
     THEOREM.progress.about,
     table(THEOREM.progress.properties),
     THEOREM.notProved,
+    "## Assumptions",
     "The theorem assumes this of a program that runs on host/:",
     list(ASSUMED_WITH_HOST),
     "A host that calls the kernel itself gets the first table, if it also keeps this:",
@@ -41,10 +43,10 @@ it("the page has the theorem that the command prints", () => {
   const renewed = read(PAGE).replace(/<!-- theorem -->.*<!-- end of theorem -->/s, text);
   if (process.env["QUORATE_REWRITE"]) writeFileSync(root + PAGE, renewed);
   expect(read(PAGE)).toContain(text);
-  expect(read(PAGE)).toContain(`${CHAIN.length} *cases*`);
+  expect(read("docs/proof.md")).toContain(`${CHAIN.length} *cases*`);
 });
 
-const sizedRows = rowsUnder(read(PAGE), "Trusted").filter(([, lines]) => lines !== "");
+const sizedRows = rowsUnder(read(TRUSTED), "Trusted").filter(([, lines]) => lines !== "");
 const linesOf = (files: readonly string[]) => files.map(read).join("").split("\n").length;
 
 function filesNamedBy(cell = ""): string[] {
@@ -61,7 +63,7 @@ it("the sizes of what is trusted are right within a tenth", () => {
   }
 });
 
-it("their sum has all of the prover, and stands on the page and in the README", () => {
+it("their sum has all of the prover, and stands on the pages and in the README", () => {
   const files = [...new Set(sizedRows.flatMap(([what]) => filesNamedBy(what)))];
   const own = globSync(
     "{prover,cli/prove,spec/cluster,spec/clients,spec/liveness,spec/rankings}/**/*.ts",
@@ -71,7 +73,7 @@ it("their sum has all of the prover, and stands on the page and in the README", 
   expect(own.filter((it) => !files.includes(it))).toEqual([]);
   const sum = `${Math.round(linesOf(files) / 1000)},000 lines`;
   expect(
-    [PAGE, "README.md"].filter((it) => !read(it).includes(sum)),
+    [TRUSTED, "docs/evidence.md", "README.md"].filter((it) => !read(it).includes(sum)),
     sum,
   ).toEqual([]);
 });

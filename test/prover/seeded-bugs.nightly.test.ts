@@ -27,7 +27,7 @@ const bugs = bugGroups
   .filter(({ harms }) => harms !== "design");
 
 /** The page says why the theorem holds in spite of each of these. */
-const page = readFileSync(new URL("../../docs/proof.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../prover/README.md", import.meta.url), "utf8");
 const excused = rowsUnder(page, "Seeded bug").flatMap(([names = ""]) =>
   names.match(/(?<=`)[a-z-]+(?=`)/g),
 );

@@ -9,6 +9,8 @@ import {
   referenceIndex,
   undocumented,
 } from "../../docs/site/pages.ts";
+import { read } from "../tools/all-pages.ts";
+import { deadLinks } from "../tools/pages.ts";
 import { linkErrors } from "./links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -49,17 +51,29 @@ describe("links on the site", () => {
   });
 });
 
+describe("an old address", () => {
+  const moved: Readonly<Record<string, string>> = JSON.parse(read("docs/site/moved.json") ?? "");
+  const deadAmong = (addresses: readonly string[]) => {
+    const page = addresses.map((it) => `[a](${it})`).join("\n");
+    return deadLinks("links.md", (path) => (path === "links.md" ? page : read(path)));
+  };
+
+  it("is no longer in use, and leads to one that is", () => {
+    expect(deadAmong(Object.keys(moved))).toEqual(Object.keys(moved));
+    expect(deadAmong(Object.values(moved))).toEqual([]);
+  });
+});
+
 describe("the navigation of the site", () => {
   it("has the groups and pages of the index", () => {
     const groups = groupsOf(readFileSync(join(ROOT, "docs/README.md"), "utf8"));
     expect(groups.map(({ text }) => text)).toEqual([
-      "Start",
-      "Review the verification",
-      "Use",
-      "Operate",
-      "Look up",
+      "Tutorials",
+      "How-to guides",
+      "Reference",
+      "Explanation",
     ]);
-    expect(groups.at(-1)?.items[1]).toEqual({ text: "Formats", link: "formats.md" });
+    expect(groups[2]?.items[1]).toEqual({ text: "Glossary", link: "glossary.md" });
   });
 
   it("has every module of the package once in the API reference", () => {

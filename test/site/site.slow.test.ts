@@ -108,6 +108,9 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
       .getByRole("button", { name: /search/i })
       .first()
       .click();
+    await page.getByRole("searchbox").fill("tls");
+    const first = page.getByRole("option").first().getByRole("link");
+    expect(await first.getAttribute("href")).toMatch(/docs\/(?!command-line)/);
     await page.getByRole("searchbox").fill("circuit breaker");
     await page
       .getByRole("option", { name: /When to use what/ })
@@ -117,6 +120,7 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
   });
 
   it("leads from the address of a page that has moved to its section", async () => {
+    await (await visit("docs/proof.html#the-theorem")).waitForURL(/docs\/theorem.html$/);
     await (await visit("docs/security.html")).waitForURL(/docs\/operating.html#security$/);
     await (await visit("docs/client.html#read-consistency")).waitForURL(
       /api.html#read-consistency$/,

@@ -11,7 +11,13 @@ export function read(path: string): string | null {
   return statSync(file).isDirectory() ? path : readFileSync(file, "utf8");
 }
 
-const pages = ["*.md", "docs/*.md", "*/README.md", "{model-checker,shell}/**/README.md"]
+const pages = [
+  "*.md",
+  "docs/*.md",
+  "*/README.md",
+  "{model-checker,shell}/**/README.md",
+  "{spec,prover}/*/*.md",
+]
   .flatMap((pattern) => globSync(pattern, { cwd: ROOT, exclude: ["node_modules"] }))
   .map((path) => path.replaceAll("\\", "/"));
 export const texts = [...new Set(pages)].map((path) => ({ path, text: read(path) ?? "" }));

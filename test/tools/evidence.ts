@@ -1,5 +1,5 @@
 /**
- * The links of `docs/evidence.md` and the sections of `docs/scopes.md`, from
+ * The table of checks in `cli/README.md` and the sections of `docs/scopes.md`, from
  * the JSON of `quorate verify`. To renew them:
  * `node test/tools/evidence.ts quorate-report/report.json`.
  */
@@ -15,7 +15,7 @@ import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { features, meetingsOf } from "../../spec/features.ts";
 import { messageKinds, staleInEveryRole } from "../../spec/stale-messages.ts";
 
-export const PAGE = new URL("../../docs/evidence.md", import.meta.url);
+export const PAGE = new URL("../../cli/README.md", import.meta.url);
 export const SCOPES = new URL("../../docs/scopes.md", import.meta.url);
 
 const line = (cells: readonly (string | number)[]) => `| ${cells.join(" | ")} |`;
@@ -99,7 +99,9 @@ function chainRows({ links, parts, leftOut }: Report) {
   return links.map(({ name, title, page, shows, limits }) => {
     const own = all.filter(({ link }) => link === name);
     const quick = own.filter(({ command }) => !command.includes(" --full"));
-    const path = page.startsWith("docs/") ? page.slice("docs/".length) : `../${page}`;
+    const path = page.startsWith("cli/README.md#")
+      ? page.slice("cli/README.md".length)
+      : `../${page}`;
     return line([`[${title}](${path})`, shows, limits, quick.length, own.length]);
   });
 }
@@ -113,7 +115,7 @@ export function renewed(page: string, report: Report) {
   if (!isOurs || report.bug !== null) throw new Error("the report is about another kernel");
   const old = publishedRows(page);
   const rows = scopes.flatMap((it) => matrixRow(report, it) ?? old.get(it.name) ?? []);
-  const chain = ["Link", "What is shown", "How far", "Quick", "Full"];
+  const chain = ["Check", "What is shown", "How far", "Quick", "Full"];
   return page
     .replace(between("matrix"), () => `\n${rows.join("\n\n")}\n\n`)
     .replace(between("chain"), () => table(chain, chainRows(report)));

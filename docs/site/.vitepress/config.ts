@@ -44,6 +44,11 @@ const tla = {
   ],
 };
 
+/** Ranks the manual above the pages beside the source. The browser gets this function as text. */
+function boostDocument(address: string): number {
+  return /docs\/(?!command-line|index)/.test(address) ? 4 : 1;
+}
+
 export default {
   title: "quorate",
   description: "A Raft library for TypeScript whose consensus code is proved safe",
@@ -56,7 +61,7 @@ export default {
   markdown: { codeTransformers: [lineAddresses], languages: [tla] },
   vite: { build: { chunkSizeWarningLimit: 10_000 } },
   themeConfig: {
-    search: { provider: "local" },
+    search: { provider: "local", options: { miniSearch: { searchOptions: { boostDocument } } } },
     nav: [
       { text: "Explorer", link: "/" },
       { text: "Manual", link: "/docs/", activeMatch: "^/(docs|kernel|spec|tla|explorer)/" },

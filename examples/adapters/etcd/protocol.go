@@ -1,5 +1,5 @@
 // The protocol half of an adapter in Go. It knows no library: copy it as it is, with digest.go.
-// Implement Server, and call Serve. docs/adapters.md describes the protocol.
+// Implement Server, and call Serve. See docs/adapter-protocol.md.
 
 package main
 

@@ -1,4 +1,4 @@
-/** The JSON-lines protocol between quorate and an adapter. `docs/adapters.md` describes it. */
+/** The JSON-lines protocol between quorate and an adapter. See `docs/adapter-protocol.md`. */
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 

@@ -1,4 +1,4 @@
-/** Parses the lines of a journal and checks their hash chain: see `docs/audit.md`. */
+/** Parses the lines of a journal and checks their hash chain: see `README.md`. */
 import { hash } from "node:crypto";
 import {
   baseIndex,

@@ -99,18 +99,18 @@ export interface CheckOptions {
    */
   readonly progress?: boolean | "only";
   /**
-   * Demand progress in every fair run, for small scopes: see `docs/liveness.md`. Off unless true.
+   * Demand progress in every fair run, for small scopes (`docs/model-checking.md`). Off unless true.
    */
   readonly fair?: boolean;
   /** Symmetry reduction over server names. On unless false. */
   readonly symmetry?: boolean;
   /**
    * Whether states count as one that differ only in how long a leader's peers were silent, where
-   * the kernel is seen to ignore that: see `docs/model-checking.md`. On unless false.
+   * the kernel is seen to ignore that: see `model-checker/README.md`. On unless false.
    */
   readonly prune?: boolean;
   /**
-   * Search the bisimulation quotient once there are many states: see `docs/model-checking.md`. If
+   * Search the bisimulation quotient once there are many states (`model-checker/README.md`). If
    * false, all states are visited and counted. On unless false; `at once`: from the start.
    */
   readonly reduce?: boolean | "at once";

@@ -39,7 +39,7 @@ describe("the plans", () => {
   });
 
   it("ask the unbounded search only for what its page says that it decides", () => {
-    const page = read("docs/unbounded.md");
+    const page = read("model-checker/unbounded/README.md");
     expect(UNBOUNDED_SCOPES.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
   });
 

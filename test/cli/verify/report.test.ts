@@ -161,7 +161,7 @@ describe("--merge", () => {
   });
 });
 
-describe("docs/evidence.md", () => {
+describe("cli/README.md", () => {
   const page = () => [PAGE, SCOPES].map((it) => readFileSync(it, "utf8")).join("");
 
   it("has the chain of a report, and keeps the rows of scopes that did not run", () => {

@@ -1,4 +1,4 @@
-/** The claims of `docs/unbounded.md`: its scopes with their certificates, and the canaries. */
+/** The claims of `model-checker/unbounded/README.md`: scopes, certificates and canaries. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { SAME_WHEN_LIFTED } from "../../../cli/verify/plan.ts";
@@ -13,7 +13,10 @@ import {
 import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 
-const page = readFileSync(new URL("../../../docs/unbounded.md", import.meta.url), "utf8");
+const page = readFileSync(
+  new URL("../../../model-checker/unbounded/README.md", import.meta.url),
+  "utf8",
+);
 const decided = /<!-- decided -->(.*)<!-- end of decided -->/s.exec(page)![1]!;
 const names = [...new Set(decided.match(/(?<=`)\w[\w-]*(?=`)/g))];
 

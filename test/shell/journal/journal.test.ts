@@ -156,7 +156,7 @@ describe("the writer and the auditor mean the same", () => {
       for (const event of [campaign, { kind: "peer-unreachable", peer: "x" } as const]) take(event);
     });
     const root = join(import.meta.dirname, "../../..");
-    const page = readFileSync(join(root, "docs/audit.md"), "utf8");
+    const page = readFileSync(join(root, "model-checker/raft/audit/README.md"), "utf8");
     // Inside the package, where `quorate/kernel` is these sources.
     const folder = newFolder(IN_PACKAGE);
     const program = join(folder, "digests.ts");

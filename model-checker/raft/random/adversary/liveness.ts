@@ -46,7 +46,7 @@ export function roundsAllowed(bounds: Bounds): number {
 export function checkLiveness(run: Simulation, offset: number): void {
   run.faultsEnd = run.actions.length;
   const report = reports[offset % 2] ?? "snapshot-sent";
-  // Progress needs CheckQuorum on all servers or on none: see docs/liveness.md.
+  // Progress needs CheckQuorum on all servers or on none: see ../../liveness/README.md.
   for (const process of run.world.processes) {
     if (process.kind === "up" && process.hasOtherSettings) crashAndRestart(process.id)(run);
   }
