@@ -122,9 +122,7 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
   it("leads from the address of a page that has moved to its section", async () => {
     await (await visit("docs/proof.html#the-theorem")).waitForURL(/docs\/theorem.html$/);
     await (await visit("docs/security.html")).waitForURL(/docs\/operating.html#security$/);
-    await (await visit("docs/client.html#read-consistency")).waitForURL(
-      /api.html#read-consistency$/,
-    );
+    await (await visit("docs/client.html#metrics")).waitForURL(/api.html#metrics$/);
   });
 
   it("has no page of the manual that is wider than a phone or a desktop", async () => {
