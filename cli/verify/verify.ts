@@ -101,7 +101,7 @@ async function run(given: Given, session: Session): Promise<Conclusion | null> {
 
 const ABOUT = `Run the chain of evidence for the kernel, and write a report as JSON and HTML
 
-The parts are the proofs of the source and of RaftCore.tla, the refinement, the specification, scopes
+The parts are the proofs of the source and RaftCore.tla, the refinement, the specification, scopes
 with conformance and canaries, certificates, a second count of states, and random schedules and
 steps. The proofs need the package z3-solver, and the random parts need fast-check.
 It is Verified only if every part of the plan passed.`;

@@ -99,7 +99,7 @@ export interface CheckOptions {
    */
   readonly progress?: boolean | "only";
   /**
-   * Demand progress in every fair run, for small scopes (`docs/model-checking.md`). Off unless true.
+   * Demand progress in every fair run, for small scopes: `../liveness/README.md`. Off unless true.
    */
   readonly fair?: boolean;
   /** Symmetry reduction over server names. On unless false. */
