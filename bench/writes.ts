@@ -1,15 +1,26 @@
 /**
  * `npm run bench:writes -- COMMIT`: durable writes of 256 bytes on three processes, in this tree,
- * in an earlier commit, in hashicorp/raft, in etcd, and with no protocol at all: the floor. They
- * take turns, and the median round counts. It takes about eight minutes.
+ * in an earlier commit, in a peer, and in etcd. They take turns, and the median round counts. It
+ * takes about ten minutes.
  *
  *   COMMIT          from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
+ *   --peer COMMAND  another library, to compare the embedded writes with
  *   --only PART     embedded, throws, reads or service; all unless given
  *   --rounds N      4 unless given
  *   --seconds N     of one round; 2 unless given
  *
- * Needs Debian's wrk. The peers are left out without etcd-server, or without golang-go,
- * golang-github-hashicorp-raft-dev and golang-github-hashicorp-raft-boltdb-dev.
+ * The part `service` needs wrk. etcd is left out if it is not installed.
+ *
+ * A peer is started three times, as `COMMAND INDEX FIRST_PORT DIRECTORY`. Server INDEX, from 0,
+ * listens on 127.0.0.1 at FIRST_PORT + INDEX, and stores its log in DIRECTORY. Its machine counts
+ * commands. It answers each line of JSON on its input with one line on its output:
+ *
+ *   null                         true if it leads, else false
+ *   {"inFlight":64,"seconds":2}  {"done":41000,"perSecond":20500,"p50":2900,"p99":7100,"errors":0}
+ *
+ * For the second, the leader runs so many clients in its own process. Each proposes 256 bytes,
+ * waits until they are durable on a majority and applied, and begins again. Latencies are in
+ * microseconds. Other fields of the request can be ignored.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -32,7 +43,6 @@ import { startQuorate } from "./shell/quorate.ts";
 import { ready } from "./shell/system.ts";
 import {
   batchedPuts,
-  buildHashicorp,
   type Contender,
   clientPuts,
   embedded,
@@ -40,9 +50,10 @@ import {
 } from "./writes/contenders.ts";
 
 const SERVER = [process.execPath, join(import.meta.dirname, "writes/embedded-server.ts")];
-const FLOOR = [process.execPath, join(import.meta.dirname, "writes/floor-server.ts")];
 const KEYS = 100_000;
 const IN_FLIGHT = [1, 64, 256];
+/** By a count, because a slow machine would otherwise measure the compiler. */
+const WARM_UP_WRITES = 10_000;
 const BATCH_SIZES = [16, 64];
 
 /** The medians of a contender's rounds, and the errors of all. */
@@ -60,6 +71,7 @@ interface Row extends Omit<Point, "done"> {
 const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: {
+    peer: { type: "string" },
     only: { type: "string" },
     rounds: { type: "string", default: "4" },
     seconds: { type: "string", default: "2" },
@@ -77,7 +89,8 @@ const EARLIER = existsSync(other) ? `./${basename(resolve(other))}` : other;
 async function sample(contender: Contender, inFlight: number): Promise<Row> {
   const used = (): number => contender.pids().reduce((sum, it) => sum + processorMicros(it), 0);
   const before = used();
-  const { done, ...point } = await contender.load({ inFlight, seconds, keys: KEYS });
+  const point = await contender.load({ inFlight, seconds, keys: KEYS });
+  const { done } = point;
   const cpuMicros = (used() - before) / done;
   // A round without an answer has no latency, and must not pass for a fast one.
   const stalled = done === 0 && { p50: Infinity, p99: Infinity };
@@ -106,20 +119,27 @@ function cellsOf({ name, inFlight, perSecond, p50, p99, cpuMicros, bytes, errors
   return [name, `${inFlight}`, whole(perSecond), ...latencies, ...costs, `${errors}`];
 }
 
-/** Measures and prints a table. Those of `cold` run JavaScript, whose compiler must warm up. */
+async function warmUp(contender: Contender, inFlight: number): Promise<void> {
+  for (let left = WARM_UP_WRITES; left > 0; ) {
+    const { done } = await contender.load({ inFlight, seconds: 1, keys: KEYS });
+    // Its rounds will show that it stalls.
+    if (done === 0) return;
+    left -= done;
+  }
+}
+
+/** Measures and prints a table. */
 async function table(
   title: string,
-  cold: readonly Contender[],
-  peers: readonly Contender[],
+  contenders: readonly Contender[],
   counts: readonly number[] = IN_FLIGHT,
 ): Promise<readonly Row[]> {
-  for (const contender of cold) for (const it of counts.toReversed()) await sample(contender, it);
-  for (const contender of peers) if (contender.isSerial) await sample(contender, 1);
+  for (const inFlight of counts.toReversed()) {
+    for (const contender of contenders) await warmUp(contender, inFlight);
+  }
   const rows: Row[] = [];
   for (const inFlight of counts) {
-    const all = [...cold, ...peers]
-      .filter(({ isSerial }) => inFlight === 1 || !isSerial)
-      .map((contender) => ({ contender, samples: [] as Row[] }));
+    const all = contenders.map((contender) => ({ contender, samples: [] as Row[] }));
     for (let round = 0; round < rounds; round++) {
       // Each follows both of its neighbours, whose work may linger.
       const turns = round % 2 === 0 ? all : all.toReversed();
@@ -134,18 +154,16 @@ async function table(
 }
 
 /** Our rows, and those to compare with. Each of ours is compared with their best. */
-interface Aim {
+interface Comparison {
   readonly what: string;
   readonly ours: readonly Row[];
   readonly theirs: readonly Row[];
-  /** The least ratio of throughput, by the writes in flight. */
-  readonly least?: Readonly<Record<number, number>>;
 }
 
 const named = (rows: readonly Row[], prefix: string): readonly Row[] =>
   rows.filter(({ name }) => name.startsWith(prefix));
 
-function againstOther(what: string, rows: readonly Row[]): Aim {
+function againstOther(what: string, rows: readonly Row[]): Comparison {
   return {
     what: `${what}, to ${EARLIER}`,
     ours: named(rows, "quorate"),
@@ -154,7 +172,7 @@ function againstOther(what: string, rows: readonly Row[]): Aim {
 }
 
 /** With one write in flight it compares median latencies, so that more is better there too. */
-function ratioRows({ what, ours, theirs, least }: Aim): string[][] {
+function ratioRows({ what, ours, theirs }: Comparison): string[][] {
   return ours.flatMap((row) => {
     const { inFlight } = row;
     const others = theirs.filter((it) => it.inFlight === inFlight);
@@ -163,68 +181,50 @@ function ratioRows({ what, ours, theirs, least }: Aim): string[][] {
     const ratio = median(row.speeds) / median(best.speeds);
     const ofRounds = row.speeds.map((speed, round) => speed / (best.speeds[round] as number));
     const spread = `${Math.min(...ofRounds).toFixed(2)} to ${Math.max(...ofRounds).toFixed(2)}`;
-    const aim = least?.[inFlight];
     const hasErrors = [row, ...others].some((it) => it.errors > 0 || it.p50 === Infinity);
-    const verdict = hasErrors ? "errors" : aim === undefined ? "" : ratio >= aim ? "met" : "missed";
-    // Rounded down, so that no miss looks like its aim.
+    // Rounded down, so that no miss looks like a tie.
     const shown = (Math.floor(ratio * 100) / 100).toFixed(2);
-    return [[what, `${inFlight}`, shown, spread, aim?.toFixed(2) ?? "", verdict]];
+    return [[what, `${inFlight}`, shown, spread, hasErrors ? "errors" : ""]];
   });
 }
 
-async function measureEmbedded(root: string): Promise<readonly Aim[]> {
+async function measureEmbedded(root: string): Promise<readonly Comparison[]> {
   const place = makeTempDirectory();
-  const hashicorp = buildHashicorp(place);
-  const peers: Contender[] = [
-    { ...embedded("the floor", [...FLOOR, "file"], 18_461, place), isSerial: true },
-    { ...embedded("our log alone", [...FLOOR, "log"], 18_471, place), isSerial: true },
+  const contenders = [
+    embedded("quorate", [...SERVER, REPOSITORY, "writes"], 18_431, place),
+    embedded(EARLIER, [...SERVER, root, "writes"], 18_441, place),
   ];
-  if (hashicorp !== null) {
-    peers.push(embedded(`hashicorp/raft ${hashicorp.version}`, [hashicorp.program], 18_451, place));
+  if (values.peer !== undefined) {
+    // By `exec`, the process whose costs are measured is the peer's own.
+    const command = ["sh", "-c", `exec ${values.peer} "$@"`, "peer"];
+    contenders.push(embedded("the peer", command, 18_451, place));
   }
-  const rows = await table(
-    "embedded: proposals at the leader",
-    [
-      embedded("quorate", [...SERVER, REPOSITORY, "writes"], 18_431, place),
-      embedded(EARLIER, [...SERVER, root, "writes"], 18_441, place),
-    ],
-    peers,
-  );
-  const ours = named(rows, "quorate");
-  return [
-    againstOther("embedded", rows),
-    {
-      what: "embedded, to the floor",
-      ours,
-      theirs: named(rows, "the floor"),
-      least: { 1: 1 / 1.5 },
-    },
-    { what: "embedded, to our log alone", ours, theirs: named(rows, "our log") },
-    { what: "embedded, to hashicorp/raft", ours, theirs: named(rows, "hashicorp") },
-  ];
+  const rows = await table("embedded: proposals at the leader", contenders);
+  const [ours, theirs] = [named(rows, "quorate"), named(rows, "the peer")];
+  return [againstOther("embedded", rows), { what: "embedded, to the peer", ours, theirs }];
 }
 
-async function measureThrows(root: string): Promise<readonly Aim[]> {
+async function measureThrows(root: string): Promise<readonly Comparison[]> {
   const place = makeTempDirectory();
   const contenders = [
     embedded("quorate", [...SERVER, REPOSITORY, "throws"], 18_431, place),
     embedded(EARLIER, [...SERVER, root, "throws"], 18_441, place),
   ];
-  const rows = await table("embedded: one command in a hundred throws", contenders, []);
+  const rows = await table("embedded: one command in a hundred throws", contenders);
   return [againstOther("with throws", rows)];
 }
 
-async function measureReads(root: string): Promise<readonly Aim[]> {
+async function measureReads(root: string): Promise<readonly Comparison[]> {
   const place = makeTempDirectory();
   const contenders = [
     embedded("quorate", [...SERVER, REPOSITORY, "writes"], 18_431, place, "follower reads"),
     embedded(EARLIER, [...SERVER, root, "writes"], 18_441, place, "follower reads"),
   ];
-  const rows = await table("embedded: reads at a follower, beside one writer", contenders, []);
+  const rows = await table("embedded: reads at a follower, beside one writer", contenders);
   return [againstOther("follower reads", rows)];
 }
 
-async function measureService(root: string): Promise<readonly Aim[]> {
+async function measureService(root: string): Promise<readonly Comparison[]> {
   const place = makeTempDirectory();
   const earlierPlace = join(place, "earlier");
   mkdirSync(earlierPlace);
@@ -239,21 +239,25 @@ async function measureService(root: string): Promise<readonly Aim[]> {
     { system, name: "etcd, 1 connection", connections: 1 },
     { system, name: "etcd, 4 connections", connections: 4 },
   ]);
-  const single = await table(
-    "service: a request for each put",
-    [singlePuts("quorate", today, place), singlePuts(EARLIER, earlier, place)],
-    etcdWith.map(({ name, system, connections }) => singlePuts(name, system, place, connections)),
-  );
+  const single = await table("service: a request for each put", [
+    singlePuts("quorate", today, place),
+    singlePuts(EARLIER, earlier, place),
+    ...etcdWith.map(({ name, system, connections }) =>
+      singlePuts(name, system, place, connections),
+    ),
+  ]);
   const clients = [clientPuts("quorate", today, REPOSITORY), clientPuts(EARLIER, earlier, root)];
-  const client = await table("service: quorate/client, with sessions", clients, []);
+  const client = await table("service: quorate/client, with sessions", clients);
   const batched = await table(
     "service: batched puts, for etcd as a Txn; latency of a batch",
-    BATCH_SIZES.map((size) => batchedPuts("quorate", today, size)),
-    etcd.flatMap((system) => BATCH_SIZES.map((size) => batchedPuts("etcd", system, size))),
+    BATCH_SIZES.flatMap((size) => [
+      batchedPuts("quorate", today, size),
+      ...etcd.map((system) => batchedPuts("etcd", system, size)),
+    ]),
     [64, 256],
   );
   const theirs = named(single, "etcd");
-  const ofBatches = BATCH_SIZES.flatMap((size): Aim[] => {
+  const ofBatches = BATCH_SIZES.flatMap((size): Comparison[] => {
     const what = `batches of ${size}`;
     const [ours, txn] = [named(batched, `quorate, ${what}`), named(batched, `etcd, ${what}`)];
     return [
@@ -263,12 +267,7 @@ async function measureService(root: string): Promise<readonly Aim[]> {
   });
   return [
     againstOther("single puts", single),
-    {
-      what: "single puts, to etcd's",
-      ours: named(single, "quorate"),
-      theirs,
-      least: { 1: 1, 64: 1, 256: 1 },
-    },
+    { what: "single puts, to etcd's", ours: named(single, "quorate"), theirs },
     againstOther("the client", client),
     ...ofBatches,
   ];
@@ -283,7 +282,8 @@ const PARTS = {
 const parts = Object.entries(PARTS).filter(([name]) => name === (values.only ?? name));
 const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
 if (positionals.length !== 1 || parts.length === 0 || !isCount(rounds) || !isCount(seconds)) {
-  const flags = "[--only embedded|throws|reads|service] [--rounds N] [--seconds N]";
+  const flags =
+    "[--peer COMMAND] [--only embedded|throws|reads|service] [--rounds N] [--seconds N]";
   console.error(`usage: npm run bench:writes -- COMMIT|FOLDER ${flags}`);
   process.exit(2);
 }
@@ -299,10 +299,12 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
 const machine = `${cpus().length} x ${cpus()[0]?.model}, load average ${loadavg()[0]?.toFixed(1)}`;
 console.log(`Node ${process.version}, ${machine}; medians of ${rounds} rounds of ${seconds} s`);
 if (!existsSync(other)) cloneAndBuild(other, scratch, "ignore");
-const aims: Aim[] = [];
+const comparisons: Comparison[] = [];
 for (const [, measure] of parts) {
-  aims.push(...(await measure(existsSync(other) ? resolve(other) : scratch).finally(cleanUp)));
+  comparisons.push(
+    ...(await measure(existsSync(other) ? resolve(other) : scratch).finally(cleanUp)),
+  );
 }
 console.log("ratios of writes a second; with 1 in flight, their median latency by ours");
-const ratios = [["", "in flight", "ratio", "its rounds", "aim", ""], ...aims.flatMap(ratioRows)];
+const ratios = [["", "in flight", "ratio", "its rounds", ""], ...comparisons.flatMap(ratioRows)];
 console.log(tableLines(ratios, { words: 1, isIndented: true }).join("\n"));

@@ -1,5 +1,4 @@
 /** The clusters that `writes.ts` compares, each with one way to write to it. */
-import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
@@ -17,8 +16,6 @@ export interface Contender {
   readonly name: string;
   /** The processes of its three servers. */
   readonly pids: () => readonly number[];
-  /** It takes only one write at a time. */
-  readonly isSerial?: boolean;
   /** Counts writes, not requests. */
   readonly load: (run: Run) => Promise<Point>;
 }
@@ -65,23 +62,6 @@ export function embedded(
       return point as Point;
     },
   };
-}
-
-/** The server of hashicorp/raft and Debian's version of that library; null if it cannot be built. */
-export function buildHashicorp(place: string): { program: string; version: string } | null {
-  const program = join(place, "hashicorp");
-  const env = { ...process.env, GOPATH: "/usr/share/gocode", GO111MODULE: "off" };
-  try {
-    const query = ["--show", "golang-github-hashicorp-raft-dev"];
-    const version = execFileSync("dpkg-query", query, { encoding: "utf8" }).trim().split("\t")[1];
-    execFileSync("go", ["build", "-o", program, join(import.meta.dirname, "hashicorp.go")], {
-      env,
-    });
-    return { program, version: version ?? "" };
-  } catch (error) {
-    console.log(`hashicorp/raft is left out: ${(error as Error).message}`);
-    return null;
-  }
 }
 
 function atLeader(

@@ -1,7 +1,6 @@
 /**
  * One of three embedded servers that count commands: `CHECKOUT LOAD INDEX FIRST_PORT DIRECTORY`.
- * Each line of its input is JSON, and gets a line: null asks whether it leads, a `Run` for the
- * load, and one with `reads` for reads.
+ * It speaks the protocol of `--peer` in `../writes.ts`. A run with `reads` asks for reads.
  */
 import { join } from "node:path";
 import { createInterface } from "node:readline";
