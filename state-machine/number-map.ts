@@ -25,7 +25,7 @@ function isLeaf<V>(map: Leaf<V> | Fork<V>): map is Leaf<V> {
 
 // Keys may exceed the 32 bits of the bitwise operators.
 function bitOf(key: number, depth: number): number {
-  return Math.floor(key / 2 ** depth) % 2;
+  return depth < 32 ? (key >>> depth) & 1 : Math.floor(key / 2 ** depth) % 2;
 }
 
 /** The value of `key`, or undefined. */

@@ -44,37 +44,45 @@ export function sessionOf(table: SessionTable, client: number): Session | undefi
 /** The table with `session` as the most recently used one. It replaces the client's old session. */
 export function useSession(table: SessionTable, session: Session): SessionTable {
   const { client, sequence, response } = session;
-  const { size, oldest, newest, byClient } = withoutSession(table, client);
+  const { size, oldest, newest, byClient } = unlinked(table, client);
   const linked = { client, sequence, response, older: newest, newer: 0 };
   return {
     size: size + 1,
     oldest: newest === 0 ? client : oldest,
     newest: client,
-    byClient: withValue(withNeighbour(byClient, newest, { newer: client }), client, linked),
+    byClient: withValue(withNewer(byClient, newest, client), client, linked),
   };
 }
 
 /** The table without the session of `client`. */
 export function withoutSession(table: SessionTable, client: number): SessionTable {
+  const rest = unlinked(table, client);
+  return rest === table ? table : { ...rest, byClient: withoutKey(rest.byClient, client) };
+}
+
+/** Takes the session of `client` out of the order. The caller replaces or removes its key. */
+function unlinked(table: SessionTable, client: number): SessionTable {
   const gone = valueAt(table.byClient, client);
   if (gone === undefined) return table;
   const { older, newer } = gone;
-  const bridged = withNeighbour(table.byClient, older, { newer });
   return {
     size: table.size - 1,
     oldest: older === 0 ? newer : table.oldest,
     newest: newer === 0 ? older : table.newest,
-    byClient: withoutKey(withNeighbour(bridged, newer, { older }), client),
+    byClient: withOlder(withNewer(table.byClient, older, newer), newer, older),
   };
 }
 
-function withNeighbour(
-  byClient: NumberMap<Linked>,
-  client: number,
-  link: { readonly older: number } | { readonly newer: number },
-): NumberMap<Linked> {
+function withOlder(byClient: NumberMap<Linked>, client: number, older: number): NumberMap<Linked> {
   if (client === 0) return byClient;
-  return withValue(byClient, client, { ...linkedAt(byClient, client), ...link });
+  const { sequence, response, newer } = linkedAt(byClient, client);
+  return withValue(byClient, client, { client, sequence, response, older, newer });
+}
+
+function withNewer(byClient: NumberMap<Linked>, client: number, newer: number): NumberMap<Linked> {
+  if (client === 0) return byClient;
+  const { sequence, response, older } = linkedAt(byClient, client);
+  return withValue(byClient, client, { client, sequence, response, older, newer });
 }
 
 function linkedAt(byClient: NumberMap<Linked>, client: number): Linked {
