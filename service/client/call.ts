@@ -68,9 +68,9 @@ export function call(
 ): Effect.Effect<unknown, Failed | Unknown> {
   return Effect.flatMap(monotonicMillis, (now) => {
     const made = new Call(options, request, repeat, now + options.deadline);
-    return Effect.timeoutOrElse(
+    return Effect.onExit(
       Effect.gen(() => made.run()),
-      { duration: options.deadline, orElse: () => Effect.fail(made.timedOut()) },
+      () => made.end(),
     );
   });
 }
@@ -82,7 +82,7 @@ class Call {
   readonly #endsAt: number;
   /** Finds the servers for copies; null if the call has none. */
   readonly #copier: Failover | null;
-  /** The requests without a reply, oldest first. They end with the fiber of the call. */
+  /** The requests without a reply, oldest first. They end with the call. */
   #open: readonly Open[] = [];
   /** The servers that have failed this call. Each has its turn before any has another. */
   readonly #tried = new Set<string>();
@@ -107,7 +107,8 @@ class Call {
   *run(): Ending<unknown> {
     for (;;) {
       if (this.#open.length === 0) yield* this.#send({ url: yield* this.#choose() });
-      const next = yield* Effect.raceAllFirst([...this.#open.map(replyTo), this.#whenLate()]);
+      const late = this.#whenLate(yield* monotonicMillis);
+      const next = yield* Effect.raceAllFirst([...this.#open.map(replyTo), late]);
       if ("url" in next) {
         yield* this.#send(next);
         continue;
@@ -118,7 +119,21 @@ class Call {
     }
   }
 
-  timedOut(): Failed | Unknown {
+  end(): Effect.Effect<void> {
+    if (this.#open.length === 0) return Effect.void;
+    return Fiber.interruptAll(this.#open.map(({ fiber }) => fiber));
+  }
+
+  /** Each wait has the deadline by itself, so that a prompt answer costs only one timer. */
+  #inTime<A>(wait: Effect.Effect<A, Failed | Unknown>): Effect.Effect<A, Failed | Unknown> {
+    return Effect.flatMap(monotonicMillis, (now) => {
+      const orElse = () => Effect.fail(this.#timedOut());
+      if (now >= this.#endsAt) return orElse();
+      return Effect.timeoutOrElse(wait, { duration: this.#endsAt - now, orElse });
+    });
+  }
+
+  #timedOut(): Failed | Unknown {
     if (this.#refusal !== null) return this.#refused(this.#refusal);
     const { endpoints, deadline } = this.#options;
     const urls = endpoints.urls.join(", ");
@@ -136,7 +151,7 @@ class Call {
     // A stream of writes must not pay for a probe each.
     if (!isAdmin && failover.hasJustAnswered(url, now)) return url;
     this.#latest ??= `${url}: no answer yet`;
-    return yield* failover.responsiveServer(url, needsQuorum);
+    return yield* this.#inTime(failover.responsiveServer(url, needsQuorum));
   }
 
   *#send(target: Target): Ending<void> {
@@ -152,10 +167,17 @@ class Call {
   }
 
   /** The server for a copy, once one is due. */
-  #whenLate(): Effect.Effect<Target, Failed | Unknown> {
-    if (this.#copier === null) return Effect.never;
-    if (this.#refusal === null) return this.#copier.serverForCopy(this.#open, this.#tried);
-    return Effect.delay(Effect.fail(this.#refused(this.#refusal)), this.#copier.attemptTimeout);
+  #whenLate(now: number): Effect.Effect<Target, Failed | Unknown> {
+    const [copier, open] = [this.#copier, this.#open];
+    if (copier === null) return this.#inTime(Effect.never);
+    if (this.#refusal !== null) {
+      const refused = Effect.fail(this.#refused(this.#refusal));
+      return this.#inTime(Effect.delay(refused, copier.attemptTimeout));
+    }
+    const patience = Math.min(copier.patienceWith((open.at(-1) as Open).url), this.#endsAt - now);
+    return Effect.flatMap(Effect.sleep(patience), () =>
+      this.#inTime(copier.serverForCopy(open, this.#tried)),
+    );
   }
 
   /** Notes what a reply says of the call and of the servers. */
@@ -206,7 +228,7 @@ class Call {
     if (failover === null || (this.#wasUnknown && this.#repeat === "harmful")) {
       return yield* this.#failure("unavailable", message);
     }
-    yield* Effect.sleep(this.#pauseMs * (yield* Random.nextBetween(0.8, 1.2)));
+    yield* this.#inTime(Effect.sleep(this.#pauseMs * (yield* Random.nextBetween(0.8, 1.2))));
     this.#pauseMs = Math.min(MAX_PAUSE_MS, 2 * this.#pauseMs);
   }
 

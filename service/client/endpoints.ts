@@ -94,6 +94,7 @@ export class Endpoints {
    * so it goes on to ask them in turn.
    */
   leads(url: string): void {
+    if (url === this.#leader) return;
     const origin = originOf(url);
     this.#leader = origin !== null && this.#circuits.has(origin) ? origin : null;
   }

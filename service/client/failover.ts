@@ -73,23 +73,20 @@ export class Failover {
   }
 
   hasJustAnswered(url: string, now: number): boolean {
-    return now - (this.#answers.get(url)?.at ?? -Infinity) < this.#patienceWith(url);
+    return now - (this.#answers.get(url)?.at ?? -Infinity) < this.patienceWith(url);
   }
 
-  /** Waits until the `open` requests of a call need a copy, and returns the server for it. */
+  /** Waits until the `open` requests of a call, which are late, need a copy. Gives its server. */
   serverForCopy(open: readonly Sent[], tried: ReadonlySet<string>): Effect.Effect<Target> {
-    const newest = open.at(-1) as Sent;
-    return Effect.flatMap(Effect.sleep(this.#patienceWith(newest.url)), () => {
-      const busy = open.map(({ url }) => url);
-      const ifLost = Effect.map(this.#whenLost(open), (now) => {
-        return { url: this.#endpoints.pick(now, new Set([...busy, ...tried])), presumesLoss: true };
-      });
-      const substitute = this.#shared(`after ${busy}`, this.#substitute(newest.url, busy));
-      return Effect.raceFirst(
-        Effect.map(substitute, (url) => ({ url })),
-        ifLost,
-      );
+    const busy = open.map(({ url }) => url);
+    const ifLost = Effect.map(this.#whenLost(open), (now) => {
+      return { url: this.#endpoints.pick(now, new Set([...busy, ...tried])), presumesLoss: true };
     });
+    const substitute = this.#shared(`after ${busy}`, this.#substitute(busy.at(-1) as string, busy));
+    return Effect.raceFirst(
+      Effect.map(substitute, (url) => ({ url })),
+      ifLost,
+    );
   }
 
   /** `url`, unless it stays silent or another server is in a better state. */
@@ -101,7 +98,7 @@ export class Failover {
 
   #responsive(first: string, needsQuorum: boolean): Effect.Effect<string> {
     const limit = this.#deadline / 4;
-    const headStart = Math.min(this.#patienceWith(first), limit / 2);
+    const headStart = Math.min(this.patienceWith(first), limit / 2);
     let hasHeardOther = false;
     const grace: Grace = (probe, url) => {
       if (isReady(probe)) return 0;
@@ -130,7 +127,7 @@ export class Failover {
   }
 
   /** After so long an answer is late. A bypass takes twice this, and must leave the call time. */
-  #patienceWith(url: string): number {
+  patienceWith(url: string): number {
     const earned = Math.max(MIN_PATIENCE_MS, 2 * this.#slowest(url));
     return Math.min(earned, this.attemptTimeout / 2, this.#deadline / 6);
   }
@@ -159,10 +156,10 @@ export class Failover {
   /** Waits until a server that is not `busy` is ready while `late` is not. */
   #substitute(late: string, busy: readonly string[]): Effect.Effect<string> {
     if (this.#endpoints.urls.every((url) => busy.includes(url))) return Effect.never;
-    const found = this.#firstAccepted(late, busy, this.#patienceWith(late), onlyReady);
+    const found = this.#firstAccepted(late, busy, this.patienceWith(late), onlyReady);
     return Effect.flatMap(found, (ready) => {
       if (ready !== late) return Effect.succeed(ready);
-      const pause = Effect.sleep(this.#patienceWith(late));
+      const pause = Effect.sleep(this.patienceWith(late));
       return Effect.flatMap(pause, () => this.#substitute(late, busy));
     });
   }

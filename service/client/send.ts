@@ -38,23 +38,18 @@ export interface SendOptions {
 
 /** Makes a `Send` that keeps its connections open until the scope closes. */
 export function makeSend({ token, ca }: SendOptions): Effect.Effect<Send, never, Scope.Scope> {
-  return Effect.suspend(() => {
-    const plain = new http.Agent({ keepAlive: true });
-    const tls = new https.Agent({ keepAlive: true, ...(ca === undefined ? {} : { ca }) });
-    const send: Send = (url, request) => {
-      const { method, path, body } = request;
-      const [open, agent] = url.startsWith("https:") ? [https.request, tls] : [http.request, plain];
-      const options = { method, agent, headers: headersOf(request, token) };
-      return attempt((answer) => open(`${url}${path}`, options, answer), body);
-    };
-    const close = Effect.sync(() => {
-      plain.destroy();
-      tls.destroy();
-    });
-    return Effect.as(
-      Effect.addFinalizer(() => close),
-      send,
-    );
+  const make = Effect.sync(() => ({
+    plain: new http.Agent({ keepAlive: true }),
+    tls: new https.Agent({ keepAlive: true, ...(ca === undefined ? {} : { ca }) }),
+  }));
+  const agents = Effect.acquireRelease(make, (all) =>
+    Effect.sync(() => Object.values(all).forEach((it) => void it.destroy())),
+  );
+  return Effect.map(agents, ({ plain, tls }) => (url, request) => {
+    const { method, path, body } = request;
+    const [open, agent] = url.startsWith("https:") ? [https.request, tls] : [http.request, plain];
+    const options = { method, agent, headers: headersOf(request, token) };
+    return attempt((answer) => open(`${url}${path}`, options, answer), body);
   });
 }
 

@@ -14,11 +14,10 @@ interface Session {
   sequence: number;
 }
 
+type Use<A, E> = (client: number, sequence: number) => Effect.Effect<A, E>;
+
 /** Runs a command in a free session. It takes the room of `weight` commands, by default one. */
-export type WithSession<E> = <A>(
-  use: (client: number, sequence: number) => Effect.Effect<A, E>,
-  weight?: number,
-) => Effect.Effect<A, E>;
+export type WithSession<E> = <A>(use: Use<A, E>, weight?: number) => Effect.Effect<A, E>;
 
 /**
  * Makes at most `max` sessions, and opens each when it is first needed. If a session has expired,
@@ -36,19 +35,19 @@ export function makeSessionPool<E>(
     if (session !== undefined) return Effect.succeed(session);
     return Effect.map(open, (client): Session => ({ client, sequence: 0 }));
   });
-  const attempt: WithSession<E> = (use) =>
+  const attempt = <A>(use: Use<A, E>, retries: number): Effect.Effect<A, E> =>
     Effect.flatMap(acquire, (session) => {
-      session.sequence++;
-      return use(session.client, session.sequence).pipe(
+      let hasExpired = false;
+      const outcome = Effect.onExit(use(session.client, ++session.sequence), (exit) => {
+        hasExpired =
+          Exit.isFailure(exit) && Option.exists(Cause.findErrorOption(exit.cause), isExpired);
         // Also after an unknown outcome: a late copy of this command is then refused as stale.
-        Effect.onExit((exit) =>
-          Effect.sync(() => {
-            const error = Exit.isFailure(exit) ? Cause.findErrorOption(exit.cause) : Option.none();
-            if (!Option.exists(error, isExpired)) idle.push(session);
-          }),
-        ),
+        if (!hasExpired) idle.push(session);
+        return Effect.void;
+      });
+      return Effect.catch(outcome, (error) =>
+        hasExpired && retries > 0 ? attempt(use, retries - 1) : Effect.fail(error),
       );
     });
-  return (use, weight = 1) =>
-    permits.use(weight, attempt(use).pipe(Effect.retry({ while: isExpired, times: max })));
+  return (use, weight = 1) => permits.use(weight, attempt(use, max));
 }
