@@ -5,40 +5,70 @@
  * may catch an overflow.
  */
 
-type Caller = () => void;
-
-/** Nearly half of Node's default stack, in arguments. Unlike calls, they take a fixed room. */
-const MOST_ARGUMENTS = 56_000;
+/** The numbers of 8 bytes that one frame has room for. */
+const SLOTS = 1024;
+/** Nearly half of Node's default stack. */
+const MOST_FRAMES = 52;
 
 const nothing = (): void => {};
 let pending = nothing;
-let caller: Caller | undefined;
+let framesLeft = 0;
+let frames: number | undefined;
+let largeFrame: (never: 0) => unknown;
 
 export function withStackMargin(work: () => void): void {
-  caller ??= callerThatFits();
+  frames ??= framesThatFit();
   pending = work;
-  caller();
+  framesLeft = frames;
+  descend();
 }
 
-/** Bound arguments are pushed twice as fast as those of `apply`. */
-function callerThatFits(): Caller {
-  const callPending = (): void => {
-    const work = pending;
-    pending = nothing;
-    work();
-  };
-  for (let length = MOST_ARGUMENTS; length > 0; length >>= 1) {
+/** If WebAssembly called itself, the compiler would join its frames. */
+function descend(): void {
+  if (framesLeft-- > 0) return void largeFrame(0);
+  const work = pending;
+  pending = nothing;
+  work();
+}
+
+/** The margin must fit twice. A smaller stack gets a smaller one. */
+function framesThatFit(): number {
+  largeFrame = "WebAssembly" in globalThis ? reserving() : filling;
+  for (let count = MOST_FRAMES; count > 0; count--) {
     try {
-      const ballast = Array.from({ length }, () => 0) as [];
-      const bound = callPending.bind(undefined, ...ballast);
-      // It must fit twice.
-      pending = bound;
-      bound();
-      // The compiler would drop the arguments if it saw the function.
-      return new Proxy(bound, {});
+      framesLeft = 2 * count;
+      descend();
+      return count;
     } catch {
-      // The process has a smaller stack.
+      // The stack has overflowed.
     }
   }
-  return callPending;
+  return 0;
+}
+
+/** Arguments take a fixed room too, but each is written. */
+const filling = (): unknown => Reflect.apply(descend, null, Array(SLOTS));
+
+/**
+ * A function of WebAssembly reserves its frame, and writes only what it uses. This one has room for
+ * the results of `SLOTS` calls, in a branch that never runs:
+ *
+ *     f(never) = never ? descend() + (descend() + (...)) : descend()
+ */
+function reserving(): typeof largeFrame {
+  const [I32, F64, GET, IF, ELSE, END, CALL, PLUS] = [127, 124, 32, 4, 5, 11, 16, 160];
+  const sized = (...it: number[]): number[] => [128 | (it.length % 128), it.length >> 7, ...it];
+  const sum = [...Array(SLOTS).fill([CALL, 0]).flat(), ...Array(SLOTS - 1).fill(PLUS)];
+  const name = Buffer.from("\x01f");
+  const bytes = Uint8Array.from([
+    ...Buffer.from("\0asm\x01\0\0\0"),
+    // The sections: both types, the import of `descend`, the type of `f`, its export, and its code.
+    ...[1, ...sized(2, 96, 0, 1, F64, 96, 1, I32, 1, F64)],
+    ...[2, ...sized(1, ...name, ...name, 0, 0)],
+    ...[3, ...sized(1, 1)],
+    ...[7, ...sized(1, ...name, 0, 1)],
+    ...[10, ...sized(1, ...sized(0, GET, 0, IF, F64, ...sum, ELSE, CALL, 0, END, END))],
+  ]);
+  const { Module, Instance } = Reflect.get(globalThis, "WebAssembly");
+  return new Instance(new Module(bytes), { f: { f: descend } }).exports.f;
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { beforeAll, expect, it } from "vitest";
 import { VERSION } from "../../shell/version.ts";
+import { wrongMargins } from "../shell/outcomes/stack-room.ts";
 import { newFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 import { installedNode } from "../tools/other-node.ts";
@@ -92,6 +93,8 @@ export function testOnNode(versionOf: () => string, project: string): void {
     buildSync({ stdin, outfile, format, bundle: true, platform: "node", logLevel: "error" });
     expect(JSON.parse(run(folder, node, outfile))).toEqual(TEXTS);
   });
+
+  it("keeps nearly half of the stack in reserve", () => expect(wrongMargins(node)).toEqual([]));
 
   it("finds no violation in a simulation of a correct machine, with migrations", () => {
     expect(Number(run(project, node, written("simulation.js", SIMULATION)))).toBeGreaterThan(0);

@@ -4,7 +4,6 @@ import * as Effect from "effect/Effect";
 import { describe, expect, it, vi } from "vitest";
 import { MachineFailed, sqliteMachine } from "../../../shell/index.ts";
 import { ledgerRecordOf, verdictOf } from "../../../shell/outcomes/ledger.ts";
-import { withStackMargin } from "../../../shell/outcomes/stack-margin.ts";
 import {
   bytesMachine,
   type StateMachine,
@@ -14,6 +13,7 @@ import {
 import { sourceOf } from "../../../state-machine/source.ts";
 import { until } from "../../tools/until.ts";
 import { cluster, writeOf } from "../replica/cluster.ts";
+import { wrongMargins } from "./stack-room.ts";
 
 const ids = ["n1", "n2", "n3"] as const;
 const depthOf = (levels: number): number => (levels === 0 ? 0 : 1 + depthOf(levels - 1));
@@ -207,20 +207,8 @@ describe("an exhausted stack", () => {
     expect([await all.n2.read(), errors]).toEqual([2, []]);
   });
 
-  it("has its margin also in optimised code", () => {
-    const large = Array(90_000).fill(0);
-    let fits: boolean | undefined;
-    const fill = () => {
-      try {
-        fits = Math.max(...large) === 0;
-      } catch {
-        fits = false;
-      }
-    };
-    fill();
-    expect(fits).toBe(true);
-    for (let left = 10_000; left >= 0; left--) withStackMargin(left === 0 ? fill : () => {});
-    expect(fits).toBe(false);
+  it("has its margin whatever the compiler does", () => {
+    expect(wrongMargins(process.execPath)).toEqual([]);
   });
 
   it("in the log of an earlier release is recorded after the upgrade", async () => {
