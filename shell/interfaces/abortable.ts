@@ -8,28 +8,13 @@ export function abortable<A, E>(
   work: (signal: AbortSignal) => Promise<A>,
   onError: (error: unknown) => Effect.Effect<never, E>,
 ): Effect.Effect<A, E> {
-  return Effect.callback<A, E>((resume, signal) => follow(work(signal), resume, onError));
-}
-
-/** The same for work that cannot be aborted. A signal is too costly for each write. */
-export function awaited<A, E>(
-  work: () => Promise<A>,
-  onError: (error: unknown) => Effect.Effect<never, E>,
-): Effect.Effect<A, E> {
-  return Effect.callback<A, E>((resume) => follow(work(), resume, onError));
-}
-
-/** Returns the wait for the end of `work`. */
-function follow<A, E>(
-  work: Promise<A>,
-  resume: (outcome: Effect.Effect<A, E>) => void,
-  onError: (error: unknown) => Effect.Effect<never, E>,
-): Effect.Effect<void> {
-  const end = work.then(
-    (value) => resume(Effect.succeed(value)),
-    (error) => resume(onError(error)),
-  );
-  return Effect.promise(() => end);
+  return Effect.callback<A, E>((resume, signal) => {
+    const end = work(signal).then(
+      (value) => resume(Effect.succeed(value)),
+      (error) => resume(onError(error)),
+    );
+    return Effect.promise(() => end);
+  });
 }
 
 /** Completes after the event loop has handled what is ready: I/O, timers, and sends. */

@@ -2,14 +2,16 @@
  * The kernel keeps what it is given and shares what it returns, and its proof assumes that nobody
  * changes either. So a server copies each value that passes between its kernel and other code.
  */
-import {
-  type Configuration,
-  type Durable,
-  type Entry,
-  type Message,
-  type PersistEffect,
-  promiseOf,
-} from "../../kernel/index.ts";
+import { type Durable, type PersistEffect, promiseOf } from "../../kernel/index.ts";
+
+/**
+ * The functions of our own transport that need no copies: they change no value, and share none. The
+ * key is the function, so a program's wrapper of it gets copies.
+ */
+export const needNoCopies: WeakSet<object> = new WeakSet();
+
+/** The same for each `write` of our own storage, with a form of it that needs no fiber. */
+export const directWrites: WeakMap<object, (write: PersistEffect) => Promise<void>> = new WeakMap();
 
 /** Deeper than any valid value. A malformed one may be cyclic, and the kernel will refuse it. */
 const MAX_DEPTH = 8;
@@ -29,30 +31,4 @@ export function copyOf<T>(value: T, depth: number = MAX_DEPTH): T {
 export function copyOfDurable(durable: Durable): Durable {
   const { currentTerm, votedFor, snapshot, entries } = durable;
   return copyOf({ currentTerm, votedFor, snapshot, entries, ...promiseOf(durable) });
-}
-
-// The others do the same faster, for values that pass at every request.
-
-export function copyOfConfiguration({
-  voters,
-  outgoingVoters,
-  learners,
-}: Configuration): Configuration {
-  return { voters: [...voters], outgoingVoters: [...outgoingVoters], learners: [...learners] };
-}
-
-/** `message` may be malformed. */
-export function copyOfMessage(message: Message): Message {
-  if (message?.kind !== "append-entries-request" || !Array.isArray(message.entries))
-    return copyOf(message);
-  return { ...message, entries: message.entries.map(copyOfEntry) };
-}
-
-export function copyOfWrite(write: PersistEffect): PersistEffect {
-  return { ...write, snapshot: copyOf(write.snapshot), entries: write.entries.map(copyOfEntry) };
-}
-
-function copyOfEntry(entry: Entry): Entry {
-  if (entry?.payload?.kind !== "command") return copyOf(entry);
-  return { ...entry, payload: { ...entry.payload } };
 }

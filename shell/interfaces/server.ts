@@ -17,7 +17,7 @@ import {
   type State,
   type Term,
 } from "../../kernel/index.ts";
-import { copyOfConfiguration } from "./copies.ts";
+import { copyOf } from "./copies.ts";
 
 /** Nothing happened: this server is not the leader. `leaderId` is, as far as it knows. */
 export class NotLeader extends Schema.TaggedError<NotLeader>()("NotLeader", {
@@ -260,7 +260,7 @@ export function statusOf(
     appliedIndex,
     lastIndex: lastIndex(log),
     snapshotIndex: baseIndex(log),
-    configuration: copyOfConfiguration(configurationOf(state)),
+    configuration: copyOf(configurationOf(state)),
     removedAt,
     peers: peers.map(({ id, matchIndex, mode }) => ({ id, matchIndex, mode })),
   };

@@ -59,13 +59,20 @@ export function headerOf({ payload }: Entry): Header | null {
   return payload.kind === "command" ? headerIn(payload.command) : null;
 }
 
+/** Each stage of a replica asks for the same entry in turn. */
+let parsed: { readonly text: string; readonly header: Header | null } = { text: "", header: null };
+
 export function headerIn(text: string): Header | null {
-  const found = text[0] === "q" ? HEADER.exec(text) : null;
-  return found && { client: Number(found[1]), sequence: Number(found[2]), since: Number(found[3]) };
+  if (text[0] !== "q") return null;
+  if (text === parsed.text) return parsed.header;
+  const [, client, sequence, since] = HEADER.exec(text) ?? [];
+  const header = { client: Number(client), sequence: Number(sequence), since: Number(since) };
+  parsed = { text, header: client === undefined ? null : header };
+  return parsed.header;
 }
 
 export function withoutHeader(text: string): string {
-  return text[0] === "q" && HEADER.test(text) ? text.slice(text.indexOf(":") + 1) : text;
+  return headerIn(text) === null ? text : text.slice(text.indexOf(":") + 1);
 }
 
 /** The sessions after the command of entry `index`, or why that does not run. */

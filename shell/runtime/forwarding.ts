@@ -243,17 +243,12 @@ export class ProposalWindow {
     const proposed = Effect.suspend(() =>
       propose(performance.now() - Math.max(queuedAt, this.#progressAt)),
     );
-    const noted = Effect.matchEffect(proposed, {
-      onSuccess: (response) => {
-        this.#progressAt = performance.now();
-        return Effect.succeed(response);
-      },
-      onFailure: (error) => {
-        const isRefusal = error._tag === "NotLeader" || error._tag === "Refused";
-        if (!isRefusal) this.#progressAt = performance.now();
-        return Effect.fail(error);
-      },
+    const progress = Effect.sync(() => {
+      this.#progressAt = performance.now();
     });
+    const noted = Effect.tapError(Effect.tap(proposed, progress), ({ _tag }) =>
+      _tag === "NotLeader" || _tag === "Refused" ? Effect.void : progress,
+    );
     return this.#permits.use(weightOf(command), noted);
   }
 

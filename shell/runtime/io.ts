@@ -6,6 +6,7 @@ import type * as Scope from "effect/Scope";
 import {
   type Durable,
   type InstallSnapshotRequest,
+  type PersistEffect,
   type ServerId,
   transferOf,
 } from "../../kernel/index.ts";
@@ -13,12 +14,11 @@ import type { StateMachine, StoredMachine } from "../../state-machine/index.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { DriverIo, Input } from "../driver/driver-io.ts";
-import { copyOf, copyOfMessage, copyOfWrite } from "../interfaces/copies.ts";
+import { copyOf, directWrites, needNoCopies } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, throttled } from "../interfaces/log.ts";
 import {
-  type Received,
   type Receiver,
   type Storage,
   StorageError,
@@ -33,16 +33,34 @@ import type { Inbox, Runtime } from "./runtime.ts";
 import { type Opened, PeerReads, StoredHost } from "./stored-host.ts";
 
 /** Followers should write to their disks while the leader writes to its own (thesis §10.2.1). */
-const afterSends: Effect.Effect<void> = Effect.promise(() => Promise.resolve());
+const sendsDone: Promise<void> = Promise.resolve();
+const afterSends: Effect.Effect<void> = Effect.promise(() => sendsDone);
 
-/** Each I/O operation runs in a fiber. */
+function beginWrite<S, R>(
+  { whenStored, whenSettled, writes }: Runtime<S, R>,
+  storage: typeof Storage.Service,
+  write: PersistEffect,
+): void {
+  const askedAt = performance.now();
+  const written = (): Input<S, R> => {
+    writes.add((performance.now() - askedAt) / 1000);
+    return { kind: "written" };
+  };
+  const direct = directWrites.get(storage.write);
+  const stored = direct && sendsDone.then(() => direct(write));
+  if (stored) whenSettled(stored, written);
+  else whenStored(Effect.andThen(afterSends, storage.write(copyOf(write))), written);
+}
+
+/** Each I/O operation runs in a fiber, but for a write to our own storage. */
 export function driverIoOf<S, R>(
-  { driver, offer, fork, run, whenStored, stop, writes }: Runtime<S, R>,
+  runtime: Runtime<S, R>,
   storage: typeof Storage.Service,
   transport: typeof Transport.Service,
   stored: StoredHost<S, R> | null,
   log: LogFunction,
 ): DriverIo {
+  const { driver, offer, fork, run, whenStored, stop } = runtime;
   const logRarely = throttled(log);
   const reads = new PeerReads();
   const sendWhole = (message: InstallSnapshotRequest): Effect.Effect<void, TransportError | null> =>
@@ -69,14 +87,8 @@ export function driverIoOf<S, R>(
     },
     isReadingFor: (peer) => reads.has(peer),
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
-    send: (message) => transport.send(copyOfMessage(message)),
-    write: (write) => {
-      const askedAt = performance.now();
-      whenStored(Effect.andThen(afterSends, storage.write(copyOfWrite(write))), () => {
-        writes.add((performance.now() - askedAt) / 1000);
-        return { kind: "written" };
-      });
-    },
+    send: (message) => transport.send(needNoCopies.has(transport.send) ? message : copyOf(message)),
+    write: (write) => beginWrite(runtime, storage, write),
     saveSnapshot: (snapshot, parts, preamble) => {
       const made = new SnapshotEncoder(parts, preamble);
       // If the machine gives no snapshot, the log stays and nothing is lost.
@@ -122,14 +134,15 @@ export function driverIoOf<S, R>(
 /** Queues inbound messages. A snapshot is checked and stored before the kernel sees it. */
 export function receiverOf<S, R>(
   storage: typeof Storage.Service,
-  driver: Driver<S, R>,
+  transport: typeof Transport.Service,
+  runtime: Runtime<S, R>,
   options: { readonly stateMachine: StateMachine<S, R>; readonly maxArrivals?: number },
-  inbox: Inbox<Input<S, R>>,
   stored: StoredHost<S, R> | null,
   log: LogFunction,
 ): Pick<Receiver, "receive" | "hint" | "receiveSnapshot" | "receiveSnapshotStream"> &
   Required<Pick<Receiver, "reported">> {
   const { stateMachine: machine, maxArrivals = 10_000 } = options;
+  const [driver, inbox] = [runtime.driver(), runtime.inbox];
   const { permissions } = driver;
   const arrives = (input: Input<S, R>): boolean =>
     permissions.may("receive") && inbox.offerLossy(input, input.kind, maxArrivals);
@@ -163,8 +176,9 @@ export function receiverOf<S, R>(
         .pipe(Effect.mapError((error) => unrestorable(message, error.message)));
       yield* handOver(driver, inbox, message, null, saved);
     });
+  const isOwn = needNoCopies.has(transport.start);
   return {
-    receive: (event) => arrives({ kind: "event", event: copyOfReceived(event) }),
+    receive: (event) => arrives({ kind: "event", event: isOwn ? event : copyOf(event) }),
     hint: (peer, isUp) => void arrives({ kind: "hint", peer, isUp }),
     reported: (from, report) => {
       // That a peer sends no reports is said only once.
@@ -187,11 +201,6 @@ export function receiverOf<S, R>(
       yield* handOver(driver, inbox, message, state, saved);
     }),
   };
-}
-
-function copyOfReceived(event: Received): Received {
-  if (event.kind !== "message") return { ...event };
-  return { kind: "message", message: copyOfMessage(event.message) };
 }
 
 /** The driver learns of a snapshot before it is stored, or it might delete the file as unused. */

@@ -141,7 +141,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
   const clock = yield* Clock.Clock;
   const random = yield* Random.Random;
   const runtime = yield* makeRuntime<S, R>(() => driver);
-  const { inbox, offer, stop } = runtime;
+  const { offer, stop } = runtime;
   const { machine, stored, open } = serverMachineOf(given.id, given.stateMachine, storage, runtime);
   const options: ServerOptions<S, R> = withProperties(given, { stateMachine: machine });
   const log = logFunctionOf(options.id, options.logger);
@@ -193,7 +193,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
   yield* Effect.addFinalizer(() => Effect.andThen(stop(SHUT_DOWN), runtime.ended));
   // Finalizers run in reverse order, so subscribers see an end and no failure.
   yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
-  const { reported, ...receiver } = receiverOf(storage, driver, options, inbox, stored, log);
+  const { reported, ...receiver } = receiverOf(storage, transport, runtime, options, stored, log);
   const members = { ...receiver, ...identity?.receiver, ...(reporting && { reported }), log };
   addresses.publish();
   const own = timing.electionTimeout;

@@ -36,6 +36,8 @@ export interface Runtime<S, R> {
     work: Effect.Effect<A, StorageError>,
     input: (result: A) => Input<S, R>,
   ) => void;
+  /** The same without a fiber, for one `work` at a time. The scope closes only after its end. */
+  readonly whenSettled: (work: Promise<void>, input: () => Input<S, R>) => void;
   readonly stop: (reason: string) => Effect.Effect<void>;
   /** After `stop`, waits until the scope has closed. */
   readonly ended: Effect.Effect<void>;
@@ -72,9 +74,20 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
         Effect.catchCause((cause) => stop(failureIn(cause))),
       ),
     );
+  let settled: Promise<unknown> = Promise.resolve();
+  yield* Scope.addFinalizer(
+    scope,
+    Effect.promise(() => settled),
+  );
+  const whenSettled: Runtime<S, R>["whenSettled"] = (work, input) => {
+    settled = work.then(
+      () => offer(input()),
+      (error) => run(stop(failureIn(Cause.die(error)))),
+    );
+  };
   const ended = Effect.suspend(() => (closing === null ? Effect.void : Fiber.join(closing)));
-  const writes = new Durations();
-  return { driver, scope, inbox, failed, writes, offer, fork, run, whenStored, stop, ended };
+  const parts = { driver, scope, inbox, failed, writes: new Durations() };
+  return { ...parts, offer, fork, run, whenStored, whenSettled, stop, ended };
 });
 
 /** The message of a machine's error. One of its disk gets a way out. */
@@ -134,16 +147,16 @@ export function wakeTimerOf<S, R>({
   offer,
   fork,
 }: Pick<Runtime<S, R>, "offer" | "fork">): (deadline: number, now: number) => void {
-  let set: { readonly deadline: number; readonly fiber: Fiber.Fiber<void> } | null = null;
-  const ring = Effect.sync(() => {
-    set = null;
-    offer({ kind: "wake" });
-  });
+  // No timer is cancelled: a lone write asks for an early one, and then for the later one again.
+  let deadlines: readonly number[] = [];
   return (deadline, now) => {
-    if (set !== null && set.deadline <= deadline) return;
-    set?.fiber.interruptUnsafe();
+    if ((deadlines.at(-1) ?? Number.POSITIVE_INFINITY) <= deadline) return;
+    deadlines = [...deadlines, deadline];
+    const ring = Effect.sync(() => {
+      deadlines = deadlines.filter((it) => it !== deadline);
+      offer({ kind: "wake" });
+    });
     // Rounded up, so that the timer has run out by then.
-    const ms = Math.max(1, Math.ceil(deadline - now));
-    set = { deadline, fiber: fork(Effect.delay(ring, ms)) };
+    fork(Effect.delay(ring, Math.max(1, Math.ceil(deadline - now))));
   };
 }

@@ -3,7 +3,8 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
-import { abortable, awaited } from "../interfaces/abortable.ts";
+import { abortable } from "../interfaces/abortable.ts";
+import { directWrites } from "../interfaces/copies.ts";
 import { withAliases } from "../interfaces/deprecated-members.ts";
 import { Storage, StorageError } from "../interfaces/services.ts";
 import { storageError } from "./errors.ts";
@@ -14,6 +15,12 @@ export type { StorageOptions } from "./store.ts";
 
 function failure(error: unknown): Effect.Effect<never, StorageError> {
   return error instanceof StorageError ? Effect.fail(error) : Effect.die(error);
+}
+
+function writeOf(store: Store): Storage["Service"]["write"] {
+  const write: Storage["Service"]["write"] = (it) => abortable(() => store.write(it), failure);
+  directWrites.set(write, (it) => store.write(it));
+  return write;
 }
 
 /**
@@ -31,7 +38,7 @@ export function openStorage(
     withAliases<Storage["Service"]>({
       owner: { cluster: options.cluster, server: options.server },
       load: sync(() => store.load()),
-      write: (write) => awaited(() => store.write(write), failure),
+      write: writeOf(store),
       saveSnapshot: (snapshot, chunks) =>
         abortable((signal) => store.saveSnapshot(snapshot, chunks, signal), failure),
       readSnapshot: (snapshot) => abortable(() => store.readSnapshot(snapshot), failure),

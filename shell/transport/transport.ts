@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as Layer from "effect/Layer";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../kernel/index.ts";
+import { needNoCopies } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { type Receiver, Transport, TransportError } from "../interfaces/services.ts";
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
@@ -81,6 +82,7 @@ class TcpTransport {
   services(): Context.Context<TcpServices> {
     const { id, cluster, limits } = this.settings;
     const { serve, serveCalls, drain } = this.answers;
+    needNoCopies.add(this.start).add(this.send);
     return Context.make(Transport, {
       owner: { cluster, server: id },
       introduces: true,
