@@ -34,9 +34,8 @@ export function readBody(
   if (!hasBody(request)) return use(undefined);
   const { headers } = request;
   // Made only if needed, because an error with its stack takes a tenth of a request's time.
-  const tooLarge = (): Problem => {
-    return new Problem({ code: "too-large", detail: `body: more than ${maxBytes} bytes` });
-  };
+  const tooLarge = (): Problem =>
+    new Problem({ code: "too-large", detail: `body: more than ${maxBytes} bytes` });
   if (Number(headers["content-length"]) > maxBytes) return use(tooLarge());
   const given = headers["content-type"];
   const type = given === JSON_TYPE ? given : given?.split(";", 1)[0]?.trim().toLowerCase();

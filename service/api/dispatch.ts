@@ -259,8 +259,7 @@ function serve(
 ): void {
   const { context, timeout } = options;
   const { req: request } = response;
-  const key = request.headers["idempotency-key"];
-  const idempotencyKey = Array.isArray(key) ? key.join() : key;
+  const idempotencyKey = request.headers["idempotency-key"]?.toString();
   const limit = operation.role === "admin" ? ADMIN_TIMEOUT : timeout;
   const wait = waitOf(request) ?? Infinity;
   // Early enough for the answer to arrive in time.

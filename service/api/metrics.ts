@@ -13,11 +13,9 @@ export class HttpMetrics {
 
   /** A request for `route`, such as `GET /v1/kv/:key`, was answered after `seconds`. */
   answered(route: string, status: number, seconds: number): void {
-    let answered = this.#byRoute.get(route);
-    if (answered === undefined) {
-      answered = { byStatus: new Map(), durations: new Durations() };
-      this.#byRoute.set(route, answered);
-    }
+    if (!this.#byRoute.has(route))
+      this.#byRoute.set(route, { byStatus: new Map(), durations: new Durations() });
+    const answered = this.#byRoute.get(route) as Answered;
     answered.byStatus.set(status, (answered.byStatus.get(status) ?? 0) + 1);
     answered.durations.add(seconds);
   }

@@ -68,10 +68,7 @@ export function call(
 ): Effect.Effect<unknown, Failed | Unknown> {
   return Effect.flatMap(monotonicMillis, (now) => {
     const made = new Call(options, request, repeat, now + options.deadline);
-    return Effect.onExit(
-      Effect.gen(() => made.run()),
-      () => made.end(),
-    );
+    return Effect.gen(() => made.run()).pipe(Effect.onExit(() => made.end()));
   });
 }
 
@@ -120,7 +117,6 @@ class Call {
   }
 
   end(): Effect.Effect<void> {
-    if (this.#open.length === 0) return Effect.void;
     return Fiber.interruptAll(this.#open.map(({ fiber }) => fiber));
   }
 

@@ -192,10 +192,9 @@ export function clientOver(send: Send, options: ClientOptions): Client {
 /** Decodes `body` as the answer to `operation`. */
 function answerIn<O extends Operation>({ answer }: O, body: unknown): Outcome<AnswerTo<O>> {
   const schema = typeof answer === "string" ? Schema.String : answer;
-  return Schema.decodeUnknownEffect(schema)(body).pipe(
-    Effect.mapError(({ message }) => new Unknown({ message: `answer: ${message}` })),
-    Effect.map((it) => it as AnswerTo<O>),
-  );
+  const read = Schema.decodeUnknownResult(schema)(body);
+  if (read._tag === "Success") return Effect.succeed(read.success as AnswerTo<O>);
+  return Effect.fail(new Unknown({ message: `answer: ${read.failure.message}` }));
 }
 
 /** The writes that a batch can carry, with their names there. */
@@ -214,11 +213,8 @@ function outgoingOf<O extends Operation>(operation: O, given: Given<O>): Outgoin
     if (!text.isWellFormed()) throw new RangeError(`${name}: has a lone surrogate`);
     return encodeURIComponent(text);
   });
-  const search = new URLSearchParams();
-  for (const [name, value] of Object.entries(query as object)) {
-    if (value !== undefined) search.set(name, String(value));
-  }
-  const target = search.size === 0 ? filled : `${filled}?${search}`;
+  const search = Object.entries(query as object).filter(([, value]) => value !== undefined);
+  const target = search.length === 0 ? filled : `${filled}?${new URLSearchParams(search)}`;
   const op = BATCHED.get(operation);
   const command = op === undefined ? {} : { command: { ...(body as object), op, ...params } };
   return { method, path: target, ...(body === undefined ? {} : { body }), ...command };

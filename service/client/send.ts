@@ -95,12 +95,11 @@ function attempt(
     request.on("error", fail);
     // From the connection on, bytes may have been sent.
     request.on("socket", (socket) => {
-      const event = "encrypted" in socket ? "secureConnect" : "connect";
-      if (request.reusedSocket || !socket.connecting) isConnected = true;
-      else
-        socket.once(event, () => {
-          isConnected = true;
-        });
+      const connected = (): void => {
+        isConnected = true;
+      };
+      if (request.reusedSocket || !socket.connecting) connected();
+      else socket.once("encrypted" in socket ? "secureConnect" : "connect", connected);
     });
     request.end(body === undefined ? undefined : JSON.stringify(body));
     return Effect.sync(() => request.destroy());

@@ -109,11 +109,9 @@ function applyAddress<S, R>(
   text: string,
 ): { state: ClusterState<S>; response: ClusterResponse<R> } {
   const entry = entryOf(text);
-  const isNew = typeof entry !== "string" && !state.addresses.has(entry.id);
-  const isFull = isNew && state.addresses.size >= maxAddresses;
-  const error = typeof entry === "string" ? entry : isFull ? "the address book is full" : null;
-  if (error !== null || typeof entry === "string") {
-    const detail = `address: ${error}`;
+  const isFull = state.addresses.size >= maxAddresses;
+  if (typeof entry === "string" || (isFull && !state.addresses.has(entry.id))) {
+    const detail = `address: ${typeof entry === "string" ? entry : "the address book is full"}`;
     return { state, response: { kind: "refused", reason: "malformed", detail } };
   }
   const { id, peer, client } = entry;
@@ -126,13 +124,12 @@ function applyAddress<S, R>(
 
 /** The entry that `text` is, or what is wrong with it. */
 function entryOf(text: string): Entry | string {
-  let value: unknown;
   try {
-    value = JSON.parse(text);
+    const value: unknown = JSON.parse(text);
+    return validateAddress(value) ?? (value as Entry);
   } catch (error) {
     return `not JSON: ${(error as Error).message}`;
   }
-  return validateAddress(value) ?? (value as Entry);
 }
 
 /**

@@ -49,12 +49,6 @@ export interface InnerServer<S, R> extends Server<S, R> {
 /** `enqueue` is of the function and not of its server, so that no wrapper of it is bypassed. */
 type Propose<R> = Server<unknown, R>["propose"] & { readonly enqueue?: Enqueue<R> };
 
-/** Proposes `command`, and calls `answer` once. `answer` must not throw. */
-export type Submit<R> = (
-  command: string,
-  answer: (outcome: Exit.Exit<R, RequestError>) => void,
-) => void;
-
 type Enqueue<R> = (
   command: string,
   answer: (outcome: Effect.Effect<R, RequestError>) => void,
@@ -66,8 +60,10 @@ export function proposeBy<R>(enqueue: Enqueue<R>): Propose<R> {
   return Object.assign(propose, { enqueue });
 }
 
-/** `propose` with a callback. It saves a fiber, which costs about as much as a proposal. */
-export function submitOf<R>(propose: Propose<R>): Submit<R> {
+/** `propose` with a callback, which must not throw. A fiber costs about as much as a proposal. */
+export function submitOf<R>(
+  propose: Propose<R>,
+): (command: string, answer: (outcome: Exit.Exit<R, RequestError>) => void) => void {
   const { enqueue } = propose;
   if (enqueue === undefined) return (command, answer) => settle(propose(command), answer);
   return (command, answer) => enqueue(command, (outcome) => settle(outcome, answer));

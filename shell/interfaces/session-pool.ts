@@ -2,10 +2,7 @@
  * The sessions of a client (thesis §6.3). A session refuses numbers below its latest one, so it can
  * only have one command in flight. For more commands at the same time a client has more sessions.
  */
-import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
-import * as Option from "effect/Option";
 import { FifoSemaphore } from "./fifo-semaphore.ts";
 
 interface Session {
@@ -38,16 +35,13 @@ export function makeSessionPool<E>(
   const attempt = <A>(use: Use<A, E>, retries: number): Effect.Effect<A, E> =>
     Effect.flatMap(acquire, (session) => {
       let hasExpired = false;
-      const outcome = Effect.onExit(use(session.client, ++session.sequence), (exit) => {
-        hasExpired =
-          Exit.isFailure(exit) && Option.exists(Cause.findErrorOption(exit.cause), isExpired);
-        // Also after an unknown outcome: a late copy of this command is then refused as stale.
-        if (!hasExpired) idle.push(session);
-        return Effect.void;
+      const used = Effect.catchIf(use(session.client, ++session.sequence), isExpired, (error) => {
+        hasExpired = true;
+        return retries > 0 ? attempt(use, retries - 1) : Effect.fail(error);
       });
-      return Effect.catch(outcome, (error) =>
-        hasExpired && retries > 0 ? attempt(use, retries - 1) : Effect.fail(error),
-      );
+      // Also after an unknown outcome: a late copy of this command is then refused as stale.
+      const release = Effect.sync(() => hasExpired || idle.push(session));
+      return Effect.ensuring(used, release);
     });
   return (use, weight = 1) => permits.use(weight, attempt(use, max));
 }

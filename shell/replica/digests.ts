@@ -36,11 +36,9 @@ export function compareDigests(
   /** The range of the state at each own checkpoint. A match elsewhere says nothing of it. */
   rangeAt: (index: LogIndex) => string = () => "",
 ): Comparison {
-  const incomparable = reports.flatMap(([id, it]) => (it.scheme === scheme ? [] : [id]));
-  const others = reports.flatMap(([id, it]) =>
-    it.scheme === scheme ? [[id, it.digests] as const] : [],
-  );
-  const differing = others.flatMap(([id, digests]) => {
+  const incomparable = reports.filter(([, it]) => it.scheme !== scheme).map(([id]) => id);
+  const others = reports.filter(([, it]) => it.scheme === scheme);
+  const differing = others.flatMap(([id, { digests }]) => {
     const shared = own.filter(([index]) => digestAt(digests, index) !== undefined);
     const latest = new Map(shared.map((it) => [rangeAt(it[0]), it]));
     const found = [...latest.values()].find(
@@ -48,12 +46,10 @@ export function compareDigests(
     );
     return found ? [[id, found[0]] as const] : [];
   });
-  const all = [...others.filter(([id]) => !halted.includes(id)), [self, own] as const];
+  const all = [...others.filter(([id]) => !halted.includes(id)), [self, { digests: own }] as const];
   for (const [index, ownDigest] of own.toReversed()) {
-    for (const digest of new Set(all.map(([, digests]) => digestAt(digests, index)))) {
-      const ids = all
-        .filter(([, digests]) => digestAt(digests, index) === digest)
-        .map(([id]) => id);
+    for (const [digest, group] of Map.groupBy(all, ([, it]) => digestAt(it.digests, index))) {
+      const ids = group.map(([id]) => id);
       if (digest === undefined || !isQuorum(configuration, ids)) continue;
       return { incomparable, differing, decided: { index, agrees: digest === ownDigest } };
     }

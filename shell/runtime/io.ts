@@ -110,10 +110,8 @@ export function driverIoOf<S, R>(
       const ended = (error: TransportError | null | "sent"): void => {
         const [{ to }, { lastIndex }] = [message, message.snapshot];
         if (error === "sent") {
-          log("info", "snapshot", `sent ${to} a snapshot up to entry ${lastIndex}`, {
-            to,
-            lastIndex,
-          });
+          const text = `sent ${to} a snapshot up to entry ${lastIndex}`;
+          log("info", "snapshot", text, { to, lastIndex });
         } else if (error !== null) {
           // The kernel retries a failed transfer for ever, so each reason is logged once a minute.
           const kind = `${to} ${error.message.replace(/\d+/g, "")}`;

@@ -75,10 +75,8 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
       ),
     );
   let settled: Promise<unknown> = Promise.resolve();
-  yield* Scope.addFinalizer(
-    scope,
-    Effect.promise(() => settled),
-  );
+  const lastWork = Effect.promise(() => settled);
+  yield* Scope.addFinalizer(scope, lastWork);
   const whenSettled: Runtime<S, R>["whenSettled"] = (work, input) => {
     settled = work.then(
       () => offer(input()),
