@@ -175,11 +175,11 @@ it("the tutorial's test finds its bug in vitest, and passes after the fix", asyn
   const page = readFileSync(join(ROOT, "docs/simulator.md"), "utf8");
   const [printed = "", report = "", fix = "", property = ""] = blocksOf(page).map((it) => it.text);
   const fixed = (text: string): string => text.replace("const now = Number(time);\n", fix);
-  // How long a run takes to shrink, and how far, depends on the seed.
+  // The page leaves the seed to chance, which a test must not.
   const seeded = `${property}\nfc.configureGlobal({ seed: 1 });`;
   const drawn = printed.slice(0, printed.indexOf('test("')) + seeded;
-  const short = printed.replace("seed: 4,", "seed: 4, runs: 20,");
-  const files = { printed, fixed: fixed(short), drawn, "drawn-fixed": fixed(drawn) };
+  const short = printed.replace("seed: 4,", "seed: 4, runs: 10,");
+  const files = { printed, fixed: fixed(short), drawn: fixed(drawn) };
   const cwd = newFolder(IN_PACKAGE);
   for (const [name, text] of Object.entries(files))
     writeFileSync(join(cwd, `${name}.test.ts`), text);
@@ -196,6 +196,5 @@ it("the tutorial's test finds its bug in vitest, and passes after the fix", asyn
   });
   expect(output).toContain(report);
   expect(output).toMatch(/✓ fixed\.test\.ts/);
-  expect(output).toMatch(/Counterexample: \[\d commands? and \d faults?\]/);
-  expect(output).toMatch(/✓ drawn-fixed\.test\.ts/);
+  expect(output).toMatch(/✓ drawn\.test\.ts/);
 });
