@@ -33,7 +33,7 @@ function headLines({ bounds, properties, conformance }: CheckResult): readonly s
   const always = properties.filter(({ kind }) => kind === "always").length;
   const steps = conformance === null ? "" : ", and every step against tla/Raft.tla";
   return [
-    `Model-checked the Raft kernel: ${counted(always, "property", "properties")}${steps}.`,
+    `Model-checked the kernel: ${counted(always, "property", "properties")}${steps}.`,
     `Bounds: ${sizePhrase(bounds)}`,
     ...omissionPhrases(lifted(bounds)).flatMap((phrase) => wrapped(phrase, 2, WIDTH, 2)),
   ];
