@@ -9,13 +9,13 @@ import { printLines } from "../common/terminal.ts";
 
 const parameters = {
   directory: positional("dir", "The server's data directory"),
-  back: switchFlag("back", "Write format 1, which earlier releases read"),
+  back: switchFlag("back", "Write format 1, which every earlier release reads"),
   json: switchFlag("json", "Print the result as JSON"),
 };
 
 export const command = Command.make("migrate", parameters, ({ directory, back, json }) =>
   work(async () => {
-    const to = back ? 1 : 2;
+    const to = back ? 1 : 3;
     const from = await Promise.resolve()
       .then(() => migrateStorage(directory, to))
       .catch(asUsageError);
@@ -24,6 +24,6 @@ export const command = Command.make("migrate", parameters, ({ directory, back, j
   }),
 ).pipe(
   Command.withDescription(
-    "Rewrite the log of a stopped server in format 2, which is faster; earlier releases refuse it",
+    "Convert the log of a stopped server as a start would, or with --back for an earlier release",
   ),
 );

@@ -1,83 +1,66 @@
 /**
- * The SQLite database of a storage. It is locked while it is open. The lock belongs to the
- * operating system, so a crash releases it. In WAL mode a commit is one append to the log and one
- * fsync. The storage asks for checkpoints itself, because SQLite ignores errors of automatic ones.
+ * The SQLite database of a storage. It holds the lock, which Node has no other way to take: that
+ * belongs to the operating system, so a crash releases it. It also says whose directory this is and
+ * in which format, in a way that every release understands.
  */
 import { closeSync, existsSync, fsyncSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
-import { BlockTable } from "./block-table.ts";
-import { EntryTable } from "./entry-table.ts";
+import { checksumOf } from "../interfaces/checksum.ts";
 import { fail, REPLACE, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
-import type { LogTable } from "./log-table.ts";
+import type { MetaRow } from "./records.ts";
 
-/** How a database holds its log: 1 has a row for each entry, and 2 a row for each write. */
-export type DatabaseFormat = 1 | 2;
+/**
+ * Where a log is. Earlier releases keep it in the database: format 1 has a row for each entry, and
+ * format 2 a row for each write. Format 3 keeps it in segment files.
+ */
+export type DatabaseFormat = 1 | 2 | 3;
 
-/** The format of a new database. An existing one keeps its own: see `migrate.ts`. */
-const FORMAT: DatabaseFormat = 2;
 /** A flag that is added to the format: the log needs a release that knows identity records. */
 const HAS_IDENTITY_RECORDS = 256;
 /** "Quor": marks a database of this program. */
 const APPLICATION = 0x51756f72;
 
-/** After a checkpoint, the write-ahead log is cut back to this size. It is usually smaller. */
-const KEPT_LOG_BYTES = 8 << 20;
-
-const SCHEMA = `
-  PRAGMA application_id = ${APPLICATION};
-  PRAGMA user_version = ${FORMAT};
-  CREATE TABLE meta (
-    id INTEGER PRIMARY KEY CHECK (id = 1), record TEXT NOT NULL, checksum TEXT NOT NULL
-  ) STRICT;
-`;
-
-const LOG_TABLES = {
-  1: {
-    name: "entries",
-    columns: `"index" INTEGER PRIMARY KEY, term INTEGER NOT NULL, kind TEXT NOT NULL,
-      body TEXT NOT NULL, checksum TEXT NOT NULL`,
-    Table: EntryTable,
-  },
-  2: {
-    name: "blocks",
-    columns: "last INTEGER PRIMARY KEY, checksum TEXT NOT NULL, body BLOB NOT NULL",
-    Table: BlockTable,
-  },
-} as const;
-
 export function databasePath(directory: string): string {
   return join(directory, "log.sqlite");
 }
 
-/** Opens the database and takes its lock. Creates it if it does not exist. */
-export function openDatabase(directory: string): DatabaseSync {
+export interface LockedDatabase {
+  readonly database: DatabaseSync;
+  readonly close: () => void;
+}
+
+/** Opens the database, takes its lock, and fsyncs it. Creates it if it does not exist. */
+export function lockDatabase(directory: string): LockedDatabase {
   const path = databasePath(directory);
   return withErrorContext(path, () => {
     // SQLite would create a file that everybody can read. An existing file must not be opened here:
     // closing it would release all locks that this process has on it.
     if (!existsSync(path)) closeSync(openSync(path, "wx", 0o600));
-    // It can be chosen only before the first page is written: see `reclaim.ts`.
-    const shrinks = sizeOf(path) === 0 ? "PRAGMA auto_vacuum = INCREMENTAL;" : "";
     const database = new DatabaseSync(path, { timeout: 0 });
     try {
       // On macOS a plain fsync leaves data in the cache of the drive. Node's own calls flush it.
+      // SQLite ignores the errors of automatic checkpoints.
       database.exec(`
         PRAGMA locking_mode = EXCLUSIVE;
-        ${shrinks}
         PRAGMA journal_mode = WAL;
         PRAGMA synchronous = FULL;
         PRAGMA fullfsync = ON;
         PRAGMA checkpoint_fullfsync = ON;
         PRAGMA wal_autocheckpoint = 0;
-        PRAGMA journal_size_limit = ${KEPT_LOG_BYTES};
         PRAGMA cell_size_check = ON;
+        PRAGMA temp_store = MEMORY;
         BEGIN EXCLUSIVE;
         COMMIT;
       `);
-      return database;
+      const file = openSynced(path);
+      const close = (): void => {
+        database.close();
+        closeSync(file);
+      };
+      return { database, close };
     } catch (error) {
       database.close();
       throw error;
@@ -100,15 +83,13 @@ export function openSynced(path: string): number {
   }
 }
 
-/**
- * Moves the fsync of each commit to the caller, so that it can be asynchronous. Returns the file to
- * fsync: SQLite's write-ahead log. SQLite still fsyncs its checkpoints.
- */
-export function takeOverFsync(database: DatabaseSync, directory: string): number {
-  // SQLite has no locks on this file, which closing it would release.
-  const log = openSync(`${databasePath(directory)}-wal`, "r+");
-  database.exec("PRAGMA synchronous = NORMAL");
-  return log;
+/** Makes durable what can be read in the database, and gives back the room of a dropped table. */
+export function settleDatabase(database: DatabaseSync, directory: string): void {
+  if (formatOf(database) === 3 && pragma(database, "freelist_count") !== 0) database.exec("VACUUM");
+  // After a failed fsync, the page cache may show data that never reaches the disk. This checkpoint
+  // writes all of it again.
+  if (database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get()?.["busy"] === 0) return;
+  fail(databasePath(directory), "a checkpoint was held up", "stop what else has it open");
 }
 
 function beginReading(path: string, settings = ""): DatabaseSync {
@@ -144,35 +125,49 @@ export function openToRead(directory: string): DatabaseSync {
   });
 }
 
-/** Creates the tables, within the transaction of the caller. */
-export function createTables(database: DatabaseSync): void {
-  database.exec(SCHEMA);
-  createLogTable(database, FORMAT);
+/** Fills a blank database. */
+export function initialize(database: DatabaseSync, meta: MetaRow): void {
+  database.exec(`
+    BEGIN IMMEDIATE;
+    PRAGMA application_id = ${APPLICATION};
+    CREATE TABLE meta (
+      id INTEGER PRIMARY KEY CHECK (id = 1), record TEXT NOT NULL, checksum TEXT NOT NULL
+    ) STRICT;
+  `);
+  setFormat(database, 3, meta);
+  database.exec("COMMIT");
 }
 
-function createLogTable(database: DatabaseSync, format: DatabaseFormat): void {
-  const { name, columns } = LOG_TABLES[format];
-  database.exec(`CREATE TABLE ${name} (${columns}) STRICT`);
+/** Stores the format and its meta record, within the transaction of the caller. */
+export function setFormat(database: DatabaseSync, format: DatabaseFormat, meta: MetaRow): void {
+  const flags = Number(pragma(database, "user_version")) & HAS_IDENTITY_RECORDS;
+  database.exec(`PRAGMA user_version = ${format + flags}`);
+  const record = JSON.stringify(meta);
+  database.prepare("REPLACE INTO meta VALUES (1, ?, ?)").run(record, checksumOf(`meta\n${record}`));
 }
 
-/** Leaves an empty log table of `format`, within the transaction of the caller. */
-export function replaceLogTable(database: DatabaseSync, format: DatabaseFormat): void {
-  const old = formatOf(database);
-  const flags = Number(pragma(database, "user_version")) - old;
-  database.exec(`DROP TABLE ${LOG_TABLES[old].name}; PRAGMA user_version = ${format + flags}`);
-  createLogTable(database, format);
+/** Reads the meta record. Throws if it is missing or damaged. */
+export function loadMeta(database: DatabaseSync, directory: string): MetaRow {
+  const where = `${databasePath(directory)}, table meta`;
+  const rows = database.prepare("SELECT id, record, checksum FROM meta").all();
+  const [row] = rows;
+  if (row === undefined || rows.length > 1) fail(where, `${rows.length} records, not 1`, REPLACE);
+  if (row["checksum"] !== checksumOf(`meta\n${row["record"]}`)) {
+    fail(where, "the checksum of the record does not match", REPLACE);
+  }
+  const meta: MetaRow = JSON.parse(String(row["record"]));
+  // The number of the format has no checksum.
+  if ((meta.salt !== undefined) === (formatOf(database) === 3)) return meta;
+  return fail(where, `the record is not of format ${formatOf(database)}`, REPLACE);
 }
 
 /** The format of a database that `checkDatabase` accepts. */
 export function formatOf(database: DatabaseSync): DatabaseFormat {
-  return Number(pragma(database, "user_version")) % HAS_IDENTITY_RECORDS === 1 ? 1 : 2;
+  const format = Number(pragma(database, "user_version")) % HAS_IDENTITY_RECORDS;
+  return format === 1 || format === 2 ? format : 3;
 }
 
-export function logTableOf(database: DatabaseSync, directory: string): LogTable {
-  return new LOG_TABLES[formatOf(database)].Table(database, databasePath(directory));
-}
-
-export function pragma(database: DatabaseSync, name: string): unknown {
+function pragma(database: DatabaseSync, name: string): unknown {
   return Object.values(database.prepare(`PRAGMA ${name}`).get() ?? {})[0];
 }
 
@@ -197,7 +192,7 @@ export function checkDatabase(database: DatabaseSync, directory: string): void {
     }
     const [version, format] = [pragma(database, "user_version"), formatOf(database)];
     if (version !== format && version !== format + HAS_IDENTITY_RECORDS) {
-      fail(path, `its format is ${version}, not 1 or 2`, "use the version that wrote it");
+      fail(path, `its format is ${version}, not 1, 2 or 3`, "use the version that wrote it");
     }
     const verdict = pragma(database, "integrity_check(1)");
     if (verdict !== "ok") fail(path, `the database is damaged: ${verdict}`, REPLACE);

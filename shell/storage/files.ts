@@ -2,6 +2,7 @@
 import {
   closeSync,
   existsSync,
+  fdatasync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -121,6 +122,16 @@ export function syncPath(path: string): void {
   } catch (error) {
     if (!isUnsupported(error)) throw error;
   }
+}
+
+/** The promise of a call that takes a callback. */
+export function completed(call: (done: (error: unknown) => void) => void): Promise<void> {
+  return new Promise((resolve, reject) => call((error) => (error ? reject(error) : resolve())));
+}
+
+/** Of Node's calls, only this and fsync flush the drive's cache on macOS. */
+export function syncData(file: number): Promise<void> {
+  return completed((done) => fdatasync(file, done));
 }
 
 export async function syncDirectoryAsync(directory: string): Promise<void> {

@@ -1,4 +1,4 @@
-/** Durable storage of a server: on SQLite, in memory, and the checks that any must pass. */
+/** Durable storage of a server: in a directory, in memory, and the checks that any must pass. */
 
 export { readBackup, restoreBackup, saveBackup } from "./backup.ts";
 export {

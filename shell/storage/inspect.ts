@@ -16,10 +16,11 @@ import {
 } from "./database.ts";
 import { REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
-import { checkMark, loadEntries, loadMeta, loadSnapshot, verifySnapshot } from "./load.ts";
+import { checkMark, loadLog, loadSnapshot, verifySnapshot } from "./load.ts";
 import { readIdentityFile } from "./peer-registry.ts";
 import { checkQuarantine } from "./quarantine.ts";
 import type { Meta } from "./records.ts";
+import { segmentsFolder } from "./segment-format.ts";
 import {
   type ListedSnapshot,
   listSnapshots,
@@ -29,7 +30,7 @@ import {
 
 /** Bytes of files. */
 export interface DiskUsage {
-  /** The database, and SQLite's write-ahead log beside it. */
+  /** The segments of the log, and the database. */
   readonly log: number;
   /** Snapshots, those included that are being written. */
   readonly snapshots: number;
@@ -46,7 +47,7 @@ export function diskUsage(directory: string): DiskUsage | null {
 
 function logBytesOf(directory: string): number {
   const path = databasePath(directory);
-  return sizeOf(path) + sizeOf(`${path}-wal`);
+  return sizeOf(path) + sizeOf(`${path}-wal`) + sizeOf(segmentsFolder(directory));
 }
 
 export interface InspectedSnapshot extends ListedSnapshot {
@@ -70,11 +71,11 @@ export interface Inspection {
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  /** The format of the database; absent if it is unknown or damaged. */
+  /** The format of the log; absent if it is unknown or damaged. */
   readonly format?: DatabaseFormat;
   /** Durable writes since the directory was created. */
   readonly writes: number;
-  /** Of the database and SQLite's write-ahead log, in bytes. */
+  /** Of the segments of the log and the database, in bytes. */
   readonly logBytes: number;
   readonly snapshots: readonly InspectedSnapshot[];
   /** Records whose checksums were found to match: the meta record, entries and snapshots. */
@@ -109,15 +110,15 @@ export async function readStoredWith<D>(
 ): Promise<Omit<Stored, "data"> & { readonly data: D | null }> {
   using database = openToRead(directory);
   checkDatabase(database, directory);
-  const meta = withErrorContext(databasePath(directory), () => loadMeta(database, directory));
-  const entries = loadEntries(database, directory, meta);
+  const log = loadLog(database, directory);
+  const [meta, entries] = [log.meta, log.entries()];
   const { cluster, server, currentTerm, votedFor, snapshot } = meta;
   const durable = { currentTerm, votedFor, snapshot, entries };
   const hasData = snapshot.lastIndex > 0;
   const advice = "use the directory of another server";
   const data = hasData ? await read(directory, meta, snapshot, advice) : null;
   const warnings: string[] = [];
-  checked(warnings, directory, () => checkMark(meta, directory));
+  checked(warnings, directory, () => checkMark(log, directory));
   checked(warnings, directory, () => checkQuarantine(directory));
   return { cluster, server, durable, data, ...(warnings.length > 0 && { warnings }) };
 }
@@ -151,14 +152,15 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   checked(errors, path, () => checkDatabase(database, directory));
   const format = errors.length === 0 && { format: formatOf(database) };
   // Nothing can be said of a log whose meta record cannot be read.
-  const meta = withErrorContext(path, () => loadMeta(database, directory));
-  checked(errors, directory, () => checkMark(meta, directory));
+  const log = loadLog(database, directory);
+  const { meta } = log;
+  checked(errors, directory, () => checkMark(log, directory));
   checked(errors, directory, () => checkQuarantine(directory));
   const identity = checked(errors, directory, () => readIdentityFile(directory));
   const clusterId = identity?.cluster?.id;
   const exclusion = exclusionOf({ id: meta.server, excluded: identity?.excluded ?? null });
   if (exclusion !== null) errors.push(`${directory}: ${exclusion}`);
-  const entries = checked(errors, path, () => loadEntries(database, directory, meta));
+  const entries = checked(errors, path, log.entries);
   const snapshots = await inspectSnapshots(directory, meta);
   const { snapshot } = meta;
   const base = snapshotPath(directory, snapshot);

@@ -1,20 +1,25 @@
 /** Loads the durable state, and verifies every checksum. */
 import type { DatabaseSync } from "node:sqlite";
-import type { Entry, Snapshot } from "../../kernel/index.ts";
-import { databasePath, logTableOf } from "./database.ts";
+import type { Snapshot } from "../../kernel/index.ts";
+import { databasePath, formatOf, loadMeta } from "./database.ts";
 import { fail, REPLACE, withErrorContext } from "./errors.ts";
+import { readTable } from "./log-tables.ts";
 import { readMark } from "./mark.ts";
-import { decodeMeta, type Identity, type Meta } from "./records.ts";
+import type { FoundLog, Identity } from "./records.ts";
+import { replaySegments } from "./segment-format.ts";
 import { type OpenSnapshotFile, openSnapshotFile, snapshotPath, wholeOf } from "./snapshot-file.ts";
 
-/** Reads the meta record. Throws if it is missing or damaged. */
-export function loadMeta(database: DatabaseSync, directory: string): Meta {
-  const where = `${databasePath(directory)}, table meta`;
-  const rows = database.prepare("SELECT id, record, checksum FROM meta").all();
-  const [row] = rows;
-  if (row === undefined || rows.length > 1) fail(where, `${rows.length} records, not 1`, REPLACE);
-  const meta = decodeMeta(String(row["record"]), String(row["checksum"]));
-  return meta ?? fail(where, "the checksum of the record does not match", REPLACE);
+/** Reads a log of any format, and changes nothing. Throws if its meta record cannot be read. */
+export function loadLog(database: DatabaseSync, directory: string): FoundLog {
+  const path = databasePath(directory);
+  return withErrorContext(path, () => {
+    const [format, row] = [formatOf(database), loadMeta(database, directory)];
+    if (format === 3) return replaySegments(directory, row);
+    const { baseChecksum, lastChecksum, ...meta } = row;
+    const entries: FoundLog["entries"] = () =>
+      withErrorContext(path, () => readTable(database, format, row, path));
+    return { meta, end: path, entries };
+  });
 }
 
 /** Throws if the storage belongs to another server or cluster. */
@@ -24,8 +29,8 @@ export function checkIdentity(meta: Identity, asked: Identity, directory: string
   fail(directory, `it belongs to ${name(meta)}, not to ${name(asked)}`, "give the right directory");
 }
 
-/** Throws if the database has lost writes. */
-export function checkMark(meta: Meta, directory: string): void {
+/** Throws if the log has lost writes. */
+export function checkMark({ meta, end }: FoundLog, directory: string): void {
   const marked = readMark(directory, meta);
   // After the first write a crash may have prevented the first mark.
   if (marked === null && meta.sequence > 1) {
@@ -33,21 +38,7 @@ export function checkMark(meta: Meta, directory: string): void {
   }
   if ((marked ?? 0) <= meta.sequence) return;
   const what = `it holds ${meta.sequence} writes, but ${marked} were made durable`;
-  fail(databasePath(directory), what, REPLACE);
-}
-
-/**
- * The entries of the log. Throws at the first entry that is missing, was changed, or should not be
- * there.
- */
-export function loadEntries(
-  database: DatabaseSync,
-  directory: string,
-  meta: Meta,
-): readonly Entry[] {
-  return withErrorContext(databasePath(directory), () =>
-    logTableOf(database, directory).load(meta),
-  );
+  fail(end, what, REPLACE);
 }
 
 /** Opens a snapshot, and checks that it is the one that is meant, and this server's. */

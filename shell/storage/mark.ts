@@ -1,13 +1,13 @@
 /**
- * The high-water mark of durable writes, in a file beside the database. If a disk loses the end of
- * SQLite's log, that looks like a crash before the last writes. The mark shows the difference. It
+ * The high-water mark of durable writes, in a file beside the log. If a disk damages or loses the
+ * end of the log, that looks like a crash before the last writes. The mark shows the difference. It
  * is written after each write without an fsync, so it may be too low, but never too high. A loss
  * goes unnoticed only if a power cut rolls the mark back too.
  */
 import {
   closeSync,
   existsSync,
-  fdatasyncSync,
+  fsyncSync,
   openSync,
   readSync,
   renameSync,
@@ -17,7 +17,7 @@ import {
 import { join } from "node:path";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { fail, REPLACE } from "./errors.ts";
-import { syncPath } from "./files.ts";
+import { syncData, syncPath } from "./files.ts";
 import { type Identity, ownerOf } from "./records.ts";
 
 /** There are two slots in different sectors. If one is torn, the other is whole. */
@@ -36,7 +36,7 @@ export class Mark {
   readonly #file: number;
   readonly #owner: string;
 
-  /** Opens the mark of a directory. If it does not exist, it begins at `sequence`. */
+  /** Opens or creates the mark of a directory, in which `sequence` writes are durable. */
   constructor(directory: string, identity: Identity, sequence: number) {
     const path = markPath(directory);
     const owner = ownerOf(identity);
@@ -46,19 +46,25 @@ export class Mark {
       writeFileSync(`${path}.tmp`, text, { mode: 0o600, flush: true });
       renameSync(`${path}.tmp`, path);
     }
-    // It may be a copy that nobody has synced.
-    syncPath(path);
     syncPath(directory);
     this.#file = openSync(path, "r+");
     this.#owner = owner;
+    try {
+      // A crash may have come before the last write was marked. Now it may be acknowledged.
+      this.note(sequence);
+      fsyncSync(this.#file);
+    } catch (error) {
+      this.close();
+      throw error;
+    }
   }
 
   note(sequence: number): void {
     writeSync(this.#file, slotText(this.#owner, sequence), SLOT * (sequence % 2));
   }
 
-  sync(): void {
-    fdatasyncSync(this.#file);
+  sync(): Promise<void> {
+    return syncData(this.#file);
   }
 
   close(): void {

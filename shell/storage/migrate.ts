@@ -1,6 +1,6 @@
 /**
- * Changes the format of a stopped server's database. No server does that by itself, because an
- * earlier release could not take its place afterwards.
+ * Changes the format of a log. The new copy is written and read again, and then one transaction of
+ * the database switches to it. So after a crash the log is whole in one of the two formats.
  */
 import { existsSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
@@ -9,49 +9,74 @@ import {
   type DatabaseFormat,
   databasePath,
   formatOf,
-  logTableOf,
-  openDatabase,
-  replaceLogTable,
+  lockDatabase,
+  setFormat,
+  settleDatabase,
 } from "./database.ts";
 import { fail, withErrorContext } from "./errors.ts";
-import { checkMark, loadMeta } from "./load.ts";
-import { chainStart, encodeMeta } from "./records.ts";
+import { checkMark, loadLog } from "./load.ts";
+import { dropTable, readTable, writeTable } from "./log-tables.ts";
+import type { MetaRow } from "./records.ts";
+import { replaySegments, segmentsFolder } from "./segment-format.ts";
+import { removeSegments, writeSegments } from "./segment-log.ts";
 
 /**
- * Rewrites the log in `directory` in `format`, and returns the format that it had. Every release
- * reads format 1, and format 2 is faster. It is one transaction: after a crash the log is whole in
- * one of them. Throws StorageError if the server runs, or if the log is damaged.
+ * Rewrites the log of a stopped server in `format`, and returns the format that it had. Every
+ * release reads format 1. A server of this release converts its log to format 3 when it starts.
+ * A crash loses nothing. Throws StorageError if the server runs, or if the log is damaged.
  */
-export function migrateStorage(directory: string, format: DatabaseFormat = 2): DatabaseFormat {
-  if (format !== 1 && format !== 2) throw new RangeError(`format: expected 1 or 2, got ${format}`);
+export function migrateStorage(directory: string, format: DatabaseFormat = 3): DatabaseFormat {
+  if (![1, 2, 3].includes(format))
+    throw new RangeError(`format: expected 1, 2 or 3, got ${format}`);
   const path = databasePath(directory);
   if (!existsSync(path)) fail(path, "there is no such file", "check the path of the directory");
-  const database = openDatabase(directory);
+  const { database, close } = lockDatabase(directory);
   try {
     checkDatabase(database, directory);
     const found = formatOf(database);
     if (found !== format) withErrorContext(path, () => rewrite(database, directory, format));
     return found;
   } finally {
-    database.close();
+    close();
   }
 }
 
-/** The count of writes stays, so that the mark and the peers see no change. */
-function rewrite(database: DatabaseSync, directory: string, format: DatabaseFormat): void {
-  const meta = loadMeta(database, directory);
-  checkMark(meta, directory);
-  const entries = logTableOf(database, directory).load(meta);
-  const [{ lastIndex }, start] = [meta.snapshot, chainStart(meta)];
-  const empty = { ...meta, lastIndex, baseChecksum: start, lastChecksum: start };
+/** The same for a locked database of another format. After an error it must be closed. */
+export function rewrite(database: DatabaseSync, directory: string, format: DatabaseFormat): void {
+  const old = formatOf(database);
+  // Segments beside a table are left over, unless a power cut can still undo the switch to it.
+  settleDatabase(database, directory);
   database.exec("BEGIN IMMEDIATE");
-  replaceLogTable(database, format);
-  const change = { snapshot: null, replaceFrom: lastIndex + 1, entries };
-  const table = logTableOf(database, directory);
-  const { baseChecksum, lastChecksum } = table.change(empty, change);
-  const migrated = { ...meta, baseChecksum, lastChecksum };
-  // The commit gives up the old table, so the new one must have shown that it opens.
-  table.load(migrated);
-  database.prepare("UPDATE meta SET record = ?, checksum = ?").run(...encodeMeta(migrated));
+  const meta =
+    format === 3 ? toSegments(database, directory) : toTable(database, directory, format);
+  if (old !== 3) dropTable(database, old);
+  setFormat(database, format, meta);
   database.exec("COMMIT");
+  if (old === 3) removeSegments(directory);
+  settleDatabase(database, directory);
+}
+
+function toSegments(database: DatabaseSync, directory: string): MetaRow {
+  const log = loadLog(database, directory);
+  checkMark(log, directory);
+  const entries = log.entries();
+  return withErrorContext(segmentsFolder(directory), () => {
+    try {
+      const meta = writeSegments(directory, log.meta, entries);
+      replaySegments(directory, meta).entries();
+      return meta;
+    } catch (error) {
+      // Leave a full disk as it was found, so that the earlier release can go on.
+      removeSegments(directory);
+      throw error;
+    }
+  });
+}
+
+function toTable(database: DatabaseSync, directory: string, format: 1 | 2): MetaRow {
+  const log = loadLog(database, directory);
+  checkMark(log, directory);
+  const meta = writeTable(database, format, log.meta, log.entries());
+  readTable(database, format, meta, databasePath(directory));
+  return meta;
 }

@@ -1,11 +1,7 @@
-/**
- * The records of a durable log. Each has a checksum of its owner, its place and its content, which
- * reveals torn, damaged, old and misplaced records. Entries form a chain: each checksum covers the
- * one before, and the meta record has the last.
- */
+/** What all formats of the log share: the meta record, and the division of entries into blocks. */
 
-import type { Entry, LogIndex, Payload, ServerId, Snapshot, Term } from "../../kernel/index.ts";
-import { checksumOf } from "../interfaces/checksum.ts";
+import type { Entry, LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
+import { MAX_BLOCK_ENTRIES } from "../interfaces/entry-block.ts";
 
 export interface Identity {
   readonly cluster: string;
@@ -21,44 +17,26 @@ export interface Meta extends Identity {
   /** Releases that do not know it keep it as it is. */
   readonly leasePromise?: number;
   readonly snapshot: Snapshot;
-  /** The checksum of the entry at the snapshot's index, where the chain of format 1 begins. */
-  readonly baseChecksum: string;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  readonly lastChecksum: string;
 }
 
-export interface EntryRow {
-  readonly index: number;
-  readonly term: number;
-  readonly kind: string;
-  readonly body: string;
-  readonly checksum: string;
+/** The meta record in the database. In format 3 it is the state when the segments began. */
+export interface MetaRow extends Meta {
+  /** Formats 1 and 2: the checksums at the two ends of the chain of rows. */
+  readonly baseChecksum?: string;
+  readonly lastChecksum?: string;
+  /** Format 3: the random bytes that begin each record, in hex. */
+  readonly salt?: string;
 }
 
-export function encodeMeta(meta: Meta): readonly [record: string, checksum: string] {
-  const record = JSON.stringify(meta);
-  return [record, checksumOf(`meta\n${record}`)];
-}
-
-/** The meta record; null if the checksum does not match. */
-export function decodeMeta(record: string, checksum: string): Meta | null {
-  return checksum === checksumOf(`meta\n${record}`) ? (JSON.parse(record) as Meta) : null;
-}
-
-/** The checksum before the first entry of a log. */
-export function chainStart(identity: Identity): string {
-  return checksumOf(`chain\n${ownerOf(identity)}`);
-}
-
-function bodyOf(payload: Payload): string {
-  if (payload.kind === "command") return payload.command;
-  return payload.kind === "configuration" ? JSON.stringify(payload.configuration) : "";
-}
-
-function chained(owner: string, previous: string, row: Omit<EntryRow, "checksum">): string {
-  const { index, term, kind, body } = row;
-  return checksumOf(`entry ${owner} ${previous} ${index} ${term} ${kind}\n${body}`);
+/** A log as it was read. Its meta record is known even if an entry is damaged. */
+export interface FoundLog {
+  readonly meta: Meta;
+  /** The file in which it ends, for a message. */
+  readonly end: string;
+  /** Throws at the first entry that is missing, was changed, or should not be there. */
+  readonly entries: () => readonly Entry[];
 }
 
 /** The owner, in the form that checksums cover. */
@@ -66,19 +44,21 @@ export function ownerOf({ cluster, server }: Identity): string {
   return JSON.stringify([cluster, server]);
 }
 
-/** The row of `entry`. `previous` is the checksum of the entry before. */
-export function encodeEntry(owner: string, previous: string, entry: Entry): EntryRow {
-  const { index, term, payload } = entry;
-  const row = { index, term, kind: payload.kind, body: bodyOf(payload) };
-  return { ...row, checksum: chained(owner, previous, row) };
-}
+/** One entry may exceed it. */
+const MAX_BLOCK_CHARS = 1 << 20;
 
-/** The entry of `row`; null if its checksum does not match, also if another entry is before it. */
-export function decodeEntry(owner: string, previous: string, row: EntryRow): Entry | null {
-  if (row.checksum !== chained(owner, previous, row)) return null;
-  const { index, term, kind, body } = row;
-  if (kind === "command") return { index, term, payload: { kind, command: body } };
-  if (kind === "no-op") return { index, term, payload: { kind } };
-  const configuration = JSON.parse(body);
-  return { index, term, payload: { kind: "configuration", configuration } };
+/** Divides entries into as few parts as possible, each of which is at most `blocks` long. */
+export function* partsOf(entries: readonly Entry[], blocks = 1): Generator<readonly Entry[]> {
+  let [from, chars] = [0, 0];
+  for (let at = 0; at < entries.length; at++) {
+    const { payload } = entries[at] as Entry;
+    const length = payload.kind === "command" ? payload.command.length : 0;
+    const isFull = at - from === blocks * MAX_BLOCK_ENTRIES;
+    if (at > from && (isFull || chars + length > blocks * MAX_BLOCK_CHARS)) {
+      yield entries.slice(from, at);
+      [from, chars] = [at, 0];
+    }
+    chars += length;
+  }
+  if (from < entries.length) yield from === 0 ? entries : entries.slice(from);
 }

@@ -1,9 +1,6 @@
 /**
  * Snapshots as files: a line of header with checksums, then the state machine's bytes (§5.1). A
- * backup is such a file that belongs to no server.
- *
- * Snapshots could be rows of the database instead. But then the thread that runs the server would
- * do the work. Files are written off that thread.
+ * backup is such a file that belongs to no server. They are written off the server's thread.
  */
 
 import { createHash, randomUUID } from "node:crypto";

@@ -3,12 +3,13 @@
  * unknown, so every later call fails too.
  */
 
-import { closeSync, existsSync, fdatasync } from "node:fs";
+import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import {
   type Configuration,
   type Durable,
+  type Entry,
   initialDurable,
   type PersistEffect,
   promiseOf,
@@ -19,32 +20,32 @@ import { messageOf } from "../interfaces/error-message.ts";
 import { type SnapshotFiles, StorageError } from "../interfaces/services.ts";
 import {
   checkDatabase,
-  createTables,
   databasePath,
   flagIdentityRecords,
+  formatOf,
+  initialize,
   isBlank,
-  logTableOf,
-  openDatabase,
-  openSynced,
-  takeOverFsync,
+  loadMeta,
+  lockDatabase,
+  settleDatabase,
 } from "./database.ts";
 import { firstDataEntry } from "./empty-directory.ts";
 import { fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { makeDirectory, syncDirectoryAsync, syncPath } from "./files.ts";
-import {
-  checkIdentity,
-  checkMark,
-  loadMeta,
-  loadSnapshot,
-  openSnapshot,
-  verifySnapshot,
-} from "./load.ts";
-import type { LogTable } from "./log-table.ts";
+import { checkIdentity, checkMark, loadSnapshot, openSnapshot, verifySnapshot } from "./load.ts";
 import { Mark, markPath } from "./mark.ts";
+import { rewrite } from "./migrate.ts";
 import { openPeerRegistry } from "./peer-registry.ts";
 import { checkQuarantine, quarantine } from "./quarantine.ts";
-import { hasPagesToReturn, rebuildIfMostlyFree, returnSomePages } from "./reclaim.ts";
-import { chainStart, encodeMeta, type Meta } from "./records.ts";
+import type { Meta } from "./records.ts";
+import {
+  listSegments,
+  metaAfter,
+  newSalt,
+  type Replayed,
+  replaySegments,
+} from "./segment-format.ts";
+import { SegmentLog } from "./segment-log.ts";
 import {
   listSnapshots,
   type OpenSnapshotFile,
@@ -66,40 +67,6 @@ export interface StorageOptions {
   readonly founding: Configuration;
 }
 
-/** The maximum number of compacted entries that one write deletes. It bounds the latency. */
-const MAX_DELETED = 1024;
-/**
- * Pages of 4 KiB in SQLite's write-ahead log, as estimated, at which a checkpoint is due. It blocks
- * the thread: if its fsync were ours and failed, SQLite would still delete that log.
- */
-const CHECKPOINT_PAGES = 400;
-/** Milliseconds between two steps that give back the space of compacted entries. */
-const RECLAIM_PAUSE = 10;
-
-function fsyncData(file: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    fdatasync(file, (error) => (error === null ? resolve() : reject(error)));
-  });
-}
-
-/** Makes the database of a new directory. `first` is durable before anything else is. */
-function initialize(
-  database: DatabaseSync,
-  { cluster, server }: StorageOptions,
-  first: Durable,
-): void {
-  const { currentTerm, votedFor, snapshot } = first;
-  const { lastIndex, lastTerm } = snapshot;
-  const start = chainStart({ cluster, server });
-  const chain = { baseChecksum: start, lastChecksum: start };
-  const hard = { currentTerm, votedFor, snapshot };
-  const meta: Meta = { cluster, server, sequence: 1, ...hard, ...chain, lastIndex, lastTerm };
-  database.exec("BEGIN IMMEDIATE");
-  createTables(database);
-  database.prepare("INSERT INTO meta VALUES (1, ?, ?)").run(...encodeMeta(meta));
-  database.exec("COMMIT");
-}
-
 /** Makes the directory if it does not exist. Throws if it is neither a storage nor empty. */
 function prepareDirectory(directory: string, mayHold: readonly string[]): void {
   withErrorContext(directory, () => {
@@ -112,20 +79,54 @@ function prepareDirectory(directory: string, mayHold: readonly string[]): void {
   });
 }
 
-function failAsHeldUp(directory: string): never {
-  return fail(databasePath(directory), "a checkpoint was held up", "stop what else has it open");
+/** Fills a new database with `first`, and converts the log of an earlier release. */
+function prepareDatabase(database: DatabaseSync, options: StorageOptions, first: Durable): void {
+  const { directory, cluster, server } = options;
+  if (isBlank(database)) {
+    if (existsSync(markPath(directory)) || listSegments(directory).length > 0) {
+      fail(databasePath(directory), "it is empty, but was not always", REPLACE);
+    }
+    const { currentTerm, votedFor, snapshot } = first;
+    const { lastIndex, lastTerm } = snapshot;
+    const state = { currentTerm, votedFor, snapshot, lastIndex, lastTerm };
+    initialize(database, { cluster, server, sequence: 1, ...state, salt: newSalt() });
+  }
+  checkDatabase(database, directory);
+  checkIdentity(loadMeta(database, directory), options, directory);
+  checkQuarantine(directory);
+  if (formatOf(database) === 3) settleDatabase(database, directory);
+  else rewrite(database, directory, 3);
 }
 
-/** What a start can read need not be durable. The log comes last, because it names a snapshot. */
-function syncFound(database: DatabaseSync, directory: string, base: Snapshot): void {
+/** Throws unless the log has every write that was acknowledged. */
+function replay(database: DatabaseSync, directory: string): Replayed {
+  const log = replaySegments(directory, loadMeta(database, directory));
+  log.entries();
+  checkMark(log, directory);
+  return log;
+}
+
+/** What a start can read need not be durable. */
+function syncSnapshots(directory: string, base: Snapshot): void {
+  makeDirectory(snapshotsFolder(directory), 0o700);
+  removeTemporaryFiles(directory);
   for (const { path, lastIndex } of listSnapshots(directory)) {
     if (lastIndex >= base.lastIndex) syncPath(path);
   }
   syncPath(snapshotsFolder(directory));
-  // After a failed fsync, the page cache may show data that never reaches the disk. This checkpoint
-  // writes all of it again.
-  const written = database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get();
-  if (written?.["busy"] !== 0) failAsHeldUp(directory);
+}
+
+interface Closable {
+  close(): void;
+}
+
+/** Closes the last first, and all of them even if one fails. */
+function closeAll(opened: Closable[]): void {
+  try {
+    opened.pop()?.close();
+  } finally {
+    if (opened.length > 0) closeAll(opened);
+  }
 }
 
 /**
@@ -138,20 +139,13 @@ export class Store {
   readonly directory: string;
   readonly peerRegistry: ReturnType<typeof openPeerRegistry>;
   readonly #database: DatabaseSync;
-  /** The file of the database. */
-  readonly #main: number;
-  /** The file to which SQLite appends each write. */
-  readonly #log: number;
+  readonly #log: SegmentLog;
   readonly #mark: Mark;
-  readonly #table: LogTable;
+  readonly #opened: Closable[];
   #meta: Meta;
-  /** No row of the table ends before this index. Rows that end before the log are waste. */
-  #firstStored: number;
-  #pages = 0;
-  #isWriting = false;
-  #reclaiming: NodeJS.Timeout | undefined;
+  /** The entries that the start has read, until they are loaded or the log changes. */
+  #found: readonly Entry[] | null;
   #poison: StorageError | null = null;
-  readonly #statements: ReturnType<typeof prepare>;
 
   /**
    * Opens the store of `options`, or makes it in an empty directory: then it holds `first`.
@@ -160,57 +154,48 @@ export class Store {
   static open(options: StorageOptions, first: Durable = initialDurable(options.founding)): Store {
     const { directory } = options;
     prepareDirectory(directory, first.snapshot.lastIndex > 0 ? ["snapshots"] : []);
-    const database = openDatabase(directory);
+    const locked = lockDatabase(directory);
+    const opened: Closable[] = [locked];
     try {
-      return withErrorContext(databasePath(directory), () => new Store(database, options, first));
+      const { database } = locked;
+      withErrorContext(databasePath(directory), () => prepareDatabase(database, options, first));
+      return withErrorContext(directory, () => new Store(database, directory, opened));
     } catch (error) {
-      database.close();
+      closeAll(opened);
       throw error;
     }
   }
 
-  private constructor(database: DatabaseSync, options: StorageOptions, first: Durable) {
-    const { directory } = options;
+  private constructor(database: DatabaseSync, directory: string, opened: Closable[]) {
+    const found = replay(database, directory);
+    const { snapshot, sequence } = found.meta;
     this.directory = directory;
     this.#database = database;
-    if (isBlank(database)) {
-      if (existsSync(markPath(directory))) {
-        fail(databasePath(directory), "it is empty, but was not always", REPLACE);
-      }
-      initialize(database, options, first);
-    }
-    checkDatabase(database, directory);
-    const meta = loadMeta(database, directory);
-    checkIdentity(meta, options, directory);
-    checkMark(meta, directory);
-    checkQuarantine(directory);
-    this.#meta = meta;
-    makeDirectory(snapshotsFolder(directory), 0o700);
-    removeTemporaryFiles(directory);
-    this.#statements = prepare(database);
-    this.#table = logTableOf(database, directory);
-    rebuildIfMostlyFree(database, () => this.#table.compact(meta.snapshot.lastIndex));
-    // Until now a power cut could take the log back to an older snapshot.
-    syncFound(database, directory, meta.snapshot);
-    removeSnapshots(directory, (index) => index < meta.snapshot.lastIndex);
-    this.#firstStored = this.#table.leastToCompact() ?? meta.lastIndex + 1;
-    this.#mark = new Mark(directory, meta, meta.sequence);
+    this.#opened = opened;
+    this.#meta = found.meta;
+    this.#found = found.entries();
+    // The log names a snapshot, and the mark counts the log's writes: each is synced after that.
+    syncSnapshots(directory, snapshot);
+    this.#log = new SegmentLog(directory, found);
+    opened.push(this.#log);
+    this.#mark = new Mark(directory, found.meta, sequence);
+    opened.push(this.#mark);
+    this.#removeBefore(snapshot);
     this.peerRegistry = openPeerRegistry(
       directory,
       () => this.#meta.sequence,
       () => this.#guarded(() => flagIdentityRecords(database)),
     );
-    this.#main = openSynced(databasePath(directory));
-    this.#log = takeOverFsync(database, directory);
+    opened.push(this.peerRegistry);
     openStores.add(this);
-    this.#reclaimLater();
   }
 
   /** What is durable now. Throws StorageError if an entry cannot be trusted. */
   load(): Durable {
     return this.#guarded(() => {
       const { currentTerm, votedFor, snapshot } = this.#meta;
-      const entries = this.#table.load(this.#meta);
+      const entries = this.#found ?? replay(this.#database, this.directory).entries();
+      this.#found = null;
       return { currentTerm, votedFor, snapshot, entries, ...promiseOf(this.#meta) };
     });
   }
@@ -220,77 +205,38 @@ export class Store {
    * overlap.
    */
   async write(write: PersistEffect): Promise<void> {
-    const { snapshot } = write;
-    const meta = this.#guarded(() => this.#commit(write));
-    this.#isWriting = true;
-    await fsyncData(this.#log).catch((error) => Promise.reject(this.#poisoned(error)));
-    this.#isWriting = false;
-    this.#guarded(() => {
-      this.#meta = meta;
+    try {
+      this.#validate(write);
+      const meta = metaAfter(this.#meta, this.#meta.sequence + 1, write);
+      this.#found = null;
+      const beginsSegment = this.#log.append(meta, write);
+      await this.#log.sync();
+      if (this.#poison !== null) throw this.#poison;
       this.#mark.note(meta.sequence);
-      if (snapshot !== null) removeSnapshots(this.directory, (it) => it < snapshot.lastIndex);
-      // Under load one write follows the other, and the timer finds no gap.
-      if (this.#reclaiming !== undefined) this.#returnPages();
-      if (this.#pages >= CHECKPOINT_PAGES) this.#checkpoint();
-      if (snapshot !== null || this.#reclaiming !== undefined) this.#reclaimLater();
-    });
-  }
-
-  get #hasWaste(): boolean {
-    return this.#firstStored <= this.#meta.snapshot.lastIndex || hasPagesToReturn(this.#database);
-  }
-
-  #reclaimLater(): void {
-    clearTimeout(this.#reclaiming);
-    const step = (): void => {
-      try {
-        if (!this.#isWriting) this.#guarded(() => this.#reclaim());
-      } catch {
-        // The store is poisoned, so its next call fails with the reason.
-      }
-    };
-    this.#reclaiming = this.#hasWaste ? setTimeout(step, RECLAIM_PAUSE).unref() : undefined;
-  }
-
-  /** A small step toward a file without compacted entries. It needs no fsync: a crash undoes it. */
-  #reclaim(): void {
-    if (this.#firstStored <= this.#meta.snapshot.lastIndex) {
-      this.#pages += this.#deleteCompacted(this.#meta.snapshot);
+      this.#meta = meta;
+      if (beginsSegment || write.snapshot !== null) this.#removeBefore(meta.snapshot);
+      // Without this, a power cut could hide the loss of a whole segment.
+      if (beginsSegment) await this.#mark.sync();
+    } catch (error) {
+      throw this.#poisoned(error, this.#log.path);
     }
-    this.#returnPages();
-    if (this.#pages >= CHECKPOINT_PAGES) this.#checkpoint();
-    this.#reclaimLater();
   }
 
-  /** Only once all compacted entries are deleted, so that few pages must move. */
-  #returnPages(): void {
-    if (this.#firstStored <= this.#meta.snapshot.lastIndex) return;
-    if (!hasPagesToReturn(this.#database)) return;
-    this.#pages += returnSomePages(this.#database);
-    if (!hasPagesToReturn(this.#database)) this.#pages = CHECKPOINT_PAGES;
-  }
-
-  /** Deletes some entries from before the log. Returns about how many pages that writes. */
-  #deleteCompacted({ lastIndex }: Snapshot): number {
-    const end = Math.min(lastIndex, this.#firstStored + MAX_DELETED - 1);
-    this.#table.compact(end);
-    this.#firstStored = end + 1;
-    return MAX_DELETED / 32;
-  }
-
-  /** Commits `write` without an fsync, and returns the new meta record. */
-  #commit(write: PersistEffect): Meta {
+  #validate(write: PersistEffect): void {
+    if (this.#poison !== null) throw this.#poison;
     const error = validateWrite(this.#meta, write);
-    if (error !== null) fail(databasePath(this.directory), error, "report this as a bug");
+    if (error !== null) fail(this.#log.path, error, "report this as a bug");
     const { snapshot } = write;
     if (snapshot !== null && !existsSync(snapshotPath(this.directory, snapshot))) {
       const what = "the log was to begin at it, but it is not stored";
       fail(snapshotPath(this.directory, snapshot), what, "report this as a bug");
     }
-    this.#statements.begin.run();
-    const meta = this.#change(write);
-    this.#statements.commit.run();
-    return meta;
+  }
+
+  /** Only once no power cut can take the log back to an older snapshot. */
+  #removeBefore({ lastIndex }: Snapshot): void {
+    removeSnapshots(this.directory, (it) => it < lastIndex);
+    this.#log.compact(lastIndex);
   }
 
   /** Stores a snapshot, unless it is stored already. Rejects as `writeSnapshotFile` does. */
@@ -357,12 +303,9 @@ export class Store {
 
   close(): void {
     openStores.delete(this);
-    clearTimeout(this.#reclaiming);
-    this.peerRegistry.close();
-    this.#mark.close();
-    closeSync(this.#log);
-    this.#database.close();
-    closeSync(this.#main);
+    // The numbers of its descriptors may soon be those of other files.
+    this.#poison ??= new StorageError({ message: `${this.directory}: the storage is closed` });
+    closeAll(this.#opened);
   }
 
   /** Runs `work` unless the store is poisoned. An error poisons it. */
@@ -376,50 +319,8 @@ export class Store {
   }
 
   /** Poisons the store, and returns the first error there was. */
-  #poisoned(error: unknown): StorageError {
-    this.#poison ??= storageError(databasePath(this.directory), error);
+  #poisoned(error: unknown, where = this.directory): StorageError {
+    this.#poison ??= storageError(where, error);
     return this.#poison;
   }
-
-  /** Changes the tables as `write` asks, within a transaction. Returns the new meta record. */
-  #change(write: PersistEffect): Meta {
-    const { leasePromise: _, ...old } = this.#meta;
-    const { currentTerm, votedFor, lastIndex, lastTerm } = write;
-    const snapshot = write.snapshot ?? old.snapshot;
-    const { pages, baseChecksum, lastChecksum } = this.#table.change(old, write);
-    this.#pages += 3 + pages;
-    if (this.#firstStored <= snapshot.lastIndex) this.#pages += this.#deleteCompacted(snapshot);
-    const meta: Meta = {
-      ...old,
-      sequence: old.sequence + 1,
-      currentTerm,
-      votedFor,
-      snapshot,
-      baseChecksum,
-      lastChecksum,
-      lastIndex,
-      lastTerm,
-      ...promiseOf(write),
-    };
-    const { changes } = this.#statements.meta.run(...encodeMeta(meta));
-    if (changes !== 1) fail(databasePath(this.directory), "the meta record is missing", REPLACE);
-    return meta;
-  }
-
-  /** Moves SQLite's write-ahead log into the database. Its errors are errors of the write. */
-  #checkpoint(): void {
-    const result = this.#statements.checkpoint.get();
-    if (result?.["busy"] !== 0) failAsHeldUp(this.directory);
-    this.#mark.sync();
-    this.#pages = 0;
-  }
-}
-
-function prepare(database: DatabaseSync) {
-  return {
-    begin: database.prepare("BEGIN IMMEDIATE"),
-    commit: database.prepare("COMMIT"),
-    meta: database.prepare("UPDATE meta SET record = ?, checksum = ? WHERE id = 1"),
-    checkpoint: database.prepare("PRAGMA wal_checkpoint(PASSIVE)"),
-  };
 }

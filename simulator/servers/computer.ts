@@ -11,7 +11,7 @@ import type { MachineFaults } from "./outer-machine.ts";
 import { ServerRun } from "./server-run.ts";
 import { drawSettings, type Settings } from "./settings.ts";
 import type { Script } from "./stage.ts";
-import { DATA, LOG_FILE, MACHINE, type Volume, volumeWith } from "./volume.ts";
+import { DATA, MACHINE, segmentsOn, type Volume, volumeWith } from "./volume.ts";
 
 /** `kill` leaves all that the process wrote. The others cut the power. */
 export type Ending = "kill" | "lost" | "torn";
@@ -76,7 +76,8 @@ export class Computer {
     const chance = stage.chance(`power of ${this.id}`);
     const share = (): number => (how === "lost" ? 0 : chance.pick([0, 1, chance.next()]));
     volume.disk = how === "kill" ? volume.disk.copy() : volume.disk.afterPowerCut(share);
-    if (how === "torn" && stage.bugs.writesInPlace) volume.disk.link(`${LOG_FILE}-wal`, null);
+    const lost = how === "torn" && stage.bugs.writesInPlace && segmentsOn(volume.disk).at(-1);
+    if (lost) volume.disk.link(lost, null);
     if (how !== "kill") network.dark.add(this.id);
     this.run?.process.end(how !== "kill");
     this.run = null;

@@ -14,13 +14,12 @@ import {
 } from "../../kernel/index.ts";
 import { FRAME, FRAME_OVERHEAD } from "../../shell/transport/frames.ts";
 import type { KernelCode } from "../system-under-test.ts";
-import { isCommitDurable } from "../world/database-files.ts";
 import { framesOf } from "../world/network.ts";
 import { currentProcess } from "../world/process.ts";
 import { type CommittedLog, membersText, textOf } from "./committed-log.ts";
 import type { Stage } from "./stage.ts";
 import type { TimerWatch } from "./timer-watch.ts";
-import { LOG_FILE, type Volume } from "./volume.ts";
+import { isLogDurable, type Volume } from "./volume.ts";
 
 /** The effects that wait for one write. */
 interface Barrier {
@@ -83,7 +82,7 @@ export class KernelWatch implements KernelCode {
     if (!currentProcess().isAlive) return this.#code.recover(config, durable);
     this.#id = config.id;
     const { candidates, disk } = this.#volume;
-    if (!isCommitDurable(disk, LOG_FILE)) this.#breaks("starts from state that is not durable");
+    if (!isLogDurable(disk)) this.#breaks("starts from state that is not durable");
     if (candidates[0] && !candidates.map(contentOf).includes(contentOf(durable))) {
       const stored = `stored: ${summaryOf(candidates[0])}`;
       this.#breaks(
@@ -174,7 +173,7 @@ export class KernelWatch implements KernelCode {
     const end = stored.snapshot.lastIndex + stored.entries.length;
     const isNext = stored.currentTerm === currentTerm && end === lastIndex;
     if (!isNext && !this.#stage.bugs.kernel) this.#breaks("reports its writes out of order");
-    if (!isCommitDurable(disk, LOG_FILE)) this.#breaks("reports a write that is not durable");
+    if (!isLogDurable(disk)) this.#breaks("reports a write that is not durable");
     for (const key of barrier.messages) this.#free.add(key);
     this.mayApply = Math.max(this.mayApply, barrier.applies);
     this.writes++;

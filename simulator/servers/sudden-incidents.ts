@@ -178,9 +178,10 @@ function* migrate(fault: FaultContext): Script {
   const { stage, target, chance } = fault;
   const work = function* (): Script {
     if (target.volume.candidates.length === 0 || target.mistake !== null) return skip(fault);
-    const { faults, format } = yield* target.tool("inspect", (it) => it.inspectStorage(DATA));
+    const { faults } = yield* target.tool("inspect", (it) => it.inspectStorage(DATA));
     for (const it of faults) stage.find("Servers Run", `${target.id} is healthy, but: ${it}`);
-    const other = format === 1 ? 2 : 1;
+    // The next start converts it again.
+    const other = chance.pick([1, 2] as const);
     stage.trace(`the log of ${target.id} gets format ${other}`, "migrations");
     yield* target.tool("migrate", (it) => it.migrateStorage(DATA, other));
   };

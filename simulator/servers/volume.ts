@@ -3,7 +3,8 @@ import type { Durable } from "../../kernel/index.ts";
 import { Disk } from "../world/disk.ts";
 
 export const DATA = "/data";
-export const LOG_FILE = "/data/log.sqlite";
+const DATABASE = "/data/log.sqlite";
+const SEGMENTS = "/data/segments";
 export const SNAPSHOTS = "/data/snapshots";
 export const MACHINE = "/machine";
 export const JOURNAL = "/journal";
@@ -29,4 +30,21 @@ export function volumeWith(directories: readonly string[]): Volume {
 
 export function copyOfVolume({ disk, candidates }: Volume, flaw: string | null): Volume {
   return { disk: disk.copy(), candidates: [...candidates], flaw };
+}
+
+/** The segments of the log that have a record, oldest first. */
+export function segmentsOn(disk: Disk): readonly string[] {
+  const paths = disk.list(SEGMENTS).map((name) => `${SEGMENTS}/${name}`);
+  return paths.filter((path) => disk.fileAt(path)?.bytes.subarray(0, 8).some(Boolean));
+}
+
+/** Whether a power cut would leave the log as it can be read now. */
+export function isLogDurable(disk: Disk): boolean {
+  const isWhole = (path: string): boolean => {
+    const file = disk.fileAt(path);
+    return file === undefined || file.torn(0).equals(file.bytes);
+  };
+  const segments = segmentsOn(disk);
+  const hasNames = [DATABASE, ...segments].every((path) => disk.isNameDurable(path));
+  return hasNames && segments.every(isWhole);
 }

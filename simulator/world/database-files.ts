@@ -10,12 +10,6 @@ import { currentProcess } from "./process.ts";
 
 const lent = new WeakMap<File, DatabaseFiles>();
 
-/** Whether the last `COMMIT` of the open database at `path` would survive a power cut. */
-export function isCommitDurable(disk: Disk, path: string): boolean {
-  if (!disk.isNameDurable(path)) return false;
-  return lent.get(disk.fileAt(path) as File)?.isCommitDurable ?? true;
-}
-
 export class DatabaseFiles {
   readonly real: string = currentProcess().around.scratchFile();
   readonly main: File;
@@ -23,7 +17,6 @@ export class DatabaseFiles {
   readonly #disk: Disk;
   readonly #logPath: string;
   #connections = 0;
-  #committed = 0;
 
   static borrow(disk: Disk, path: string): DatabaseFiles {
     const main = disk.fileAt(path) as File;
@@ -45,11 +38,6 @@ export class DatabaseFiles {
     this.log.durable = wholeCommits(this.log.torn(0)).length;
     writeFileSync(`${this.real}-wal`, wholeCommits(this.log.bytes));
     this.log.backing = `${this.real}-wal`;
-    this.committed();
-  }
-
-  get isCommitDurable(): boolean {
-    return this.#committed <= Number(this.log?.durable ?? 0);
   }
 
   /** Follows SQLite in making or deleting the log. It syncs the directory for that. */
@@ -63,13 +51,8 @@ export class DatabaseFiles {
     this.#disk.syncDirectory(posix.dirname(this.#logPath));
   }
 
-  committed(): void {
-    this.#committed = this.log?.size ?? 0;
-  }
-
   synced(): void {
     this.log?.beginSync()();
-    this.#committed = 0;
   }
 
   giveBack(): void {

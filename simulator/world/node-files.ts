@@ -47,6 +47,13 @@ function writeFile(target: string | Descriptor, data: Data, options?: { flush?: 
   }
 }
 
+function writeRange(file: Descriptor, bytes: Uint8Array, ...range: number[]): number {
+  const [offset = 0, length = bytes.length - offset, position] = range;
+  // The system may write less than it is given.
+  const taken = currentProcess().around.random() < 0.1 ? Math.ceil(length / 2) : length;
+  return file.write(bytes.subarray(offset, offset + taken), position);
+}
+
 const fsync = (file: Descriptor, done: Callback<void>): void => later(true, file.beginSync(), done);
 const fsyncSync = (file: Descriptor): void => file.beginSync()();
 
@@ -77,8 +84,16 @@ const fs = {
   closeSync: (file: Descriptor) => file.close(),
   fstatSync: (file: Descriptor) => statsOf(file.inode),
   readSync: (file: Descriptor, ...range: Parameters<Descriptor["read"]>) => file.read(...range),
-  writeSync: (file: Descriptor, data: Data, at?: number) =>
-    typeof data === "string" ? file.write(Buffer.from(data), at) : file.write(data.subarray(at)),
+  writeSync: (file: Descriptor, data: Data, ...range: number[]) =>
+    typeof data === "string"
+      ? file.write(Buffer.from(data), range[0])
+      : writeRange(file, data, ...range),
+  write: (
+    file: Descriptor,
+    data: Uint8Array,
+    ...rest: [number, number, number, Callback<number>]
+  ) => later(false, () => writeRange(file, data, rest[0], rest[1], rest[2]), rest[3]),
+  ftruncateSync: (file: Descriptor, length: number) => file.truncate(length),
   fsync,
   fdatasync: fsync,
   fsyncSync,
@@ -91,12 +106,8 @@ function handleOf(Inside: PromiseConstructor, file: Descriptor): object {
   return {
     read: (...range: Parameters<Descriptor["read"]>) =>
       promised(Inside, () => ({ bytesRead: file.read(...range) })),
-    write: (bytes: Uint8Array, offset: number, length: number, position: number) =>
-      promised(Inside, () => {
-        // The system may write less than it is given.
-        const taken = currentProcess().around.random() < 0.1 ? Math.ceil(length / 2) : length;
-        return { bytesWritten: file.write(bytes.subarray(offset, offset + taken), position) };
-      }),
+    write: (bytes: Uint8Array, ...range: number[]) =>
+      promised(Inside, () => ({ bytesWritten: writeRange(file, bytes, ...range) })),
     writeFile: (data: Data) => promised(Inside, () => writeFile(file, data)),
     truncate: (length: number) => promised(Inside, () => file.truncate(length)),
     stat: () => promised(Inside, () => statsOf(file.inode)),

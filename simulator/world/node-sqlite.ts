@@ -70,7 +70,6 @@ class Durability {
     const isSynced = isCheckpoint || (this.#syncsCommits && this.files.log?.size !== logged);
     if (this.#isReader) this.pinned = /BEGIN.*SELECT/s.test(sql) ? this.files.log?.size : undefined;
     else if (isSynced) this.files.synced();
-    else if (sql === "COMMIT") this.files.committed();
     return result;
   }
 }

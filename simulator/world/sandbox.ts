@@ -22,7 +22,7 @@ export interface Sandbox {
 }
 
 /** These do no I/O. */
-const REAL_MODULES = ["async_hooks", "assert", "buffer", "events", "path", "url", "util", "v8"];
+const REAL_MODULES = "async_hooks assert buffer events path url util v8 zlib".split(" ");
 /** The shell gets the simulator's own, so that `instanceof` works across the border. */
 const SHARED_GLOBALS = [
   "AbortController",

@@ -112,6 +112,7 @@ it.each([
     const leader = () => servers().find((server) => server.status().role === "leader");
     const run = async (id: string, shell: Shell): Promise<void> => {
       await running.get(id)?.server.stop();
+      if (shell === earlier && running.has(id)) today.migrateStorage(join(folder, id), 1);
       const place = { id, cluster: "shop", members, dataDir: join(folder, id) };
       // Those that restart have snapshots of the other release, or only its log.
       const snapshots = id === "n1" ? {} : { every: 30, trailing: 5, expansion: 0 };

@@ -117,7 +117,7 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
       const [first, ...before] = await contents();
       const isFormat1 = BEFORE_THE_LEDGER.includes(release) || directory === at("migrated-back");
       expect(first).toBe(isFormat1 ? 1 : 2);
-      for (const format of [2, 1, 2] as const) {
+      for (const format of [3, 1, 2, 3, 2] as const) {
         migrateStorage(directory, format);
         expect(await contents(), directory).toEqual([format, ...before]);
       }

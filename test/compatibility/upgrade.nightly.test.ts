@@ -66,31 +66,22 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async
   for (const id of IDS) await until(async () => (await statusOf(id))["clusterId"]);
   const { clusterId } = await statusOf("n1");
 
-  await run("n2", earlier);
-  await isWell(IDS);
-  await running.get("n2")?.end("SIGTERM");
-  expect(await quorate(["migrate", join(folder, "n2")])).toMatchObject({ code: 0 });
-  await run("n2", earlier);
-  if (BEFORE_THE_LEDGER.includes(release)) {
-    expect(await running.get("n2")?.ended).toMatchObject({ code: 4 });
-    expect(running.get("n2")?.said.join()).toMatch(/its format is 2(58)?, not 1/);
-  } else {
+  const rollBack = async (id: string): Promise<void> => {
+    await running.get(id)?.end(id === "n3" ? "SIGKILL" : "SIGTERM");
+    expect(await quorate(["migrate", join(folder, id), "--back"])).toMatchObject({ code: 0 });
+    await run(id, earlier);
     await isWell(IDS);
-    // A rollback of all servers, so that the release leads on today's log.
-    for (const program of [earlier, undefined]) {
-      for (const id of ["n1", "n3"]) {
-        await run(id, program);
-        await isWell(IDS);
-      }
-    }
-  }
-  await run("n2");
-  await isWell(IDS);
-  await running.get("n2")?.end("SIGTERM");
-  expect(await quorate(["migrate", join(folder, "n2"), "--back"])).toMatchObject({ code: 0 });
+  };
   await run("n2", earlier);
-  await isWell(IDS);
-  await run("n2");
+  expect(await running.get("n2")?.ended).toMatchObject({ code: 4 });
+  expect(running.get("n2")?.said.join()).toMatch(/its format is (?:3|259), not 1/);
+  // A rollback of all servers makes the release lead on today's log.
+  const rolledBack = BEFORE_THE_LEDGER.includes(release) ? ["n2"] : ["n2", "n1", "n3"];
+  for (const id of rolledBack) await rollBack(id);
+  for (const id of rolledBack) {
+    await run(id);
+    await isWell(IDS);
+  }
   await run("n3", undefined, "empty");
   await until(async () => (await statusOf("n3"))["trouble"]);
   await run("n4");

@@ -68,7 +68,7 @@ it("a restore closes all sessions, and the machine's own counter continues above
   // Earlier releases open only format 1, and would give the record to the machine.
   await server.stop();
   using database = new DatabaseSync(join(folder, "new", "log.sqlite"));
-  expect(database.prepare("PRAGMA user_version").get()).toEqual({ user_version: 258 });
+  expect(database.prepare("PRAGMA user_version").get()).toEqual({ user_version: 259 });
 });
 
 it("a leader without an id takes that of a member, and binds only who is there", () => {

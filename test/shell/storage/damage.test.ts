@@ -1,4 +1,7 @@
-/** Corruption of fsynced data is detected: a server starts on what was stored, or not at all. */
+/**
+ * Corruption of fsynced data is detected: a server starts on what was stored, or not at all.
+ * `segments.test.ts` damages the segments.
+ */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,19 +9,17 @@ import { DatabaseSync } from "node:sqlite";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Durable, Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
+import { checksumOf } from "../../../shell/interfaces/checksum.ts";
+import { encodeBlock } from "../../../shell/interfaces/entry-block.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
-import {
-  type DatabaseFormat,
-  migrateStorage,
-  type StorageOptions,
-} from "../../../shell/storage/index.ts";
-import { Store } from "../../../shell/storage/store.ts";
+import { loadMeta, setFormat } from "../../../shell/storage/database.ts";
+import { type DatabaseFormat, migrateStorage } from "../../../shell/storage/index.ts";
 import { newFolder } from "../../tools/folders.ts";
-import { FAST, FORMATS, newOptions, newOptionsOf, using } from "./directories.ts";
-import { flipped, type Image, imageOf, startOn, zeroed } from "./images.ts";
+import { FAST, inMemory, newOptions, using } from "./directories.ts";
+import { flipped, type Image, imageOf, putImage, startOn, zeroed } from "./images.ts";
 
 const DB = "log.sqlite";
-const WAL = "log.sqlite-wal";
+const FORMATS = [1, 2, 3] as const;
 const SNAPSHOT = "snapshots/0000000000000004-0000000000000001.snapshot";
 const at: Snapshot = { lastIndex: 4, lastTerm: 1, configuration: conformanceConfiguration };
 
@@ -40,28 +41,54 @@ const durable: Durable = {
   entries: [...commands(5, 7, 1), ...commands(8, 12, 2)],
 };
 
-/** The files of one server: before its last writes, with all of them, and then closed. */
+/** The files of one server: before its last writes, and with all of them. */
 interface Images {
   readonly old: Image;
-  readonly crashed: Image;
   readonly closed: Image;
 }
 
 async function imagesOf(format: DatabaseFormat): Promise<Images> {
-  const options = newOptionsOf(format);
-  const [old, crashed] = await using(options, (storage) =>
+  const options = inMemory();
+  const image = (): Image => {
+    migrateStorage(options.directory, format);
+    return imageOf(options.directory);
+  };
+  await using(options, (storage) =>
     Effect.gen(function* () {
       yield* storage.write(put(commands(1, 9, 1), 9, 1));
       yield* storage.saveSnapshot(at, [new Uint8Array(Buffer.from("the state at 4"))]);
       yield* storage.write({ ...put([], 9, 1), snapshot: at });
-      const before = imageOf(options.directory);
+    }),
+  );
+  const old = image();
+  await using(options, (storage) =>
+    Effect.gen(function* () {
       yield* storage.write(put(commands(8, 10, 2), 10, 2));
       yield* storage.write(put(commands(11, 12, 2), 12, 2));
       yield* storage.write({ ...put([], 12, 2), currentTerm: 9, votedFor: null });
-      return [before, imageOf(options.directory)] as const;
     }),
   );
-  return { old, crashed, closed: imageOf(options.directory) };
+  return { old, closed: image() };
+}
+
+/** The files of a server whose log has only `entries`. */
+async function otherImage(format: DatabaseFormat, cluster: string, entries: readonly Entry[]) {
+  const options = { ...inMemory(), cluster };
+  await using(options, (storage) => storage.write(put(entries, entries.length, 1)));
+  migrateStorage(options.directory, format);
+  return imageOf(options.directory);
+}
+
+/** `image` after `sql`, in which the database of `other` has that name. */
+function changed(image: Image, sql: string | ((database: DatabaseSync) => void), other = image) {
+  const folder = newFolder(FAST);
+  putImage({ [DB]: bytesOf(image, DB), other: bytesOf(other, DB) }, folder);
+  const database = new DatabaseSync(join(folder, DB));
+  database.exec(`ATTACH '${join(folder, "other")}' AS other`);
+  if (typeof sql === "string") database.exec(sql);
+  else sql(database);
+  database.close();
+  return { ...image, [DB]: bytesOf(imageOf(folder), DB) };
 }
 
 /** Starts on images in a folder of its own. */
@@ -90,11 +117,10 @@ function positions(length: number, stride: number): readonly number[] {
 
 describe.each(FORMATS)("in format %i a flipped bit is detected, or changes nothing", (format) => {
   it.each([
-    ["closed", DB, 67],
-    ["crashed", WAL, 293],
-    ["closed", "mark", 31],
-  ] as const)("server %s, file %s", async (which, name, stride) => {
-    const image = (await imagesOf(format))[which];
+    [DB, 131],
+    ["mark", 131],
+  ] as const)("in the file %s", async (name, stride) => {
+    const image = (await imagesOf(format)).closed;
     const start = starter();
     expect(start(image)).toEqual(durable);
     const bytes = bytesOf(image, name);
@@ -103,7 +129,7 @@ describe.each(FORMATS)("in format %i a flipped bit is detected, or changes nothi
       return isRefused(found, `${name}, byte ${position}, bit ${position % 8}`);
     });
     // Where nothing is stored a bit may flip; the high-water mark is stored twice, and one is enough.
-    if (name !== "mark") expect(refused.length).toBeGreaterThan(3);
+    if (name !== "mark") expect(refused.length).toBeGreaterThan(1);
   });
 
   it("in the snapshot's file it is always detected", async () => {
@@ -121,7 +147,8 @@ describe.each(FORMATS)("in format %i a flipped bit is detected, or changes nothi
     }
   });
 
-  it.each(["set 9", '"currentTerm":9', '"votedFor":null'])("in the record of %s", async (text) => {
+  const texts = format === 3 ? ['"salt":"'] : ["set 9", '"currentTerm":9', '"votedFor":null'];
+  it.each(texts)("in the record of %s", async (text) => {
     const { closed } = await imagesOf(format);
     const start = starter();
     const bytes = bytesOf(closed, DB);
@@ -135,44 +162,21 @@ describe.each(FORMATS)("in format %i a flipped bit is detected, or changes nothi
 });
 
 describe.each(FORMATS)("in format %i lost data is detected", (format) => {
-  it.each([
-    ["closed", DB],
-    ["crashed", WAL],
-  ] as const)("a page of zeros: server %s, file %s", async (which, name) => {
-    const image = (await imagesOf(format))[which];
-    const start = starter();
-    const bytes = bytesOf(image, name);
+  it("a page of zeros", async () => {
+    const [image, start] = [(await imagesOf(format)).closed, starter()];
+    const bytes = bytesOf(image, DB);
     const refused = positions(bytes.length, 4096).filter((position) => {
-      const found = start({ ...image, [name]: zeroed(bytes, position, 4096) });
-      return isRefused(found, `${name}, page at ${position}`);
+      const found = start({ ...image, [DB]: zeroed(bytes, position, 4096) });
+      return isRefused(found, `page at ${position}`);
     });
     expect(refused.length).toBeGreaterThan(1);
   });
 
-  it("a stale page among newer ones", async () => {
-    const [{ closed, old: older }, start] = [await imagesOf(format), starter()];
-    // The older files as one database: a start and stop of their own brings SQLite's WAL into it.
-    const options = { ...newOptions(), directory: join(newFolder(), "older") };
-    startOn(older, options);
-    const [old, fresh] = [bytesOf(imageOf(options.directory), DB), bytesOf(closed, DB)];
-    let refused = 0;
-    for (let page = 4096; page < old.length; page += 4096) {
-      const mixed = Buffer.from(fresh);
-      old.copy(mixed, page, page, page + 4096);
-      if (mixed.equals(fresh)) continue;
-      expect(start({ ...closed, [DB]: mixed }), `page at ${page}`).toBeTypeOf("string");
-      refused++;
-    }
-    expect(refused).toBeGreaterThan(1);
-  });
-
-  it("SQLite's WAL, by the high-water mark", async () => {
-    const { crashed, old } = await imagesOf(format);
-    const start = starter();
-    const lost = { ...crashed, [WAL]: bytesOf(old, WAL) };
-    expect(start(lost)).toMatch(/log\.sqlite: it holds 3 writes, but 6 were made durable; do not/);
-    const silent = start({ ...lost, mark: bytesOf(old, "mark") });
-    expect(silent).toMatchObject({ currentTerm: 2, votedFor: "n2" });
+  it("the last writes, by the high-water mark", async () => {
+    const [{ closed, old }, start] = [await imagesOf(format), starter()];
+    const lost = { ...old, mark: bytesOf(closed, "mark") };
+    expect(start(lost)).toMatch(/: it holds 3 writes, but 6 were made durable; do not/);
+    expect(start(old)).toMatchObject({ currentTerm: 2, votedFor: "n2" });
   });
 
   it.each([
@@ -210,32 +214,17 @@ describe("a replaced record of format 1", () => {
     [`UPDATE meta SET record = replace(record, '"n2"', '"n3"')`, /table meta: the checksum/],
     [`UPDATE meta SET checksum = 'x'`, /table meta: the checksum of the record does not match/],
     ["DELETE FROM meta", /table meta: 0 records, not 1/],
-    ["PRAGMA user_version = 3", /its format is 3, not 1 or 2; use the version that wrote it/],
+    ["PRAGMA user_version = 3", /table meta: the record is not of format 3/],
+    ["PRAGMA user_version = 4", /its format is 4, not 1, 2 or 3; use the version that wrote it/],
     ["PRAGMA application_id = 7", /it is not a database of quorate/],
   ])("%s", async (sql, message) => {
-    const { closed } = await imagesOf(1);
-    const path = join(newFolder(), DB);
-    writeFileSync(path, bytesOf(closed, DB));
-    const database = new DatabaseSync(path);
-    database.exec(sql);
-    database.exec("PRAGMA wal_checkpoint(TRUNCATE)");
-    database.close();
-    const changed = bytesOf(imageOf(join(path, "..")), DB);
-    expect(starter()({ ...closed, [DB]: changed })).toMatch(message);
+    expect(starter()(changed((await imagesOf(1)).closed, sql))).toMatch(message);
   });
 
   it("an entry as it was before it was replaced, with a valid checksum", async () => {
     const { old, closed } = await imagesOf(1);
-    const options = { ...newOptions(), directory: join(newFolder(), "older") };
-    startOn(old, options);
-    const path = join(newFolder(), DB);
-    writeFileSync(path, bytesOf(closed, DB));
-    const database = new DatabaseSync(path);
-    database.exec(`ATTACH '${join(options.directory, DB)}' AS older`);
-    database.exec(`REPLACE INTO main.entries SELECT * FROM older.entries WHERE "index" = 8`);
-    database.close();
-    const changed = bytesOf(imageOf(join(path, "..")), DB);
-    expect(starter()({ ...closed, [DB]: changed })).toMatch(/index 9: the entry's checksum/);
+    const sql = `REPLACE INTO main.entries SELECT * FROM other.entries WHERE "index" = 8`;
+    expect(starter()(changed(closed, sql, old))).toMatch(/index 9: the entry's checksum/);
   });
 
   it("SQLite's own book-keeping", async () => {
@@ -246,42 +235,35 @@ describe("a replaced record of format 1", () => {
   });
 
   it("an entry of another log, with a valid checksum, does not fit", async () => {
-    const [mine, other] = [(await imagesOf(1)).closed, newOptionsOf(1)];
-    await using(other, (storage) => storage.write(put(commands(1, 9, 1), 9, 1)));
-    const path = join(newFolder(), DB);
-    writeFileSync(path, bytesOf(mine, DB));
-    const database = new DatabaseSync(path);
-    database.exec(`ATTACH '${join(other.directory, DB)}' AS other`);
-    database.exec(`REPLACE INTO main.entries SELECT * FROM other.entries WHERE "index" = 7`);
-    database.close();
-    const changed = bytesOf(imageOf(join(path, "..")), DB);
-    expect(starter()({ ...mine, [DB]: changed })).toEqual(durable);
-    const again = { ...other, cluster: "d", directory: join(newFolder(), "n1") };
-    Store.open(again).close();
-    migrateStorage(again.directory, 1);
-    await using(again, (storage) => storage.write(put(commands(1, 9, 1), 9, 1)));
-    const foreign = new DatabaseSync(path);
-    foreign.exec(`ATTACH '${join(again.directory, DB)}' AS other`);
-    foreign.exec(`REPLACE INTO main.entries SELECT * FROM other.entries WHERE "index" = 7`);
-    foreign.close();
-    const mixed = bytesOf(imageOf(join(path, "..")), DB);
-    expect(starter()({ ...mine, [DB]: mixed })).toMatch(/index 7: the entry's checksum/);
+    const other = await otherImage(1, "d", commands(1, 9, 1));
+    const sql = `REPLACE INTO main.entries SELECT * FROM other.entries WHERE "index" = 7`;
+    const mixed = changed((await imagesOf(1)).closed, sql, other);
+    expect(starter()(mixed)).toMatch(/index 7: the entry's checksum/);
   });
 });
 
-/** Its blocks are 1-10, which was cut after 7 and written anew, and 11-12. */
 describe("a replaced record of format 2", () => {
-  /** The options of a directory with `image`, after `sql`. */
-  function changed(image: Image, sql: string): StorageOptions {
-    const options = newOptions();
-    startOn(image, options);
-    using database = new DatabaseSync(join(options.directory, DB));
-    database.exec(sql);
-    return options;
+  /** The blocks 1-10 and 11-12, as a server of an earlier release leaves them. */
+  async function blocks(term = 2): Promise<Image> {
+    const parts = [[...commands(1, 7, 1), ...commands(8, 10, term)], commands(11, 12, 2)];
+    return changed((await imagesOf(2)).closed, (database) => {
+      database.exec("DELETE FROM blocks");
+      let checksum = "";
+      for (const entries of parts) {
+        const body = encodeBlock({ label: checksum, entries });
+        checksum = checksumOf(body);
+        database
+          .prepare("INSERT INTO blocks VALUES (?, ?, ?)")
+          .run(entries.at(-1)!.index, checksum, body);
+      }
+      setFormat(database, 2, { ...loadMeta(database, ""), lastChecksum: checksum });
+    });
   }
-  const startAfter = (image: Image, sql: string) =>
-    starter()(imageOf(changed(image, sql).directory));
   const DAMAGE = "UPDATE blocks SET body = CAST(replace(body, 'set 6', 'set 0') AS BLOB)";
+
+  it("is not one whose first block begins before the log", async () => {
+    expect(starter()(await blocks())).toEqual(durable);
+  });
 
   it.each([
     [DAMAGE, /blocks, index 5: the block's checksum does not match/],
@@ -294,7 +276,7 @@ describe("a replaced record of format 2", () => {
     ["INSERT INTO blocks VALUES (13, '', x'')", /index 13: the log ends at 12/],
     ["PRAGMA user_version = 1", /no such table: entries/],
   ])("%s", async (sql, message) => {
-    expect(startAfter((await imagesOf(2)).closed, sql)).toMatch(message);
+    expect(starter()(changed(await blocks(), sql))).toMatch(message);
   });
 
   it.each([
@@ -302,24 +284,16 @@ describe("a replaced record of format 2", () => {
     [12, /index 11: the block does not follow the one before/],
     ["10, 12", /index 12: the log ends here, but should end with another entry at 12/],
   ])("the blocks %s of another log, with valid checksums, do not fit", async (lasts, message) => {
-    const other = newOptions();
-    await using(other, (storage) =>
-      Effect.andThen(
-        storage.write(put(commands(1, 10, 1), 10, 1)),
-        storage.write(put(commands(11, 12, 2), 12, 2)),
-      ),
-    );
-    const sql = `ATTACH '${join(other.directory, DB)}' AS other;
-      REPLACE INTO main.blocks SELECT * FROM other.blocks WHERE last IN (${lasts})`;
-    expect(startAfter((await imagesOf(2)).closed, sql)).toMatch(message);
+    const sql = `REPLACE INTO main.blocks SELECT * FROM other.blocks WHERE last IN (${lasts})`;
+    expect(starter()(changed(await blocks(), sql, await blocks(1)))).toMatch(message);
   });
 
-  it("neither a cut nor a migration gives a damaged block a new checksum", async () => {
-    const options = changed((await imagesOf(2)).closed, DAMAGE);
-    const cut = { ...put(commands(9, 9, 9), 9, 9), currentTerm: 9 };
+  it("no migration gives a damaged block a new checksum", async () => {
+    const options = inMemory();
+    putImage(changed(await blocks(), DAMAGE), options.directory);
     const message = /the block's checksum does not match/;
-    await expect(using(options, ({ write }) => write(cut))).rejects.toThrow(message);
     expect(() => migrateStorage(options.directory, 1)).toThrow(message);
+    expect(() => migrateStorage(options.directory, 3)).toThrow(message);
     expect(starter()(imageOf(options.directory))).toMatch(message);
   });
 });

@@ -4,15 +4,11 @@ import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
+import type { Durable, Entry, PersistEffect } from "../../../kernel/index.ts";
 import type { Storage } from "../../../shell/interfaces/services.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
-import {
-  type DatabaseFormat,
-  migrateStorage,
-  openStorage,
-  type StorageOptions,
-} from "../../../shell/storage/index.ts";
-import { Store } from "../../../shell/storage/store.ts";
+import { openStorage, type StorageOptions } from "../../../shell/storage/index.ts";
+import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { newFolder } from "../../tools/folders.ts";
 
 /** Where fsync takes no time, if there is such a place: for tests that start very often. */
@@ -24,14 +20,24 @@ export function newOptions(): StorageOptions {
   return { directory, cluster: "c", server: "n1", founding: conformanceConfiguration };
 }
 
-export const FORMATS: readonly DatabaseFormat[] = [1, 2];
+/** The same where fsync takes no time. */
+export function inMemory(): StorageOptions {
+  return { ...newOptions(), directory: join(newFolder(FAST), "n1") };
+}
 
-/** The same, with an empty log of `format`. */
-export function newOptionsOf(format: DatabaseFormat): StorageOptions {
-  const options = newOptions();
-  Store.open(options).close();
-  migrateStorage(options.directory, format);
-  return options;
+/** Random writes, of which about four fill the shortest segment. */
+export function longWrites(seed: number): (durable: Durable) => PersistEffect {
+  const draw = randomWrites(seed);
+  const longer = ({ payload, ...entry }: Entry): Entry => ({
+    ...entry,
+    payload:
+      payload.kind === "command" ? { ...payload, command: payload.command.repeat(70) } : payload,
+  });
+  return (durable) => {
+    const write = draw(durable);
+    const promise = write.lastIndex % 3 === 0 && { leasePromise: write.lastIndex + 1 };
+    return { ...write, ...promise, entries: write.entries.map(longer) };
+  };
 }
 
 /** Opens the storage, uses it, closes it. Rejects with what fails. */

@@ -7,8 +7,15 @@ import { afterEach, expect, it, vi } from "vitest";
 import { sqliteMachine } from "../../../shell/index.ts";
 import { saveBackup } from "../../../shell/storage/backup.ts";
 import { makeDirectory } from "../../../shell/storage/files.ts";
+import {
+  listSegments,
+  segmentPath,
+  segmentsFolder,
+} from "../../../shell/storage/segment-format.ts";
 import { snapshotPath } from "../../../shell/storage/snapshot-file.ts";
+import { Store } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
+import { append } from "./child.ts";
 import { newOptions, using } from "./directories.ts";
 
 afterEach(() => {
@@ -102,11 +109,19 @@ it("a storage fsyncs its files and folders", async () => {
   const { directory } = options;
   const snapshot = { lastIndex: 1, lastTerm: 1, configuration: options.founding };
   await using(options, (it) => it.saveSnapshot(snapshot, [new Uint8Array(1)]));
+  const store = Store.open(options);
+  const hasRecord = (path: string) => fs.existsSync(path) && fs.readFileSync(path).some(Boolean);
+  for (let at = 1; !hasRecord(segmentPath(directory, 2)); at++) await store.write(append(at));
+  store.close();
   const synced = watchSyncs();
   await using(options, (it) => it.load);
   const stored = snapshotPath(directory, snapshot);
-  const files = [stored, join(directory, "log.sqlite"), join(directory, "mark")];
-  const paths = [...files, dirname(stored), directory].map((it) => fs.realpathSync(it));
+  const segments = listSegments(directory).map((it) => segmentPath(directory, it));
+  expect(segments.length).toBeGreaterThan(1);
+  const files = [stored, join(directory, "log.sqlite"), join(directory, "mark"), ...segments];
+  const paths = [...files, dirname(stored), segmentsFolder(directory), directory].map((it) =>
+    fs.realpathSync(it),
+  );
   expect(synced).toEqual(expect.arrayContaining(paths));
 });
 

@@ -17,14 +17,19 @@ export function imageOf(directory: string): Image {
   );
 }
 
-/** Starts a storage on `image`. Returns the recovered state, or the error message. */
-export function startOn(image: Image, options: StorageOptions): Durable | string {
-  rmSync(options.directory, { recursive: true, force: true });
+/** Replaces all files of `directory`. */
+export function putImage(image: Image, directory: string): void {
+  rmSync(directory, { recursive: true, force: true });
   for (const [name, bytes] of Object.entries(image)) {
-    const path = join(options.directory, name);
+    const path = join(directory, name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, bytes);
   }
+}
+
+/** Starts a storage on `image`. Returns the recovered state, or the error message. */
+export function startOn(image: Image, options: StorageOptions): Durable | string {
+  putImage(image, options.directory);
   try {
     const store = Store.open(options);
     try {
@@ -49,9 +54,4 @@ export function zeroed(bytes: Buffer, position: number, length: number): Buffer 
   const copy = Buffer.from(bytes);
   copy.fill(0, position, Math.min(position + length, copy.length));
   return copy;
-}
-
-/** `first` up to `cut`, and from there on what `second` has. */
-export function spliced(first: Buffer, cut: number, second: Buffer): Buffer {
-  return Buffer.concat([first.subarray(0, cut), second.subarray(Math.min(cut, second.length))]);
 }

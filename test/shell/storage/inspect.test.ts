@@ -15,6 +15,7 @@ import {
   inspectStorage,
   migrateStorage,
   readBackup,
+  readStored,
   restoreBackup,
   type StorageOptions,
   saveBackup,
@@ -23,6 +24,7 @@ import { Store } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
 import { newOptions, using } from "./directories.ts";
+import { imageOf } from "./images.ts";
 
 const entries: readonly Entry[] = [1, 2, 3, 4, 5].map((index) => {
   return { index, term: 2, payload: { kind: "command", command: `set ${index}` } };
@@ -66,9 +68,10 @@ function change(options: StorageOptions, sql: string): void {
 }
 
 describe("inspectStorage", () => {
-  it("reports what a stopped server has, and changes nothing that is durable", async () => {
+  it.each([1, 2, 3] as const)("reads format %i, and changes nothing durable", async (format) => {
     const options = await stopped();
     const { directory } = options;
+    migrateStorage(directory, format);
     const before = contentOf(directory);
     const found = await inspectStorage(directory);
     expect(found).toMatchObject({
@@ -76,13 +79,15 @@ describe("inspectStorage", () => {
       ...{ firstIndex: 3, lastIndex: 5, lastTerm: 2, writes: 3, records: 5, faults: [] },
       snapshots: [{ lastIndex: 2, lastTerm: 2, fault: null }],
     });
+    expect(found.format).toBe(format);
+    expect((await readStored(directory)).durable.entries).toEqual(entries.slice(2));
     expect(found.logBytes).toBeGreaterThan(4096);
     expect(contentOf(directory)).toEqual(before);
     const durable = await using(options, ({ load }) => load);
     expect(durable.entries).toEqual(entries.slice(2));
   });
 
-  it("reports what a crashed server has, whose writes are in SQLite's WAL", async () => {
+  it("reports what a crashed server has", async () => {
     const options = newOptions();
     const copy = join(newFolder(), "copy");
     await using(options, (storage) =>
@@ -91,7 +96,6 @@ describe("inspectStorage", () => {
         Effect.sync(() => cpSync(options.directory, copy, { recursive: true })),
       ),
     );
-    expect(statSync(join(copy, "log.sqlite-wal")).size).toBeGreaterThan(4096);
     expect(await inspectStorage(copy)).toMatchObject({ lastIndex: 5, currentTerm: 3, faults: [] });
     const durable = await using({ ...options, directory: copy }, ({ load }) => load);
     expect(durable.entries).toEqual(entries);
@@ -213,18 +217,15 @@ it("the disk usage of a directory is the size of its files, whichever are there"
   const { directory } = options;
   expect(diskUsage(directory)).toEqual({ log: 0, snapshots: 0 });
   const store = Store.open(options);
-  const database = join(directory, "log.sqlite");
-  const before = diskUsage(directory)?.log ?? Number.NaN;
   for (let index = 1; index <= 50; index++) await store.write(append(index));
-  const log = statSync(database).size + statSync(`${database}-wal`).size;
-  expect(log).toBeGreaterThan(100_000 + before);
+  store.close();
+  const sizes = Object.entries(imageOf(directory)).filter(([name]) => /^(log|segments)/.test(name));
+  const log = sizes.reduce((sum, [, it]) => sum + it.length, 0);
+  expect(log).toBeGreaterThan(100_000);
   expect(diskUsage(directory)).toEqual({ log, snapshots: 0 });
   writeFileSync(join(directory, "snapshots", "1.snapshot"), "x".repeat(300));
   writeFileSync(join(directory, "snapshots", "2.tmp"), "x".repeat(40));
   expect(diskUsage(directory)).toEqual({ log, snapshots: 340 });
-  store.close();
-  // Closing empties or deletes SQLite's write-ahead log.
-  expect(diskUsage(directory)).toEqual({ log: statSync(database).size, snapshots: 340 });
-  rmSync(database);
+  for (const [name] of sizes) rmSync(join(directory, name));
   expect(diskUsage(directory)).toEqual({ log: 0, snapshots: 340 });
 });

@@ -1,4 +1,4 @@
-/** Both formats hold the same log, and a migration keeps it whole whenever it ends. */
+/** All formats hold the same log, and a migration keeps it whole whenever it ends. */
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -12,19 +12,15 @@ import {
   type StorageOptions,
 } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
+import { listSegments } from "../../../shell/storage/segment-format.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
-import { FAST, FORMATS, newOptions, newOptionsOf } from "./directories.ts";
-import { type Image, imageOf, startOn, zeroed } from "./images.ts";
+import { inMemory, newOptions } from "./directories.ts";
+import { type Image, imageOf, putImage, startOn, zeroed } from "./images.ts";
 
 const [DB, WAL] = ["log.sqlite", "log.sqlite-wal"];
 const [PAGE, FRAME] = [4096, 24 + 4096];
-
-const inMemory = (): StorageOptions => ({
-  ...newOptions(),
-  directory: join(newFolder(FAST), "n1"),
-});
 
 async function written(options: StorageOptions, entries: readonly Entry[]) {
   const store = Store.open(options);
@@ -49,11 +45,12 @@ it.each([1, 2, 3])("random writes between migrations lose nothing: seed %i", asy
       expect(store.load()).toEqual(durable);
     }
     store.close();
-    migrateStorage(options.directory, round % 3 === 0 ? 1 : 2);
+    migrateStorage(options.directory, ([1, 2, 3] as const)[round % 3]);
+    if (round % 4 === 0) migrateStorage(options.directory, 2);
   }
 });
 
-it("a write is one row, and a large one is split; any text comes back as it was", async () => {
+it("a long log is split; any text comes back as it was", async () => {
   const options = inMemory();
   const texts = ["", "\n", "\0", "\uFEFFé", "😀]\n[", '"\\'];
   const payloads: Payload[] = [
@@ -65,7 +62,7 @@ it("a write is one row, and a large one is split; any text comes back as it was"
   ];
   const entries = payloads.map((payload, at) => ({ index: at + 1, term: 1, payload }));
   expect((await written(options, entries)).entries).toEqual(entries);
-  for (const format of FORMATS) {
+  for (const format of [1, 3, 2] as const) {
     migrateStorage(options.directory, format);
     expect((await readStored(options.directory)).durable.entries).toEqual(entries);
   }
@@ -74,8 +71,8 @@ it("a write is one row, and a large one is split; any text comes back as it was"
   expect(rows.map((it) => it["last"])).toEqual([1024, 1031, 1032, 1033]);
 });
 
-it("a server keeps format 1, and a migration keeps the flag of identity records", async () => {
-  const options = newOptionsOf(1);
+it("a start converts an earlier format, and keeps the flag of identity records", async () => {
+  const options = inMemory();
   const version = (): unknown => {
     using database = new DatabaseSync(join(options.directory, DB));
     return database.prepare("PRAGMA user_version").get()?.["user_version"];
@@ -84,10 +81,52 @@ it("a server keeps format 1, and a migration keeps the flag of identity records"
   await store.write(append(1));
   store.peerRegistry.identity.lockOutEarlierReleases?.();
   store.close();
-  expect(version()).toBe(257);
-  expect([migrateStorage(options.directory), version()]).toEqual([1, 258]);
-  expect([migrateStorage(options.directory), version()]).toEqual([2, 258]);
+  expect(version()).toBe(259);
+  expect([migrateStorage(options.directory), version()]).toEqual([3, 259]);
+  expect([migrateStorage(options.directory, 2), version()]).toEqual([3, 258]);
   expect([migrateStorage(options.directory, 1), version()]).toEqual([2, 257]);
+  expect(listSegments(options.directory)).toEqual([]);
+  expect(() => Store.open({ ...options, server: "n2" })).toThrow("it belongs to");
+  expect(version()).toBe(257);
+  Store.open(options).close();
+  expect(version()).toBe(259);
+  expect((await inspectStorage(options.directory)).writes).toBe(2);
+});
+
+it("a long log is converted to several segments, none of which may be lost", async () => {
+  const options = inMemory();
+  const entries = Array.from({ length: 17_000 }, (_, at): Entry => {
+    return { index: at + 1, term: 1, payload: { kind: "command", command: `${at}`.padEnd(50) } };
+  });
+  await written(options, entries);
+  migrateStorage(options.directory, 2);
+  const { mark } = imageOf(options.directory);
+  migrateStorage(options.directory, 3);
+  const image = imageOf(options.directory);
+  expect(image[DB]?.length).toBeLessThan(5 * PAGE);
+  expect(startOn(image, options)).toMatchObject({ entries: { length: entries.length } });
+  const segments = Object.keys(image).filter((it) => it.startsWith("segments"));
+  expect(segments).toHaveLength(3);
+  // Not even if a power cut has taken the mark back.
+  const early = inMemory();
+  Store.open(early).close();
+  for (const name of segments) {
+    const { [name]: _, ...rest } = image;
+    for (const it of [mark, imageOf(early.directory)["mark"]]) {
+      expect(startOn({ ...rest, mark: it as Buffer }, options)).toMatch(/damaged or missing/);
+    }
+  }
+});
+
+it("an old database beside later segments is refused, and they are kept", async () => {
+  const options = inMemory();
+  await written(options, append(1).entries);
+  migrateStorage(options.directory, 2);
+  const old = imageOf(options.directory)[DB] as Buffer;
+  await written(options, append(1).entries);
+  const mixed = { ...imageOf(options.directory), [DB]: old };
+  expect(startOn(mixed, options)).toMatch(/log\.sqlite: it holds 2 writes, but 3 were made/);
+  expect(imageOf(options.directory)).toEqual(mixed);
 });
 
 it("a migration refuses a running server, a directory without a log, and an unknown format", () => {
@@ -97,7 +136,7 @@ it("a migration refuses a running server, a directory without a log, and an unkn
   expect(() => migrateStorage(options.directory, 1)).toThrow(/in use|locked/);
   expect(() => migrateStorage(empty)).toThrow(/there is no such file/);
   expect(existsSync(join(empty, DB))).toBe(false);
-  expect(() => migrateStorage(empty, 3 as never)).toThrow(RangeError);
+  expect(() => migrateStorage(empty, 4 as never)).toThrow(RangeError);
 });
 
 /** What a crash may leave: a part of SQLite's WAL, or all of it and a part of its checkpoint. */
@@ -112,25 +151,32 @@ function* crashes(committed: Image, closed: Image): Generator<Image> {
   }
 }
 
-it.each(FORMATS)("a crash in a migration from format %i leaves the whole log", async (from) => {
-  const options = newOptionsOf(from);
-  const durable = await written(
-    options,
-    [1, 2, 3, 4, 5].flatMap((it) => append(it).entries),
-  );
-  let committed: Image = {};
-  const { close } = DatabaseSync.prototype;
-  const spy = vi.spyOn(DatabaseSync.prototype, "close");
-  spy.mockImplementationOnce(function (this: DatabaseSync) {
+it.each([
+  [3, 1],
+  [1, 2],
+  [2, 3],
+] as const)("a crash in the commit from format %i to %i leaves the whole log", async (from, to) => {
+  const options = inMemory();
+  const entries = [1, 2, 3].flatMap((it) => append(it).entries);
+  const durable = await written(options, entries);
+  migrateStorage(options.directory, from);
+  let [committed, checkpointed]: Image[] = [];
+  const { exec } = DatabaseSync.prototype;
+  const spy = vi.spyOn(DatabaseSync.prototype, "exec");
+  spy.mockImplementation(function (this: DatabaseSync, sql) {
+    exec.call(this, sql);
+    if (sql !== "COMMIT") return;
     committed = imageOf(options.directory);
-    close.call(this);
+    exec.call(this, "PRAGMA wal_checkpoint(TRUNCATE)");
+    checkpointed = imageOf(options.directory);
   });
-  migrateStorage(options.directory, from === 1 ? 2 : 1);
+  migrateStorage(options.directory, to);
   spy.mockRestore();
   const [crashed, found] = [inMemory(), new Set<unknown>()];
-  for (const image of crashes(committed, imageOf(options.directory))) {
-    expect(startOn(image, crashed)).toEqual(durable);
+  for (const image of crashes(committed as Image, checkpointed as Image)) {
+    putImage(image, crashed.directory);
     found.add((await inspectStorage(crashed.directory)).format);
+    expect(startOn(image, crashed)).toEqual(durable);
   }
-  expect(found).toEqual(new Set(FORMATS));
+  expect(found).toEqual(new Set([from, to]));
 });

@@ -118,7 +118,7 @@ describe("a write that fails", () => {
     await ended;
     const { written, errors } = output as Filled;
     expect(written).toBeGreaterThan(3);
-    expect(errors[0]).toMatch(/log\.sqlite: .*\(SQLite result \d+\); (free some|look at)/);
+    expect(errors[0]).toMatch(/\.segment: EFBIG.*; look at/);
     expect(new Set(errors).size).toBe(1);
     const { entries } = await load(options);
     expect([written, written + 1]).toContain(entries.length);

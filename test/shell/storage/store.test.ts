@@ -1,14 +1,13 @@
 /** Model-based test of writes, snapshots and restarts; obsolete files are deleted. */
 
-import fs, { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import fs, { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
-import { DatabaseSync } from "node:sqlite";
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import fc from "fast-check";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import {
   durableAfter,
   initialDurable,
@@ -18,11 +17,10 @@ import {
 import { checksumOf } from "../../../shell/interfaces/checksum.ts";
 import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import { inspectStorage } from "../../../shell/storage/index.ts";
-import { randomWrites } from "../../../shell/storage/random-writes.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append, compact } from "./child.ts";
-import { newOptions, newOptionsOf, using } from "./directories.ts";
+import { FAST, longWrites, newOptions, using } from "./directories.ts";
 import { flipped } from "./images.ts";
 
 const data = new Uint8Array(Buffer.from("state"));
@@ -36,12 +34,15 @@ function saved(options: ReturnType<typeof newOptions>, snapshot: Snapshot): Prom
 }
 
 const steps = fc.array(
-  fc.record({ seed: fc.integer({ min: 1, max: 100_000 }), reopens: fc.boolean() }),
-  { maxLength: 25, size: "max" },
+  fc.record({
+    seed: fc.integer({ min: 1, max: 100_000 }),
+    reopens: fc.nat(5).map((it) => it === 5),
+  }),
+  { maxLength: 80, size: "max" },
 );
 
 it("writes come back as the contract of `persist` says", async () => {
-  const folder = newFolder();
+  const folder = newFolder(FAST);
   let run = 0;
   const property = fc.asyncProperty(steps, async (all) => {
     const options = { ...newOptionsIn(join(folder, `${run++}`)) };
@@ -50,12 +51,9 @@ it("writes come back as the contract of `persist` says", async () => {
     try {
       expect(open.load()).toEqual(expected);
       for (const { seed, reopens } of all) {
-        const write = randomWrites(seed)(expected);
-        if (write.snapshot !== null) {
-          open.close();
-          await saved(options, write.snapshot);
-          open = Store.open(options);
-        }
+        const write = longWrites(seed)(expected);
+        if (write.snapshot)
+          await open.saveSnapshot(write.snapshot, [], new AbortController().signal);
         await open.write(write);
         expected = durableAfter(expected, write);
         if (!reopens) continue;
@@ -63,6 +61,7 @@ it("writes come back as the contract of `persist` says", async () => {
         open = Store.open(options);
         expect(open.load()).toEqual(expected);
       }
+      expect(open.load()).toEqual(expected);
     } finally {
       open.close();
     }
@@ -83,45 +82,6 @@ function appendAll(from: number, to: number): PersistEffect {
   const entries = Array.from({ length: to - from + 1 }, (_, i) => append(from + i).entries[0]!);
   return { ...append(to), replaceFrom: from, entries };
 }
-
-it.each([
-  [1, "entries", 3000 - 1024],
-  // Six blocks of at most 2^20 characters, of which one ends within the first 1,024 entries.
-  [2, "blocks", 5],
-] as const)(
-  "format %i deletes compacted %s incrementally, and reuses their space",
-  async (format, table, left) => {
-    // Between writes a timer deletes more.
-    vi.useFakeTimers({ toFake: ["setTimeout"] });
-    onTestFinished(() => void vi.useRealTimers());
-    const options = newOptionsOf(format);
-    const count = (): number => {
-      const database = new DatabaseSync(join(options.directory, "log.sqlite"));
-      const row = database.prepare(`SELECT count(*) AS count FROM ${table}`).get();
-      database.close();
-      return Number(row?.["count"]);
-    };
-    const size = (): number => statSync(join(options.directory, "log.sqlite")).size;
-    const at: Snapshot = { lastIndex: 3000, lastTerm: 1, configuration: conformanceConfiguration };
-    await using(options, (storage) =>
-      Effect.gen(function* () {
-        yield* storage.write(appendAll(1, 3000));
-        yield* storage.saveSnapshot(at, [data]);
-        yield* storage.write(compact(3000, at));
-      }),
-    );
-    expect(count()).toBe(left);
-    const before = size();
-    await using(options, (storage) =>
-      Effect.gen(function* () {
-        for (let i = 1; i <= 5; i++) yield* storage.write(append(3000 + i));
-      }),
-    );
-    expect(count()).toBe(5);
-    await using(options, (storage) => storage.write(appendAll(3006, 5000)));
-    expect(size()).toBeLessThan(before * 1.1);
-  },
-);
 
 it("older snapshots go when the log begins at a newer, and half-written ones at a start", async () => {
   const options = newOptions();
@@ -276,19 +236,12 @@ it("a write completes only after its fsync", async () => {
   expect(open.peerRegistry.own().writes).toBe(before + 1);
 });
 
-it("after a failed fsync nothing is written until the next start, which rewrites all", async () => {
-  const options = newOptions();
-  const open = Store.open(options);
+it("after a failed fsync nothing is written", async () => {
+  const open = Store.open(newOptions());
+  onTestFinished(() => open.close());
   const fault = Object.assign(new Error("EIO: i/o error, fdatasync"), { code: "EIO" });
   replaceSync(((_file, done) => done(fault)) as typeof fs.fdatasync);
-  await expect(open.write(append(1))).rejects.toThrow(/log\.sqlite: EIO.*; look at the disk/);
+  await expect(open.write(append(1))).rejects.toThrow(/0001\.segment: EIO.*; look at the disk/);
+  replaceSync(((_file, done) => done(null)) as typeof fs.fdatasync);
   await expect(open.write(append(1))).rejects.toThrow(/EIO/);
-  const crashed = join(newFolder(), "crashed");
-  cpSync(options.directory, crashed, { recursive: true });
-  open.close();
-  // The system may show the entry although the disk lacks it, so it is written once more.
-  const again = Store.open({ ...options, directory: crashed });
-  onTestFinished(() => again.close());
-  expect(statSync(join(crashed, "log.sqlite-wal")).size).toBe(0);
-  expect(again.load().entries).toHaveLength(1);
 });

@@ -2,8 +2,8 @@
 
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
-import { afterEach, expect, it, vi } from "vitest";
-import { openDatabase } from "../../../shell/storage/database.ts";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
+import { lockDatabase } from "../../../shell/storage/database.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { newOptions, using } from "./directories.ts";
 
@@ -51,7 +51,8 @@ it.each([
 });
 
 it.each(["fullfsync", "checkpoint_fullfsync"])("SQLite uses %s, which macOS needs", (name) => {
-  using database = openDatabase(newFolder());
+  const { database, close } = lockDatabase(newFolder());
+  onTestFinished(close);
   expect(database.prepare(`PRAGMA ${name}`).get()).toEqual({ [name]: 1 });
 });
 

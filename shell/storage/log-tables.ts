@@ -1,0 +1,151 @@
+/**
+ * The log in the formats of earlier releases: a table of the database. A server only reads these,
+ * to convert them, and only a migration writes them. The checksums of the rows form a chain that
+ * ends in the meta record, so an old or foreign row fits nowhere.
+ */
+import type { DatabaseSync } from "node:sqlite";
+import type { Entry, LogIndex, Payload } from "../../kernel/index.ts";
+import { checksumOf } from "../interfaces/checksum.ts";
+import { decodeBlock, encodeBlock } from "../interfaces/entry-block.ts";
+import { fail, REPLACE } from "./errors.ts";
+import { type Meta, type MetaRow, ownerOf, partsOf } from "./records.ts";
+
+interface Row {
+  readonly entries: readonly Entry[];
+  readonly checksum: string;
+}
+
+type Refuse = (what: string) => never;
+
+interface LogTable {
+  readonly name: string;
+  readonly columns: string;
+  /** Selects the rows that end after an index, in order. */
+  readonly after: string;
+  /** Checks a row that must hold the entry at `index`. `previous` is null for the first row. */
+  read(found: object, index: LogIndex, previous: string | null, meta: MetaRow, no: Refuse): Row;
+  /** Inserts the rows of `entries` after the checksum `start`, and returns the last checksum. */
+  write(database: DatabaseSync, entries: readonly Entry[], start: string, meta: Meta): string;
+}
+
+interface EntryRow {
+  readonly index: number;
+  readonly term: number;
+  readonly kind: string;
+  readonly body: string;
+}
+
+function chained(meta: Meta, previous: string | undefined, row: EntryRow): string {
+  const { index, term, kind, body } = row;
+  return checksumOf(`entry ${ownerOf(meta)} ${previous} ${index} ${term} ${kind}\n${body}`);
+}
+
+function bodyOf(payload: Payload): string {
+  if (payload.kind === "command") return payload.command;
+  return payload.kind === "configuration" ? JSON.stringify(payload.configuration) : "";
+}
+
+function payloadOf({ kind, body }: EntryRow): Payload {
+  if (kind === "command") return { kind, command: body };
+  return kind === "no-op" ? { kind } : { kind: "configuration", configuration: JSON.parse(body) };
+}
+
+/** Format 1: a row for each entry. */
+const ENTRIES: LogTable = {
+  name: "entries",
+  columns: `"index" INTEGER PRIMARY KEY, term INTEGER NOT NULL, kind TEXT NOT NULL,
+      body TEXT NOT NULL, checksum TEXT NOT NULL`,
+  // As bytes, because Node 22 and early releases of 24 end a text at its first U+0000.
+  after: `SELECT "index", term, kind, CAST(body AS BLOB) AS bytes, checksum
+    FROM entries WHERE "index" > ? ORDER BY "index"`,
+  read(found, index, previous, meta, no) {
+    const stored = found as EntryRow & { bytes: Uint8Array | null; checksum: string };
+    const row = { ...stored, body: Buffer.from(stored.bytes ?? []).toString() };
+    if (row.index !== index) no("the entry is missing");
+    const checksum = chained(meta, previous ?? meta.baseChecksum, row);
+    if (row.checksum !== checksum) no("the entry's checksum does not match");
+    return { entries: [{ index, term: row.term, payload: payloadOf(row) }], checksum };
+  },
+  write(database, entries, start, meta) {
+    const insert = database.prepare("INSERT INTO entries VALUES (?, ?, ?, ?, ?)");
+    let checksum = start;
+    for (const { index, term, payload } of entries) {
+      const row = { index, term, kind: payload.kind, body: bodyOf(payload) };
+      checksum = chained(meta, checksum, row);
+      insert.run(index, term, row.kind, row.body, checksum);
+    }
+    return checksum;
+  },
+};
+
+/** Format 2: a row for each block of entries. The first block may begin before the log. */
+const BLOCKS: LogTable = {
+  name: "blocks",
+  columns: "last INTEGER PRIMARY KEY, checksum TEXT NOT NULL, body BLOB NOT NULL",
+  after: "SELECT * FROM blocks WHERE last > ? ORDER BY last",
+  read(found, index, previous, _meta, no) {
+    const { last, checksum, body } = found as { last: number; checksum: string; body: Uint8Array };
+    if (checksumOf(body) !== checksum) no("the block's checksum does not match");
+    const { label, entries } = decodeBlock(body) ?? no("the block is malformed");
+    const first = (entries[0] as Entry).index;
+    if (first > index) no("the entry is missing");
+    if (first + entries.length - 1 !== last) no("the block is out of place");
+    if (previous !== null && label !== previous) no("the block does not follow the one before");
+    return { entries: entries.slice(index - first), checksum };
+  },
+  write(database, all, start) {
+    const insert = database.prepare("INSERT INTO blocks VALUES (?, ?, ?)");
+    let checksum = start;
+    for (const entries of partsOf(all)) {
+      const body = encodeBlock({ label: checksum, entries });
+      checksum = checksumOf(body);
+      insert.run((entries.at(-1) as Entry).index, checksum, body);
+    }
+    return checksum;
+  },
+};
+
+const TABLES = { 1: ENTRIES, 2: BLOCKS } as const;
+
+/** The entries of the log. Throws at the first that is missing, changed or out of place. */
+export function readTable(
+  database: DatabaseSync,
+  format: 1 | 2,
+  meta: MetaRow,
+  path: string,
+): readonly Entry[] {
+  const table = TABLES[format];
+  const entries: Entry[] = [];
+  const last = (): LogIndex => meta.snapshot.lastIndex + entries.length;
+  const refuse = (index: LogIndex, what: string): never =>
+    fail(`${path}, table ${table.name}, index ${index}`, what, REPLACE);
+  const no: Refuse = (what) => refuse(last() + 1, what);
+  let previous: string | null = null;
+  for (const found of database.prepare(table.after).iterate(last())) {
+    if (last() >= meta.lastIndex) no(`the log ends at ${meta.lastIndex}`);
+    const row = table.read(found, last() + 1, previous, meta, no);
+    entries.push(...row.entries);
+    previous = row.checksum;
+  }
+  if (last() !== meta.lastIndex || (previous !== null && previous !== meta.lastChecksum)) {
+    refuse(last(), `the log ends here, but should end with another entry at ${meta.lastIndex}`);
+  }
+  return entries;
+}
+
+/** Writes a log into a new table, within the transaction of the caller. Returns its meta record. */
+export function writeTable(
+  database: DatabaseSync,
+  format: 1 | 2,
+  meta: Meta,
+  entries: readonly Entry[],
+): MetaRow {
+  const { name, columns, write } = TABLES[format];
+  database.exec(`CREATE TABLE ${name} (${columns}) STRICT`);
+  const baseChecksum = checksumOf(`chain\n${ownerOf(meta)}`);
+  return { ...meta, baseChecksum, lastChecksum: write(database, entries, baseChecksum, meta) };
+}
+
+export function dropTable(database: DatabaseSync, format: 1 | 2): void {
+  database.exec(`DROP TABLE ${TABLES[format].name}`);
+}

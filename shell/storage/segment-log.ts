@@ -1,0 +1,210 @@
+/**
+ * Writes the segment files. A write is one record at the end of the last segment, and one
+ * fdatasync. The next segment is filled with zeros in the background, so that those fdatasyncs need
+ * not store a new size of the file.
+ */
+import {
+  closeSync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  rmSync,
+  writeFileSync,
+  write as writeInBackground,
+  writeSync,
+} from "node:fs";
+import type { Entry, LogIndex, PersistEffect } from "../../kernel/index.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
+import { fail } from "./errors.ts";
+import { completed, makeDirectory, syncData, syncDirectoryAsync, syncPath } from "./files.ts";
+import { type Meta, type MetaRow, partsOf } from "./records.ts";
+import {
+  crcOf,
+  encodeRecord,
+  listSegments,
+  newSalt,
+  type Replayed,
+  type Segment,
+  segmentPath,
+  segmentsFolder,
+} from "./segment-format.ts";
+
+/** A new segment is half as long as the log, within these bounds. */
+const [MIN_BYTES, MAX_BYTES] = [16 << 10, 8 << 20];
+/** Linux caches longer writes in larger pieces, and each fdatasync then walks a whole piece. */
+const ZEROS = Buffer.alloc(1 << 16);
+/** `readFileSync` takes no longer file. */
+const READABLE_BYTES = 2 ** 31 - 1;
+
+function writeAt(file: number, bytes: Buffer, position: number): void {
+  for (let at = 0; at < bytes.length; ) {
+    at += writeSync(file, bytes, at, bytes.length - at, position + at);
+  }
+}
+
+export function removeSegments(directory: string, kept: readonly Segment[] = []): void {
+  const unused = listSegments(directory).filter((it) => !kept.some(({ number }) => number === it));
+  for (const number of unused) rmSync(segmentPath(directory, number));
+}
+
+/**
+ * Durably replaces all segments by a copy of another log, and returns the meta record that it needs.
+ * Its last record has the number of the last write, so the mark and the peers see no change.
+ */
+export function writeSegments(directory: string, meta: Meta, all: readonly Entry[]): MetaRow {
+  const salt = newSalt();
+  makeDirectory(segmentsFolder(directory), 0o700);
+  removeSegments(directory);
+  const parts = [...partsOf(all, 8)];
+  let record: Buffer | null = null;
+  for (const [at, entries] of parts.entries()) {
+    const { index, term } = entries.at(-1) as Entry;
+    const ends = { replaceFrom: index + 1 - entries.length, lastIndex: index, lastTerm: term };
+    const sequence = meta.sequence + at + 1 - parts.length;
+    const write = { ...meta, ...ends, entries };
+    record = encodeRecord(Buffer.from(salt, "hex"), crcOf(record), sequence, write);
+    writeFileSync(segmentPath(directory, at + 1), record, { mode: 0o600, flush: true });
+  }
+  syncPath(segmentsFolder(directory));
+  return { ...meta, salt };
+}
+
+/** A segment that is open for writing. It is full at `bytes`, but grows until the next is ready. */
+interface OpenSegment {
+  readonly file: number;
+  readonly bytes: number;
+}
+
+export class SegmentLog {
+  readonly #directory: string;
+  readonly #salt: Buffer;
+  /** Oldest first. Writes go to the last. */
+  readonly #segments: Segment[];
+  #open: OpenSegment;
+  #next: OpenSegment | "under way" | null = null;
+  /** When the last segment is this long, the next is made. */
+  #nextIsDue: number;
+  #previous: number;
+  #isClosed = false;
+
+  /** Cuts off a torn write, and makes durable what was replayed. */
+  constructor(directory: string, { salt, segments, lastRecord }: Replayed) {
+    this.#directory = directory;
+    this.#salt = salt;
+    this.#segments = segments.length > 0 ? [...segments] : [{ number: 1, highest: 0, bytes: 0 }];
+    this.#previous = crcOf(lastRecord);
+    makeDirectory(segmentsFolder(directory), 0o700);
+    for (const { number } of segments.slice(0, -1)) syncPath(segmentPath(directory, number));
+    const file = openSync(this.path, lastRecord === null ? "w" : "r+", 0o600);
+    const { bytes } = this.#last;
+    try {
+      // After a failed fsync, the page cache may show a record that never reaches the disk.
+      if (lastRecord !== null) writeAt(file, lastRecord, bytes - lastRecord.length);
+      ftruncateSync(file, bytes);
+      fsyncSync(file);
+      removeSegments(directory, this.#segments);
+      syncPath(segmentsFolder(directory));
+    } catch (error) {
+      closeSync(file);
+      throw error;
+    }
+    this.#open = { file, bytes: bytes + MIN_BYTES };
+    this.#nextIsDue = bytes + MIN_BYTES / 2;
+  }
+
+  get #last(): Segment {
+    return this.#segments.at(-1) as Segment;
+  }
+
+  /** The file that takes the writes. */
+  get path(): string {
+    return segmentPath(this.#directory, this.#last.number);
+  }
+
+  /**
+   * Appends the write that leads to `meta`, and returns whether it is the first of its segment. The
+   * write before must be durable.
+   */
+  append(meta: Meta, write: PersistEffect): boolean {
+    if (this.#last.bytes >= this.#open.bytes) this.#changeSegment();
+    const segment = this.#last;
+    const isFirst = segment.bytes === 0;
+    // Once the earlier segments are deleted, only this record may name the snapshot.
+    const stored = isFirst ? { ...write, snapshot: meta.snapshot } : write;
+    const record = encodeRecord(this.#salt, this.#previous, meta.sequence, stored);
+    if (segment.bytes + record.length > READABLE_BYTES) {
+      fail(this.path, "it would be longer than 2 GiB", "start again, with smaller commands");
+    }
+    writeAt(this.#open.file, record, segment.bytes);
+    this.#previous = crcOf(record);
+    segment.bytes += record.length;
+    segment.highest = Math.max(segment.highest, write.lastIndex);
+    if (this.#next === null && segment.bytes >= this.#nextIsDue) void this.#makeNext(record.length);
+    return isFirst;
+  }
+
+  sync(): Promise<void> {
+    return syncData(this.#open.file);
+  }
+
+  #changeSegment(): void {
+    const [old, next] = [this.#open, this.#next];
+    if (next === null || next === "under way") return;
+    this.#segments.push({ number: this.#last.number + 1, highest: 0, bytes: 0 });
+    [this.#open, this.#next, this.#nextIsDue] = [next, null, next.bytes / 2];
+    closeSync(old.file);
+  }
+
+  /**
+   * Makes the next segment and its name durable. If that fails, the last one grows, and this is
+   * tried again. Only the descriptor is used in the background: after `close`, the name may belong
+   * to a segment of the next server.
+   */
+  async #makeNext(recordBytes: number): Promise<void> {
+    const logBytes = this.#segments.reduce((sum, it) => sum + it.bytes, 0);
+    const bytes = Math.min(Math.max(MIN_BYTES, Math.floor(logBytes / 2)), MAX_BYTES);
+    // For long records, writing everything twice would cost more than it saves.
+    const zeros = recordBytes > ZEROS.length ? 0 : bytes;
+    this.#nextIsDue = this.#last.bytes + bytes / 2;
+    const file = unlessThrows(() => openSync(this.#nextPath, "w", 0o600));
+    if (file === undefined) return;
+    this.#next = "under way";
+    try {
+      for (let at = 0; at < zeros && !this.#isClosed; at += ZEROS.length) {
+        const length = Math.min(ZEROS.length, zeros - at);
+        await completed((done) => writeInBackground(file, ZEROS, 0, length, at, done));
+      }
+      if (!this.#isClosed) await syncData(file);
+      if (!this.#isClosed) await syncDirectoryAsync(segmentsFolder(this.#directory));
+      this.#next = this.#isClosed ? null : { file, bytes };
+    } catch {
+      this.#next = null;
+      if (!this.#isClosed) this.#removeNext();
+    }
+    if (this.#next === null) unlessThrows(() => closeSync(file));
+  }
+
+  get #nextPath(): string {
+    return segmentPath(this.#directory, this.#last.number + 1);
+  }
+
+  #removeNext(): void {
+    unlessThrows(() => rmSync(this.#nextPath));
+  }
+
+  /** Deletes the segments that a durable snapshot at `index` covers. The last write is durable. */
+  compact(index: LogIndex): void {
+    while (this.#segments.length > 1 && (this.#segments[0] as Segment).highest <= index) {
+      const { number } = this.#segments.shift() as Segment;
+      rmSync(segmentPath(this.#directory, number), { force: true });
+    }
+  }
+
+  close(): void {
+    const next = this.#next;
+    this.#isClosed = true;
+    if (next !== null) this.#removeNext();
+    if (next !== null && next !== "under way") closeSync(next.file);
+    closeSync(this.#open.file);
+  }
+}

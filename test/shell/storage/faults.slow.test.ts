@@ -1,0 +1,164 @@
+/**
+ * The life of a directory, with each of its system calls failing in turn, and a power cut after
+ * each: writes, new segments, compactions, restarts, a rollback and an upgrade. A start must find
+ * every acknowledged write, and may find the one that was under way.
+ */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { expect, it } from "vitest";
+import { type Durable, durableAfter, initialDurable } from "../../../kernel/index.ts";
+import { randomIntegers } from "../../../lib/tables/random-numbers.ts";
+import { StorageError } from "../../../shell/interfaces/services.ts";
+import { migrateStorage } from "../../../shell/storage/index.ts";
+import { snapshotPath } from "../../../shell/storage/snapshot-file.ts";
+import { Store } from "../../../shell/storage/store.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { FAST, inMemory, longWrites, newOptions } from "./directories.ts";
+import { FaultyDisk } from "./faulty-disk.ts";
+import { startOn } from "./images.ts";
+
+type Step = "write" | "restart" | 1 | 2;
+const writes = (count: number): Step[] => Array(count).fill("write");
+const LIFE: readonly Step[] = [...writes(18), "restart", ...writes(8), 1, ...writes(9), 2, "write"];
+
+class Life {
+  readonly options = { ...newOptions(), directory: newFolder(FAST) };
+  readonly #elsewhere = inMemory();
+  readonly disk = new FaultyDisk(this.options.directory);
+  /** What a start may find. */
+  allowed: Durable[] = [initialDurable(this.options.founding)];
+  readonly errors: Error[] = [];
+  readonly #draw;
+  readonly #below;
+  #store: Store | null = null;
+
+  constructor(seed: number) {
+    this.#draw = longWrites(seed);
+    this.#below = randomIntegers(seed);
+  }
+
+  /** Cuts the power of a copy, which keeps so many of ten sectors that were not synced. */
+  cutPower(tenths: number): void {
+    const image = this.disk.afterPowerCut(() => this.#below(10) < tenths);
+    const found = this.disk.aside(() => startOn(image, this.#elsewhere));
+    const when = `a power cut after call ${this.disk.calls.length}, ${this.disk.calls.at(-1)}`;
+    expect(this.allowed, `${when}: ${typeof found === "string" && found}`).toContainEqual(found);
+  }
+
+  #stop(): void {
+    this.#store?.close();
+    this.#store = null;
+  }
+
+  #started(): Store {
+    if (this.#store !== null) return this.#store;
+    this.#store = Store.open(this.options);
+    const found = this.#store.load();
+    // From now on the server may vouch for what it has found.
+    expect(this.allowed).toContainEqual(found);
+    this.allowed = [found];
+    return this.#store;
+  }
+
+  async #take(step: Step): Promise<void> {
+    const store = this.#started();
+    if (step !== "write") {
+      this.#stop();
+      if (step !== "restart") migrateStorage(this.options.directory, step);
+      return;
+    }
+    const before = this.allowed[0] as Durable;
+    const write = this.#draw(before);
+    const path = write.snapshot && snapshotPath(this.options.directory, write.snapshot);
+    this.disk.aside(() => {
+      if (path !== null) mkdirSync(dirname(path), { recursive: true });
+      if (path !== null) writeFileSync(path, "");
+    });
+    this.allowed.push(durableAfter(before, write));
+    await store.write(write);
+    this.allowed.shift();
+  }
+
+  /** After a failure the server stops, and starts again with what is in the page cache. */
+  async live(afterStep = (): void => {}): Promise<void> {
+    for (const step of LIFE) {
+      await this.#take(step).catch((error) => {
+        if (!(error instanceof StorageError)) throw error;
+        this.errors.push(error);
+        this.#stop();
+      });
+      afterStep();
+    }
+    this.#started();
+    this.#stop();
+    // What was under way in the background ends.
+    for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate);
+  }
+}
+
+it.each([1, 2])("a power cut after any call loses nothing: seed %i", async (seed) => {
+  const life = new Life(seed);
+  using disk = life.disk;
+  const failures: unknown[] = [];
+  disk.afterCall = () => {
+    try {
+      for (const tenths of [0, 5, 9]) life.cutPower(tenths);
+    } catch (error) {
+      failures.push(error);
+    }
+  };
+  await life.live();
+  if (failures.length > 0) throw failures[0];
+  expect(life.errors).toEqual([]);
+  const count = (call: RegExp) => disk.calls.filter((it) => call.test(it)).length;
+  expect(count(/^open segments\/0+4/)).toBeGreaterThan(0);
+  expect(count(/^unlink segments/)).toBeGreaterThan(4);
+  expect(count(/^sql DROP TABLE/)).toBe(2);
+});
+
+it("the failure of any call loses nothing, also if a power cut follows the next start", async () => {
+  let [reported, isOver] = [0, false];
+  for (let failing = 1; !isOver; failing++) {
+    const life = new Life(1);
+    using disk = life.disk;
+    disk.fault = (_, count) => (count !== failing ? null : failing % 2 ? "EIO" : "ENOSPC");
+    // The step that fails, the start after it, and one more.
+    let cuts = 3;
+    await life.live(() => {
+      if (disk.calls.length >= failing && cuts-- > 0) life.cutPower(0);
+    });
+    const what = `call ${failing}, ${disk.calls[failing - 1]}`;
+    disk.fault = () => null;
+    life.cutPower(0);
+    expect(disk.openFiles, what).toEqual([]);
+    expect(life.errors.length, `${what}: ${life.errors}`).toBeLessThan(2);
+    for (const { message } of life.errors) {
+      expect(message, what).toMatch(/(?:EIO|ENOSPC): .*; (?:look at the disk|free some space)/);
+    }
+    reported += life.errors.length;
+    isOver = disk.calls.length < failing;
+  }
+  expect(reported).toBeGreaterThan(200);
+});
+
+it("a conversion that finds the disk full leaves the directory as it was", async () => {
+  const life = new Life(3);
+  using disk = life.disk;
+  await life.live();
+  const { directory } = life.options;
+  migrateStorage(directory, 2);
+  disk.fault = (call) => (call.startsWith("write segments") ? "ENOSPC" : null);
+  expect(() => Store.open(life.options)).toThrow(/segments: ENOSPC.*free some space/);
+  expect(Object.keys(disk.afterPowerCut(() => true)).join()).not.toContain("segments/");
+  expect(migrateStorage(directory, 2)).toBe(2);
+  life.cutPower(10);
+});
+
+it("a log goes on if no next segment can be made", async () => {
+  const life = new Life(1);
+  using disk = life.disk;
+  disk.fault = (call) => (/^write segments\/0+2/.test(call) ? "ENOSPC" : null);
+  await life.live();
+  expect(disk.calls.filter((it) => /^write segments\/0+2/.test(it)).length).toBeGreaterThan(2);
+  expect(life.errors).toEqual([]);
+});
