@@ -12,7 +12,7 @@ import { decodeBlock, encodeBlock } from "../interfaces/entry-block.ts";
 import { fail, REPLACE, withErrorContext } from "./errors.ts";
 import { type FoundLog, type Meta, type MetaRow, partsOf } from "./records.ts";
 
-/** Where the fields of a record begin. The salt comes first, and the CRC covers all after itself. */
+/** Where the fields of a record begin, after the salt. The CRC covers all that follows it. */
 const AT = { crc: 8, length: 12, previous: 16, sequence: 20, parts: 28 } as const;
 const NAME = /^\d{12}\.segment$/;
 

@@ -48,7 +48,7 @@ export function removeSegments(directory: string, kept: readonly Segment[] = [])
 }
 
 /**
- * Durably replaces all segments by a copy of another log, and returns the meta record that it needs.
+ * Durably replaces all segments by a copy of another log, and returns their meta record.
  * Its last record has the number of the last write, so the mark and the peers see no change.
  */
 export function writeSegments(directory: string, meta: Meta, all: readonly Entry[]): MetaRow {

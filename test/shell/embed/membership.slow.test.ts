@@ -215,6 +215,8 @@ describe("a membership call", () => {
     for (const [call, text] of cases) await expect(call()).rejects.toMatchObject(refusal(text));
     expect(stored((await leader()).id)).toEqual(before);
     await running["n3"]!.crash();
+    // A call to a leader that has just crashed would have an unknown outcome.
+    await until(() => ["n1", "n2"].includes(n1.status().leaderId!));
     await expect(n1.removeMember("n2")).rejects.toMatchObject({ reason: "silent" });
     expect(await members()).toBe("n1,n2,n3 + n4");
   });

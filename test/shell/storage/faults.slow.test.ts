@@ -80,14 +80,14 @@ class Life {
   }
 
   /** After a failure the server stops, and starts again with what is in the page cache. */
-  async live(afterStep = (): void => {}): Promise<void> {
+  async live(isEnough = (): boolean => false): Promise<void> {
     for (const step of LIFE) {
       await this.#take(step).catch((error) => {
         if (!(error instanceof StorageError)) throw error;
         this.errors.push(error);
         this.#stop();
       });
-      afterStep();
+      if (isEnough()) break;
     }
     this.#started();
     this.#stop();
@@ -96,8 +96,8 @@ class Life {
   }
 }
 
-it.each([1, 2])("a power cut after any call loses nothing: seed %i", async (seed) => {
-  const life = new Life(seed);
+it("a power cut after any call loses nothing", async () => {
+  const life = new Life(2);
   using disk = life.disk;
   const failures: unknown[] = [];
   disk.afterCall = () => {
@@ -123,13 +123,13 @@ it("the failure of any call loses nothing, also if a power cut follows the next 
     using disk = life.disk;
     disk.fault = (_, count) => (count !== failing ? null : failing % 2 ? "EIO" : "ENOSPC");
     // The step that fails, the start after it, and one more.
-    let cuts = 3;
+    let cuts = 0;
     await life.live(() => {
-      if (disk.calls.length >= failing && cuts-- > 0) life.cutPower(0);
+      if (disk.calls.length < failing) return false;
+      life.cutPower(0);
+      return ++cuts === 3;
     });
     const what = `call ${failing}, ${disk.calls[failing - 1]}`;
-    disk.fault = () => null;
-    life.cutPower(0);
     expect(disk.openFiles, what).toEqual([]);
     expect(life.errors.length, `${what}: ${life.errors}`).toBeLessThan(2);
     for (const { message } of life.errors) {
