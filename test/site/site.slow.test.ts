@@ -67,8 +67,8 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
     expect(errors).toEqual([]);
   });
 
-  async function visit(path: string): Promise<Page> {
-    const context = await browser.newContext();
+  async function visit(path: string, javaScriptEnabled = true): Promise<Page> {
+    const context = await browser.newContext({ javaScriptEnabled });
     context.setDefaultTimeout(PAGE_TIMEOUT_MS);
     const page = await context.newPage();
     page.on("pageerror", (error) => errors.push(error.message));
@@ -126,7 +126,8 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
   });
 
   it("has no page of the manual that is wider than a phone or a desktop", async () => {
-    const page = await visit("overview.html");
+    // The pages are laid out without their scripts, and load sooner.
+    const page = await visit("overview.html", false);
     const wide: string[] = [];
     for (const name of globSync("docs/*.md", { cwd: ROOT })) {
       await page.goto(origin + base + name.replace("README", "index").replace(/md$/, "html"));

@@ -44,9 +44,9 @@ const tla = {
   ],
 };
 
-/** Ranks the manual above the pages beside the source. The browser gets this function as text. */
+/** Ranks written pages of the manual above all others. The browser gets this function as text. */
 function boostDocument(address: string): number {
-  return /docs\/(?!command-line|index)/.test(address) ? 4 : 1;
+  return /docs\/(?!#|command-line|server-options|.*#next$)/.test(address) ? 4 : 1;
 }
 
 export default {
