@@ -13,6 +13,7 @@ import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { formatTrace, parseTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
+import { someInCi } from "../tools/ci-sample.ts";
 import { suiteFolder } from "../tools/folders.ts";
 
 const MOST_BYTES = 310_000;
@@ -169,11 +170,11 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
       .waitFor();
   });
 
-  it("shows every story to its end, and nothing breaks", async () => {
+  it("shows stories to their end, and nothing breaks", async () => {
     const page = await visit("#3");
     const stories = chapters.flatMap(({ stories }) => stories);
     expect(stories.length).toBeGreaterThan(30);
-    for (const { id: name } of stories) {
+    for (const { id: name } of someInCi(stories, 6)) {
       await page.getByLabel("Story", { exact: true }).selectOption(name);
       await page.locator("h1").click();
       await page.keyboard.press("End");

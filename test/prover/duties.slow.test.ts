@@ -3,6 +3,7 @@ import { afterAll, expect, it } from "vitest";
 import { bugs } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
+import { sampleInCi } from "../tools/ci-sample.ts";
 import { caseNamed, close, edited, isProved, prover, real, withoutClause } from "./chain.ts";
 
 afterAll(close);
@@ -13,7 +14,7 @@ async function brokenBy(name: string, title: string, sources = real) {
   return refutation?.broken;
 }
 
-it.each([
+sampleInCi(2).each([
   [
     "blocking-learner-never-campaigns",
     "pre-vote-request to follower (newer term)",
@@ -46,7 +47,7 @@ it("refutes a voter that also sends a later term, which would depose every candi
   ]);
 });
 
-it.each([
+sampleInCi(1).each([
   ["leader", "    return acceptRead(t, role.reads, name);", "readIsNotDropped"],
   ["follower", "  forward(t, leaderId, read);\n}", "rejectionHasAReason"],
 ])("refutes a %s that takes a read and also rejects it", async (role, find, duty) => {
@@ -58,7 +59,7 @@ it.each([
   expect(await brokenBy(`rejecting ${role}`, `read to ${role}`, sources)).toEqual([duty]);
 });
 
-it.each([
+sampleInCi(2).each([
   ["laggardIsAsked", "a heartbeat helps"],
   ["newsLowersRank", "a heartbeat helps"],
   ["commitsWhatIsStored", "a quorum commits"],

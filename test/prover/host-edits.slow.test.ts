@@ -1,11 +1,12 @@
 /** A core that breaks a lease or stalls gets no proof. The nightly tier has costlier ones. */
-import { afterAll, it } from "vitest";
+import { afterAll } from "vitest";
+import { sampleInCi } from "../tools/ci-sample.ts";
 import { close } from "./chain.ts";
 import { type Edit, expectNoProof } from "./host-edits.ts";
 
 afterAll(close);
 
-it.each<Edit>([
+sampleInCi(5).each<Edit>([
   [
     "a hint brings the election timer forward",
     "takes hint",

@@ -2,6 +2,7 @@
 import { afterAll, expect, it } from "vitest";
 import { HOST_LEMMAS } from "../../prover/lemmas/host-cases.ts";
 import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
+import { sampleInCi } from "../tools/ci-sample.ts";
 import { caseNamed, close, edited, prover } from "./chain.ts";
 
 afterAll(close);
@@ -12,7 +13,7 @@ const COMMAND = "sessions: any command";
 const decide = (title: string, file: string, find: string, replace: string) =>
   caseNamed(title).decide({ ...prover, sources: edited(file, find, replace) });
 
-it.each([
+sampleInCi(2).each([
   [
     "appliedIsCommitted",
     "host: takes applied",
@@ -56,7 +57,7 @@ it.each([
   expect(refutation?.broken).toContain(clause);
 });
 
-it.each([
+sampleInCi(3).each([
   "entry.response ?? null",
   "entry.response || null",
   "entry.response === 0 ? 1 : entry.response",
@@ -75,7 +76,7 @@ it.each([
   expect(refusal?.place).toContain("host/proposals.ts:");
 });
 
-it.each([
+sampleInCi(2).each([
   [
     "an input of a new kind",
     "host: takes any other input",
@@ -124,7 +125,7 @@ it.each([
   expect(open.join()).toContain(label);
 });
 
-it.each([
+sampleInCi(2).each([
   [
     "outlives a call",
     "  const check =",

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../tla-checker/index.ts";
 import { parseConfig } from "../../tla-checker/syntax/config.ts";
+import { firstAndSomeInCi, IS_SAMPLE } from "../tools/ci-sample.ts";
 import {
   DEPTH,
   expectExhausted,
@@ -20,7 +21,8 @@ const witnessesOf = (config: string): readonly string[] =>
   parseConfig(config, read(config)).witnesses.map(({ name }) => name);
 
 describe("the link holds, and every witness is reached", () => {
-  it.each(INSTANCES.filter((it) => !NIGHTLY.includes(it)))("in all states of %s", expectExhausted);
+  const small = INSTANCES.filter((it) => !NIGHTLY.includes(it));
+  it.each(firstAndSomeInCi(small, 2))("in all states of %s", expectExhausted);
 
   // The nightly test takes the longer detours.
   it("one event away from the run in which all features meet", async () => {
@@ -33,7 +35,7 @@ describe("the link holds, and every witness is reached", () => {
   });
 
   // The seed is fixed, because a few walks may miss a witness. The nightly test draws its seed.
-  it("in random walks with membership changes", async () => {
+  it.skipIf(IS_SAMPLE)("in random walks with membership changes", async () => {
     const config = "RaftWalksMembership.cfg";
     const options = { seed: 1, walks: 20, depth: DEPTH };
     const { verdict, violation } = await simulate(await loadLink(config), options);

@@ -20,7 +20,7 @@ interface Step {
 }
 
 const HOW = `npm test                     minutes: before every commit
-npm run test:all             half an hour: what npm test leaves out
+npm run test:all             half an hour: the slow tests, with samples of their long tables
 npm run test:nightly         hours: everything, with *.nightly.test.ts
 
 After --:
@@ -207,6 +207,8 @@ async function main(): Promise<number> {
   const steps =
     values.part === undefined ? stepsFor(positionals) : stepsOfPart(values.part, positionals);
   process.env["QUORATE_SEED"] = String(seed);
+  // See `ci-sample.ts`.
+  process.env["QUORATE_SAMPLE"] = steps === slow ? "1" : "0";
   console.log(`seed ${seed}: --seed ${seed} draws the same samples`);
   const files: FileReport[] = [];
   const outcomes = await runSteps(steps, files, (piece) => process.stdout.write(piece));

@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkLinearizability, register } from "../../../linearizability/index.ts";
+import { sampleInCi } from "../../tools/ci-sample.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 
 type Move = readonly [kind: number, index: number];
@@ -134,7 +135,7 @@ function propertyOf(
 }
 
 describe("drivers under schedules", () => {
-  it.each([
+  sampleInCi(1).each([
     ["three servers", { servers: 3 }],
     ["three servers with leases", { servers: 3, kernel: { leaseReads: true } }],
     ["two servers and two that may join", { servers: 2, joining: 2 }],

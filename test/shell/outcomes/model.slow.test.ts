@@ -1,8 +1,9 @@
 /** Outcomes and digests, model-checked. Each planted bug must show in the same bounds. */
 import { readFileSync } from "node:fs";
 import { build } from "esbuild";
-import { expect, it } from "vitest";
+import { expect } from "vitest";
 import { checkProtocol, formatCounterexample } from "../../../model-checker/index.ts";
+import { sampleInCi } from "../../tools/ci-sample.ts";
 import { digests } from "../replica/digest-model.ts";
 import { outcomes } from "./model.ts";
 import { AGREED, HEALTHY, NOTICED, PAST, SCOPES, SETTLED_PAST } from "./scopes.ts";
@@ -27,7 +28,7 @@ async function check(name: Name, models = { outcomes, digests }) {
   };
 }
 
-it.each(Object.keys(CHECKS) as Name[])("all holds of %s", async (name) => {
+sampleInCi(3).each(Object.keys(CHECKS) as Name[])("all holds of %s", async (name) => {
   const { story, verdict, unreached, gaps } = await check(name);
   expect({ story, verdict, unreached, gaps }).toEqual({
     story: null,
@@ -258,6 +259,6 @@ const bugs: readonly Bug[] = [
   },
 ];
 
-it.each(bugs)("the check finds that $what", async (bug) => {
+sampleInCi(5).each(bugs)("the check finds that $what", async (bug) => {
   expect((await check(bug.scope, await planted(bug))).violation?.property).toBe(bug.breaks);
 });

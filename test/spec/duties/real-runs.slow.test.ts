@@ -1,8 +1,9 @@
 /** The model checker guards the proof of progress: each of its steps does its duties. */
-import { expect, it } from "vitest";
+import { expect } from "vitest";
+import { sampleInCi } from "../../tools/ci-sample.ts";
 import { neglectedIn, stepsOf } from "./steps.ts";
 
-it.each([
+sampleInCi(2).each([
   ...["stale-answers", "stale-elections", "backtracking", "batches", "snapshot", "transfer"],
   ...["reads", "reads-members", "lease", "membership", "membership-remove", "features"],
 ])("in the scope %s", async (scope) => {

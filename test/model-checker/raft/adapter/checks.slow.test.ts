@@ -7,6 +7,7 @@ import {
   AdapterEnded,
   AdapterError,
 } from "../../../../model-checker/raft/adapter/wire.ts";
+import { sampleInCi } from "../../../tools/ci-sample.ts";
 import { adapterWithBug, changed, errorOf, exhaust, kernelAdapter, sample } from "./in-process.ts";
 
 type Given = Partial<AdapterBounds>;
@@ -28,7 +29,7 @@ describe("the exhaustive check through an adapter", () => {
     expect(all).toBeLessThanOrEqual(6 * few);
   });
 
-  it.each<[string, string, Given]>([
+  sampleInCi(1).each<[string, string, Given]>([
     ["vote-twice", "Election Safety", {}],
     ["vote-for-outdated-log", "Leader Completeness", {}],
     ["missing-entry-matches", "Durability", {}],
@@ -54,7 +55,7 @@ describe("the exhaustive check through an adapter", () => {
 });
 
 describe("random schedules through an adapter", () => {
-  it.each<[string, Given]>([
+  sampleInCi(1).each<[string, Given]>([
     ["an unordered network", { duplications: 3 }],
     ["FIFO links, with PreVote", { network: "fifo", preVote: true }],
     ["a change of members", CHANGE],
@@ -63,7 +64,7 @@ describe("random schedules through an adapter", () => {
     expect(result).toMatchObject({ verdict: "sampled", warnings: [], unreached: [] });
   });
 
-  it.each<[string, string, Given]>([
+  sampleInCi(2).each<[string, string, Given]>([
     ["figure-8", "Leader Completeness", {}],
     ["apply-skips-an-entry", "State Machine Safety", {}],
     ["restart-loads-no-snapshot", "State Machine Safety", {}],
@@ -76,7 +77,7 @@ describe("random schedules through an adapter", () => {
     expect(counterexample?.steps.length).toBeLessThan(30);
   });
 
-  it.each<[string, string]>([
+  sampleInCi(2).each<[string, string]>([
     ["candidate-keeps-votes", "needs five servers"],
     ["count-votes-twice", "needs a duplicate"],
     ["count-old-acknowledgements", "needs an answer that waits through two elections"],
@@ -159,7 +160,7 @@ describe("a faulty adapter gets an error and no verdict", () => {
     expect((await exhaust(adapter, ELECTION, { symmetry: false })).verdict).toBe("exhausted");
   });
 
-  it.each(["n1", "n2", "n3"])("if only %s has a bug, in a single step", async (name) => {
+  sampleInCi(1).each(["n1", "n2", "n3"])("if only %s has a bug, in a single step", async (name) => {
     const other = name === "n1" ? "n2" : "n1";
     const adapter = changed((outcome, { server, events }) => {
       const { vote, log } = outcome.view;

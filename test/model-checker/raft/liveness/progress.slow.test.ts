@@ -14,6 +14,7 @@ import { initialWorld, perform, type World } from "../../../../model-checker/raf
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { parseAction } from "../../../../model-checker/raft/trace/schedule.ts";
 import { goals, PROGRESS } from "../../../../spec/index.ts";
+import { sampleInCi, someInCi } from "../../../tools/ci-sample.ts";
 import { progressVerdictsOn } from "../../engine/verdicts.ts";
 import { decideByReference } from "./progress-oracle.ts";
 
@@ -49,7 +50,7 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
 };
 
 describe("the engine agrees with the oracle", () => {
-  for (const [name, change] of Object.entries(scopes)) {
+  for (const [name, change] of someInCi(Object.entries(scopes), 4)) {
     test(name, async () => {
       const bounds = { ...least, ...change };
       const { demanded, atRest, length } = decideByReference(bounds);
@@ -72,7 +73,7 @@ describe("the kernel makes progress in every fair run", () => {
     "three servers, two terms": { ...plain, servers: 3, terms: 2, messages: 3 },
     "three servers and pre-votes": { servers: 3, messages: 4 },
   };
-  test.each(Object.entries({ ...scopes, ...larger }))("%s", async (_, change) => {
+  sampleInCi(5).each(Object.entries({ ...scopes, ...larger }))("%s", async (_, change) => {
     const { verdict, stoppedBy } = await check({ bounds: { ...least, ...change }, fair: true });
     expect({ verdict, stoppedBy }).toEqual({ verdict: "exhausted", stoppedBy: null });
   });
@@ -80,7 +81,8 @@ describe("the kernel makes progress in every fair run", () => {
 
 /** Progress of a state without its messages implies progress with them. */
 describe("where what is in flight arrives, instead of being lost", () => {
-  for (const name of ["everything on", "loss and duplicates", "asynchronous storage, a crash"]) {
+  const names = ["everything on", "loss and duplicates", "asynchronous storage, a crash"];
+  for (const name of someInCi(names, 1)) {
     test(name, () => {
       const bounds = { ...least, ...scopes[name] };
       const { demanded, length } = decideByReference(bounds, "arrives");
@@ -96,18 +98,21 @@ describe("a kernel that gets stuck has a shortest counterexample", () => {
     ["lost-entries-not-resent", "after one loss", plain, 3],
     ["assume-peers-up-to-date", "in term 2", { ...plain, terms: 2, log: 2, loss: true }, 4],
   ];
-  test.each(bugs)("%s, %s: engine and oracle agree", async (name, _when, change, steps) => {
-    const kernel = await kernelWith(bugNamed(name));
-    const verdicts = await progressVerdictsOn(kernel, { ...least, ...change });
-    expect(verdicts.length).toBe(5);
-    for (const { route, property, length, isReplayed } of verdicts) {
-      expect({ property, length, isReplayed }, route).toEqual({
-        property: PROGRESS,
-        length: steps,
-        isReplayed: true,
-      });
-    }
-  });
+  sampleInCi(1).each(bugs)(
+    "%s, %s: engine and oracle agree",
+    async (name, _when, change, steps) => {
+      const kernel = await kernelWith(bugNamed(name));
+      const verdicts = await progressVerdictsOn(kernel, { ...least, ...change });
+      expect(verdicts.length).toBe(5);
+      for (const { route, property, length, isReplayed } of verdicts) {
+        expect({ property, length, isReplayed }, route).toEqual({
+          property: PROGRESS,
+          length: steps,
+          isReplayed: true,
+        });
+      }
+    },
+  );
 
   const beyond: readonly (readonly [string, string, Partial<Bounds>])[] = [
     [
@@ -137,12 +142,15 @@ describe("a kernel that gets stuck has a shortest counterexample", () => {
     expect(missingGoals({ ...world, kernel })).toContain("Leader Followed");
   });
 
-  test.each(beyond)("%s, with %s: all modes of the engine agree", async (name, _, change) => {
-    const kernel = await kernelWith(bugNamed(name));
-    const verdicts = await progressVerdictsOn(kernel, { ...least, ...change }, false);
-    expect(verdicts.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));
-    expect(new Set(verdicts.map(({ length }) => length)).size).toBe(1);
-  });
+  sampleInCi(1).each(beyond)(
+    "%s, with %s: all modes of the engine agree",
+    async (name, _, change) => {
+      const kernel = await kernelWith(bugNamed(name));
+      const verdicts = await progressVerdictsOn(kernel, { ...least, ...change }, false);
+      expect(verdicts.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));
+      expect(new Set(verdicts.map(({ length }) => length)).size).toBe(1);
+    },
+  );
 });
 
 describe("a bug that stops one thing for ever is found", () => {
@@ -166,7 +174,7 @@ describe("a bug that stops one thing for ever is found", () => {
       within: { ...plain, servers: 3, snapshots: 1, messages: 4 },
     },
   ];
-  test.each(bugs)("$name", async (bug) => {
+  sampleInCi(1).each(bugs)("$name", async (bug) => {
     const kernel = await kernelWith(bug);
     const verdicts = await progressVerdictsOn(kernel, { ...least, ...bug.within }, false);
     expect(verdicts.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));

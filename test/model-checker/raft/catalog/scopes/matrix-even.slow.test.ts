@@ -1,5 +1,6 @@
-/** Half of the scopes of CI: two files use two cores. */
-import { IN_CI } from "./in-ci.ts";
-import { testScopes } from "./matrix.ts";
+/** Half of the scopes of the slow tier: two files use two cores. */
 
-testScopes((scope) => IN_CI.indexOf(scope) % 2 === 0);
+import { testScopes } from "./matrix.ts";
+import { IN_THIS_RUN } from "./slow-tier.ts";
+
+testScopes((scope) => IN_THIS_RUN.indexOf(scope) % 2 === 0);

@@ -1,7 +1,8 @@
-/** The scopes that CI leaves out, and that of the main check as `quorate verify` searches it. */
-import { IN_CI } from "./in-ci.ts";
-import { MAIN_SCOPE, testScopes } from "./matrix.ts";
+/** The scopes outside the slow tier, and that of the main check as `quorate verify` searches it. */
 
-testScopes((scope) => !IN_CI.includes(scope) || scope.name === MAIN_SCOPE, {
+import { MAIN_SCOPE, testScopes } from "./matrix.ts";
+import { IN_SLOW_TIER } from "./slow-tier.ts";
+
+testScopes((scope) => !IN_SLOW_TIER.includes(scope) || scope.name === MAIN_SCOPE, {
   repeatsMainCheck: true,
 });

@@ -1,10 +1,11 @@
 /** Random schedules find bugs of every kind. What they cannot find, exhaustive checks do. */
 import { bugNamed, fuzzKernel, kernelWith } from "quorate/testing";
-import { expect, it } from "vitest";
+import { expect } from "vitest";
+import { sampleInCi } from "../../../../tools/ci-sample.ts";
 
 const RUNS = 20_000;
 
-it.each([
+sampleInCi(3).each([
   "vote-twice",
   "figure-8",
   "truncate-always",
@@ -25,7 +26,7 @@ it.each([
   expect(violation).not.toBeNull();
 });
 
-it.each(["blocking-learner-never-campaigns", "stale-leader-refuses-pre-votes"])(
+sampleInCi(1).each(["blocking-learner-never-campaigns", "stale-leader-refuses-pre-votes"])(
   "%s leaves a live quorum without a leader",
   async (name) => {
     const kernel = await kernelWith(bugNamed(name));

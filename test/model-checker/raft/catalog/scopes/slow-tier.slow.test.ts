@@ -1,8 +1,9 @@
-/** The scopes that only run nightly have no feature, witness or canary that CI lacks. */
+/** The scopes outside the slow tier have no feature, witness or canary that it lacks. */
 import { expect, test } from "vitest";
 import { check, scopeNamed, scopeOptions, scopes } from "../../../../../model-checker/index.ts";
 import { judgeCanary } from "../../../../../model-checker/raft/check/canary.ts";
-import { IN_CI } from "./in-ci.ts";
+import { sampleInCi } from "../../../../tools/ci-sample.ts";
+import { IN_SLOW_TIER, IN_THIS_RUN } from "./slow-tier.ts";
 
 /** Witnesses that a scope reaches, although it does not declare them. */
 const ALSO_REACHED: Record<string, string[]> = {
@@ -20,11 +21,11 @@ const ALSO_REACHED: Record<string, string[]> = {
 test("CI exhausts every scope on progress, whose proof ends on paper", () => {
   const unproved = scopes.filter(({ progress, fair }) => progress || fair);
   expect(unproved.length).toBeGreaterThan(1);
-  expect(unproved.filter((it) => !IN_CI.includes(it)).map(({ name }) => name)).toEqual([]);
+  expect(unproved.filter((it) => !IN_THIS_RUN.includes(it)).map(({ name }) => name)).toEqual([]);
 });
 
-test("a scope of CI has each witness of the others", () => {
-  const reached = IN_CI.flatMap((it) => [
+test("a scope of the slow tier has each witness of the others", () => {
+  const reached = IN_SLOW_TIER.flatMap((it) => [
     ...(it.witnesses ?? []),
     ...(ALSO_REACHED[it.name] ?? []),
   ]);
@@ -32,18 +33,21 @@ test("a scope of CI has each witness of the others", () => {
   expect(all.filter((it) => !reached.includes(it))).toEqual([]);
 });
 
-test.each(Object.entries(ALSO_REACHED))("%s also reaches %j", async (name, witnesses) => {
+sampleInCi(1).each(Object.entries(ALSO_REACHED))("%s also reaches %j", async (name, witnesses) => {
   const short = { witnesses, conform: false, progress: false, maxStates: 100_000, threads: 1 };
   const { unreached } = await check({ ...scopeOptions(scopeNamed(name)!), ...short });
   expect(witnesses.filter((it) => unreached.includes(it))).toEqual([]);
 });
 
-const caught = IN_CI.flatMap(({ canaries = [] }) => canaries);
+const caught = IN_SLOW_TIER.flatMap(({ canaries = [] }) => canaries);
 const others = scopes.flatMap((scope) =>
   (scope.canaries ?? []).filter((bug) => !caught.includes(bug)).map((bug) => ({ scope, bug })),
 );
 
-test.each(others)("$scope.name catches $bug, which no scope of CI has", async ({ scope, bug }) => {
-  const { status } = await judgeCanary({ ...scopeOptions(scope), threads: 1 }, bug);
-  expect(status).toBe("caught");
-});
+sampleInCi(1).each(others)(
+  "$scope.name catches $bug, which no scope of the slow tier has",
+  async ({ scope, bug }) => {
+    const { status } = await judgeCanary({ ...scopeOptions(scope), threads: 1 }, bug);
+    expect(status).toBe("caught");
+  },
+);
