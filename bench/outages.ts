@@ -1,9 +1,22 @@
 /**
- * For how long do calls stop after an ordinary fault? docs/operating.md has the method.
+ * For how long do calls stop after an ordinary fault? docs/benchmarks.md has the figures.
  *
  *     npm run bench:outages -- [--voters 3|5] [--call write|batch|read] [--times N]
  *       [--rows killed,frozen,stopped,restarted,silent,overload]
  *       [--of service,embedded,bundled,etcd] [--checkout DIRECTORY]
+ *
+ * Servers run on loopback, with an election timeout T of 1 s and a heartbeat every 100 ms. The load
+ * is one call at a time, 10 ms apart. It moves to the next server after an error, or after T/4
+ * without an answer. Embedded servers have `forwardProposals`, behind a small HTTP server, and
+ * `bundled` are the same after esbuild. etcd has its JSON gateway.
+ *
+ *   frozen     The leader gets SIGSTOP. The service is called by `quorate/client`.
+ *   stopped    The leader gets SIGTERM while eight callers without retries use the followers. A
+ *              call fails by an error, or after 3 T.
+ *   restarted  The time includes the start of the processes.
+ *   silent     Relays stop passing the bytes of open connections. New connections work.
+ *   overload   Batches of 64 puts for 4 s, at four times the best rate of a closed loop. Each
+ *              client gives up after T. The puts that are acknowledged in the last 2.5 s count.
  */
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";

@@ -53,7 +53,7 @@ const SERVER = [process.execPath, join(import.meta.dirname, "writes/embedded-ser
 const KEYS = 100_000;
 const IN_FLIGHT = [1, 64, 256];
 /** By a count, because a slow machine would otherwise measure the compiler. */
-const WARM_UP_WRITES = 10_000;
+const WARM_UP_WRITES = 5000;
 const BATCH_SIZES = [16, 64];
 
 /** The medians of a contender's rounds, and the errors of all. */
