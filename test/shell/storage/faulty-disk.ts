@@ -224,17 +224,21 @@ export class FaultyDisk {
       (file: number, data: Buffer, ...[a, b, c, done]: [...Range, never]) =>
         later(() => write(file, data.subarray(a, a + b), c), done),
     );
-    this.#replace(fs, "writeFileSync", (path: string, data: string, { flush = false } = {}) => {
-      const file = fs.openSync(path, "w");
-      try {
-        write(file, Buffer.from(data), 0);
-        if (flush) fs.fsyncSync(file);
-      } finally {
-        fs.closeSync(file);
-      }
-    });
+    this.#replace(
+      fs,
+      "writeFileSync",
+      (path: string, data: string, options?: { flush: boolean }) => {
+        const file = fs.openSync(path, "w");
+        try {
+          write(file, Buffer.from(data), 0);
+          if (options?.flush) fs.fsyncSync(file);
+        } finally {
+          fs.closeSync(file);
+        }
+      },
+    );
     this.#replace(fs, "readFileSync", (path: string, encoding?: "utf8") =>
-      this.#call(`read ${this.#nameOf(path)}`, () => real.readFileSync(path, encoding)),
+      this.#call(`read ${this.#nameOf(path)}`, () => real.readFileSync(path, encoding ?? null)),
     );
     this.#replace(fs, "ftruncateSync", (descriptor: number, length: number) => {
       const { name, file } = this.#open.get(descriptor)!;

@@ -160,7 +160,7 @@ it.each([
   const entries = [1, 2, 3].flatMap((it) => append(it).entries);
   const durable = await written(options, entries);
   migrateStorage(options.directory, from);
-  let [committed, checkpointed]: Image[] = [];
+  let [committed, checkpointed]: [Image, Image] = [{}, {}];
   const { exec } = DatabaseSync.prototype;
   const spy = vi.spyOn(DatabaseSync.prototype, "exec");
   spy.mockImplementation(function (this: DatabaseSync, sql) {
@@ -173,7 +173,7 @@ it.each([
   migrateStorage(options.directory, to);
   spy.mockRestore();
   const [crashed, found] = [inMemory(), new Set<unknown>()];
-  for (const image of crashes(committed as Image, checkpointed as Image)) {
+  for (const image of crashes(committed, checkpointed)) {
     putImage(image, crashed.directory);
     found.add((await inspectStorage(crashed.directory)).format);
     expect(startOn(image, crashed)).toEqual(durable);
