@@ -220,11 +220,13 @@ function replaceSync(sync: typeof fs.fdatasync): void {
 it("a write completes only after its fsync", async () => {
   const open = Store.open(newOptions());
   onTestFinished(() => open.close());
+  // The first write of a segment syncs the mark too.
+  await open.write(append(1));
   const asked = Promise.withResolvers<() => void>();
   replaceSync(((_file, done) => asked.resolve(() => done(null))) as typeof fs.fdatasync);
   const before = open.peerRegistry.own().writes;
   let isComplete = false;
-  const writing = open.write(append(1)).then(() => {
+  const writing = open.write(append(2)).then(() => {
     isComplete = true;
   });
   const goOn = await asked.promise;
