@@ -1,12 +1,15 @@
 /** `quorate simulate` passes the real kernel, finds a seeded bug, and repeats the run that shows it. */
 import { expect, it } from "vitest";
+import { IS_SAMPLE } from "../tools/ci-sample.ts";
 import { quorate, quorateProcess } from "./run.ts";
 
 // Long enough for one block of runs in each process.
-const SHORT = ["--minutes", "0.0001", "--seed", "1"];
+const SHORT = ["--minutes", "0.0001"];
+/** The seed decides the size of the clusters: one server in CI, and else five. */
+const SEED = ["--seed", IS_SAMPLE ? "6" : "1"];
 
 it("a simulation of the real kernel finds nothing, and counts the faults", async () => {
-  const { code, stdout, stderr } = await quorateProcess(["simulate", ...SHORT, "--json"]);
+  const { code, stdout, stderr } = await quorateProcess(["simulate", ...SHORT, ...SEED, "--json"]);
   expect([code, stderr]).toEqual([0, ""]);
   const { found, runs, counts } = JSON.parse(stdout);
   expect(found).toBeNull();
@@ -15,7 +18,7 @@ it("a simulation of the real kernel finds nothing, and counts the faults", async
 });
 
 it("a kernel with a seeded bug fails, and the printed command shows the same run", async () => {
-  const bug = ["--bug", "log-not-written"];
+  const bug = ["--seed", "1", "--bug", "log-not-written"];
   const { code, stdout } = await quorateProcess(["simulate", ...SHORT, ...bug]);
   expect(code).toBe(1);
   const [, again = ""] = /npx quorate (simulate .*)/.exec(stdout) ?? [];

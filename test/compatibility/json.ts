@@ -83,7 +83,8 @@ export async function jsonFacts(checkout: Checkout, commands: readonly string[])
     await sample("check FILE", ["check", protocol]);
   }
   if (has("verify")) await sample("verify", ["verify", "--only=canaries/transfer-late"], 3);
-  if (has("simulate")) await sample("simulate", ["simulate", "--seed=1", "--minutes=0.001"]);
+  // The clusters of this seed are the smallest.
+  if (has("simulate")) await sample("simulate", ["simulate", "--seed=6", "--minutes=0.001"]);
   if (has("certs")) await sample("certs", ["certs", at("certs"), "--members", memberAt("n1", 1)]);
   const events = await sampleService(checkout, sample, at);
   if (has("migrate")) await sample("migrate", ["migrate", at("data/n1"), "--back"]);

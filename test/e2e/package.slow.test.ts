@@ -21,6 +21,7 @@ import {
   hashesOf,
   KERNEL,
 } from "../../cli/common/package-files.ts";
+import { sampleInCi, someInCi } from "../tools/ci-sample.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 import { OLDEST_NODE } from "../tools/other-node.ts";
@@ -45,6 +46,11 @@ function link(name: string): void {
 function importAll(entries: readonly string[]): string {
   return entries.map((entry, at) => `import * as m${at} from "${entry}"; m${at};`).join("\n");
 }
+
+const RESOLUTIONS = [
+  ["--module", "esnext", "--moduleResolution", "bundler"],
+  ["--module", "nodenext"],
+];
 
 /** Type-checks the project's `main.ts` down into the packages' own types. */
 function compile(...how: readonly string[]): string {
@@ -133,23 +139,34 @@ describe("the package", () => {
 
   it("verifies, and skips the parts whose optional packages are missing", () => {
     const command = join(project, "node_modules/.bin/quorate");
-    const ids = ["proof/RaftCore", "specification/MCRaftSingle", "canaries/figure-8", "schedules"];
+    const ids = [
+      "proof/RaftCore",
+      "specification/MCRaftSingle",
+      "canaries/transfer-late",
+      "schedules",
+    ];
     const args = ["verify", "--full", ...ids.flatMap((id) => ["--only", id])];
     expect(() => run(project, command, ...args)).toThrow(
       /Incomplete: .* 2 passed.*npm install z3-solver.*npm install fast-check/s,
     );
   });
 
-  it.each(["module", "commonjs"])("checks a protocol in a project of type %s", (type) => {
-    const file = writeProject(join(project, type), type, 'export * from "quorate/model-checker";');
-    const command = join(project, "node_modules/.bin/quorate");
-    expect(run(project, command, "check", file)).toMatch(/^Verified.*Visited 3 states/s);
-  });
+  sampleInCi(1).each(["module", "commonjs"])(
+    "checks a protocol in a project of type %s",
+    (type) => {
+      const file = writeProject(
+        join(project, type),
+        type,
+        'export * from "quorate/model-checker";',
+      );
+      const command = join(project, "node_modules/.bin/quorate");
+      expect(run(project, command, "check", file)).toMatch(/^Verified.*Visited 3 states/s);
+    },
+  );
 
   it("has types for whoever has nothing else installed", () => {
     writeFileSync(join(project, "main.ts"), importAll(["quorate", "quorate/simulator"]));
-    compile("--module", "esnext", "--moduleResolution", "bundler", "--types", "", "main.ts");
-    compile("--module", "nodenext", "--types", "", "main.ts");
+    for (const how of someInCi(RESOLUTIONS, 1)) compile(...how, "--types", "", "main.ts");
   });
 
   it("simulates a state machine in a test of node:test, which fails with a trace", () => {
@@ -163,7 +180,7 @@ describe("the package", () => {
         restore: Number,
       };
       const options = { commands: ["up"], seed: 1 };
-      test("counts", () => void simulate(counter, options));
+      test("counts", () => void simulate(counter, { ...options, runs: 10 }));
       test("stays low", () => void simulate(counter, { ...options, invariant: (it) => it < 3 }));`;
     writeFileSync(join(project, "counter.test.mjs"), test);
     const tested = () => run(project, process.execPath, "--test", "counter.test.mjs");
@@ -174,8 +191,7 @@ describe("the package", () => {
     for (const name of ["fast-check", "@types/node"]) link(name);
     writeFileSync(join(project, "main.ts"), importAll(exported));
     run(project, process.execPath, "main.ts");
-    compile("--module", "esnext", "--moduleResolution", "bundler", "--types", "node", "main.ts");
-    compile("--module", "nodenext", "--types", "node", "main.ts");
+    for (const how of someInCi(RESOLUTIONS, 1)) compile(...how, "--types", "node", "main.ts");
   });
 
   it("has a short bank that compiles, and counts each deposit once while members change", async () => {
@@ -271,7 +287,7 @@ describe("a built clone whose kernel was edited since", () => {
     edit("kernel/commit.ts", "(log, commitIndex + 1, index)", "(log, 1 + commitIndex, index)");
   });
 
-  it.each([
+  sampleInCi(3).each([
     "check",
     "check smoke --unbounded",
     "check smoke --canaries",

@@ -13,7 +13,7 @@ import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { formatTrace, parseTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
-import { someInCi } from "../tools/ci-sample.ts";
+import { sampleInCi, someInCi } from "../tools/ci-sample.ts";
 import { suiteFolder } from "../tools/folders.ts";
 
 const MOST_BYTES = 310_000;
@@ -121,7 +121,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     await page.getByText("n1 runs for term 1.").waitFor();
   });
 
-  it.each([
+  sampleInCi(1).each([
     ["3w1b1!refuse-repeated-vote-request~t1.u12v.d12v", "this is no step of HandleRequestVote"],
     [
       "3w1b1!new-leader-appends-nothing~t1.d12v.d13v.d21w.d31w.t2.d23v.d32w.p1a",
@@ -143,7 +143,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     await page.getByText(`3 more steps violate “${property}”`).waitFor();
   });
 
-  it.each([
+  sampleInCi(1).each([
     ["count-votes-twice", "An Election Needs A Joint Quorum"],
     ["campaign-keeps-leader-contact", "Kernel Invariants"],
   ])("shows what the bug %s breaks", async (bug, property) => {
@@ -231,7 +231,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     expect("fault" in trace ? [] : replay(trace).ok).toBe(true);
   });
 
-  it.each([
+  sampleInCi(1).each([
     ["#no-such-story", "no-such-story"],
     ["#3~t1.d23v", "deliver n2 n3 request-vote#1"],
     ["#3@1=0000~t1", "no longer replays"],

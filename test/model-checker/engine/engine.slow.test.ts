@@ -58,7 +58,7 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
 };
 
 describe("the engine agrees with the oracle", () => {
-  testAgainstOracle(scopes, [true]);
+  testAgainstOracle(Object.fromEntries(someInCi(Object.entries(scopes), 8)), [true]);
   // Without symmetry there are several times as many states.
   testAgainstOracle(Object.fromEntries(someInCi(Object.entries(scopes), 3)), [false]);
   testAgainstOracle(Object.fromEntries(someInCi(Object.entries(LARGER), 1)), [true]);
