@@ -237,8 +237,8 @@ export class FaultyDisk {
         }
       },
     );
-    this.#replace(fs, "readFileSync", (path: string, encoding?: "utf8") =>
-      this.#call(`read ${this.#nameOf(path)}`, () => real.readFileSync(path, encoding ?? null)),
+    this.#replace(fs, "readFileSync", (path: string, encoding: "utf8") =>
+      this.#call(`read ${this.#nameOf(path)}`, () => real.readFileSync(path, encoding)),
     );
     this.#replace(fs, "ftruncateSync", (descriptor: number, length: number) => {
       const { name, file } = this.#open.get(descriptor)!;
