@@ -18,6 +18,7 @@ import { unlessThrows } from "../interfaces/error-message.ts";
 import { fail } from "./errors.ts";
 import { completed, makeDirectory, syncData, syncDirectoryAsync, syncPath } from "./files.ts";
 import { type Meta, type MetaRow, partsOf } from "./records.ts";
+import { freeBytes, reserveFor } from "./room.ts";
 import {
   crcOf,
   encodeRecord,
@@ -83,7 +84,7 @@ export class SegmentLog {
   #open: OpenSegment;
   #next: OpenSegment | "under way" | null = null;
   /** When the last segment is this long, the next is made. */
-  #nextIsDue: number;
+  #nextIsDue = MIN_BYTES / 2;
   #previous: number;
   #isClosed = false;
 
@@ -97,19 +98,21 @@ export class SegmentLog {
     for (const { number } of segments.slice(0, -1)) syncPath(segmentPath(directory, number));
     const file = openSync(this.path, lastRecord === null ? "w" : "r+", 0o600);
     const { bytes } = this.#last;
+    this.#open = { file, bytes: MIN_BYTES };
     try {
       // After a failed fsync, the page cache may show a record that never reaches the disk.
       if (lastRecord !== null) writeAt(file, lastRecord, bytes - lastRecord.length);
       ftruncateSync(file, bytes);
       fsyncSync(file);
       removeSegments(directory, this.#segments);
+      // A server that only ever runs briefly must leave a full segment too, or none is deleted.
+      const next = bytes < MIN_BYTES ? undefined : this.#openNext();
+      if (next !== undefined) this.#next = { file: next, bytes: MIN_BYTES };
       syncPath(segmentsFolder(directory));
     } catch (error) {
-      closeSync(file);
+      this.close();
       throw error;
     }
-    this.#open = { file, bytes: bytes + MIN_BYTES };
-    this.#nextIsDue = bytes + MIN_BYTES / 2;
   }
 
   get #last(): Segment {
@@ -164,9 +167,11 @@ export class SegmentLog {
     const logBytes = this.#segments.reduce((sum, it) => sum + it.bytes, 0);
     const bytes = Math.min(Math.max(MIN_BYTES, Math.floor(logBytes / 2)), MAX_BYTES);
     // For long records, writing everything twice would cost more than it saves.
-    const zeros = recordBytes > ZEROS.length ? 0 : bytes;
+    const isWorthIt = recordBytes <= ZEROS.length;
+    // The last free bytes are for records and snapshots.
+    const zeros = isWorthIt && freeBytes(this.#directory) > bytes + reserveFor(bytes) ? bytes : 0;
     this.#nextIsDue = this.#last.bytes + bytes / 2;
-    const file = unlessThrows(() => openSync(this.#nextPath, "w", 0o600));
+    const file = this.#openNext();
     if (file === undefined) return;
     this.#next = "under way";
     try {
@@ -186,6 +191,10 @@ export class SegmentLog {
 
   get #nextPath(): string {
     return segmentPath(this.#directory, this.#last.number + 1);
+  }
+
+  #openNext(): number | undefined {
+    return unlessThrows(() => openSync(this.#nextPath, "w", 0o600));
   }
 
   #removeNext(): void {

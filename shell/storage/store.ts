@@ -214,7 +214,9 @@ export class Store {
       if (this.#poison !== null) throw this.#poison;
       this.#mark.note(meta.sequence);
       this.#meta = meta;
-      if (beginsSegment || write.snapshot !== null) this.#removeBefore(meta.snapshot);
+      // Other writes must not list the snapshots: clients may have taken every descriptor.
+      if (write.snapshot !== null) this.#removeBefore(meta.snapshot);
+      else if (beginsSegment) this.#log.compact(meta.snapshot.lastIndex);
       // Without this, a power cut could hide the loss of a whole segment.
       if (beginsSegment) await this.#mark.sync();
     } catch (error) {

@@ -141,6 +141,26 @@ it("the failure of any call loses nothing, also if a power cut follows the next 
   expect(reported).toBeGreaterThan(200);
 });
 
+it("a power cut does not hide the loss of the last segment", async () => {
+  const [elsewhere, life] = [inMemory(), new Life(2)];
+  using disk = life.disk;
+  const lost = new Set<string>();
+  await life.live(() => {
+    const image = disk.afterPowerCut(() => false);
+    const names = Object.keys(image).filter(
+      (it) => /^segments/.test(it) && image[it]!.some(Boolean),
+    );
+    const last = names.sort().at(-1)!;
+    const { [last]: _, ...rest } = image;
+    expect(
+      disk.aside(() => startOn(rest, elsewhere)),
+      last,
+    ).toContain("do not start this server");
+    return lost.add(last).size === 3;
+  });
+  expect(lost.size).toBe(3);
+});
+
 it("a conversion that finds the disk full leaves the directory as it was", async () => {
   const life = new Life(3);
   using disk = life.disk;

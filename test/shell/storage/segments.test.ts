@@ -1,7 +1,8 @@
 /** A start drops a torn last write, and refuses damage to anything that was acknowledged. */
-import { writeFileSync } from "node:fs";
+import fs, { writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
-import { beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Durable, PersistEffect } from "../../../kernel/index.ts";
 import { openToRead } from "../../../shell/storage/database.ts";
 import { diskUsage, inspectStorage, readStored } from "../../../shell/storage/index.ts";
@@ -183,6 +184,32 @@ describe("a log of four segments", () => {
     expect(imageOf(options.directory)).toMatchObject(strays);
   });
 
+  it("keeps a segment until the snapshot covers its last entry", async () => {
+    const options = at("kept");
+    const inFirst = whole.image[FIRST]!.toString()
+      .match(/"lastIndex":\d+/g)!
+      .at(-1)!;
+    const last = Number(inFirst.split(":")[1]);
+    putImage(whole.image, options.directory);
+    for (const lastIndex of [last - 1, last]) {
+      const snapshot = { lastIndex, lastTerm: 1, configuration: options.founding };
+      await imageAfter(options, [compact(whole.durable.entries.length, snapshot)]);
+      expect(listSegments(options.directory)[0]).toBe(lastIndex < last ? 1 : 2);
+    }
+  });
+
+  it("replays a write that replaced entries of segments that are deleted since", async () => {
+    const options = at("replaced");
+    putImage(whole.image, options.directory);
+    const last = whole.durable.entries.length;
+    const entries = Array.from({ length: last - 1 }, (_, i) => short(i + 2).entries[0]!);
+    const snapshot = { lastIndex: last - 1, lastTerm: 1, configuration: options.founding };
+    const writes = [{ ...append(last), replaceFrom: 2, entries }, compact(last, snapshot)];
+    const { durable } = await imageAfter(options, writes);
+    expect(listSegments(options.directory)).toEqual([4]);
+    expect(durable.entries).toEqual(short(last).entries);
+  });
+
   it("is compacted by whole segments, any of which a power cut may bring back", async () => {
     const options = at("compacted");
     putImage(whole.image, options.directory);
@@ -214,6 +241,42 @@ it("the files stay proportional to the log since the snapshot", async () => {
   store.close();
   expect(most).toBeGreaterThan(kept * bytes);
   expect(most).toBeLessThan(5 * kept * bytes);
+});
+
+it("and so they do if the server starts again after each entry", async () => {
+  const options = inMemory();
+  for (let index = 1; index <= 40; index++) {
+    const snapshot = { lastIndex: index, lastTerm: 1, configuration: options.founding };
+    await imageAfter(options, [append(index), compact(index, snapshot)]);
+  }
+  expect(diskUsage(options.directory)?.log).toBeLessThan(40_000);
+});
+
+/** Replaces a function of `node:fs` for the rest of the test. */
+function replace(name: "readdirSync" | "statfsSync", by: () => unknown): void {
+  const spy = vi.spyOn(fs, name).mockImplementation(by as never);
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+}
+
+it("a write that begins a segment needs no free descriptor", async () => {
+  const options = inMemory();
+  const store = Store.open(options);
+  onTestFinished(() => store.close());
+  replace("readdirSync", () => expect.unreachable("EMFILE"));
+  const second = join(options.directory, nameOf(2));
+  const hasRecord = () => fs.existsSync(second) && fs.readFileSync(second).some(Boolean);
+  for (let at = 1; !hasRecord(); at++) await expect(store.write(append(at))).resolves.toBeFalsy();
+});
+
+it("no zeros take the last room of a disk", async () => {
+  const options = inMemory();
+  replace("statfsSync", () => ({ blocks: 1000, bavail: 100, bsize: 4096 }));
+  const { image } = await grown(options, 0, 2);
+  expect(image[nameOf(2)]?.length).toBeLessThan(4096);
 });
 
 it("a store that was closed while it made a segment does not harm the next one", async () => {
