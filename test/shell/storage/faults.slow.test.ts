@@ -174,11 +174,17 @@ it("a conversion that finds the disk full leaves the directory as it was", async
   life.cutPower(10);
 });
 
-it("a log goes on if no next segment can be made", async () => {
+it.each([
+  ["open", LIFE.length],
+  // A start makes a segment without zeros, whose first write is a record.
+  ["write", LIFE.indexOf("restart")],
+])("a log goes on if each %s of the next segment fails", async (kind, steps) => {
   const life = new Life(1);
   using disk = life.disk;
-  disk.fault = (call) => (/^write segments\/0+2/.test(call) ? "ENOSPC" : null);
-  await life.live();
-  expect(disk.calls.filter((it) => /^write segments\/0+2/.test(it)).length).toBeGreaterThan(2);
+  const fails = (call: string) => call.startsWith(`${kind} segments/000000000002`);
+  disk.fault = (call) => (fails(call) ? "ENOSPC" : null);
+  let taken = 0;
+  await life.live(() => ++taken === steps);
+  expect(disk.calls.filter(fails).length).toBeGreaterThan(2);
   expect(life.errors).toEqual([]);
 });
