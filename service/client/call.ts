@@ -135,7 +135,8 @@ class Call {
     const urls = endpoints.urls.join(", ");
     const what = this.#isAnswered ? "not done" : `no server of ${urls} answered`;
     const why = this.#latest === null ? "" : `: ${this.#latest}`;
-    return this.#failure("deadline", `${what} within ${deadline / 1000} s${why}`);
+    const code = this.#options.failover === null ? "unavailable" : "deadline";
+    return this.#failure(code, `${what} within ${deadline / 1000} s${why}`);
   }
 
   *#choose(): Ending<string> {

@@ -122,6 +122,11 @@ it.each<[string, Parameters<typeof play>[1], Partial<ClientOptions>]>([
   expect(endedAt).toBe(1250);
 });
 
+it("calls a server unavailable that does not answer the only attempt of a call", async () => {
+  const { end } = await play(frozen, get, { retry: false });
+  expect(end).toMatchObject({ _tag: "Failed", code: "unavailable" });
+});
+
 it("sends a slow call once if its server is ready, and gets used to the pace", async () => {
   const slow: Script = ({ isProbe }) => (isProbe ? ok : Effect.delay(ok, 1400));
   const one = await play(slow, put);
