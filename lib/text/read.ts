@@ -8,7 +8,7 @@ const MIB = 2 ** 20;
 /** A parsed history takes many times its size, and Node aborts when its heap is full. */
 const HEAP_MIB = getHeapStatistics().heap_size_limit / MIB;
 
-/** The limits that `docs/formats.md` states. */
+/** The limits that `cli/README.md` states. */
 export const MAX_BYTES = {
   history: Math.min(256, Math.floor(HEAP_MIB / 16)) * MIB,
   other: 16 * MIB,
