@@ -1,13 +1,15 @@
 /**
  * `npm run bench:writes -- COMMIT`: durable writes of 256 bytes on three processes, in this tree,
  * in an earlier commit, in a peer, and in etcd. They take turns, and the median round counts. It
- * takes about ten minutes.
+ * takes about 25 minutes.
  *
  *   COMMIT          from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
  *   --peer COMMAND  another library, to compare the embedded writes with
  *   --only PART     embedded, throws, reads or service; all unless given
  *   --rounds N      4 unless given
  *   --seconds N     of one round; 2 unless given
+ *   --warm-up N     writes at each load before the rounds; 20,000 unless given. V8 goes on
+ *                   compiling for about 15,000 lone writes, which take a third longer until then
  *
  * The part `service` needs wrk. etcd is left out if it is not installed.
  *
@@ -52,8 +54,6 @@ import {
 const SERVER = [process.execPath, join(import.meta.dirname, "writes/embedded-server.ts")];
 const KEYS = 100_000;
 const IN_FLIGHT = [1, 64, 256];
-/** By a count, because a slow machine would otherwise measure the compiler. */
-const WARM_UP_WRITES = 5000;
 const BATCH_SIZES = [16, 64];
 
 /** The medians of a contender's rounds, and the errors of all. */
@@ -75,6 +75,7 @@ const { positionals, values } = parseArgs({
     only: { type: "string" },
     rounds: { type: "string", default: "4" },
     seconds: { type: "string", default: "2" },
+    "warm-up": { type: "string", default: "20000" },
   },
 });
 const [other = "", rounds, seconds] = [
@@ -82,6 +83,8 @@ const [other = "", rounds, seconds] = [
   Number(values.rounds),
   Number(values.seconds),
 ];
+
+const warmUpWrites = Number(values["warm-up"]);
 
 /** The name of the earlier tree in the tables. */
 const EARLIER = existsSync(other) ? `./${basename(resolve(other))}` : other;
@@ -119,8 +122,9 @@ function cellsOf({ name, inFlight, perSecond, p50, p99, cpuMicros, bytes, errors
   return [name, `${inFlight}`, whole(perSecond), ...latencies, ...costs, `${errors}`];
 }
 
+/** By a count, because a slow machine would otherwise measure the compiler. */
 async function warmUp(contender: Contender, inFlight: number): Promise<void> {
-  for (let left = WARM_UP_WRITES; left > 0; ) {
+  for (let left = warmUpWrites; left > 0; ) {
     const { done } = await contender.load({ inFlight, seconds: 1, keys: KEYS });
     // Its rounds will show that it stalls.
     if (done === 0) return;
@@ -281,9 +285,13 @@ const PARTS = {
 };
 const parts = Object.entries(PARTS).filter(([name]) => name === (values.only ?? name));
 const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
-if (positionals.length !== 1 || parts.length === 0 || !isCount(rounds) || !isCount(seconds)) {
+if (
+  positionals.length !== 1 ||
+  parts.length === 0 ||
+  ![rounds, seconds, warmUpWrites].every(isCount)
+) {
   const flags =
-    "[--peer COMMAND] [--only embedded|throws|reads|service] [--rounds N] [--seconds N]";
+    "[--peer COMMAND] [--only embedded|throws|reads|service] [--rounds N] [--seconds N] [--warm-up N]";
   console.error(`usage: npm run bench:writes -- COMMIT|FOLDER ${flags}`);
   process.exit(2);
 }
