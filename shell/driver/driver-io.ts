@@ -90,7 +90,7 @@ export interface DriverIo {
   readonly sendSnapshot: (message: InstallSnapshotRequest) => void;
   /** Whether the snapshot for `peer` is still being read, so that its transfer has not begun. */
   readonly isReadingFor?: (peer: ServerId) => boolean;
-  readonly write: (write: PersistEffect) => void;
+  readonly write: (write: PersistEffect, isLeader?: boolean) => void;
   /** `parts` are the snapshot's text at this moment, after `preamble`. They are made lazily. */
   readonly saveSnapshot: (
     snapshot: Snapshot,

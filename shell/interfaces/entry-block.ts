@@ -45,13 +45,18 @@ export function fitsBlock(entries: readonly Entry[]): boolean {
 }
 
 /** Only for entries that fit a block. */
-export function encodeBlock({ label, entries }: EntryBlock): Buffer {
+export function encodeBlock(block: EntryBlock): Buffer {
+  return Buffer.concat(piecesOfBlock(block));
+}
+
+/** The same in pieces, which nobody may change. It saves a copy of the bodies. */
+export function piecesOfBlock({ label, entries }: EntryBlock): readonly Buffer[] {
   const isSame = (it: Entry, at: number): boolean => isSameCommand(it, entries[at] as Entry);
   if (latest?.entries.length !== entries.length || !latest.entries.every(isSame)) {
     latest = encodeEntries(entries);
   }
   const line = `[${JSON.stringify(label)},${latest.numbers}]\n`;
-  return Buffer.concat([Buffer.from(line), latest.bodies]);
+  return [Buffer.from(line), latest.bodies];
 }
 
 function isSameCommand(a: Entry, b: Entry): boolean {

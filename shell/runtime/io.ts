@@ -40,6 +40,7 @@ function beginWrite<S, R>(
   { whenStored, whenSettled, writes }: Runtime<S, R>,
   storage: typeof Storage.Service,
   write: PersistEffect,
+  isLeader = false,
 ): void {
   const askedAt = performance.now();
   const written = (): Input<S, R> => {
@@ -47,7 +48,7 @@ function beginWrite<S, R>(
     return { kind: "written" };
   };
   const direct = directWrites.get(storage.write);
-  const stored = direct && sendsDone.then(() => direct(write));
+  const stored = direct && (isLeader ? sendsDone.then(() => direct(write)) : direct(write));
   if (stored) whenSettled(stored, written);
   else whenStored(Effect.andThen(afterSends, storage.write(copyOf(write))), written);
 }
@@ -88,7 +89,7 @@ export function driverIoOf<S, R>(
     isReadingFor: (peer) => reads.has(peer),
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => transport.send(needNoCopies.has(transport.send) ? message : copyOf(message)),
-    write: (write) => beginWrite(runtime, storage, write),
+    write: (write, isLeader) => beginWrite(runtime, storage, write, isLeader),
     saveSnapshot: (snapshot, parts, preamble) => {
       const made = new SnapshotEncoder(parts, preamble);
       // If the machine gives no snapshot, the log stays and nothing is lost.

@@ -8,7 +8,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { type Entry, type LogIndex, type PersistEffect, promiseOf } from "../../kernel/index.ts";
-import { decodeBlock, encodeBlock } from "../interfaces/entry-block.ts";
+import { decodeBlock, piecesOfBlock } from "../interfaces/entry-block.ts";
 import { fail, REPLACE, withErrorContext } from "./errors.ts";
 import { type FoundLog, type Meta, type MetaRow, partsOf } from "./records.ts";
 
@@ -59,6 +59,9 @@ export function crcOf(record: Buffer | null): number {
   return record?.readUInt32LE(AT.crc) ?? 0;
 }
 
+const lengthOf = (pieces: readonly Buffer[]): number =>
+  pieces.reduce((sum, it) => sum + it.length, 0);
+
 export function encodeRecord(
   salt: Buffer,
   previous: number,
@@ -67,17 +70,17 @@ export function encodeRecord(
 ): Buffer {
   const { currentTerm, votedFor, snapshot, replaceFrom, lastIndex, lastTerm } = write;
   const change = { currentTerm, votedFor, snapshot, replaceFrom, lastIndex, lastTerm };
-  const parts: Buffer[] = [Buffer.from(JSON.stringify({ ...change, ...promiseOf(write) }))];
-  for (const entries of partsOf(write.entries)) parts.push(encodeBlock({ label: 0, entries }));
-  const record = Buffer.allocUnsafe(parts.reduce((sum, it) => sum + 4 + it.length, +AT.parts));
+  const line = Buffer.from(JSON.stringify({ ...change, ...promiseOf(write) }));
+  const parts: (readonly Buffer[])[] = [[line]];
+  for (const entries of partsOf(write.entries)) parts.push(piecesOfBlock({ label: 0, entries }));
+  const record = Buffer.allocUnsafe(parts.reduce((sum, it) => sum + 4 + lengthOf(it), +AT.parts));
   record.set(salt);
   record.writeUInt32LE(record.length, AT.length);
   record.writeUInt32LE(previous, AT.previous);
   let at = record.writeDoubleLE(sequence, AT.sequence);
-  for (const part of parts) {
-    at = record.writeUInt32LE(part.length, at);
-    record.set(part, at);
-    at += part.length;
+  for (const pieces of parts) {
+    at = record.writeUInt32LE(lengthOf(pieces), at);
+    for (const piece of pieces) at += piece.copy(record, at);
   }
   record.writeUInt32LE(crc32(record.subarray(AT.length)), AT.crc);
   return record;

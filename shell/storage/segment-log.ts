@@ -167,7 +167,7 @@ export class SegmentLog {
     const logBytes = this.#segments.reduce((sum, it) => sum + it.bytes, 0);
     const bytes = Math.min(Math.max(MIN_BYTES, Math.floor(logBytes / 2)), MAX_BYTES);
     // For long records, writing everything twice would cost more than it saves.
-    const isWorthIt = recordBytes <= ZEROS.length;
+    const isWorthIt = recordBytes <= 4 * ZEROS.length;
     // The last free bytes are for records and snapshots.
     const zeros = isWorthIt && freeBytes(this.#directory) > bytes + reserveFor(bytes) ? bytes : 0;
     this.#nextIsDue = this.#last.bytes + bytes / 2;
