@@ -23,7 +23,7 @@ const misbehaviours: readonly (Patch & { readonly about: string })[] = [
   {
     name: "sessions-expire-by-age",
     about: "sessions expire in the order in which they were opened",
-    find: `  const { size, oldest, newest, byClient } = withoutSession(table, client);`,
+    find: `  const { size, oldest, newest, byClient } = unlinked(table, client);`,
     replace: `  const old = valueAt(table.byClient, client);
   if (old !== undefined) {
     return { ...table, byClient: withValue(table.byClient, client, { ...old, ...session }) };

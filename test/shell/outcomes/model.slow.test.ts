@@ -244,8 +244,8 @@ const bugs: readonly Bug[] = [
   {
     what: "schemes are ignored",
     file: "digests.ts",
-    from: "it.scheme === scheme ? [[id",
-    to: "true ? [[id",
+    from: "it.scheme === scheme",
+    to: "true",
     scope: "three voters",
     breaks: "an alarm has a cause",
   },
