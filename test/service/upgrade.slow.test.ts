@@ -81,6 +81,8 @@ it("a cluster is upgraded server by server under load, and one goes back", async
     expect(await versionOf(id)).toBe(VERSION);
     await load.progress(50);
   }
+  await running.get("n2")?.end("SIGTERM");
+  expect(await quorate(["migrate", join(folder, "n2"), "--back"])).toMatchObject({ code: 0 });
   await run("n2", earlier);
   await isReady("n2");
   await load.progress(50);
