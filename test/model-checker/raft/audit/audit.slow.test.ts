@@ -350,8 +350,10 @@ describe("a journal that was tampered with", () => {
   });
 
   it("many lines that are missing at the end of one server accuse nobody", async () => {
-    const last = [...clean.keys()].filter((it) => it.startsWith("n1-")).at(-1) ?? "";
-    const cut = withLines(clean, last, (lines) => lines.slice(0, lines.length / 2));
+    // Its last file may hold nothing but the seal, so the cut is in the first.
+    const [first = "", ...later] = [...clean.keys()].filter((it) => it.startsWith("n1-"));
+    const rest = new Map([...clean].filter(([name]) => !later.includes(name)));
+    const cut = withLines(rest, first, (lines) => lines.slice(0, lines.length / 2));
     const { fault, notCovered } = await audited(cut, false);
     expect(fault).toBeNull();
     expect(notCovered.join()).toContain("n1: messages that it may have sent in what is missing");
