@@ -220,7 +220,7 @@ describe("a check of the part that a step can touch gives the verdict of a check
         if (other === null || isHidden(step, other)) continue;
         const verdict = isAllowed(conformance, other, true);
         if (verdict && repeatsHeld(step)) continue;
-        const expected = verdict && !changesInnerWrite(other);
+        const expected = verdict && !changesInnerWrite(other) && !commitsBeforeItsLog(other);
         expect([i, isAllowed(conformance, other, false)]).toEqual([i, expected]);
         counts[verdict ? "allowed" : "forbidden"]++;
       }
@@ -248,6 +248,11 @@ function repeatsHeld({ before, after }: Transition): boolean {
  */
 function changesInnerWrite({ before, after }: Transition): boolean {
   return before.writes.slice(1, -1).some((write) => !after.writes.includes(write));
+}
+
+/** No kernel has such a state, and the part refuses it: it knows no members at its commit index. */
+function commitsBeforeItsLog({ before: { state } }: Transition): boolean {
+  return state.configurations.every(({ index }) => index > state.commitIndex);
 }
 
 /** Whether the change is to committed entries that the step does not name: an audit says so. */
