@@ -13,9 +13,11 @@ export class HttpMetrics {
 
   /** A request for `route`, such as `GET /v1/kv/:key`, was answered after `seconds`. */
   answered(route: string, status: number, seconds: number): void {
-    if (!this.#byRoute.has(route))
-      this.#byRoute.set(route, { byStatus: new Map(), durations: new Durations() });
-    const answered = this.#byRoute.get(route) as Answered;
+    let answered = this.#byRoute.get(route);
+    if (answered === undefined) {
+      answered = { byStatus: new Map(), durations: new Durations() };
+      this.#byRoute.set(route, answered);
+    }
     answered.byStatus.set(status, (answered.byStatus.get(status) ?? 0) + 1);
     answered.durations.add(seconds);
   }

@@ -16,7 +16,7 @@ import {
 import { fail, withErrorContext } from "./errors.ts";
 import { checkMark, loadLog } from "./load.ts";
 import { dropTable, readTable, writeTable } from "./log-tables.ts";
-import type { MetaRow } from "./records.ts";
+import type { FoundLog, MetaRow } from "./records.ts";
 import { replaySegments, segmentsFolder } from "./segment-format.ts";
 import { removeSegments, writeSegments } from "./segment-log.ts";
 
@@ -47,8 +47,10 @@ export function rewrite(database: DatabaseSync, directory: string, format: Datab
   // Segments beside a table are left over, unless a power cut can still undo the switch to it.
   settleDatabase(database, directory);
   database.exec("BEGIN IMMEDIATE");
+  const log = loadLog(database, directory);
+  checkMark(log, directory);
   const meta =
-    format === 3 ? toSegments(database, directory) : toTable(database, directory, format);
+    format === 3 ? toSegments(log, directory) : toTable(log, database, directory, format);
   if (old !== 3) dropTable(database, old);
   setFormat(database, format, meta);
   database.exec("COMMIT");
@@ -56,9 +58,7 @@ export function rewrite(database: DatabaseSync, directory: string, format: Datab
   settleDatabase(database, directory);
 }
 
-function toSegments(database: DatabaseSync, directory: string): MetaRow {
-  const log = loadLog(database, directory);
-  checkMark(log, directory);
+function toSegments(log: FoundLog, directory: string): MetaRow {
   const entries = log.entries();
   return withErrorContext(segmentsFolder(directory), () => {
     try {
@@ -73,9 +73,7 @@ function toSegments(database: DatabaseSync, directory: string): MetaRow {
   });
 }
 
-function toTable(database: DatabaseSync, directory: string, format: 1 | 2): MetaRow {
-  const log = loadLog(database, directory);
-  checkMark(log, directory);
+function toTable(log: FoundLog, database: DatabaseSync, directory: string, format: 1 | 2): MetaRow {
   const meta = writeTable(database, format, log.meta, log.entries());
   readTable(database, format, meta, databasePath(directory));
   return meta;

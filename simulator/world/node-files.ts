@@ -97,7 +97,6 @@ const fs = {
   fsync,
   fdatasync: fsync,
   fsyncSync,
-  fdatasyncSync: fsyncSync,
 };
 
 function handleOf(Inside: PromiseConstructor, file: Descriptor): object {
