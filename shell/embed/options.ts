@@ -61,6 +61,8 @@ export interface SimpleOptions<M>
   readonly tls?: TlsOptions;
   /** The server is no initial member, and waits until `addMember` adds it. */
   readonly join?: boolean;
+  /** Records what the kernel does, for an audit. */
+  readonly journal?: Layer.Layer<Journal, JournalError>;
 }
 
 /** Validates the options for callers without types. Throws TypeError. */
@@ -151,7 +153,7 @@ type General = StartOptions<never, never>;
 const FORMS = {
   layer: namesOf<ServerOptions<never, never>>(SERVER),
   general: namesOf<General>({ ...SERVER, storage: 0, transport: 0, journal: 0 }),
-  simple: namesOf<SimpleOptions<never> & Pick<General, "journal">>({
+  simple: namesOf<SimpleOptions<never>>({
     ...COMMON,
     ...{ cluster: 0, members: 0, dataDir: 0, machine: 0, tls: 0, join: 0, journal: 0 },
     ...{ listen: 0, limits: 0 },
