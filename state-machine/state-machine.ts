@@ -36,10 +36,10 @@ export interface StateMachine<S, R> {
   check?(command: string): string | null;
   /**
    * Applies one committed command. If the machine cannot do what the command asks, it says so in
-   * the response. If it throws, the state stays as it is, and the caller gets the error. `index` is
-   * the position of the command in the log. It is the same on every server and grows with each
-   * command, but may skip numbers. `version` is the one in force there, 0 at first. A server always
-   * gives it.
+   * the response. If it throws, the caller gets the error. Nothing undoes what it has changed in
+   * place by then, so validate first. `index` is the position of the command in the log. It is the
+   * same on every server and grows with each command, but may skip numbers. `version` is the one in
+   * force there, 0 at first. A server always gives it.
    */
   apply(state: S, command: string, index: LogIndex, version?: number): Applied<S, R>;
   /**
