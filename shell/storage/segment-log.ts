@@ -82,7 +82,8 @@ export class SegmentLog {
   /** Oldest first. Writes go to the last. */
   readonly #segments: Segment[];
   #open: OpenSegment;
-  #next: OpenSegment | "under way" | null = null;
+  /** A number is the length of a segment that is ready. Its file is closed until it is used. */
+  #next: number | "under way" | null = null;
   /** When the last segment is this long, the next is made. */
   #nextIsDue = MIN_BYTES / 2;
   #previous: number;
@@ -106,8 +107,11 @@ export class SegmentLog {
       fsyncSync(file);
       removeSegments(directory, this.#segments);
       // A server that only ever runs briefly must leave a full segment too, or none is deleted.
-      const next = bytes < MIN_BYTES ? undefined : this.#openNext();
-      if (next !== undefined) this.#next = { file: next, bytes: MIN_BYTES };
+      const next = bytes < MIN_BYTES ? undefined : this.#openNext("w");
+      if (next !== undefined) {
+        this.#next = MIN_BYTES;
+        closeSync(next);
+      }
       syncPath(segmentsFolder(directory));
     } catch (error) {
       this.close();
@@ -151,10 +155,13 @@ export class SegmentLog {
   }
 
   #changeSegment(): void {
-    const [old, next] = [this.#open, this.#next];
-    if (next === null || next === "under way") return;
+    const [old, bytes] = [this.#open, this.#next];
+    if (typeof bytes !== "number") return;
+    this.#next = null;
+    const file = this.#openNext("r+");
+    if (file === undefined) return;
     this.#segments.push({ number: this.#last.number + 1, highest: 0, bytes: 0 });
-    [this.#open, this.#next, this.#nextIsDue] = [next, null, next.bytes / 2];
+    [this.#open, this.#nextIsDue] = [{ file, bytes }, bytes / 2];
     closeSync(old.file);
   }
 
@@ -171,7 +178,7 @@ export class SegmentLog {
     // The last free bytes are for records and snapshots.
     const zeros = isWorthIt && freeBytes(this.#directory) > bytes + reserveFor(bytes) ? bytes : 0;
     this.#nextIsDue = this.#last.bytes + bytes / 2;
-    const file = this.#openNext();
+    const file = this.#openNext("w");
     if (file === undefined) return;
     this.#next = "under way";
     try {
@@ -181,20 +188,20 @@ export class SegmentLog {
       }
       if (!this.#isClosed) await syncData(file);
       if (!this.#isClosed) await syncDirectoryAsync(segmentsFolder(this.#directory));
-      this.#next = this.#isClosed ? null : { file, bytes };
+      this.#next = this.#isClosed ? null : bytes;
     } catch {
       this.#next = null;
       if (!this.#isClosed) this.#removeNext();
     }
-    if (this.#next === null) unlessThrows(() => closeSync(file));
+    unlessThrows(() => closeSync(file));
   }
 
   get #nextPath(): string {
     return segmentPath(this.#directory, this.#last.number + 1);
   }
 
-  #openNext(): number | undefined {
-    return unlessThrows(() => openSync(this.#nextPath, "w", 0o600));
+  #openNext(flags: "w" | "r+"): number | undefined {
+    return unlessThrows(() => openSync(this.#nextPath, flags, 0o600));
   }
 
   #removeNext(): void {
@@ -210,10 +217,8 @@ export class SegmentLog {
   }
 
   close(): void {
-    const next = this.#next;
     this.#isClosed = true;
-    if (next !== null) this.#removeNext();
-    if (next !== null && next !== "under way") closeSync(next.file);
+    if (this.#next !== null) this.#removeNext();
     closeSync(this.#open.file);
   }
 }
