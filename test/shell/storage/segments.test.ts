@@ -253,7 +253,7 @@ it("and so they do if the server starts again after each entry", async () => {
 });
 
 /** Replaces a function of `node:fs` for the rest of the test. */
-function replace(name: "readdirSync" | "statfsSync", by: () => unknown): void {
+function replace(name: "openSync" | "readdirSync" | "statfsSync", by: unknown): void {
   const spy = vi.spyOn(fs, name).mockImplementation(by as never);
   syncBuiltinESMExports();
   onTestFinished(() => {
@@ -262,7 +262,7 @@ function replace(name: "readdirSync" | "statfsSync", by: () => unknown): void {
   });
 }
 
-it("a write that begins a segment needs no free descriptor", async () => {
+it("a write that begins a segment does not fail at listing a directory", async () => {
   const options = inMemory();
   const store = Store.open(options);
   onTestFinished(() => store.close());
@@ -271,6 +271,27 @@ it("a write that begins a segment needs no free descriptor", async () => {
   const hasRecord = () => fs.existsSync(second) && fs.readFileSync(second).some(Boolean);
   for (let at = 1; !hasRecord(); at++) await expect(store.write(append(at))).resolves.toBeFalsy();
 });
+
+it.each(["was deleted", "finds no free descriptor"])(
+  "no write fails or is lost if a next segment that was ready %s",
+  async (fault) => {
+    const options = inMemory();
+    const second = join(options.directory, nameOf(2));
+    const { openSync } = fs;
+    let faults = 0;
+    replace("openSync", (path, flags, mode) => {
+      if (path === second && flags === "r+" && faults < 2) {
+        faults++;
+        if (fault === "was deleted") fs.rmSync(second);
+        else throw new Error("EMFILE");
+      }
+      return openSync(path, flags, mode);
+    });
+    const { image, durable } = await grown(options, 0, 2);
+    expect(faults).toBe(2);
+    expect(startOn(image, options)).toEqual(durable);
+  },
+);
 
 it("no zeros take the last room of a disk", async () => {
   const options = inMemory();

@@ -104,6 +104,15 @@ it("a learner that must lead outruns a voter with a shorter timeout and no PreVo
   expect(counts["servers lost in a change"]).toBe(1);
 });
 
+it("a lone server with a stored machine, a journal and a next segment keeps few files open", () => {
+  const replay =
+    "2lZDBCsIwDIbfJecITZa21Fdpe5izeLDoDpsgw3cXik4rMuctCd___0n8hpW2jZAWRkKF3pNYgwphCnDuA2wD7FN" +
+    "OQwqAAY7pWkZdgBtE9CSOkNfCuuEaPqShInczaZo_bJ1Deof7sbZtS3dp85hKLw8lK1kfw0rMckz3EcOz0uha-SX" +
+    "meTqT_b1T-4LN-gO0kuX3z7bOWGQ8jTnHiD6WCn2Mdw";
+  const { counts } = simulate(keyValueMachine(), { commands: ["unused"], replay });
+  expect(counts["commands"]).toBeGreaterThan(0);
+});
+
 describe("a planted bug is found", () => {
   const options = { commands: ["up"], seed: 1, runs: 5, length: 5, wholeServers: 1 };
 
