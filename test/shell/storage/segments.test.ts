@@ -253,7 +253,10 @@ it("and so they do if the server starts again after each entry", async () => {
 });
 
 /** Replaces a function of `node:fs` for the rest of the test. */
-function replace(name: "openSync" | "readdirSync" | "statfsSync", by: unknown): void {
+function replace(
+  name: "openSync" | "readdirSync" | "statfsSync",
+  by: (...given: Parameters<typeof fs.openSync>) => unknown,
+): void {
   const spy = vi.spyOn(fs, name).mockImplementation(by as never);
   syncBuiltinESMExports();
   onTestFinished(() => {
