@@ -3,6 +3,7 @@
  * deposits, and answers each with its position. It throws at each one that is to bounce.
  */
 import { readFileSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type * as Shell from "../../../shell/index.ts";
 
@@ -58,10 +59,14 @@ const server = isStored
   ? await shell.startServer({ ...common, machine: onDisk() })
   : await shell.startServer({ ...common, machine: inMemory });
 
-async function repeated(command: string): Promise<number> {
-  return server.propose(command).catch((error) => {
-    if (error instanceof shell.OutcomeUnknown) return repeated(command);
-    throw error;
+/** Once an outcome is unknown it tries until a leader answers, as a session would. */
+async function repeated(command: string, unknown?: Error): Promise<number> {
+  return server.propose(command).catch(async (error) => {
+    if (error instanceof shell.OutcomeUnknown) return repeated(command, error);
+    // The refusal of a retry says nothing about the first try.
+    if (unknown === undefined || !(error instanceof shell.NotLeader)) throw unknown ?? error;
+    await setTimeout(50);
+    return repeated(command, unknown);
   });
 }
 
