@@ -35,7 +35,6 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   "heartbeat-timeout to leader": ["peersAreRight"],
   "propose-configuration to leader": ["jointIsLeft"],
   "heartbeat-response to leader": ["leaseIsRight"],
-  "read to leader": ["leaseWasChosen"],
   "link: request-vote-request is a step of the hosts": [
     "termNeverFalls",
     "oneVotePerTerm",
@@ -70,6 +69,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   ],
   "link: a leader's step keeps leases": [
     "promiseIsATime",
+    "leaseWasChosen",
     "leaseRoundHasAName",
     "leaseBeginsWithItsRound",
     "leaseIsConfirmed",
