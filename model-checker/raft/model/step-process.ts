@@ -47,7 +47,7 @@ export interface ServerOutcome {
   readonly observations: readonly Observation[];
   /** Every call of the kernel, in order: with synchronous storage a write completes at once. */
   readonly steps: readonly KernelStep[];
-  /** The message of the kernel's exception, if it threw: always a violation. */
+  /** The message of the kernel's exception, if it threw, or ENDLESS_WRITES: always a violation. */
   readonly broken: string | null;
 }
 
@@ -88,6 +88,11 @@ interface Draft {
   readonly steps: KernelStep[];
 }
 
+/** A kernel with a bug may answer each finished write with another. Ours needs only a few. */
+const MAX_WRITES = 100;
+/** What `broken` says of such a kernel. */
+export const ENDLESS_WRITES: string = `it still writes after ${MAX_WRITES} writes for one event`;
+
 /** Applies `event` to `process`. Total: an exception of the kernel is part of the outcome. */
 export function stepProcess(
   kernel: Kernel,
@@ -102,7 +107,8 @@ export function stepProcess(
   let broken: string | null = null;
   try {
     carryOut(draft, event);
-    while (bounds.storage === "synchronous" && isWriting(draft.process)) {
+    for (let writes = 0; bounds.storage === "synchronous" && isWriting(draft.process); writes++) {
+      if (writes === MAX_WRITES) throw new Error(ENDLESS_WRITES);
       carryOut(draft, { kind: "flush" });
     }
   } catch (error) {

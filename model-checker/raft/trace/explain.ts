@@ -8,6 +8,7 @@ import {
 } from "../conformance/contract.ts";
 import { FAULTS_STOP, missingGoals, missingLines } from "../liveness/progress.ts";
 import { KERNEL_INVARIANTS, witnessIn } from "../model/evaluate.ts";
+import { ENDLESS_WRITES } from "../model/step-process.ts";
 import type { WorldStep } from "../model/world.ts";
 import { lassoFrom, lassoLines } from "./lasso.ts";
 
@@ -31,6 +32,7 @@ export function explain(
   if (outcome === undefined) return explained("Nothing has happened.");
   if (property === KERNEL_INVARIANTS) {
     const broken = outcome.broken ?? "no property can read its state";
+    if (broken === ENDLESS_WRITES) return explained(`${server} does not come to rest: ${broken}.`);
     return explained(
       `${server} notices a contradiction, and a real server would stop here: ${broken}.`,
     );

@@ -1,6 +1,6 @@
 /** Inputs on which a check could pass vacuously, each beside a valid variant. */
 import { describe, expect, test } from "vitest";
-import type { Event } from "../../../../kernel/index.ts";
+import { type Event, lastIndex, lastTerm } from "../../../../kernel/index.ts";
 import {
   check,
   checkProtocol,
@@ -11,6 +11,7 @@ import {
   type Scope,
   scopeNamed,
 } from "../../../../model-checker/index.ts";
+import { BEYOND_A_THROW } from "../../../../model-checker/raft/check/property-results.ts";
 
 const VERIFIED = { verdict: "exhausted", gaps: [] };
 const counter: Protocol<number, string> = {
@@ -227,5 +228,38 @@ describe("check", () => {
       return event;
     });
     expect((await check({ bounds, kernel })).trace?.property).toBe("Kernel Invariants");
+  });
+
+  /** Answers a finished write with one more, which changes nothing, while `goesOn` says so. */
+  const rewriting = (goesOn: (role: string) => boolean): Kernel => ({
+    ...realKernel,
+    step(config, before, event) {
+      const { state, effects } = realKernel.step(config, before, event);
+      if (event.kind !== "persisted" || !goesOn(before.role.kind)) return { state, effects };
+      const { currentTerm, votedFor, log } = state;
+      const end = { lastIndex: lastIndex(log), lastTerm: lastTerm(log) };
+      const nothing = { snapshot: null, replaceFrom: end.lastIndex + 1, entries: [] };
+      const write = { kind: "persist", currentTerm, votedFor, ...nothing, ...end } as const;
+      return { state, effects: [...effects, write] };
+    },
+  });
+
+  test("follows a kernel that makes each write ten times", async () => {
+    const step: Kernel["step"] = (config, before, event) => {
+      const { state, effects } = realKernel.step(config, before, event);
+      const repeated = effects.flatMap((it) => Array(it.kind === "persist" ? 10 : 1).fill(it));
+      return { state, effects: repeated };
+    };
+    const options = { bounds, properties: "end-to-end" } as const;
+    const { distinct, unreached } = await check(options);
+    const result = await check({ ...options, kernel: { ...realKernel, step } });
+    expect(result).toMatchObject({ verdict: "exhausted", distinct, unreached });
+  });
+
+  test.each(["candidate", "leader", "follower"])("reports endless writes of a %s", async (role) => {
+    const kernel = rewriting((it) => it === role);
+    expect((await check({ bounds, kernel })).trace?.property).toBe("Kernel Invariants");
+    const { unreached } = await check({ bounds, kernel, properties: "end-to-end" });
+    expect(unreached).toContain(BEYOND_A_THROW);
   });
 });
