@@ -28,7 +28,10 @@ const mutants = sampled(
   allMutations(sources).filter(({ path }) => FILES.test(path)),
   MUTANTS,
 );
+const searches: string[] = [];
 const verdicts: string[] = [];
+/** The mutants about which this test says nothing. */
+const unjudged: string[] = [];
 
 /** The folder of a kernel with these sources, and what the main scope says of it. */
 function checked(texts: ReadonlyMap<string, string>) {
@@ -50,16 +53,22 @@ it("a copy without a mutation is searched", { timeout: 200_000 }, () => {
 
 it.each(mutants)("$path at $start", { timeout: 3_600_000 }, (mutation) => {
   const { kernel, verdict: found } = checked(withMutation(sources, mutation));
+  searches.push(found ?? "without a verdict");
+  if (found === undefined) unjudged.push(diffOf(sources, mutation));
   if (found !== "violated") return;
   const { verdict } = printed(3000, "prove", "--kernel", kernel, "--steps", "2000000");
   verdicts.push(verdict);
   expect(["refuted", "unknown", "refused"], diffOf(sources, mutation)).toContain(verdict);
 });
 
-it("some mutants were harmful", ({ annotate }) => {
+const counted = (words: readonly string[]): string =>
+  Object.entries(Object.groupBy(words, (it) => it))
+    .map(([word, all]) => `${all?.length} ${word}`)
+    .join(", ");
+
+it("nine mutants in ten were judged, and some were harmful", async ({ annotate }) => {
+  await annotate(`Searches: ${counted(searches)}. Proofs of the violated: ${counted(verdicts)}`);
+  for (const diff of unjudged) await annotate(`Without a verdict: ${diff}`);
+  expect(unjudged.length).toBeLessThanOrEqual(mutants.length / 10);
   expect(verdicts).toContain("refuted");
-  const counts = Object.entries(Object.groupBy(verdicts, (it) => it)).map(
-    ([it, all]) => `${all?.length} ${it}`,
-  );
-  return annotate(`Of ${mutants.length} mutants: ${counts.join(", ")}`);
 });
