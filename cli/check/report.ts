@@ -25,7 +25,7 @@ export function judgeCheck(result: CheckResult, hasBug = false): Judgement {
   const length = counted(trace?.schedule.length ?? 0, "action");
   const soFar = `${every} holds in the ${statesText(distinct)} visited so far`;
   const gap = unreached.includes(BEYOND_A_THROW)
-    ? "the kernel throws in some (--properties all shows a run)"
+    ? "the kernel throws or writes without end in some (--properties all shows a run)"
     : `${counted(unreached.length, "witness is", "witnesses are")} unreached`;
   return judge({
     violation: verdict === "violated" ? `Violated: ${titleOf(violated ?? "")}, by ${length}` : null,

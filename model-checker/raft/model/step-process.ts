@@ -114,6 +114,8 @@ export function stepProcess(
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     broken = why.replace("kernel invariant broken: ", "");
+    // Such writes may outgrow the bound on logs or terms, which would cut the step off unseen.
+    if (broken === ENDLESS_WRITES) draft.process = process;
   }
   const { sent, serverSteps, observations, steps } = draft;
   return { process: draft.process, sent, serverSteps, observations, steps, broken };

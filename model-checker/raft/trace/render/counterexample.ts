@@ -20,7 +20,7 @@ import { titleOf } from "./titles.ts";
 /** The statement of a property, in a sentence. */
 export function ruleOf(name: string): string {
   if (name === KERNEL_INVARIANTS)
-    return "The kernel never contradicts itself: none of its assertions fails.";
+    return "The kernel never contradicts itself: none of its assertions fails, and its writes end.";
   if (name === CONFORMANCE) {
     return "Every kernel transition is a step of tla/Raft.tla, or a stutter.";
   }

@@ -262,4 +262,20 @@ describe("check", () => {
     const { unreached } = await check({ bounds, kernel, properties: "end-to-end" });
     expect(unreached).toContain(BEYOND_A_THROW);
   });
+
+  test.each<[string, string, Event]>([
+    ["log", "leader", { kind: "propose", command: "x" }],
+    ["term", "candidate", { kind: "election-timeout" }],
+  ])("reports endless writes that outgrow the bound on the %s", async (_, role, again) => {
+    const step: Kernel["step"] = (config, before, event) => {
+      const first = realKernel.step(config, before, event);
+      if (event.kind !== "persisted" || first.state.role.kind !== role) return first;
+      const { state, effects } = realKernel.step(config, first.state, again);
+      return { state, effects: [...first.effects, ...effects] };
+    };
+    const options = { bounds, kernel: { ...realKernel, step } };
+    expect((await check(options)).trace?.property).toBe("Kernel Invariants");
+    const { unreached } = await check({ ...options, properties: "end-to-end" });
+    expect(unreached).toContain(BEYOND_A_THROW);
+  });
 });
