@@ -8,7 +8,7 @@ import { makePromiseClient } from "../../service/client/index.ts";
 import type { Service } from "../../service/service.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
 import { committing, type Hosted, host, stub } from "./api/host.ts";
-import { cleanUp, cluster, freeAddress, inOrder, onCleanUp } from "./in-process.ts";
+import { cleanUp, cluster, freeAddress, inOrder, onCleanUp, tokens } from "./in-process.ts";
 
 let services: readonly Service[];
 beforeAll(async () => {
@@ -37,20 +37,15 @@ const ask = async (
   return { status: response.status, body: answer, headers: response.headers };
 };
 
-/** How many requests others forwarded to a server. */
-async function forwardedTo({ api }: Service): Promise<number> {
-  const headers = { authorization: "Bearer read" };
-  const metrics = await (await fetch(`${api.url}/metrics`, { headers })).text();
-  return Number(/^quorate_transport_requests_received_total (\d+)/m.exec(metrics)?.[1] ?? 0);
-}
-
-/** A load balancer: it gives each request to the next server. */
-async function balancer(services: readonly Service[]): Promise<string> {
+/** A load balancer: it gives each request to the next server, and notes those that were forwarded. */
+async function balancer(services: readonly Service[]) {
+  const forwarded: string[] = [];
   let turn = 0;
   const proxy = createServer((request, response) => {
     const { url } = (services[turn++ % services.length] as Service).api;
     const { method, headers } = request;
     const onward = httpRequest(`${url}${request.url}`, { method, headers }, (answer) => {
+      if ("quorate-leader" in answer.headers) forwarded.push(`${method} ${request.url}`);
       response.writeHead(answer.statusCode as number, answer.headers);
       answer.pipe(response);
     });
@@ -58,11 +53,11 @@ async function balancer(services: readonly Service[]): Promise<string> {
   });
   onCleanUp(() => void proxy.close());
   await new Promise<void>((resolve) => proxy.listen(0, "127.0.0.1", resolve));
-  return `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  return { url: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`, forwarded };
 }
 
 test("behind a load balancer every write works, whichever server it reaches", async () => {
-  const url = await balancer(services);
+  const { url, forwarded } = await balancer(services);
   const client = makePromiseClient({ endpoints: [url], token: "admin", deadline: 60_000 });
   onCleanUp(() => client.close());
   // Three of each, so that each server gets one.
@@ -77,8 +72,7 @@ test("behind a load balancer every write works, whichever server it reaches", as
   await client.members.remove("n4");
   await client.members.remove("n5");
   expect(await client.members.list()).toMatchObject({ learners: [] });
-  const received = await Promise.all(services.map(forwardedTo));
-  expect(received.reduce((sum, it) => sum + it)).toBeGreaterThan(8);
+  expect(forwarded.length).toBeGreaterThan(8);
 });
 
 test("a follower forwards a leadership transfer", async () => {
@@ -102,20 +96,29 @@ test("a write that is sent to one server after another takes effect once", async
   expect(answers).toEqual(Array(4).fill({ value: 5, revision: expect.any(Number), previous: 0 }));
 });
 
-test("a follower refuses a wrong token itself, and names the leader to others", async () => {
+test("a follower names the leader to which it forwarded a write", async () => {
   const [leader, follower] = await inOrder(services);
   const put = { body: { value: "1" } };
-  const before = await forwardedTo(leader);
-  for (const [token, status] of [
-    ["wrong", 401],
-    ["read", 403],
-  ] as const) {
-    expect((await ask(follower.api.url, token, "PUT", "/v1/kv/a", put)).status).toBe(status);
-  }
-  expect(await forwardedTo(leader)).toBe(before);
   const { status, headers } = await ask(follower.api.url, "admin", "PUT", "/v1/kv/a", put);
   expect([status, headers.get("quorate-leader")]).toEqual([200, leader.api.url]);
-  expect(await forwardedTo(leader)).toBe(before + 1);
+});
+
+// The leader is a stub: a real one also gets the requests in which servers announce their address.
+test("a follower refuses a wrong token itself, and forwards a write with a good one once", async () => {
+  const asked: unknown[] = [];
+  const leader = (_: string, request: unknown) => {
+    asked.push(request);
+    return Effect.succeed({ value: { revision: 1, previous: 0 } });
+  };
+  const status = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2" }));
+  const hosted = await host(stub({ status }), { tokens, peers: { ask: leader, serve: () => {} } });
+  onCleanUp(hosted.close);
+  const put = async (token: string) =>
+    (await ask(hosted.api.url, token, "PUT", "/v1/kv/a", { body: { value: "1" } })).status;
+  expect([await put("wrong"), await put("read")]).toEqual([401, 403]);
+  expect(asked).toEqual([]);
+  expect(await put("admin")).toBe(200);
+  expect(asked).toMatchObject([{ name: "keys.put" }]);
 });
 
 /** A follower that takes `leaderId` for the leader, and asks it by `peers`. */

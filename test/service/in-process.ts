@@ -80,7 +80,7 @@ export function clientOf(services: readonly Service[], deadline: number): Promis
 }
 
 /** Tokens that are their own names. */
-const tokens = [
+export const tokens = [
   { sha256: tokenHash("admin"), role: "admin" },
   { sha256: tokenHash("read"), role: "read" },
 ] as const;
