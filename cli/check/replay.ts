@@ -32,6 +32,7 @@ import { jsonText } from "../common/json.ts";
 import { type Paint, paint, printLines, screen } from "../common/terminal.ts";
 import { readUserFile, writeUserFile } from "../common/user-files.ts";
 import { connectionFlags } from "./adapter-flags.ts";
+import { blameKernelFile } from "./blame-kernel.ts";
 import { kernelFlag, loadKernelFile } from "./kernel-file.ts";
 import { conformanceOf, exploreLine } from "./run-check.ts";
 import { kernelFor } from "./seeded-bugs.ts";
@@ -160,7 +161,10 @@ export const command = Command.make(
     verbose: switchFlag("verbose", "List the state diff of each step, and the bounds"),
     adapter: connectionFlags,
   },
-  (input) => concluding(input, (session) => run(input, session)),
+  (input) =>
+    concluding(input, (session) =>
+      run(input, session).catch((error) => blameKernelFile(input.kernel, error)),
+    ),
 ).pipe(
   Command.withDescription("Replay a saved trace, and draw it as a sequence chart"),
   Command.withExamples([{ command: "quorate replay violation.trace" }]),

@@ -112,6 +112,17 @@ export class KernelContract {
   private *repetitions(): Generator<void, void> {
     const { subjects, values, texts, error } = this.calls;
     if (error !== null) throw new ProtocolError(`the kernel returns no valid result: ${error}`);
+    // Renaming sorts each list of servers, so it must leave the start of the search as it is.
+    const identity = this.group[0] as NamePermutation;
+    if (
+      identity.size > 0 &&
+      this.world.processes.some((it) => !isEqual(renamed(it, identity), it))
+    ) {
+      throw new ReductionError(
+        "symmetry",
+        "the kernel starts with a list of servers that is not sorted",
+      );
+    }
     // In another order: else a variable outside of the kernel could take the same values again.
     for (const subject of [...subjects.values()].reverse()) {
       const { name, config, state, text } = subject;

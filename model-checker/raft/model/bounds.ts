@@ -217,14 +217,19 @@ export function bootstrapConfiguration(bounds: Bounds): Configuration {
   };
 }
 
-/** The initial durable state of a server. */
-export function bootstrapDurable(bounds: Bounds, id: ServerId): Durable {
+/** The initial durable state of a server. `initial` is the `initialDurable` of its kernel. */
+export function bootstrapDurable(
+  bounds: Bounds,
+  id: ServerId,
+  initial: typeof initialDurable = initialDurable,
+): Durable {
   const bootstrap = bootstrapConfiguration(bounds);
-  if (!isMember(bootstrap, id)) return initialDurable(noConfiguration);
+  if (!isMember(bootstrap, id)) return initial(noConfiguration);
+  if (bounds.stored === 0) return initial(bootstrap);
   const entries = Array.from({ length: bounds.stored }, (_, i): Entry => {
     return { index: i + 1, term: 1, payload: { kind: "no-op" } };
   });
-  return { ...initialDurable(bootstrap), currentTerm: entries.length > 0 ? 1 : 0, entries };
+  return { ...initial(bootstrap), currentTerm: 1, entries };
 }
 
 /** The kernel configuration of one server. */

@@ -17,6 +17,7 @@ import {
   reportOf,
   timerOf,
 } from "../../../spec/index.ts";
+import { ProtocolError } from "../../protocol/plain-data.ts";
 import { type Bounds, bootstrapDurable, kernelConfigOf, serverNames, targetOf } from "./bounds.ts";
 import { isBound, passesElectionTimer } from "./clocks.ts";
 import {
@@ -196,19 +197,32 @@ const SPENDS: Partial<Record<ServerAction["kind"], keyof Budget>> = {
   disconnect: "disconnections",
 };
 
-/** The initial state of a cluster whose servers run `kernel`. */
+/**
+ * The initial state of a cluster whose servers run `kernel`.
+ * @throws ProtocolError if a new server of that kernel does not start.
+ */
 export function initialWorld(bounds: Bounds, kernel = realKernel): World {
   const configs = serverNames(bounds).map((id) => kernelConfigOf(bounds, id));
   return {
     kernel,
     bounds,
     configs,
-    processes: configs.map(
-      (config) => start(kernel, config, bootstrapDurable(bounds, config.id)).process,
-    ),
+    processes: configs.map((config) => newServer(bounds, kernel, config)),
     network: emptyNetwork(bounds.network),
     environment: initialEnvironment(bounds),
   };
+}
+
+/** No action leads to a first start, so its failure cannot be shown as a run. */
+function newServer(bounds: Bounds, kernel: Kernel, config: KernelConfig): Process {
+  try {
+    const durable = bootstrapDurable(bounds, config.id, kernel.initialDurable);
+    return start(kernel, config, durable).process;
+  } catch (cause) {
+    const why = cause instanceof Error ? cause.message : String(cause);
+    const what = `the kernel's initialDurable and recover do not start a new server ${config.id}`;
+    throw new ProtocolError(`${what}: ${why}`, { cause });
+  }
 }
 
 /** The position of a server, or -1. */

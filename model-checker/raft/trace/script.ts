@@ -57,7 +57,7 @@ function withDurable(world: World, words: readonly string[]): World {
   const isShaped = word === "durable" && term === "term" && vote === "vote" && log === "log";
   if (!isShaped || config === undefined) throw new Error(`not understood: ${words.join(" ")}`);
   const durable: Durable = {
-    ...bootstrapDurable(world.bounds, server),
+    ...bootstrapDurable(world.bounds, server, world.kernel.initialDurable),
     currentTerm: Number(currentTerm),
     votedFor: votedFor === "none" ? null : votedFor,
     entries: entries.map(parseEntry),

@@ -39,6 +39,19 @@ describe.each([[[]], [["--unbounded"]]])("check --kernel %j", (mode) => {
   });
 });
 
+it("check and replay blame the file if its kernel does not start", async () => {
+  const [trace, fails] = [file("b.trace"), moduleOf("fails", "export const recover = () => boom;")];
+  await quorate(["check", ...tiny, "--kernel", forgetful, "--trace", trace]);
+  for (const command of [
+    ["check", ...tiny],
+    ["replay", trace],
+  ]) {
+    const { code, stderr } = await quorate([...command, "--kernel", fails]);
+    expect(stderr).toMatch(/fails\.mjs: .* new server n1: boom is not defined\n$/);
+    expect(code).toBe(2);
+  }
+});
+
 it("check --kernel refuses a file that is no kernel, and flags that need the real one", async () => {
   const table = await refusalTable(
     ["check", "--kernel"],

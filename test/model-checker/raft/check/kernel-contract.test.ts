@@ -1,7 +1,7 @@
 /** No check trusts a kernel to be symmetric or pure, not even the one of this package. */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { checkScope, countTwice } from "../../../../cli/verify/scope-checks.ts";
-import { recover, step } from "../../../../kernel/index.ts";
+import { initialDurable, recover, step } from "../../../../kernel/index.ts";
 import { basic } from "../../../../model-checker/raft/catalog/scopes/scope.ts";
 import { check } from "../../../../model-checker/raft/check/check.ts";
 import { checkUnbounded } from "../../../../model-checker/raft/check/check-unbounded.ts";
@@ -75,6 +75,51 @@ describe("the kernel of this package", () => {
     });
     await expect(check({ bounds, symmetry: false })).rejects.toThrow("not deterministic");
   });
+});
+
+describe.each([
+  ["check", check],
+  ["checkUnbounded", checkUnbounded],
+] as const)("the first start of a user's kernel in %s", (_, search) => {
+  const withVoters = (change: (voters: readonly string[]) => readonly string[]): Kernel => ({
+    ...realKernel,
+    initialDurable: (it) => initialDurable({ ...it, voters: change(it.voters) }),
+  });
+
+  it("is from its own initialDurable", async () => {
+    const forgetful = withVoters((voters) => voters.slice(0, 1));
+    expect((await search({ bounds, kernel: forgetful })).verdict).toBe("violated");
+    expect(
+      (await search({ bounds: { ...bounds, stored: 1, log: 2, terms: 2 }, kernel: forgetful }))
+        .verdict,
+    ).toBe("violated");
+  });
+
+  it("may list the voters in any order", async () => {
+    expect(
+      await search({ bounds, kernel: withVoters((voters) => voters.toReversed()) }),
+    ).toMatchObject({
+      verdict: (await search({ bounds })).verdict,
+      asymmetry: expect.stringContaining("not sorted"),
+    });
+  });
+
+  it.each(["initialDurable", "recover"])(
+    "is refused if %s throws or returns nothing",
+    async (name) => {
+      const throws = () => {
+        throw new Error("boom");
+      };
+      for (const wrong of [throws, () => {}]) {
+        await expect(
+          search({ bounds, kernel: { ...realKernel, [name]: wrong } }),
+        ).rejects.toMatchObject({
+          name: "ProtocolError",
+          message: expect.stringContaining("do not start a new server n1"),
+        });
+      }
+    },
+  );
 });
 
 describe("the contract", () => {
