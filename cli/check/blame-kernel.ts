@@ -4,6 +4,10 @@ import { UsageError } from "../common/exit-codes.ts";
 
 /** Rethrows `error`. A kernel that is not pure is the user's error, also one in `kernel/`. */
 export function blameKernelFile(file: string | undefined, error: unknown): never {
+  if (file !== undefined && error instanceof TypeError) {
+    const advice = "A kernel must keep the types State, Durable and Effect, as plain data";
+    throw new UsageError(`${file}: ${advice}. If yours does, please report this: ${error.stack}`);
+  }
   throw error instanceof ProtocolError
     ? new UsageError(`${file ?? "kernel/"}: ${error.message}`)
     : error;

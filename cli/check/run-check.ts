@@ -68,8 +68,12 @@ export async function runCheck(
 }
 
 /** The lines that precede a report: they say whose code it is about. */
-export function subjectLines({ bug, kernelFile: own }: Settings): readonly string[] {
-  if (own !== undefined) return [`From ${own.file}: ${own.exports.join(", ")}.`, ""];
+export function subjectLines({ bug, kernelFile: own, options }: Settings): readonly string[] {
+  if (own !== undefined) {
+    const isUnused = own.exports.includes("withSessions") && !options.bounds.sessions;
+    const note = isUnused ? " Only a check with --sessions runs withSessions." : "";
+    return [`From ${own.file}: ${own.exports.join(", ")}.${note}`, ""];
+  }
   if (bug === null) return [];
   const known = bug.source === undefined ? "" : ` Known from ${bug.source}.`;
   return [`The kernel has the bug ${bug.name}: ${bug.about}.${known}`, ""];

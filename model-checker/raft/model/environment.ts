@@ -2,8 +2,9 @@
  * The auxiliary state of a cluster: the used budgets, and the history that properties read. It is a
  * pure fold of the servers' observations, so it is small, and equal for equal observations.
  */
-import type { Entry, LogIndex, ServerId, Term } from "../../../kernel/index.ts";
+import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../../kernel/index.ts";
 import type { CommittedEntry, History, ReadRecord } from "../../../spec/index.ts";
+import { sameConfiguration } from "../../../spec/logs.ts";
 import { type Bounds, bootstrapConfiguration } from "./bounds.ts";
 import { type ClockObservation, leasesAfter, type RunningLease } from "./clocks.ts";
 
@@ -54,10 +55,21 @@ const NOTHING_USED: Budget = {
   disconnections: 0,
 };
 
-export function initialEnvironment(bounds: Bounds): Environment {
-  const bootstrap = bootstrapConfiguration(bounds);
+/** A kernel may have `stored` the first members in another order, which the history then has too. */
+export function initialEnvironment(bounds: Bounds, stored?: Configuration): Environment {
+  const given = bootstrapConfiguration(bounds);
+  const isGiven = stored !== undefined && sameConfiguration(sorted(stored), sorted(given));
+  const bootstrap = isGiven ? stored : given;
   const history = { founding: bootstrap, leaders: [], committed: [], reads: [] };
   return { budget: NOTHING_USED, history, leases: [] };
+}
+
+function sorted({ voters, outgoingVoters, learners }: Configuration): Configuration {
+  return {
+    voters: voters.toSorted(),
+    outgoingVoters: outgoingVoters.toSorted(),
+    learners: learners.toSorted(),
+  };
 }
 
 /** How much of `item` the bounds allow. */

@@ -1,5 +1,5 @@
 /** The kernel that the servers of a world run: the real one, or one with a seeded bug. */
-import { durableAfter, initialDurable, recover, step } from "../../../kernel/index.ts";
+import { durableAfter, type Effect, initialDurable, recover, step } from "../../../kernel/index.ts";
 import { withSessions } from "../../../state-machine/index.ts";
 
 /** The code under test: all that a checker asks of a kernel. */
@@ -27,3 +27,12 @@ export const realKernel: Kernel = {
   durableAfter,
   withSessions,
 };
+
+const AT_START: readonly Effect["kind"][] = ["install-snapshot", "apply", "reset-timer", "ignored"];
+
+/** Throws for an effect of `recover` that a checker would drop, such as a message or a write. */
+export function assertEffectsAtStart(effects: readonly Effect[]): void {
+  const other = effects.find(({ kind }) => !AT_START.includes(kind));
+  if (other === undefined) return;
+  throw new Error(`recover returns the effect ${other.kind}, which only step may return`);
+}

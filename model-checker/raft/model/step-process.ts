@@ -24,7 +24,7 @@ import {
 import { type Bounds, otherSettings } from "./bounds.ts";
 import { clockObservations } from "./clocks.ts";
 import { type HistoryObservation, historyAfter, type Observation } from "./environment.ts";
-import type { Kernel } from "./kernel.ts";
+import { assertEffectsAtStart, type Kernel } from "./kernel.ts";
 import type { Process, ServerEvent, Up } from "./process.ts";
 
 /**
@@ -58,6 +58,7 @@ export function start(
   durable: Durable,
 ): { readonly process: Up; readonly effects: readonly Effect[] } {
   const { state, effects } = kernel.recover(config, durable);
+  assertEffectsAtStart(effects);
   const host = hostAtStart(config, state, effects);
   return { process: { kind: "up", id: config.id, state, host, durable, stream: [] }, effects };
 }

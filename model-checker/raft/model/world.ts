@@ -203,13 +203,14 @@ const SPENDS: Partial<Record<ServerAction["kind"], keyof Budget>> = {
  */
 export function initialWorld(bounds: Bounds, kernel = realKernel): World {
   const configs = serverNames(bounds).map((id) => kernelConfigOf(bounds, id));
+  const processes = configs.map((config) => newServer(bounds, kernel, config));
   return {
     kernel,
     bounds,
     configs,
-    processes: configs.map((config) => newServer(bounds, kernel, config)),
+    processes,
     network: emptyNetwork(bounds.network),
-    environment: initialEnvironment(bounds),
+    environment: initialEnvironment(bounds, processes[0]?.durable.snapshot.configuration),
   };
 }
 

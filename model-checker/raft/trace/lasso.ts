@@ -65,7 +65,7 @@ function afterFaults(world: World): World {
     ...world,
     bounds: { ...world.bounds, ...unbounded },
     network: emptyNetwork(world.bounds.network),
-    environment: initialEnvironment(world.bounds),
+    environment: initialEnvironment(world.bounds, world.environment.history.founding),
   };
   return world.processes.reduce((after, { id, kind }) => {
     const outcome = kind === "up" ? null : perform(after, { kind: "restart", server: id });

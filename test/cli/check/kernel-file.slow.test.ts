@@ -52,6 +52,25 @@ it("check and replay blame the file if its kernel does not start", async () => {
   }
 });
 
+it("check blames the file if its kernel returns other than plain data", async () => {
+  const dated = moduleOf(
+    "dated",
+    "export const initialDurable = (it) => ({ ...real.initialDurable(it), at: new Date(0) });",
+  );
+  const { code, stderr } = await quorate(["check", ...tiny, "--kernel", dated]);
+  expect(stderr).toMatch(/dated\.mjs: A kernel must keep the types .* found a Date/);
+  expect(code).toBe(2);
+});
+
+it("check says so if its bounds do not run the user's withSessions", async () => {
+  const throws = moduleOf("sessions", "export const withSessions = () => boom;");
+  const small = ["check", "--servers", "1", "--terms", "1", "--log", "2", "--kernel", throws];
+  const [without, given] = [await quorate(small), await quorate([...small, "--sessions"])];
+  expect(without.stdout).toContain("Only a check with --sessions runs withSessions.");
+  expect(given.stdout).not.toContain("Only a check");
+  expect(given.stdout + given.stderr).toContain("boom is not defined");
+});
+
 it("check --kernel refuses a file that is no kernel, and flags that need the real one", async () => {
   const table = await refusalTable(
     ["check", "--kernel"],

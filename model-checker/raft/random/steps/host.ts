@@ -11,7 +11,7 @@ import type {
   PersistEffect,
 } from "../../../../kernel/index.ts";
 import { hostAfter, hostAtStart, type KernelStep } from "../../../../spec/index.ts";
-import type { Kernel } from "../../model/kernel.ts";
+import { assertEffectsAtStart, type Kernel } from "../../model/kernel.ts";
 import type { Process, ServerEvent, Up } from "../../model/process.ts";
 import type { ServerStep } from "../../model/step-process.ts";
 
@@ -47,6 +47,7 @@ export function hostStep(
   const given = { config: frozen(config), before, event: frozen(copied(event)) };
   if (before.kind === "down") {
     const { state, effects } = frozen(kernel.recover(config, frozen(durable)));
+    assertEffectsAtStart(effects);
     const host = hostAtStart(config, state, effects);
     const after: Up = { kind: "up", id, state, host, durable, stream: [] };
     return { ...given, after, sent: [], call: null };

@@ -77,6 +77,18 @@ describe("the kernel of this package", () => {
   });
 });
 
+/** Its `recover` has one more effect, from this stored term on. */
+const withEffectAtStart = (kind: string, term: number): Kernel => ({
+  ...realKernel,
+  recover(config, durable) {
+    const { state, effects } = recover(config, durable);
+    return {
+      state,
+      effects: durable.currentTerm < term ? effects : [...effects, { kind } as never],
+    };
+  },
+});
+
 describe.each([
   ["check", check],
   ["checkUnbounded", checkUnbounded],
@@ -95,13 +107,28 @@ describe.each([
     ).toBe("violated");
   });
 
-  it("may list the voters in any order", async () => {
-    expect(
-      await search({ bounds, kernel: withVoters((voters) => voters.toReversed()) }),
-    ).toMatchObject({
-      verdict: (await search({ bounds })).verdict,
+  it("may list the voters in any order, which snapshots then keep", async () => {
+    const kernel = withVoters((voters) => voters.toReversed());
+    const given = { bounds: { ...bounds, snapshots: 1 } };
+    expect(await search({ ...given, kernel })).toMatchObject({
+      verdict: (await search(given)).verdict,
       asymmetry: expect.stringContaining("not sorted"),
     });
+  });
+
+  it.each(["send", "persist"])(
+    "is refused if recover has the effect %s, which would be dropped",
+    async (kind) => {
+      await expect(search({ bounds, kernel: withEffectAtStart(kind, 0) })).rejects.toThrow(
+        `recover returns the effect ${kind}`,
+      );
+    },
+  );
+
+  it("and so is a restart, which has a run to show", async () => {
+    const kernel = withEffectAtStart("send", 1);
+    const { trace } = await search({ bounds: { ...bounds, crashes: 1 }, kernel });
+    expect(trace?.schedule.at(-1)).toMatch(/^restart/);
   });
 
   it.each(["initialDurable", "recover"])(

@@ -44,6 +44,15 @@ describe("single steps", () => {
     expect(lastIndex(state!.log)).toBeGreaterThan(1000);
   });
 
+  it("refuse a message of recover, which they would not deliver", async () => {
+    const recover: Kernel["recover"] = (config, durable) => {
+      const { state, effects } = realKernel.recover(config, durable);
+      return { state, effects: [...effects, { kind: "send" } as never] };
+    };
+    const { violation } = await fuzzSteps({ ...realKernel, recover }, { runs: 1, seed: 1 });
+    expect(violation?.message).toContain("recover returns the effect send");
+  });
+
   it("refuse options that nothing would read", async () => {
     const options = { runs: 1, seed: 1, servers: [3] };
     await expect(fuzzSteps(realKernel, options)).rejects.toThrow('no option "servers"');
