@@ -55,7 +55,7 @@ const NOTHING_USED: Budget = {
   disconnections: 0,
 };
 
-/** A kernel may have `stored` the first members in another order, which the history then has too. */
+/** If a kernel has `stored` the first members in another order, the history has that order too. */
 export function initialEnvironment(bounds: Bounds, stored?: Configuration): Environment {
   const given = bootstrapConfiguration(bounds);
   const isGiven = stored !== undefined && sameConfiguration(sorted(stored), sorted(given));
