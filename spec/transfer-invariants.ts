@@ -68,9 +68,13 @@ export const transferInvariants: readonly Always[] = [
       if (leaderOf(before)?.transferTo === event.to) return true;
       const target = leader.peers.find(({ id }) => id === event.to);
       const isServed = target?.mode === "snapshot" || target?.inFlight.length !== 0;
+      // The host has sent a snapshot of the whole log. Only the target's answer is missing.
+      const [base, end] = [baseIndex(after.log), lastIndex(after.log)];
+      const hasSnapshot = base === end && target?.mode === "probe" && target.nextIndex > base;
       return (
         isServed ||
-        (target.isUnreachable === true && target.nextIndex <= baseIndex(after.log)) ||
+        hasSnapshot ||
+        (target.isUnreachable === true && target.nextIndex <= base) ||
         isTargetReady(after) ||
         fail`${SERVER} hands over to ${event.to}, but does not send what it lacks`
       );

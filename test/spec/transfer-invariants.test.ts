@@ -12,7 +12,10 @@ import {
   leaderRoleOf,
   message,
   oneOfEach,
+  peerOf,
   propose,
+  receive,
+  reply,
   server,
 } from "../kernel/build.ts";
 import { reasonsOf, receiptOf, sending, stepOf, tampered } from "./build.ts";
@@ -28,7 +31,14 @@ const waiting = after(behind, [transfer]);
 const told = after(leader, [transfer]);
 const follower = server({ currentTerm: 1, leaderId: "n2", leaderContact: true });
 
-const states = [behind, leader, waiting, told, follower, server(), leaderOf(3)];
+/** n2 was sent a snapshot of the whole log, and has not acknowledged it yet. */
+const snapshotSent = after(behind, [
+  { kind: "snapshot-taken", lastIndex: 1 },
+  arrival(heard),
+  { kind: "snapshot-sent", peer: "n2", term: 1, lastIndex: 1 },
+]);
+
+const states = [snapshotSent, behind, leader, waiting, told, follower, server(), leaderOf(3)];
 const change: Event = { kind: "propose-configuration", voters: ["n1"], learners: [] };
 const events = [transfer, campaign, electionTimeout, propose("a"), change];
 const good = states.flatMap((state) =>
@@ -49,6 +59,12 @@ const rejection: Effect = {
 const request = message("request-vote-request", { from: "n1", leadershipTransfer: true });
 const { peers, ...handing } = leaderRoleOf(waiting);
 const idle = { ...handing, peers: peers.map((peer) => ({ ...peer, inFlight: [] })) };
+const beyondSnapshot = stepOf(after(snapshotSent, [propose("a")]), transfer);
+const skipping = (step: KernelStep, nextIndex: number): KernelStep => {
+  const role = leaderRoleOf(step.after);
+  const peers = role.peers.map((peer) => ({ ...peer, inFlight: [], nextIndex }));
+  return tampered(step, { role: { ...role, peers } });
+};
 const bad: readonly (readonly [string, KernelStep])[] = [
   ["A Full Log Is Told", tampered(stepOf(leader, transfer), {}, [])],
   ["A Full Log Is Told", tampered(receiptOf(waiting, caughtUp), {}, [])],
@@ -85,6 +101,24 @@ function brokenBy(step: KernelStep): readonly string[] {
 describe("the invariants of transfers and refusals", () => {
   it("all hold of what the kernel does", () => {
     for (const step of good) expect(brokenBy(step), JSON.stringify(step.event)).toEqual([]);
+  });
+
+  it("a snapshot that was sent brings a target up to date, even if its answer is lost", () => {
+    const handing = after(snapshotSent, [transfer]);
+    expect(peerOf(handing, "n2")).toMatchObject({ mode: "probe", matchIndex: 0, inFlight: [] });
+    expect(reply(receive(handing, heard))).toMatchObject({ prevLogIndex: 1, entries: [] });
+    expect(reply(receive(handing, caughtUp)).kind).toBe("timeout-now-request");
+  });
+
+  it("but no other target counts as served", () => {
+    for (const step of [
+      skipping(stepOf(behind, transfer), 2),
+      skipping(stepOf(snapshotSent, transfer), 1),
+      skipping(beyondSnapshot, 2),
+      skipping(beyondSnapshot, 3),
+    ]) {
+      expect(brokenBy(step)).toEqual(["A Target Is Brought Up To Date"]);
+    }
   });
 
   it.each(bad)("%s can fail", (name, step) => {
