@@ -5,7 +5,7 @@
  *
  *   COMMIT          from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
  *   --peer COMMAND  another library, to compare the embedded writes with
- *   --only PART     embedded, throws, reads or service; all unless given
+ *   --only PART     embedded, objects, throws, reads or service; all unless given
  *   --rounds N      4 unless given
  *   --seconds N     of one round; 2 unless given
  *   --warm-up N     writes at each load before the rounds; 20,000 unless given. V8 goes on
@@ -208,14 +208,18 @@ async function measureEmbedded(root: string): Promise<readonly Comparison[]> {
   return [againstOther("embedded", rows), { what: "embedded, to the peer", ours, theirs }];
 }
 
-async function measureThrows(root: string): Promise<readonly Comparison[]> {
+async function measureLoad(
+  root: string,
+  load: string,
+  title: string,
+): Promise<readonly Comparison[]> {
   const place = makeTempDirectory();
   const contenders = [
-    embedded("quorate", [...SERVER, REPOSITORY, "throws"], 18_431, place),
-    embedded(EARLIER, [...SERVER, root, "throws"], 18_441, place),
+    embedded("quorate", [...SERVER, REPOSITORY, load], 18_431, place),
+    embedded(EARLIER, [...SERVER, root, load], 18_441, place),
   ];
-  const rows = await table("embedded: one command in a hundred throws", contenders);
-  return [againstOther("with throws", rows)];
+  const rows = await table(`embedded: ${title}`, contenders);
+  return [againstOther(`with ${load}`, rows)];
 }
 
 async function measureReads(root: string): Promise<readonly Comparison[]> {
@@ -279,7 +283,8 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
 
 const PARTS = {
   embedded: measureEmbedded,
-  throws: measureThrows,
+  objects: (root: string) => measureLoad(root, "objects", "the response is a small object"),
+  throws: (root: string) => measureLoad(root, "throws", "one command in a hundred throws"),
   reads: measureReads,
   service: measureService,
 };
@@ -291,7 +296,7 @@ if (
   ![rounds, seconds, warmUpWrites].every(isCount)
 ) {
   const flags =
-    "[--peer COMMAND] [--only embedded|throws|reads|service] [--rounds N] [--seconds N] [--warm-up N]";
+    "[--peer COMMAND] [--only embedded|objects|throws|reads|service] [--rounds N] [--seconds N] [--warm-up N]";
   console.error(`usage: npm run bench:writes -- COMMIT|FOLDER ${flags}`);
   process.exit(2);
 }

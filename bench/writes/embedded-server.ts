@@ -22,7 +22,9 @@ const server = await startServer({
     initial: 0,
     apply: (count: number, command: string) => {
       if (command.startsWith("!")) throw new Error("it is refused");
-      return { state: count + 1, response: count + 1 };
+      const state = count + 1;
+      const response = load === "objects" ? { isGranted: true, owner: "ann", token: state } : state;
+      return { state, response };
     },
     snapshot: String,
     restore: Number,

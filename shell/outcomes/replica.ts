@@ -11,6 +11,7 @@ import {
   failedStep,
   type Halt,
   inSession,
+  type Outcome,
   type Restored,
   type Step,
 } from "./apply-entry.ts";
@@ -30,6 +31,7 @@ import {
   type Tried,
 } from "./replica-state.ts";
 import { rerun } from "./reruns.ts";
+import { copyOfResponse } from "./response-copy.ts";
 import {
   checkEntry,
   declaredIn,
@@ -152,6 +154,7 @@ export class Replica<S, R> {
     if (halt !== null && !isFirstJudge) {
       return void state.held.push({ entry, step: { at: before, halt }, isKnownFailure: false });
     }
+    this.#detachLastHeld();
     const standing = this.#standing(entry, leadership);
     const isKnownFailure = standing === "failed";
     const step = isKnownFailure
@@ -180,6 +183,13 @@ export class Replica<S, R> {
     if (ruling !== "stands") return this.#halt(ruling, step);
     if (standing === "failed") return this.#passFailure(first, command);
     return standing === "unjudged" ? this.#passUnjudged(first) : this.#pass(first);
+  }
+
+  /** `outcome`, safe from later commands. Call it before the next `try`. */
+  detached(outcome: Outcome<R>): Outcome<R> {
+    if (outcome.failure !== null || this.settings.kind === "immutable") return outcome;
+    const response = copyOfResponse(outcome.response);
+    return response === outcome.response ? outcome : { failure: null, response };
   }
 
   /** Takes the throw at which it waits or has halted for the outcome. Only a backup may do that. */
@@ -254,6 +264,15 @@ export class Replica<S, R> {
   /** After the last entry that was tried. */
   get #tip(): Restored<S> {
     return this.state.held.at(-1)?.step.at ?? this.state.at;
+  }
+
+  /** Who waits for a response is known only at its release: a subscriber may yet come. */
+  #detachLastHeld(): void {
+    const { held } = this.state;
+    const last = held.at(-1);
+    if (last?.step.outcome === undefined) return;
+    const step = { ...last.step, outcome: this.detached(last.step.outcome) };
+    held[held.length - 1] = { ...last, step };
   }
 
   /** Null if the entry has no command. */

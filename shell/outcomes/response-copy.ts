@@ -1,0 +1,135 @@
+/**
+ * A response may be a part of a state that the next command changes in place, before the caller
+ * has looked at it. So the caller gets a copy.
+ *
+ * Only servers at which somebody waits make one, so copying calls no getter and no trap of a proxy.
+ * Functions and instances of classes stay the same objects: a copy would lack their private parts.
+ * `structuredClone` would refuse the former and strip the latter, and is several times slower.
+ */
+import { types } from "node:util";
+
+type Fields = Record<PropertyKey, unknown>;
+type Constructor = new (...parts: unknown[]) => object;
+type Copier = (part: unknown) => unknown;
+
+/** A built-in type of any realm. Jest, for one, gives each test an `Object` of its own. */
+interface BuiltIn {
+  readonly name: string;
+  readonly Type: Constructor;
+}
+
+const NATIVE = /^function (Object|\w*Array|Map|Set|Date|ArrayBuffer|DataView)\(\) \{\s*\[native /;
+const builtIns = new WeakMap<object, BuiltIn | null>();
+
+/** A deep copy of the data in `response`, with its cycles and shared parts. It never throws. */
+export function copyOfResponse<R>(response: R): R {
+  const root = beginCopy(response);
+  if (Object.is(root, response)) return response;
+  // A flat response needs no map. For others it is also the work list, so depth takes no stack.
+  let copies: Map<object, object> | undefined;
+  const copyOf: Copier = (part) => {
+    if (!isObject(part)) return part;
+    if (part === response) return root;
+    copies ??= new Map();
+    const copy = copies.get(part) ?? beginCopy(part);
+    if (copy !== part) copies.set(part, copy);
+    return copy;
+  };
+  try {
+    fill(root as object, response as object, copyOf);
+    copies?.forEach((copy, part) => void fill(copy, part, copyOf));
+    return root;
+  } catch {
+    // It has more parts than a map can hold, or an object only poses as a built-in one.
+    return response;
+  }
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+/** An object for `fill`, or `value` itself if it needs no copy or can have none. */
+function beginCopy<T>(value: T): T {
+  if (!isObject(value) || types.isProxy(value)) return value;
+  try {
+    return Object.isFrozen(value) && isConstant(value) ? value : (blankOf(value) as T);
+  } catch {
+    // For example, its buffer is detached.
+    return value;
+  }
+}
+
+function blankOf(value: object): object {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype) return {};
+  if (prototype === null) return Object.create(null);
+  if (prototype === Buffer.prototype) return Buffer.from(value as Buffer);
+  const builtIn = builtInOf(prototype);
+  if (builtIn === null) return value;
+  const { name, Type } = builtIn;
+  if (name === "Object" || name === "Array" || name === "Map" || name === "Set") return new Type();
+  if (name === "ArrayBuffer") return (value as ArrayBuffer).slice(0);
+  if (name !== "DataView") return new Type(value);
+  const { buffer, byteOffset, byteLength } = value as DataView;
+  return new Type(buffer.slice(byteOffset, byteOffset + byteLength));
+}
+
+function builtInOf(prototype: object): BuiltIn | null {
+  const known = builtIns.get(prototype);
+  if (known !== undefined) return known;
+  const Type = Object.getOwnPropertyDescriptor(prototype, "constructor")?.value;
+  const source = Type?.prototype === prototype ? Function.prototype.toString.call(Type) : "";
+  const name = NATIVE.exec(source)?.[1];
+  const found = name === undefined ? null : { name, Type };
+  builtIns.set(prototype, found);
+  return found;
+}
+
+/** Whether it is frozen in depth. Callers may compare such a constant with `===`. */
+function isConstant(value: object): boolean {
+  const parts = new Set([value]);
+  for (const part of parts) {
+    if (types.isProxy(part) || !Object.isFrozen(part)) return false;
+    // A frozen map or date can still change.
+    const name = builtInOf(Object.getPrototypeOf(part) ?? Object.prototype)?.name;
+    if (name !== undefined && name !== "Object" && name !== "Array") return false;
+    for (const key of Reflect.ownKeys(part)) {
+      const inner: unknown = Object.getOwnPropertyDescriptor(part, key)?.value;
+      if (isObject(inner)) parts.add(inner);
+    }
+  }
+  return true;
+}
+
+function fill(copy: object, from: object, copyOf: Copier): void {
+  if (ArrayBuffer.isView(copy)) return;
+  if (Array.isArray(copy) && isOnlyItems(from as unknown[])) {
+    for (const item of from as unknown[]) copy.push(copyOf(item));
+    return;
+  }
+  const tag = (copy as Fields)[Symbol.toStringTag];
+  if (tag === "Map") {
+    for (const [key, item] of from as Map<unknown, unknown>)
+      (copy as Map<unknown, unknown>).set(copyOf(key), copyOf(item));
+  } else if (tag === "Set") {
+    for (const item of from as Set<unknown>) (copy as Set<unknown>).add(copyOf(item));
+  }
+  // Together these two are faster than `Reflect.ownKeys`.
+  for (const key of Object.getOwnPropertyNames(from)) copyField(copy, from, key, copyOf);
+  for (const key of Object.getOwnPropertySymbols(from)) copyField(copy, from, key, copyOf);
+}
+
+/** Whether it has no holes, and no other fields, such as the `index` of a match. */
+function isOnlyItems(list: readonly unknown[]): boolean {
+  const keys = Object.keys(list);
+  return keys.length === list.length && keys.at(-1) === String(list.length - 1);
+}
+
+function copyField(copy: object, from: object, key: PropertyKey, copyOf: Copier): void {
+  const field = Object.getOwnPropertyDescriptor(from, key) as PropertyDescriptor;
+  if (isObject(field.value)) field.value = copyOf(field.value);
+  const isOrdinary = field.writable && field.enumerable && key !== "__proto__";
+  if (isOrdinary) (copy as Fields)[key] = field.value;
+  else Object.defineProperty(copy, key, field);
+}
