@@ -3,6 +3,7 @@ import { cpSync, globSync, mkdtempDisposableSync, readFileSync, rmSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as shell from "quorate/shell";
+import * as machines from "quorate/state-machine";
 import { describe, expect, test } from "vitest";
 import {
   BYTES,
@@ -22,7 +23,15 @@ import {
   strictOptions,
 } from "./embedded-machines.ts";
 import { unpack } from "./fixtures.ts";
-import { BEFORE_THE_LEDGER, BEFORE_VERDICTS, RELEASES, RELEASES_FOLDER } from "./releases.ts";
+import {
+  BEFORE_SEGMENTS,
+  BEFORE_THE_LEDGER,
+  BEFORE_VERDICTS,
+  RELEASES,
+  RELEASES_FOLDER,
+} from "./releases.ts";
+import { LONG_NOTES, startPair, wrappedOptions } from "./session-fixtures.ts";
+import { today } from "./today.ts";
 
 const releases = RELEASES.filter((it) => !BEFORE_THE_LEDGER.includes(it));
 
@@ -182,5 +191,53 @@ describe.concurrent.each(withVerdicts)("of release %s", (release) => {
       await server.ready();
       expect(notesOf(await server.read())).toEqual(["a@0", "b@0", "c@0"]);
     }
+  });
+});
+
+const withSegments = RELEASES.filter((it) => !BEFORE_SEGMENTS.includes(it));
+
+describe.concurrent.each(withSegments)("of release %s", (release) => {
+  const it = testsOn(release, "pair");
+  const recorded = (at: At) => JSON.parse(readFileSync(at("recorded.json"), "utf8"));
+  const notes = [...LONG_NOTES, "once"].map((note) => `${note}@0`);
+
+  it("the fixtures have segments, ledger record 3 and snapshot contents 4", async ({ at }) => {
+    expect(globSync(at("log/n1/data/segments/*.segment")).length).toBeGreaterThan(1);
+    const { entries } = (await shell.readStored(at("log/n1/data"))).durable;
+    expect(JSON.stringify(entries)).toContain('format\\":3');
+    const [file] = globSync(at("snapshot/n1/data/snapshots/*"));
+    expect(readFileSync(file!, "latin1")).toContain("quorate-state/4 ");
+  });
+
+  it.for(["before", "log", "snapshot"])(
+    "a peer's calls are answered, and its command counts once, on the data in %s",
+    async (name, { at }) => {
+      const { addresses, calls } = recorded(at);
+      await using pair = await startPair(today, at(name));
+      await pair.learner.ready();
+      const [command, change] = calls;
+      const success = { "quorate.call": { response: expect.any(String) } };
+      for (const _ of [1, 2]) expect(await pair.repeat(command)).toEqual(success);
+      expect(await pair.repeat(change)).toEqual(change.answer);
+      expect(await pair.learner.read()).toEqual(notes);
+      expect(readFileSync(at(`${name}/n1/data/peers.json`), "utf8")).toContain(addresses.n2);
+    },
+  );
+
+  it("a backup with sessions is restored", async ({ at }) => {
+    const next = { ...notesOptions(shell, "memory", at("next"), { version: 0 }), cluster: "next" };
+    await shell.restoreDirectory(at("running.backup"), next);
+    await using server = await shell.startServer(next);
+    await server.ready();
+    await server.session().propose("new");
+    expect(await server.read()).toEqual([...notes, "new@0"]);
+  });
+
+  testsOn(release, "wrapped")("a log says that its machine had withSessions", async ({ at }) => {
+    const plain = await shell.startServer(notesOptions(shell, "memory", at("."), { version: 0 }));
+    await expect(plain.ready()).rejects.toThrow("written for a machine with sessions");
+    await plain.stop();
+    await using server = await shell.startServer(wrappedOptions(shell, machines, at(".")));
+    await server.ready();
   });
 });

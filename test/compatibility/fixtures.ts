@@ -20,6 +20,7 @@ import {
 import { writeEmbeddedFixtures, writeLaterFixtures } from "./embedded-fixtures.ts";
 import { checkWith, input, STALE_READ } from "./inputs.ts";
 import { recordPeers, shellOf } from "./peer-protocol.ts";
+import { writeSessionFixtures } from "./session-fixtures.ts";
 
 /** The keys in every data directory and backup. Revisions up to 4 are in the snapshot. */
 export const ITEMS = [
@@ -184,6 +185,8 @@ export async function writeFixtures(checkout: Checkout, commands: string[], fold
   if (!existsSync(join(checkout.root, "simulator/incidents.ts"))) return;
   await writeLaterFixtures(checkout, folder);
   await writePlanWithIncidents(checkout, at("incidents.json"));
+  if (!existsSync(join(checkout.root, "shell/storage/segment-log.ts"))) return;
+  await writeSessionFixtures(checkout, folder);
 }
 
 /** Only a failure prints a token, and whole servers have no seeded bug. So this draws a plan. */

@@ -6,6 +6,7 @@ import { setImmediate } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual } from "node:util";
 import type * as Effects from "effect/Effect";
+import type * as Layers from "effect/Layer";
 import type * as Runtimes from "effect/ManagedRuntime";
 import type { InstallSnapshotRequest, Message } from "quorate/kernel";
 import type * as Shell from "quorate/shell";
@@ -81,8 +82,10 @@ export async function shellOf(checkout: Checkout) {
   const effect = pathToFileURL(join(checkout.root, "node_modules/effect/dist"));
   const Effect: typeof Effects = await import(`${effect}/Effect.js`);
   const ManagedRuntime: typeof Runtimes = await import(`${effect}/ManagedRuntime.js`);
+  const Layer: typeof Layers = await import(`${effect}/Layer.js`);
   return {
     Effect,
+    Layer,
     ManagedRuntime,
     ...(await importEntry<typeof Shell>(checkout, "quorate/shell")),
   };

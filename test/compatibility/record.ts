@@ -2,14 +2,27 @@
  * Pins a release: `node test/compatibility/record.ts COMMIT [CHECKOUT]`. Without CHECKOUT it clones
  * the commit and installs its dependencies. It writes only the sections that are missing.
  */
-import { existsSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { checkoutAt } from "./checkout.ts";
 import { cloneAndBuild, git, REPOSITORY } from "./clone.ts";
 import { pack, writeFixtures } from "./fixtures.ts";
 import { jsonFacts } from "./json.ts";
-import { pinned, RELEASES_FOLDER, versionConflict } from "./releases.ts";
+import {
+  differenceOf,
+  fileOf,
+  pinned,
+  RELEASES,
+  RELEASES_FOLDER,
+  versionConflict,
+} from "./releases.ts";
 import { commandFacts, exportFacts, nameFacts, routeFacts } from "./surface.ts";
 import { typeFacts } from "./types.ts";
 
@@ -46,13 +59,13 @@ const sections = {
   json: () => jsonFacts(checkout, pinned(release, "commands")),
 };
 mkdirSync(folder, { recursive: true });
-writeFileSync(join(folder, "version.txt"), `${version}\n`);
+writeFileSync(fileOf(release, "version"), `${version}\n`);
 for (const [section, factsOf] of Object.entries(sections)) {
-  const file = join(folder, `${section}.txt`);
+  const file = fileOf(release, section);
   if (existsSync(file)) continue;
-  const facts = [...new Set(await factsOf(checkout))].sort();
-  writeFileSync(file, `${facts.join("\n")}\n`);
-  console.log(`${release} ${section}: ${facts.length} facts`);
+  const facts = await factsOf(checkout);
+  writeFileSync(file, differenceOf(release, section, facts));
+  console.log(`${release} ${section}: ${new Set(facts).size} facts`);
 }
 if (!existsSync(join(folder, "stored"))) {
   using written = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
@@ -60,3 +73,4 @@ if (!existsSync(join(folder, "stored"))) {
   pack(written.path, join(folder, "stored"));
   console.log(`${release} stored: written`);
 }
+if (!RELEASES.includes(release)) appendFileSync(join(RELEASES_FOLDER, "order.txt"), `${release}\n`);

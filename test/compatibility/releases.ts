@@ -1,28 +1,56 @@
 /** The pinned releases, and the comparison with them. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export const RELEASES_FOLDER = join(import.meta.dirname, "releases");
-export const RELEASES = readdirSync(RELEASES_FOLDER).filter((name) => !name.startsWith("."));
+/** The oldest first. */
+export const RELEASES = linesOf(join(RELEASES_FOLDER, "order.txt"));
 /** The releases without ledger records, stored machines and database format 2. */
 export const BEFORE_THE_LEDGER = ["beb1454", "1d4cac2", "ba2e03a"];
 /** The releases without ledger record 2, snapshot contents 3 and simulator token 2. */
 export const BEFORE_VERDICTS = [...BEFORE_THE_LEDGER, "9b76834"];
+/** The releases without segments, `server.session()` and replicated addresses. */
+export const BEFORE_SEGMENTS = [...BEFORE_VERDICTS, "c3df373"];
 /** The release that the nemesis rolls back to. */
-export const LATEST_RELEASE = "c3df373";
+export const LATEST_RELEASE = RELEASES.at(-1)!;
 
 function linesOf(file: string): string[] {
   return readFileSync(file, "utf8").match(/^[^#\n].*/gm) ?? [];
 }
 
+export function fileOf(release: string, section: string): string {
+  return join(RELEASES_FOLDER, release, `${section}.txt`);
+}
+
 /** The facts that `release` has in one section, such as `exports`. */
 export function pinned(release: string, section: string): string[] {
-  return linesOf(join(RELEASES_FOLDER, release, `${section}.txt`));
+  const facts = new Set(pinnedBefore(release, section));
+  const file = fileOf(release, section);
+  for (const line of linesOf(file)) {
+    const fact = line.slice(2);
+    if (line.startsWith("+ ")) facts.add(fact);
+    else if (!line.startsWith("- ") || !facts.delete(fact)) throw new Error(`${file}: bad ${line}`);
+  }
+  return [...facts].sort();
+}
+
+function pinnedBefore(release: string, section: string): string[] {
+  const at = RELEASES.indexOf(release);
+  const previous = at < 0 ? LATEST_RELEASE : RELEASES[at - 1];
+  return previous === undefined ? [] : pinned(previous, section);
+}
+
+/** The text of a section: what `release` has lost and gained since the release before it. */
+export function differenceOf(release: string, section: string, facts: readonly string[]): string {
+  const [before, now] = [new Set(pinnedBefore(release, section)), new Set(facts)];
+  const lost = [...before].filter((it) => !now.has(it)).map((it) => `- ${it}\n`);
+  const gained = [...now].filter((it) => !before.has(it)).map((it) => `+ ${it}\n`);
+  return [...lost, ...gained.sort()].join("");
 }
 
 /** Why `release` cannot be pinned as `version`, or null. Operators tell releases by it. */
 export function versionConflict(release: string, version: string): string | null {
-  const owners = RELEASES.filter((it) => pinned(it, "version").includes(version));
+  const owners = RELEASES.filter((it) => linesOf(fileOf(it, "version")).includes(version));
   if (owners.length === 0 || owners.includes(release)) return null;
   return `${version} is the version of ${owners.join(", ")}: raise it in package.json and shell/version.ts`;
 }

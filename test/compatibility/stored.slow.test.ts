@@ -46,7 +46,13 @@ import {
   unpack,
 } from "./fixtures.ts";
 import { playPeers } from "./peer-protocol.ts";
-import { BEFORE_THE_LEDGER, knownBreaks, RELEASES, RELEASES_FOLDER } from "./releases.ts";
+import {
+  BEFORE_SEGMENTS,
+  BEFORE_THE_LEDGER,
+  knownBreaks,
+  RELEASES,
+  RELEASES_FOLDER,
+} from "./releases.ts";
 import { today } from "./today.ts";
 
 /** The path of a fixture, in a copy that the test may change. */
@@ -117,7 +123,8 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
       };
       const [first, ...before] = await contents();
       const isFormat1 = BEFORE_THE_LEDGER.includes(release) || directory === at("migrated-back");
-      expect(first).toBe(isFormat1 ? 1 : 2);
+      const own = BEFORE_SEGMENTS.includes(release) ? 2 : 3;
+      expect(first).toBe(isFormat1 ? 1 : own);
       for (const format of [3, 1, 2, 3, 2] as const) {
         migrateStorage(directory, format);
         expect(await contents(), directory).toEqual([format, ...before]);

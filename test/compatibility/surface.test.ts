@@ -1,8 +1,8 @@
 /** A program written against a release keeps working: the quick part. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { VERSION } from "../../shell/version.ts";
-import { KNOWN_BREAKS, lostFacts, RELEASES, versionConflict } from "./releases.ts";
+import { KNOWN_BREAKS, lostFacts, RELEASES, RELEASES_FOLDER, versionConflict } from "./releases.ts";
 import { commandFacts, exportFacts, nameFacts } from "./surface.ts";
 import { expectSuperset, today } from "./today.ts";
 
@@ -31,12 +31,17 @@ describe("a version", () => {
   });
 
   it("that a release used is refused for any other commit", () => {
-    expect(versionConflict("c3b730c", "0.1.0")).toContain("1d4cac2, ba2e03a, beb1454");
+    expect(versionConflict("c3b730c", "0.1.0")).toContain("beb1454, 1d4cac2, ba2e03a");
     expect(versionConflict("ba2e03a", "0.1.0")).toBeNull();
   });
 });
 
 describe("the comparison with a release", () => {
+  it("covers every pinned folder", () => {
+    const found = readdirSync(RELEASES_FOLDER).filter((name) => !name.includes("."));
+    expect(found.sort()).toEqual(RELEASES.toSorted());
+  });
+
   it("accepts new names and new details", () => {
     expect(lostFacts(["a", "a.b"], ["a", "a.b: optional", "c"])).toEqual([]);
   });

@@ -8,7 +8,7 @@ import { Load, request } from "../e2e/load.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
 import { cleanUp, freeAddress, newFolder } from "../service/in-process.ts";
 import { cloneAndBuild } from "./clone.ts";
-import { BEFORE_THE_LEDGER, RELEASES } from "./releases.ts";
+import { BEFORE_SEGMENTS, BEFORE_THE_LEDGER, RELEASES } from "./releases.ts";
 
 const IDS = ["n1", "n2", "n3"];
 const WITHOUT_IDENTITY = ["beb1454", "1d4cac2"];
@@ -66,15 +66,20 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async
   for (const id of IDS) await until(async () => (await statusOf(id))["clusterId"]);
   const { clusterId } = await statusOf("n1");
 
+  const needsMigration = BEFORE_SEGMENTS.includes(release);
   const rollBack = async (id: string): Promise<void> => {
     await running.get(id)?.end(id === "n3" ? "SIGKILL" : "SIGTERM");
-    expect(await quorate(["migrate", join(folder, id), "--back"])).toMatchObject({ code: 0 });
+    if (needsMigration) {
+      expect(await quorate(["migrate", join(folder, id), "--back"])).toMatchObject({ code: 0 });
+    }
     await run(id, earlier);
     await isWell(IDS);
   };
-  await run("n2", earlier);
-  expect(await running.get("n2")?.ended).toMatchObject({ code: 4 });
-  expect(running.get("n2")?.said.join()).toMatch(/its format is (?:3|259), not 1/);
+  if (needsMigration) {
+    await run("n2", earlier);
+    expect(await running.get("n2")?.ended).toMatchObject({ code: 4 });
+    expect(running.get("n2")?.said.join()).toMatch(/its format is (?:3|259), not 1/);
+  }
   // A rollback of all servers makes the release lead on today's log.
   const rolledBack = BEFORE_THE_LEDGER.includes(release) ? ["n2"] : ["n2", "n1", "n3"];
   for (const id of rolledBack) await rollBack(id);

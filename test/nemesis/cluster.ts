@@ -1,10 +1,10 @@
 /** A cluster of the key-value service, and its clients, for the nemesis. */
+
 import { execFile } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
-import { listSegments } from "../../shell/storage/segment-format.ts";
 import { Load, request } from "../e2e/load.ts";
 import { CLUSTER } from "../e2e/partitions/network.ts";
 import { TOKEN, tokenFlags } from "../e2e/partitions/servers.ts";
@@ -106,13 +106,6 @@ export class Cluster extends Fleet {
     return runsEarlier && earlier !== null ? earlier : today;
   }
 
-  /** Prepares a directory of today's release for the earlier one, which refuses it if this fails. */
-  async #migrateBack(dataDir: string): Promise<void> {
-    if (listSegments(dataDir).length === 0) return;
-    const words = [...this.#programs.today, "migrate", dataDir, "--back"];
-    await promisify(execFile)(process.execPath, words).catch(() => {});
-  }
-
   #noteVersions(): void {
     const oldest = Math.min(...this.servers.map(({ release }) => release));
     this.commonVersion = Math.max(this.commonVersion, versionOfRelease(oldest));
@@ -141,7 +134,6 @@ export class Cluster extends Fleet {
     const journal = join(this.directory, "journals", name, id);
     if (isJournaled && !journals.includes(journal)) journals.push(journal);
     this.#noteVersions();
-    if (server.runsEarlier) await this.#migrateBack(dataDir);
     const flags = [
       ...this.#placeFlags(server, dataDir),
       ...[...this.#tokens, ...(joins ? ["--join"] : [])],
