@@ -132,10 +132,11 @@ export function turnsAfterStep(
 /**
  * Voters do not ask a server that is no voter, so it learns their term only from a refusal. If it
  * then waited for its timeout, a voter with a shorter one would always be a term ahead again.
+ * A won pre-vote also raises the term, but makes a candidate, which must wait for its votes.
  */
 function isOutrun(before: State, event: Event, state: State): boolean {
   if (state.blocksCandidate !== true || state.currentTerm <= before.currentTerm) return false;
-  if (event.kind !== "message") return false;
+  if (state.role.kind !== "follower" || event.kind !== "message") return false;
   const { kind } = event.message;
   return kind === "pre-vote-response" || kind === "request-vote-response";
 }

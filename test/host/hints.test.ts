@@ -80,7 +80,8 @@ it.each<Input>([
   expect(leaves([heartbeat()])).toBe(true);
 });
 
-it.each([true, false])("a learner that must lead retries a stale term (PreVote: %s)", (preVote) => {
+/** A learner that must lead, and has campaigned at the time 700. Each input returns its role. */
+function campaigningLearner(preVote: boolean) {
   const settings = hostSettings(kernelConfig("c", { preVote }), "run");
   const at = (now: number) => ({ now, wall: now, jitterMs: 300 });
   const members = { voters: ["a", "b"], outgoingVoters: [], learners: ["c"] };
@@ -96,6 +97,20 @@ it.each([true, false])("a learner that must lead retries a stale term (PreVote: 
     0,
   );
   expect(take({ kind: "tick" }, 700)).not.toBe("follower");
+  return take;
+}
+
+it.each([20, 133, 390])("a learner that has won its pre-vote waits %i ms for its votes", (ms) => {
+  const take = campaigningLearner(true);
+  const grant = (kind: "pre-vote-response" | "request-vote-response", now: number) =>
+    ["a", "b"].map((from) => take(message({ kind, from, term: 3, voteGranted: true }), now)).at(-1);
+  expect(grant("pre-vote-response", 701)).toBe("candidate");
+  expect(take({ kind: "tick" }, 701 + ms)).toBe("candidate");
+  expect(grant("request-vote-response", 701 + ms)).toBe("leader");
+});
+
+it.each([true, false])("a learner that must lead retries a stale term (PreVote: %s)", (preVote) => {
+  const take = campaigningLearner(preVote);
   const kind = preVote ? "pre-vote-response" : "request-vote-response";
   expect(take(message({ kind, from: "a", term: 9, voteGranted: false }), 701)).toBe("follower");
   expect(take({ kind: "tick" }, 720)).toBe(preVote ? "pre-candidate" : "candidate");
