@@ -18,7 +18,8 @@ import {
   type StorageError,
   TransportError,
 } from "../shell/interfaces/services.ts";
-import { type Timing, timingOf } from "../shell/interfaces/timers.ts";
+import { checkStart } from "../shell/interfaces/starting.ts";
+import { type Timing, timingOf, validateTiming } from "../shell/interfaces/timers.ts";
 import { fileJournal } from "../shell/journal/journal.ts";
 import { makeInnerServer } from "../shell/runtime/make-server.ts";
 import { diskUsage } from "../shell/storage/index.ts";
@@ -32,6 +33,7 @@ import {
   type ApiError,
   type ApiOptions,
   type ApiTls,
+  checkApi,
   type ServedApi,
   serveApi,
 } from "./api/server.ts";
@@ -120,7 +122,7 @@ export const runService = Effect.fnUntraced(function* (
   const { id, cluster, members } = options;
   const events = new RecentEvents();
   const logger = events.before(options.logger ?? processLogger);
-  const context = yield* Layer.build(layerOf(options));
+  const context = yield* servicesOf(options);
   const run = Effect.gen(function* () {
     const server = yield* startReplica(options, logger);
     const registry = memberOf(yield* Storage, "peerRegistry");
@@ -172,18 +174,23 @@ export const runService = Effect.fnUntraced(function* (
   return yield* Effect.provide(run, context);
 });
 
-/** The journal, the storage and the transport. */
-function layerOf(options: ServiceOptions) {
+/** The journal, the storage and the transport, if nothing foretells that the start fails. */
+const servicesOf = Effect.fnUntraced(function* (options: ServiceOptions) {
   const { id, cluster, journalDir, peerListen: listen, peerTls: tls, insecure } = options;
   const tcp = { id, cluster, listen, tls, ...(insecure && { insecure }) };
   const voters = options.join ? [] : [...options.members.keys()];
   const { storage, transport } = diskAndTcp(tcp, options.dataDir, voters);
-  return Layer.mergeAll(
-    journalDir === null ? Layer.empty : fileJournal({ directory: journalDir, cluster, server: id }),
-    storage,
-    transport,
+  const journal =
+    journalDir === null ? Layer.empty : fileJournal({ directory: journalDir, cluster, server: id });
+  const timingError = validateTiming(timingOf(options.timing));
+  if (timingError !== null) throw new RangeError(timingError);
+  yield* checkStart<JournalError | StorageError | TransportError>([journal, storage, transport]);
+  // Both at once, because the two may have been given one port.
+  yield* Effect.scoped(
+    Effect.andThen(checkApi(options.api), checkStart<TransportError>([transport])),
   );
-}
+  return yield* Layer.build(Layer.mergeAll(journal, storage, transport));
+});
 
 /** Starts the Raft server. It also dials the book's addresses: 0.3.0 has stored no others. */
 const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logger: Logger) {

@@ -15,7 +15,7 @@ import type { Durations } from "../../shell/metrics/exposition.ts";
 import { validatePem, validateReplacement } from "../../shell/transport/certificates.ts";
 import type { PeerRequests } from "../../shell/transport/index.ts";
 import { isLoopback } from "../../shell/transport/options.ts";
-import { listen } from "../../shell/transport/transport.ts";
+import { holdPort, listen } from "../../shell/transport/transport.ts";
 import { keyValueLimits } from "../machines/key-value-command.ts";
 import { makeIsAllowedHost } from "./allowed-hosts.ts";
 import { type Authorize, makeAuthorize, type Token } from "./auth.ts";
@@ -135,6 +135,31 @@ export class ApiError extends Schema.TaggedError<ApiError>()("ApiError", {
   message: Schema.String,
 }) {}
 
+const checkOptions = Effect.fnUntraced(function* (options: Omit<ApiOptions, "server">) {
+  const { host } = options.listen;
+  const tokens = options.tokens ?? [];
+  if (tokens.length === 0 && !isLoopback(host) && options.allowOpen !== true) {
+    const why = "without tokens everybody could do everything";
+    return yield* new ApiError({ message: `${host}: ${why}: give tokens, or allow it` });
+  }
+  makeAuthorize(tokens);
+  if (options.limits?.rate) makeRateLimit(options.limits.rate);
+  yield* Effect.try({
+    try: () => httpServer(options),
+    catch: (error) => new ApiError({ message: `tls: ${(error as Error).message}` }),
+  });
+});
+
+/** Fails and throws as `serveApi` would, but needs no server. It holds the port for the scope. */
+export function checkApi(
+  options: Omit<ApiOptions, "server">,
+): Effect.Effect<void, ApiError, Scope.Scope> {
+  return Effect.andThen(
+    checkOptions(options),
+    Effect.mapError(holdPort(options.listen), ({ message }) => new ApiError({ message })),
+  );
+}
+
 /**
  * Serves the API until the scope closes. Fails if it cannot listen, or if others could use it
  * without tokens. Throws RangeError for bad tokens and limits.
@@ -143,25 +168,20 @@ export function serveApi(options: OwnOptions): Effect.Effect<ServedApi, ApiError
   return Effect.gen(function* () {
     const { host, port } = options.listen;
     const tokens = options.tokens ?? [];
-    if (tokens.length === 0 && !isLoopback(host) && options.allowOpen !== true) {
-      const why = "without tokens everybody could do everything";
-      return yield* new ApiError({ message: `${host}: ${why}: give tokens, or allow it` });
-    }
+    yield* checkOptions(options);
     const connections = new Connections({ ...apiLimits, ...options.limits }.maxConnections);
     let authorize = makeAuthorize(tokens);
     const dispatch = yield* dispatchOf(options, connections, (...asked) => authorize(...asked));
     const http = yield* Effect.acquireRelease(
-      Effect.try({
-        try: () =>
-          httpServer(options)
-            .on("connection", connections.accept)
-            .on(options.tls === undefined ? "connection" : "secureConnection", connections.open)
-            .on("clientError", connections.fail)
-            .on("request", dispatch)
-            .on("checkContinue", dispatch)
-            .on("checkExpectation", dispatch),
-        catch: (error) => new ApiError({ message: `tls: ${(error as Error).message}` }),
-      }),
+      Effect.sync(() =>
+        httpServer(options)
+          .on("connection", connections.accept)
+          .on(options.tls === undefined ? "connection" : "secureConnection", connections.open)
+          .on("clientError", connections.fail)
+          .on("request", dispatch)
+          .on("checkContinue", dispatch)
+          .on("checkExpectation", dispatch),
+      ),
       (it) => close(it, connections, Math.min(IDLE_MS, options.handoverMs ?? 0)),
     );
     const bound = yield* Effect.mapError(
@@ -255,7 +275,7 @@ const server = {
   requireHostHeader: false,
 };
 
-function httpServer({ tls }: ApiOptions): HttpServer {
+function httpServer({ tls }: Pick<ApiOptions, "tls">): HttpServer {
   if (tls === undefined) return createServer(server);
   const error = validatePem(tls);
   if (error !== null) throw new Error(`${error.part}: ${error.what}`);

@@ -29,7 +29,9 @@ import {
   type Transport,
   type TransportError,
 } from "../interfaces/services.ts";
+import { checkStart } from "../interfaces/starting.ts";
 import {
+  assertValid,
   makeInnerServer,
   type ServerOptions,
   type WithStoredMachine,
@@ -165,6 +167,8 @@ async function start<S, R, A = string>(
     journal ?? Layer.empty,
   );
   const started = Effect.gen(function* () {
+    assertValid(options);
+    yield* checkStart([storage, transport, journal ?? Layer.empty]);
     const context = yield* Layer.build(services);
     const run = makeInnerServer(withProperties(options, { onLeader: leadership.onLeader }));
     return { server: yield* Effect.provide(run, context), context };

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { Journal, type JournalError } from "../interfaces/services.ts";
-import { makeDirectory } from "../storage/files.ts";
+import { withStartCheck } from "../interfaces/starting.ts";
+import { checkWritable, makeDirectory } from "../storage/files.ts";
 import { fileName, NO_HASH, type RunLink } from "./record.ts";
 import { type JournalOptions, JournalWriter, journalError } from "./writer.ts";
 
@@ -15,17 +16,17 @@ import { type JournalOptions, JournalWriter, journalError } from "./writer.ts";
  * throws, and the server stops. Fails if the directory cannot be used.
  */
 export function fileJournal(options: JournalOptions): Layer.Layer<Journal, JournalError> {
-  const open = Effect.try({
-    try: () => {
-      makeDirectory(options.directory);
-      return new JournalWriter(options, previousRun(options.directory, options.server));
-    },
-    catch: (error) => journalError(options.directory, error),
+  const attempt = <A>(work: () => A): Effect.Effect<A, JournalError> =>
+    Effect.try({ try: work, catch: (error) => journalError(options.directory, error) });
+  const check = attempt(() => checkWritable(options.directory));
+  const open = attempt(() => {
+    makeDirectory(options.directory);
+    return new JournalWriter(options, previousRun(options.directory, options.server));
   });
   // Without a seal, an audit says that the last steps may be missing.
   const close = (writer: JournalWriter): Effect.Effect<void> =>
     Effect.ignore(Effect.try(() => writer.close()));
-  return Layer.effect(
+  const layer = Layer.effect(
     Journal,
     Effect.map(Effect.acquireRelease(open, close), (writer) => ({
       started: (config, durable, state) => writer.started(config, durable, state),
@@ -33,6 +34,7 @@ export function fileJournal(options: JournalOptions): Layer.Layer<Journal, Journ
       flush: () => writer.flush(),
     })),
   );
+  return withStartCheck(layer, check);
 }
 
 const NAME = /^(.+)-(\d{6,})-(\d{4,})\.jsonl$/;

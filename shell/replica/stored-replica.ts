@@ -95,6 +95,7 @@ export class StoredReplica<V, R> {
     owner: string,
     durable: Pick<Durable, "snapshot" | "entries">,
     base: OpenedImage | null,
+    beforeInstall?: () => void,
   ): Promise<Restored<V>> {
     const { snapshot, entries } = durable;
     const index = await this.#open(owner);
@@ -115,7 +116,10 @@ export class StoredReplica<V, R> {
     this.#lastCommand = index;
     opened.set(this.#own, this as StoredReplica<unknown, unknown>);
     if (base !== null && index < base.image.lastCommand) {
-      if (base.image.hasBytes) return this.install(snapshot, base);
+      if (base.image.hasBytes) {
+        beforeInstall?.();
+        return this.install(snapshot, base);
+      }
       const lost = `it had made entry ${base.image.lastCommand} durable`;
       const what = `the stored machine is at entry ${index}, but ${lost}`;
       const otherwise = "replace this server by one with a new name and empty directories";

@@ -229,7 +229,11 @@ export interface ServerMachine<S, R> {
   readonly machine: StateMachine<S, R>;
   /** Null if it is in memory. */
   readonly stored: StoredHost<S, R> | null;
-  readonly open: (durable: Durable) => Effect.Effect<Opened<S>, StorageError, Scope.Scope>;
+  /** Calls `makeDurable` before the machine stores anything that depends on `durable`. */
+  readonly open: (
+    durable: Durable,
+    makeDurable: () => void,
+  ) => Effect.Effect<Opened<S>, StorageError, Scope.Scope>;
 }
 
 /** Brings a server's machine to where its storage begins, whether it is in memory or on disk. */
@@ -245,7 +249,7 @@ export function serverMachineOf<S, R>(
   const stored = new StoredHost(given as StoredMachine<R, S>, storage, runtime);
   const owner = (): string =>
     ownerName(id, storage.owner?.cluster, memberOf(storage, "peerRegistry")?.own().directory);
-  return { machine: stored.replica.machine, stored, open: (it) => stored.open(owner(), it) };
+  return { machine: stored.replica.machine, stored, open: (...it) => stored.open(owner(), ...it) };
 }
 
 function restoring<S, R>(

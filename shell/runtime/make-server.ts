@@ -39,6 +39,7 @@ import {
   Transport,
   type TransportError,
 } from "../interfaces/services.ts";
+import { checkStart, stagedLoads } from "../interfaces/starting.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
 import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
@@ -133,10 +134,11 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
   Storage | Transport | Scope.Scope
 > {
   const timing = timingOf(given.timing);
-  assertValid(given as ServerOptions<S, R>, timing);
+  assertValid(given as ServerOptions<S, R>);
   const storage = yield* Storage;
   const transport = yield* Transport;
   checkOwners(given.id, { storage: storage.owner, transport: transport.owner });
+  yield* checkStart<TransportError>([transport.start]);
   const journal = Option.getOrNull(Context.getOption(yield* Effect.context<never>(), Journal));
   const clock = yield* Clock.Clock;
   const random = yield* Random.Random;
@@ -245,8 +247,12 @@ const runningServerOf = Effect.fnUntraced(function* <S, R>(
   };
 });
 
-function assertValid<S, R>(options: ServerOptions<S, R>, timing: Timing): void {
-  const timingError = validateTiming(timing);
+/** Throws RangeError or TypeError for options with which no server starts. */
+export function assertValid<S, R>(options: ServerOptions<S, R>): void {
+  kernelConfig(options.id, options.kernel);
+  if (!(Symbol.iterator in Object(options.peers ?? [])))
+    throw new TypeError("peers: expected a Map");
+  const timingError = validateTiming(timingOf(options.timing));
   if (timingError !== null) throw new RangeError(timingError);
   const machine: unknown = options.stateMachine;
   const isStored = isStoredMachine(machine);
@@ -268,9 +274,12 @@ const load = Effect.fnUntraced(function* <S>(
   open: ServerMachine<S, unknown>["open"],
   admission: Omit<AdmissionOptions, "durable" | "data"> | undefined,
 ) {
-  const loaded = yield* storage.load;
+  const staged = stagedLoads.get(storage.load);
+  const recover = (): void => staged?.recover(admission?.log);
+  const loaded = yield* staged?.read ?? storage.load;
   const durable = copyOfDurable(loaded);
-  const { at: snapshotState, data, bytes: snapshotBytes } = yield* open(loaded);
+  const { at: snapshotState, data, bytes: snapshotBytes } = yield* open(loaded, recover);
+  yield* Effect.try({ try: recover, catch: (error) => error as StorageError });
   const identity = yield* Effect.try({
     try: () => admission && setUpAdmission({ ...admission, durable, data }),
     catch: (error) => new StorageError({ message: messageOf(error) }),

@@ -92,7 +92,11 @@ export class StoredHost<V, R> {
   }
 
   /** Opens the machine until the scope closes. */
-  open(owner: string, durable: Durable): Effect.Effect<Opened<V>, StorageError, Scope.Scope> {
+  open(
+    owner: string,
+    durable: Durable,
+    beforeInstall?: () => void,
+  ): Effect.Effect<Opened<V>, StorageError, Scope.Scope> {
     const { snapshot } = durable;
     const source = snapshot.lastIndex > 0 ? this.#streams.open(snapshot) : Effect.succeed(null);
     const resumed = Effect.flatMap(source, (it) =>
@@ -100,7 +104,7 @@ export class StoredHost<V, R> {
         const base = it && (await this.replica.opened(untilAborted(it.read(0), signal)));
         if (it && base?.image.hasBytes) this.#images.stored(it.bytes);
         return {
-          at: await this.replica.resume(owner, durable, base),
+          at: await this.replica.resume(owner, durable, base, beforeInstall),
           data: base?.preamble ?? null,
           bytes: it?.bytes ?? 0,
         };

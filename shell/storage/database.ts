@@ -3,13 +3,14 @@
  * belongs to the operating system, so a crash releases it. It also says whose directory this is and
  * in which format, in a way that every release understands.
  */
-import { closeSync, existsSync, fsyncSync, openSync } from "node:fs";
+import { closeSync, existsSync, fstatSync, fsyncSync, ftruncateSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
 import { checksumOf } from "../interfaces/checksum.ts";
-import { fail, REPLACE, withErrorContext } from "./errors.ts";
-import { sizeOf } from "./files.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
+import { fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
+import { sizeOf, writeAt } from "./files.ts";
 import type { MetaRow } from "./records.ts";
 
 /**
@@ -29,6 +30,8 @@ export function databasePath(directory: string): string {
 
 export interface LockedDatabase {
   readonly database: DatabaseSync;
+  /** A descriptor of its main file. */
+  readonly file: number;
   readonly close: () => void;
 }
 
@@ -60,7 +63,7 @@ export function lockDatabase(directory: string): LockedDatabase {
         database.close();
         closeSync(file);
       };
-      return { database, close };
+      return { database, file, close };
     } catch (error) {
       database.close();
       throw error;
@@ -83,13 +86,54 @@ export function openSynced(path: string): number {
   }
 }
 
-/** Makes durable what can be read in the database, and gives back the room of a dropped table. */
-export function settleDatabase(database: DatabaseSync, directory: string): void {
-  if (formatOf(database) === 3 && pragma(database, "freelist_count") !== 0) database.exec("VACUUM");
-  // After a failed fsync, the page cache may show data that never reaches the disk. This checkpoint
-  // writes all of it again.
+/** Makes durable what can be read in the database, and gives back the room that it does not use. */
+export function settleDatabase({ database, file }: LockedDatabase, directory: string): void {
+  // A write to the write-ahead log may have failed. It gives up all its blocks before the next.
+  checkpoint(database, directory);
+  if (fstatSync(file).size > bytesOf(database)) ftruncateSync(file, bytesOf(database));
+  if (formatOf(database) !== 3 || pragma(database, "freelist_count") === 0) return;
+  database.exec("VACUUM");
+  checkpoint(database, directory);
+}
+
+function checkpoint(database: DatabaseSync, directory: string): void {
   if (database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get()?.["busy"] === 0) return;
   fail(databasePath(directory), "a checkpoint was held up", "stop what else has it open");
+}
+
+function bytesOf(database: DatabaseSync): number {
+  return Number(pragma(database, "page_count")) * Number(pragma(database, "page_size"));
+}
+
+/**
+ * Commits the first transaction since `settleDatabase`. SQLite repeats a failed checkpoint in the
+ * same blocks, which is safe only if they were once durable. So the file gets its new blocks first.
+ */
+export function commit({ database, file }: LockedDatabase): void {
+  const [from, to] = [fstatSync(file).size, bytesOf(database)];
+  const zeros = Buffer.alloc(1 << 16);
+  try {
+    for (let at = from; at < to; at += zeros.length) writeAt(file, zeros.subarray(0, to - at), at);
+    fsyncSync(file);
+    database.exec("COMMIT");
+  } catch (error) {
+    unlessThrows(() => ftruncateSync(file, from));
+    throw error;
+  }
+}
+
+const BUSY = 5;
+
+/** Throws if a server has the database. It makes and changes no file. */
+export function checkUnlocked(directory: string): void {
+  const path = databasePath(directory);
+  if (!existsSync(`${path}-wal`)) return;
+  try {
+    // A reader cannot take this lock, so it fails before it opens the write-ahead log.
+    beginReading(path, "PRAGMA locking_mode = EXCLUSIVE;").close();
+  } catch (error) {
+    if ((error as { errcode?: number }).errcode === BUSY) throw storageError(path, error);
+  }
 }
 
 function beginReading(path: string, settings = ""): DatabaseSync {
@@ -125,8 +169,9 @@ export function openToRead(directory: string): DatabaseSync {
   });
 }
 
-/** Fills a blank database. */
-export function initialize(database: DatabaseSync, meta: MetaRow): void {
+/** Fills a blank database that is settled. */
+export function initialize(locked: LockedDatabase, meta: MetaRow): void {
+  const { database } = locked;
   database.exec(`
     BEGIN IMMEDIATE;
     PRAGMA application_id = ${APPLICATION};
@@ -135,7 +180,7 @@ export function initialize(database: DatabaseSync, meta: MetaRow): void {
     ) STRICT;
   `);
   setFormat(database, 3, meta);
-  database.exec("COMMIT");
+  commit(locked);
 }
 
 /** Stores the format and its meta record, within the transaction of the caller. */

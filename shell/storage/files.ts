@@ -1,6 +1,8 @@
-/** Durable directory creation, fsync of directories, and sizes. */
+/** Durable directory creation, replacement of files, fsync of directories, and sizes. */
 import {
+  accessSync,
   closeSync,
+  constants,
   existsSync,
   fdatasync,
   fsyncSync,
@@ -8,10 +10,14 @@ import {
   openSync,
   readdirSync,
   readlinkSync,
+  renameSync,
+  rmSync,
   statSync,
+  writeSync,
 } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname, isAbsolute, join, resolve, sep } from "node:path";
+import { unlessThrows } from "../interfaces/error-message.ts";
 
 /**
  * Makes a directory and its parents if they do not exist, and their names durable. One that exists
@@ -22,6 +28,15 @@ export function makeDirectory(path: string, mode = 0o777): void {
   const directory = resolve(path);
   makeWithParents(directory, mode);
   syncWayTo(directory);
+}
+
+/** Throws the system's error unless files can be made in `path`, once that is made. */
+export function checkWritable(path: string): void {
+  const directory = resolve(path);
+  const parent = dirname(directory);
+  if (!existsSync(directory) && parent !== directory) checkWritable(parent);
+  // With the final slash, a file is refused.
+  else accessSync(directory + sep, constants.W_OK);
 }
 
 /**
@@ -121,6 +136,37 @@ export function syncPath(path: string): void {
     }
   } catch (error) {
     if (!isUnsupported(error)) throw error;
+  }
+}
+
+export function writeAt(file: number, bytes: Buffer, position: number): void {
+  for (let at = 0; at < bytes.length; ) {
+    at += writeSync(file, bytes, at, bytes.length - at, position + at);
+  }
+}
+
+/** Opens a new, empty file. One of that name may be left from a failed write, and is deleted. */
+export function openNew(path: string): number {
+  rmSync(path, { force: true });
+  return openSync(path, "wx", 0o600);
+}
+
+/**
+ * Puts a new file with durable contents in the place of `path`, or throws and leaves that as it is.
+ * The caller fsyncs the directory.
+ */
+export function replaceFile(path: string, bytes: Buffer): void {
+  const temporary = `${path}.tmp`;
+  const file = openNew(temporary);
+  try {
+    writeAt(file, bytes, 0);
+    fsyncSync(file);
+    renameSync(temporary, path);
+  } catch (error) {
+    unlessThrows(() => rmSync(temporary));
+    throw error;
+  } finally {
+    closeSync(file);
   }
 }
 

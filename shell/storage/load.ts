@@ -16,8 +16,11 @@ export function loadLog(database: DatabaseSync, directory: string): FoundLog {
     const [format, row] = [formatOf(database), loadMeta(database, directory)];
     if (format === 3) return replaySegments(directory, row);
     const { baseChecksum, lastChecksum, ...meta } = row;
-    const entries: FoundLog["entries"] = () =>
-      withErrorContext(path, () => readTable(database, format, row, path));
+    let read: ReturnType<FoundLog["entries"]> | undefined;
+    const entries: FoundLog["entries"] = () => {
+      read ??= withErrorContext(path, () => readTable(database, format, row, path));
+      return read;
+    };
     return { meta, end: path, entries };
   });
 }

@@ -7,6 +7,7 @@ import type { DatabaseSync } from "node:sqlite";
 import type { Entry, LogIndex, Payload } from "../../kernel/index.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { decodeBlock, encodeBlock } from "../interfaces/entry-block.ts";
+import type { DatabaseFormat } from "./database.ts";
 import { fail, REPLACE } from "./errors.ts";
 import { type Meta, type MetaRow, ownerOf, partsOf } from "./records.ts";
 
@@ -144,6 +145,25 @@ export function writeTable(
   database.exec(`CREATE TABLE ${name} (${columns}) STRICT`);
   const baseChecksum = checksumOf(`chain\n${ownerOf(meta)}`);
   return { ...meta, baseChecksum, lastChecksum: write(database, entries, baseChecksum, meta) };
+}
+
+/** SQLite's page, and the bounds of a row's share of it: `sqlite.org/fileformat.html`, §1.6. */
+const PAGE = { bytes: 4096, usable: 4088, leastOfRow: 489, mostOfRow: 4061 } as const;
+/** What an entry takes beside its body, in a row of its own and in a block. */
+const OVERHEAD = { row: 46, block: 16 } as const;
+
+/** About how many bytes `entries` take in `format`. */
+export function bytesInFormat(entries: readonly Entry[], format: DatabaseFormat): number {
+  return entries.reduce((sum, { payload }) => {
+    const body = Buffer.byteLength(bodyOf(payload));
+    return sum + (format === 1 ? bytesOfRow(body + OVERHEAD.row) : body + OVERHEAD.block);
+  }, 0);
+}
+
+function bytesOfRow(length: number): number {
+  const overflowPages = Math.ceil((length - PAGE.mostOfRow) / PAGE.usable);
+  const rest = Math.max(length - overflowPages * PAGE.usable, Math.min(length, PAGE.leastOfRow));
+  return PAGE.bytes * (overflowPages + 1 / Math.floor(PAGE.usable / rest));
 }
 
 export function dropTable(database: DatabaseSync, format: 1 | 2): void {

@@ -4,20 +4,11 @@
  * is written after each write without an fsync, so it may be too low, but never too high. A loss
  * goes unnoticed only if a power cut rolls the mark back too.
  */
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  readSync,
-  renameSync,
-  writeFileSync,
-  writeSync,
-} from "node:fs";
+import { closeSync, existsSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { fail, REPLACE } from "./errors.ts";
-import { syncData, syncPath } from "./files.ts";
+import { replaceFile, syncData, syncPath } from "./files.ts";
 import { type Identity, ownerOf } from "./records.ts";
 
 /** There are two slots in different sectors. If one is torn, the other is whole. */
@@ -36,15 +27,18 @@ export class Mark {
   readonly #file: number;
   readonly #owner: string;
 
-  /** Opens or creates the mark of a directory, in which `sequence` writes are durable. */
+  /** Makes a new mark for a directory in which `sequence` writes are durable. */
   constructor(directory: string, identity: Identity, sequence: number) {
     const path = markPath(directory);
     const owner = ownerOf(identity);
-    if (!existsSync(path)) {
-      // A crash or a full disk must not leave a mark without a count: that means damage.
-      const text = "\0".repeat(SLOT * (sequence % 2)) + slotText(owner, sequence);
-      writeFileSync(`${path}.tmp`, text, { mode: 0o600, flush: true });
-      renameSync(`${path}.tmp`, path);
+    const slot = slotText(owner, sequence);
+    try {
+      // Nothing shows whether a write to the old file has failed.
+      replaceFile(path, Buffer.from(slot.padEnd(SLOT, "\0") + slot));
+    } catch (error) {
+      // A full disk keeps the old one. If that loses a write, it is only too low.
+      const { code } = error as NodeJS.ErrnoException;
+      if (!existsSync(path) || (code !== "ENOSPC" && code !== "EDQUOT")) throw error;
     }
     syncPath(directory);
     this.#file = openSync(path, "r+");

@@ -9,7 +9,6 @@ import {
   closeSync,
   existsSync,
   fsync,
-  openSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -25,7 +24,7 @@ import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
 import { replaceAdvice } from "../participation/messages.ts";
 import { fail, withErrorContext } from "./errors.ts";
-import { syncPath } from "./files.ts";
+import { openNew, replaceFile, syncPath } from "./files.ts";
 
 const FORMAT = 2;
 /** High-water marks rise with every write of a peer. They are stored this often, in ms. */
@@ -83,8 +82,7 @@ class IdentityFile {
   write(contents: Contents): void {
     this.#version++;
     withErrorContext(this.#path, () => {
-      writeFileSync(`${this.#path}.tmp`, lineOf(contents), { mode: 0o600, flush: true });
-      renameSync(`${this.#path}.tmp`, this.#path);
+      replaceFile(this.#path, Buffer.from(lineOf(contents)));
       syncPath(this.#directory);
     });
     this.contents = contents;
@@ -105,7 +103,7 @@ class IdentityFile {
         if (this.#isDirty) this.writeSoon(this.contents);
       }, FLUSH_INTERVAL_MS).unref();
     };
-    const file = unlessThrows(() => openSync(temporary, "w", 0o600));
+    const file = unlessThrows(() => openNew(temporary));
     if (file === undefined) return scheduleNext();
     const isWritten = unlessThrows(() => writeFileSync(file, lineOf(contents)) ?? true);
     fsync(file, (error) => {
@@ -120,7 +118,7 @@ class IdentityFile {
   close(): void {
     if (this.#isBusy) unlessThrows(() => this.write(this.contents));
     this.#isDirty = false;
-    unlessThrows(() => rmSync(`${this.#path}.next`, { force: true }));
+    if (this.#version > 0) unlessThrows(() => rmSync(`${this.#path}.next`, { force: true }));
   }
 }
 
@@ -129,20 +127,26 @@ function lineOf(contents: Contents): string {
   return `${checksumOf(text)} ${text}\n`;
 }
 
-/** The peer registry of `directory`. `writes` returns the number of its durable writes. */
+/**
+ * The peer registry of `directory`. `writes` returns the number of its durable writes. The run is
+ * recorded when `whenRecovered` calls back.
+ */
 export function openPeerRegistry(
   directory: string,
   writes: () => number,
   lockOutEarlierReleases: () => void = () => {},
+  whenRecovered = (record: () => void): void => record(),
 ): Required<PeerRegistry> & { readonly close: () => void } {
   const file = new IdentityFile(directory);
   const [run, found] = [randomUUID(), writes()];
   const earlier = prunedRuns(file.contents.runs ?? [], found);
   // A run that could not be recorded has no lineage, like one of an earlier release.
-  const lineage = unlessThrows(() => {
+  let lineage: { readonly earlier: typeof earlier } | undefined;
+  const recordRun = (): void => {
     file.write({ ...file.contents, runs: [...earlier, { run, found }] });
-    return { earlier };
-  });
+    lineage = { earlier };
+  };
+  whenRecovered(() => unlessThrows(recordRun));
   const identity: IdentityStore = {
     lockOutEarlierReleases,
     read: () => {

@@ -32,6 +32,8 @@ export interface Replayed extends FoundLog {
   /** Those that were replayed and have a record, oldest first. */
   readonly segments: readonly Segment[];
   readonly lastRecord: Buffer | null;
+  /** All bytes of the last of `segments`, as they were checked. */
+  readonly lastFile: Buffer;
 }
 
 export function segmentsFolder(directory: string): string {
@@ -115,24 +117,38 @@ export function metaAfter(old: Meta, sequence: number, change: Change): Meta {
   return Object.assign(meta, promiseOf(change));
 }
 
+function readSegment(path: string): Buffer {
+  return withErrorContext(path, () => readFileSync(path));
+}
+
+/**
+ * The last run of consecutive numbers that has a record. A crash may undo or prevent the deletion
+ * of one segment, compacted or unused, and keep that of the next.
+ */
+function lastRun(directory: string, salt: Buffer, all = listSegments(directory)): number[] {
+  const from = all.findLastIndex((it, at) => all[at - 1] !== it - 1);
+  const run = all.slice(from);
+  const hasRecord = (number: number): boolean =>
+    !recordsIn(readSegment(segmentPath(directory, number)), salt).next().done;
+  return from <= 0 || run.some(hasRecord) ? run : lastRun(directory, salt, all.slice(0, from));
+}
+
 /**
  * Replays the segments over `origin`, and changes no file. The caller must compare the result with
  * the mark: only that tells a torn last record from a damaged one.
  */
 export function replaySegments(directory: string, origin: MetaRow): Replayed {
   const salt = Buffer.from(origin.salt as string, "hex");
-  const all = listSegments(directory);
-  // A power cut may undo the deletion of one compacted segment, and keep that of the next.
-  const numbers = all.slice(all.findLastIndex((it, at) => all[at - 1] !== it - 1));
   const segments: Segment[] = [];
   const held: Entry[] = [];
   let meta = metaAfter(origin, origin.sequence, { ...origin, replaceFrom: 0 });
   let lastRecord: Buffer | null = null;
+  let lastFile: Buffer = Buffer.alloc(0);
   let end = segmentsFolder(directory);
   let damage: readonly [where: string, what: string] | undefined;
-  for (const number of numbers) {
+  for (const number of lastRun(directory, salt)) {
     const path = segmentPath(directory, number);
-    const bytes = withErrorContext(path, () => readFileSync(path));
+    const bytes = readSegment(path);
     const segment = { number, highest: 0, bytes: 0 };
     const refuse = (what: string): void => {
       damage ??= [`${path}, byte ${segment.bytes}`, what];
@@ -155,7 +171,7 @@ export function replaySegments(directory: string, origin: MetaRow): Replayed {
         if (found === null) refuse("a block is malformed");
         else held.push(...found.entries);
       }
-      [meta, lastRecord] = [metaAfter(meta, sequence, change), record];
+      [meta, lastRecord, lastFile] = [metaAfter(meta, sequence, change), record, bytes];
       segment.highest = Math.max(segment.highest, change.lastIndex);
       segment.bytes = at + record.length;
     }
@@ -171,5 +187,5 @@ export function replaySegments(directory: string, origin: MetaRow): Replayed {
     damage ??= [first, `entry ${meta.snapshot.lastIndex + 1} is damaged or missing`];
   }
   const checked = (): readonly Entry[] => (damage ? fail(...damage, REPLACE) : entries);
-  return { meta, end, entries: checked, salt, segments, lastRecord };
+  return { meta, end, entries: checked, salt, segments, lastRecord, lastFile };
 }

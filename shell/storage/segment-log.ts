@@ -11,12 +11,20 @@ import {
   rmSync,
   writeFileSync,
   write as writeInBackground,
-  writeSync,
 } from "node:fs";
 import type { Entry, LogIndex, PersistEffect } from "../../kernel/index.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import { fail } from "./errors.ts";
-import { completed, makeDirectory, syncData, syncDirectoryAsync, syncPath } from "./files.ts";
+import {
+  completed,
+  makeDirectory,
+  openNew,
+  replaceFile,
+  syncData,
+  syncDirectoryAsync,
+  syncPath,
+  writeAt,
+} from "./files.ts";
 import { type Meta, type MetaRow, partsOf } from "./records.ts";
 import { freeBytes, reserveFor } from "./room.ts";
 import {
@@ -37,10 +45,8 @@ const ZEROS = Buffer.alloc(1 << 16);
 /** `readFileSync` takes no longer file. */
 const READABLE_BYTES = 2 ** 31 - 1;
 
-function writeAt(file: number, bytes: Buffer, position: number): void {
-  for (let at = 0; at < bytes.length; ) {
-    at += writeSync(file, bytes, at, bytes.length - at, position + at);
-  }
+function isZeros(bytes: Buffer): boolean {
+  return bytes.equals(Buffer.alloc(bytes.length));
 }
 
 export function removeSegments(directory: string, kept: readonly Segment[] = []): void {
@@ -89,25 +95,28 @@ export class SegmentLog {
   #previous: number;
   #isClosed = false;
 
-  /** Cuts off a torn write, and makes durable what was replayed. */
-  constructor(directory: string, { salt, segments, lastRecord }: Replayed) {
+  /** Drops a torn write, and makes durable what was replayed. `isMarked`: its fsync succeeded. */
+  constructor(directory: string, found: Replayed, isMarked: boolean) {
+    const { salt, segments, lastRecord, lastFile } = found;
     this.#directory = directory;
     this.#salt = salt;
     this.#segments = segments.length > 0 ? [...segments] : [{ number: 1, highest: 0, bytes: 0 }];
     this.#previous = crcOf(lastRecord);
     makeDirectory(segmentsFolder(directory), 0o700);
     for (const { number } of segments.slice(0, -1)) syncPath(segmentPath(directory, number));
-    const file = openSync(this.path, lastRecord === null ? "w" : "r+", 0o600);
     const { bytes } = this.#last;
+    removeSegments(directory, segments);
+    rmSync(`${this.path}.tmp`, { force: true });
+    // The last write may have failed. Then the file can lose later ones, whatever fsync says.
+    const isInDoubt = !isMarked || !isZeros(lastFile.subarray(bytes));
+    if (bytes > 0 && isInDoubt) replaceFile(this.path, lastFile.subarray(0, bytes));
+    const file = bytes > 0 ? openSync(this.path, "r+") : openNew(this.path);
     this.#open = { file, bytes: MIN_BYTES };
     try {
-      // After a failed fsync, the page cache may show a record that never reaches the disk.
-      if (lastRecord !== null) writeAt(file, lastRecord, bytes - lastRecord.length);
       ftruncateSync(file, bytes);
       fsyncSync(file);
-      removeSegments(directory, this.#segments);
       // A server that only ever runs briefly must leave a full segment too, or none is deleted.
-      const next = bytes < MIN_BYTES ? undefined : this.#openNext("w");
+      const next = bytes < MIN_BYTES ? undefined : this.#createNext();
       if (next !== undefined) {
         this.#next = MIN_BYTES;
         closeSync(next);
@@ -158,7 +167,7 @@ export class SegmentLog {
     const [old, bytes] = [this.#open, this.#next];
     if (typeof bytes !== "number") return;
     this.#next = null;
-    const file = this.#openNext("r+");
+    const file = unlessThrows(() => openSync(this.#nextPath, "r+"));
     if (file === undefined) return;
     this.#segments.push({ number: this.#last.number + 1, highest: 0, bytes: 0 });
     [this.#open, this.#nextIsDue] = [{ file, bytes }, bytes / 2];
@@ -178,7 +187,7 @@ export class SegmentLog {
     // The last free bytes are for records and snapshots.
     const zeros = isWorthIt && freeBytes(this.#directory) > bytes + reserveFor(bytes) ? bytes : 0;
     this.#nextIsDue = this.#last.bytes + bytes / 2;
-    const file = this.#openNext("w");
+    const file = this.#createNext();
     if (file === undefined) return;
     this.#next = "under way";
     try {
@@ -200,8 +209,8 @@ export class SegmentLog {
     return segmentPath(this.#directory, this.#last.number + 1);
   }
 
-  #openNext(flags: "w" | "r+"): number | undefined {
-    return unlessThrows(() => openSync(this.#nextPath, flags, 0o600));
+  #createNext(): number | undefined {
+    return unlessThrows(() => openNew(this.#nextPath));
   }
 
   #removeNext(): void {

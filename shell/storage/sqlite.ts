@@ -7,6 +7,8 @@ import { abortable } from "../interfaces/abortable.ts";
 import { directWrites } from "../interfaces/copies.ts";
 import { withAliases } from "../interfaces/deprecated-members.ts";
 import { Storage, StorageError } from "../interfaces/services.ts";
+import { stagedLoads, withStartCheck } from "../interfaces/starting.ts";
+import { checkUnlocked } from "./database.ts";
 import { storageError } from "./errors.ts";
 import { snapshotsFolder } from "./snapshot-file.ts";
 import { type StorageOptions, Store } from "./store.ts";
@@ -15,6 +17,17 @@ export type { StorageOptions } from "./store.ts";
 
 function failure(error: unknown): Effect.Effect<never, StorageError> {
   return error instanceof StorageError ? Effect.fail(error) : Effect.die(error);
+}
+
+function attempt<A>(directory: string, work: () => A): Effect.Effect<A, StorageError> {
+  return Effect.try({ try: work, catch: (error) => storageError(directory, error) });
+}
+
+function loadOf(store: Store): Storage["Service"]["load"] {
+  const read = attempt(store.directory, () => store.load());
+  const load = Effect.tap(read, () => attempt(store.directory, () => store.recover()));
+  stagedLoads.set(load, { read, recover: (log) => store.recover(log) });
+  return load;
 }
 
 function writeOf(store: Store): Storage["Service"]["write"] {
@@ -31,13 +44,13 @@ export function openStorage(
   options: StorageOptions,
 ): Effect.Effect<Storage["Service"], StorageError, Scope.Scope> {
   const sync = <A>(work: () => A): Effect.Effect<A, StorageError> =>
-    Effect.try({ try: work, catch: (error) => storageError(options.directory, error) });
-  const open = sync(() => Store.open(options));
+    attempt(options.directory, work);
+  const open = sync(() => Store.lock(options));
   const close = (store: Store): Effect.Effect<void> => Effect.sync(() => store.close());
   return Effect.map(Effect.acquireRelease(open, close), (store) =>
     withAliases<Storage["Service"]>({
       owner: { cluster: options.cluster, server: options.server },
-      load: sync(() => store.load()),
+      load: loadOf(store),
       write: writeOf(store),
       saveSnapshot: (snapshot, chunks) =>
         abortable((signal) => store.saveSnapshot(snapshot, chunks, signal), failure),
@@ -61,4 +74,7 @@ export function openStorage(
 
 /** The layer of `openStorage`. */
 export const sqliteStorage = (options: StorageOptions): Layer.Layer<Storage, StorageError> =>
-  Layer.effect(Storage, openStorage(options));
+  withStartCheck(
+    Layer.effect(Storage, openStorage(options)),
+    attempt(options.directory, () => checkUnlocked(options.directory)),
+  );

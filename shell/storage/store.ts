@@ -9,7 +9,6 @@ import type { DatabaseSync } from "node:sqlite";
 import {
   type Configuration,
   type Durable,
-  type Entry,
   initialDurable,
   type PersistEffect,
   promiseOf,
@@ -17,6 +16,7 @@ import {
   type Snapshot,
 } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import type { LogFunction } from "../interfaces/log.ts";
 import { type SnapshotFiles, StorageError } from "../interfaces/services.ts";
 import {
   checkDatabase,
@@ -25,6 +25,7 @@ import {
   formatOf,
   initialize,
   isBlank,
+  type LockedDatabase,
   loadMeta,
   lockDatabase,
   settleDatabase,
@@ -32,19 +33,20 @@ import {
 import { firstDataEntry } from "./empty-directory.ts";
 import { fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { makeDirectory, syncDirectoryAsync, syncPath } from "./files.ts";
-import { checkIdentity, checkMark, loadSnapshot, openSnapshot, verifySnapshot } from "./load.ts";
-import { Mark, markPath } from "./mark.ts";
-import { rewrite } from "./migrate.ts";
-import { openPeerRegistry } from "./peer-registry.ts";
-import { checkQuarantine, quarantine } from "./quarantine.ts";
-import type { Meta } from "./records.ts";
 import {
-  listSegments,
-  metaAfter,
-  newSalt,
-  type Replayed,
-  replaySegments,
-} from "./segment-format.ts";
+  checkIdentity,
+  checkMark,
+  loadLog,
+  loadSnapshot,
+  openSnapshot,
+  verifySnapshot,
+} from "./load.ts";
+import { Mark, markPath, readMark } from "./mark.ts";
+import { rewrite } from "./migrate.ts";
+import { openPeerRegistry, readIdentityFile } from "./peer-registry.ts";
+import { checkQuarantine, quarantine } from "./quarantine.ts";
+import type { FoundLog, Meta } from "./records.ts";
+import { listSegments, metaAfter, newSalt, type Replayed } from "./segment-format.ts";
 import { SegmentLog } from "./segment-log.ts";
 import {
   listSnapshots,
@@ -79,8 +81,9 @@ function prepareDirectory(directory: string, mayHold: readonly string[]): void {
   });
 }
 
-/** Fills a new database with `first`, and converts the log of an earlier release. */
-function prepareDatabase(database: DatabaseSync, options: StorageOptions, first: Durable): void {
+/** Fills a new database with `first`, and checks one that exists. */
+function prepareDatabase(locked: LockedDatabase, options: StorageOptions, first: Durable): void {
+  const { database } = locked;
   const { directory, cluster, server } = options;
   if (isBlank(database)) {
     if (existsSync(markPath(directory)) || listSegments(directory).length > 0) {
@@ -89,18 +92,17 @@ function prepareDatabase(database: DatabaseSync, options: StorageOptions, first:
     const { currentTerm, votedFor, snapshot } = first;
     const { lastIndex, lastTerm } = snapshot;
     const state = { currentTerm, votedFor, snapshot, lastIndex, lastTerm };
-    initialize(database, { cluster, server, sequence: 1, ...state, salt: newSalt() });
+    settleDatabase(locked, directory);
+    initialize(locked, { cluster, server, sequence: 1, ...state, salt: newSalt() });
   }
   checkDatabase(database, directory);
   checkIdentity(loadMeta(database, directory), options, directory);
   checkQuarantine(directory);
-  if (formatOf(database) === 3) settleDatabase(database, directory);
-  else rewrite(database, directory, 3);
 }
 
 /** Throws unless the log has every write that was acknowledged. */
-function replay(database: DatabaseSync, directory: string): Replayed {
-  const log = replaySegments(directory, loadMeta(database, directory));
+function replay(database: DatabaseSync, directory: string): FoundLog {
+  const log = loadLog(database, directory);
   log.entries();
   checkMark(log, directory);
   return log;
@@ -135,67 +137,119 @@ function closeAll(opened: Closable[]): void {
  */
 export const openStores: Set<Store> = new Set();
 
+interface Writers {
+  readonly log: SegmentLog;
+  readonly mark: Mark;
+}
+
 export class Store {
   readonly directory: string;
   readonly peerRegistry: ReturnType<typeof openPeerRegistry>;
-  readonly #database: DatabaseSync;
-  readonly #log: SegmentLog;
-  readonly #mark: Mark;
+  readonly #locked: LockedDatabase;
+  /** Null until `recover`. */
+  #writers: Writers | null = null;
+  #recordRun = (): void => {};
   readonly #opened: Closable[];
   #meta: Meta;
-  /** The entries that the start has read, until they are loaded or the log changes. */
-  #found: readonly Entry[] | null;
+  /** What the start has read, until `recover`. */
+  #found: FoundLog | null;
   #poison: StorageError | null = null;
 
   /**
    * Opens the store of `options`, or makes it in an empty directory: then it holds `first`.
    * Throws StorageError if it is in use, belongs to another server or cannot be trusted.
    */
-  static open(options: StorageOptions, first: Durable = initialDurable(options.founding)): Store {
+  static open(options: StorageOptions, first?: Durable): Store {
+    const store = Store.lock(options, first);
+    try {
+      store.recover();
+      return store;
+    } catch (error) {
+      store.close();
+      throw error;
+    }
+  }
+
+  /** As `open`, but a store that exists is only read, until `recover` or the first change. */
+  static lock(options: StorageOptions, first: Durable = initialDurable(options.founding)): Store {
     const { directory } = options;
     prepareDirectory(directory, first.snapshot.lastIndex > 0 ? ["snapshots"] : []);
     const locked = lockDatabase(directory);
     const opened: Closable[] = [locked];
     try {
-      const { database } = locked;
-      withErrorContext(databasePath(directory), () => prepareDatabase(database, options, first));
-      return withErrorContext(directory, () => new Store(database, directory, opened));
+      withErrorContext(databasePath(directory), () => prepareDatabase(locked, options, first));
+      return withErrorContext(directory, () => new Store(locked, directory, opened));
     } catch (error) {
       closeAll(opened);
       throw error;
     }
   }
 
-  private constructor(database: DatabaseSync, directory: string, opened: Closable[]) {
-    const found = replay(database, directory);
-    const { snapshot, sequence } = found.meta;
+  private constructor(locked: LockedDatabase, directory: string, opened: Closable[]) {
     this.directory = directory;
-    this.#database = database;
+    this.#locked = locked;
     this.#opened = opened;
-    this.#meta = found.meta;
-    this.#found = found.entries();
-    // The log names a snapshot, and the mark counts the log's writes: each is synced after that.
-    syncSnapshots(directory, snapshot);
-    this.#log = new SegmentLog(directory, found);
-    opened.push(this.#log);
-    this.#mark = new Mark(directory, found.meta, sequence);
-    opened.push(this.#mark);
-    this.#removeBefore(snapshot);
+    this.#found = replay(locked.database, directory);
+    this.#meta = this.#found.meta;
+    // A new directory is durable before it gets an identity.
+    if (readIdentityFile(directory) === null) this.recover();
     this.peerRegistry = openPeerRegistry(
       directory,
       () => this.#meta.sequence,
-      () => this.#guarded(() => flagIdentityRecords(database)),
+      () => {
+        this.recover();
+        this.#guarded(() => flagIdentityRecords(locked.database));
+      },
+      (record) => {
+        if (this.#writers === null) this.#recordRun = record;
+        else record();
+      },
     );
     opened.push(this.peerRegistry);
     openStores.add(this);
   }
 
-  /** What is durable now. Throws StorageError if an entry cannot be trusted. */
+  /** Converts and repairs the files, and makes durable what was read. Only the first call acts. */
+  recover(report?: LogFunction): Writers {
+    if (this.#poison !== null) throw this.#poison;
+    this.#writers ??= this.#guarded(() => {
+      const { directory } = this;
+      const { snapshot, sequence } = this.#meta;
+      const found = withErrorContext(databasePath(directory), () => this.#inSegments(report));
+      this.#found = null;
+      // The log names a snapshot, and the mark counts the log's writes: each is synced after that.
+      syncSnapshots(directory, snapshot);
+      const log = new SegmentLog(directory, found, readMark(directory, found.meta) === sequence);
+      this.#opened.push(log);
+      const mark = new Mark(directory, found.meta, sequence);
+      this.#opened.push(mark);
+      this.#removeBefore(snapshot, log);
+      this.#recordRun();
+      return { log, mark };
+    });
+    return this.#writers;
+  }
+
+  #inSegments(report?: LogFunction): Replayed {
+    const { directory } = this;
+    const { database } = this.#locked;
+    const from = formatOf(database);
+    if (from === 3) {
+      settleDatabase(this.#locked, directory);
+      return this.#found as Replayed;
+    }
+    rewrite(this.#locked, directory, 3, this.#found as FoundLog);
+    const what = `has converted its log in ${directory} from format ${from} to 3`;
+    const back = "before a rollback, run quorate migrate --back";
+    report?.("info", "converted", `${what}; ${back}`, { from, to: 3 });
+    return replay(database, directory) as Replayed;
+  }
+
+  /** What is stored now; durable after `recover`. Throws StorageError if it cannot be trusted. */
   load(): Durable {
     return this.#guarded(() => {
       const { currentTerm, votedFor, snapshot } = this.#meta;
-      const entries = this.#found ?? replay(this.#database, this.directory).entries();
-      this.#found = null;
+      const entries = (this.#found ?? replay(this.#locked.database, this.directory)).entries();
       return { currentTerm, votedFor, snapshot, entries, ...promiseOf(this.#meta) };
     });
   }
@@ -205,29 +259,28 @@ export class Store {
    * overlap.
    */
   async write(write: PersistEffect): Promise<void> {
+    const { log, mark } = this.recover();
     try {
       this.#validate(write);
       const meta = metaAfter(this.#meta, this.#meta.sequence + 1, write);
-      this.#found = null;
-      const beginsSegment = this.#log.append(meta, write);
-      await this.#log.sync();
+      const beginsSegment = log.append(meta, write);
+      await log.sync();
       if (this.#poison !== null) throw this.#poison;
-      this.#mark.note(meta.sequence);
+      mark.note(meta.sequence);
       this.#meta = meta;
       // Other writes must not list the snapshots: clients may have taken every descriptor.
-      if (write.snapshot !== null) this.#removeBefore(meta.snapshot);
-      else if (beginsSegment) this.#log.compact(meta.snapshot.lastIndex);
+      if (write.snapshot !== null) this.#removeBefore(meta.snapshot, log);
+      else if (beginsSegment) log.compact(meta.snapshot.lastIndex);
       // Without this, a power cut could hide the loss of a whole segment.
-      if (beginsSegment) await this.#mark.sync();
+      if (beginsSegment) await mark.sync();
     } catch (error) {
-      throw this.#poisoned(error, this.#log.path);
+      throw this.#poisoned(error, log.path);
     }
   }
 
   #validate(write: PersistEffect): void {
-    if (this.#poison !== null) throw this.#poison;
     const error = validateWrite(this.#meta, write);
-    if (error !== null) fail(this.#log.path, error, "report this as a bug");
+    if (error !== null) fail(this.directory, error, "report this as a bug");
     const { snapshot } = write;
     if (snapshot !== null && !existsSync(snapshotPath(this.directory, snapshot))) {
       const what = "the log was to begin at it, but it is not stored";
@@ -236,9 +289,9 @@ export class Store {
   }
 
   /** Only once no power cut can take the log back to an older snapshot. */
-  #removeBefore({ lastIndex }: Snapshot): void {
+  #removeBefore({ lastIndex }: Snapshot, log: SegmentLog): void {
     removeSnapshots(this.directory, (it) => it < lastIndex);
-    this.#log.compact(lastIndex);
+    log.compact(lastIndex);
   }
 
   /** Stores a snapshot, unless it is stored already. Rejects as `writeSnapshotFile` does. */
@@ -247,7 +300,7 @@ export class Store {
     chunks: Iterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<void> {
-    if (this.#poison !== null) throw this.#poison;
+    this.recover();
     const path = snapshotPath(this.directory, snapshot);
     // A damaged file is written anew.
     const isStored =
@@ -271,7 +324,7 @@ export class Store {
     chunks: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<void> {
-    if (this.#poison !== null) throw this.#poison;
+    this.recover();
     const path = snapshotPath(this.directory, snapshot);
     await writeSnapshotFile(path, this.#meta, snapshot, chunks, signal).catch((error: unknown) => {
       throw error instanceof StorageError ? error : new StorageError({ message: messageOf(error) });
@@ -289,7 +342,10 @@ export class Store {
 
   readonly snapshotFiles: SnapshotFiles = {
     list: () => this.#guarded(() => listSnapshots(this.directory).map((it) => it.lastIndex)),
-    delete: (index) => this.#guarded(() => removeSnapshots(this.directory, (it) => it === index)),
+    delete: (index) => {
+      this.recover();
+      this.#guarded(() => removeSnapshots(this.directory, (it) => it === index));
+    },
   };
 
   #placeOf(snapshot: Snapshot): Parameters<typeof openSnapshot> {

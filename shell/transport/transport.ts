@@ -1,16 +1,18 @@
 /** `Transport` over TCP: all connections together. */
 
-import type { AddressInfo, Server, Socket } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { Server as TlsServer } from "node:tls";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as Layer from "effect/Layer";
+import type * as Scope from "effect/Scope";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../kernel/index.ts";
 import { needNoCopies } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { type Receiver, Transport, TransportError } from "../interfaces/services.ts";
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
+import { withStartCheck } from "../interfaces/starting.ts";
 import { withCode } from "../participation/codes.ts";
 import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
 import { Inbound, MessageFilter, messagesTo } from "./inbound.ts";
@@ -50,11 +52,14 @@ export type TcpServices = Transport | TransportStatus | TransportCertificates | 
  * Snapshots have connections of their own. Fails for bad options, and names what is wrong.
  */
 export function tcpTransport(options: TransportOptions): Layer.Layer<TcpServices, TransportError> {
-  return Layer.effectContext(
-    Effect.try({
-      try: () => new TcpTransport(settingsOf(options), options.listen).services(),
-      catch: (error) => refusalToStart((error as Error).message),
-    }),
+  const make = Effect.try({
+    try: () => new TcpTransport(settingsOf(options), options.listen),
+    catch: (error) => refusalToStart((error as Error).message),
+  });
+  const layer = Layer.effectContext(Effect.map(make, (it) => it.services()));
+  return withStartCheck(
+    layer,
+    Effect.flatMap(make, (it) => it.checkPort()),
   );
 }
 
@@ -87,7 +92,7 @@ class TcpTransport {
       owner: { cluster, server: id },
       introduces: true,
       maxMessageBytes: maxMessageBytesOf(limits),
-      start: this.start,
+      start: withStartCheck(this.start, this.checkPort()),
       send: this.send,
       report: (peer, report) => this.outbound.get(peer)?.[0].report(report),
       sendSnapshot: (message, data) => this.streamSnapshot(message, sourceOfBytes(data)),
@@ -103,6 +108,13 @@ class TcpTransport {
       Context.add(PeerRequests, { ask: this.ask, serve, serveCalls, drain }),
     );
   }
+
+  checkPort(): Effect.Effect<void, TransportError> {
+    return Effect.mapError(Effect.scoped(holdPort(this.listen)), this.cannotListen);
+  }
+
+  private readonly cannotListen = ({ message }: Error): TransportError =>
+    refusalToStart(`cannot listen on ${this.listen.host}:${this.listen.port}: ${message}`);
 
   private counters(): Record<string, number> {
     const up = [...this.outbound.values()].filter(([it]) => it.isConnected).length;
@@ -136,10 +148,7 @@ class TcpTransport {
       requests: this.answers.handler(fork),
     });
     const server = inbound.server();
-    const listening = Effect.mapError(listen(server, this.listen), (error) => {
-      const { host, port } = this.listen;
-      return refusalToStart(`cannot listen on ${host}:${port}: ${error.message}`);
-    });
+    const listening = Effect.mapError(listen(server, this.listen), this.cannotListen);
     const address = yield* Effect.acquireRelease(listening, () =>
       Effect.callback<void>((resume) => {
         this.running = null;
@@ -315,5 +324,16 @@ export function listen(
     // Once it listens, an error concerns a single connection, and is ignored.
     server.on("error", (error) => resume(Effect.fail(error)));
     server.listen({ host, port }, () => resume(Effect.succeed(server.address() as AddressInfo)));
+  });
+}
+
+/** Fails as `listen` would. It serves nobody, and frees the port when the scope closes. */
+export function holdPort(
+  address: TransportOptions["listen"],
+): Effect.Effect<void, Error, Scope.Scope> {
+  return Effect.suspend(() => {
+    const server = createServer((socket) => socket.on("error", () => {}).destroy());
+    const close = Effect.callback<void>((resume) => void server.close(() => resume(Effect.void)));
+    return Effect.acquireRelease(Effect.asVoid(listen(server, address)), () => close);
   });
 }

@@ -58,6 +58,9 @@ const fsync = (file: Descriptor, done: Callback<void>): void => later(true, file
 const fsyncSync = (file: Descriptor): void => file.beginSync()();
 
 const fs = {
+  // There are no permissions.
+  constants: {},
+  accessSync: () => {},
   existsSync: (path: string) => disk().names.has(path),
   statSync: (path: string, options?: { throwIfNoEntry?: boolean }) => {
     if (options?.throwIfNoEntry === false && !disk().names.has(path)) return undefined;

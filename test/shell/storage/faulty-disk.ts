@@ -2,7 +2,8 @@
  * Stands between a storage and `node:fs`. The real files are the page cache; this knows what has
  * reached the disk. It can fail any call, and say what a power cut may leave: any subset of the
  * sectors and names that were not synced. As on Linux, a failed fsync leaves its data in the cache
- * and never writes it. SQLite is trusted: a commit is durable unless it fails.
+ * and never writes it, and as on ext4 its new sectors lose all later writes until they are cut off.
+ * SQLite is trusted: a commit is durable unless it fails.
  */
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
@@ -12,6 +13,7 @@ import { type Image, imageOf } from "./images.ts";
 
 /** Smaller than a real one, so that small records tear too. */
 const SECTOR = 128;
+const endOfSector = (at: number) => Math.ceil(at / SECTOR) * SECTOR;
 const real = { ...fs };
 const isTrusted = (name: string) => /^(?:log\.sqlite|snapshots)/.test(name);
 
@@ -19,6 +21,8 @@ type Change = { at: number; bytes: Buffer } | { length: number };
 interface File {
   durable: Buffer;
   pending: Change[];
+  /** The range that reads as zeros after a power cut. */
+  unwritten?: [from: number, to: number];
 }
 /** Names that change at once. Null deletes one. */
 type Link = [name: string, File | "folder" | null][];
@@ -106,7 +110,9 @@ export class FaultyDisk {
     for (const [name, file] of names) {
       if (file === "folder" || (dirname(name) !== "." && !names.has(dirname(name)))) continue;
       const kept = file.pending.flatMap((it) => [...sectorsOf(it)].filter(keeps));
-      image[name] = kept.reduce(changed, file.durable);
+      const bytes = Buffer.from(kept.reduce(changed, file.durable));
+      if (file.unwritten) bytes.subarray(...file.unwritten).fill(0);
+      image[name] = bytes;
     }
     return image;
   }
@@ -187,7 +193,7 @@ export class FaultyDisk {
     const write = (descriptor: number, bytes: Buffer, at: number): number => {
       const { name, file } = this.#open.get(descriptor)!;
       const put = (part: Buffer): number => {
-        (file as File).pending.push({ at, bytes: Buffer.from(part) });
+        (file as File | undefined)?.pending.push({ at, bytes: Buffer.from(part) });
         return real.writeSync(descriptor, part, 0, part.length, at);
       };
       const half = () => void put(bytes.subarray(0, bytes.length >> 1));
@@ -207,7 +213,13 @@ export class FaultyDisk {
         for (const it of links) if (this.#links.includes(it)) carryOut(it, this.#durable);
         this.#links = this.#links.filter((it) => !links.includes(it));
       };
-      return () => this.#call(`sync ${name}`, complete, forget);
+      const failed = (): void => {
+        forget();
+        if (typeof file !== "object") return;
+        const { length } = changes.reduce(changed, file.durable);
+        file.unwritten ??= [endOfSector(file.durable.length), endOfSector(length)];
+      };
+      return () => this.#call(`sync ${name}`, complete, failed);
     };
     const later = (work: () => unknown, done: (error: unknown) => void): void =>
       void new Promise(setImmediate).then(work).then(() => done(null), done);
@@ -243,7 +255,9 @@ export class FaultyDisk {
     this.#replace(fs, "ftruncateSync", (descriptor: number, length: number) => {
       const { name, file } = this.#open.get(descriptor)!;
       this.#call(`truncate ${name}`, () => {
-        (file as File).pending.push({ length });
+        (file as File | undefined)?.pending.push({ length });
+        const unwritten = (file as File | undefined)?.unwritten;
+        if (unwritten) unwritten[1] = Math.min(unwritten[1], endOfSector(length));
         real.ftruncateSync(descriptor, length);
       });
     });

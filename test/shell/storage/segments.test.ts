@@ -177,6 +177,11 @@ describe("a log of four segments", () => {
     await expect(readStored(directory)).rejects.toThrow("the record is damaged");
   });
 
+  it("is found before a gap that only unused segments follow", () => {
+    const unused = { [nameOf(6)]: Buffer.alloc(4096), [nameOf(8)]: Buffer.from("torn") };
+    expect(startOn({ ...whole.image, ...unused }, at("gap"))).toEqual(whole.durable);
+  });
+
   it("leaves other files in its folder alone", () => {
     const options = at("strays");
     const strays = { "segments/notes": Buffer.from("a"), [`${nameOf(9)}.bak`]: Buffer.from("b") };
