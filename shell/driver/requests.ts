@@ -15,9 +15,11 @@ export type ServerRequest<S, R> =
       readonly isRecord?: true;
       /** In a session, this precedes the command in the log. */
       readonly header?: string;
+      /** Its call is counted already, in the `CallQueue`. */
+      readonly isQueued?: boolean;
       readonly answer: Answer<R>;
     }
-  | { readonly kind: "read"; readonly answer: Answer<S> }
+  | { readonly kind: "read"; readonly isQueued?: boolean; readonly answer: Answer<S> }
   | {
       readonly kind: "propose-configuration";
       readonly voters: readonly ServerId[];
@@ -30,8 +32,8 @@ export type ServerRequest<S, R> =
   | { readonly kind: "transfer-leadership"; readonly to: ServerId; readonly answer: Answer<void> }
   | { readonly kind: "take-snapshot"; readonly answer: Answer<Snapshot> };
 
-function failureOf({ reason, leaderId, silent }: RejectEffect): RequestError {
-  if (reason === "not-leader") return new NotLeader({ leaderId });
+function failureOf({ reason, leaderId, silent }: RejectEffect, removal: string | null): RequestError {
+  if (reason === "not-leader") return new NotLeader({ leaderId, ...(removal && { detail: removal }) });
   return new Refused({ reason, leaderId, ...(silent && { detail: silent.join(", ") }) });
 }
 
@@ -56,6 +58,7 @@ export function effectOf<R>(outcome: Outcome<R>): Effect.Effect<R, RequestError>
 export function deliver<S, R>(
   answer: CoreAnswer<ServerRequest<S, R>, Outcome<R> | undefined>,
   leaderId: ServerId | null,
+  removal: string | null,
 ): void {
   const request = answer.ticket;
   switch (answer.kind) {
@@ -69,7 +72,7 @@ export function deliver<S, R>(
     case "done":
       return (request.answer as Answer<void>)(Effect.void);
     case "rejected":
-      return request.answer(Effect.fail(failureOf(answer.rejection)));
+      return request.answer(Effect.fail(failureOf(answer.rejection, removal)));
     case "displaced":
       return request.answer(displaced);
     case "unknown": {

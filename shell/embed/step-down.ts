@@ -1,4 +1,4 @@
-/** What a server does before it stops: a leadership transfer (thesis §3.10). */
+/** What a server does before it stops: it ends its calls, and transfers leadership (thesis §3.10). */
 
 import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";
@@ -18,13 +18,14 @@ const MOST_INTERVALS = 5;
 const DRAIN_TIMEOUT = "1 second";
 
 /**
- * Transfers leadership. A server that takes forwarded proposals then stays until the followers know
- * the next leader, and have their answers: a broken connection would leave their outcomes unknown.
+ * After the transfer, a server that takes forwarded proposals stays until the followers know the
+ * next leader, and have their answers: a broken connection would leave their outcomes unknown.
  */
 export const stepDown = Effect.fnUntraced(function* <S, R>(
   server: InnerServer<S, R>,
   { forwardProposals, timing }: Pick<ServerOptions<S, R>, "forwardProposals" | "timing">,
 ): Effect.fn.Return<void> {
+  yield* server.inner.drain;
   const hasSuccessor = successorOf(yield* server.status) !== null;
   // It first puts the outcomes of its last commands into the log.
   yield* Effect.timeoutOption(server.inner.settle, SETTLE_TIMEOUT);

@@ -37,6 +37,10 @@ export interface Internals<S = unknown, R = unknown> {
   readonly onDemoted: (listener: () => void) => void;
   /** A read that calls `use` at once, while the machine is at its applied index. */
   readonly whileRead: <A>(use: (pin: Pin) => A) => Effect.Effect<A, RequestError>;
+  /** `propose` for a call that has its place in the `CallQueue`. */
+  readonly proposeQueued: Server<S, R>["propose"];
+  /** Refuses new calls of that queue, and gives the open ones a bounded time to end. */
+  readonly drain: Effect.Effect<void>;
   /** A leader takes no more proposals, and puts the outcomes of the earlier ones into the log. */
   readonly settle: Effect.Effect<void>;
 }

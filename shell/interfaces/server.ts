@@ -22,10 +22,12 @@ import { copyOf } from "./copies.ts";
 /** Nothing happened: this server is not the leader. `leaderId` is, as far as it knows. */
 export class NotLeader extends Schema.TaggedError<NotLeader>()("NotLeader", {
   leaderId: Schema.NullOr(Schema.String),
+  /** Why this server will not find a leader, if it knows that. */
+  detail: Schema.optionalKey(Schema.String),
 }) {
   override get message(): string {
     if (this.leaderId !== null) return `not the leader: ask ${this.leaderId}`;
-    return "no leader is known here: most servers must run and reach each other";
+    return this.detail ?? "no leader is known here: most servers must run and reach each other";
   }
 }
 

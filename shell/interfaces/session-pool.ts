@@ -13,8 +13,8 @@ interface Session {
 
 type Use<A, E> = (client: number, sequence: number) => Effect.Effect<A, E>;
 
-/** Runs a command in a free session. It takes the room of `weight` commands, by default one. */
-export type WithSession<E> = <A>(use: Use<A, E>, weight?: number) => Effect.Effect<A, E>;
+/** Runs a command in a free session. */
+export type WithSession<E> = <A>(use: Use<A, E>) => Effect.Effect<A, E>;
 
 /**
  * Makes at most `max` sessions, and opens each when it is first needed. If a session has expired,
@@ -43,5 +43,5 @@ export function makeSessionPool<E>(
       const release = Effect.sync(() => hasExpired || idle.push(session));
       return Effect.ensuring(used, release);
     });
-  return (use, weight = 1) => permits.use(weight, attempt(use, max));
+  return (use) => permits.use(1, attempt(use, max));
 }

@@ -12,7 +12,6 @@ import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { FifoSemaphore } from "../interfaces/fifo-semaphore.ts";
 import { Expired, type InnerServer, makeOverloaded, type Route } from "../interfaces/internals.ts";
 import {
   MachineFailed,
@@ -26,6 +25,8 @@ import {
 import { TransportError } from "../interfaces/services.ts";
 import { type AnswerPeer, CALL, isCall } from "../transport/request-handler.ts";
 import { Dismissed, NotServed, PeerRequests, QueueFull } from "../transport/requests.ts";
+import { type CallQueue, stopping } from "./call-queue.ts";
+import { afterAttempt, endingOf } from "./retry-rule.ts";
 
 const Proposal = Schema.Struct({ propose: Schema.String });
 const Failure = Schema.Union([NotLeader, Refused, MachineFailed, OutcomeUnknown]);
@@ -48,6 +49,7 @@ const decodeAnswer = Schema.decodeUnknownSync(codec);
  */
 export function forwardingProposals<S, R>(
   server: InnerServer<S, R>,
+  queue: CallQueue,
   fits: (command: string) => boolean = () => true,
   handoverMs = 0,
   calls?: LeaderCalls,
@@ -66,20 +68,17 @@ export function forwardingProposals<S, R>(
       });
     });
     const overloaded = makeOverloaded();
-    const window = new ProposalWindow();
     const attempt = (command: string, route: Route): Effect.Effect<R, RequestError> => {
+      if (queue.stage === "closed") return stopping;
       const leaderId = leaderToAsk(route);
-      // This server refuses what is no text or too large, and says why.
-      if (leaderId === null || typeof command !== "string" || !fits(command))
-        return server.propose(command);
+      if (leaderId === null) return server.inner.proposeQueued(command);
       return askLeader(server.inner.route, peers, leaderId, { propose: command }).pipe(
         Effect.catchTag("TransportError", (error) => notTaken(error, leaderId, overloaded)),
         Effect.flatMap((answer) => outcomeOf<R>(answer, leaderId)),
       );
     };
-    const queued = (command: string, { leaderId }: Route): Effect.Effect<R, RequestError> => {
-      if (window.isFull) return overloaded(leaderId);
-      return window.run(command, (stalledMs) =>
+    const queued = (command: string, route: Route): Effect.Effect<R, RequestError> =>
+      queue.run("forwarded", command, route, (stalledMs) =>
         retryAcrossLeaderChange(
           server,
           (it) => attempt(command, it),
@@ -87,18 +86,20 @@ export function forwardingProposals<S, R>(
           identity,
         ),
       );
-    };
     /** A leader needs no window. If it has just lost its place, the proposal joins the queue. */
     const asLeader = (command: string, route: Route): Effect.Effect<R, RequestError> =>
       Effect.catchIf(server.propose(command), isForNextLeader, () => queued(command, route));
     const propose: Server<S, R>["propose"] = (command) =>
       Effect.flatMap(server.inner.route, (route) => {
-        if (typeof command !== "string") return server.propose(command);
+        if (queue.stage !== "open") return stopping;
+        // This server refuses what is no text or too large, and says why.
+        if (typeof command !== "string" || !fits(command)) return server.propose(command);
         if (route.leaderId !== route.id) return queued(command, route);
-        if (!window.hasWaiters) return asLeader(command, route);
-        if (window.isFull) return overloaded(route.leaderId);
-        // A new leader must not overtake what it has queued as a follower.
-        return Effect.flatMap(window.pass(command), () => asLeader(command, route));
+        if (!queue.hasWaiters) return asLeader(command, route);
+        // A new leader must not overtake what it has queued as a follower. It keeps no room in the
+        // window, so the queue drains under any load.
+        const turn = queue.run("forwarded", command, route, () => Effect.void);
+        return Effect.flatMap(turn, () => asLeader(command, route));
       });
     return { ...server, propose, read: readAcrossLeaderChange(server, handoverMs) };
   });
@@ -212,54 +213,6 @@ function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect<R, Req
     const message = `${leaderId} answered something else: ${messageOf(error)}`;
     return Effect.fail(new OutcomeUnknown({ message }));
   }
-}
-
-/** Far more under way would delay the leader's timers. */
-const WINDOW = 2_000;
-const MAX_OPEN = 100_000;
-/** For both limits, a proposal counts once more for each so many characters. */
-const CHARS = 2_000;
-
-/** The proposals that a follower has under way, and those that wait behind them. */
-export class ProposalWindow {
-  readonly #permits = new FifoSemaphore(WINDOW);
-  /** When the last proposal ended that a leader may have taken. */
-  #progressAt = -Infinity;
-
-  get isFull(): boolean {
-    return this.#permits.claimed >= MAX_OPEN;
-  }
-
-  get hasWaiters(): boolean {
-    return this.#permits.hasWaiters;
-  }
-
-  /** Calls `propose` in its turn, with the time that it has waited since the last progress. */
-  run<R>(
-    command: string,
-    propose: (stalledMs: number) => Effect.Effect<R, RequestError>,
-  ): Effect.Effect<R, RequestError> {
-    const queuedAt = performance.now();
-    const proposed = Effect.suspend(() =>
-      propose(performance.now() - Math.max(queuedAt, this.#progressAt)),
-    );
-    const progress = Effect.sync(() => {
-      this.#progressAt = performance.now();
-    });
-    const noted = Effect.tapError(Effect.tap(proposed, progress), ({ _tag }) =>
-      _tag === "NotLeader" || _tag === "Refused" ? Effect.void : progress,
-    );
-    return this.#permits.use(weightOf(command), noted);
-  }
-
-  /** Waits for the turn of `command`, but keeps no room: so the queue drains under any load. */
-  pass(command: string): Effect.Effect<void> {
-    return this.#permits.use(weightOf(command), Effect.void);
-  }
-}
-
-export function weightOf(command: string | Uint8Array): number {
-  return 1 + Math.floor(command.length / CHARS);
 }
 
 type Waiter = (route: Exit.Exit<Route>) => void;
@@ -389,7 +342,7 @@ function isHandover(error: RequestError, before: Route, now: Status): boolean {
   if (error._tag !== "NotLeader") return false;
   // An early election may end soon. Any other pre-candidate has waited for a timeout already.
   if (now.role === "pre-candidate" && !before.expectsLeader) return false;
-  if (now.removedAt !== null || now.lastIndex === 0) return false;
+  if (now.lastIndex === 0) return false;
   if (now.leaderId === null || now.leaderId !== before.leaderId) return true;
   return now.term !== before.term || error.leaderId !== before.leaderId;
 }
@@ -407,9 +360,12 @@ export function retryAcrossLeaderChange<S, R, A, E>(
   return Effect.flatMap(server.inner.route, (before) =>
     Effect.catch(attempt(before), (error) => {
       const cause = causeOf(error, before);
-      if (ms <= 0 || cause === null) return Effect.fail(error);
+      if (cause === null) return Effect.fail(error);
       return Effect.flatMap(server.status, (now) => {
-        if (!isHandover(cause, before, now)) return Effect.fail(error);
+        const hasTime = ms > 0 && isHandover(cause, before, now);
+        const isRemoved = now.removedAt !== null;
+        const call = { isInDoubt: false, isIdempotent: false, hasTime, isRemoved };
+        if (afterAttempt(call, endingOf(cause)).action !== "retry") return Effect.fail(error);
         return Effect.flatMap(pause(server.inner.route, before, Math.min(ms, RETRY_MS)), (paused) =>
           retryAcrossLeaderChange(server, attempt, ms - paused, causeOf),
         );
@@ -450,13 +406,3 @@ export function pause(
     return isNew || paused >= ms ? paused : null;
   });
 }
-
-/** These refusals come from the state of the cluster, which soon changes. */
-export const PASSING: readonly Refused["reason"][] = [
-  "overloaded",
-  "transferring",
-  "not-ready",
-  "change-in-progress",
-  "timed-out",
-  "leader-lost",
-];

@@ -51,6 +51,7 @@ import { rangeDigesting } from "../replica/range-digester.ts";
 import type { StoredReplica } from "../replica/stored-replica.ts";
 import { PeerRequests } from "../transport/requests.ts";
 import { TransportStatus } from "../transport/settings.ts";
+import { CallQueue, MAX_OPEN } from "./call-queue.ts";
 import { forwardingProposals, LeaderCalls } from "./forwarding.ts";
 import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
 import { membershipOf } from "./membership.ts";
@@ -70,7 +71,10 @@ export interface ServerOptions<S, R> {
   readonly timing?: Partial<Timing>;
   /** When the server takes a snapshot, and so shortens its log. */
   readonly snapshots?: Partial<SnapshotPolicy>;
-  /** How many requests may wait for an answer: 10,000. More are refused as `overloaded`. */
+  /**
+   * How many requests may wait for an answer. More are refused as `overloaded`. The default is
+   * 10,000, and 100,000 together with the calls of sessions and forwarded proposals.
+   */
   readonly maxRequests?: number;
   /** How many messages may wait to be handled: 10,000. More are lost, as on a network. */
   readonly maxArrivals?: number;
@@ -202,8 +206,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
   const timeouts = { own, least: options.kernel?.leaseReads === true ? own : 0 };
   yield* Scope.provide(transport.start(withAliases({ ...members, timeouts })), runtime.scope);
   startFibers(runtime, clock, timing, admission, addresses);
-  const server = serverOf(options.id, driver, timing, runtime, subscriptions, stored?.replica);
-  return yield* runningServerOf(server, options, runtime, addresses);
+  return yield* runningServerOf(options, runtime, addresses, subscriptions, stored?.replica);
 });
 
 /**
@@ -218,27 +221,32 @@ export const makeServer: <S, R>(
   Storage | Transport | Scope.Scope
 > = makeInnerServer;
 
-/** Adds what is built on the members of `Server`. */
+/** What a program calls, around the driver. */
 const runningServerOf = Effect.fnUntraced(function* <S, R>(
-  local: InnerServer<S, R>,
   options: ServerOptions<S, R>,
-  { writes, driver, inbox }: Runtime<S, R>,
+  runtime: Runtime<S, R>,
   addresses: AddressBook,
+  subscriptions: Subscriptions<S, R>,
+  stored: object | undefined,
 ): Effect.fn.Return<RunningServer<S, R> & InnerServer<S, R>, never, Transport> {
   const transport = yield* Transport;
   const fits = (command: string): boolean => oversizeReason(command, transport) === null;
-  const { electionTimeout } = timingOf(options.timing);
+  const { writes, driver, inbox } = runtime;
+  const timing = timingOf(options.timing);
+  const { electionTimeout } = timing;
+  const queue = new CallQueue(driver().requests, electionTimeout);
+  const local = serverOf(options.id, driver(), timing, runtime, subscriptions, stored, queue.drain);
   const handoverMs = 2 * electionTimeout;
   const peers = Option.getOrUndefined(yield* Effect.serviceOption(PeerRequests));
   const calls = new LeaderCalls(local.inner.route, peers);
   const server =
     options.forwardProposals === true
-      ? yield* forwardingProposals(local, fits, handoverMs, calls)
+      ? yield* forwardingProposals(local, queue, fits, handoverMs, calls)
       : local;
   const status = Option.getOrNull(yield* Effect.serviceOption(TransportStatus));
   const { ask } = requestsTo(driver(), inbox);
-  const parts = { driver: driver(), ask, addresses, transport, electionTimeout };
-  const session = new ServerSession({ ...parts, fits, maxRequests: options.maxRequests }, calls);
+  const parts = { driver: driver(), ask, addresses, transport, electionTimeout, queue };
+  const session = new ServerSession({ ...parts, fits }, calls);
   return {
     ...server,
     ...membershipOf(parts, calls),
@@ -314,6 +322,7 @@ function settingsOf<S, R>(
     timing,
     snapshots: { ...snapshotDefaults, ...options.snapshots },
     maxRequests: options.maxRequests ?? 10_000,
+    maxOpen: options.maxRequests ?? MAX_OPEN,
     onApplied: options.onApplied ?? (() => {}),
     ...(options.onLeader && { onLeader: options.onLeader }),
   };

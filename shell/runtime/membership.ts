@@ -26,7 +26,9 @@ import {
 } from "../interfaces/server.ts";
 import type { Transport } from "../interfaces/services.ts";
 import { ledgerCommand } from "../outcomes/ledger.ts";
-import { type LeaderCalls, PASSING } from "./forwarding.ts";
+import { type CallQueue, stopping } from "./call-queue.ts";
+import type { LeaderCalls } from "./forwarding.ts";
+import { afterAttempt, endingOf } from "./retry-rule.ts";
 import { type Ask, changeMembers } from "./server-handle.ts";
 
 /** `id` is to be a member, and `old` none. A removal has only `old`. */
@@ -49,6 +51,7 @@ interface Lag extends Pick<Refused, "reason" | "detail"> {
 export interface MembershipParts<S, R> {
   readonly driver: Driver<S, R>;
   readonly ask: Ask<S, R>;
+  readonly queue: CallQueue;
   readonly addresses: AddressBook;
   readonly transport: Transport["Service"];
   readonly electionTimeout: number;
@@ -68,7 +71,7 @@ export function membershipOf<S, R>(parts: MembershipParts<S, R>, calls: LeaderCa
       const isTime = waitMs === undefined || (typeof waitMs === "number" && waitMs >= 0);
       const error = isTime ? inputErrorOf(parts, change) : "waitMs: expected a number from 0";
       if (error !== null) return refused("malformed", driver.route, error);
-      return repeated(parts, change, attempt, waitMs);
+      return parts.queue.stage === "open" ? repeated(parts, change, attempt, waitMs) : stopping;
     });
   };
   return {
@@ -97,7 +100,7 @@ const repeated = Effect.fnUntraced(function* <S, R>(
       ? performance.now() - since >= ms
       : performance.now() - startedAt >= waitMs;
   let [answeredAt, progressAt, silentAt] = [startedAt, startedAt, Infinity];
-  let [matchIndex, isAdded, mayHaveChanged] = [0, false, false];
+  let [matchIndex, isAdded, isInDoubt] = [0, false, false];
   for (; ; yield* Effect.sleep(RETRY_MS)) {
     const result = yield* Effect.result(attempt({ ...change, isAdded }));
     let error: RequestError;
@@ -115,8 +118,8 @@ const repeated = Effect.fnUntraced(function* <S, R>(
       error = result.failure;
       const { status } = driver;
       if (isOwnRemoval(change, status)) return;
-      mayHaveChanged ||= error._tag === "OutcomeUnknown";
-      if (error._tag === "NotLeader" && status.removedAt !== null) {
+      const isRemoved = status.removedAt !== null;
+      if (error._tag === "NotLeader" && isRemoved) {
         const detail = `${status.id} ${removalText(status)}`;
         error = yield* Effect.flip(refused("malformed", status, detail));
       }
@@ -124,10 +127,13 @@ const repeated = Effect.fnUntraced(function* <S, R>(
       // A new leader may not have heard all its peers yet.
       if (reason === "silent") silentAt = Math.min(silentAt, performance.now());
       const isNewSilence = reason === "silent" && performance.now() < silentAt + electionTimeout;
-      const isPassing = reason ? PASSING.includes(reason) : error._tag !== "Stopped";
-      if ((isPassing || isNewSilence) && !isOver(answeredAt, patienceMs)) continue;
+      const hasTime = !isOver(answeredAt, patienceMs);
+      const call = { isInDoubt, isIdempotent: true, hasTime, isRemoved };
+      const next = afterAttempt(call, isNewSilence ? "passing" : endingOf(error));
+      isInDoubt = next.isInDoubt;
+      if (next.action === "retry") continue;
     }
-    if (!isAdded && !mayHaveChanged) return yield* error;
+    if (!isAdded && !isInDoubt) return yield* error;
     const what = isAdded ? `${change.id} was added as a learner` : "the change may have begun";
     const advice = "see the members in the status, and repeat the call at one of them";
     return yield* new OutcomeUnknown({ message: `${what}, then: ${error.message}; ${advice}` });

@@ -39,6 +39,7 @@ export function serverOf<S, R>(
   { inbox, failed }: Pick<Runtime<S, R>, "inbox" | "failed">,
   subscriptions: Subscriptions<S, R>,
   stored: object | undefined,
+  drain: Effect.Effect<void>,
 ): InnerServer<S, R> {
   const { enqueue, ask } = requestsTo(driver, inbox);
   const inner: Internals<S, R> = {
@@ -53,6 +54,9 @@ export function serverOf<S, R>(
           answer(Effect.runSyncExit(Effect.map(outcome, () => use((it) => driver.pin(it)))));
         return { kind: "read", answer: used };
       }),
+    proposeQueued: (command) =>
+      ask((answer) => ({ kind: "propose", command, isQueued: true, answer })),
+    drain,
     settle: Effect.callback((resume) => {
       const done = (): void => resume(Effect.void);
       if (driver.hasStopped) done();

@@ -7,13 +7,12 @@ import type { Driver } from "../driver/driver.ts";
 import { refused } from "../driver/requests.ts";
 import type { Route } from "../interfaces/internals.ts";
 import { OutcomeUnknown, Refused, type RequestError, type Session } from "../interfaces/server.ts";
-import { makeSessionPool, type WithSession } from "../interfaces/session-pool.ts";
 import { EXPIRED, type Header, headerIn, headerText, REPEATED } from "../outcomes/sessions.ts";
-import { type LeaderCalls, PASSING, pause, RETRY_MS, weightOf } from "./forwarding.ts";
+import { type CallQueue, stopping, weightOf } from "./call-queue.ts";
+import { type LeaderCalls, pause, RETRY_MS } from "./forwarding.ts";
+import { afterAttempt, endingOf } from "./retry-rule.ts";
 import type { Ask } from "./server-handle.ts";
 
-/** The commands that one server has under way, or fewer long ones. Later ones wait their turn. */
-const POOL_SIZE = 1024;
 /** A command is sent again for so many election timeouts, and at least so many milliseconds. */
 const PATIENCE = { timeouts: 20, leastMs: 15_000 };
 
@@ -29,7 +28,7 @@ type Attempt = Readonly<Record<"from" | "header" | "command", string>>;
 type Reply<R> = { readonly response: R } | "applied" | "expired";
 
 /** 52 random bits, so that no two sessions in a table have the same number. */
-const newClient = Effect.sync(() => Number(randomBytes(8).readBigUInt64BE() >> 12n) + 1);
+const newClient = (): number => Number(randomBytes(8).readBigUInt64BE() >> 12n) + 1;
 
 /** Whether `response` is small, and a clone would do: not so for a function or most instances. */
 function isPlainData(response: unknown): boolean {
@@ -59,17 +58,9 @@ export interface SessionParts<S, R> {
   readonly driver: Driver<S, R>;
   readonly ask: Ask<S, R>;
   readonly electionTimeout: number;
-  readonly maxRequests: number | undefined;
+  readonly queue: CallQueue;
   /** Whether peers can be sent this command. */
   readonly fits: (command: string) => boolean;
-}
-
-/** One call of `propose`. */
-interface Sending extends Omit<Header, "since"> {
-  readonly command: string;
-  readonly deadline: number;
-  /** The header of the first attempt that may have taken effect. */
-  readonly inDoubt?: Header | undefined;
 }
 
 /** All handles of one server are this object, so one for each request costs nothing. */
@@ -77,73 +68,92 @@ export class ServerSession<S, R> implements Session<R> {
   readonly #parts: SessionParts<S, R>;
   readonly #route: Effect.Effect<Route>;
   readonly #atLeader: (argument: unknown) => Effect.Effect<Reply<R>, RequestError>;
-  readonly #inSession: WithSession<RequestError>;
-  /** When the last call ended before its deadline. */
-  #answeredAt = Number.NEGATIVE_INFINITY;
+  /** The latest command of each session that has no call. A session has one call at a time. */
+  readonly #idle: Header[] = [];
 
   constructor(parts: SessionParts<S, R>, calls: LeaderCalls) {
     this.#parts = parts;
     this.#route = Effect.sync(() => parts.driver.route);
     this.#atLeader = calls.define("session", (argument) => this.#proposeHere(argument));
-    const size = Math.min(POOL_SIZE, parts.maxRequests ?? POOL_SIZE);
-    this.#inSession = makeSessionPool<RequestError>(newClient, size, () => false);
   }
 
   readonly propose = (command: string): Effect.Effect<R, RequestError> =>
     Effect.suspend(() => {
-      const calledAt = performance.now();
-      const ms = Math.max(PATIENCE.leastMs, PATIENCE.timeouts * this.#parts.electionTimeout);
-      const inTurn = (client: number, sequence: number): Effect.Effect<R, RequestError> => {
-        // The wait for a turn counts only while no command is answered.
-        const deadline = Math.max(calledAt, this.#answeredAt) + ms;
-        const sent = this.#send({ client, sequence, command, deadline });
-        return Effect.flatMap(Effect.exit(sent), (exit) => {
-          const now = performance.now();
-          if (now < deadline || exit._tag === "Success") this.#answeredAt = now;
-          return exit;
-        });
-      };
-      return this.#inSession(inTurn, typeof command === "string" ? weightOf(command) : 1);
+      const { driver, ask, fits, queue, electionTimeout } = this.#parts;
+      // This server refuses what is no text or too large, and says why.
+      if (typeof command !== "string" || !fits(command))
+        return ask<R>((answer) => ({ kind: "propose", command, answer }));
+      const ms = Math.max(PATIENCE.leastMs, PATIENCE.timeouts * electionTimeout);
+      return queue.run("session", command, driver.route, (stalledMs) =>
+        Effect.acquireUseRelease(
+          Effect.sync(() => this.#begin()),
+          (header) => this.#send(command, performance.now() + ms - stalledMs, header, false),
+          (header) => Effect.sync(() => this.#end(header)),
+        ),
+      );
     });
 
-  #send(sending: Sending): Effect.Effect<R, RequestError> {
-    const { driver, fits, ask } = this.#parts;
-    const { client, sequence, command, deadline, inDoubt } = sending;
+  #begin(): Header {
+    const { client, sequence } = this.#idle.pop() ?? { client: newClient(), sequence: 0 };
+    return { client, sequence: sequence + 1, since: 0 };
+  }
+
+  /** Also after an unknown outcome: a copy that arrives after the next command does not run. */
+  #end(header: Header): void {
+    this.#idle.push(header);
+  }
+
+  #send(
+    command: string,
+    deadline: number,
+    last: Header,
+    wasInDoubt: boolean,
+  ): Effect.Effect<R, RequestError> {
+    const { driver, queue, ask } = this.#parts;
+    if (queue.stage === "closed" && !wasInDoubt) return stopping;
     const before = driver.route;
-    const header = inDoubt ?? { client, sequence, since: before.appliedIndex };
-    const failed = (error: RequestError, isInDoubt: boolean): Effect.Effect<R, RequestError> => {
+    // `since` never falls in a session, or a late copy could open it again after it has expired.
+    const header = wasInDoubt ? last : { ...last, since: before.appliedIndex };
+    const failed = (
+      error: RequestError,
+      isInDoubt = wasInDoubt,
+    ): Effect.Effect<R, RequestError> => {
       if (error._tag === "MachineFailed") return Effect.fail(error);
-      const isPassing = error._tag !== "Refused" || PASSING.includes(error.reason);
-      if (isPassing && performance.now() < deadline && driver.permissions.may("reveal")) {
-        const next = { ...sending, inDoubt: isInDoubt ? header : undefined };
-        const paused = pause(this.#route, before, RETRY_MS);
-        return Effect.flatMap(paused, () => driver.keptOutcome(header) ?? this.#send(next));
-      }
-      if (!isInDoubt) return Effect.fail(error);
-      const why = error._tag === "OutcomeUnknown" ? "" : IN_DOUBT;
-      return driver.keptOutcome(header) ?? unknown(why + error.message);
+      const hasTime = performance.now() < deadline && driver.permissions.may("reveal");
+      // A server with an empty log may be about to be added.
+      const isRemoved = driver.permissions.is("removed") && driver.status.lastIndex > 0;
+      // A server also answers `Stopped` while its disk hangs.
+      const ending = error._tag === "Stopped" ? "passing" : endingOf(error);
+      const next = afterAttempt({ isInDoubt, isIdempotent: true, hasTime, isRemoved }, ending);
+      if (next.action === "deny") return Effect.fail(error);
+      const why = ending === "unknown" ? "" : IN_DOUBT;
+      if (next.action === "doubt")
+        return driver.keptOutcome(header) ?? unknown(why + error.message);
+      return Effect.flatMap(
+        pause(this.#route, before, RETRY_MS),
+        () => driver.keptOutcome(header) ?? this.#send(command, deadline, header, next.isInDoubt),
+      );
     };
     /** After a read, this server has passed each attempt that is committed. */
     const lookHere = (message: string): Effect.Effect<R, RequestError> =>
       Effect.matchEffect(
-        ask<S>((answer) => ({ kind: "read", answer })),
+        ask<S>((answer) => ({ kind: "read", isQueued: true, answer })),
         {
           onSuccess: () => driver.keptOutcome(header) ?? unknown(message),
           onFailure: (error) => failed(error, true),
         },
       );
     const argument: Attempt = { from: before.id, header: headerText(header), command };
-    // This server refuses what is no text or too large, and says why.
-    const mayLeave = typeof command === "string" && fits(command);
-    return Effect.matchEffect(mayLeave ? this.#atLeader(argument) : this.#proposeHere(argument), {
+    return Effect.matchEffect(this.#atLeader(argument), {
       onSuccess: (reply) => {
         if (typeof reply === "object") return Effect.succeed(reply.response);
         if (reply === "applied") return lookHere("the command has run once: its outcome is lost");
-        if (inDoubt) return lookHere("an attempt may have taken effect, and its session expired");
+        if (wasInDoubt)
+          return lookHere("an attempt may have taken effect, and its session expired");
         const detail = "it has not caught up with the leader";
-        return failed(new Refused({ reason: "not-ready", leaderId: null, detail }), false);
+        return failed(new Refused({ reason: "not-ready", leaderId: null, detail }));
       },
-      onFailure: (error) => failed(error, inDoubt !== undefined || error._tag === "OutcomeUnknown"),
+      onFailure: failed,
     });
   }
 
@@ -153,9 +163,10 @@ export class ServerSession<S, R> implements Session<R> {
     const { from, command, header: text } = Object(argument) as Attempt;
     const header = typeof text === "string" ? headerIn(text) : null;
     if (header === null) return refused("malformed", driver.route, "it has no header of a session");
+    const isQueued = from === driver.route.id;
     const replyWith = (response: R): Reply<R> =>
-      from === driver.route.id || isPlainData(response) ? { response } : "applied";
-    const proposal = { kind: "propose", header: headerText(header), command } as const;
+      isQueued || isPlainData(response) ? { response } : "applied";
+    const proposal = { kind: "propose", header: headerText(header), command, isQueued } as const;
     return Effect.flatMap(
       ask<R>((answer) => ({ ...proposal, answer })),
       (response) => {

@@ -108,6 +108,8 @@ export function stub({
     whyNot,
     subscribe: () => ({ next: async () => null, close: () => {} }),
     whileRead: () => never,
+    proposeQueued: server.propose,
+    drain: Effect.void,
     settle: Effect.void,
     onDemoted: () => {},
   };

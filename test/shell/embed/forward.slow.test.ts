@@ -17,6 +17,7 @@ import {
   startServer,
   Transport,
 } from "../../../shell/index.ts";
+import { CallQueue } from "../../../shell/runtime/call-queue.ts";
 import { askLeader, forwardingProposals } from "../../../shell/runtime/forwarding.ts";
 import { type AnswerPeer, PeerRequests } from "../../../shell/transport/requests.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
@@ -122,8 +123,9 @@ it("a leader proposes for members only", async () => {
     answer = it;
   };
   const peers = { ask: () => Effect.never, serve };
+  const queue = new CallQueue({ queued: 0, isFull: false }, 500);
   Effect.runSync(
-    Effect.provideService(forwardingProposals(stub({ propose })), PeerRequests, peers),
+    Effect.provideService(forwardingProposals(stub({ propose }), queue), PeerRequests, peers),
   );
   await Effect.runPromise(answer("n9", { propose: "of a stranger" }));
   await Effect.runPromise(answer("n1", { propose: 5 }));

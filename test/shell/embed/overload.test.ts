@@ -6,6 +6,7 @@ import * as Layer from "effect/Layer";
 import * as TestClock from "effect/testing/TestClock";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { memoryStorage, type Receiver, startServer, Transport } from "../../../shell/index.ts";
+import { CallQueue } from "../../../shell/runtime/call-queue.ts";
 import { askLeader, forwardingProposals } from "../../../shell/runtime/forwarding.ts";
 import { PeerRequests, QueueFull } from "../../../shell/transport/requests.ts";
 import { stub } from "../../service/api/host.ts";
@@ -68,13 +69,14 @@ it("requests and hints take none of the room for the messages of peers", async (
 const following = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2" }));
 
 function follower(ask: PeerRequests["Service"]["ask"]) {
-  const forwarding = forwardingProposals(stub({ status: following }));
+  const queue = new CallQueue({ queued: 0, isFull: false }, 500);
+  const forwarding = forwardingProposals(stub({ status: following }), queue);
   return Effect.runSync(Effect.provideService(forwarding, PeerRequests, { ask, serve() {} }));
 }
 
 it.each([
   { chars: 1, count: 12_000, sent: 2_000, refused: 0 },
-  { chars: 199_000, count: 1_005, sent: 20, refused: 5 },
+  { chars: 199_000, count: 1_011, sent: 20, refused: 5 },
 ])("a follower sends $sent of $count proposals at once, and refuses $refused", async (load) => {
   const ask = vi.fn(() => Effect.never);
   const proposed = follower(ask).propose("1".repeat(load.chars));

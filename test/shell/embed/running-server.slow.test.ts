@@ -24,7 +24,7 @@ it("a cluster of layers grows, counts each command once, and outlasts interrupti
       learners: [],
     });
     const services = Layer.merge(Layer.succeed(Storage, storage), network.transport(id));
-    // With so few turns, the session would hang if interrupted calls kept theirs.
+    // With so few places, the session would refuse all if interrupted calls kept theirs.
     const options = { id, stateMachine: sum, peers: new Map([["n1", "here"]]), maxRequests: 4 };
     const layer = Layer.provide(serverLayer(Sum, options), services);
     return Effect.map(Layer.build(layer), Context.get(Sum));
@@ -48,7 +48,7 @@ it("a cluster of layers grows, counts each command once, and outlasts interrupti
 
     // Each run of one effect is a command of its own.
     const deposit = n2.session().propose("1");
-    const deposits = Effect.all(Array(50).fill(deposit) as (typeof deposit)[], { concurrency: 50 });
+    const deposits = Effect.all(Array(50).fill(deposit) as (typeof deposit)[], { concurrency: 3 });
     const [totals] = yield* Effect.all([deposits, n2.removeMember("n1")], { concurrency: 2 });
     expect(totals.toSorted((a, b) => a - b)).toEqual(totals.map((_, at) => at + 2));
     expect((yield* Effect.flip(n2.session().propose("x")))._tag).toBe("MachineFailed");

@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { NotLeader, OutcomeUnknown } from "../../../shell/index.ts";
+import { CallQueue } from "../../../shell/runtime/call-queue.ts";
 import { forwardingProposals } from "../../../shell/runtime/forwarding.ts";
 import { PeerRequests } from "../../../shell/transport/requests.ts";
 import { stub } from "../../service/api/host.ts";
@@ -26,7 +27,8 @@ function serverLedBy(leaderId: string | null) {
     },
   });
   const ask = vi.fn(() => Effect.delay(Effect.fail(new OutcomeUnknown({ message: "lost" })), 3000));
-  const server = forwardingProposals(own, () => true, HANDOVER_MS).pipe(
+  const queue = new CallQueue({ queued: 0, isFull: false }, 500);
+  const server = forwardingProposals(own, queue, () => true, HANDOVER_MS).pipe(
     Effect.provideService(PeerRequests, { ask, serve() {} }),
     Effect.runSync,
   );

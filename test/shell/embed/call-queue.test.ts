@@ -1,0 +1,111 @@
+/** The limits of sessions and forwarded proposals, and how they end at a stop or a removal. */
+import * as Effect from "effect/Effect";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { type EmbeddedServer, LocalNetwork, memoryStorage, startServer } from "../../../shell/index.ts";
+import { CallQueue } from "../../../shell/runtime/call-queue.ts";
+import { stub } from "../../service/api/host.ts";
+import { owned, sum } from "./servers.ts";
+
+type Server = EmbeddedServer<number, number>;
+
+/** A leader and a learner, so that the leader never changes. */
+async function pair(limits: { readonly maxRequests?: number } = {}) {
+  const network = new LocalNetwork();
+  const start = (id: string, voters: readonly string[]): Promise<Server> =>
+    startServer({
+      id,
+      stateMachine: sum,
+      peers: new Map([["n1", "here"]]),
+      storage: memoryStorage({ voters, outgoingVoters: [], learners: [] }),
+      transport: network.transport(id),
+      timing: { electionTimeout: 200 },
+      forwardProposals: true,
+      ...limits,
+    }).then(owned);
+  const [leader, follower] = [await start("n1", ["n1"]), await start("n2", [])];
+  await leader.addMember("n2", "here", { learner: true });
+  await follower.ready();
+  return { network, leader, follower };
+}
+
+const outcomeOf = (call: Promise<unknown>): Promise<string> =>
+  call.then(() => "done", (error) => error.reason ?? error._tag);
+
+/** Every other call goes through a session of its own. */
+const burst = (server: Server, length: number): Promise<string>[] =>
+  Array.from({ length }, (_, at) => outcomeOf((at % 2 ? server : server.session()).propose("1")));
+
+const times = (count: number, outcome: string): string[] => Array(count).fill(outcome);
+
+describe.each(["leader", "follower"] as const)("at a %s", (role) => {
+  it("sessions and proposals share maxRequests, and a refused call has no effect", async () => {
+    const server = (await pair({ maxRequests: 10 }))[role];
+    expect(await Promise.all(burst(server, 10))).toEqual(times(10, "done"));
+    const calls = burst(server, 30);
+    expect(server.metrics()).toContain("quorate_requests_pending 10\n");
+    const outcomes = await Promise.all(calls);
+    expect(outcomes.toSorted()).toEqual([...times(10, "done"), ...times(20, "overloaded")]);
+    expect(await server.read()).toBe(20);
+    expect(server.counters()["requests_pending"]).toBe(0);
+  });
+
+  it("stop lets the open calls end, and refuses new ones", async () => {
+    const server = (await pair())[role];
+    const open = burst(server, 50);
+    const stopped = server.stop();
+    const late = [...burst(server, 2), outcomeOf(server.removeMember("n2"))];
+    expect(await Promise.all(late)).toEqual(times(3, "Stopped"));
+    expect(await Promise.all(open)).toEqual(times(50, "done"));
+    await stopped;
+  });
+});
+
+it("stop ends without a leader, and a call that was never sent is not in doubt", async () => {
+  const { network, leader, follower } = await pair();
+  network.isolate("n2");
+  const call = outcomeOf(follower.session().propose("1"));
+  await follower.stop();
+  expect(await call).toBe("Stopped");
+  expect(await leader.read()).toBe(0);
+});
+
+it("a removed server says so after one attempt", async () => {
+  const { leader, follower } = await pair();
+  await leader.promoteMember("n2");
+  await leader.removeMember("n2");
+  await vi.waitUntil(() => follower.status().removedAt !== null, 30_000);
+  const before = follower.counters()["rejected_not-leader"] ?? 0;
+  for (const door of [follower.session(), follower]) {
+    await expect(door.propose("1")).rejects.toMatchObject({
+      _tag: "NotLeader",
+      message: expect.stringContaining("n2 was removed"),
+    });
+  }
+  expect(follower.counters()["rejected_not-leader"]).toBe(before + 2);
+});
+
+describe("behind calls that take the whole window", () => {
+  function slowCalls(length: number, each: Effect.Effect<void>) {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const queue = new CallQueue({ queued: 0, isFull: false }, 100);
+    const send = vi.fn(() => each);
+    const call = queue.run("session", "x".repeat(2e6), Effect.runSync(stub({}).status), send);
+    return { queue, send, calls: Array.from({ length }, () => outcomeOf(Effect.runPromise(call))) };
+  }
+
+  it("a call is refused unsent after a minute, although others are answered", async () => {
+    const { send, calls } = slowCalls(10, Effect.sleep(11_000));
+    await vi.advanceTimersByTimeAsync(67_000);
+    expect(send).toHaveBeenCalledTimes(6);
+    expect(await Promise.all(calls)).toEqual([...times(6, "done"), ...times(4, "timed-out")]);
+  });
+
+  it("a stop waits four seconds at most", async () => {
+    const drained = Effect.runFork(slowCalls(2, Effect.never).queue.drain);
+    await vi.advanceTimersByTimeAsync(3900);
+    expect(drained.pollUnsafe()).toBeUndefined();
+    await vi.advanceTimersByTimeAsync(200);
+    expect(drained.pollUnsafe()).toBeDefined();
+  });
+});
