@@ -32,8 +32,12 @@ export type ServerRequest<S, R> =
   | { readonly kind: "transfer-leadership"; readonly to: ServerId; readonly answer: Answer<void> }
   | { readonly kind: "take-snapshot"; readonly answer: Answer<Snapshot> };
 
-function failureOf({ reason, leaderId, silent }: RejectEffect, removal: string | null): RequestError {
-  if (reason === "not-leader") return new NotLeader({ leaderId, ...(removal && { detail: removal }) });
+function failureOf(
+  { reason, leaderId, silent }: RejectEffect,
+  removal: string | null,
+): RequestError {
+  if (reason === "not-leader")
+    return new NotLeader({ leaderId, ...(removal && { detail: removal }) });
   return new Refused({ reason, leaderId, ...(silent && { detail: silent.join(", ") }) });
 }
 

@@ -71,8 +71,8 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   /** Resolves with the reason when the server has stopped. */
   readonly failed: Promise<Stopped>;
   /**
-   * Stops the server. Open calls of sessions and forwarded proposals get up to four seconds, and new
-   * ones are refused. Then a leader tries a leadership transfer, for up to two seconds.
+   * Stops the server. Open calls of sessions and forwarded proposals get up to four seconds, and
+   * new ones are refused. Then a leader tries a leadership transfer, for up to two seconds.
    */
   readonly stop: () => Promise<void>;
   /** Stops the server at once, as a crash would, even during `stop`. */

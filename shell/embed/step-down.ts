@@ -1,4 +1,4 @@
-/** What a server does before it stops: it ends its calls, and transfers leadership (thesis §3.10). */
+/** Before a server stops, it ends its calls, and transfers leadership (thesis §3.10). */
 
 import * as Effect from "effect/Effect";
 import * as Option from "effect/Option";

@@ -109,19 +109,11 @@ export function sessionsOf(numbers: readonly number[]): Sessions {
   return { table, expiredUpTo: numbers[0] as LogIndex };
 }
 
-/** The latest outcome of each session whose command this replica has run since its start. */
-export class KeptOutcomes<A> {
-  readonly #byClient = new Map<number, { readonly sequence: number; readonly outcome: A }>();
+/** The open calls of this server, by client. Each gets its outcome when this replica runs it. */
+export type OpenCalls<A> = Map<number, { readonly sequence: number; outcome?: A }>;
 
-  keep({ client, sequence }: Header, outcome: A): void {
-    this.#byClient.delete(client);
-    this.#byClient.set(client, { sequence, outcome });
-    if (this.#byClient.size <= MAX_SESSIONS) return;
-    this.#byClient.delete(this.#byClient.keys().next().value as number);
-  }
-
-  of({ client, sequence }: Header): A | undefined {
-    const kept = this.#byClient.get(client);
-    return kept?.sequence === sequence ? kept.outcome : undefined;
-  }
+export function callOf<A>(calls: OpenCalls<A>, header: Header | null): { outcome?: A } | undefined {
+  if (header === null) return undefined;
+  const call = calls.get(header.client);
+  return call?.sequence === header.sequence ? call : undefined;
 }

@@ -4,10 +4,17 @@ import { randomBytes } from "node:crypto";
 import { types } from "node:util";
 import * as Effect from "effect/Effect";
 import type { Driver } from "../driver/driver.ts";
-import { refused } from "../driver/requests.ts";
+import { effectOf, refused } from "../driver/requests.ts";
 import type { Route } from "../interfaces/internals.ts";
 import { OutcomeUnknown, Refused, type RequestError, type Session } from "../interfaces/server.ts";
-import { EXPIRED, type Header, headerIn, headerText, REPEATED } from "../outcomes/sessions.ts";
+import {
+  callOf,
+  EXPIRED,
+  type Header,
+  headerIn,
+  headerText,
+  REPEATED,
+} from "../outcomes/sessions.ts";
 import { type CallQueue, stopping, weightOf } from "./call-queue.ts";
 import { type LeaderCalls, pause, RETRY_MS } from "./forwarding.ts";
 import { afterAttempt, endingOf } from "./retry-rule.ts";
@@ -24,7 +31,7 @@ const IN_DOUBT = "an attempt may have taken effect, and the last one failed: ";
 
 type Attempt = Readonly<Record<"from" | "header" | "command", string>>;
 
-/** `applied`: the command has run, but the leader cannot give its outcome. */
+/** `applied`: the command has run, and the caller must take the outcome from its own machine. */
 type Reply<R> = { readonly response: R } | "applied" | "expired";
 
 /** 52 random bits, so that no two sessions in a table have the same number. */
@@ -95,12 +102,21 @@ export class ServerSession<S, R> implements Session<R> {
 
   #begin(): Header {
     const { client, sequence } = this.#idle.pop() ?? { client: newClient(), sequence: 0 };
+    this.#parts.driver.openCalls.set(client, { sequence: sequence + 1 });
     return { client, sequence: sequence + 1, since: 0 };
   }
 
   /** Also after an unknown outcome: a copy that arrives after the next command does not run. */
   #end(header: Header): void {
+    this.#parts.driver.openCalls.delete(header.client);
     this.#idle.push(header);
+  }
+
+  /** The outcome of an open call, if this server has run its command and may say so. */
+  #outcome(header: Header): Effect.Effect<R, RequestError> | undefined {
+    const { openCalls, permissions } = this.#parts.driver;
+    const outcome = callOf(openCalls, header)?.outcome;
+    return outcome && permissions.may("reveal") ? effectOf(outcome) : undefined;
   }
 
   #send(
@@ -127,19 +143,19 @@ export class ServerSession<S, R> implements Session<R> {
       const next = afterAttempt({ isInDoubt, isIdempotent: true, hasTime, isRemoved }, ending);
       if (next.action === "deny") return Effect.fail(error);
       const why = ending === "unknown" ? "" : IN_DOUBT;
-      if (next.action === "doubt")
-        return driver.keptOutcome(header) ?? unknown(why + error.message);
+      if (next.action === "doubt") return this.#outcome(header) ?? unknown(why + error.message);
       return Effect.flatMap(
         pause(this.#route, before, RETRY_MS),
-        () => driver.keptOutcome(header) ?? this.#send(command, deadline, header, next.isInDoubt),
+        () => this.#outcome(header) ?? this.#send(command, deadline, header, next.isInDoubt),
       );
     };
     /** After a read, this server has passed each attempt that is committed. */
     const lookHere = (message: string): Effect.Effect<R, RequestError> =>
+      this.#outcome(header) ??
       Effect.matchEffect(
         ask<S>((answer) => ({ kind: "read", isQueued: true, answer })),
         {
-          onSuccess: () => driver.keptOutcome(header) ?? unknown(message),
+          onSuccess: () => this.#outcome(header) ?? unknown(message),
           onFailure: (error) => failed(error, true),
         },
       );
@@ -164,16 +180,13 @@ export class ServerSession<S, R> implements Session<R> {
     const header = typeof text === "string" ? headerIn(text) : null;
     if (header === null) return refused("malformed", driver.route, "it has no header of a session");
     const isQueued = from === driver.route.id;
-    const replyWith = (response: R): Reply<R> =>
-      isQueued || isPlainData(response) ? { response } : "applied";
     const proposal = { kind: "propose", header: headerText(header), command, isQueued } as const;
-    return Effect.flatMap(
+    return Effect.map(
       ask<R>((answer) => ({ ...proposal, answer })),
       (response) => {
-        if (response === EXPIRED) return Effect.succeed("expired");
-        const outcome =
-          response === REPEATED ? driver.keptOutcome(header) : Effect.succeed(response);
-        return outcome === undefined ? Effect.succeed("applied") : Effect.map(outcome, replyWith);
+        if (response === EXPIRED) return "expired";
+        if (response === REPEATED) return "applied";
+        return isQueued || isPlainData(response) ? { response } : "applied";
       },
     );
   }

@@ -38,6 +38,7 @@ export function propose(
     run.process.after(patience, () => abort.abort());
     return door.propose(commandOf(call), { signal: abort.signal });
   };
+  if (inSession && run.isStopping) log.refused(call, `${run.id} was stopping before the call`);
   const began = stage.now;
   run.call("propose", work, (outcome) => {
     const index = log.places.get(call.number);
@@ -48,7 +49,7 @@ export function propose(
         isEarly &&
         tagOf(outcome.error) === "NotLeader" &&
         !run.status?.trouble &&
-        !run.isStopping
+        !run.status?.removedAt
       )
         stage.find("Progress", `${answer}, although a session must try again`);
       if (tagOf(outcome.error) === "OutcomeUnknown") stage.count("outcomes unknown");

@@ -31,7 +31,10 @@ async function start(root: string, id: string, members: Record<string, string>):
       if (count % 3 === 1) return Effect.andThen(asked, lost);
       // A refusal of the repeat would deny the first request too.
       const repeat = Effect.filterOrFail(asked, (it) => !JSON.stringify(it).includes('"failure"'));
-      return Effect.andThen(asked, Effect.catch(repeat, () => lost));
+      return Effect.andThen(
+        asked,
+        Effect.catch(repeat, () => lost),
+      );
     };
     return Context.add(context, shell.PeerRequests, { ...peers, ask });
   });

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { queryObjects } from "node:v8";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
@@ -115,6 +116,35 @@ it("a command whose answer is lost runs once, also if it throws", async () => {
   expect(runs.filter((it) => it === "x")).toEqual(["x"]);
 });
 
+it("after a lost answer, a response that changes in place shows only its own command", async () => {
+  const { hooks, follower } = await cluster(() => {
+    const account = { total: 0 };
+    const apply = (total: number) => {
+      account.total = total + 1;
+      return { state: account.total, response: account };
+    };
+    return { ...sum, apply };
+  });
+  hooks.ask = (asked) => Effect.andThen(asked, lost);
+  const calls = Array.from({ length: 20 }, () => follower.session().propose("1"));
+  const totals = (await Promise.all(calls)).map((it) => it.total);
+  expect(totals.toSorted((a, b) => a - b)).toEqual(calls.map((_, at) => at + 1));
+});
+
+it("no server keeps the response to a call that has ended", async () => {
+  class Receipt {}
+  const { leader, follower, third } = await cluster(() => ({
+    ...sum,
+    apply: (state, command) => ({ state, response: command === "pay" ? new Receipt() : null }),
+  }));
+  const pay = async (at: number): Promise<void> =>
+    void (await (at % 2 ? leader : follower).session().propose("pay"));
+  await Promise.all(Array.from({ length: 100 }, (_, at) => pay(at)));
+  await leader.session().propose("other");
+  await Promise.all([follower.read(), third.read()]);
+  expect(queryObjects(Receipt, { format: "count" })).toBe(0);
+});
+
 it("a snapshot keeps the sessions, and the loss of a response is admitted", async () => {
   const { network, hooks, leader, follower, third, start } = await cluster(() => sum);
   await follower.session().propose("0");
@@ -171,6 +201,7 @@ it("a leader looks at only a part of a response, and survives what it cannot rea
   const responses = [{ proxy }, shared, Array.from({ length: 100_000 }, Number), ["0".repeat(1e7)]];
   const { follower } = await cluster(() => ({
     ...sum,
+    isImmutable: true,
     apply: (state, command) => ({ state, response: responses[Number(command)] }),
   }));
   for (const [at, response] of responses.entries()) {

@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
 import {
   afterCommand,
+  callOf,
   EXPIRED,
-  KeptOutcomes,
   MAX_SESSIONS,
   noSessions,
   REPEATED,
@@ -39,9 +39,9 @@ it("a snapshot has the whole table, in a version that earlier releases refuse", 
   expect(preambleOf(emptyLedger)).toHaveLength(0);
 });
 
-it("a replica keeps the latest outcome of a bounded number of sessions", () => {
-  const kept = new KeptOutcomes<number>();
-  for (let n = 1; n <= MAX_SESSIONS + 1; n++) kept.keep(header(n), n);
-  const asked = [header(1), header(2), header(2, 2)];
-  expect(asked.map((it) => kept.of(it))).toEqual([undefined, 2, undefined]);
+it("an open call takes the outcome of no other command", () => {
+  const call = { sequence: 2 };
+  const asked = [header(1, 2), header(2, 1), header(2, 2), null];
+  const found = asked.map((it) => callOf(new Map([[2, call]]), it));
+  expect(found).toEqual([undefined, undefined, call, undefined]);
 });

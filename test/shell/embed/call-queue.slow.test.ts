@@ -1,7 +1,12 @@
 /** The limits of sessions and forwarded proposals, and how they end at a stop or a removal. */
 import * as Effect from "effect/Effect";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { type EmbeddedServer, LocalNetwork, memoryStorage, startServer } from "../../../shell/index.ts";
+import {
+  type EmbeddedServer,
+  LocalNetwork,
+  memoryStorage,
+  startServer,
+} from "../../../shell/index.ts";
 import { CallQueue } from "../../../shell/runtime/call-queue.ts";
 import { stub } from "../../service/api/host.ts";
 import { owned, sum } from "./servers.ts";
@@ -29,7 +34,10 @@ async function pair(limits: { readonly maxRequests?: number } = {}) {
 }
 
 const outcomeOf = (call: Promise<unknown>): Promise<string> =>
-  call.then(() => "done", (error) => error.reason ?? error._tag);
+  call.then(
+    () => "done",
+    (error) => error.reason ?? error._tag,
+  );
 
 /** Every other call goes through a session of its own. */
 const burst = (server: Server, length: number): Promise<string>[] =>
@@ -58,6 +66,12 @@ describe.each(["leader", "follower"] as const)("at a %s", (role) => {
     expect(await Promise.all(open)).toEqual(times(50, "done"));
     await stopped;
   });
+});
+
+it("without maxRequests, the queue takes a burst of more than 10,000 calls", async () => {
+  const { leader } = await pair();
+  await Promise.all(Array.from({ length: 10_500 }, () => leader.session().propose("1")));
+  expect(await leader.read()).toBe(10_500);
 });
 
 it("stop ends without a leader, and a call that was never sent is not in doubt", async () => {
