@@ -11,7 +11,7 @@ import { DatabaseSync, type StatementSync } from "node:sqlite";
 import { setTimeout } from "node:timers/promises";
 import type { LogIndex } from "../../kernel/index.ts";
 import type { OpenedMachine } from "../../state-machine/index.ts";
-import { messageOf } from "../interfaces/error-message.ts";
+import { messageOf, unlessThrows } from "../interfaces/error-message.ts";
 import { isLocal } from "../outcomes/shared-failure.ts";
 import { strictness } from "../outcomes/strictness.ts";
 import { openSynced } from "../storage/database.ts";
@@ -19,11 +19,12 @@ import { fail, withErrorContext } from "../storage/errors.ts";
 import { makeDirectory, syncDirectoryAsync, syncPath, syncWayTo } from "../storage/files.ts";
 import { freeBytes } from "../storage/room.ts";
 import { Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
+import { Checkpoints, LOG_BYTES } from "./sqlite-checkpoints.ts";
 import { hasTable } from "./sqlite-drops.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
 import { keepTemporaryFilesIn, privateFile } from "./sqlite-place.ts";
 import { readOfLocal } from "./sqlite-rules.ts";
-import { isWorthShrinking, pagesIn, shrink } from "./sqlite-shrink.ts";
+import { isWorthShrinking, shrink } from "./sqlite-shrink.ts";
 import {
   assertForeignKeys,
   assertNoKeyToPosition,
@@ -63,6 +64,7 @@ export class SqliteFile {
   #lock: DatabaseSync | null = null;
   /** The descriptor of `openSynced`. */
   #synced: number | null = null;
+  #checkpoints: Checkpoints;
   #owner = "";
   #attempt = new Attempt("lax");
   #shrinking: Promise<void> | null = null;
@@ -75,6 +77,7 @@ export class SqliteFile {
     }
     this.#given = resolve(path);
     this.#path = this.#given;
+    this.#checkpoints = new Checkpoints(this.#path);
     this.#schema = schema;
   }
 
@@ -143,8 +146,12 @@ export class SqliteFile {
     for (const name of readdirSync(folder)) {
       if (name.startsWith(`.${basename(path)}.tmp-`)) rmSync(join(folder, name));
     }
+    this.#checkpoints = new Checkpoints(path);
+    this.#checkpoints.repair(this.temporary());
     this.#connect();
     const writer = this.#writer;
+    // A write to the write-ahead log may have failed unseen. It gives up its blocks before the next.
+    if (statSync(`${path}-wal`).size > 0) this.#checkpoints.run(writer, "TRUNCATE");
     if (writer.prepare("SELECT 1 FROM sqlite_schema").get() === undefined) this.#create(owner);
     this.#owner = owner;
     // Before its first command it belongs to nobody.
@@ -157,8 +164,12 @@ export class SqliteFile {
 
   /** What a start can read need not be durable. */
   #syncFound(): void {
-    this.#synced = openSynced(this.#path);
-    syncPath(`${this.#path}-wal`);
+    try {
+      this.#synced = openSynced(this.#path);
+      syncPath(`${this.#path}-wal`);
+    } catch (error) {
+      this.#checkpoints.failed(error);
+    }
     syncWayTo(this.#given);
   }
 
@@ -179,6 +190,7 @@ export class SqliteFile {
   /** Runs `work` and stores `index`, both or neither. */
   transaction<A>(index: LogIndex, work: () => A, isMigration = false): A {
     keepTemporaryFilesIn(dirname(this.#path), this.#writer);
+    this.#checkpoints.runIfDue(this.#writer);
     let isInMemory = false;
     for (;;) {
       this.#attempt = new Attempt(strictness(), isMigration, isInMemory);
@@ -259,14 +271,15 @@ export class SqliteFile {
     const syncing = async (): Promise<void> => {
       if (isWorthShrinking(this.#writer)) await this.#shrink();
       await using log = await open(`${this.#path}-wal`, "r+");
-      await log.sync();
+      await log.sync().catch(this.#checkpoints.failed);
+      this.#checkpoints.assertHealthy();
       await syncDirectoryAsync(dirname(this.#path));
     };
     return this.holding(syncing());
   }
 
   #shrink(): Promise<void> {
-    this.#shrinking ??= shrink(this.#writer).finally(() => {
+    this.#shrinking ??= shrink(this.#writer, this.#checkpoints).finally(() => {
       this.#shrinking = null;
     });
     return Promise.race([this.#shrinking, setTimeout(SHRINK_WAIT_MS, undefined, { ref: false })]);
@@ -294,9 +307,8 @@ export class SqliteFile {
       const shrinks = statSync(this.#path).size === 0 ? "PRAGMA auto_vacuum = INCREMENTAL;" : "";
       writer.exec(`PRAGMA synchronous = NORMAL; ${shrinks} PRAGMA journal_mode = WAL`);
       keepTemporaryFilesIn(dirname(this.#path), writer);
-      // A checkpoint blocks the thread until its pages are on the disk, so it gets only 1 MB.
-      writer.exec(`PRAGMA wal_autocheckpoint = ${pagesIn(writer, 1_024_000)}`);
-      writer.exec("PRAGMA journal_size_limit = 16777216; SELECT 1 FROM sqlite_schema");
+      writer.exec("PRAGMA wal_autocheckpoint = 0");
+      writer.exec(`PRAGMA journal_size_limit = ${LOG_BYTES}; SELECT 1 FROM sqlite_schema`);
       const guard = new SqliteGuard(writer);
       const reader = this.#newReader();
       this.#connections = { writer, guard, reader, unseen: null, statements: new Map() };
@@ -319,9 +331,20 @@ export class SqliteFile {
     const connections = this.#connections;
     this.#connections = null;
     if (connections?.reader.isOpen) connections.reader.close();
-    if (connections?.writer.isOpen) connections.writer.close();
+    if (connections?.writer.isOpen) this.#closeWriter(connections);
     if (this.#synced !== null) closeSync(this.#synced);
     this.#synced = null;
+  }
+
+  #closeWriter({ writer, guard }: Connections): void {
+    const hasMoved = unlessThrows(() => {
+      if (writer.isTransaction) guard.own.exec("ROLLBACK");
+      return this.#checkpoints.run(guard.own);
+    });
+    // The last connection would repeat a failed checkpoint, unless it cannot write.
+    using last = hasMoved ? undefined : unlessThrows(() => this.#newReader());
+    unlessThrows(() => last?.exec("SELECT 1 FROM sqlite_schema"));
+    writer.close();
   }
 
   /** Moves `copy` into the place of the database. */
@@ -333,6 +356,7 @@ export class SqliteFile {
     const folder = dirname(this.#path);
     this.#disconnect();
     try {
+      this.#checkpoints.assertHealthy();
       // The old write-ahead log would be replayed onto the new database.
       if (existsSync(`${path}-wal`)) fail(path, "another connection has it open", "close that");
       syncPath(folder);

@@ -94,6 +94,8 @@ function adopt(copy: string, owner: string): void {
   using image = new DatabaseSync(copy);
   positionOf(image, copy);
   image.prepare(SET_OWNER).run(owner);
+  // The checkpoint of `close` would hide its error.
+  image.exec("PRAGMA wal_checkpoint(TRUNCATE)");
 }
 
 export async function removeDatabase(path: string): Promise<void> {

@@ -1,5 +1,6 @@
 /** Gives the free pages of a database back to the file system. No row changes. */
 import { setImmediate } from "node:timers/promises";
+import type { Checkpoints } from "./sqlite-checkpoints.ts";
 import type { OwnConnection } from "./sqlite-guard.ts";
 
 const BYTES_A_STEP = 1 << 20;
@@ -10,7 +11,7 @@ function pragma(database: OwnConnection, name: string): number {
 }
 
 /** The pages of an imported database have any size up to 64 kB. */
-export function pagesIn(database: OwnConnection, bytes: number): number {
+function pagesIn(database: OwnConnection, bytes: number): number {
   return Math.ceil(bytes / pragma(database, "page_size"));
 }
 
@@ -23,16 +24,16 @@ export function isWorthShrinking(database: OwnConnection): boolean {
 }
 
 /** Commands run between its steps. */
-export async function shrink(database: OwnConnection): Promise<void> {
+export async function shrink(database: OwnConnection, checkpoints: Checkpoints): Promise<void> {
   try {
     while (pragma(database, "freelist_count") > 0) {
+      checkpoints.assertHealthy();
       database.exec(`PRAGMA incremental_vacuum(${pagesIn(database, BYTES_A_STEP)})`);
-      const moved = database.prepare("PRAGMA wal_checkpoint(PASSIVE)").get();
       // While a reader holds the write-ahead log, each step would take room.
-      if (moved?.["log"] !== moved?.["checkpointed"]) return;
+      if (!checkpoints.run(database)) return;
       await setImmediate();
     }
   } catch {
-    // The connection was closed, or the disk has a fault. The next `sync` tries again.
+    // The connection was closed, or the disk has a fault, which `checkpoints` remembers.
   }
 }

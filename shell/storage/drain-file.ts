@@ -25,6 +25,8 @@ export async function* drainFile(path: string): AsyncGenerator<Uint8Array> {
     await flushed.add(file, moved.length);
     yield* piecesOf(chunk);
   }
+  // If a moved chunk has failed to reach the disk, old bytes may have been read in its place.
+  if (count > 1) await file.datasync();
 }
 
 async function fill(target: Uint8Array, file: FileHandle, position: number): Promise<void> {

@@ -146,20 +146,28 @@ export function writeAt(file: number, bytes: Buffer, position: number): void {
 }
 
 /** Opens a new, empty file. One of that name may be left from a failed write, and is deleted. */
-export function openNew(path: string): number {
+export function openNew(path: string, mode = 0o600): number {
   rmSync(path, { force: true });
-  return openSync(path, "wx", 0o600);
+  return openSync(path, "wx", mode);
 }
 
 /**
  * Puts a new file with durable contents in the place of `path`, or throws and leaves that as it is.
  * The caller fsyncs the directory.
  */
-export function replaceFile(path: string, bytes: Buffer): void {
-  const temporary = `${path}.tmp`;
-  const file = openNew(temporary);
+export function replaceFile(
+  path: string,
+  chunks: Iterable<Buffer>,
+  temporary = `${path}.tmp`,
+  mode?: number,
+): void {
+  const file = openNew(temporary, mode);
   try {
-    writeAt(file, bytes, 0);
+    let at = 0;
+    for (const chunk of chunks) {
+      writeAt(file, chunk, at);
+      at += chunk.length;
+    }
     fsyncSync(file);
     renameSync(temporary, path);
   } catch (error) {

@@ -34,7 +34,7 @@ export class Mark {
     const slot = slotText(owner, sequence);
     try {
       // Nothing shows whether a write to the old file has failed.
-      replaceFile(path, Buffer.from(slot.padEnd(SLOT, "\0") + slot));
+      replaceFile(path, [Buffer.from(slot.padEnd(SLOT, "\0") + slot)]);
     } catch (error) {
       // A full disk keeps the old one. If that loses a write, it is only too low.
       const { code } = error as NodeJS.ErrnoException;

@@ -82,7 +82,7 @@ class IdentityFile {
   write(contents: Contents): void {
     this.#version++;
     withErrorContext(this.#path, () => {
-      replaceFile(this.#path, Buffer.from(lineOf(contents)));
+      replaceFile(this.#path, [Buffer.from(lineOf(contents))]);
       syncPath(this.#directory);
     });
     this.contents = contents;

@@ -109,7 +109,7 @@ export class SegmentLog {
     rmSync(`${this.path}.tmp`, { force: true });
     // The last write may have failed. Then the file can lose later ones, whatever fsync says.
     const isInDoubt = !isMarked || !isZeros(lastFile.subarray(bytes));
-    if (bytes > 0 && isInDoubt) replaceFile(this.path, lastFile.subarray(0, bytes));
+    if (bytes > 0 && isInDoubt) replaceFile(this.path, [lastFile.subarray(0, bytes)]);
     const file = bytes > 0 ? openSync(this.path, "r+") : openNew(this.path);
     this.#open = { file, bytes: MIN_BYTES };
     try {

@@ -1,0 +1,115 @@
+/**
+ * The checkpoints of a machine's database. SQLite would ignore one that fails, and repeat it in the
+ * same blocks, which can then lose every write: see `../storage/README.md`. So the machine makes its
+ * checkpoints itself, writes no more after a failure, and copies its files at the next start.
+ */
+import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { unlessThrows } from "../interfaces/error-message.ts";
+import { fail } from "../storage/errors.ts";
+import { replaceFile, sizeOf, syncPath } from "../storage/files.ts";
+import { freeBytes, reserveFor } from "../storage/room.ts";
+import type { OwnConnection } from "./sqlite-guard.ts";
+
+/**
+ * A checkpoint blocks the thread until its pages are on the disk, so it gets only so many bytes.
+ * SQLite cuts the write-ahead log back to this size, so a longer one is due.
+ */
+export const LOG_BYTES = 1_024_000;
+const [IO_ERROR, FULL] = [10, 13];
+
+export class Checkpoints {
+  readonly #path: string;
+  readonly #log: string;
+  /** Empty files. They need no fsync, because a reboot shows what the disk really has. */
+  readonly #markers: { readonly growing: string; readonly failed: string };
+  /** The size of the write-ahead log at the last checkpoint, until it begins anew. */
+  #passed = 0;
+  #failure: unknown = null;
+
+  constructor(path: string) {
+    const hidden = join(dirname(path), `.${basename(path)}`);
+    this.#path = path;
+    this.#log = `${path}-wal`;
+    this.#markers = { growing: `${hidden}.growing`, failed: `${hidden}.failed` };
+  }
+
+  /** Replaces the files by copies if a write to them may have failed. No connection is open. */
+  repair(temporary: string): void {
+    const markers = Object.values(this.#markers).filter((it) => existsSync(it));
+    if (markers.length === 0) return;
+    const bytes = Math.max(sizeOf(this.#path), sizeOf(this.#log));
+    const missing = bytes + reserveFor(bytes) - freeBytes(this.#path);
+    if (missing <= 0) {
+      for (const path of [this.#path, this.#log].filter((it) => existsSync(it))) {
+        replaceFile(path, chunksOf(path), temporary, statSync(path).mode);
+      }
+      // Another process may still read the old files, and must share nothing with the new ones.
+      rmSync(`${this.#path}-shm`, { force: true });
+      syncPath(dirname(this.#path));
+    } else if (markers.includes(this.#markers.failed)) {
+      const what = `it must be copied after a disk error: ${Math.ceil(missing / 1e6)} MB are missing`;
+      fail(this.#path, what, "free some space on the disk, then start the server again");
+    }
+    for (const marker of markers) rmSync(marker);
+  }
+
+  /** Notes that an fsync has failed, and throws its error. */
+  readonly failed = (error: unknown): never => {
+    this.#failure ??= error;
+    leave(this.#markers.failed);
+    throw error;
+  };
+
+  assertHealthy(): void {
+    if (this.#failure !== null) throw this.#failure;
+  }
+
+  /** Call it before each transaction. */
+  runIfDue(writer: OwnConnection): void {
+    this.assertHealthy();
+    const size = sizeOf(this.#log);
+    if (size < this.#passed) this.#passed = 0;
+    if (size <= this.#passed + LOG_BYTES) return;
+    this.#passed = size;
+    this.run(writer);
+  }
+
+  /** Returns whether all pages have moved: a reader or a full disk may prevent that. */
+  run(writer: OwnConnection, mode: "PASSIVE" | "TRUNCATE" = "PASSIVE"): boolean {
+    this.assertHealthy();
+    const pragma = (name: string): number => Number(writer.prepare(`PRAGMA ${name}`).get()?.[name]);
+    const grows = pragma("page_count") * pragma("page_size") > sizeOf(this.#path);
+    // The process may be killed before it sees the error.
+    if (grows) leave(this.#markers.growing);
+    try {
+      const moved = writer.prepare(`PRAGMA wal_checkpoint(${mode})`).get();
+      return moved?.["log"] === moved?.["checkpointed"];
+    } catch (error) {
+      const result = ((error as { errcode?: number }).errcode ?? 0) & 0xff;
+      // The file system has refused the bytes, so the disk has lost none.
+      if (result === FULL) return false;
+      if (result === IO_ERROR) this.failed(error);
+      throw error;
+    } finally {
+      if (grows && this.#failure === null) unlessThrows(() => rmSync(this.#markers.growing));
+    }
+  }
+}
+
+function leave(marker: string): void {
+  unlessThrows(() => closeSync(openSync(marker, "a", 0o600)));
+}
+
+/** `copyFileSync` may share the blocks of the old file. */
+function* chunksOf(path: string): Generator<Buffer> {
+  const [file, buffer] = [openSync(path, "r"), Buffer.allocUnsafe(1 << 16)];
+  try {
+    for (let at = 0, length = 1; length > 0; at += length) {
+      length = readSync(file, buffer, 0, buffer.length, at);
+      yield buffer.subarray(0, length);
+    }
+  } finally {
+    closeSync(file);
+  }
+}
