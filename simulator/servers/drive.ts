@@ -21,17 +21,20 @@ export class FaultyDrive implements Drive {
   readonly #id: string;
   readonly #chance: Chance;
   readonly #writeTimeout: number;
+  /** A full file system refuses a write. A full thin pool takes it, and fails its fsync. */
+  readonly #needsRoom: "write" | "allocate";
 
   constructor(stage: Stage, id: string) {
     const { writeTimeout, writePatience } = stage.bugs;
     this.#stage = stage;
     this.#id = id;
     this.#chance = stage.chance(`drive of ${id}`);
+    this.#needsRoom = stage.chance(`pool of ${id}`).happens(0.6) ? "allocate" : "write";
     this.#writeTimeout = writeTimeout ?? writePatience ?? Number.POSITIVE_INFINITY;
   }
 
-  access(kind: "write" | "sync" | "name"): "ENOSPC" | "EIO" | null {
-    const code = this.#burn() ?? (this.fullness > 0 && kind === "write" ? "ENOSPC" : null);
+  access(kind: Parameters<Drive["access"]>[0]): "ENOSPC" | "EIO" | null {
+    const code = this.#burn() ?? (this.fullness > 0 && kind === this.#needsRoom ? "ENOSPC" : null);
     if (code !== null) this.hasFailed = true;
     return code;
   }

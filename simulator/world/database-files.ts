@@ -1,6 +1,6 @@
 /**
  * Lends a simulated database and its write-ahead log to the real SQLite, as scratch files. The
- * database is always durable, because only checkpoints write it. The log is durable up to its last
+ * database is durable unless a checkpoint has failed to grow it. The log is durable up to its last
  * fsync, so after a power cut SQLite's own recovery finds it cut short.
  */
 import { existsSync, rmSync, writeFileSync } from "node:fs";
@@ -51,7 +51,24 @@ export class DatabaseFiles {
     this.#disk.syncDirectory(posix.dirname(this.#logPath));
   }
 
+  /** The size of the database once a checkpoint has moved the log into it. */
+  get nextSize(): number {
+    const log = wholeCommits(this.log?.bytes ?? Buffer.alloc(0));
+    if (log.length === 0) return this.main.size;
+    const page = log.readUInt32BE(8);
+    return page * log.readUInt32BE(log.length - page - FRAME_HEADER + 4);
+  }
+
+  /** A checkpoint has synced the log, and failed to sync the database. */
+  failCheckpoint(): void {
+    this.synced();
+    const grown = Buffer.concat([this.main.bytes], Math.max(this.main.size, this.nextSize));
+    this.main.failSync(grown);
+    this.main.bytes = grown;
+  }
+
   synced(): void {
+    this.log?.forgetCutBlocks();
     this.log?.beginSync()();
   }
 

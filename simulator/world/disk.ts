@@ -1,11 +1,14 @@
 /**
  * A file system in memory that knows what is durable. As in POSIX, an fsync of a file covers its
- * bytes, and only an fsync of its directory covers its name.
+ * bytes, and only an fsync of its directory covers its name. The blocks of a failed fsync lose all
+ * later writes too, until they are cut off. On ext4 in Linux 6.12 that is so if they were new.
  */
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
 
 const EMPTY: Buffer = Buffer.alloc(0);
+/** Smaller than a real one, as the records of a simulation are. */
+const BLOCK = 64;
 
 export class File {
   /** Never changed in place. */
@@ -14,6 +17,8 @@ export class File {
   durable: Buffer | number;
   /** The real file that has the bytes while SQLite has it open. */
   backing: string | null = null;
+  /** What a power cut leaves in the blocks that have failed, by their position. */
+  readonly #stuck = new Map<number, Buffer>();
 
   constructor(bytes: Buffer = EMPTY, durable: Buffer | number = bytes) {
     this.#bytes = bytes;
@@ -25,7 +30,9 @@ export class File {
   }
 
   set bytes(bytes: Buffer) {
-    this.#bytes = bytes;
+    if (this.backing === null) this.#bytes = bytes;
+    else writeFileSync(this.backing, bytes);
+    this.forgetCutBlocks();
   }
 
   get size(): number {
@@ -33,9 +40,35 @@ export class File {
   }
 
   write(bytes: Uint8Array, position: number): void {
-    const length = Math.max(this.#bytes.length, position + bytes.length);
-    this.#bytes = Buffer.concat([this.#bytes], length);
-    this.#bytes.set(bytes, position);
+    const changed = Buffer.concat([this.bytes], Math.max(this.size, position + bytes.length));
+    changed.set(bytes, position);
+    this.bytes = changed;
+  }
+
+  copy(): File {
+    const copy = new File(this.bytes, this.durable);
+    for (const [at, block] of this.#stuck) copy.#stuck.set(at, block);
+    return copy;
+  }
+
+  /** Whether an fsync needs new blocks. */
+  get hasGrown(): boolean {
+    return this.size > (typeof this.durable === "number" ? this.durable : this.durable.length);
+  }
+
+  /** The disk has failed to store `bytes` as the file's contents. */
+  failSync(bytes: Buffer = this.bytes): void {
+    const old = this.torn(0);
+    for (let at = 0; at < bytes.length; at += BLOCK) {
+      const block = bytes.subarray(at, at + BLOCK);
+      if (block.equals(old.subarray(at, at + block.length))) continue;
+      this.#stuck.set(at, Buffer.concat([old.subarray(at)], BLOCK));
+    }
+  }
+
+  forgetCutBlocks(): void {
+    const size = this.#stuck.size > 0 ? this.size : 0;
+    for (const at of this.#stuck.keys()) if (at >= size) this.#stuck.delete(at);
   }
 
   /** An fsync covers only what was written before it began. Returns its completion. */
@@ -49,6 +82,13 @@ export class File {
 
   /** The bytes after a power cut that keeps this share of what is not durable. */
   torn(share: number): Buffer {
+    if (this.#stuck.size === 0) return this.#written(share);
+    const bytes = Buffer.from(this.#written(share));
+    for (const [at, block] of this.#stuck) block.copy(bytes, at);
+    return bytes;
+  }
+
+  #written(share: number): Buffer {
     const { bytes, durable } = this;
     const old = typeof durable === "number" ? bytes.subarray(0, durable) : durable;
     if (share === 0) return old;
@@ -120,7 +160,7 @@ export class Disk {
     const copies = new Map<File, File>();
     const copyOf = <I extends Inode | null>(inode: I): I => {
       if (!(inode instanceof File)) return inode;
-      if (!copies.has(inode)) copies.set(inode, new File(inode.bytes, inode.durable));
+      if (!copies.has(inode)) copies.set(inode, inode.copy());
       return copies.get(inode) as I;
     };
     const copied = (change: Change): Change =>

@@ -60,9 +60,22 @@ class Durability {
       .replace("wal_checkpoint(PASSIVE)", "wal_checkpoint(TRUNCATE)");
   }
 
+  /** SQLite has one result for every fsync that fails. */
+  #allocate(): void {
+    const { files } = this;
+    if (
+      files.nextSize <= files.main.size ||
+      currentProcess().around.drive.access("allocate") === null
+    )
+      return;
+    files.failCheckpoint();
+    fail("EIO");
+  }
+
   execute<A>(sql: string, work: () => A): A {
     const isCheckpoint = sql.includes("wal_checkpoint");
     if (sql === "COMMIT" || isCheckpoint) access();
+    if (isCheckpoint) this.#allocate();
     const logged = this.files.log?.size;
     const result = work();
     if (this.files.log === undefined || sql.includes("journal_mode")) this.files.follow();

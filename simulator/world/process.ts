@@ -7,8 +7,8 @@ import type { Network } from "./network.ts";
 
 /** The hardware under a disk's files. */
 export interface Drive {
-  /** Called before each change or fsync. Returns the code with which that fails, if any. */
-  readonly access: (kind: "write" | "sync" | "name") => "ENOSPC" | "EIO" | null;
+  /** The code with which a change or fsync fails, if any. To `allocate` is to fsync new blocks. */
+  readonly access: (kind: "write" | "sync" | "allocate" | "name") => "ENOSPC" | "EIO" | null;
   /** Calls `done` when an asynchronous operation has taken its time. */
   readonly wait: (isSync: boolean, done: () => void) => void;
   /** Whether an fsync that has taken so long reports success without any effect. */

@@ -69,8 +69,11 @@ export class Descriptor {
 
   write(bytes: Uint8Array, position?: number): number {
     const file = this.#file("write");
-    access("write", "write", this.#path);
-    file.write(bytes, position ?? this.#position);
+    const code = this.#process.around.drive.access("write");
+    // A write that fails may leave a part of its bytes.
+    const length = code === null ? bytes.length : Math.floor(bytes.length / 256) * 128;
+    if (length > 0) file.write(bytes.subarray(0, length), position ?? this.#position);
+    if (code !== null) fail(code, "write", this.#path);
     if (position === undefined) this.#position += bytes.length;
     return bytes.length;
   }
@@ -91,7 +94,9 @@ export class Descriptor {
       inode === "directory" ? () => disk().syncDirectory(this.#path) : inode.beginSync();
     return () => {
       if (!wasOpen) fail("EBADF", "fsync", this.#path);
-      access("sync", "fsync", this.#path);
+      const code = drive.access(inode !== "directory" && inode.hasGrown ? "allocate" : "sync");
+      if (code !== null && inode !== "directory") inode.failSync();
+      if (code !== null) fail(code, "fsync", this.#path);
       if (!drive.lies(events.now - began)) complete();
     };
   }

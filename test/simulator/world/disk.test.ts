@@ -53,3 +53,17 @@ it("a directory that is not durable takes its files along", () => {
   disk.syncDirectory("/d");
   expect(left(disk, "/d/a")).toBeUndefined();
 });
+
+it("the blocks of a failed fsync lose later writes, also after a kill, until they are cut off", () => {
+  const first = new Disk();
+  written(first, "/a", "ab").failSync();
+  const disk = first.copy();
+  const file = disk.fileAt("/a") as File;
+  file.write(Buffer.from("abcd"), 0);
+  disk.writeBack();
+  expect([file.bytes.toString(), left(disk, "/a")]).toEqual(["abcd", "\0\0\0\0"]);
+  file.bytes = Buffer.alloc(0);
+  file.write(Buffer.from("ef"), 0);
+  disk.writeBack();
+  expect(left(disk, "/a")).toBe("ef");
+});
