@@ -5,7 +5,7 @@ import { isReserved } from "../../shell/identity/record.ts";
 import { replay } from "../../shell/replica/replay.ts";
 import { fail } from "../../shell/storage/errors.ts";
 import { readStored, saveBackup } from "../../shell/storage/index.ts";
-import type { Stored } from "../../shell/storage/inspect.ts";
+import type { Stored } from "../../shell/storage/salvage.ts";
 import { SnapshotError } from "../../state-machine/index.ts";
 import { positional, textFlag } from "../common/flags.ts";
 import { asUsageError } from "../common/storage-error.ts";

@@ -6,6 +6,7 @@ import { work } from "../common/handler.ts";
 import { jsonText } from "../common/json.ts";
 import { asUsageError } from "../common/storage-error.ts";
 import { printLines } from "../common/terminal.ts";
+import { rollbackWarnings } from "./rollback-warnings.ts";
 
 const parameters = {
   directory: positional("dir", "The server's data directory"),
@@ -20,7 +21,9 @@ export const command = Command.make("migrate", parameters, ({ directory, back, j
       .then(() => migrateStorage(directory, to))
       .catch(asUsageError);
     const what = from === to ? `has format ${to} already` : `had format ${from}, and has ${to} now`;
-    printLines([json ? jsonText({ from, to }) : `the log in ${directory} ${what}`]);
+    const warnings = back ? await rollbackWarnings(directory).catch(asUsageError) : [];
+    if (json) printLines([jsonText({ from, to, ...(warnings.length > 0 && { warnings }) })]);
+    else printLines([`the log in ${directory} ${what}`, ...warnings.map((it) => `warning: ${it}`)]);
   }),
 ).pipe(
   Command.withDescription(

@@ -13,7 +13,8 @@ import {
   snapshotParts,
 } from "../../state-machine/index.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
-import { messageOf } from "../interfaces/error-message.ts";
+import { versionOf } from "../../state-machine/version.ts";
+import { messageOf, unlessThrows } from "../interfaces/error-message.ts";
 import type { Pin } from "../interfaces/internals.ts";
 import type { Status } from "../interfaces/server.ts";
 import { StorageError } from "../interfaces/services.ts";
@@ -26,10 +27,10 @@ import { preambleOf, restored } from "../replica/snapshot-contents.ts";
 import { ownerName, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
 import { Damaged, fail } from "../storage/errors.ts";
-import { readStored, readStoredWith, type Stored } from "../storage/inspect.ts";
 import { openSnapshot } from "../storage/load.ts";
 import { readIdentityFile } from "../storage/peer-registry.ts";
 import { NoRoom } from "../storage/room.ts";
+import { readStored, readStoredWith, type Stored } from "../storage/salvage.ts";
 import { wholeOf } from "../storage/snapshot-file.ts";
 import { checkSimple, type SimpleOptions } from "./options.ts";
 import { internals, type PromiseServer } from "./promise-server.ts";
@@ -44,6 +45,8 @@ export interface BackupSummary {
   readonly bytes: number;
   /** The failed commands in the log of a stopped server. */
   readonly failedCommands: number;
+  /** With `force`: what is wrong with the directory, and what may be missing or uncommitted. */
+  readonly warnings?: readonly string[];
 }
 
 const ITS_MACHINE = "give the machine that the cluster runs";
@@ -152,7 +155,7 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   options: Pick<BackupOptions<S, R, I, O>, "dataDir" | "machine"> & {
     /** Leave out each command at which `machine` throws, even an acknowledged one. */
     readonly skipThrowing?: boolean;
-    /** Also take a directory that is known to have lost writes, is quarantined or seems foreign. */
+    /** Also take what is whole of a directory that is damaged, quarantined or seems foreign. */
     readonly force?: boolean;
     /** With a stored `machine`: a second, empty one, in which the backup is put together. */
     readonly scratch?: StoredMachine<R, S> | StoredBytesMachine<R, S>;
@@ -189,7 +192,11 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   if (mismatch !== null) fail(dataDir, mismatch, `${ITS_MACHINE}, or \`force: true\` if it is`);
   const failedCommands = failures.length + replayed.recorded;
   const whole = { pin: (parts: Iterable<string>) => parts, checkedBytes: Number.POSITIVE_INFINITY };
-  return { ...(await save(file, cluster, machine, replayed, whole)), failedCommands };
+  return {
+    ...(await save(file, cluster, machine, replayed, whole)),
+    failedCommands,
+    ...(warnings && { warnings }),
+  };
 }
 
 /**
@@ -275,12 +282,34 @@ async function backupStoredDirectory(
   { machine, scratch }: { readonly machine: Machine; readonly scratch: Machine },
   trust: (warnings: readonly string[] | undefined) => void,
   skipsThrowing: boolean,
-): Promise<Saved & { readonly failedCommands: number }> {
-  const { cluster, server, durable, data, warnings } = await readStoredWith(dataDir, openSnapshot);
+): Promise<BackupSummary> {
+  const { cluster, server, durable, data, damage, ...found } = await readStoredWith(
+    dataDir,
+    openSnapshot,
+  );
+  const incarnation = unlessThrows(() => readIdentityFile(dataDir)?.directory);
+  const doubt = `its peers.json is damaged or missing, so the machine may belong to another log`;
+  const warnings = incarnation ? found.warnings : [...(found.warnings ?? []), doubt];
   const [own, copy] = [new StoredReplica(machine), new StoredReplica(scratch)];
   try {
     trust(warnings);
-    const owner = ownerName(server, cluster, readIdentityFile(dataDir)?.directory);
+    const owner = ownerName(server, cluster, incarnation);
+    // A damaged directory may know only a part of that name.
+    const part = server === "" ? (incarnation ?? owner) : owner;
+    const applied = await own.open(owner, (known) => known.includes(part));
+    const end = durable.snapshot.lastIndex + durable.entries.length;
+    if (damage && applied === 0 && end === 0) throw damage;
+    if (damage && applied > end) {
+      const snapshot = {
+        ...durable.snapshot,
+        lastIndex: applied,
+        lastTerm: Math.max(1, durable.currentTerm),
+      };
+      const ledger = { ...emptyLedger, version: versionOf(machine) };
+      const saved = await saveImage(file, cluster, machine, { snapshot, ledger });
+      const more = `the machine has more, so only commands after entry ${applied} may be missing`;
+      return { ...saved, failedCommands: 0, warnings: [...(warnings ?? []), more] };
+    }
     const at = await own.resume(owner, durable, data && (await own.opened(data.read(0))));
     await copy.resume(
       "a backup",
@@ -295,7 +324,11 @@ async function backupStoredDirectory(
     );
     if (replayed.snapshot.lastIndex === 0) throw new Error("its log is empty");
     const failedCommands = replayed.failures.length + replayed.recorded;
-    return { ...(await saveImage(file, cluster, scratch, replayed)), failedCommands };
+    return {
+      ...(await saveImage(file, cluster, scratch, replayed)),
+      failedCommands,
+      ...(warnings && { warnings }),
+    };
   } finally {
     await data?.[Symbol.asyncDispose]();
     await Promise.all([own.close(), copy.close()]);

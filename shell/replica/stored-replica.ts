@@ -98,7 +98,7 @@ export class StoredReplica<V, R> {
     beforeInstall?: () => void,
   ): Promise<Restored<V>> {
     const { snapshot, entries } = durable;
-    const index = await this.#open(owner);
+    const index = this.#isOpen ? this.#lastCommand : await this.open(owner);
     const last = entries.at(-1)?.index ?? snapshot.lastIndex;
     const own = entries[index - snapshot.lastIndex - 1];
     const start = base?.image.ahead?.index ?? snapshot.lastIndex;
@@ -113,8 +113,6 @@ export class StoredReplica<V, R> {
       const what = `entry ${index} has succeeded here, but a later leader has recorded its failure`;
       throw new Error(`${what}: 0.2.0 has applied it; replace this server under a new name`);
     }
-    this.#lastCommand = index;
-    opened.set(this.#own, this as StoredReplica<unknown, unknown>);
     if (base !== null && index < base.image.lastCommand) {
       if (base.image.hasBytes) {
         beforeInstall?.();
@@ -219,7 +217,11 @@ export class StoredReplica<V, R> {
     if (this.#isOpen) await this.#own.close?.();
   }
 
-  async #open(owner: string): Promise<LogIndex> {
+  /** Returns the last entry that the machine has applied. Throws unless its owner `isOwn`. */
+  async open(
+    owner: string,
+    isOwn = (known: string): boolean => known === owner,
+  ): Promise<LogIndex> {
     const given: unknown = await this.#own.open(owner);
     this.#isOpen = true;
     const found = typeof given === "object" ? given : { index: given, owner };
@@ -229,7 +231,11 @@ export class StoredReplica<V, R> {
         `\`open\` gave ${String(index)}: return the last index that was applied, or 0`,
       );
     }
-    if (known === owner) return index as LogIndex;
+    if (isOwn(known)) {
+      this.#lastCommand = index as LogIndex;
+      opened.set(this.#own, this as StoredReplica<unknown, unknown>);
+      return this.#lastCommand;
+    }
     throw new Error(
       `the stored machine belongs to ${known}, not to ${owner}: give it its own files`,
     );

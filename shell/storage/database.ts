@@ -228,6 +228,15 @@ export function isBlank(database: DatabaseSync): boolean {
   return tables?.["count"] === 0 && pragma(database, "application_id") === 0;
 }
 
+export function isOfLaterRelease(database: DatabaseSync): boolean {
+  const flags = Number(pragma(database, "user_version")) - formatOf(database);
+  return (
+    pragma(database, "application_id") === APPLICATION &&
+    flags !== 0 &&
+    flags !== HAS_IDENTITY_RECORDS
+  );
+}
+
 /** Throws if the database has another program or format, or if SQLite finds it damaged. */
 export function checkDatabase(database: DatabaseSync, directory: string): void {
   const path = databasePath(directory);
@@ -235,8 +244,8 @@ export function checkDatabase(database: DatabaseSync, directory: string): void {
     if (pragma(database, "application_id") !== APPLICATION) {
       fail(path, "it is not a database of quorate", "check the path of the directory");
     }
-    const [version, format] = [pragma(database, "user_version"), formatOf(database)];
-    if (version !== format && version !== format + HAS_IDENTITY_RECORDS) {
+    if (isOfLaterRelease(database)) {
+      const version = pragma(database, "user_version");
       fail(path, `its format is ${version}, not 1, 2 or 3`, "use the version that wrote it");
     }
     const verdict = pragma(database, "integrity_check(1)");

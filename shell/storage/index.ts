@@ -14,9 +14,8 @@ export {
   type InspectedSnapshot,
   type Inspection,
   inspectStorage,
-  readStored,
-  type Stored,
 } from "./inspect.ts";
 export * from "./memory.ts";
 export { migrateStorage } from "./migrate.ts";
+export { readStored, type Stored } from "./salvage.ts";
 export * from "./sqlite.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import type { Durable, LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
+import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { exclusionOf } from "../identity/admission.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import {
@@ -16,7 +16,7 @@ import {
 } from "./database.ts";
 import { REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
-import { checkMark, loadLog, loadSnapshot, verifySnapshot } from "./load.ts";
+import { checkMark, loadLog, verifySnapshot } from "./load.ts";
 import { readIdentityFile } from "./peer-registry.ts";
 import { checkQuarantine } from "./quarantine.ts";
 import type { Meta } from "./records.ts";
@@ -82,45 +82,6 @@ export interface Inspection {
   readonly records: number;
   /** Why this server cannot start; empty: it can. */
   readonly faults: readonly string[];
-}
-
-/** What a stopped server has stored: its log, and the bytes of the snapshot before it. */
-export interface Stored {
-  readonly cluster: string;
-  readonly server: ServerId;
-  readonly durable: Durable;
-  /** Null if the log begins with the cluster. */
-  readonly data: Uint8Array | null;
-  /** Why its server would not start from it: writes are known to be lost, or it is quarantined. */
-  readonly warnings?: readonly string[];
-}
-
-/**
- * Reads all that the server of `directory` has stored. Rejects with StorageError if the server
- * runs, or if a record is damaged.
- */
-export function readStored(directory: string): Promise<Stored> {
-  return readStoredWith(directory, loadSnapshot);
-}
-
-/** As `readStored`, but `data` is what `read` makes of the snapshot. */
-export async function readStoredWith<D>(
-  directory: string,
-  read: (...where: Parameters<typeof loadSnapshot>) => Promise<D>,
-): Promise<Omit<Stored, "data"> & { readonly data: D | null }> {
-  using database = openToRead(directory);
-  checkDatabase(database, directory);
-  const log = loadLog(database, directory);
-  const [meta, entries] = [log.meta, log.entries()];
-  const { cluster, server, currentTerm, votedFor, snapshot } = meta;
-  const durable = { currentTerm, votedFor, snapshot, entries };
-  const hasData = snapshot.lastIndex > 0;
-  const advice = "use the directory of another server";
-  const data = hasData ? await read(directory, meta, snapshot, advice) : null;
-  const warnings: string[] = [];
-  checked(warnings, directory, () => checkMark(log, directory));
-  checked(warnings, directory, () => checkQuarantine(directory));
-  return { cluster, server, durable, data, ...(warnings.length > 0 && { warnings }) };
 }
 
 /** Runs `work`. If it throws, adds the message to `errors` and returns null. */

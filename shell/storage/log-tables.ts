@@ -109,29 +109,32 @@ const BLOCKS: LogTable = {
 const TABLES = { 1: ENTRIES, 2: BLOCKS } as const;
 
 /** The entries of the log. Throws at the first that is missing, changed or out of place. */
-export function readTable(
+export function readTable(...table: Parameters<typeof entriesOfTable>): readonly Entry[] {
+  return [...entriesOfTable(...table)];
+}
+
+export function* entriesOfTable(
   database: DatabaseSync,
   format: 1 | 2,
   meta: MetaRow,
   path: string,
-): readonly Entry[] {
+): Generator<Entry> {
   const table = TABLES[format];
-  const entries: Entry[] = [];
-  const last = (): LogIndex => meta.snapshot.lastIndex + entries.length;
+  let last = meta.snapshot.lastIndex;
   const refuse = (index: LogIndex, what: string): never =>
     fail(`${path}, table ${table.name}, index ${index}`, what, REPLACE);
-  const no: Refuse = (what) => refuse(last() + 1, what);
+  const no: Refuse = (what) => refuse(last + 1, what);
   let previous: string | null = null;
-  for (const found of database.prepare(table.after).iterate(last())) {
-    if (last() >= meta.lastIndex) no(`the log ends at ${meta.lastIndex}`);
-    const row = table.read(found, last() + 1, previous, meta, no);
-    entries.push(...row.entries);
+  for (const found of database.prepare(table.after).iterate(last)) {
+    if (last >= meta.lastIndex) no(`the log ends at ${meta.lastIndex}`);
+    const row = table.read(found, last + 1, previous, meta, no);
+    yield* row.entries;
+    last += row.entries.length;
     previous = row.checksum;
   }
-  if (last() !== meta.lastIndex || (previous !== null && previous !== meta.lastChecksum)) {
-    refuse(last(), `the log ends here, but should end with another entry at ${meta.lastIndex}`);
+  if (last !== meta.lastIndex || (previous !== null && previous !== meta.lastChecksum)) {
+    refuse(last, `the log ends here, but should end with another entry at ${meta.lastIndex}`);
   }
-  return entries;
 }
 
 /** Writes a log into a new table, within the transaction of the caller. Returns its meta record. */

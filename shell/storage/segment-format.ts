@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { type Entry, type LogIndex, type PersistEffect, promiseOf } from "../../kernel/index.ts";
 import { decodeBlock, piecesOfBlock } from "../interfaces/entry-block.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
 import { fail, REPLACE, withErrorContext } from "./errors.ts";
 import { type FoundLog, type Meta, type MetaRow, partsOf } from "./records.ts";
 
@@ -188,4 +189,42 @@ export function replaySegments(directory: string, origin: MetaRow): Replayed {
   }
   const checked = (): readonly Entry[] => (damage ? fail(...damage, REPLACE) : entries);
   return { meta, end, entries: checked, salt, segments, lastRecord, lastFile };
+}
+
+/** The whole records of all segments that can be read. Without a `salt`, the first one sets it. */
+function* wholeRecords(directory: string, salt: string | undefined): Generator<Buffer> {
+  let known: Buffer | undefined = salt === undefined ? undefined : Buffer.from(salt, "hex");
+  for (const number of unlessThrows(() => listSegments(directory)) ?? []) {
+    const bytes = unlessThrows(() => readSegment(segmentPath(directory, number)));
+    const start = known ?? bytes?.subarray(0, AT.crc);
+    if (bytes === undefined || !start?.some(Boolean)) continue;
+    for (const [, record] of recordsIn(bytes, start)) {
+      known = start;
+      yield record;
+    }
+  }
+}
+
+/** The entries of a damaged log that follow `index`, up to the first record that is lost. */
+export function wholeEntriesAfter(
+  directory: string,
+  index: LogIndex,
+  salt: string | undefined,
+): readonly Entry[] {
+  const held: Entry[] = [];
+  let previous: Buffer | null = null;
+  let isCut = false;
+  for (const record of wholeRecords(directory, salt)) {
+    const [line, ...blocks] = partsIn(record);
+    const { replaceFrom }: Change = JSON.parse(String(line));
+    held.splice(Math.max(0, replaceFrom - 1 - index));
+    // A lost record may have replaced the entries that are held, so no others may follow them.
+    isCut = held.length > 0 && (isCut || record.readUInt32LE(AT.previous) !== crcOf(previous));
+    previous = record;
+    if (isCut) continue;
+    for (const entry of blocks.flatMap((it) => decodeBlock(it)?.entries ?? [])) {
+      if (entry.index === index + held.length + 1) held.push(entry);
+    }
+  }
+  return held;
 }

@@ -166,7 +166,7 @@ describe("a log of four segments", () => {
     expect(startOn(mixed, at("foreign"))).toContain(WAY_OUT);
   });
 
-  it("is inspected past its damage, and gives no backup", async () => {
+  it("is inspected past its damage, and gives no backup if that is in its first entry", async () => {
     const { directory } = at("inspected");
     putImage({ ...whole.image, [FIRST]: flipped(whole.image[FIRST]!, 40, 1) }, directory);
     expect(await inspectStorage(directory)).toMatchObject({
@@ -175,6 +175,19 @@ describe("a log of four segments", () => {
       faults: [expect.stringContaining(`${FIRST}, byte 0: the record is damaged`)],
     });
     await expect(readStored(directory)).rejects.toThrow("the record is damaged");
+  });
+
+  it("gives a backup no entry after a lost record, and none that a later one has replaced", async () => {
+    const options = at("salvaged");
+    const writes = [short(1), short(2), short(3), short(3, "lost"), short(4)];
+    const commandsAfter = async (more: readonly PersistEffect[]) => {
+      const { image } = await imageAfter(inMemory(), [...writes, ...more]);
+      const bytes = image[FIRST]!;
+      putImage({ ...image, [FIRST]: flipped(bytes, bytes.indexOf("lost"), 0) }, options.directory);
+      return (await readStored(options.directory)).durable.entries.map((it) => it.index);
+    };
+    expect(await commandsAfter([])).toEqual([1, 2, 3]);
+    expect(await commandsAfter([short(2, "other")])).toEqual([1]);
   });
 
   it("is found before a gap that only unused segments follow", () => {

@@ -1,0 +1,150 @@
+/**
+ * Reads a stopped server's directory for a backup. A damaged one may be the last copy, so it gives
+ * its newest whole snapshot, and the entries after that up to the first that is damaged.
+ */
+import { existsSync } from "node:fs";
+import type { DatabaseSync } from "node:sqlite";
+import {
+  type Durable,
+  type Entry,
+  initialDurable,
+  type ServerId,
+  type Snapshot,
+} from "../../kernel/index.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
+import {
+  checkDatabase,
+  checkUnlocked,
+  formatOf,
+  isOfLaterRelease,
+  loadMeta,
+  openToRead,
+} from "./database.ts";
+import { fail, REPLACE, storageError } from "./errors.ts";
+import { checkMark, loadLog, loadSnapshot, verifySnapshot } from "./load.ts";
+import { entriesOfTable } from "./log-tables.ts";
+import { markPath } from "./mark.ts";
+import { checkQuarantine } from "./quarantine.ts";
+import type { Identity } from "./records.ts";
+import { wholeEntriesAfter } from "./segment-format.ts";
+import { listSnapshots, openSnapshotFile } from "./snapshot-file.ts";
+
+/** What a stopped server has stored: its log, and the bytes of the snapshot before it. */
+export interface Stored {
+  /** Both names are empty if no whole file has them. */
+  readonly cluster: string;
+  readonly server: ServerId;
+  readonly durable: Durable;
+  /** Null if the log begins with the cluster. */
+  readonly data: Uint8Array | null;
+  /** Why its server would not start from it, and what may therefore be missing or uncommitted. */
+  readonly warnings?: readonly string[];
+}
+
+type Read<D> = (...where: Parameters<typeof loadSnapshot>) => Promise<D>;
+type Found<D> = Omit<Stored, "data"> & { readonly data: D | null; readonly damage?: Error };
+
+const ADVICE = "use the directory of another server";
+const NOTHING = initialDurable({ voters: [], outgoingVoters: [], learners: [] });
+
+/**
+ * Reads all that the server of `directory` has stored, or what is whole of it: see `warnings`.
+ * Rejects with StorageError if the server runs, or if nothing is whole.
+ */
+export async function readStored(directory: string): Promise<Stored> {
+  const { damage, ...stored } = await readStoredWith(directory, loadSnapshot);
+  if (damage && stored.data === null && stored.durable.entries.length === 0) throw damage;
+  return stored;
+}
+
+/** As `readStored`, but `data` is what `read` makes of the snapshot, and nothing need be whole. */
+export async function readStoredWith<D>(directory: string, read: Read<D>): Promise<Found<D>> {
+  const found = await readWhole(directory, read).catch((error: unknown) =>
+    salvage(directory, read, storageError(directory, error)),
+  );
+  try {
+    checkQuarantine(directory);
+    return found;
+  } catch (error) {
+    return {
+      ...found,
+      warnings: [...(found.warnings ?? []), storageError(directory, error).message],
+    };
+  }
+}
+
+async function readWhole<D>(directory: string, read: Read<D>): Promise<Found<D>> {
+  using database = openToRead(directory);
+  checkDatabase(database, directory);
+  const log = loadLog(database, directory);
+  const { cluster, server, currentTerm, votedFor, snapshot, lastIndex } = log.meta;
+  const durable = { currentTerm, votedFor, snapshot, entries: log.entries() };
+  checkMark(log, directory);
+  // Without its segments and its mark, a log looks new.
+  const isBehind = listSnapshots(directory).some((it) => it.lastIndex > lastIndex);
+  if (isBehind && (lastIndex === 0 || !existsSync(markPath(directory)))) {
+    fail(log.end, "the log before the newest snapshot is damaged or missing", REPLACE);
+  }
+  const data = snapshot.lastIndex > 0 ? await read(directory, log.meta, snapshot, ADVICE) : null;
+  return { cluster, server, durable, data };
+}
+
+async function salvage<D>(directory: string, read: Read<D>, damage: Error): Promise<Found<D>> {
+  checkUnlocked(directory);
+  using database = unlessThrows(() => openToRead(directory));
+  if (database && isOfLaterRelease(database)) throw damage;
+  const row = database && unlessThrows(() => loadMeta(database, directory));
+  const base = await newestWholeSnapshot(directory, row);
+  const { cluster, server } = row ?? base ?? { cluster: "", server: "" };
+  const { snapshot } = base ?? NOTHING;
+  const later =
+    database && row && row.salt === undefined
+      ? wholeRows(database, directory).filter(({ index }) => index > snapshot.lastIndex)
+      : wholeEntriesAfter(directory, snapshot.lastIndex, row?.salt);
+  const [first] = later;
+  // A snapshot from a leader may have replaced the log.
+  const entries =
+    first?.index === snapshot.lastIndex + 1 && first.term >= snapshot.lastTerm ? later : [];
+  const currentTerm = entries.at(-1)?.term ?? snapshot.lastTerm;
+  const data = base ? await read(directory, base, snapshot, ADVICE) : null;
+  const loss =
+    `the log is whole up to entry ${snapshot.lastIndex + entries.length}: acknowledged commands ` +
+    `after it may be missing, and those after entry ${snapshot.lastIndex} may be uncommitted`;
+  // Its advice is to make this very backup.
+  const warnings = [damage.message.replace(`; ${REPLACE}`, ""), loss];
+  return {
+    cluster,
+    server,
+    durable: { currentTerm, votedFor: null, snapshot, entries },
+    data,
+    warnings,
+    damage,
+  };
+}
+
+async function newestWholeSnapshot(
+  directory: string,
+  known: Identity | undefined,
+): Promise<(Identity & { readonly snapshot: Snapshot }) | undefined> {
+  for (const listed of unlessThrows(() => listSnapshots(directory).toReversed()) ?? []) {
+    try {
+      await using file = await openSnapshotFile(listed.path, ADVICE);
+      const { cluster, server, snapshot } = file.header;
+      const owner = { cluster, server: server ?? "" };
+      await verifySnapshot(directory, known ?? owner, listed, ADVICE);
+      return { ...owner, snapshot };
+    } catch {
+      // An older one may be whole.
+    }
+  }
+  return undefined;
+}
+
+function wholeRows(database: DatabaseSync, directory: string): readonly Entry[] {
+  const [format, meta] = [formatOf(database) as 1 | 2, loadMeta(database, directory)];
+  const entries: Entry[] = [];
+  unlessThrows(() => {
+    for (const entry of entriesOfTable(database, format, meta, directory)) entries.push(entry);
+  });
+  return entries;
+}

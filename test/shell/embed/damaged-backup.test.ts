@@ -1,0 +1,123 @@
+/** A damaged directory gives up what is whole, and its backup says what may be missing. */
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import {
+  backupDirectory,
+  migrateStorage,
+  readBackup,
+  restoreDirectory,
+  sqliteMachine,
+  startServer,
+} from "../../../shell/index.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { FAST } from "../storage/directories.ts";
+import { flipped, imageOf } from "../storage/images.ts";
+
+const common = {
+  timing: { electionTimeout: 50 },
+  id: "n1",
+  cluster: "c",
+  members: { n1: "127.0.0.1:0" },
+};
+const machine = {
+  initial: "",
+  apply: (all: string, command: string) => ({ state: all + command.at(-1), response: null }),
+  snapshot: String,
+  restore: String,
+};
+const newPath = () => join(newFolder(FAST), "it");
+
+/** Six commands, and a snapshot after the third. */
+async function written(own: object = machine): Promise<string> {
+  const dataDir = newPath();
+  const server = await startServer({
+    ...common,
+    dataDir,
+    machine: own as typeof machine,
+    snapshots: { trailing: 0 },
+  });
+  await server.ready();
+  for (const n of [1, 2, 3, 4, 5, 6]) {
+    await server.propose(`command ${n}`);
+    if (n === 3) await server.takeSnapshot();
+  }
+  await server.stop();
+  return dataDir;
+}
+
+type Harm = (directory: string) => void;
+const flip =
+  (text: string): Harm =>
+  (directory) => {
+    for (const [name, bytes] of Object.entries(imageOf(directory))) {
+      if (bytes.includes(text))
+        writeFileSync(join(directory, name), flipped(bytes, bytes.indexOf(text), 0));
+    }
+  };
+const lose =
+  (...names: string[]): Harm =>
+  (directory) => {
+    for (const name of names) rmSync(join(directory, name), { recursive: true });
+  };
+
+it.each<[string, string, ...Harm[]]>([
+  ["a bad record after the snapshot", "1234", flip("command 5")],
+  ["a bad record before the snapshot", "123456", flip("command 2")],
+  ["a bad row of an earlier format", "1234", (it) => migrateStorage(it, 1), flip("command 5")],
+  ["no segments", "123", lose("segments")],
+  ["no segments and no mark", "123", lose("segments", "mark")],
+  ["only a snapshot", "123", lose("segments", "mark", "log.sqlite", "peers.json")],
+  ["no mark", "123456", lose("mark")],
+  ["no database", "123456", lose("log.sqlite")],
+  ["an empty database", "123456", (it) => writeFileSync(join(it, "log.sqlite"), "")],
+  ["a bad header of the database", "123456", flip("SQLite format")],
+  ["a bad meta record", "123456", flip("salt")],
+  ["a bad snapshot", "123456", flip("quorate-snapshot")],
+  ["only segments", "123456", lose("snapshots", "mark", "log.sqlite")],
+])("a directory with %s gives the commands %s", async (_, state, ...harms) => {
+  const [dataDir, file] = [await written(), newPath()];
+  for (const harm of harms) harm(dataDir);
+  await expect(backupDirectory(file, { dataDir, machine })).rejects.toThrow("force: true");
+  const { warnings, lastIndex } = await backupDirectory(file, { dataDir, machine, force: true });
+  expect(warnings?.[1]).toMatch(new RegExp(`entry ${lastIndex}: .* missing, .* uncommitted`));
+  expect(warnings?.[0]).not.toContain("do not start");
+  expect(Buffer.from((await readBackup(file)).data).toString()).toBe(state);
+});
+
+it("a directory in which nothing is whole gives no backup", async () => {
+  const dataDir = await written();
+  lose("segments", "snapshots")(dataDir);
+  await expect(backupDirectory(newPath(), { dataDir, machine, force: true })).rejects.toThrow(
+    "were made durable",
+  );
+});
+
+const onDisk = (file = newPath()) =>
+  sqliteMachine({
+    file,
+    schema: "CREATE TABLE t (c)",
+    apply: (db, command) => db.prepare("INSERT INTO t VALUES (?)").run(command).changes,
+  });
+
+it.each<[string, Harm]>([
+  ["a bad record", flip("command 5")],
+  ["neither log nor snapshot", lose("segments", "snapshots", "log.sqlite")],
+  ["no identity", lose("peers.json")],
+])("a machine on disk gives all its commands beside %s", async (_, harm) => {
+  const [own, file] = [newPath(), newPath()];
+  const dataDir = await written(onDisk(own));
+  harm(dataDir);
+  const { warnings } = await backupDirectory(file, {
+    dataDir,
+    machine: onDisk(own),
+    scratch: onDisk(),
+    force: true,
+  });
+  expect(warnings?.join()).toContain("missing");
+  const next = { ...common, cluster: "next", dataDir: newPath(), machine: onDisk() };
+  await restoreDirectory(file, next);
+  await using server = await startServer(next);
+  await server.ready();
+  expect((await server.read()).prepare("SELECT * FROM t").all()).toHaveLength(6);
+});
