@@ -39,7 +39,7 @@ export function rerun<S, R>(
   const saved = isGuarded ? savedState(machine, at.state) : null;
   const { outcome, isExhausted } = applyCommand(machine, at, command);
   if (outcome?.failure && !isExhausted) return at;
-  if (saved !== null) return saved.isIntact() ? at : { ...at, state: saved.copy() };
+  if (saved !== null) return saved.isIntact() ? at : { ...at, state: saved.copy(machine) };
   if (isGuarded) reruns.unrepeated = [...reruns.unrepeated, at.index];
   else reruns.guardedTerms = [...reruns.guardedTerms, at.term];
   return null;

@@ -12,7 +12,8 @@ import { SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 export interface SavedState<S> {
   /** Whether the state is still as it was. */
   readonly isIntact: () => boolean;
-  readonly copy: () => S;
+  /** `restore` may also reset the fields of its machine, so that must be the caller's own. */
+  readonly copy: (by: StateMachine<S, unknown>) => S;
 }
 
 /** Null if the machine gives no snapshot. */
@@ -21,7 +22,7 @@ export function savedState<S, R>(machine: StateMachine<S, R>, state: S): SavedSt
   if (bytes === undefined) return null;
   return {
     isIntact: () => bytesOf(machine, state)?.equals(bytes) === true,
-    copy: () => machine.restore(bytes.toString()),
+    copy: (by) => by.restore(bytes.toString()),
   };
 }
 
@@ -33,10 +34,13 @@ function bytesOf<S, R>(machine: StateMachine<S, R>, state: S): Buffer | undefine
 /** The initial states that a replica has taken, as they were then. */
 const taken = new WeakMap<object, SavedState<unknown>>();
 
+/** The snapshot of each machine before its first command, if it gave one. */
+const firstSnapshots = new WeakMap<object, Buffer | undefined>();
+
 const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null, customInspect: false };
 
 /** Without a snapshot there is no way back, but a change must not pass unnoticed. */
-function unsaved(initial: object): SavedState<never> {
+function unsaved<S>(initial: S): SavedState<S> {
   const text = inspect(initial, WHOLE);
   return {
     isIntact: () => inspect(initial, WHOLE) === text,
@@ -49,12 +53,12 @@ function unsaved(initial: object): SavedState<never> {
 
 /** Plain data is also kept as a clone, because a snapshot may miss a part of it. */
 function originalOf<S, R>(machine: StateMachine<S, R>, initial: S & object): SavedState<S> {
-  const saved = savedState(machine, initial) ?? unsaved(initial);
+  const saved = savedState<S, R>(machine, initial) ?? unsaved<S>(initial);
   const clone = ifEqual(() => structuredClone(initial), initial);
   if (clone === null) return saved;
   return {
     isIntact: () => isDeepStrictEqual(initial, clone),
-    copy: () => ifEqual(saved.copy, clone) ?? structuredClone(clone),
+    copy: (by) => ifEqual<S>(() => saved.copy(by), clone) ?? structuredClone(clone),
   };
 }
 
@@ -75,23 +79,37 @@ function ifEqual<S>(copy: () => S, state: S): S | null {
  */
 export function takeInitial<S, R>(machine: StateMachine<S, R>, mayShare = false): S {
   const { initial, isImmutable } = machine;
-  if (isImmutable === true || typeof initial !== "object" || initial === null) return initial;
+  if (isImmutable === true) return initial;
   // Each server may have wrapped the same machine anew.
-  const inner = innerMachines.get(initial);
-  if (inner !== undefined) return { ...initial, machine: takeInitial(inner, mayShare) };
+  const inner = innerMachines.get(initial as object);
+  if (inner === undefined) return rewound(machine, unshared(machine, initial, mayShare));
+  return rewound(machine, { ...initial, machine: takeInitial(inner, mayShare) });
+}
+
+/** A machine may keep data beside `state`, in its own fields. Only its snapshot shows that. */
+function rewound<S, R>(machine: StateMachine<S, R>, state: S): S {
+  const bytes = bytesOf(machine, state);
+  if (!firstSnapshots.has(machine)) firstSnapshots.set(machine, bytes);
+  const first = firstSnapshots.get(machine);
+  return first === undefined || bytes?.equals(first) ? state : machine.restore(first.toString());
+}
+
+function unshared<S, R>(machine: StateMachine<S, R>, initial: S, mayShare: boolean): S {
+  if (typeof initial !== "object" || initial === null) return initial;
   const original = taken.get(initial) as SavedState<S> | undefined;
   if (original === undefined) {
-    taken.set(initial, originalOf(machine, initial));
+    taken.set(initial, originalOf(machine, initial) as SavedState<unknown>);
     return initial;
   }
-  if (!mayShare || !original.isIntact()) return original.copy();
-  return ifEqual(original.copy, initial) ?? initial;
+  if (!mayShare || !original.isIntact()) return original.copy(machine);
+  return ifEqual<S>(() => original.copy(machine), initial) ?? initial;
 }
 
 /** The initial state as it was before any command, only to be read. */
-export function readInitial<S, R>({ initial }: StateMachine<S, R>): S {
+export function readInitial<S, R>(machine: StateMachine<S, R>): S {
+  const { initial } = machine;
   const inner = innerMachines.get(initial as object);
   if (inner !== undefined) return { ...initial, machine: readInitial(inner) };
   const original = taken.get(initial as object) as SavedState<S> | undefined;
-  return original === undefined || original.isIntact() ? initial : original.copy();
+  return original === undefined || original.isIntact() ? initial : original.copy(machine);
 }
