@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { inspect } from "node:util";
+import { copyOfResponse } from "../shell/outcomes/response-copy.ts";
 import { withStrictness } from "../shell/outcomes/strictness.ts";
 import { textMachineOf } from "../state-machine/command-codec.ts";
 import type { StateMachine, StoredMachine } from "../state-machine/index.ts";
@@ -126,7 +127,8 @@ export function inMemory(given: object): StateMachine<unknown, unknown> {
       ...(check && { check }),
       apply: ({ commands }, command, index, version = 0) => {
         const scratch = scratchAt(stored, commands);
-        const response = applyTo(scratch, [command, index, version]);
+        // As a server does, to which a stored machine is not immutable.
+        const response = copyOfResponse(applyTo(scratch, [command, index, version]));
         return { state: rowsOf(scratch), response };
       },
       snapshot: ({ commands, text }) => JSON.stringify([commands, text]),

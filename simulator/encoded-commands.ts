@@ -1,5 +1,6 @@
 /** Simulations of a machine in any form, as simulations of one in memory with text commands. */
 import type { Model } from "../linearizability/index.ts";
+import { unlessThrows } from "../shell/interfaces/error-message.ts";
 import {
   type CommandCodec,
   type TextMachine,
@@ -9,9 +10,11 @@ import { isOfEffect3 } from "../state-machine/effect-3.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { isStoredMachine } from "../state-machine/stored-machine.ts";
 import { databaseOf, inMemory } from "./database-machine.ts";
+import { TwoShapes } from "./plan.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
 type AnyModel<I, R> = Model<unknown, I, R>;
+export type Encoder = (command: unknown) => string | TwoShapes;
 
 /** A machine of text commands may have a member `command` for its own purposes. */
 function isEncoding(machine: unknown): machine is object {
@@ -31,7 +34,7 @@ function simulatedFormOf<S, R>(given: unknown): TextMachine<S, R> {
 export function systemOf<S, R>(
   given: unknown,
   options: object,
-): { readonly system: SystemUnderTest<S, R>; readonly textOf: ((it: unknown) => string) | null } {
+): { readonly system: SystemUnderTest<S, R>; readonly textOf: Encoder | null } {
   const { upgradeFrom, model, invariant } = options as {
     upgradeFrom?: unknown;
     model?: AnyModel<unknown, R>;
@@ -49,7 +52,30 @@ export function systemOf<S, R>(
       }),
     ...(codec && typeof model?.step === "function" && { model: overText(model, codec) }),
   };
-  return { system, textOf: codec && ((command) => encoded(command, codec)) };
+  return { system, textOf: encoderOf(codec, upgradeFrom) };
+}
+
+function encoderOf(codec: CommandCodec | null, upgradeFrom: unknown): Encoder | null {
+  // What `typedMachine` has made takes texts, but can encode too.
+  const old = isEncoding(upgradeFrom) ? textMachineOf(upgradeFrom).codec : Object(upgradeFrom);
+  if (typeof old.encode !== "function" || codec?.isBytes)
+    return codec && ((command) => encoded(command, codec));
+  return (command) => {
+    const text = codec ? encoded(command, codec) : (command as string);
+    for (const call of oldCalls(codec ? command : unlessThrows(() => JSON.parse(text)))) {
+      const oldShape: unknown = unlessThrows(() => old.encode(call));
+      if (typeof oldShape === "string") return new TwoShapes(text, oldShape);
+    }
+    return text;
+  };
+}
+
+/** How a caller of the old release may have put `command`. A strict schema refuses a new field. */
+function* oldCalls(command: unknown): Generator<unknown> {
+  if (command !== undefined) yield command;
+  if (typeof command !== "object" || command === null) return;
+  const fields = Object.entries(command);
+  for (const at of fields.keys()) yield Object.fromEntries(fields.toSpliced(at, 1));
 }
 
 function encoded(command: unknown, { encode }: CommandCodec): string {
@@ -72,8 +98,8 @@ function overText<R>(model: AnyModel<unknown, R>, { decode }: CommandCodec): Any
 }
 
 /** `commands` of `simulate` as texts. What is invalid stays, to be refused later. */
-export function commandTexts(commands: unknown, textOf: (it: unknown) => string): unknown {
+export function commandTexts(commands: unknown, textOf: Encoder): unknown {
   if (Array.isArray(commands)) return commands.map(textOf);
   if (typeof commands !== "function") return commands;
-  return (random: () => number, now: number): string => textOf(commands(random, now));
+  return (random: () => number, now: number) => textOf(commands(random, now));
 }

@@ -14,7 +14,7 @@ import type {
 } from "../state-machine/index.ts";
 import { assertKnownOptions } from "../state-machine/known-options.ts";
 import type { DatabaseMachine } from "./database-machine.ts";
-import { systemOf } from "./encoded-commands.ts";
+import { type Encoder, systemOf } from "./encoded-commands.ts";
 import { SimulationError } from "./failure.ts";
 import { drawIncidents } from "./incidents.ts";
 import {
@@ -28,13 +28,13 @@ import {
   allFaults,
   CLOCK_JUMPS,
   type ClientOperation,
-  checked,
   clientTime,
   type Deployment,
   type Fault,
   LONGEST_FAULT,
   type Plan,
   planOf,
+  textsOf,
 } from "./plan.ts";
 import { runPlan } from "./run.ts";
 import { sizeOf } from "./shrink.ts";
@@ -102,7 +102,7 @@ export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
     .map(({ orders: operations, faults, jumps, ...rest }) => {
       const written = operations.map(({ at, client, command }): ClientOperation => {
         const text = typeof command === "function" ? command(clientTime(jumps, at)) : command;
-        return { at, client, command: text === null ? null : checked(text) };
+        return { at, client, ...(text === null ? { command: null } : textsOf(text)) };
       });
       const plan = { ...rest, orders: byTime(written), faults: byTime(faults) };
       // A seed shrinks towards bare drivers, whose runs are shorter.
@@ -162,10 +162,10 @@ export function clusterProperty(
 }
 
 /** What is no arbitrary stays, to be refused later. */
-function drawnTexts(commands: fc.Arbitrary<unknown>, textOf: (it: unknown) => string): unknown {
+function drawnTexts(commands: fc.Arbitrary<unknown>, textOf: Encoder): unknown {
   if (typeof commands?.generate !== "function") return commands;
-  return commands.map(
-    (it): DrawnCommand => (typeof it === "function" ? (now) => textOf(it(now)) : textOf(it)),
+  return commands.map((it) =>
+    typeof it === "function" ? (now: number) => textOf(it(now)) : textOf(it),
   );
 }
 

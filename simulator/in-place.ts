@@ -1,12 +1,12 @@
 /**
- * The checks keep and compare old states, so `apply` gets a copy that it may change. The copy is
- * made as the state was: by the same commands, from the same beginning. One from a snapshot would
- * hide what the snapshot forgets.
+ * Machines that change their state in place. Whole servers run them as they are. The other checks
+ * keep and compare old states, so there `apply` gets a copy. The copy is made as the state was: by
+ * the same commands, from the same beginning. One from a snapshot would hide what that forgets.
  */
 import { isDeepStrictEqual } from "node:util";
 import { readInitial } from "../shell/outcomes/state-copies.ts";
 import { assertSameTypes, ContractError } from "../state-machine/contract.ts";
-import { type StateMachine, snapshotParts } from "../state-machine/index.ts";
+import { type Applied, type StateMachine, snapshotParts } from "../state-machine/index.ts";
 import { versionOf } from "../state-machine/version.ts";
 
 /** How a state came about. */
@@ -40,15 +40,9 @@ export function onCopies<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> 
       const copy = steps.reduce((it, step) => step(it), begin());
       // A `snapshot` that changes the state must show.
       const before = hasSnapshot.has(state as object) ? machine.snapshot(copy) : null;
-      try {
-        const applied = machine.apply(copy, ...command);
-        noted(applied?.state, begin, [...steps, (it) => machine.apply(it, ...command).state]);
-        return applied;
-      } catch (error) {
-        if (before === null || machine.snapshot(copy) === before) throw error;
-        const advice = "A server keeps that change: throw before the first one";
-        throw new ContractError(`\`apply\` changed its state, and then threw ${error}. ${advice}`);
-      }
+      const applied = applyOrKeep(machine, before, copy, ...command);
+      noted(applied?.state, begin, [...steps, (it) => machine.apply(it, ...command).state]);
+      return applied;
     },
     snapshot: (state) => {
       if (isObject(state)) hasSnapshot.add(state);
@@ -57,6 +51,52 @@ export function onCopies<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> 
     ...(machine.snapshotParts && { snapshotParts: (state) => snapshotParts(machine, state) }),
     restore: (text) => noted(machine.restore(text), () => machine.restore(text)),
   };
+}
+
+/** `machine` without copies, as a real server runs it. */
+export function inPlace<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> {
+  return {
+    initial: readInitial(machine),
+    version: versionOf(machine),
+    apply: (state, ...command) => applyOrKeep(machine, machine.snapshot(state), state, ...command),
+    snapshot: (state) => machine.snapshot(state),
+    snapshotParts: (state) => snapshotParts(machine, state),
+    restore: (text) => machine.restore(text),
+  };
+}
+
+/** If `apply` throws, the state must still have the snapshot `before`. */
+function applyOrKeep<S, R>(
+  machine: StateMachine<S, R>,
+  before: string | null,
+  ...call: Parameters<StateMachine<S, R>["apply"]>
+): Applied<S, R> {
+  try {
+    return machine.apply(...call);
+  } catch (error) {
+    if (before === null || machine.snapshot(call[0]) === before) throw error;
+    const advice = "A server keeps that change: throw before the first one";
+    throw new ContractError(`\`apply\` changed its state, and then threw ${error}. ${advice}`);
+  }
+}
+
+/** Applies `commands` without copies, and yields after each one that succeeds. */
+export function* stepsInPlace<S, R>(
+  machine: StateMachine<S, R>,
+  commands: readonly string[],
+  version: number = versionOf(machine),
+): Generator<{ readonly command: string; readonly response: R; readonly hasMutated: boolean }> {
+  let state = machine.restore(machine.snapshot(readInitial(machine)));
+  for (const [at, command] of commands.entries()) {
+    try {
+      const [before, text] = [state, machine.snapshot(state)];
+      const { state: next, response } = machine.apply(before, command, at + 1, version);
+      state = next;
+      yield { command, response, hasMutated: machine.snapshot(before) !== text };
+    } catch {
+      // Other checks decide whether it may throw.
+    }
+  }
 }
 
 function isObject<S>(state: S): state is S & object {

@@ -1,6 +1,7 @@
 /** The checks of the user's state machine: determinism, the invariant, and linearizability. */
 import type { LogIndex } from "../kernel/index.ts";
 import { checkLinearizability } from "../linearizability/index.ts";
+import { copyOfResponse } from "../shell/outcomes/response-copy.ts";
 import { type ContractError, withContractChecks } from "../state-machine/contract.ts";
 import {
   type Applied,
@@ -17,6 +18,9 @@ import type { Operation } from "./client.ts";
 import { catching, mayThrowUnder } from "./failing-machine.ts";
 import { commandTextOf, diffExcerpts, quoted, shown } from "./format.ts";
 import { findClientAnomaly } from "./history.ts";
+import { inPlace, onCopies } from "./in-place.ts";
+import type { ClientOperation } from "./plan.ts";
+import { checkResponses } from "./response-check.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 import { checkUpgrade } from "./upgrade-check.ts";
 
@@ -32,27 +36,39 @@ const OWN_RULE = "Your State Machine";
 export function checkWithoutCluster<S, R>(
   system: SystemUnderTest<S, R>,
   commands: readonly string[],
+  orders: readonly ClientOperation[],
 ): Finding | null {
   const { machine, upgradeFrom } = system;
-  const tested = catching(machine, (version) => mayThrowUnder(system, version));
+  const tested = catching(onCopies(machine), (version) => mayThrowUnder(system, version));
   const cuts = [0, Math.floor(commands.length / 2), commands.length];
   const what = checkDeterminism(tested, commands, { cuts });
   if (what !== null) return { rule: OWN_RULE, what, details: [] };
-  return upgradeFrom ? withPurityChecks(() => checkUpgrade(upgradeFrom, machine, commands)) : null;
+  return withPurityChecks(
+    () =>
+      checkResponses(machine, commands) ??
+      (upgradeFrom ? checkUpgrade(upgradeFrom, machine, commands, orders) : null),
+  );
 }
 
 export class MachineChecker<S, R> {
   readonly #system: SystemUnderTest<S, R>;
   readonly #machine: StateMachine<S, R>;
+  readonly #earlier: StateMachine<S, R> | undefined;
   readonly #find: (finding: Finding) => void;
   readonly #effects = new Map<string, { readonly index: LogIndex; readonly response: R }>();
   readonly #steps: OuterStep<S>[] = [];
   /** The response of the user's machine within a session's, if the command has reached it. */
   readonly #responses = new WeakMap<SessionResponse<string>, { readonly response: R }>();
 
-  constructor(system: SystemUnderTest<S, R>, find: (finding: Finding) => void) {
+  /** With `isInPlace`, `apply` gets no copies, and the caller must keep no state of a server. */
+  constructor(system: SystemUnderTest<S, R>, find: (finding: Finding) => void, isInPlace = false) {
+    const checked = (it: StateMachine<S, R>): StateMachine<S, R> =>
+      isInPlace && it.isImmutable !== true
+        ? withContractChecks(inPlace(it), true)
+        : withContractChecks(onCopies(it));
     this.#system = system;
-    this.#machine = withContractChecks(system.machine);
+    this.#machine = checked(system.machine);
+    this.#earlier = system.upgradeFrom && checked(system.upgradeFrom as StateMachine<S, R>);
     this.#find = find;
   }
 
@@ -63,8 +79,12 @@ export class MachineChecker<S, R> {
 
   /** The same for the earlier release. Only that release looks at its states. */
   earlierMachineForServer(): Machine<S> {
-    const earlier = this.#system.upgradeFrom as StateMachine<S, R>;
-    return this.#withSessions(withContractChecks(earlier), () => true);
+    return this.#withSessions(this.#earlier as StateMachine<S, R>, () => true);
+  }
+
+  /** The very object that `apply` gave for `response`; undefined if the command did not reach it. */
+  originalOf(response: SessionResponse<string>): R | undefined {
+    return this.#responses.get(response)?.response;
   }
 
   #withSessions(own: StateMachine<S, R>, mayThrow: (version: number) => boolean): Machine<S> {
@@ -124,7 +144,7 @@ export class MachineChecker<S, R> {
       const what = `${text} took effect twice, as entries ${earlier.index} and ${index}`;
       return this.#find({ rule: "Commands Take Effect Once", what, details: [] });
     }
-    this.#effects.set(command, { index, response: reached.response });
+    this.#effects.set(command, { index, response: copyOfResponse(reached.response) });
     this.#checkInvariant(state.machine, before.machine, `after ${text}`, ` (entry ${index})`);
   }
 

@@ -45,6 +45,19 @@ export interface ClientOperation {
   readonly client: number;
   /** A command of the machine, or null for a read of its state. */
   readonly command: string | null;
+  /** The command as the schema of `upgradeFrom` writes it into a log. */
+  readonly oldShape?: string;
+}
+
+/** A command in the shapes of two releases. A user's own object cannot pass for one. */
+export class TwoShapes {
+  readonly command: string;
+  readonly oldShape: string;
+
+  constructor(command: string, oldShape: string) {
+    this.command = command;
+    this.oldShape = oldShape;
+  }
 }
 
 /** The restart of one server with the other release of the machine. */
@@ -222,7 +235,7 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
       typeof commands === "function"
         ? generateCommand(commands, random, clientTime(jumps, at))
         : one(commands);
-    return { at, client, command: checked(command) };
+    return { at, client, ...textsOf(command) };
   });
   // Swarm testing: each run omits some kinds, so that the others also occur alone.
   const kinds = faults.filter((kind) => !LEASE_FAULTS.includes(kind) && random() < 0.5);
@@ -247,8 +260,13 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
   return { ...plan, incidents: drawIncidents(settings.incidents, span, seed) };
 }
 
+export function textsOf(drawn: string | TwoShapes): Pick<ClientOperation, "command" | "oldShape"> {
+  if (!(drawn instanceof TwoShapes)) return { command: checked(drawn) };
+  return { command: checked(drawn.command), oldShape: drawn.oldShape };
+}
+
 /** `command`, if a server would take it. Throws RangeError if not. */
-export function checked(command: string): string {
+function checked(command: string): string {
   const refuse = (why: string): never => {
     throw new RangeError(`commands: ${JSON.stringify(command)?.slice(0, 40)} ${why}`);
   };
@@ -270,7 +288,9 @@ export function tokenOf(plan: Plan): string {
     seed,
     servers,
     leases ? 1 : 0,
-    operations.map(({ at, client, command }) => [at, client, command]),
+    operations.map(({ at, client, command, oldShape }) =>
+      [at, client, command].concat(oldShape ?? []),
+    ),
     faults.map(rowOf),
   ];
   const deployed = deployments?.map(({ kind, at, server }) => [kind, at, server]);
@@ -304,7 +324,12 @@ export function planOf(token: string): Plan {
       seed,
       servers,
       leases: leases === 1,
-      orders: operations.map(([at, client, command]: never[]) => ({ at, client, command })),
+      orders: operations.map(([at, client, command, oldShape]: never[]) => ({
+        at,
+        client,
+        command,
+        ...(oldShape === undefined ? {} : { oldShape }),
+      })),
       faults: faultsOf(faults, allFaults),
       ...(deployments && {
         deployments: deployments.map(([kind, at, server]: never[]) => ({ kind, at, server })),

@@ -3,7 +3,6 @@ import { withPurityChecks } from "../state-machine/purity.ts";
 import { removeScratches } from "./database-machine.ts";
 import type { HostObserver } from "./drivers/cluster.ts";
 import { DriverRun } from "./drivers/run-drivers.ts";
-import { onCopies } from "./in-place.ts";
 import { checkWithoutCluster } from "./machine-checker.ts";
 import type { Plan } from "./plan.ts";
 import type { Run } from "./result.ts";
@@ -12,16 +11,11 @@ import type { SystemUnderTest } from "./system-under-test.ts";
 
 /** Runs `plan` until a violation is found or all work is done. */
 export function runPlan<S, R>(
-  own: SystemUnderTest<S, R>,
+  system: SystemUnderTest<S, R>,
   given: Plan,
   observer?: HostObserver,
 ): Run {
-  const { machine, upgradeFrom } = own;
-  const system = {
-    ...own,
-    machine: onCopies(machine),
-    upgradeFrom: upgradeFrom && onCopies(upgradeFrom),
-  };
+  const { machine } = system;
   // The leader refuses some commands before they are in the log.
   const planned = given.orders.filter(({ command }) => {
     return command === null || (machine.check?.(command) ?? null) === null;
@@ -29,7 +23,7 @@ export function runPlan<S, R>(
   const plan = { ...given, orders: planned };
   const commands = planned.flatMap(({ command }) => (command === null ? [] : [command]));
   try {
-    const finding = checkWithoutCluster(system, commands);
+    const finding = checkWithoutCluster(system, commands, given.orders);
     if (finding !== null) return { finding, hash: "", counts: {}, lines: [], milliseconds: 0 };
     return withPurityChecks(() => runCluster(system, plan, observer));
   } finally {

@@ -10,6 +10,8 @@ import { versionOf, versionsUpTo } from "../state-machine/version.ts";
 import type { Finding } from "./agreement.ts";
 import { catching, THROWS } from "./failing-machine.ts";
 import { diffExcerpts, quoted } from "./format.ts";
+import { onCopies } from "./in-place.ts";
+import type { ClientOperation } from "./plan.ts";
 
 type Machine = StateMachine<unknown, unknown>;
 
@@ -22,8 +24,27 @@ class Mistake extends Error {
   }
 }
 
-/** The first mistake of the upgrade that `commands` show; null if there is none. */
+const OLD_SHAPE =
+  "This run has commands as the old schema wrote them. The new schema never sees those, " +
+  "so `apply` must supply the default of a new field itself";
+
+/** The first mistake that `commands` show, or the old shapes of `orders`; null if there is none. */
 export function checkUpgrade(
+  earlier: Machine,
+  later: Machine,
+  commands: readonly string[],
+  orders: readonly ClientOperation[],
+): Finding | null {
+  const finding = firstMistake(earlier, later, commands);
+  if (finding !== null || orders.every(({ oldShape }) => oldShape === undefined)) return finding;
+  const logged = orders.flatMap(({ oldShape }) =>
+    oldShape !== undefined && (earlier.check?.(oldShape) ?? null) === null ? [oldShape] : [],
+  );
+  const found = firstMistake(earlier, later, [...logged, ...commands]);
+  return found && { ...found, details: [...found.details, OLD_SHAPE] };
+}
+
+function firstMistake(
   earlier: Machine,
   later: Machine,
   commands: readonly string[],
@@ -43,8 +64,8 @@ class Releases {
   readonly #new: Machine;
 
   constructor(earlier: Machine, later: Machine) {
-    this.#old = withContractChecks(catching(earlier, () => true));
-    this.#new = withContractChecks(catching(later, () => true));
+    this.#old = withContractChecks(catching(onCopies(earlier), () => true));
+    this.#new = withContractChecks(catching(onCopies(later), () => true));
   }
 
   compare(commands: readonly string[], version: number): void {

@@ -63,9 +63,12 @@ export function validateMachine(machine: StateMachine<unknown, unknown>): string
 
 /**
  * Wraps `machine` to throw `ContractError` if a function returns an invalid value, if it is impure
- * during `withPurityChecks`, or if `apply` mutates its state.
+ * during `withPurityChecks`, or if `apply` mutates its state without `mayMutate`.
  */
-export function withContractChecks<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> {
+export function withContractChecks<S, R>(
+  machine: StateMachine<S, R>,
+  mayMutate = false,
+): StateMachine<S, R> {
   const snapshot = (state: S): string =>
     textFrom(
       "snapshot",
@@ -82,7 +85,7 @@ export function withContractChecks<S, R>(machine: StateMachine<S, R>): StateMach
       const error = validateResult(applied) ?? validateResultShape(applied as Applied<S, R>);
       if (error !== null) throw wrong("apply", error);
       const after = snapshot(state);
-      if (after === before) return applied as Applied<S, R>;
+      if (after === before || mayMutate) return applied as Applied<S, R>;
       const isShort = before.length + after.length < 300;
       const change = isShort ? `, from ${before} to ${after}` : "";
       const what = "`apply` changed the state that it was given";

@@ -112,6 +112,7 @@ export abstract class Cluster {
       throwsAt: (index) => this.#throwsAt(index, isEarlier),
       program: this.program,
       inner,
+      originalOf: (response) => checker.originalOf(response),
       isEarlier,
       version,
       faults,

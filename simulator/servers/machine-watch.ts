@@ -1,6 +1,7 @@
 /** The state that each replica must have at each index, and the outcome of each command. */
 import type { LogIndex, ServerId } from "../../kernel/index.ts";
 import type { SessionResponse } from "../../state-machine/index.ts";
+import { textOf } from "../../state-machine/text-of.ts";
 import { Agreement } from "../agreement.ts";
 import { diffExcerpts, shown } from "../format.ts";
 import type { CommittedLog } from "./committed-log.ts";
@@ -106,9 +107,17 @@ export class MachineWatch {
     this.checkMended(by, response.mended, index);
     const given = JSON.stringify(response.inner);
     const real = JSON.stringify(this.agreement.at(index)?.response ?? null);
-    if (response.index === index && given === real) return;
+    if (response.index === index && given === real) return this.#checkOriginal(by, response);
     const what = `${by} gives for entry ${index} a response of entry ${response.index}`;
     this.#stage.find("Answers Are True", what, `given: ${given}`, `real:  ${real}`);
+  }
+
+  #checkOriginal(by: ServerId, { index, inner, original }: Response): void {
+    if (original === undefined || inner?.kind !== "answered") return;
+    const given = textOf(original);
+    if (given === inner.response) return;
+    const what = `${by} gives for entry ${index} a response that a later command has changed`;
+    this.#stage.find("Answers Are True", what, `given: ${given}`, `real:  ${inner.response}`);
   }
 
   /** A replica has shown `state` as the one after entry `index`. */

@@ -3,14 +3,17 @@
  * machine runs in each form that a server takes: immutable, changed in place, and in SQLite.
  */
 import type { DatabaseSync } from "node:sqlite";
+import { deserialize, serialize } from "node:v8";
 import type { LogIndex } from "../../kernel/index.ts";
 import type { EmbeddedServer } from "../../shell/index.ts";
+import { unlessThrows } from "../../shell/interfaces/error-message.ts";
 import type {
   Applied,
   SessionResponse,
   Sessions,
   StateMachine,
 } from "../../state-machine/index.ts";
+import { textOf as dataText } from "../../state-machine/text-of.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Machine } from "../machine-checker.ts";
 import { currentProcess } from "../world/process.ts";
@@ -39,6 +42,8 @@ export interface Response {
   readonly index: LogIndex;
   readonly mended: readonly LogIndex[];
   readonly inner: SessionResponse<string> | null;
+  /** The response of the machine under test, of which `inner` has the text. */
+  readonly original: unknown;
 }
 
 export interface Attempt {
@@ -60,6 +65,7 @@ export interface MachineFaults {
 export interface Release {
   readonly program: Program;
   readonly inner: Machine<unknown>;
+  readonly originalOf: (response: SessionResponse<string>) => unknown;
   readonly isEarlier: boolean;
   readonly version: number;
   /** Stands for the text of its `apply`. */
@@ -110,7 +116,20 @@ function change(
   else state.last = index;
   if (step !== null) state.inner = step.state;
   if (release.faults.skews) state.isSkewed = true;
-  return { index, mended: state.mended, inner: step?.response ?? null };
+  return {
+    index,
+    mended: state.mended,
+    inner: step?.response ?? null,
+    original: originalIn(release, step),
+  };
+}
+
+/** Undefined for one that a leader could not send to a follower as it is, such as a function. */
+function originalIn({ program, originalOf }: Release, step: InnerStep | null): unknown {
+  if (step === null || program.form !== "in-place") return undefined;
+  const original = originalOf(step.response);
+  const sent = unlessThrows(() => dataText(deserialize(serialize(original))));
+  return sent === dataText(original) ? original : undefined;
 }
 
 /** All but the state of the machine under test. */
@@ -137,6 +156,8 @@ function check(command: string): string | null {
 
 function inMemory(release: Release): OuterMachine {
   const isImmutable = release.program.form === "immutable";
+  // A machine that changes in place may also respond with the same object each time.
+  const reused = {};
   const snapshotParts = function* (state: OuterState): Generator<string> {
     yield " ".repeat(release.program.ballast);
     if (release.faults.givesNoSnapshot) throw new Error(NO_SNAPSHOT);
@@ -150,7 +171,8 @@ function inMemory(release: Release): OuterMachine {
     apply: (before, command, index, version = 0) => {
       const isPure = release.program.isMostlyPure && callOf(command)?.kind !== "throw";
       const state = isImmutable || isPure ? { ...before } : before;
-      return { state, response: change(release, state, { command, index, version }) };
+      const response = change(release, state, { command, index, version });
+      return { state, response: state === before ? Object.assign(reused, response) : response };
     },
     afterRestore: (state, floor) => ({ ...state, floor }),
     snapshot: (state) => textOf(release, state),
@@ -160,6 +182,7 @@ function inMemory(release: Release): OuterMachine {
 }
 
 function inSqlite(release: Release, folder: string): object {
+  const reused = {};
   const changing = <A>(db: DatabaseSync, work: (state: OuterState) => A): A => {
     const state = stateIn(release, db);
     try {
@@ -174,7 +197,9 @@ function inSqlite(release: Release, folder: string): object {
     version: release.version,
     check,
     apply: (db, command, index, version) =>
-      changing(db, (state) => change(release, state, { command, index, version })),
+      changing(db, (state) =>
+        Object.assign(reused, change(release, state, { command, index, version })),
+      ),
     afterRestore: (db, floor) => changing(db, (state) => Object.assign(state, { floor })),
   });
   const capture: typeof machine.capture = () => {

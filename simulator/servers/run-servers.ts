@@ -1,4 +1,7 @@
 /** Runs a plan on whole servers: the faults, then the drills, then the checks at rest. */
+
+import type { Finding } from "../agreement.ts";
+import { stepsInPlace } from "../in-place.ts";
 import { type Incident, isDrill } from "../incidents.ts";
 import { MachineChecker } from "../machine-checker.ts";
 import type { Deployment, Plan } from "../plan.ts";
@@ -23,15 +26,18 @@ import { FOUNDING, SUDDEN } from "./sudden-incidents.ts";
 
 export function runServers(system: SystemUnderTest<unknown, unknown>, plan: Plan): Run {
   const stage = new Stage(plan, system.bugs ?? {});
-  const checker = new MachineChecker(system, (it) => {
+  const form = mutates(system, plan) ? "in-place" : undefined;
+  const program = drawProgram(stage, stage.chance("program"), form);
+  const find = (it: Finding): void => {
     stage.finding ??= it;
-  });
+  };
+  const checker = new MachineChecker(system, find, program.form === "in-place");
   const hasEarlierMachine = system.upgradeFrom !== undefined;
   const site = new Site({
     stage,
     checker,
     hasEarlierMachine,
-    program: drawProgram(stage, stage.chance("program")),
+    program,
     name: "simulated",
     replicatesAddresses: stage.chance("addresses").happens(0.6),
     founders: Array.from({ length: plan.servers }, (_, at) => `n${at + 1}`),
@@ -50,6 +56,14 @@ export function runServers(system: SystemUnderTest<unknown, unknown>, plan: Plan
     lines.push({ at: now, text: `${client} ${command ?? "reads"} -> no answer yet` });
   }
   return { finding, hash: stage.hash.digest("hex").slice(0, 16), counts, lines, milliseconds: now };
+}
+
+/** A machine that changes its state in place could take another form only by copies. */
+function mutates({ machine, upgradeFrom }: SystemUnderTest<unknown, unknown>, plan: Plan): boolean {
+  const commands = plan.orders.flatMap(({ command }) => command ?? []);
+  return [machine, upgradeFrom].some(
+    (it) => it && !it.isImmutable && [...stepsInPlace(it, commands)].some((it) => it.hasMutated),
+  );
 }
 
 function* story(site: Site, clients: Clients): Script {

@@ -102,8 +102,10 @@ export class ServerRun implements Replica {
 
   readonly viewOf = (own: Inner): View => {
     const { latest } = this.site;
-    const { isEarlier, inner } = this.release;
-    const state = isEarlier ? latest.restore(inner.snapshot(own)) : own;
+    const { isEarlier, inner, program } = this.release;
+    // The checks keep a view, while the server goes on changing its own state.
+    const state =
+      isEarlier || program.form === "in-place" ? latest.restore(inner.snapshot(own)) : own;
     return { state, text: latest.snapshot(state) };
   };
 

@@ -34,10 +34,10 @@ export interface Settings {
 const LEASE_SHARE = 0.625;
 const LEASED_TIMEOUT = 400;
 
-export function drawProgram({ plan }: Stage, chance: Chance): Program {
+export function drawProgram({ plan }: Stage, chance: Chance, fixed?: Program["form"]): Program {
   const hasBackup = plan.incidents?.some(({ kind }) => kind === "backup");
   const drawn = chance.pick(["immutable", "in-place", "stored"]);
-  const form = drawn === "stored" && !hasSqliteMachine() ? "in-place" : drawn;
+  const form = fixed ?? (drawn === "stored" && !hasSqliteMachine() ? "in-place" : drawn);
   const digest = chance.pick(["snapshot", "function", "function", "none"]);
   return {
     form,
