@@ -1,12 +1,14 @@
 /**
  * State machines whose commands are values instead of text. A schema checks each command before it
- * is proposed. The log holds what the schema makes of it, as JSON, so the schema may change later.
+ * is proposed. The log holds what the schema makes of it, as JSON. The schema never runs again, so
+ * after it has changed, `apply` still gets old commands in their old shape.
  */
 import type { LogIndex } from "../kernel/types.ts";
 import { isOfEffect3 } from "./effect-3.ts";
-import { type JsonLike, validateJson } from "./json.ts";
+import { type JsonLike, plainText } from "./json.ts";
+import { jsonSnapshot, restoreJson } from "./json-snapshot.ts";
 import { inheritSource } from "./source.ts";
-import { type Applied, SnapshotError, type StateMachine } from "./state-machine.ts";
+import type { Applied, StateMachine } from "./state-machine.ts";
 import type { StoredMachine } from "./stored-machine.ts";
 
 /** A schema of Zod, Valibot, ArkType, Effect and others: see standardschema.dev. */
@@ -40,7 +42,7 @@ export interface TypedMachineOptions<S, R, I, O> {
   readonly apply: (state: S, command: O, index: LogIndex, version?: number) => Applied<S, R>;
   /** As `StateMachine.check`, with what the schema made of the command. */
   readonly check?: (command: O) => string | null;
-  /** Without these two, the state must be plain JSON. */
+  /** Without these two, the state must be plain JSON. Its fields may be `undefined`. */
   readonly snapshot?: (state: S) => string;
   readonly restore?: (text: string) => S;
   /** As `StateMachine.snapshotParts`. With it, `snapshot` may be left out. */
@@ -78,7 +80,7 @@ export function typedMachine<S, R, I, O extends JsonLike<O>>(
   } = options;
   assertSchema(schema);
   const whole = (state: S): string =>
-    snapshotParts ? [...snapshotParts.call(options, state)].join("") : plainText(state);
+    snapshotParts ? [...snapshotParts.call(options, state)].join("") : jsonSnapshot(state);
   const machine: TypedMachine<S, R, I> = {
     ...rest,
     initial,
@@ -89,7 +91,7 @@ export function typedMachine<S, R, I, O extends JsonLike<O>>(
     snapshot: snapshot?.bind(options) ?? whole,
     ...(snapshotParts && { snapshotParts: snapshotParts.bind(options) }),
     ...(afterRestore && { afterRestore: afterRestore.bind(options) }),
-    restore: restore?.bind(options) ?? ((text) => parsed(text) as S),
+    restore: restore?.bind(options) ?? ((text) => restoreJson(text) as S),
   };
   return inheritSource(machine, options);
 }
@@ -113,30 +115,16 @@ export function checked<O>(text: string, check: (command: O) => string | null): 
   return check(command);
 }
 
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    throw new SnapshotError(`the snapshot is not JSON: ${(error as Error).message}`);
-  }
-}
-
 export function encoded<I, O>(schema: CommandSchema<I, O>, command: unknown): string {
   const result = schema["~standard"].validate(command);
   if (result instanceof Promise) throw new TypeError("the schema of commands answers too late");
   if (result.issues !== undefined) {
     throw new TypeError(`the command: ${result.issues.map(issueText).join("; ")}`);
   }
-  return plainText(result.value);
+  return plainText(result.value, "undefined-fields");
 }
 
 function issueText({ message, path = [] }: SchemaIssue): string {
   const names = path.map((it) => String(typeof it === "object" ? it.key : it));
   return names.length === 0 ? message : `${names.join(".")}: ${message}`;
-}
-
-function plainText(value: unknown): string {
-  const error = validateJson(value);
-  if (error !== null) throw new TypeError(`it is not plain JSON: ${error}`);
-  return JSON.stringify(value);
 }

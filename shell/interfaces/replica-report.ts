@@ -16,6 +16,8 @@ export interface ReplicaReport {
   readonly version?: number;
   /** The highest format of ledger records that it reads. Absent before release 0.4.0. */
   readonly ledgerFormat?: number;
+  /** Its `withSessions` takes a response with an `undefined` field. Absent before 0.5.0. */
+  readonly dropsUndefined?: boolean;
   /** Absent if it takes no digests. */
   readonly checkpoints?: CheckpointReport;
   /** Absent if its release is 0.2.0 or earlier. */

@@ -27,6 +27,8 @@ export interface Leadership {
   readonly canJudge: boolean;
   /** The last entry that a peer is known to have applied. */
   readonly appliedByPeers: LogIndex;
+  /** A member is known to keep the rule of `withExactResponses`. It would stop at a success. */
+  readonly needsExactResponses?: boolean;
 }
 
 /** What the rule reads of a replica. */

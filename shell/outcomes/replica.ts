@@ -4,6 +4,7 @@
  */
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import { REFUSED_RESPONSE, withExactResponses } from "../../state-machine/json.ts";
 import type { Notice } from "../interfaces/replica-report.ts";
 import {
   applyEntry,
@@ -157,9 +158,11 @@ export class Replica<S, R> {
     this.#detachLastHeld();
     const standing = this.#standing(entry, leadership);
     const isKnownFailure = standing === "failed";
+    const isExact = isFirstJudge && standing === "open" && leadership.needsExactResponses === true;
+    const apply = (): Step<S, R> => withExactResponses(isExact, () => this.#apply(before, entry));
     const step = isKnownFailure
       ? this.#repeatFailure(before, entry)
-      : withStrictness(this.#strictness(entry, standing), () => this.#apply(before, entry));
+      : withStrictness(this.#strictness(entry, standing), apply);
     if (step.isExhausted && !isFirstJudge && this.needsMargin(entry)) {
       state.reruns.wholeStack = [...state.reruns.wholeStack, entry.index];
       if (this.settings.kind === "in-place") this.#undo();
@@ -324,7 +327,9 @@ export class Replica<S, R> {
     const command = commandOf(entry) as string;
     const { message, isExhausted, term } = state.verdicts.failures[at.index] as RecordedFailure;
     if (this.settings.kind !== "in-place" || isExhausted) return failedStep(at, command, message);
-    const after = this.#rerun(at, command);
+    // If it succeeded now, a rebuild would take back a change that the cluster has kept.
+    const isExact = message.includes(REFUSED_RESPONSE);
+    const after = withExactResponses(isExact, () => this.#rerun(at, command));
     const mayBeRevoked = term > at.term && isPrompt(state, at);
     const hasItsText = at.ledger.judge?.source === this.settings.source;
     if (state.needsRebuild && mayBeRevoked && hasItsText) this.#doubt(at.index);

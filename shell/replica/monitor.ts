@@ -118,6 +118,14 @@ export class Monitor<S, R> {
     return heard === undefined || heard.report?.outcomes?.canJudge === true;
   }
 
+  /** As `Leadership.needsExactResponses`. */
+  needsExactResponses(state: State): boolean {
+    for (const [peer, { report }] of this.#heard) {
+      if (!report?.dropsUndefined && isMember(configurationOf(state), peer)) return true;
+    }
+    return false;
+  }
+
   heard(peer: ServerId): Heard | undefined {
     return this.#heard.get(peer);
   }
@@ -245,6 +253,7 @@ export class Monitor<S, R> {
     return {
       ...this.#briefReport(false),
       ledgerFormat: SESSIONS_FORMAT,
+      dropsUndefined: true,
       ...(checkpoints && { checkpoints }),
       // Without an answer, a replica of an earlier release would wait for ever.
       votes: asked.flatMap((index) =>

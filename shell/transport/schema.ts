@@ -123,6 +123,7 @@ export const ReportSchema = Schema.Struct({
   digests: Digests,
   version: Schema.optionalKey(Count),
   ledgerFormat: Schema.optionalKey(Count),
+  dropsUndefined: Schema.optionalKey(Schema.Boolean),
   checkpoints: Schema.optionalKey(
     Schema.Struct({ scheme: Short, digests: Digests, wantsNext: Schema.Boolean }),
   ),

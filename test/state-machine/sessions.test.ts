@@ -297,7 +297,7 @@ describe("the machine inside", () => {
     [undefined, "undefined"],
     [Number.NaN, "NaN"],
     [{ a: [1, -0] }, "at .a[1]: -0"],
-    [{ a: { b: undefined } }, "at .a.b: undefined"],
+    [{ a: { b: [undefined] } }, "at .a.b[0]: undefined"],
     [[() => 1], "at [0]: function"],
     // biome-ignore lint/suspicious/noSparseArray: a hole is what is refused.
     [[1, , 2], "at [1]: undefined"],

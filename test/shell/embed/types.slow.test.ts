@@ -14,6 +14,8 @@ import { simulate } from "${ROOT}/simulator/index.ts";
 import { clusterProperty } from "${ROOT}/simulator/fast-check.ts";
 import * as fc from "${ROOT}/node_modules/fast-check/lib/fast-check.js";
 import type { Key } from "${ROOT}/node_modules/effect/dist/Context.js";
+import { z } from "${ROOT}/node_modules/zod/index.js";
+import * as v from "${ROOT}/node_modules/valibot/dist/index.mjs";
 const { startServer, sqliteMachine } = shell;
 declare function schema<T>(): machines.CommandSchema<T, T>;
 declare function a<T>(): T;
@@ -84,8 +86,31 @@ const usesOf = (type: string): readonly string[] => [
   `sqliteMachine({ file: "f", command: schema<${type}>(), apply: () => 0 });`,
   `simulate({ command: schema<${type}>(), initial: 0, ${APPLY} }, { commands: [] });`,
 ];
-const PLAIN = ["Add", "Add | null", "Add[]", "[Add, 1]", "Record<string, Add>", "machines.Json"];
-const NOT_PLAIN = ["Date", "() => 0", "Add & { at: Date }", "{ all: (() => 0)[] }", "Map<0, 0>"];
+const PLAIN = [
+  "Add",
+  "Add | null",
+  "Add[]",
+  "[Add, 1]",
+  "Record<string, Add>",
+  "machines.Json",
+  "unknown",
+  "{ a?: { b: Add | undefined }[] | undefined; c: unknown[] }",
+];
+const NOT_PLAIN = [
+  "Date",
+  "() => 0",
+  "Add & { at: Date }",
+  "{ all: (() => 0)[] }",
+  "Map<0, 0>",
+  "{ at?: Date | undefined }",
+  "undefined[]",
+];
+const SCHEMAS = [
+  "z.object({ note: z.string().optional(), any: z.unknown(), all: z.record(z.string(), z.any()) })",
+  'z.looseObject({ note: z.string().brand("note").nullish(), json: z.json() })',
+  "z.union([z.object({ note: z.string() }), z.object({ note: z.undefined() })])",
+  "v.object({ note: v.optional(v.string()), any: v.unknown() })",
+];
 
 const CORRECT = [
   ...Object.values(FORMS).map(
@@ -93,6 +118,13 @@ const CORRECT = [
       `{ const it = await startServer({ ...options, machine: ${machine} }); same<typeof it, shell.EmbeddedServer<${server}>>(true); }`,
   ),
   ...PLAIN.flatMap(usesOf),
+  ...SCHEMAS.flatMap((schema) => {
+    const machine = `{ command: ${schema}, initial: 0, apply: (n, it) => ({ state: n + (it.note?.length ?? 0), response: it }) }`;
+    return [
+      `(await (await startServer({ ...options, machine: ${machine} })).propose(a())).note?.length;`,
+      `machines.withSessions(machines.typedMachine(${machine}), sessions);`,
+    ];
+  }),
   ...Object.entries(FORMS).flatMap(([name, [machine, server]]) => {
     const [state, , command = "string"] = server.split(", ");
     const invariant = `invariant: (it) => same<typeof it, ${state}>(true)`;

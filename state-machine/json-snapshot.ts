@@ -1,0 +1,100 @@
+/**
+ * The snapshot of a typed machine that has no `snapshot` of its own.
+ *
+ * JSON drops a field that is `undefined`. A server that restores such a text would then differ from
+ * the others, in `Object.keys`, in a spread, and in the order of its keys once the field is set.
+ * Yet the text must stay JSON: earlier releases parse it, and so does a `restore` that a program
+ * adds later. So a list of these fields follows, written in the whitespace that JSON ignores.
+ */
+import { plainText } from "./json.ts";
+import { SnapshotError } from "./state-machine.ts";
+
+/** JSON's four kinds of whitespace are the digits of base 4. */
+const DIGITS = " \t\n\r";
+/** The list begins with this. `JSON.stringify` writes none of its characters. */
+const MARK = "\r\t\r\t";
+
+type Fields = Record<string, unknown>;
+/** An `undefined` field: its position among the keys, its name, and the numbers of its owners. */
+type Gap = readonly [position: number, name: string, owners: number[]];
+
+/** Throws TypeError unless `state` is plain JSON, apart from parts that are `undefined`. */
+export function jsonSnapshot(state: unknown): string {
+  const text = plainText(state, "undefined-parts");
+  const gaps = new Map<string, Gap>();
+  for (const [number, owner] of objectsIn(state).entries()) {
+    if (!Object.values(owner).includes(undefined)) continue;
+    for (const [position, name] of Object.keys(owner).entries()) {
+      if (owner[name] !== undefined) continue;
+      const key = `${position} ${name}`;
+      if (!gaps.has(key)) gaps.set(key, [position, name, []]);
+      gaps.get(key)?.[2].push(number);
+    }
+  }
+  if (gaps.size === 0) return text;
+  return text + MARK + toWhitespace(JSON.stringify([...gaps.values()]));
+}
+
+/** The state of `jsonSnapshot`, or of any JSON text. Throws SnapshotError for another text. */
+export function restoreJson(text: string): unknown {
+  try {
+    const state: unknown = JSON.parse(text);
+    const end = text.trimEnd().length;
+    if (text.startsWith(MARK, end))
+      fillGaps(state, JSON.parse(fromWhitespace(text.slice(end + MARK.length))));
+    return state;
+  } catch (error) {
+    throw new SnapshotError(`the snapshot is not JSON: ${(error as Error).message}`);
+  }
+}
+
+/** Numbers the objects and arrays of a state, breadth first. */
+function objectsIn(state: unknown): readonly Fields[] {
+  const isObject = (it: unknown): it is Fields => typeof it === "object" && it !== null;
+  const all = [state].filter(isObject);
+  for (const owner of all) {
+    for (const part of Object.values(owner)) if (isObject(part)) all.push(part);
+  }
+  return all;
+}
+
+function fillGaps(state: unknown, gaps: readonly Gap[]): void {
+  const objects = objectsIn(state);
+  const missing = new Map<Fields, string[]>();
+  for (const [position, name, owners] of gaps) {
+    for (const number of owners) {
+      const owner = objects[number] as Fields;
+      if (Array.isArray(owner)) owner[position] = undefined;
+      else missing.set(owner, Object.assign(missing.get(owner) ?? [], { [position]: name }));
+    }
+  }
+  for (const [owner, names] of missing) insertFields(owner, names);
+}
+
+/** `names` has holes where the present fields go. Keys keep the order in which they are defined. */
+function insertFields(owner: Fields, names: readonly (string | undefined)[]): void {
+  const present = Object.entries(owner).reverse();
+  for (const [name] of present) delete owner[name];
+  for (let at = 0; at < names.length || present.length > 0; at++) {
+    const gap = names[at];
+    const [name, value] = gap === undefined ? (present.pop() as [string, unknown]) : [gap];
+    // An assignment would treat `__proto__` otherwise.
+    Object.defineProperty(owner, name, { value, ...ORDINARY });
+  }
+}
+
+const ORDINARY = { writable: true, enumerable: true, configurable: true };
+
+/** Four digits for each character of a JSON text, once all are ASCII. */
+function toWhitespace(json: string): string {
+  const escaped = (it: string): string => `\\u${it.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  const digits = (it: string): string =>
+    [6, 4, 2, 0].map((shift) => DIGITS[(it.charCodeAt(0) >> shift) & 3]).join("");
+  return json.replace(/[^ -~]/g, escaped).replace(/./g, digits);
+}
+
+function fromWhitespace(text: string): string {
+  return text.replace(/\s{4}/g, (digits) =>
+    String.fromCharCode([...digits].reduce((code, it) => 4 * code + DIGITS.indexOf(it), 0)),
+  );
+}
