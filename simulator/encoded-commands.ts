@@ -10,11 +10,15 @@ import { isOfEffect3 } from "../state-machine/effect-3.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { isStoredMachine } from "../state-machine/stored-machine.ts";
 import { databaseOf, inMemory } from "./database-machine.ts";
+import { shown } from "./format.ts";
 import { TwoShapes } from "./plan.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
 type AnyModel<I, R> = Model<unknown, I, R>;
 export type Encoder = (command: unknown) => string | TwoShapes;
+
+/** No smaller form of a new kind of command fits the old schema, so the search needs an end. */
+const MAX_OLD_CALLS = 64;
 
 /** A machine of text commands may have a member `command` for its own purposes. */
 function isEncoding(machine: unknown): machine is object {
@@ -72,10 +76,25 @@ function encoderOf(codec: CommandCodec | null, upgradeFrom: unknown): Encoder | 
 
 /** How a caller of the old release may have put `command`. A strict schema refuses a new field. */
 function* oldCalls(command: unknown): Generator<unknown> {
-  if (command !== undefined) yield command;
-  if (typeof command !== "object" || command === null) return;
-  const fields = Object.entries(command);
-  for (const at of fields.keys()) yield Object.fromEntries(fields.toSpliced(at, 1));
+  const calls = new Map<string, unknown>(command === undefined ? [] : [[shown(command), command]]);
+  for (const call of calls.values()) {
+    yield call;
+    for (const smaller of withOneFieldLess(call)) {
+      if (calls.size >= MAX_OLD_CALLS) break;
+      calls.set(shown(smaller), smaller);
+    }
+  }
+}
+
+function* withOneFieldLess(value: unknown): Generator<unknown> {
+  if (typeof value !== "object" || value === null) return;
+  const fields = Object.entries(value);
+  const isList = Array.isArray(value);
+  if (!isList) for (const at of fields.keys()) yield Object.fromEntries(fields.toSpliced(at, 1));
+  for (const [name, part] of fields) {
+    for (const smaller of withOneFieldLess(part))
+      yield Object.assign(isList ? [] : {}, value, { [name]: smaller });
+  }
 }
 
 function encoded(command: unknown, { encode }: CommandCodec): string {

@@ -82,7 +82,7 @@ export class MachineChecker<S, R> {
     return this.#withSessions(this.#earlier as StateMachine<S, R>, () => true);
   }
 
-  /** The very object that `apply` gave for `response`; undefined if the command did not reach it. */
+  /** The object that `apply` gave for `response`; undefined if the command did not reach it. */
   originalOf(response: SessionResponse<string>): R | undefined {
     return this.#responses.get(response)?.response;
   }

@@ -1,5 +1,5 @@
 /**
- * Finds a response that a later command changes before its caller looks at it. A server copies data,
+ * Finds a response that a later command changes before its caller looks. A server copies data,
  * but no function and no instance of a class, and nothing of a machine that declares `isImmutable`.
  */
 import { inspect, types } from "node:util";

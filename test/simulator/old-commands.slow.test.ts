@@ -34,9 +34,9 @@ it("a new default that changes old commands is found, and its token repeats that
   }
 });
 
-it("it is found if each command has the new field, which the old schema refuses", () => {
+it("it is found if each command has new fields, which the old schema refuses", () => {
   const upgradeFrom = { ...first, command: first.command.strict() };
-  const commands = (): Payment => ({ cents: 100, kind: "in" });
+  const commands = () => ({ cents: 100, kind: "in" as const, tags: [{ name: "new" }] });
   expect(() => simulate(careless, { ...few, upgradeFrom, commands })).toThrow(FOUND);
 });
 

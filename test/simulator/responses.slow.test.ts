@@ -1,4 +1,4 @@
-/** The simulator runs a machine that changes in place as a server does, and watches its responses. */
+/** The simulator runs a machine that changes in place as a server does. */
 import { expect, it } from "vitest";
 import { simulate } from "../../simulator/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
