@@ -35,6 +35,8 @@ export interface ClientEnvironment<S> {
   readonly now: () => number;
   /** The pause after a refusal, in milliseconds. */
   readonly retryDelay: number;
+  /** How much longer than usual a client waits for an answer. */
+  readonly patience?: () => number;
   readonly servers: readonly ServerId[];
   readonly after: (milliseconds: number, act: () => void) => void;
   /** Calls `act` when a message arrives, which it may never do. */
@@ -105,7 +107,7 @@ export class Client<S> {
 
   #send(): void {
     const attempt = ++this.#attempt;
-    const { servers, transmit, after, ask, textOf } = this.#environment;
+    const { servers, transmit, after, ask, textOf, patience } = this.#environment;
     const server = servers[this.#server % servers.length] as ServerId;
     const operation = this.#operation;
     const take = (outcome: Effect.Effect<unknown, RequestError>): void => {
@@ -128,7 +130,7 @@ export class Client<S> {
       if (!ask(server, request))
         transmit(() => this.#retry(attempt, this.#server + 1, this.#environment.retryDelay));
     });
-    after(TIMEOUT_MS, () => this.#retry(attempt, this.#server + 1, 0));
+    after(TIMEOUT_MS + (patience?.() ?? 0), () => this.#retry(attempt, this.#server + 1, 0));
   }
 
   #retry(attempt: number, server: number, pause: number): void {

@@ -19,7 +19,13 @@ const SLOW_WRITE = { least: 50, most: 400 };
 /** The probability that a message is lost, or duplicated. */
 const PROBABILITY = 0.3;
 
+/** From half of `most` up to `most`, for a `share` from 0 up to 1. */
+export const upTo = (most: number, share: number): number => (most * (1 + share)) / 2;
+
 export class FaultInjector {
+  /** The most that each round trip and each fsync take beyond their usual time. */
+  roundTripMs = 0;
+  fsyncMs = 0;
   readonly #seed: number;
   readonly #ids: readonly ServerId[];
   readonly #count: (name: string) => void;
@@ -40,6 +46,14 @@ export class FaultInjector {
   /** Ends a fault. Returns false if it has ended already. */
   end(active: ActiveFault): boolean {
     return this.#active.delete(active);
+  }
+
+  /**
+   * How much longer callers wait between requests. A leader with the smallest batches commits two
+   * entries in a round trip and an fsync, and no cluster keeps up with more than it can commit.
+   */
+  get patienceMs(): number {
+    return 5 * (this.roundTripMs + this.fsyncMs);
   }
 
   get isIdle(): boolean {
@@ -108,7 +122,7 @@ export class FaultInjector {
   /** How long a server's disk takes for a write, in milliseconds. */
   writeTime(id: ServerId): number {
     const share = this.prng(`disk of ${id}`)();
-    if (!this.find("slow-disk", id)) return 1 + share * WRITE;
+    if (!this.find("slow-disk", id)) return 1 + share * WRITE + upTo(this.fsyncMs, share);
     this.#count("slow writes");
     return SLOW_WRITE.least + share * (SLOW_WRITE.most - SLOW_WRITE.least);
   }

@@ -1,6 +1,12 @@
 /** The faults that only a whole server has: those of its files, its program and its operator. */
 import { randomNumbers } from "../lib/tables/random-numbers.ts";
 
+/** These last for the whole run, so the cluster must recover and serve in spite of them. */
+const LASTING = {
+  "slow-links": "each round trip takes up to a third of the election timeout",
+  "slow-fsyncs": "each fsync takes up to a third of the election timeout",
+} as const;
+
 /** These happen among the other faults. */
 const SUDDEN = {
   "full-disk": "a disk has no room left",
@@ -43,7 +49,7 @@ const DRILLS = {
 } as const;
 
 /** The kinds of incidents, with their descriptions. `simulate` takes them as `faults`. */
-export const incidentKinds = { ...SUDDEN, ...DRILLS } as const;
+export const incidentKinds = { ...SUDDEN, ...DRILLS, ...LASTING } as const;
 
 export type IncidentKind = keyof typeof incidentKinds;
 export type DrillKind = keyof typeof DRILLS;
@@ -80,6 +86,7 @@ export function isDrill(kind: IncidentKind): kind is DrillKind {
 }
 
 const MOST_SUDDEN = 6;
+const LASTING_CHANCE = 0.3;
 /** The chance of a first drill, and of each further one. */
 const DRILL_CHANCE = 0.55;
 /** Kinds with many variants, or whose harm shows only after other faults, are drawn more often. */
@@ -108,8 +115,9 @@ export function drawIncidents(
     if (kind !== undefined) drawn.push({ kind, at, lasts: 20 + below(1500), pick: below(1000) });
   };
   const weighted = kinds.flatMap((kind) => Array<IncidentKind>(WEIGHTS[kind] ?? 1).fill(kind));
-  const sudden = weighted.filter((kind) => !isDrill(kind));
+  const sudden = weighted.filter((kind) => kind in SUDDEN);
   for (let left = below(MOST_SUDDEN + 1); left > 0; left--) draw(sudden, below(span));
   while (random() < DRILL_CHANCE) draw(weighted.filter(isDrill), span);
+  for (const kind of kinds) if (kind in LASTING && random() < LASTING_CHANCE) draw([kind], 0);
   return drawn.sort((a, b) => a.at - b.at);
 }

@@ -46,6 +46,7 @@ export class Clients {
     return {
       now: () => stage.now,
       retryDelay: 70,
+      patience: () => stage.injector.patienceMs,
       servers: site.names,
       after: (milliseconds, act) => stage.events.after(milliseconds, act),
       transmit: (act) => {

@@ -38,7 +38,7 @@ export class Load {
       const run = this.#site.target(this.#chance.below(1000)).run;
       for (let left = this.#chance.pick([1, 1, 3]); left > 0; left--) this.#send(run, "");
       if (this.#isPlain && run === this.#site.leader?.run && run?.open.size === 0) this.burst(run);
-      yield this.#chance.below(this.#isPlain ? 50 : pace);
+      yield this.#chance.below((this.#isPlain ? 50 : pace) + this.#site.stage.injector.patienceMs);
     }
   }
 

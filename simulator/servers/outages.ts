@@ -143,7 +143,7 @@ export function* backlog(fault: FaultContext): Script {
 /** Waits a while for a leader other than `former`, and returns it just after its election. */
 function* nextLeader({ stage, site, chance }: FaultContext, former: Computer): Script<Computer> {
   for (let left = 2000; left > 0 && site.leader === former; left--) yield* stage.suffer(1);
-  yield chance.below(10);
+  yield chance.below(10 + stage.injector.roundTripMs);
   return site.leader ?? former;
 }
 

@@ -20,6 +20,26 @@ type SuddenKind = Exclude<IncidentKind, DrillKind>;
 /** These begin before the first server starts. */
 export const FOUNDING: readonly IncidentKind[] = ["other-members", "wiped-founder", "ambush"];
 
+/** Returns a third of the shortest election timeout, or less. */
+function lagOf({ site, chance }: FaultContext): number {
+  const timeout = Math.min(...site.computers.map((it) => it.settings.timing.electionTimeout));
+  return Math.ceil(timeout / chance.pick([3, 3, 6, 15]));
+}
+
+function* slowLinks(fault: FaultContext): Script {
+  const { stage } = fault;
+  stage.injector.roundTripMs = lagOf(fault);
+  stage.trace(`round trips take up to ${stage.injector.roundTripMs} ms more`, "runs on slow links");
+  yield 0;
+}
+
+function* slowFsyncs(fault: FaultContext): Script {
+  const { stage } = fault;
+  stage.injector.fsyncMs = lagOf(fault);
+  stage.trace(`fsyncs take up to ${stage.injector.fsyncMs} ms more`, "runs with slow fsyncs");
+  yield 0;
+}
+
 function* fillDisk({ stage, target, lasts }: FaultContext): Script {
   stage.trace(`the disk of ${target.id} is full for ${lasts} ms`, "disks full");
   target.drive.fullness++;
@@ -193,6 +213,8 @@ function* backUpTarget({ stage, target, backups }: SuddenContext): Script {
 }
 
 export const SUDDEN: Readonly<Record<SuddenKind, (fault: SuddenContext) => Script>> = {
+  "slow-links": slowLinks,
+  "slow-fsyncs": slowFsyncs,
   "full-disk": fillDisk,
   "disk-error": failDisk,
   "power-cut": cutPower,

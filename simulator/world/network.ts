@@ -1,6 +1,6 @@
 /** The computers that can dial each other, and what the faults do to their bytes. */
 import { FRAME, FRAME_OVERHEAD, PREAMBLE } from "../../shell/transport/frames.ts";
-import type { FaultInjector } from "../fault-injector.ts";
+import { type FaultInjector, upTo } from "../fault-injector.ts";
 
 /** A piece of a write, which enters its connection after `delay` milliseconds. */
 export interface Piece {
@@ -54,7 +54,8 @@ export class Network {
   }
 
   latency(): number {
-    return 1 + Math.floor(this.random() * MOST_LATENCY);
+    const share = this.random();
+    return 1 + Math.floor(share * MOST_LATENCY + upTo(this.#injector.roundTripMs / 2, share));
   }
 
   /** TCP keeps all bytes in order. But a transport may lose, repeat and reorder Raft's messages. */
