@@ -6,6 +6,8 @@ import type { Fault, FaultKind } from "./plan.ts";
 export interface ActiveFault {
   readonly fault: Fault;
   readonly server: ServerId;
+  /** In a partition: the one peer that `server` still reaches. */
+  readonly companion?: ServerId;
 }
 
 /** How often something happened, by its name. */
@@ -80,9 +82,9 @@ export class FaultInjector {
     return made;
   }
 
-  sideOf({ fault, server }: ActiveFault, id: ServerId): boolean {
+  sideOf({ fault, server, companion }: ActiveFault, id: ServerId): boolean {
     // Half of the partitions cut off one server alone.
-    if ((fault.pick >> 1) % 2 === 0) return id === server;
+    if ((fault.pick >> 1) % 2 === 0) return id === server || id === companion;
     const sides = this.#ids.map((_, at) => ((fault.pick >> (at + 2)) & 1) === 1);
     if (sides.every((side) => side === sides[0])) return id === server;
     return sides[this.#ids.indexOf(id)] as boolean;

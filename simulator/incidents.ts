@@ -86,7 +86,7 @@ export function isDrill(kind: IncidentKind): kind is DrillKind {
 }
 
 const MOST_SUDDEN = 6;
-const LASTING_CHANCE = 0.3;
+const LASTING_CHANCE = 0.35;
 /** The chance of a first drill, and of each further one. */
 const DRILL_CHANCE = 0.55;
 /** Kinds with many variants, or whose harm shows only after other faults, are drawn more often. */
@@ -96,7 +96,7 @@ const WEIGHTS: Partial<Record<IncidentKind, number>> = {
   "catch-up": 3,
   "cold-start": 2,
   "failing-burst": 2,
-  "lost-in-change": 2,
+  "lost-in-change": 4,
   "lost-majority": 2,
   outage: 3,
   redeploy: 2,

@@ -4,7 +4,7 @@ import { File } from "../world/disk.ts";
 import type { Computer } from "./computer.ts";
 import { type FaultContext, skip, untilBack } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
-import { amongFaults, backlog, catchUp, isSpare, loseInChange, outage } from "./outages.ts";
+import { amongFaults, backlog, catchUp, isSpare, loseInChanges, outage } from "./outages.ts";
 import { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
 import { cutPower } from "./sudden-incidents.ts";
@@ -169,6 +169,6 @@ export const DRILLS: Readonly<
   outage,
   "catch-up": catchUp,
   backlog,
-  "lost-in-change": loseInChange,
+  "lost-in-change": loseInChanges,
   "cold-start": (fault) => cutPower({ ...fault, lasts: 0 }),
 };

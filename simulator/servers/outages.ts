@@ -141,17 +141,36 @@ export function* backlog(fault: FaultContext): Script {
 }
 
 /** Waits a while for a leader other than `former`, and returns it just after its election. */
-function* nextLeader({ stage, site, chance }: FaultContext, former: Computer): Script<Computer> {
-  for (let left = 2000; left > 0 && site.leader === former; left--) yield* stage.suffer(1);
-  yield chance.below(10 + stage.injector.roundTripMs);
+function* nextLeader({ stage, site }: FaultContext, former: Computer): Script<Computer> {
+  const most = 2000 + stage.injector.patienceMs;
+  for (let left = most; left > 0 && site.leader === former; left--) yield* stage.suffer(1);
   return site.leader ?? former;
 }
 
+/** A server dies in the middle of a broadcast: its last messages may reach just one of `peers`. */
+function* lastWords(fault: FaultContext, peers: readonly Computer[]): Script {
+  const { stage, chance } = fault;
+  if (chance.happens(0.2)) return yield chance.below(10);
+  const cut = { ...isolationOf(fault), companion: chance.pick(peers).id };
+  stage.trace(`${cut.server} reaches only ${cut.companion}`);
+  stage.injector.begin(cut);
+  yield* stage.suffer(20 + stage.injector.patienceMs);
+  stage.injector.end(cut);
+}
+
+export function* loseInChanges(fault: FaultContext): Script {
+  const { site, pick, chance } = fault;
+  if (site.members.voters.length < 3) return skip(fault);
+  for (let left = chance.pick([1, 2, 3]); left > 0 && site.members.voters.length >= 3; left--) {
+    yield* loseInChange({ ...fault, target: site.target(pick) });
+    yield* healthy(site);
+  }
+}
+
 /** A learner is promoted, or replaces a voter. Each set of voters can spare one server. */
-export function* loseInChange(fault: FaultContext): Script {
+function* loseInChange(fault: FaultContext): Script {
   const { stage, site, target, chance } = fault;
   const { voters, learners } = site.members;
-  if (voters.length < 3) return skip(fault);
   const added = yield* startNew(site, 1, true);
   yield* addLearners(site, added);
   yield* healthy(site);
@@ -161,12 +180,17 @@ export function* loseInChange(fault: FaultContext): Script {
   const cut = isolationOf({ ...fault, target: leader });
   const force = chance.happens(0.5);
   if (leader.run) stage.spawn(changeMembers(leader.run, { ...wanted, force }));
-  yield chance.pick([0, chance.below(30)]);
+  const hasBegun = (): boolean => leader.run?.status?.configuration.outgoingVoters.length !== 0;
+  const span = 30 + stage.injector.patienceMs;
+  if (chance.happens(0.3)) yield chance.below(span);
+  else for (let left = span; left > 0 && !hasBegun(); left--) yield 1;
   let lost = chance.pick([leader, target, ...added]);
-  if (chance.happens(0.5)) {
+  if (chance.happens(0.75)) {
     stage.trace(`${leader.id} is cut off`);
     stage.injector.begin(cut);
     lost = yield* nextLeader(fault, leader);
+    const peers = site.computers.filter((it) => it !== leader && it !== lost);
+    yield* lastWords({ ...fault, target: lost }, peers);
   }
   stage.trace(`${lost.id} is lost for good`, "servers lost in a change");
   lost.holds++;
