@@ -49,6 +49,7 @@ export type { SnapshotSource } from "./interfaces/snapshot-source.ts";
 export { defaultTiming, type Timing } from "./interfaces/timers.ts";
 export { fileJournal } from "./journal/journal.ts";
 export type { JournalOptions } from "./journal/writer.ts";
+export type { ErrorCode } from "./participation/codes.ts";
 export { makeServer, type ServerOptions, type WithStoredMachine } from "./runtime/make-server.ts";
 export { exportSqlite } from "./sqlite-machine/sqlite-export.ts";
 export { importSqlite } from "./sqlite-machine/sqlite-import.ts";

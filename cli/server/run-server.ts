@@ -1,14 +1,15 @@
 /** Runs a server as a process: it prints events and handles signals. */
 
 import { isIPv6 } from "node:net";
+import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Scope from "effect/Scope";
 import { runService, type Service } from "../../service/service.ts";
 import { successorOf } from "../../shell/embed/step-down.ts";
-import { messageOf } from "../../shell/interfaces/error-message.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../../shell/interfaces/log.ts";
-import { withCode } from "../../shell/participation/codes.ts";
+import { tagged } from "../../shell/participation/codes.ts";
+import { diagnose } from "../../shell/storage/errors.ts";
 import { isLoopback } from "../../shell/transport/index.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { onInterruption } from "../common/interrupt.ts";
@@ -39,11 +40,13 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
   );
   if (Exit.isFailure(started)) {
     await Effect.runPromise(Scope.close(scope, Exit.void));
-    const reason = withCode(reasonOf(started), "cannot-start");
-    log("error", "failed", `cannot serve: ${reason}`, { reason });
+    const error = Cause.squash(started.cause);
+    const { message: reason, code } = tagged(diagnose(error), "cannot-start");
+    log("error", "failed", `cannot serve: ${reason}`, { reason, code });
     done(interruption, hangUp);
     // While a machine starts, its name or address may not be there yet. A port may be busy briefly.
-    const isPassing = /\b(EADDRNOTAVAIL|EADDRINUSE|ENOTFOUND|EAI_[A-Z]+)\b/.test(reason);
+    const { systemCode = "" } = Object(error) as { systemCode?: string };
+    const isPassing = /^(EADDRNOTAVAIL|EADDRINUSE|ENOTFOUND|EAI_[A-Z]+)$/.test(systemCode);
     return isPassing ? EXIT.violated : EXIT.failed;
   }
   service = started.value;
@@ -58,13 +61,12 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
   warnOfPlainTokens(options.api, log);
   process.send?.("ready");
   hangUp?.begin();
-  const failure = Effect.runPromise(failed).then(({ message }) => ({ message }));
-  const end = await Promise.race([failure, ending.promise]);
+  const end = await Promise.race([Effect.runPromise(failed), ending.promise]);
   if (typeof end === "string") {
     const successor = successorOf(await Effect.runPromise(service.server.status));
     const next = successor === null ? "" : `; ${successor} should lead next`;
     log("info", "stopping", `is stopping: ${end}${next}`, { reason: end, successor });
-  } else log("error", "failed", `has stopped: ${end.message}`, { reason: end.message });
+  }
   await Effect.runPromise(Scope.close(scope, Exit.void));
   if (typeof end === "string") log("info", "stopped", "has stopped");
   done(interruption, hangUp);
@@ -90,14 +92,6 @@ function reloadCredentials(settings: ServeSettings, service: Service, log: LogFu
     const text = `keeps its old certificates and tokens: ${reason}`;
     log("error", "certificates-refused", text, { reason });
   }
-}
-
-function reasonOf(exit: Exit.Failure<unknown, { readonly message: string }>): string {
-  const failure = exit.cause.reasons[0];
-  if (failure === undefined) return "the reason is unknown";
-  const error =
-    failure._tag === "Fail" ? failure.error : "defect" in failure ? failure.defect : failure;
-  return messageOf(error);
 }
 
 function done(...listeners: readonly ({ readonly dispose: () => void } | null)[]): void {

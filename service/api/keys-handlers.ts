@@ -64,7 +64,7 @@ function staleOf({ server }: ApiContext): Answer<ClusterState<KeyValueState>> {
     Effect.zip(server.status, server.counters),
     ([{ id, appliedIndex, lastIndex }, { entries_applied: applied = 0 }]) => {
       // Its state may be wrong, not only old.
-      const trouble = server.inner.whyNot("forward");
+      const trouble = server.inner.whyNot("forward")?.message ?? null;
       if (trouble !== null) return Effect.fail(new Problem({ code: "stopped", detail: trouble }));
       if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex) && !caughtUp.has(server)) {
         const detail = `${id} has heard no leader since its start, so its keys are not loaded yet`;

@@ -10,6 +10,7 @@ import { createSecureContext } from "node:tls";
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
+import { socketFields } from "../../shell/interfaces/error-fields.ts";
 import type { Membership } from "../../shell/interfaces/server.ts";
 import type { Durations } from "../../shell/metrics/exposition.ts";
 import { validatePem, validateReplacement } from "../../shell/transport/certificates.ts";
@@ -131,9 +132,10 @@ export interface ServedApi {
 }
 
 /** The API cannot start with these options. */
-export class ApiError extends Schema.TaggedError<ApiError>()("ApiError", {
-  message: Schema.String,
-}) {}
+export class ApiError extends Schema.TaggedError<ApiError>()("ApiError", socketFields) {}
+
+const cannotListen = ({ message, code }: NodeJS.ErrnoException): ApiError =>
+  new ApiError({ message, code: "cannot-start", systemCode: code });
 
 const checkOptions = Effect.fnUntraced(function* (options: Omit<ApiOptions, "server">) {
   const { host } = options.listen;
@@ -156,7 +158,7 @@ export function checkApi(
 ): Effect.Effect<void, ApiError, Scope.Scope> {
   return Effect.andThen(
     checkOptions(options),
-    Effect.mapError(holdPort(options.listen), ({ message }) => new ApiError({ message })),
+    Effect.mapError(holdPort(options.listen), cannotListen),
   );
 }
 
@@ -184,10 +186,7 @@ export function serveApi(options: OwnOptions): Effect.Effect<ServedApi, ApiError
       ),
       (it) => close(it, connections, Math.min(IDLE_MS, options.handoverMs ?? 0)),
     );
-    const bound = yield* Effect.mapError(
-      listen(http, { host, port }),
-      ({ message }) => new ApiError({ message }),
-    );
+    const bound = yield* Effect.mapError(listen(http, { host, port }), cannotListen);
     const scheme = options.tls === undefined ? "http" : "https";
     const name = bound.family === "IPv6" ? `[${bound.address}]` : bound.address;
     return {

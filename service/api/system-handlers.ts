@@ -22,7 +22,7 @@ export const systemHandlers: Handlers<typeof operations.system> = {
   ready: (context) =>
     Effect.flatMap(Effect.andThen(health(context), context.server.status), (status) => {
       const leaderless = status.leaderId === null ? "no leader is known" : null;
-      const detail = context.server.inner.whyNot("ready") ?? leaderless;
+      const detail = context.server.inner.whyNot("ready")?.message ?? leaderless;
       if (detail !== null) return Effect.fail(new Problem({ code: "not-ready", detail }));
       return Effect.as(context.upToDate, done);
     }),
@@ -41,7 +41,7 @@ export const systemHandlers: Handlers<typeof operations.system> = {
 
 function health({ server, stopped }: ApiContext): Answer<typeof done> {
   return Effect.suspend(() => {
-    const detail = stopped() ?? server.inner.whyNot("health");
+    const detail = stopped() ?? server.inner.whyNot("health")?.message ?? null;
     if (detail === null) return Effect.succeed(done);
     return Effect.fail(new Problem({ code: "stopped", detail }));
   });

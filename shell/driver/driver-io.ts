@@ -23,6 +23,7 @@ import type { MachineFailed, Refused } from "../interfaces/server.ts";
 import type { PeerRegistry, SnapshotFiles, StorageError } from "../interfaces/services.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
+import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
 import type { Digested } from "../replica/checkpoints.ts";
 import type { MonitorHost } from "../replica/monitor.ts";
 import type { RecorderHost } from "../replica/recorder.ts";
@@ -44,7 +45,7 @@ export type Input<S, R> =
   /** The write in flight is durable. */
   | { readonly kind: "written" }
   /** This server has learnt that it must not participate. */
-  | { readonly kind: "excluded"; readonly why: string }
+  | { readonly kind: "excluded"; readonly why: Diagnosis }
   /** The server is about to stop. `done` is called when a successor needs nothing more of it. */
   | { readonly kind: "stopping"; readonly done: () => void }
   | Hint
@@ -80,7 +81,11 @@ export type SnapshotInput =
   /** The snapshot that `saveSnapshot` was given is durable. */
   | { readonly kind: "snapshot-saved"; readonly snapshot: Snapshot; readonly bytes: number }
   /** It was not stored, because there is none, or because no server could read so many bytes. */
-  | { readonly kind: "snapshot-impossible"; readonly failure: Refused | MachineFailed }
+  | {
+      readonly kind: "snapshot-impossible";
+      readonly failure: Refused | MachineFailed;
+      readonly code?: ErrorCode | undefined;
+    }
   /** A peer's snapshot that the driver expects has not arrived whole. */
   | { readonly kind: "snapshot-dropped"; readonly snapshot: Snapshot };
 
@@ -114,7 +119,7 @@ export interface KernelCode {
 
 /** What keeps a server from giving or taking images. */
 export interface ImageHealth {
-  readonly alarms: readonly string[];
+  readonly alarms: readonly Diagnosis[];
   /** Its machine gives none, so a peer that needs one needs another leader. */
   readonly isBroken: boolean;
   /** If not, `peer` gets no image for now, and the log need not wait for it. */

@@ -13,6 +13,7 @@ import {
 } from "../../kernel/index.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { type RequestError, Stopped } from "../interfaces/server.ts";
+import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
 import type { Boot, DriverIo, SnapshotInput } from "./driver-io.ts";
 import { type Answer, refused } from "./requests.ts";
 import {
@@ -114,7 +115,7 @@ export class Snapshots {
       case "snapshot-saved":
         return this.#saved(input.snapshot, input.bytes);
       case "snapshot-impossible":
-        return this.#impossible(input.failure);
+        return this.#impossible(input.failure, input.code);
       case "snapshot-dropped":
         return this.arrived(input.snapshot, 0);
     }
@@ -142,8 +143,8 @@ export class Snapshots {
   }
 
   /** Fails those who wait for a snapshot. */
-  stop(reason: string): void {
-    const failure = Effect.fail(new Stopped({ message: reason }));
+  stop(reason: Diagnosis): void {
+    const failure = Effect.fail(new Stopped(reason));
     this.#answerUpTo(Number.POSITIVE_INFINITY, failure);
     for (const answer of this.#newCallers.splice(0)) answer(failure);
   }
@@ -238,17 +239,17 @@ export class Snapshots {
 
   #saved({ lastIndex, lastTerm }: Snapshot, bytes: number): void {
     const text = `stored a snapshot up to entry ${lastIndex}`;
-    this.#host.log("info", "snapshot", text, { lastIndex, lastTerm, bytes });
+    this.#host.log("info", "snapshot", text, { action: "stored", lastIndex, lastTerm, bytes });
     const isForPeer = this.#pending?.isForPeer ?? false;
     this.#pending = { index: lastIndex, isForPeer, isStored: true, imageBytes: bytes };
     this.#failed = null;
     this.#files = null;
   }
 
-  #impossible(failure: RequestError): void {
+  #impossible(failure: RequestError, code?: ErrorCode): void {
     const isTooLarge = failure._tag === "Refused";
     this.#host.count(isTooLarge ? "snapshots_too_large" : "snapshots_failed");
-    this.#host.log("error", "snapshot", `cannot store a snapshot: ${failure.message}`);
+    this.#host.log("error", "snapshot", `cannot store a snapshot: ${failure.message}`, { code });
     if (this.#pending === null) return;
     const { index, isForPeer } = this.#pending;
     this.#pending = null;

@@ -22,11 +22,12 @@ import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 import { emptyLedger } from "../outcomes/ledger.ts";
 import { settingsOf } from "../outcomes/replica-state.ts";
 import { readInitial } from "../outcomes/state-copies.ts";
+import { tagged, tagOfMessage } from "../participation/codes.ts";
 import { type Replayed, replay, replayLog } from "../replica/replay.ts";
 import { preambleOf, restored } from "../replica/snapshot-contents.ts";
 import { ownerName, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
-import { Damaged, fail } from "../storage/errors.ts";
+import { advise, Damaged, fail } from "../storage/errors.ts";
 import { openSnapshot } from "../storage/load.ts";
 import { readIdentityFile } from "../storage/peer-registry.ts";
 import { NoRoom } from "../storage/room.ts";
@@ -49,7 +50,7 @@ export interface BackupSummary {
   readonly warnings?: readonly string[];
 }
 
-const ITS_MACHINE = "give the machine that the cluster runs";
+const ITS_MACHINE = advise("wrong-machine", "give the machine that the cluster runs");
 
 function overText<S, R>(machine: object): StateMachine<S, R> | StoredMachine<R, S> {
   return textMachineOf<S, R>(machine).machine;
@@ -68,8 +69,7 @@ function withMachine<A>(where: string, what: string, work: () => A): A {
 function rethrown(where: string, what: string): (error: unknown) => never {
   return (error) => {
     if (error instanceof StorageError) throw error;
-    if (error instanceof Damaged || error instanceof NoRoom)
-      throw new StorageError({ message: error.message });
+    if (error instanceof Damaged || error instanceof NoRoom) throw new StorageError(tagged(error));
     return fail(where, `${what}: ${messageOf(error)}`, ITS_MACHINE);
   };
 }
@@ -166,8 +166,12 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   const scratch = options.scratch && overText<S, R>(options.scratch);
   const trust = (warnings: readonly string[] | undefined): void => {
     if (warnings === undefined || options.force === true) return;
+    const code = warnings.map(tagOfMessage).find(Boolean);
     const advice = "back up another server's, or give `force: true` if no better one is left";
-    fail(dataDir, `it cannot be trusted (${warnings.join("; ")})`, advice);
+    fail(dataDir, `it cannot be trusted (${warnings.join("; ")})`, {
+      message: advice,
+      code,
+    });
   };
   if (isStoredMachine(machine)) {
     if (!isStoredMachine(scratch) || scratch === machine) {
@@ -189,7 +193,12 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   const mismatch = withMachine(dataDir, "it cannot be replayed", () =>
     options.force === true ? null : machineMismatch(machine, { durable, data }, replayed),
   );
-  if (mismatch !== null) fail(dataDir, mismatch, `${ITS_MACHINE}, or \`force: true\` if it is`);
+  if (mismatch !== null)
+    fail(
+      dataDir,
+      mismatch,
+      advise("wrong-machine", `${ITS_MACHINE.message}, or \`force: true\` if it is`),
+    );
   const failedCommands = failures.length + replayed.recorded;
   const whole = { pin: (parts: Iterable<string>) => parts, checkedBytes: Number.POSITIVE_INFINITY };
   return {

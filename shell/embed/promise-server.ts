@@ -226,7 +226,7 @@ function ready<S, R>(
   const retry = (): Effect.Effect<void, Stopped> => {
     if (performance.now() >= warnAt) {
       warnAt = Number.POSITIVE_INFINITY;
-      log("warn", "not-ready", reasonOf(server));
+      log("warn", "not-ready", reasonOf(server), { code: server.inner.whyNot("ready")?.code });
     }
     return Effect.andThen(Effect.sleep(POLL_INTERVAL), attempt);
   };
@@ -241,7 +241,7 @@ function reasonOf<S, R>(server: InnerServer<S, R>): string {
   const { awaits = [], leaderId } = Effect.runSync(server.status);
   if (awaits.length > 0) return `waits for ${awaits.join(", ")}: a first start needs all members`;
   const why = server.inner.whyNot("ready");
-  if (why) return `is not ready: ${why}`;
+  if (why) return `is not ready: ${why.message}`;
   if (leaderId === null) return "waits for a leader, which needs a majority of the voters";
   return `waits to catch up with the leader ${leaderId}`;
 }

@@ -21,6 +21,7 @@ import type {
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import { logFunctionOf } from "../interfaces/log.ts";
 import type { RunningServer, Server } from "../interfaces/server.ts";
 import { Refused } from "../interfaces/server.ts";
 import {
@@ -180,6 +181,11 @@ async function start<S, R, A = string>(
       Effect.provide(stepDown(server, options), context),
     );
     const promises = withPromises(server, leave, close, decode, options.logger);
+    const log = logFunctionOf(options.id, options.logger);
+    // A failure has a code, and is logged where it happens.
+    void promises.failed.then(
+      ({ code, message }) => code ?? log("info", "stopped", `has stopped: ${message}`),
+    );
     internals.set(promises.read, server.inner);
     server.inner.onDemoted(() => leadership.end());
     return { ...promises, whileLeader: (work) => leadership.add(work, promises.ready) };

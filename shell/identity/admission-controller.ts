@@ -29,8 +29,9 @@ import {
 import type { LogFunction } from "../interfaces/log.ts";
 import { removalText } from "../interfaces/server.ts";
 import type { IdentityStore, PeerAdmission } from "../interfaces/services.ts";
-import { awaitingBootstrapText, unjoinedText } from "../participation/messages.ts";
-import type { Fact } from "../participation/participation.ts";
+import type { Diagnosis } from "../participation/codes.ts";
+import { awaitingBootstrapText, unjoined } from "../participation/messages.ts";
+import { type Fact, factOf } from "../participation/participation.ts";
 import {
   afterContradiction,
   afterFinalRefusal,
@@ -47,7 +48,7 @@ import type { Admission } from "./admission-state.ts";
 import { afterDeparture, awaitedMembers } from "./bootstrap.ts";
 import { Encounters } from "./encounters.ts";
 import { isPastOf } from "./lineage.ts";
-import { reboundText } from "./rebinding.ts";
+import { partlyRebound } from "./rebinding.ts";
 import { floorAt, type IdentityRecord } from "./record.ts";
 import {
   isUnconfirmed,
@@ -66,7 +67,7 @@ export interface AdmissionHost {
   /** Milliseconds since 1970. */
   readonly wallClock: () => number;
   /** This server must not participate until it restarts. */
-  readonly exclude: (why: string) => void;
+  readonly exclude: (why: Diagnosis) => void;
 }
 
 /** Peers hear of these before any message that depends on them, and only once they are durable. */
@@ -84,6 +85,8 @@ const DURABLE = [
 function refusalText(peer: ServerId, why: string): string {
   return `refuses a server that runs as ${peer}: ${why}`;
 }
+
+const waiting = (message: string): Diagnosis => ({ code: "waiting-for-members", message });
 
 /** Its methods throw `StorageError` if the identity cannot be stored. */
 export class AdmissionController implements PeerAdmission {
@@ -126,11 +129,11 @@ export class AdmissionController implements PeerAdmission {
   /** What identity says about the participation of this server. */
   get facts(): readonly Fact[] {
     return [
-      { reason: "excluded", message: exclusionOf(this.#self) },
-      { reason: "late", message: this.#lateness() },
-      { reason: "isolated", message: this.#isolation() },
-      { reason: "blank", message: this.#blankness() },
-      { reason: "unconfirmed", message: this.#unconfirmed?.message ?? null },
+      factOf("excluded", exclusionOf(this.#self)),
+      factOf("late", this.#lateness()),
+      factOf("isolated", this.#isolation()),
+      factOf("blank", this.#blankness()),
+      factOf("unconfirmed", this.#unconfirmed && waiting(this.#unconfirmed.message)),
     ];
   }
 
@@ -175,19 +178,22 @@ export class AdmissionController implements PeerAdmission {
     return blank?.bootstrapMembers.length ? awaitedMembers(id, blank) : undefined;
   }
 
-  get alarms(): readonly string[] {
+  get alarms(): readonly Diagnosis[] {
     const { id, blank, configuration, excluded } = this.#self;
     // Its `trouble` says more.
     if (excluded !== null || blank?.isTooLate || this.#isolation() !== null) return [];
-    const refused = new Map(this.#encounters.alarms);
+    const refused = new Map<ServerId, Diagnosis>();
+    for (const [peer, message] of this.#encounters.alarms)
+      refused.set(peer, { code: "refused-peer", message });
     for (const member of otherMembers(configuration, id)) {
       const why = contradictionOf(this.#self, member);
       if (why !== null) refused.set(member, why);
     }
     const isRebound = Object.values(blank?.met ?? {}).some((it) => it.reboundIn !== undefined);
-    const alarms = isRebound ? [reboundText(id)] : [];
-    if (this.#unconfirmed?.alarm) alarms.push(`${id} ${this.#unconfirmed.alarm}`);
-    for (const [peer, why] of refused) alarms.push(refusalText(peer, why));
+    const alarms = isRebound ? [partlyRebound(id)] : [];
+    if (this.#unconfirmed?.alarm) alarms.push(waiting(`${id} ${this.#unconfirmed.alarm}`));
+    for (const [peer, { code, message }] of refused)
+      alarms.push({ code, message: refusalText(peer, message) });
     return alarms;
   }
 
@@ -230,7 +236,8 @@ export class AdmissionController implements PeerAdmission {
     if (before.excluded !== null) this.#encounters.forgetRefusals();
     if (refusal === null) this.#encounters.admit(id, presented);
     else if (this.#encounters.refuse(id, presented, refusal) && next.excluded === null) {
-      this.#host.log("warn", "identity", refusalText(id, refusal.reason), { peer: id });
+      const code = refusal.code === "conflicting-logs" ? refusal.code : "refused-peer";
+      this.#host.log("warn", "identity", refusalText(id, refusal.reason), { peer: id, code });
     }
     this.#transition(next);
     if (refusal === null) this.#confirmSnapshot(id, presented);
@@ -295,8 +302,8 @@ export class AdmissionController implements PeerAdmission {
     if (!this.#host.isChecked || !this.#isAsked) return false;
     const { next, isOutvoted } = afterContradiction(this.#self, leader, why);
     if (next !== this.#self && !isOutvoted) {
-      const text = refusalText(leader, contradictionOf(next, leader) ?? why);
-      this.#host.log("error", "identity", text, { peer: leader });
+      const text = refusalText(leader, contradictionOf(next, leader)?.message ?? why);
+      this.#host.log("error", "identity", text, { peer: leader, code: "conflicting-logs" });
     }
     this.#transition(next);
     return !isOutvoted;
@@ -393,7 +400,7 @@ export class AdmissionController implements PeerAdmission {
     const { log, exclude } = this.#host;
     if (why === null) log("info", "identity", "takes part again: its data is no old copy");
     else if (this.#self.stored.excluded === undefined) exclude(why);
-    else log("error", "condemned", `takes no part: ${why}`);
+    else log("error", "condemned", `takes no part: ${why.message}`, { code: why.code });
   }
 
   #lockOutEarlierReleases(): void {
@@ -401,7 +408,7 @@ export class AdmissionController implements PeerAdmission {
   }
 
   /** Why the peers that this server refuses leave it no cluster; null if they do. */
-  #isolation(): string | null {
+  #isolation(): Diagnosis | null {
     const { id, blank, configuration } = this.#self;
     const members = blank?.bootstrapMembers ?? [id, ...otherMembers(configuration, id)];
     const dispute = members.map((member) => this.#encounters.disputeWith(member)).find(Boolean);
@@ -410,16 +417,17 @@ export class AdmissionController implements PeerAdmission {
     return blank === null && isQuorum(configuration, others) ? null : dispute;
   }
 
-  #lateness(): string | null {
+  #lateness(): Diagnosis | null {
     const { id, blank } = this.#self;
-    return blank?.isTooLate ? `${id} ${removalText({ lastIndex: 0 })}` : null;
+    if (!blank?.isTooLate) return null;
+    return { code: "not-a-member", message: `${id} ${removalText({ lastIndex: 0 })}` };
   }
 
-  #blankness(): string | null {
+  #blankness(): Diagnosis | null {
     const { id, blank, configuration } = this.#self;
     if (blank === null) return null;
     const { awaits } = this;
-    return awaits ? awaitingBootstrapText(id, awaits) : unjoinedText(id, configuration);
+    return awaits ? waiting(awaitingBootstrapText(id, awaits)) : unjoined(id, configuration);
   }
 
   #departed(peer: ServerId): void {

@@ -73,7 +73,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
         null,
     },
     welcomed: (peer) => void meet(peer, {}, true),
-    onExcluded: host.exclude,
+    onExcluded: (message) => host.exclude({ code: "wrong-directory", message }),
   };
   if (identity === undefined) return { controller, receiver: earlier };
   const admission = { credentials, meet, admits, refusedPermanently, watch, connected };

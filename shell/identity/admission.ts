@@ -16,6 +16,7 @@ import {
   type StoredIdentity,
   valueFor,
 } from "../interfaces/identity.ts";
+import { type Diagnosis, within } from "../participation/codes.ts";
 import { RESTORE, replaceAdvice } from "../participation/messages.ts";
 import { type Admission, hasNothingToLose, type Peer } from "./admission-state.ts";
 import { afterBootstrapStep } from "./bootstrap.ts";
@@ -99,18 +100,22 @@ export function meet(
   peer: Peer,
 ): { readonly next: Admission; readonly refusal: PeerRefusal | null } {
   const heard = afterHearing(afterRebinding(noteCloneOfSelf(before, peer), peer), peer);
-  if (heard.excluded !== null) {
-    const reason = `${heard.id} takes no part: ${heard.excluded}`;
-    return { next: heard, refusal: { reason, isFinal: false } };
+  const exclusion = exclusionOf(heard);
+  if (exclusion !== null) {
+    return { next: heard, refusal: refusalOf(within(`${heard.id} takes no part`, exclusion)) };
   }
   const dispute = detectForeignPeer(heard, peer) ?? detectDispute(heard, peer);
-  if (dispute !== null) return { next: heard, refusal: { reason: dispute, isFinal: false } };
+  if (dispute !== null) return { next: heard, refusal: refusalOf(dispute) };
   const self = afterLearning(heard, peer);
   const lost = detectLoss(self, peer);
-  if (lost !== null) return { next: self, refusal: { reason: lost, isFinal: true } };
+  if (lost !== null) return { next: self, refusal: refusalOf(lost, true) };
   if (peer.data === undefined || self.blank !== null) return { next: self, refusal: null };
   const marked = { ...self, stored: withMark(self.stored, peer.id, peer.data) };
   return { next: afterWitnessing(marked, peer), refusal: null };
+}
+
+function refusalOf({ message, code }: Diagnosis, isFinal = false): PeerRefusal {
+  return { reason: message, code, isFinal };
 }
 
 /**
@@ -129,11 +134,12 @@ export function afterContradiction(
 }
 
 /** Why this server refuses `peer` for a contradiction, and the ways out; null if it does not. */
-export function contradictionOf({ id, stored }: Admission, peer: ServerId): string | null {
+export function contradictionOf({ id, stored }: Admission, peer: ServerId): Diagnosis | null {
   const why = valueFor(stored.contradictions, peer);
   if (why === undefined) return null;
   const stray = `if ${peer} is a stray copy, stop it and replace ${peer}`;
-  return `${why}: ${stray}; if a majority follows it, ${replaceAdvice(id)}`;
+  const message = `${why}: ${stray}; if a majority follows it, ${replaceAdvice(id)}`;
+  return { code: "conflicting-logs", message };
 }
 
 /** The state after an identity record of the log was applied. The first one gives the id. */
@@ -154,13 +160,14 @@ export function detectDataLoss(
   known: StoredIdentity,
   id: ServerId,
   data: DataIdentity,
-): string | null {
+): Diagnosis | null {
   const mark = valueFor(known.peers, id);
   const incarnation = valueFor(known.cluster?.incarnations, id) ?? mark?.directory;
   if (incarnation !== undefined && incarnation !== data.directory) return otherDirectory(id);
   // Within one run, a peer's credentials may be reordered.
   const missing = mark?.run === data.run ? 0 : missingWrites(mark, data);
-  return missing === 0 ? null : `${oldCopyText(id, missing)}: ${oldCopyAdvice(id)}`;
+  if (missing === 0) return null;
+  return { code: "old-copy", message: `${oldCopyText(id, missing)}: ${oldCopyAdvice(id)}` };
 }
 
 /** `known` with the high-water mark of `id` raised. A directory without data leaves no mark. */
@@ -171,10 +178,14 @@ export function withMark(known: StoredIdentity, id: ServerId, data: DataIdentity
 }
 
 /** Why this server does not participate, and the ways out; null if it does. */
-export function exclusionOf({ id, excluded }: Pick<Admission, "id" | "excluded">): string | null {
-  if (excluded === null || excluded.includes(RESTORE)) return excluded;
-  // An earlier release has worded it.
-  return `${excluded}; if ${id} has its latest data, start all other voters; ${RESTORE}`;
+export function exclusionOf(self: Pick<Admission, "id" | "excluded" | "stored">): Diagnosis | null {
+  const { id, excluded, stored } = self;
+  if (excluded === null) return null;
+  // Only their stored text tells apart the exclusions of the first releases, which peers can lift.
+  if (excluded.includes(RESTORE))
+    return { code: stored.accusers ? "old-copy" : "wrong-directory", message: excluded };
+  const message = `${excluded}; if ${id} has its latest data, start all other voters; ${RESTORE}`;
+  return { code: "waiting-for-members", message };
 }
 
 /** Whether an earlier release would make another state of this server's log. */
@@ -197,27 +208,32 @@ function afterHearing(self: Admission, peer: Peer): Admission {
   if (isBound || self.excluded !== null) return self;
   // An empty directory may only have met a foreign server. It can do no harm after a restart.
   const isPermanent = peer.identity?.seen?.directory === data.directory || !hasNothingToLose(self);
-  const next = { ...self, excluded: mismatch };
-  return isPermanent ? { ...next, stored: { ...stored, excluded: mismatch } } : next;
+  const next = { ...self, excluded: mismatch.message };
+  return isPermanent ? { ...next, stored: { ...stored, excluded: mismatch.message } } : next;
 }
 
 /** Why this server and a peer of its cluster cannot both be what they claim; null if they can. */
-function detectDispute(self: Admission, peer: Peer): string | null {
+function detectDispute(self: Admission, peer: Peer): Diagnosis | null {
   return detectStray(self, peer) ?? accusationOf(self, peer) ?? detectOwnMismatch(self, peer);
 }
 
 /** Why the peer must not participate, whichever history is the cluster's; null if it may. */
-function detectLoss({ stored }: Admission, { id, data, identity }: Peer): string | null {
+function detectLoss({ stored }: Admission, { id, data, identity }: Peer): Diagnosis | null {
   const lost = data === undefined ? null : detectDataLoss(stored, id, data);
-  return lost ?? (identity?.isExcluded ? `${id} takes no part: its status says why` : null);
+  if (lost !== null || !identity?.isExcluded) return lost;
+  return { code: "refused-peer", message: `${id} takes no part: its status says why` };
 }
 
 /** Why the peer is of another history, although it may have all the writes that were seen of it. */
-function detectStray(self: Admission, peer: Peer): string | null {
+function detectStray(self: Admission, peer: Peer): Diagnosis | null {
   const { id, data, identity } = peer;
   const contradiction = contradictionOf(self, id);
   if (contradiction !== null || data === undefined) return contradiction;
-  if (peer.hasTwin) return `two servers run as ${id}: stop the one that is a copy`;
+  if (peer.hasTwin)
+    return {
+      code: "refused-peer",
+      message: `two servers run as ${id}: stop the one that is a copy`,
+    };
   const mark = valueFor(self.stored.peers, id);
   if (mark === undefined || data.writes <= mark.writes) return null;
   if (lastWritingRun(data)?.run === lastWritingRun(mark)?.run) return null;
@@ -226,7 +242,8 @@ function detectStray(self: Admission, peer: Peer): string | null {
   );
   if (!sawForkedPeers) return null;
   const advice = `stop the copy, and start the real ${id}; if there is none, ${replaceAdvice(id)}`;
-  return `${id} has run with copies of other members, apart from ${self.id}: ${advice}`;
+  const message = `${id} has run with copies of other members, apart from ${self.id}: ${advice}`;
+  return { code: "refused-peer", message };
 }
 
 function marksOfOthers(self: Admission, peer: ServerId): readonly DataIdentity[] {
@@ -236,7 +253,7 @@ function marksOfOthers(self: Admission, peer: ServerId): readonly DataIdentity[]
 }
 
 /** Why the peer's cluster has no place for this directory; null if it may have one. */
-function detectOwnMismatch(self: Admission, peer: Peer): string | null {
+function detectOwnMismatch(self: Admission, peer: Peer): Diagnosis | null {
   const { id, data, stored, blank } = self;
   const { cluster, seen, backup, founding: peerHash, isVoter } = peer.identity ?? {};
   const isOwnCluster = hasNothingToLose(self)
@@ -253,30 +270,34 @@ function detectOwnMismatch(self: Admission, peer: Peer): string | null {
   if (!mayHaveVoted || blank?.bootstrapMembers.includes(peer.id) !== true) return null;
   const isNew = "if it was just added by force and never took part, start it empty and with join";
   const advice = `start it with its data directory; ${isNew}; if it has none, ${replaceAdvice(id)}`;
-  return `${peer.id} belongs to a cluster that ${id} has not founded: ${advice}`;
+  const message = `${peer.id} belongs to a cluster that ${id} has not founded: ${advice}`;
+  return { code: "wrong-directory", message };
 }
 
 /** Why the peer is not of this server's cluster; null if it is, or may come to be. */
-function detectForeignPeer(self: Admission, peer: Peer): string | null {
+function detectForeignPeer(self: Admission, peer: Peer): Diagnosis | null {
   const { id, stored, blank } = self;
   const { identity } = peer;
   if (identity === undefined) {
     if (!needsThisRelease(self)) return null;
-    return `${peer.id} runs a release that cannot apply the log of ${id}: upgrade it`;
+    const message = `${peer.id} runs a release that cannot apply the log of ${id}: upgrade it`;
+    return { code: "wrong-release", message };
   }
   if (blank !== null) {
     const differ =
       blank.bootstrapHash && identity.founding && blank.bootstrapHash !== identity.founding;
     if (!differ) return null;
     const advice = "delete their data directories, and give all initial members the same `members`";
-    return `${peer.id} and ${id} were started with different bootstrap members: ${advice}`;
+    const message = `${peer.id} and ${id} were started with different bootstrap members: ${advice}`;
+    return { code: "settings-differ", message };
   }
   if (identity.founding !== undefined) return null;
   if (identity.backup !== stored.backup) {
     const advice =
       "empty the directories of the minority, and restore them from the file of the others, " +
       "with the same members";
-    return `${peer.id} and ${id} were not restored from the same backup: ${advice}`;
+    const message = `${peer.id} and ${id} were not restored from the same backup: ${advice}`;
+    return { code: "settings-differ", message };
   }
   const own = stored.cluster;
   const other = identity.cluster;
@@ -285,7 +306,8 @@ function detectForeignPeer(self: Admission, peer: Peer): string | null {
   if (!isOther) return null;
   const ids = `${other?.id} and ${own?.id ?? "one without an id"}`;
   const advice = `start each with its own data directory; if that is lost, ${replaceAdvice("it")}`;
-  return `${peer.id} and ${id} have the data of different clusters, ${ids}: ${advice}`;
+  const message = `${peer.id} and ${id} have the data of different clusters, ${ids}: ${advice}`;
+  return { code: "wrong-directory", message };
 }
 
 /** Adopts the identity of the peer's cluster, if this server belongs to it. */
@@ -301,7 +323,8 @@ function afterLearning(self: Admission, peer: Peer): Admission {
   return belongs ? afterRecord(self, cluster) : self;
 }
 
-function otherDirectory(id: ServerId): string {
+function otherDirectory(id: ServerId): Diagnosis {
   const what = `${id} had another data directory before`;
-  return `${what}: start it with that one; if it is lost, ${replaceAdvice(id)}`;
+  const message = `${what}: start it with that one; if it is lost, ${replaceAdvice(id)}`;
+  return { code: "wrong-directory", message };
 }

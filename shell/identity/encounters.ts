@@ -1,6 +1,7 @@
 /** What a server remembers of its latest meetings with its peers. Times are in milliseconds. */
 import type { LogIndex, ServerId } from "../../kernel/index.ts";
 import type { Credentials, DataIdentity, PeerRefusal } from "../interfaces/identity.ts";
+import type { Diagnosis } from "../participation/codes.ts";
 import { isPastOf } from "./lineage.ts";
 
 export interface Admitted {
@@ -98,9 +99,10 @@ export class Encounters {
   }
 
   /** Why `id` is refused, unless it has lost data: then this server is not in doubt. */
-  disputeWith(id: ServerId): string | undefined {
+  disputeWith(id: ServerId): Diagnosis | undefined {
     const refused = this.#refused.get(id);
-    return refused?.isFinal === false && !this.#admitted.has(id) ? refused.reason : undefined;
+    if (refused?.isFinal !== false || this.#admitted.has(id)) return undefined;
+    return { message: refused.reason, code: refused.code };
   }
 
   /** Why each peer was refused a moment ago. */

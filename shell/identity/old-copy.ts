@@ -9,6 +9,7 @@
  */
 import { isQuorum, isVoter, otherMembers, type ServerId } from "../../kernel/index.ts";
 import { type DataIdentity, valueFor } from "../interfaces/identity.ts";
+import type { Diagnosis } from "../participation/codes.ts";
 import { replaceAdvice } from "../participation/messages.ts";
 import { type Admission, hasNothingToLose, type Peer, without } from "./admission-state.ts";
 import { commonWrites, descendsFrom, haveForked, missingWrites } from "./lineage.ts";
@@ -22,18 +23,19 @@ export function oldCopyAdvice(id: ServerId): string {
 }
 
 /** What `peer` accuses this server of, and the ways out; null if of nothing. */
-export function accusationOf({ id, data }: Admission, peer: Peer): string | null {
+export function accusationOf({ id, data }: Admission, peer: Peer): Diagnosis | null {
   const missing = missingWrites(peer.identity?.seen, data);
   if (missing === 0) return null;
   const stray = `if ${peer.id} is a stray copy, stop it and start the real ${peer.id}`;
-  return `${oldCopyText(id, missing)}, says ${peer.id}: ${stray}; otherwise ${oldCopyAdvice(id)}`;
+  const what = `${oldCopyText(id, missing)}, says ${peer.id}`;
+  return { code: "old-copy", message: `${what}: ${stray}; otherwise ${oldCopyAdvice(id)}` };
 }
 
 /** The transition on the word of a peer of this cluster, against which nothing is known. */
 export function afterTestimony(self: Admission, peer: Peer): Admission {
   const { data, identity } = peer;
   if (data === undefined || identity === undefined || self.strays.includes(data.run)) return self;
-  const why = accusationOf(self, peer);
+  const why = accusationOf(self, peer)?.message ?? null;
   if (why === null) return afterVouching(dropAccusersThatAreClones(self, peer, data), peer);
   const accusers = { ...self.accusers, [peer.id]: data };
   const next = { ...self, accusers, vouchers: self.vouchers.filter((id) => id !== peer.id) };

@@ -7,6 +7,7 @@
  */
 import type { ServerId } from "../../kernel/index.ts";
 import { type ClusterIdentity, hasWritten, valueFor } from "../interfaces/identity.ts";
+import type { Diagnosis } from "../participation/codes.ts";
 import { replaceAdvice } from "../participation/messages.ts";
 import { type Admission, type Peer, without } from "./admission-state.ts";
 
@@ -19,10 +20,11 @@ export function mayBeRebound({ id, blank }: Admission, { data, identity, ...peer
 }
 
 /** The message of a blank server that some bootstrap members have bound anew, but not all. */
-export function reboundText(id: ServerId): string {
+export function partlyRebound(id: ServerId): Diagnosis {
   const unused = "if the cluster never held data, empty the directories of all servers";
   const what = `${id} had another data directory before: start it with that one`;
-  return `${what}; ${unused}; otherwise ${replaceAdvice(id)}`;
+  const message = `${what}; ${unused}; otherwise ${replaceAdvice(id)}`;
+  return { code: "wrong-directory", message };
 }
 
 /** The transition of a server that has its cluster. */

@@ -3,6 +3,7 @@
  * nothing, and that all servers descend from one bootstrap. These types let servers check both.
  */
 import type { LogIndex, ServerId } from "../../kernel/index.ts";
+import type { ErrorCode } from "../participation/codes.ts";
 
 /** A run of a server, and the number of durable writes when it began. */
 export interface RunStart {
@@ -108,6 +109,7 @@ export interface Credentials {
 
 export interface PeerRefusal {
   readonly reason: string;
+  readonly code?: ErrorCode | undefined;
   /** The peer has lost data that it had under this name. */
   readonly isFinal: boolean;
 }

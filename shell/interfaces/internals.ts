@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import type { ServerId } from "../../kernel/index.ts";
+import type { Diagnosis } from "../participation/codes.ts";
 import type { Activity } from "../participation/vocabulary.ts";
 import type { AppliedEvent, SubscribeOptions } from "./server.ts";
 import { Refused, type RequestError, type Server, type Status } from "./server.ts";
@@ -30,7 +31,7 @@ export interface Internals<S = unknown, R = unknown> {
   readonly stored?: object | undefined;
   readonly route: Effect.Effect<Route>;
   /** Why the server must not do this now; null if it may. */
-  readonly whyNot: (activity: Activity) => string | null;
+  readonly whyNot: (activity: Activity) => Diagnosis | null;
   /** Opens a subscription now. A stream would begin only when it is pulled. */
   readonly subscribe: (options?: SubscribeOptions) => Events<S, R>;
   /** Sets the one listener for when a leader that is no voter hands over. */

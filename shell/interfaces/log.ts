@@ -3,7 +3,7 @@
 import { inspect } from "node:util";
 import type { ServerId } from "../../kernel/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
-import { withCode } from "../participation/codes.ts";
+import { type ErrorCode, tagged } from "../participation/codes.ts";
 
 /** `warn` needs attention some day, `error` needs it now. */
 export type LogLevel = "info" | "warn" | "error";
@@ -13,6 +13,8 @@ export interface LogFields {
   /** The kind of event, such as `leader`. It never changes, unlike the text. */
   readonly event: string;
   readonly server: ServerId;
+  /** The code with which the text ends, if it has one. */
+  readonly code?: ErrorCode;
   readonly [fact: string]: unknown;
 }
 
@@ -26,7 +28,7 @@ export type LogFunction = (
   level: LogLevel,
   event: string,
   text: string,
-  facts?: Readonly<Record<string, unknown>>,
+  facts?: { readonly code?: ErrorCode | undefined; readonly [fact: string]: unknown },
 ) => void;
 
 /** The maximum length of a line, which may quote untrusted input. */
@@ -49,14 +51,14 @@ function oneLine(text: string): string {
 }
 
 export function logFunctionOf(server: ServerId, logger: Logger = processLogger): LogFunction {
-  return (level, event, text, facts = {}) => {
-    const fields = { event, server, ...facts };
+  return (level, event, text, { code, ...facts } = {}) => {
+    const fields = { event, server, ...facts, ...(code && { code }) };
     // `console` would spread the fields over several lines.
     const value = (): string => oneLine(inspect({ ...fields }, { compact: true }));
     Object.defineProperty(fields, inspect.custom, { value });
     try {
       const line = oneLine(`${server} ${text}`);
-      silenceIfPromise(logger[level](level === "info" ? line : withCode(line), fields));
+      silenceIfPromise(logger[level](tagged({ message: line, code }).message, fields));
     } catch {
       // A failing logger must not stop the server.
     }

@@ -18,6 +18,7 @@ import {
   type Term,
 } from "../../kernel/index.ts";
 import { copyOf } from "./copies.ts";
+import { diagnosisFields } from "./error-fields.ts";
 
 /** Nothing happened: this server is not the leader. `leaderId` is, as far as it knows. */
 export class NotLeader extends Schema.TaggedError<NotLeader>()("NotLeader", {
@@ -73,14 +74,13 @@ export class MachineFailed extends Schema.TaggedError<MachineFailed>()("MachineF
 }) {}
 
 /** The request may have taken effect, may do so later, or never will. */
-export class OutcomeUnknown extends Schema.TaggedError<OutcomeUnknown>()("OutcomeUnknown", {
-  message: Schema.String,
-}) {}
+export class OutcomeUnknown extends Schema.TaggedError<OutcomeUnknown>()(
+  "OutcomeUnknown",
+  diagnosisFields,
+) {}
 
 /** Nothing happened: the server has stopped, for the reason that the message gives. */
-export class Stopped extends Schema.TaggedError<Stopped>()("Stopped", {
-  message: Schema.String,
-}) {}
+export class Stopped extends Schema.TaggedError<Stopped>()("Stopped", diagnosisFields) {}
 
 export type RequestError = NotLeader | Refused | MachineFailed | OutcomeUnknown | Stopped;
 

@@ -21,6 +21,7 @@ import type {
   Snapshot,
   State,
 } from "../../kernel/index.ts";
+import { diagnosisFields, socketFields } from "./error-fields.ts";
 import type { Credentials, DataIdentity, PeerRefusal, StoredIdentity } from "./identity.ts";
 import type { LogFunction } from "./log.ts";
 import type { ReplicaReport } from "./replica-report.ts";
@@ -31,17 +32,19 @@ import type { SnapshotSource } from "./snapshot-source.ts";
  * to do. After one failure every later call fails too: a write that failed may have happened, and
  * a retry would hide that.
  */
-export class StorageError extends Schema.TaggedError<StorageError>()("StorageError", {
-  message: Schema.String,
-}) {}
+export class StorageError extends Schema.TaggedError<StorageError>()(
+  "StorageError",
+  diagnosisFields,
+) {}
 
 /**
  * The journal cannot be written. The message says what is wrong, where, and what to do. The server
  * stops, because nobody could audit what it does then.
  */
-export class JournalError extends Schema.TaggedError<JournalError>()("JournalError", {
-  message: Schema.String,
-}) {}
+export class JournalError extends Schema.TaggedError<JournalError>()(
+  "JournalError",
+  diagnosisFields,
+) {}
 
 /** The server that a service belongs to. A server refuses the services of another. */
 export interface Owner {
@@ -231,9 +234,10 @@ export interface Receiver {
 }
 
 /** The transport cannot start, or could not transfer a snapshot. */
-export class TransportError extends Schema.TaggedError<TransportError>()("TransportError", {
-  message: Schema.String,
-}) {}
+export class TransportError extends Schema.TaggedError<TransportError>()(
+  "TransportError",
+  socketFields,
+) {}
 
 /** How servers reach each other. Messages may be lost, late, repeated and out of order. */
 export class Transport extends Context.Service<

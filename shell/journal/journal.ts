@@ -17,7 +17,10 @@ import { type JournalOptions, JournalWriter, journalError } from "./writer.ts";
  */
 export function fileJournal(options: JournalOptions): Layer.Layer<Journal, JournalError> {
   const attempt = <A>(work: () => A): Effect.Effect<A, JournalError> =>
-    Effect.try({ try: work, catch: (error) => journalError(options.directory, error) });
+    Effect.try({
+      try: work,
+      catch: (error) => journalError(options.directory, error, "cannot-start"),
+    });
   const check = attempt(() => checkWritable(options.directory));
   const open = attempt(() => {
     makeDirectory(options.directory);

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/index.ts";
 import { KERNEL_REVISION } from "../../kernel/index.ts";
 import { JournalError } from "../interfaces/services.ts";
+import { type ErrorCode, tagged } from "../participation/codes.ts";
 import { describeError } from "../storage/errors.ts";
 import { VERSION } from "../version.ts";
 import {
@@ -33,9 +34,15 @@ export interface JournalOptions {
   readonly maxFileBytes?: number;
 }
 
-export function journalError(directory: string, error: unknown): JournalError {
+/** `ofPath` is the code for a bad path: the data directory is not to blame. */
+export function journalError(
+  directory: string,
+  error: unknown,
+  ofPath: ErrorCode = "disk-error",
+): JournalError {
   if (error instanceof JournalError) return error;
-  return new JournalError({ message: describeError(`the journal in ${directory}`, error) });
+  const { message, code } = describeError(`the journal in ${directory}`, error);
+  return new JournalError(tagged({ message, code: code === "wrong-directory" ? ofPath : code }));
 }
 
 /** The journal of one run. After one failure, every later call throws too. */

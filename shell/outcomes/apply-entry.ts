@@ -7,6 +7,7 @@ import { versionOf } from "../../state-machine/version.ts";
 import { recordOf } from "../identity/record.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
+import type { ErrorCode } from "../participation/codes.ts";
 import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf, type Range } from "./ledger.ts";
 import {
   afterCommand,
@@ -50,6 +51,8 @@ export interface Step<S, R> {
 
 /** Why a replica must not take a step, and the code with which it could. */
 export interface Halt {
+  /** By default `wrong-machine`. */
+  readonly code?: ErrorCode;
   readonly what: string;
   readonly needs: string;
 }
@@ -145,7 +148,8 @@ function applyRecord<S, R>(own: number, at: Restored<S>, entry: Entry): Step<S, 
   if (record === null) return { at };
   if (record === "unknown") {
     const what = `entry ${at.index} is a record of a later release`;
-    return { at, halt: { what, needs: "the release of quorate that the others run" } };
+    const needs = "the release of quorate that the others run";
+    return { at, halt: { what, needs, code: "wrong-release" } };
   }
   if (record.kind === "checkpoint")
     return record.verdict ? { at } : { at, mark: "checkpoint", range: record.range };

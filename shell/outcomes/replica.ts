@@ -6,6 +6,7 @@ import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import { REFUSED_RESPONSE, withExactResponses } from "../../state-machine/json.ts";
 import type { Notice } from "../interfaces/replica-report.ts";
+import type { ErrorCode } from "../participation/codes.ts";
 import {
   applyEntry,
   commandOf,
@@ -52,6 +53,8 @@ const OTHER_STATE =
 export type Occasion = "paused" | "periodic" | "last";
 
 export class Replica<S, R> {
+  /** The code of `halt`, while there is one. */
+  haltCode: ErrorCode = "wrong-machine";
   readonly #machine: StateMachine<S, R>;
   #sessions: SessionCheck;
   readonly settings: ReplicaSettings;
@@ -260,8 +263,10 @@ export class Replica<S, R> {
   /** Takes the state up to `at` that was made anew, or the reason why that has failed. */
   rebuilt(result: { readonly state: S } | string): void {
     this.state.needsRebuild = false;
-    if (typeof result === "string") this.state.contradiction = result;
-    else this.state.at = { ...this.state.at, state: result.state };
+    if (typeof result === "string") {
+      this.state.contradiction = result;
+      this.haltCode = "wrong-machine";
+    } else this.state.at = { ...this.state.at, state: result.state };
   }
 
   /** After the last entry that was tried. */
@@ -378,7 +383,8 @@ export class Replica<S, R> {
     return null;
   }
 
-  #halt({ what, needs }: Halt, step: Step<S, R>): null {
+  #halt({ what, needs, code }: Halt, step: Step<S, R>): null {
+    this.haltCode = code ?? "wrong-machine";
     const otherwise = step.outcome ? `; ${OTHER_STATE}` : "";
     this.state.halt = `${what}; restart this server with ${needs}${otherwise}`;
     return null;
@@ -401,6 +407,7 @@ export class Replica<S, R> {
         ? "replace this server under a new name"
         : "restart this server";
     const advice = `see whether a client relies on that command; then ${wayOut}`;
+    if (this.state.contradiction === null) this.haltCode = "revoked-success";
     this.state.contradiction ??= `${what}: ${advice}`;
     return null;
   }

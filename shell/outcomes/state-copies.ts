@@ -8,6 +8,7 @@ import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { innerMachines } from "../../state-machine/wrapped-initial.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-source.ts";
+import { CodedError } from "../participation/codes.ts";
 
 export interface SavedState<S> {
   /** Whether the state is still as it was. */
@@ -46,7 +47,7 @@ function unsaved<S>(initial: S): SavedState<S> {
     isIntact: () => inspect(initial, WHOLE) === text,
     copy: () => {
       const what = "the machine may have changed its initial state, and gave no snapshot of it";
-      throw new Error(`${what}: restart this server with a new machine`);
+      throw new CodedError("wrong-machine", `${what}: restart this server with a new machine`);
     },
   };
 }

@@ -1,39 +1,71 @@
-/** Looks a message up in the table of reasons, and gives it its code. */
-import { REASONS } from "./reasons.ts";
-import type { Case, Reason } from "./vocabulary.ts";
+/** The codes of server messages. The place that finds a problem names its code. */
+import type { WayOut } from "./vocabulary.ts";
 
-export interface Row extends Case {
-  readonly reason: Reason;
+/**
+ * What the paragraph of each code in `docs/errors.md` tells an operator: the first that applies.
+ * Programs match on a code, so it never changes.
+ */
+export const WAYS_OUT = {
+  "cannot-start": [],
+  "conflicting-logs": ["stop-copy", "replace"],
+  "damaged-data": ["replace"],
+  "directory-in-use": ["stop-copy", "own-directory"],
+  "disk-error": ["mend-disk"],
+  "disk-hangs": ["wait", "mend-disk"],
+  "low-space": ["make-room"],
+  "not-a-member": ["add-member", "own-directory"],
+  "old-copy": ["stop-copy", "own-directory", "replace"],
+  "refused-peer": ["stop-copy", "ask-peer"],
+  removed: ["stop-and-delete"],
+  "revoked-success": ["check-clients", "restart", "replace"],
+  "server-failed": [],
+  "settings-differ": ["same-members", "same-backup", "same-timeout"],
+  "states-differ": ["right-code", "replace"],
+  "waiting-for-members": ["start-others", "own-directory", "restore"],
+  "wrong-directory": ["own-directory", "join", "empty-all", "replace"],
+  "wrong-machine": ["right-code", "restart", "replace"],
+  "wrong-release": ["upgrade"],
+} as const satisfies Record<string, readonly WayOut[]>;
+
+/** Why a server stops, refuses to start or raises an alarm. A later release may add codes. */
+export type ErrorCode = keyof typeof WAYS_OUT;
+
+/** A message for the operator, and its code if it has one. */
+export interface Diagnosis {
+  readonly message: string;
+  readonly code?: ErrorCode | undefined;
 }
 
-export const ROWS: readonly Row[] = Object.entries(REASONS).flatMap(([reason, { cases }]) =>
-  cases.map((it) => ({ ...it, reason: reason as Reason })),
-);
+/** Carries a code through functions that also throw a user's errors, whose `code` is not ours. */
+export class CodedError extends Error {
+  readonly code: ErrorCode;
 
-/** The row of a `trouble`, an alarm, a line of the log or an error; null if it has none. */
-export function rowOf(message: string): Row | null {
-  const matching = ROWS.filter(({ fragments }) => fragments.some((it) => contains(message, it)));
-  matching.sort((a, b) => (b.precedence ?? 0) - (a.precedence ?? 0));
-  return matching[0] ?? null;
-}
-
-/** For a server that does not start, or stops, with a message that has no row. */
-const FALLBACKS = ["cannot-start", "server-failed"] as const;
-export const CODES: readonly string[] = [...new Set(ROWS.map((it) => it.code)), ...FALLBACKS];
-const TAGS = new RegExp(` \\[(?:${CODES.join("|")})\\]`, "g");
-
-/** `message` with its code at the end, and without the codes of the messages that it quotes. */
-export function withCode(message: string, otherwise?: (typeof FALLBACKS)[number]): string {
-  const code = rowOf(message)?.code ?? otherwise;
-  return code === undefined ? message : `${message.replace(TAGS, "")} [${code}]`;
-}
-
-function contains(message: string, fragment: string): boolean {
-  let from = 0;
-  for (const piece of fragment.split(" … ")) {
-    const at = message.indexOf(piece, from);
-    if (at < 0) return false;
-    from = at + piece.length;
+  constructor(code: ErrorCode, message: string) {
+    super(message);
+    this.code = code;
   }
-  return true;
+}
+
+export function isCode(value: unknown): value is ErrorCode {
+  return typeof value === "string" && Object.hasOwn(WAYS_OUT, value);
+}
+
+const TAGS = new RegExp(` \\[(?:${Object.keys(WAYS_OUT).join("|")})\\]`, "g");
+
+/** Ends the message with its code, and drops the codes of the messages that it quotes. */
+export function tagged(found: Diagnosis, otherwise?: ErrorCode): Diagnosis {
+  const { message, code = otherwise } = found;
+  if (code === undefined) return { message };
+  return { message: `${message.replace(TAGS, "")} [${code}]`, code };
+}
+
+/** The same problem, with `context` before its message. */
+export function within(context: string, { message, code }: Diagnosis): Diagnosis {
+  return { message: `${context}: ${message}`, code };
+}
+
+/** The code that `tagged` has put at the end of a text, for lists of texts such as `alarms`. */
+export function tagOfMessage(message: string): ErrorCode | undefined {
+  const tag = / \[([a-z-]+)\]$/.exec(message)?.[1];
+  return isCode(tag) ? tag : undefined;
 }

@@ -1,5 +1,6 @@
-/** The messages of the table that several sources give, and the ways out that they name. */
+/** The messages that several sources give, and the ways out that they name. */
 import type { Configuration, ServerId } from "../../kernel/index.ts";
+import type { Diagnosis } from "./codes.ts";
 
 /** For a blank server that waits for the bootstrap members in `awaits`. */
 export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[]): string {
@@ -8,12 +9,14 @@ export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[])
 }
 
 /** For a server that its own configuration does not name. */
-export function unjoinedText(id: ServerId, { voters }: Configuration): string {
+export function unjoined(id: ServerId, { voters }: Configuration): Diagnosis {
+  const code = "not-a-member";
   if (voters.length > 0) {
-    return `${id} is not a member of the cluster that it knows, which is ${voters.join(", ")}`;
+    const known = `the cluster that it knows, which is ${voters.join(", ")}`;
+    return { code, message: `${id} is not a member of ${known}` };
   }
   const advice = "add it as a member, or mount its disk if it had one";
-  return `${id} has not joined yet: ${advice}`;
+  return { code, message: `${id} has not joined yet: ${advice}` };
 }
 
 /** For a cluster that cannot change its members any more. */

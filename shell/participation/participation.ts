@@ -1,4 +1,6 @@
 /** Whether a server takes part, as one pure state. Sources give facts, and gates ask `whyNot`. */
+
+import { type Diagnosis, type ErrorCode, tagged } from "./codes.ts";
 import { REASONS } from "./reasons.ts";
 import type { Activity, Reason } from "./vocabulary.ts";
 
@@ -6,22 +8,28 @@ import type { Activity, Reason } from "./vocabulary.ts";
 export interface Fact {
   readonly reason: Reason;
   readonly message: string | null;
+  readonly code?: ErrorCode | undefined;
+}
+
+export function factOf(reason: Reason, why: Diagnosis | null): Fact {
+  return why === null ? { reason, message: null } : { reason, ...tagged(why) };
 }
 
 /** The reasons that hold, in the order of the table. */
-export type Participation = readonly { readonly reason: Reason; readonly message: string }[];
+export type Participation = readonly (Fact & Diagnosis)[];
 
 export const fullParticipation: Participation = [];
 
 const ORDER = Object.keys(REASONS);
 
 /** It is `state` itself if the fact changes nothing. */
-export function next(state: Participation, { reason, message }: Fact): Participation {
+export function next(state: Participation, fact: Fact): Participation {
+  const { reason, message } = fact;
   const before = messageFor(state, reason);
   if (message === before) return state;
   if (before !== null && REASONS[reason].isFinal) return state;
   const held = state.filter((it) => it.reason !== reason);
-  if (message !== null) held.push({ reason, message });
+  if (message !== null) held.push({ ...fact, message });
   return held.sort((a, b) => ORDER.indexOf(a.reason) - ORDER.indexOf(b.reason));
 }
 
@@ -33,10 +41,10 @@ export function messageFor(state: Participation, reason: Reason): string | null 
   return null;
 }
 
-/** The message of the first reason that forbids `activity`; null if none does. */
-export function whyNot(state: Participation, activity: Activity): string | null {
-  for (const { reason, message } of state) {
-    if (REASONS[reason].forbids.includes(activity)) return message;
+/** The first reason that forbids `activity`; null if none does. */
+export function whyNot(state: Participation, activity: Activity): Diagnosis | null {
+  for (const held of state) {
+    if (REASONS[held.reason].forbids.includes(activity)) return held;
   }
   return null;
 }

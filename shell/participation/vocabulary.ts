@@ -1,4 +1,4 @@
-/** The terms of the table in `reasons.ts`. */
+/** The terms of the tables in `reasons.ts` and `codes.ts`. */
 
 /** What a gate may ask about, with its meaning in the README. */
 export const ACTIVITIES = {
@@ -28,9 +28,7 @@ export type Reason =
   | "removed"
   | "blank"
   | "unjoined"
-  | "unconfirmed"
-  | "alarm"
-  | "unopened";
+  | "unconfirmed";
 
 /** What an operator does, to the server that gives the message unless the name says otherwise. */
 export type WayOut =
@@ -65,21 +63,8 @@ export type WayOut =
   | "check-clients"
   | "stop-and-delete";
 
-/** One kind of message. */
-export interface Case {
-  /** A message has one of these. " … " stands for any text. */
-  readonly fragments: readonly string[];
-  /** A message may quote another. Of the cases that match, the highest wins. The default is 0. */
-  readonly precedence?: number;
-  /** It stands for one remedy in `docs/errors.md`. Programs match on it, so it never changes. */
-  readonly code: string;
-  /** The first that applies. */
-  readonly waysOut: readonly WayOut[];
-}
-
 export interface Rule {
   readonly forbids: readonly Activity[];
   /** It holds, with its first message, until the process ends. */
   readonly isFinal?: boolean;
-  readonly cases: readonly Case[];
 }

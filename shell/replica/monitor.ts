@@ -16,6 +16,7 @@ import type { Timing } from "../interfaces/timers.ts";
 import type { Step } from "../outcomes/apply-entry.ts";
 import { type Range, SESSIONS_FORMAT } from "../outcomes/ledger.ts";
 import type { Replica } from "../outcomes/replica.ts";
+import type { Diagnosis } from "../participation/codes.ts";
 import { Checkpoints, type Digesting } from "./checkpoints.ts";
 import { compareDigests } from "./digests.ts";
 
@@ -89,14 +90,20 @@ export class Monitor<S, R> {
   }
 
   /** Why this replica must serve nobody; null if it may. */
-  get divergence(): string | null {
-    const how = this.#replica.halt ?? outvoteText(this.#host.id, this.#outvotedAt);
-    return how === null ? null : `its state machine has diverged: ${how}`;
+  get divergence(): Diagnosis | null {
+    const { halt, haltCode } = this.#replica;
+    const code = halt === null ? "wrong-machine" : haltCode;
+    const how = halt ?? outvoteText(this.#host.id, this.#outvotedAt);
+    return how === null ? null : { code, message: `its state machine has diverged: ${how}` };
   }
 
   /** What is wrong, although this replica may serve. */
-  get alarms(): readonly string[] {
-    return [this.#alarm, this.#replica.state.alarm].filter((it) => it !== null);
+  get alarms(): readonly Diagnosis[] {
+    const { alarm } = this.#replica.state;
+    const alarms: Diagnosis[] = [];
+    if (this.#alarm !== null) alarms.push({ code: "states-differ", message: this.#alarm });
+    if (alarm !== null) alarms.push({ code: "revoked-success", message: alarm });
+    return alarms;
   }
 
   /** The last entry that a peer has said it has applied. */
@@ -305,8 +312,9 @@ export class Monitor<S, R> {
     const advice = this.#host.digesting?.hasRanges ? ADVICE_ON_DISK : ADVICE;
     this.#alarm = peers.length === 0 ? null : `${what}: ${advice}`;
     const { log } = this.#host;
+    const facts = { peers, index, code: "states-differ" } as const;
     if (this.#alarm === null) log("info", "state-differs", "sees no difference of states any more");
-    else log("error", "state-differs", `raises an alarm: ${this.#alarm}`, { peers, index });
+    else log("error", "state-differs", `raises an alarm: ${this.#alarm}`, facts);
   }
 
   #logIncomparable(peers: readonly ServerId[]): void {

@@ -13,6 +13,7 @@ import { versionOf } from "../../state-machine/version.ts";
 import type { Status } from "../interfaces/server.ts";
 import { applyEntry, haltText, type Restored } from "../outcomes/apply-entry.ts";
 import { emptyLedger, type Ledger, verdictOf } from "../outcomes/ledger.ts";
+import { CodedError } from "../participation/codes.ts";
 import { assertVersion, type ImageInfo, preambleOf, splitPreamble } from "./snapshot-contents.ts";
 
 /** A snapshot of a stored machine, of which only the first line was read. */
@@ -105,13 +106,17 @@ export class StoredReplica<V, R> {
     if (index > start && own?.payload.kind !== "command") {
       const log = index > last ? `ends at entry ${last}` : "has no command there";
       const what = `the stored machine has applied entry ${index}, but the log of ${owner} ${log}`;
-      throw new Error(
+      throw new CodedError(
+        "wrong-directory",
         `${what}: give it the machine's files and the data directory that belong together`,
       );
     }
     if (entries.map(verdictOf).some((it) => it?.upTo === index && it.failure?.isStrict)) {
       const what = `entry ${index} has succeeded here, but a later leader has recorded its failure`;
-      throw new Error(`${what}: 0.2.0 has applied it; replace this server under a new name`);
+      throw new CodedError(
+        "revoked-success",
+        `${what}: 0.2.0 has applied it; replace this server under a new name`,
+      );
     }
     if (base !== null && index < base.image.lastCommand) {
       if (base.image.hasBytes) {
@@ -121,7 +126,8 @@ export class StoredReplica<V, R> {
       const lost = `it had made entry ${base.image.lastCommand} durable`;
       const what = `the stored machine is at entry ${index}, but ${lost}`;
       const otherwise = "replace this server by one with a new name and empty directories";
-      throw new Error(
+      throw new CodedError(
+        "wrong-directory",
         `${what}: give it the machine's latest files; if they are lost, ${otherwise}`,
       );
     }
@@ -136,7 +142,8 @@ export class StoredReplica<V, R> {
     let at = from;
     for (const entry of entries) {
       const step = applyEntry(skipping, at, entry);
-      if (step.halt !== undefined) throw new Error(haltText(step.halt));
+      if (step.halt !== undefined)
+        throw new CodedError(step.halt.code ?? "wrong-machine", haltText(step.halt));
       at = step.at;
     }
     return at;
@@ -203,7 +210,7 @@ export class StoredReplica<V, R> {
     }
     const { ledger, image, start } = splitPreamble(head);
     if (image === undefined)
-      throw new SnapshotError("it is of a machine in memory, not a stored one");
+      throw new SnapshotError("the snapshot is of a machine in memory, not a stored one");
     assertVersion(versionOf(this.#own), ledger);
     const rest = async function* (): AsyncGenerator<Uint8Array> {
       if (start < head.length) yield head.subarray(start);
@@ -236,7 +243,8 @@ export class StoredReplica<V, R> {
       opened.set(this.#own, this as StoredReplica<unknown, unknown>);
       return this.#lastCommand;
     }
-    throw new Error(
+    throw new CodedError(
+      "wrong-directory",
       `the stored machine belongs to ${known}, not to ${owner}: give it its own files`,
     );
   }

@@ -1,6 +1,7 @@
 /** What keeps a server from giving or taking images: its alarms, and when it tries again. */
 import type { ServerId } from "../../kernel/index.ts";
 import type { ImageHealth } from "../driver/driver-io.ts";
+import type { Diagnosis } from "../participation/codes.ts";
 import { Damaged } from "../storage/errors.ts";
 import { freeBytes, NoRoom, reserveFor } from "../storage/room.ts";
 
@@ -33,8 +34,8 @@ export class ImageWatch implements ImageHealth {
     this.#folder = folder;
   }
 
-  get alarms(): readonly string[] {
-    return [this.#damage, this.#shortage?.error].flatMap((it) => it?.message ?? []);
+  get alarms(): readonly Diagnosis[] {
+    return [this.#damage, this.#shortage?.error].flatMap((it) => it ?? []);
   }
 
   get isBroken(): boolean {

@@ -27,6 +27,7 @@ import {
 } from "../interfaces/services.ts";
 import { chunksOfBytes, SnapshotEncoder, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
+import type { Diagnosis } from "../participation/codes.ts";
 import { restored } from "../replica/snapshot-contents.ts";
 import { ownerName } from "../replica/stored-replica.ts";
 import type { Inbox, Runtime } from "./runtime.ts";
@@ -61,16 +62,14 @@ export function driverIoOf<S, R>(
   stored: StoredHost<S, R> | null,
   log: LogFunction,
 ): DriverIo {
-  const { driver, offer, fork, run, whenStored, stop } = runtime;
+  const { driver, offer, fork, run, whenStored, fail } = runtime;
   const logRarely = throttled(log);
   const reads = new PeerReads();
   const sendWhole = (message: InstallSnapshotRequest): Effect.Effect<void, TransportError | null> =>
     reads.track(message.to, storage.readSnapshot(message.snapshot)).pipe(
       // An older snapshot may be deleted by now. The one that the log begins at must be good.
       Effect.tapError((error) =>
-        driver().status.snapshotIndex === message.snapshot.lastIndex
-          ? stop(`the storage failed: ${error.message}`)
-          : Effect.void,
+        driver().status.snapshotIndex === message.snapshot.lastIndex ? fail(error) : Effect.void,
       ),
       Effect.mapError(() => null),
       Effect.flatMap((data) => transport.sendSnapshot(message, data)),
@@ -112,12 +111,12 @@ export function driverIoOf<S, R>(
         const [{ to }, { lastIndex }] = [message, message.snapshot];
         if (error === "sent") {
           const text = `sent ${to} a snapshot up to entry ${lastIndex}`;
-          log("info", "snapshot", text, { to, lastIndex });
+          log("info", "snapshot", text, { action: "sent", to, lastIndex });
         } else if (error !== null) {
           // The kernel retries a failed transfer for ever, so each reason is logged once a minute.
           const kind = `${to} ${error.message.replace(/\d+/g, "")}`;
           const text = `will try again after a failure: ${error.message}`;
-          logRarely(kind, "warn", "snapshot", text, { to, lastIndex });
+          logRarely(kind, "warn", "snapshot", text, { to, lastIndex, code: error.code });
         }
         const kind = error === "sent" ? "snapshot-sent" : "snapshot-failed";
         offer({ kind: "event", event: { kind, ...transferOf(message) } });
@@ -147,11 +146,12 @@ export function receiverOf<S, R>(
     permissions.may("receive") && inbox.offerLossy(input, input.kind, maxArrivals);
   const logRarely = throttled(log);
   /** The leader sends the same snapshot again and again, so only an operator can help. */
-  const unrestorable = ({ from, snapshot }: InstallSnapshotRequest, why: string) => {
+  const unrestorable = ({ from, snapshot }: InstallSnapshotRequest, why: Diagnosis) => {
+    const { message, code } = why;
     const what = `cannot restore the snapshot of ${from} up to entry ${snapshot.lastIndex}`;
-    const text = `${what}, and cannot catch up without it: ${why}`;
-    logRarely(from, "error", "snapshot", text, { from, lastIndex: snapshot.lastIndex });
-    return new TransportError({ message: why });
+    const text = `${what}, and cannot catch up without it: ${message}`;
+    logRarely(from, "error", "snapshot", text, { from, lastIndex: snapshot.lastIndex, code });
+    return new TransportError({ message, code });
   };
   const admitted = Effect.fnUntraced(function* (message: InstallSnapshotRequest) {
     if (!permissions.may("receive")) {
@@ -172,7 +172,7 @@ export function receiverOf<S, R>(
       yield* admitted(message);
       const saved = stored
         .receive(message.snapshot, chunks, bytes)
-        .pipe(Effect.mapError((error) => unrestorable(message, error.message)));
+        .pipe(Effect.mapError((error) => unrestorable(message, error)));
       yield* handOver(driver, inbox, message, null, saved);
     });
   const isOwn = needNoCopies.has(transport.start);
@@ -191,11 +191,12 @@ export function receiverOf<S, R>(
       yield* admitted(message);
       const state = yield* Effect.try({
         try: () => restored(machine, message.snapshot, data),
-        catch: (error) => unrestorable(message, messageOf(error)),
+        catch: (error) =>
+          unrestorable(message, { code: "wrong-machine", message: messageOf(error) }),
       });
       const saved = storage.saveSnapshot(message.snapshot, chunksOfBytes(data)).pipe(
         Effect.as(data.length),
-        Effect.mapError(({ message }) => new TransportError({ message })),
+        Effect.mapError(({ message, code }) => new TransportError({ message, code })),
       );
       yield* handOver(driver, inbox, message, state, saved);
     }),
@@ -264,7 +265,8 @@ function restoring<S, R>(
       catch: (error) => {
         const what = `snapshot ${snapshot.lastIndex} of term ${snapshot.lastTerm}`;
         const advice = "start this server with the state machine that made it";
-        return new StorageError({ message: `${what}: ${messageOf(error)}; ${advice}` });
+        const message = `${what}: ${messageOf(error)}; ${advice}`;
+        return new StorageError({ code: "wrong-machine", message });
       },
     }),
   );

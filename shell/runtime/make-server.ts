@@ -4,7 +4,6 @@
  */
 
 import { randomBytes } from "node:crypto";
-import * as Cause from "effect/Cause";
 import * as Clock from "effect/Clock";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
@@ -27,7 +26,6 @@ import { type AdmissionOptions, setUpAdmission } from "../identity/admission-set
 import { MAX_RECORD_CHARS } from "../identity/record.ts";
 import { copyOfDurable } from "../interfaces/copies.ts";
 import { memberOf, withAliases } from "../interfaces/deprecated-members.ts";
-import { messageOf } from "../interfaces/error-message.ts";
 import type { InnerServer } from "../interfaces/internals.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../interfaces/log.ts";
 import type { RunningServer } from "../interfaces/server.ts";
@@ -44,18 +42,19 @@ import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces
 import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
 import { MAX_HEADER_CHARS } from "../outcomes/sessions.ts";
-import { withCode } from "../participation/codes.ts";
+import { tagged } from "../participation/codes.ts";
 import type { Digested, Digesting } from "../replica/checkpoints.ts";
 import { Digester } from "../replica/digester.ts";
 import { rangeDigesting } from "../replica/range-digester.ts";
 import type { StoredReplica } from "../replica/stored-replica.ts";
+import { diagnose } from "../storage/errors.ts";
 import { PeerRequests } from "../transport/requests.ts";
 import { TransportStatus } from "../transport/settings.ts";
 import { CallQueue, MAX_OPEN } from "./call-queue.ts";
 import { forwardingProposals, LeaderCalls } from "./forwarding.ts";
 import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
 import { membershipOf } from "./membership.ts";
-import { failureIn, makeRuntime, type Runtime, SHUT_DOWN, wakeTimerOf } from "./runtime.ts";
+import { makeRuntime, type Runtime, wakeTimerOf } from "./runtime.ts";
 import { requestsTo, serverOf } from "./server-handle.ts";
 import { ServerSession } from "./session.ts";
 
@@ -146,11 +145,11 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
   const journal = Option.getOrNull(Context.getOption(yield* Effect.context<never>(), Journal));
   const clock = yield* Clock.Clock;
   const random = yield* Random.Random;
-  const runtime = yield* makeRuntime<S, R>(() => driver);
-  const { offer, stop } = runtime;
+  const log = logFunctionOf(given.id, given.logger);
+  const runtime = yield* makeRuntime<S, R>(() => driver, log);
+  const { offer, fail } = runtime;
   const { machine, stored, open } = serverMachineOf(given.id, given.stateMachine, storage, runtime);
   const options: ServerOptions<S, R> = withProperties(given, { stateMachine: machine });
-  const log = logFunctionOf(options.id, options.logger);
   const peerRegistry = memberOf(storage, "peerRegistry");
   const wallClock = (): number => clock.currentTimeMillisUnsafe();
   const { durable, snapshotState, snapshotBytes, identity } = yield* load(
@@ -164,7 +163,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
       isChecked: transport.introduces === true,
       isRecordHarmless: options.ignoresUnknownCommands === true,
       exclude: (why) => void offer({ kind: "excluded", why }),
-      fail: (error) => runtime.run(stop(`the storage failed: ${messageOf(error)}`)),
+      fail: (error) => runtime.run(fail(new StorageError(diagnose(error)))),
     },
   );
   const admission = identity?.controller;
@@ -196,7 +195,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
     },
   );
   // The storage closes only when everything that uses it has ended.
-  yield* Effect.addFinalizer(() => Effect.andThen(stop(SHUT_DOWN), runtime.ended));
+  yield* Effect.addFinalizer(() => runtime.shutDown);
   // Finalizers run in reverse order, so subscribers see an end and no failure.
   yield* Effect.addFinalizer(() => Effect.sync(() => subscriptions.stop("shut-down")));
   const { reported, ...receiver } = receiverOf(storage, transport, runtime, options, stored, log);
@@ -290,13 +289,14 @@ const load = Effect.fnUntraced(function* <S>(
   yield* Effect.try({ try: recover, catch: (error) => error as StorageError });
   const identity = yield* Effect.try({
     try: () => admission && setUpAdmission({ ...admission, durable, data }),
-    catch: (error) => new StorageError({ message: messageOf(error) }),
+    catch: (error) => new StorageError(diagnose(error)),
   });
   return { durable, snapshotState, snapshotBytes, identity };
 }, Effect.mapError(refusalToStart));
 
-function refusalToStart({ message }: StorageError): StorageError {
-  return new StorageError({ message: withCode(message, "cannot-start") });
+function refusalToStart(error: StorageError): StorageError {
+  const { code } = diagnose(error);
+  return new StorageError(tagged({ message: error.message, code }, "cannot-start"));
 }
 
 /** The driver's settings, with defaults. */
@@ -358,7 +358,7 @@ function reportingOf<S, R>(
 }
 
 function startFibers<S, R>(
-  { driver, inbox, offer, fork, run, stop }: Runtime<S, R>,
+  { driver, inbox, offer, fork, run, fail }: Runtime<S, R>,
   clock: Clock.Clock,
   { heartbeatInterval }: Timing,
   admission: AdmissionController | undefined,
@@ -369,7 +369,8 @@ function startFibers<S, R>(
       admission.tick();
       addresses.forgetRemoved(driver().route.leaderId);
     });
-    fork(Effect.forever(Effect.delay(tick, Math.min(heartbeatInterval, CREDENTIALS_INTERVAL_MS))));
+    const ms = Math.min(heartbeatInterval, CREDENTIALS_INTERVAL_MS);
+    fork(Effect.catchDefect(Effect.forever(Effect.delay(tick, ms)), fail));
   }
   const wakeBy = wakeTimerOf({ offer, fork });
   const handle = (inputs: readonly Input<S, R>[]): void => {
@@ -377,7 +378,7 @@ function startFibers<S, R>(
       driver().handle(inputs, monotonicMs(clock));
       setTimer();
     } catch (error) {
-      run(stop(failureIn(Cause.die(error))));
+      run(fail(error));
     }
   };
   const setTimer = (): void => {

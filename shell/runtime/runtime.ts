@@ -9,13 +9,13 @@ import * as Fiber from "effect/Fiber";
 import * as Scope from "effect/Scope";
 import type { Driver } from "../driver/driver.ts";
 import type { Input } from "../driver/driver-io.ts";
-import { messageOf } from "../interfaces/error-message.ts";
+import type { LogFunction } from "../interfaces/log.ts";
 import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
 import { Durations } from "../metrics/exposition.ts";
-import { isLocal, localCauseOf } from "../outcomes/shared-failure.ts";
-import { withCode } from "../participation/codes.ts";
-import { adviceFor } from "../storage/errors.ts";
+import { isLocal } from "../outcomes/shared-failure.ts";
+import { type Diagnosis, tagged, within } from "../participation/codes.ts";
+import { diagnose } from "../storage/errors.ts";
 
 export interface Runtime<S, R> {
   /** The driver is constructed later, because its host needs the runtime. */
@@ -38,16 +38,15 @@ export interface Runtime<S, R> {
   ) => void;
   /** The same without a fiber, for one `work` at a time. The scope closes only after its end. */
   readonly whenSettled: (work: Promise<void>, input: () => Input<S, R>) => void;
-  readonly stop: (reason: string) => Effect.Effect<void>;
-  /** After `stop`, waits until the scope has closed. */
-  readonly ended: Effect.Effect<void>;
+  /** Stops the server, and logs why. */
+  readonly fail: (error: unknown) => Effect.Effect<void>;
+  /** Stops the server unless it has failed, and waits until the scope has closed. */
+  readonly shutDown: Effect.Effect<void>;
 }
-
-/** The one reason for a stop that is no failure, and has no code. */
-export const SHUT_DOWN = "the server was shut down";
 
 export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   driver: () => Driver<S, R>,
+  log: LogFunction,
 ): Effect.fn.Return<Runtime<S, R>, never, Scope.Scope> {
   const scope = yield* Scope.fork(yield* Effect.scope);
   const run = Effect.runForkWith(yield* Effect.context<never>());
@@ -56,22 +55,29 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   const inbox = new Inbox<Input<S, R>>();
   const failed = yield* Deferred.make<Stopped>();
   let closing: Fiber.Fiber<void> | null = null;
-  const stop = (why: string): Effect.Effect<void> =>
+  const stop = (reason: Diagnosis): Effect.Effect<void> =>
     Effect.sync(() => {
-      const reason = why === SHUT_DOWN ? why : withCode(why, "server-failed");
+      const { message, code } = reason;
+      const isFirst = !Deferred.isDoneUnsafe(failed);
+      if (isFirst && code)
+        log("error", "failed", `has stopped: ${message}`, { reason: message, code });
       driver().stop(reason);
-      Deferred.doneUnsafe(failed, Exit.succeed(new Stopped({ message: reason })));
+      Deferred.doneUnsafe(failed, Exit.succeed(new Stopped(reason)));
       inbox.deliverTo((inputs) => driver().refuseAll(inputs));
       // Another fiber closes the scope, because this one may end with it.
       closing ??= run(Scope.close(scope, Exit.void));
     });
+  const fail = (error: unknown) => stop(tagged(failureOf(error), "server-failed"));
   const { offer } = inbox;
   const whenStored: Runtime<S, R>["whenStored"] = (work, input) =>
     void fork(
       work.pipe(
         Effect.map((result) => offer(input(result))),
-        Effect.catch(({ message }) => stop(`the storage failed: ${message}`)),
-        Effect.catchCause((cause) => stop(failureIn(cause))),
+        // The storage of a program in JavaScript may fail with another class.
+        Effect.catch((it) =>
+          fail(it instanceof StorageError ? it : new StorageError(diagnose(it))),
+        ),
+        Effect.catchCause((cause) => fail(Cause.squash(cause))),
       ),
     );
   let settled: Promise<unknown> = Promise.resolve();
@@ -80,27 +86,23 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   const whenSettled: Runtime<S, R>["whenSettled"] = (work, input) => {
     settled = work.then(
       () => offer(input()),
-      (error) => run(stop(failureIn(Cause.die(error)))),
+      (error) => run(fail(error)),
     );
   };
   const ended = Effect.suspend(() => (closing === null ? Effect.void : Fiber.join(closing)));
+  const shutDown = Effect.andThen(stop({ message: "the server was shut down" }), ended);
   const parts = { driver, scope, inbox, failed, writes: new Durations() };
-  return { ...parts, offer, fork, run, whenStored, whenSettled, stop, ended };
+  return { ...parts, offer, fork, run, whenStored, whenSettled, fail, shutDown };
 });
 
-/** The message of a machine's error. One of its disk gets a way out. */
-export function withAdvice(error: unknown): string {
-  const local = localCauseOf(error);
-  return local === null ? messageOf(error) : `${messageOf(error)}; ${adviceFor(local)}`;
-}
-
-/** Why a server stops. Only unexpected errors get a stack trace. */
-export function failureIn(cause: Cause.Cause<unknown>): string {
-  const error = Cause.squash(cause);
-  if (error instanceof JournalError) return `the journal failed: ${error.message}`;
-  if (error instanceof StorageError) return `the storage failed: ${error.message}`;
-  if (isLocal(error)) return `the server failed: ${withAdvice(error)}`;
-  return `the server failed: ${Cause.pretty(cause)}`;
+/** Only unexpected errors get a stack trace. */
+function failureOf(error: unknown): Diagnosis {
+  const found = diagnose(error);
+  if (error instanceof JournalError) return within("the journal failed", found);
+  if (error instanceof StorageError) return within("the storage failed", found);
+  const isExpected = found.code !== undefined || isLocal(error);
+  const why = isExpected ? found : { message: Cause.pretty(Cause.die(error)) };
+  return within("the server failed", why);
 }
 
 /**

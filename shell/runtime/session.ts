@@ -15,6 +15,7 @@ import {
   headerText,
   REPEATED,
 } from "../outcomes/sessions.ts";
+import type { ErrorCode } from "../participation/codes.ts";
 import { type CallQueue, stopping, weightOf } from "./call-queue.ts";
 import { type LeaderCalls, pause, RETRY_MS } from "./forwarding.ts";
 import { afterAttempt, endingOf } from "./retry-rule.ts";
@@ -143,7 +144,9 @@ export class ServerSession<S, R> implements Session<R> {
       const next = afterAttempt({ isInDoubt, isIdempotent: true, hasTime, isRemoved }, ending);
       if (next.action === "deny") return Effect.fail(error);
       const why = ending === "unknown" ? "" : IN_DOUBT;
-      if (next.action === "doubt") return this.#outcome(header) ?? unknown(why + error.message);
+      const code = "code" in error ? error.code : undefined;
+      if (next.action === "doubt")
+        return this.#outcome(header) ?? unknown(why + error.message, code);
       return Effect.flatMap(
         pause(this.#route, before, RETRY_MS),
         () => this.#outcome(header) ?? this.#send(command, deadline, header, next.isInDoubt),
@@ -192,6 +195,6 @@ export class ServerSession<S, R> implements Session<R> {
   }
 }
 
-function unknown(message: string): Effect.Effect<never, OutcomeUnknown> {
-  return Effect.fail(new OutcomeUnknown({ message }));
+function unknown(message: string, code?: ErrorCode): Effect.Effect<never, OutcomeUnknown> {
+  return Effect.fail(new OutcomeUnknown({ message, code }));
 }

@@ -31,6 +31,7 @@ import type { Restored } from "../outcomes/apply-entry.ts";
 import type { Ledger } from "../outcomes/ledger.ts";
 import type { ImageInfo } from "../replica/snapshot-contents.ts";
 import { StoredReplica } from "../replica/stored-replica.ts";
+import { diagnose } from "../storage/errors.ts";
 import {
   assertRoomInEach,
   freeBytes,
@@ -39,11 +40,11 @@ import {
   TOO_LITTLE_ROOM,
 } from "../storage/room.ts";
 import { ImageWatch } from "./image-watch.ts";
-import { type Runtime, withAdvice } from "./runtime.ts";
+import type { Runtime } from "./runtime.ts";
 
 /** `work` calls the machine, so any error may come. */
 function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
-  return abortable(work, (error) => Effect.fail(new StorageError({ message: withAdvice(error) })));
+  return abortable(work, (error) => Effect.fail(new StorageError(diagnose(error))));
 }
 
 function streamsOf(storage: typeof Storage.Service): SnapshotStreams {
@@ -227,10 +228,15 @@ export class StoredHost<V, R> {
       yield* transport.sendSnapshot(message, yield* reads.track(message.to, whole));
     });
     return Effect.mapError(Effect.scoped(sent), (error) => {
-      if (error?.message.includes(TOO_LITTLE_ROOM)) images.peerIsFull(message.to, beganAt);
+      // The refusal of a snapshot has only a text, so these words are part of the peer protocol.
+      const isFull = error?.message.includes(TOO_LITTLE_ROOM);
+      if (isFull) images.peerIsFull(message.to, beganAt);
       if (error instanceof TransportError) return error;
       needsImage();
-      return error && new TransportError({ message: error.message });
+      return (
+        error &&
+        new TransportError({ message: error.message, code: isFull ? "low-space" : error.code })
+      );
     });
   }
 
@@ -246,7 +252,8 @@ export class StoredHost<V, R> {
       if ("error" in made) {
         this.#images.captureFailed(made.error, beganAt);
         const message = `the state machine gives no snapshot: ${messageOf(made.error)}`;
-        return { kind: "snapshot-impossible", failure: new MachineFailed({ message }) };
+        const { code } = diagnose(made.error);
+        return { kind: "snapshot-impossible", failure: new MachineFailed({ message }), code };
       }
       this.#images.stored(made.bytes);
       if (made.bytes > 0) this.#images.provedSound();

@@ -6,7 +6,7 @@
 import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { unlessThrows } from "../interfaces/error-message.ts";
-import { fail } from "../storage/errors.ts";
+import { fail, MAKE_ROOM } from "../storage/errors.ts";
 import { replaceFile, sizeOf, syncPath } from "../storage/files.ts";
 import { freeBytes, reserveFor } from "../storage/room.ts";
 import type { OwnConnection } from "./sqlite-guard.ts";
@@ -49,7 +49,7 @@ export class Checkpoints {
       syncPath(dirname(this.#path));
     } else if (markers.includes(this.#markers.failed)) {
       const what = `it must be copied after a disk error: ${Math.ceil(missing / 1e6)} MB are missing`;
-      fail(this.#path, what, "free some space on the disk, then start the server again");
+      fail(this.#path, what, MAKE_ROOM);
     }
     for (const marker of markers) rmSync(marker);
   }

@@ -4,7 +4,8 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { messageOf } from "../interfaces/error-message.ts";
 import { StorageError } from "../interfaces/services.ts";
-import { fail } from "../storage/errors.ts";
+import { tagged } from "../participation/codes.ts";
+import { diagnose, fail } from "../storage/errors.ts";
 import { removeDatabase } from "./sqlite-image.ts";
 
 export function assertPath(name: string, path: unknown): void {
@@ -32,9 +33,12 @@ export async function withDraft(
     await work(draft);
   } catch (error) {
     if (error instanceof StorageError) throw error;
-    throw new StorageError({
-      message: `${file} was not written from ${from}: ${messageOf(error)}`,
-    });
+    throw new StorageError(
+      tagged({
+        code: diagnose(error).code,
+        message: `${file} was not written from ${from}: ${messageOf(error)}`,
+      }),
+    );
   } finally {
     await removeDatabase(draft).catch(() => {});
   }

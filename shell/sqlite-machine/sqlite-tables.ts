@@ -2,7 +2,7 @@
 
 import type { OpenedMachine } from "../../state-machine/index.ts";
 import { StrictRefusal } from "../outcomes/strictness.ts";
-import { fail } from "../storage/errors.ts";
+import { fail, OTHER_RELEASE } from "../storage/errors.ts";
 import type { OwnConnection } from "./sqlite-guard.ts";
 
 export const FORMAT = 1;
@@ -23,7 +23,7 @@ export function positionOf(database: OwnConnection, path: string): OpenedMachine
       "give the name of a new file, and bring this one in by `importSqlite`",
     );
   if (row["format"] !== FORMAT) {
-    fail(path, `its format is ${row["format"]}, not ${FORMAT}`, "use the version that wrote it");
+    fail(path, `its format is ${row["format"]}, not ${FORMAT}`, OTHER_RELEASE);
   }
   return { index: Number(row["applied"]), owner: String(row["owner"]) };
 }

@@ -2,11 +2,12 @@
  * A backup is a file with a snapshot, from which a new cluster can start. The new cluster gets the
  * state of the state machine, but a name, log, votes and members of its own.
  */
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Snapshot } from "../../kernel/index.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
 import { firstDataEntry } from "./empty-directory.ts";
-import { fail, storageError, withErrorContext } from "./errors.ts";
+import { advise, fail, storageError, withErrorContext } from "./errors.ts";
 import { makeDirectory, syncWayToAsync } from "./files.ts";
 import {
   type OpenSnapshotFile,
@@ -30,6 +31,8 @@ export async function saveBackup(
   data: Uint8Array | AsyncIterable<Uint8Array>,
 ): Promise<void> {
   if (existsSync(file)) fail(file, "the file exists", "give the name of a new file");
+  if (!unlessThrows(() => statSync(dirname(file)).isDirectory()))
+    fail(file, "its folder does not exist", "check the path");
   await writeSnapshotFile(file, { cluster, server: null }, snapshot, chunksOf(data));
   await syncWayToAsync(dirname(file)).catch((error) => Promise.reject(storageError(file, error)));
 }
@@ -42,7 +45,8 @@ export async function readBackup(file: string): Promise<SnapshotFile> {
 
 /** As `readBackup`, to read it in pieces. */
 export async function openBackup(file: string): Promise<OpenSnapshotFile> {
-  const backup = await openSnapshotFile(file, "use another backup");
+  if (!existsSync(file)) fail(file, "there is no such file", "use another backup");
+  const backup = await openSnapshotFile(file, advise("damaged-data", "use another backup"));
   const { server } = backup.header;
   if (server === null) return backup;
   await backup[Symbol.asyncDispose]();

@@ -9,7 +9,15 @@ import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
-import { fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
+import {
+  advise,
+  fail,
+  OTHER_PATH,
+  OTHER_RELEASE,
+  REPLACE,
+  storageError,
+  withErrorContext,
+} from "./errors.ts";
 import { sizeOf, writeAt } from "./files.ts";
 import type { MetaRow } from "./records.ts";
 
@@ -98,7 +106,11 @@ export function settleDatabase({ database, file }: LockedDatabase, directory: st
 
 function checkpoint(database: DatabaseSync, directory: string): void {
   if (database.prepare("PRAGMA wal_checkpoint(TRUNCATE)").get()?.["busy"] === 0) return;
-  fail(databasePath(directory), "a checkpoint was held up", "stop what else has it open");
+  fail(
+    databasePath(directory),
+    "a checkpoint was held up",
+    advise("directory-in-use", "stop what else has it open"),
+  );
 }
 
 function bytesOf(database: DatabaseSync): number {
@@ -153,7 +165,7 @@ const CANNOT_WRITE = [8, 10, 13, 14];
 /** It needs no room on the disk, and no right to write there. */
 export function openToRead(directory: string): DatabaseSync {
   const path = databasePath(directory);
-  if (!existsSync(path)) fail(path, "there is no such file", "check the path of the directory");
+  if (!existsSync(path)) fail(path, "there is no such file", OTHER_PATH);
   return withErrorContext(path, () => {
     try {
       return beginReading(path);
@@ -242,11 +254,11 @@ export function checkDatabase(database: DatabaseSync, directory: string): void {
   const path = databasePath(directory);
   withErrorContext(path, () => {
     if (pragma(database, "application_id") !== APPLICATION) {
-      fail(path, "it is not a database of quorate", "check the path of the directory");
+      fail(path, "it is not a database of quorate", OTHER_PATH);
     }
     if (isOfLaterRelease(database)) {
       const version = pragma(database, "user_version");
-      fail(path, `its format is ${version}, not 1, 2 or 3`, "use the version that wrote it");
+      fail(path, `its format is ${version}, not 1, 2 or 3`, OTHER_RELEASE);
     }
     const verdict = pragma(database, "integrity_check(1)");
     if (verdict !== "ok") fail(path, `the database is damaged: ${verdict}`, REPLACE);

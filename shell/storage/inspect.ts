@@ -14,7 +14,7 @@ import {
   formatOf,
   openToRead,
 } from "./database.ts";
-import { REPLACE, storageError, withErrorContext } from "./errors.ts";
+import { advise, REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
 import { checkMark, loadLog, verifySnapshot } from "./load.ts";
 import { readIdentityFile } from "./peer-registry.ts";
@@ -96,7 +96,7 @@ function checked<A>(errors: string[], where: string, work: () => A): A | null {
 
 function inspectSnapshots(directory: string, owner: Meta): Promise<readonly InspectedSnapshot[]> {
   const inspected = listSnapshots(directory).map(async (listed) => {
-    const advice = "take a new snapshot, or replace this server";
+    const advice = advise("damaged-data", "take a new snapshot, or replace this server");
     const read = verifySnapshot(directory, owner, listed, advice);
     const error = await read.then(
       () => null,
@@ -119,15 +119,17 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   checked(errors, directory, () => checkQuarantine(directory));
   const identity = checked(errors, directory, () => readIdentityFile(directory));
   const clusterId = identity?.cluster?.id;
-  const exclusion = exclusionOf({ id: meta.server, excluded: identity?.excluded ?? null });
-  if (exclusion !== null) errors.push(`${directory}: ${exclusion}`);
+  const exclusion = identity
+    ? exclusionOf({ id: meta.server, excluded: identity.excluded ?? null, stored: identity })
+    : null;
+  if (exclusion !== null) errors.push(`${directory}: ${exclusion.message}`);
   const entries = checked(errors, path, log.entries);
   const snapshots = await inspectSnapshots(directory, meta);
   const { snapshot } = meta;
   const base = snapshotPath(directory, snapshot);
   const found = snapshots.find((it) => it.path === base);
   if (snapshot.lastIndex > 0 && found === undefined) {
-    errors.push(`${base}: the snapshot that the log begins at is missing; ${REPLACE}`);
+    errors.push(`${base}: the snapshot that the log begins at is missing; ${REPLACE.message}`);
   } else if (found !== undefined && found.fault !== null) {
     errors.push(found.fault);
   }

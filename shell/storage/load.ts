@@ -2,7 +2,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import type { Snapshot } from "../../kernel/index.ts";
 import { databasePath, formatOf, loadMeta } from "./database.ts";
-import { fail, REPLACE, withErrorContext } from "./errors.ts";
+import { type Advice, advise, fail, REPLACE, withErrorContext } from "./errors.ts";
 import { readTable } from "./log-tables.ts";
 import { readMark } from "./mark.ts";
 import type { FoundLog, Identity } from "./records.ts";
@@ -29,7 +29,11 @@ export function loadLog(database: DatabaseSync, directory: string): FoundLog {
 export function checkIdentity(meta: Identity, asked: Identity, directory: string): void {
   if (meta.cluster === asked.cluster && meta.server === asked.server) return;
   const name = (it: Identity): string => `server "${it.server}" of cluster "${it.cluster}"`;
-  fail(directory, `it belongs to ${name(meta)}, not to ${name(asked)}`, "give the right directory");
+  fail(
+    directory,
+    `it belongs to ${name(meta)}, not to ${name(asked)}`,
+    advise("wrong-directory", "give the right directory"),
+  );
 }
 
 /** Throws if the log has lost writes. */
@@ -49,7 +53,7 @@ export async function openSnapshot(
   directory: string,
   owner: Identity,
   { lastIndex, lastTerm }: Pick<Snapshot, "lastIndex" | "lastTerm">,
-  advice: string,
+  advice: Advice,
 ): Promise<OpenSnapshotFile> {
   const path = snapshotPath(directory, { lastIndex, lastTerm });
   const file = await openSnapshotFile(path, advice);

@@ -16,7 +16,7 @@ import {
   setFormat,
   settleDatabase,
 } from "./database.ts";
-import { fail, withErrorContext } from "./errors.ts";
+import { advise, fail, OTHER_PATH, withErrorContext } from "./errors.ts";
 import { checkMark, loadLog } from "./load.ts";
 import { bytesInFormat, dropTable, readTable, writeTable } from "./log-tables.ts";
 import type { FoundLog, MetaRow } from "./records.ts";
@@ -34,7 +34,7 @@ export function migrateStorage(directory: string, format: DatabaseFormat = 3): D
   if (![1, 2, 3].includes(format))
     throw new RangeError(`format: expected 1, 2 or 3, got ${format}`);
   const path = databasePath(directory);
-  if (!existsSync(path)) fail(path, "there is no such file", "check the path of the directory");
+  if (!existsSync(path)) fail(path, "there is no such file", OTHER_PATH);
   const locked = lockDatabase(directory);
   const { database, close } = locked;
   try {
@@ -83,7 +83,7 @@ function checkRoom(directory: string, entries: readonly Entry[], format: Databas
   if (missing <= 0) return;
   const amount = `${Math.ceil(missing / 1e6)} MB are missing`;
   const what = `too little room to convert the log to format ${format}: ${amount}`;
-  fail(directory, what, "free some space on the disk, then try again");
+  fail(directory, what, advise("disk-error", "free some space on the disk, then try again"));
 }
 
 function toSegments(log: FoundLog, directory: string): MetaRow {

@@ -23,7 +23,7 @@ import { unlessThrows } from "../interfaces/error-message.ts";
 import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
 import { replaceAdvice } from "../participation/messages.ts";
-import { fail, withErrorContext } from "./errors.ts";
+import { advise, fail, OTHER_RELEASE, withErrorContext } from "./errors.ts";
 import { openNew, replaceFile, syncPath } from "./files.ts";
 
 const FORMAT = 2;
@@ -52,12 +52,12 @@ export function readIdentityFile(directory: string): Contents | null {
   const text = line.slice(line.indexOf(" ") + 1);
   if (line !== `${checksumOf(text)} ${text}`) {
     // Without it this server would have another identity, and its peers would refuse it.
-    fail(path, "the checksum does not match", replaceAdvice("this server"));
+    fail(path, "the checksum does not match", advise("damaged-data", replaceAdvice("this server")));
   }
   const contents = JSON.parse(text) as Contents;
   const { format = 1 } = contents;
   if (format <= FORMAT) return contents;
-  return fail(path, `its format is ${format}, not ${FORMAT}`, "use the version that wrote it");
+  return fail(path, `its format is ${format}, not ${FORMAT}`, OTHER_RELEASE);
 }
 
 /** Some errors are ignored: a full or broken disk also fails the next write of the log. */
@@ -169,7 +169,7 @@ export function openPeerRegistry(
     identity,
     own: () => ({ directory: file.contents.directory, run, found, writes: writes(), ...lineage }),
     meet: (peer, data) => {
-      const error = detectDataLoss(file.contents, peer, data);
+      const error = detectDataLoss(file.contents, peer, data)?.message ?? null;
       if (error === null) change(withMark(file.contents, peer, data));
       return error;
     },

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { replaceAdvice } from "../participation/messages.ts";
-import { fail } from "./errors.ts";
+import { advise, fail } from "./errors.ts";
 import { syncPath } from "./files.ts";
 
 function markerPath(directory: string): string {
@@ -21,5 +21,5 @@ export function checkQuarantine(directory: string): void {
   const path = markerPath(directory);
   if (!existsSync(path)) return;
   const advice = `compare its data with the other servers', then ${replaceAdvice("it")}`;
-  fail(path, readFileSync(path, "utf8").trim(), advice);
+  fail(path, readFileSync(path, "utf8").trim(), advise("conflicting-logs", advice));
 }

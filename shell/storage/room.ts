@@ -2,17 +2,18 @@
 
 import { statfsSync, statSync } from "node:fs";
 import { unlessThrows } from "../interfaces/error-message.ts";
+import { CodedError } from "../participation/codes.ts";
 
 export const TOO_LITTLE_ROOM = "too little room for an image";
 
-export class NoRoom extends Error {
+export class NoRoom extends CodedError {
   readonly folder: string;
   /** The free bytes with which another attempt may succeed. */
   readonly needed: number;
 
   constructor(folder: string, needed: number, missing: number) {
     const amount = `${Math.max(1, Math.ceil(missing / 1e6))} MB are missing`;
-    super(`${folder}: ${TOO_LITTLE_ROOM}: ${amount}; free that much on its disk`);
+    super("low-space", `${folder}: ${TOO_LITTLE_ROOM}: ${amount}; free that much on its disk`);
     this.folder = folder;
     this.needed = needed;
   }

@@ -12,6 +12,7 @@ import {
   type Snapshot,
 } from "../../kernel/index.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
+import type { StorageError } from "../interfaces/services.ts";
 import {
   checkDatabase,
   checkUnlocked,
@@ -20,7 +21,7 @@ import {
   loadMeta,
   openToRead,
 } from "./database.ts";
-import { fail, REPLACE, storageError } from "./errors.ts";
+import { advise, fail, REPLACE, storageError } from "./errors.ts";
 import { checkMark, loadLog, loadSnapshot, verifySnapshot } from "./load.ts";
 import { entriesOfTable } from "./log-tables.ts";
 import { markPath } from "./mark.ts";
@@ -42,9 +43,9 @@ export interface Stored {
 }
 
 type Read<D> = (...where: Parameters<typeof loadSnapshot>) => Promise<D>;
-type Found<D> = Omit<Stored, "data"> & { readonly data: D | null; readonly damage?: Error };
+type Found<D> = Omit<Stored, "data"> & { readonly data: D | null; readonly damage?: StorageError };
 
-const ADVICE = "use the directory of another server";
+const ADVICE = advise("damaged-data", "use the directory of another server");
 const NOTHING = initialDurable({ voters: [], outgoingVoters: [], learners: [] });
 
 /**
@@ -89,7 +90,11 @@ async function readWhole<D>(directory: string, read: Read<D>): Promise<Found<D>>
   return { cluster, server, durable, data };
 }
 
-async function salvage<D>(directory: string, read: Read<D>, damage: Error): Promise<Found<D>> {
+async function salvage<D>(
+  directory: string,
+  read: Read<D>,
+  damage: StorageError,
+): Promise<Found<D>> {
   checkUnlocked(directory);
   using database = unlessThrows(() => openToRead(directory));
   if (database && isOfLaterRelease(database)) throw damage;
@@ -111,7 +116,7 @@ async function salvage<D>(directory: string, read: Read<D>, damage: Error): Prom
     `the log is whole up to entry ${snapshot.lastIndex + entries.length}: acknowledged commands ` +
     `after it may be missing, and those after entry ${snapshot.lastIndex} may be uncommitted`;
   // Its advice is to make this very backup.
-  const warnings = [damage.message.replace(`; ${REPLACE}`, ""), loss];
+  const warnings = [damage.message.replace(`; ${REPLACE.message}`, ""), loss];
   return {
     cluster,
     server,

@@ -10,7 +10,7 @@ import { dirname, join } from "node:path";
 import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { checksumOf, digest } from "../interfaces/checksum.ts";
 import { type SnapshotSource, untilAborted } from "../interfaces/snapshot-source.ts";
-import { fail, storageError } from "./errors.ts";
+import { type Advice, fail, OTHER_RELEASE, storageError } from "./errors.ts";
 import { Flusher, syncDirectoryAsync, writeAll } from "./files.ts";
 import { CHUNK, gathered, piecesOf } from "./pieces.ts";
 
@@ -155,7 +155,7 @@ export interface OpenSnapshotFile extends SnapshotSource, AsyncDisposable {
  * Opens a snapshot or backup, to read it in pieces. This and its reads fail with StorageError if it
  * is damaged; `advice` says what to do then.
  */
-export async function openSnapshotFile(path: string, advice: string): Promise<OpenSnapshotFile> {
+export async function openSnapshotFile(path: string, advice: Advice): Promise<OpenSnapshotFile> {
   const rethrown = (error: unknown): Promise<never> => Promise.reject(storageError(path, error));
   if (!existsSync(path)) fail(path, "there is no such file", advice);
   const file = await open(path, "r").catch(rethrown);
@@ -206,7 +206,7 @@ export async function wholeOf({ bytes, read }: SnapshotSource): Promise<Uint8Arr
 function readHeader(
   path: string,
   bytes: Buffer,
-  advice: string,
+  advice: Advice,
 ): { readonly header: SnapshotHeader; readonly start: number } {
   const end = bytes.indexOf("\n");
   const line = bytes.subarray(0, Math.max(end, 0)).toString("utf8");
@@ -216,7 +216,7 @@ function readHeader(
   }
   const header = JSON.parse(text) as SnapshotHeader;
   if (header.format !== FORMAT) {
-    fail(path, `its format is ${header.format}, not ${FORMAT}`, "use the version that wrote it");
+    fail(path, `its format is ${header.format}, not ${FORMAT}`, OTHER_RELEASE);
   }
   return { header, start: end + 1 };
 }

@@ -15,7 +15,6 @@ import {
   type ServerId,
   type Snapshot,
 } from "../../kernel/index.ts";
-import { messageOf } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { type SnapshotFiles, StorageError } from "../interfaces/services.ts";
 import {
@@ -31,7 +30,7 @@ import {
   settleDatabase,
 } from "./database.ts";
 import { firstDataEntry } from "./empty-directory.ts";
-import { fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
+import { advise, diagnose, fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { makeDirectory, syncDirectoryAsync, syncPath } from "./files.ts";
 import {
   checkIdentity,
@@ -77,7 +76,11 @@ function prepareDirectory(directory: string, mayHold: readonly string[]): void {
     const entry = firstDataEntry(directory, mayHold);
     if (entry === undefined) return;
     const name = basename(databasePath(directory));
-    fail(directory, `it holds "${entry}" but no "${name}"`, "give an empty directory");
+    fail(
+      directory,
+      `it holds "${entry}" but no "${name}"`,
+      advise("wrong-directory", "give an empty directory"),
+    );
   });
 }
 
@@ -327,7 +330,7 @@ export class Store {
     this.recover();
     const path = snapshotPath(this.directory, snapshot);
     await writeSnapshotFile(path, this.#meta, snapshot, chunks, signal).catch((error: unknown) => {
-      throw error instanceof StorageError ? error : new StorageError({ message: messageOf(error) });
+      throw error instanceof StorageError ? error : new StorageError(diagnose(error));
     });
   }
 
@@ -352,7 +355,12 @@ export class Store {
     if (this.#poison !== null) throw this.#poison;
     // Without the snapshot that the log begins at, the rest of the log is worth nothing.
     const isBase = snapshot.lastIndex === this.#meta.snapshot.lastIndex;
-    return [this.directory, this.#meta, snapshot, isBase ? REPLACE : "take a new snapshot"];
+    return [
+      this.directory,
+      this.#meta,
+      snapshot,
+      isBase ? REPLACE : advise("damaged-data", "take a new snapshot"),
+    ];
   }
 
   quarantine(why: string): void {

@@ -8,6 +8,7 @@ import * as Result from "effect/Result";
 import type * as Scope from "effect/Scope";
 import type { ServerId } from "../../kernel/index.ts";
 import { TransportError } from "../interfaces/services.ts";
+import { isCode } from "../participation/codes.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, FrameReader, frame, PREAMBLE, readFrames } from "./frames.ts";
@@ -27,6 +28,12 @@ export const MAX_HANDSHAKE_BYTES = 4_096;
 const KEEP_ALIVE_MS = 15_000;
 const readRefusal = decoderOf(RefusalSchema);
 const readWelcome = decoderOf(GreetingSchema);
+
+type Fail = (
+  kind: string,
+  why: string,
+  codes?: Pick<TransportError, "code" | "systemCode">,
+) => TransportError;
 
 export function refusalReason(body: Uint8Array): string {
   const read = readRefusal(body);
@@ -54,9 +61,9 @@ export function dial(
   onWelcome: (welcome: Greeting) => void = () => {},
 ): Effect.Effect<Socket, TransportError, Scope.Scope> {
   const { counts, limits, id: from, cluster } = settings;
-  const fail = (kind: string, why: string): TransportError => {
+  const fail: Fail = (kind, why, codes) => {
     counts.add(`handshake_failures_${kind}`);
-    return new TransportError({ message: `${peer} at ${address}: ${why}` });
+    return new TransportError({ message: `${peer} at ${address}: ${why}`, ...codes });
   };
   const target = parseAddress(address);
   if (target === null)
@@ -114,11 +121,12 @@ function greet(
   socket: Socket,
   connected: "connect" | "secureConnect",
   hello: Hello,
-  fail: (kind: string, why: string) => TransportError,
+  fail: Fail,
   peerCheck: PeerCheck,
 ): Effect.Effect<Greeting, TransportError> {
   return Effect.callback<Greeting, TransportError>((resume) => {
     let error = "it closed the connection";
+    let systemCode = "ECONNRESET";
     let isConnected = false;
     const finish = (result: Effect.Effect<Greeting, TransportError>): false => {
       socket.off(connected, onConnected).off("close", onClose);
@@ -132,15 +140,16 @@ function greet(
         if (Result.isFailure(welcome))
           return finish(Effect.fail(fail("malformed", welcome.failure)));
         const cause = peerCheck.welcomed(hello.to, welcome.success);
-        return finish(
-          cause === null ? Effect.succeed(welcome.success) : Effect.fail(fail("data", cause)),
-        );
+        if (cause === null) return finish(Effect.succeed(welcome.success));
+        return finish(Effect.fail(fail("data", cause.reason, { code: cause.code })));
       }
       const why = type === FRAME.refusal ? refusalReason(body) : `a frame of type ${type}`;
       const refusal = type === FRAME.refusal ? readRefusal(body) : null;
       if (refusal !== null && Result.isSuccess(refusal)) {
         const final = refusal.success.isFinal ? `${hello.to} refuses this server: ${why}` : null;
         peerCheck.refused(hello.to, refusal.success, final);
+        const { code } = refusal.success;
+        if (isCode(code)) return finish(Effect.fail(fail("refused", why, { code })));
       }
       return finish(Effect.fail(fail("refused", why)));
     });
@@ -152,7 +161,7 @@ function greet(
       finish(Effect.fail(fail("malformed", message))),
     );
     const onClose = (): void => {
-      finish(Effect.fail(fail(isConnected ? "closed" : "connect", error)));
+      finish(Effect.fail(fail(isConnected ? "closed" : "connect", error, { systemCode })));
     };
     socket.on(connected, onConnected).on("close", onClose);
     socket.on("error", (cause) => {
@@ -160,8 +169,10 @@ function greet(
       const isForeign = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY)/.test(code);
       const advice = "; its certificate is of an authority that this server does not trust";
       // If a name has several addresses, Node gives their errors together, without a message.
-      const causes: Error[] = cause instanceof AggregateError ? cause.errors : [cause];
+      const causes: NodeJS.ErrnoException[] =
+        cause instanceof AggregateError ? cause.errors : [cause];
       const message = causes.map((it) => it.message).join(", ");
+      systemCode = causes.some((it) => it.code === "ECONNREFUSED") ? "ECONNREFUSED" : code;
       error = isForeign ? `${message.split(";", 1)[0]}${advice}` : message;
     });
   });

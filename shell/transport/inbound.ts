@@ -8,6 +8,7 @@ import { type Message, type ServerId, validateMessage } from "../../kernel/index
 import { LogThrottle } from "../interfaces/log.ts";
 import type { OutcomeReport, ReplicaReport } from "../interfaces/replica-report.ts";
 import type { Receiver } from "../interfaces/services.ts";
+import type { ErrorCode } from "../participation/codes.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decode, decoderOf, encode, messageInBlock } from "./codec.ts";
 import { ConnectionSlots } from "./connection-slots.ts";
@@ -38,7 +39,12 @@ export type ConnectionHandler = (
 ) => FrameHandler;
 
 /** Why a hello is refused. `kind` names the counter. */
-type HelloRefusal = { readonly kind: string; readonly why: string; readonly isFinal?: boolean };
+type HelloRefusal = {
+  readonly kind: string;
+  readonly why: string;
+  readonly isFinal?: boolean;
+  readonly code?: ErrorCode | undefined;
+};
 
 export class Inbound {
   private readonly settings: Settings;
@@ -115,17 +121,17 @@ export class Inbound {
   }
 
   /** Counts a failed handshake. The log is throttled, because anybody can cause one. */
-  private failed(kind: string, why: string, { remoteAddress }: Socket): void {
+  private failed(kind: string, why: string, { remoteAddress }: Socket, code?: ErrorCode): void {
     this.settings.counts.add(`handshake_failures_${kind}`);
-    this.logRefused(kind, why, remoteAddress);
+    this.logRefused(kind, why, remoteAddress, code);
   }
 
-  private logRefused(kind: string, why: string, from = "?"): void {
+  private logRefused(kind: string, why: string, from = "?", code?: ErrorCode): void {
     const missed = this.throttle.missed(kind, performance.now());
     if (missed === null) return;
     const more = missed === 0 ? "" : ` (and ${missed} like it since the last warning)`;
     const text = `refused a server at ${from}: ${why}${more}`;
-    this.settings.log("warn", "refused", text, { from, reason: kind });
+    this.settings.log("warn", "refused", text, { from, reason: kind, code });
   }
 
   private enter(slots: ConnectionSlots, socket: Socket): void {
@@ -181,12 +187,12 @@ export class Inbound {
       ? { kind: "malformed", why: hello.failure }
       : this.validateHello(hello.success, socket);
     if (Result.isFailure(hello) || refusal !== null) {
-      const { kind = "", why = "", isFinal } = refusal ?? {};
-      this.failed(kind, why, socket);
+      const { kind = "", why = "", isFinal, code } = refusal ?? {};
+      this.failed(kind, why, socket, code);
       // Only an authenticated peer learns what this server knows of it.
       const isProven = kind === "data" && Result.isSuccess(hello);
       const presented = isProven ? peerCheck.answer(hello.success.from, hello.success) : null;
-      refuse(socket, why, { ...(isFinal && { isFinal }), ...presented });
+      refuse(socket, why, { code, ...(isFinal && { isFinal }), ...presented });
       return null;
     }
     const { from, purpose, pingMs, blocks } = hello.success;
@@ -219,7 +225,7 @@ export class Inbound {
       this.credentials.set(socket, [peer, presented.success]);
       const refusal = this.settings.peerCheck.greeted(peer, presented.success);
       if (refusal === null) return true;
-      this.failed("data", refusal.reason, socket);
+      this.failed("data", refusal.reason, socket, refusal.code);
     }
     socket.destroy();
     return false;
@@ -242,10 +248,11 @@ export class Inbound {
     if (timeouts !== null && electionTimeout < timeouts.least) {
       const found = `${hello.from} has an election timeout of ${electionTimeout} ms`;
       const why = `${found}, but lease reads of ${id} need ${timeouts.least} ms`;
-      return { kind: "timing", why: `${why}: start all servers with the same election timeout` };
+      const advice = "start all servers with the same election timeout";
+      return { kind: "timing", why: `${why}: ${advice}`, code: "settings-differ" };
     }
     const refusal = peerCheck.greeted(hello.from, hello);
-    return refusal && { kind: "data", why: refusal.reason, isFinal: refusal.isFinal };
+    return refusal && { ...refusal, kind: "data", why: refusal.reason };
   }
 }
 

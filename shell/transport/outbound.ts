@@ -26,7 +26,7 @@ const NOTICE_MS = 5;
 /** Credentials grow to 2 kB. If the same were repeated more often, they could fill a slow link. */
 const REPEAT_MS = 225;
 /** The errors of a peer that has stopped or not started yet. Only if they last are they trouble. */
-const NOT_RUNNING = /ECONNREFUSED|ECONNRESET|EPIPE|ENOTFOUND|closed the connection|disconnected/;
+const NOT_RUNNING = ["ECONNREFUSED", "ECONNRESET", "EPIPE", "ENOTFOUND"];
 
 export interface OutboundEvents {
   readonly connected: () => void;
@@ -174,16 +174,17 @@ export class Outbound {
   }
 
   /** Logs why the peer is unreachable, each reason once at each level. */
-  private failed({ message }: TransportError, earlierFailures: number): "failed" {
+  private failed(error: TransportError, earlierFailures: number): "failed" {
+    const { message, code, systemCode = "" } = error;
     const { peer, settings, logged } = this;
     const isBrief = performance.now() - this.detachedAt <= settings.limits.stallMs;
-    const level = isBrief && NOT_RUNNING.test(message) ? "info" : "warn";
+    const level = isBrief && NOT_RUNNING.includes(systemCode) ? "info" : "warn";
     if (!logged.has(level + message)) {
       logged.add(level + message);
-      settings.log(level, "peer-unreachable", `cannot reach ${message}`, { peer });
+      settings.log(level, "peer-unreachable", `cannot reach ${message}`, { peer, code });
     }
     // A proxy closes the connection if nobody listens behind it, but so does a single reset.
-    const isRefused = message.includes("ECONNREFUSED") || earlierFailures > 0;
+    const isRefused = systemCode === "ECONNREFUSED" || earlierFailures > 0;
     if (isRefused && supportsEarlyElection(this.welcome)) this.events.refused();
     return "failed";
   }

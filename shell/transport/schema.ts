@@ -107,6 +107,7 @@ export type Hello = typeof HelloSchema.Type;
 /** Why a hello or a snapshot is refused. `isFinal` means that the sender has lost data. */
 export const RefusalSchema = Schema.Struct({
   reason: Schema.String,
+  code: Schema.optionalKey(Schema.String),
   isFinal: Schema.optionalKey(Schema.Boolean),
   ...GreetingSchema.fields,
 });

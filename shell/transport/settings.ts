@@ -114,9 +114,9 @@ export class PeerCheck {
   }
 
   /** Takes a welcome. Returns why the connection must not be used, or null. */
-  welcomed(peer: ServerId, welcome: Credentials): string | null {
+  welcomed(peer: ServerId, welcome: Credentials): PeerRefusal | null {
     const { admission, welcomed } = this.receiver;
-    if (admission) return admission.meet(peer, welcome, true)?.reason ?? null;
+    if (admission) return admission.meet(peer, welcome, true);
     welcomed?.(peer);
     return null;
   }

@@ -13,7 +13,7 @@ import { memberOf } from "../interfaces/deprecated-members.ts";
 import { type Receiver, Transport, TransportError } from "../interfaces/services.ts";
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import { withStartCheck } from "../interfaces/starting.ts";
-import { withCode } from "../participation/codes.ts";
+import { tagged } from "../participation/codes.ts";
 import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
 import { Inbound, MessageFilter, messagesTo } from "./inbound.ts";
 import {
@@ -113,8 +113,8 @@ class TcpTransport {
     return Effect.mapError(Effect.scoped(holdPort(this.listen)), this.cannotListen);
   }
 
-  private readonly cannotListen = ({ message }: Error): TransportError =>
-    refusalToStart(`cannot listen on ${this.listen.host}:${this.listen.port}: ${message}`);
+  private readonly cannotListen = ({ message, code }: NodeJS.ErrnoException): TransportError =>
+    refusalToStart(`cannot listen on ${this.listen.host}:${this.listen.port}: ${message}`, code);
 
   private counters(): Record<string, number> {
     const up = [...this.outbound.values()].filter(([it]) => it.isConnected).length;
@@ -311,8 +311,8 @@ class TcpTransport {
   }
 }
 
-function refusalToStart(why: string): TransportError {
-  return new TransportError({ message: withCode(why, "cannot-start") });
+function refusalToStart(message: string, systemCode?: string): TransportError {
+  return new TransportError({ ...tagged({ message, code: "cannot-start" }), systemCode });
 }
 
 /** Makes `server` listen, and gives its address. */

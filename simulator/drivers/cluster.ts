@@ -4,6 +4,7 @@
  * how time passes. So the same schedule always gives the same run.
  */
 import { createHash } from "node:crypto";
+import type { Entry } from "../../kernel/index.ts";
 import {
   type Durable,
   durableAfter,
@@ -26,7 +27,10 @@ import type { ReplicaReport } from "../../shell/interfaces/replica-report.ts";
 import type { Journal } from "../../shell/interfaces/services.ts";
 import { defaultTiming, type Timing, timingOf, withTiming } from "../../shell/interfaces/timers.ts";
 import type { Restored } from "../../shell/outcomes/apply-entry.ts";
+import { ledgerRecordOf } from "../../shell/outcomes/ledger.ts";
+import type { Diagnosis } from "../../shell/participation/codes.ts";
 import { restored } from "../../shell/replica/snapshot-contents.ts";
+import { diagnose } from "../../shell/storage/errors.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import { textOf } from "../../state-machine/text-of.ts";
@@ -160,8 +164,9 @@ export class Cluster<S, R> {
   /** What the servers applied, as far as they agree. */
   readonly agreement: Agreement<S, R>;
   readonly findings: Finding[] = [];
+  #loggedVersion = 0;
   /** Is told why a server has stopped or diverged, and returns whether that is to be expected. */
-  excuses: (server: Server<S, R>, why: string) => boolean = () => false;
+  excuses: (server: Server<S, R>, why: Diagnosis) => boolean = () => false;
 
   constructor(options: ClusterOptions<S, R>) {
     this.#options = options;
@@ -296,12 +301,25 @@ export class Cluster<S, R> {
       work();
     } catch (error) {
       server.driver = null;
-      this.#stopped(server, String((error as Error).message ?? error));
+      this.#stopped(server, diagnose(error));
     }
   }
 
-  #stopped(server: Server<S, R>, why: string): void {
-    if (!this.excuses(server, why)) this.find("Servers Run", `${server.id} stopped: ${why}`);
+  #stopped(server: Server<S, R>, why: Diagnosis): void {
+    if (!this.excuses(server, why))
+      this.find("Servers Run", `${server.id} stopped: ${why.message}`);
+  }
+
+  #noteVersions(entries: readonly Entry[]): void {
+    for (const record of entries.map(ledgerRecordOf)) {
+      if (record === "unknown" || record?.kind !== "opening") continue;
+      this.#loggedVersion = Math.max(this.#loggedVersion, record.version);
+    }
+  }
+
+  /** Whether a log has put a version in force that the machine of `server` lacks. */
+  lacksVersion(server: Server<S, R>): boolean {
+    return versionOf(this.#machineOf(server)) < this.#loggedVersion;
   }
 
   #journalOf(server: Server<S, R>): typeof Journal.Service {
@@ -314,6 +332,7 @@ export class Cluster<S, R> {
         for (const effect of effects) {
           if (effect.kind === "persist") {
             server.asked++;
+            this.#noteVersions(effect.entries);
             server.awaited.push(effect);
           }
           if (effect.kind === "send") {
@@ -473,7 +492,7 @@ export class Cluster<S, R> {
   crash(server: Server<S, R>, kind: CrashKind = "lost"): void {
     const { driver, writing } = server;
     server.driver = null;
-    driver?.stop("crashed");
+    driver?.stop({ message: "crashed" });
     driver?.refuseAll(server.suspended?.inputs ?? []);
     this.resume(server);
     server.writing = server.saving = null;

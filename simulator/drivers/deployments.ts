@@ -1,13 +1,12 @@
 /** Upgrades servers and rolls them back, and mends a rollback that came too late. */
 
+import type { Diagnosis } from "../../shell/participation/codes.ts";
 import type { Deployment } from "../plan.ts";
 import type { Server } from "./cluster.ts";
 import { CRASH_KINDS, type FaultContext } from "./faults.ts";
 
 /** How long an operator takes to act on the message of a server, in milliseconds. */
 const REACTION = 100;
-/** The message of a server whose code is below the version in force. */
-const NEEDS_VERSION = /version \d+ of the machine is in force/;
 
 export class Deployments<S, R> {
   readonly #context: FaultContext<S, R>;
@@ -42,14 +41,13 @@ export class Deployments<S, R> {
     if (!staysDown) cluster.start(server);
   }
 
-  #mends(server: Server<S, R>, why: string): boolean {
+  #mends(server: Server<S, R>, { code, message }: Diagnosis): boolean {
     const { cluster, events, count, trace } = this.#context;
-    const [reason] = NEEDS_VERSION.exec(why) ?? [];
-    if (!server.isEarlier || reason === undefined) return false;
+    if (code !== "wrong-machine" || !cluster.lacksVersion(server)) return false;
     // It has thrown, so its writes must end as in a crash.
     if (server.driver === null) cluster.crash(server, "kept");
     count("rollbacks refused");
-    trace(`${server.id} stops, because ${reason}`);
+    trace(`${server.id} stops, because ${message}`);
     events.after(REACTION, () => this.#deploy(server, "upgrade"));
     return true;
   }

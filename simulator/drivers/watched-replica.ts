@@ -4,6 +4,7 @@
  */
 import type { ServerId } from "../../kernel/index.ts";
 import type { DriverOptions } from "../../shell/driver/driver-io.ts";
+import type { Diagnosis } from "../../shell/participation/codes.ts";
 import type { Agreement } from "../agreement.ts";
 
 /** A state as the latest release of the machine sees it, and the snapshot of that. */
@@ -18,7 +19,7 @@ export interface Watch<S, R> {
   readonly start: S;
   readonly viewOf: (state: S) => View<S>;
   /** The replica serves nobody any more. */
-  readonly onDiverged: (why: string) => void;
+  readonly onDiverged: (why: Diagnosis) => void;
 }
 
 export function watchReplica<S, R>(
@@ -37,7 +38,7 @@ export function watchReplica<S, R>(
     installed: ({ state }) => {
       before = viewOf(state).state;
     },
-    suspend: (why) => why && onDiverged(why.message),
+    suspend: (why) => why && onDiverged(why),
     stop: () => {},
   };
 }

@@ -1,4 +1,6 @@
 /** The incidents that begin in a healthy cluster. Each ends when the operator has mended it. */
+
+import { tagOfMessage } from "../../shell/participation/codes.ts";
 import type { DrillKind } from "../incidents.ts";
 import { File } from "../world/disk.ts";
 import type { Computer } from "./computer.ts";
@@ -147,11 +149,10 @@ function* skewState(fault: FaultContext): Script {
   target.faults.skews = true;
   site.blame(target, { kind: "state", noticedAt: Number.POSITIVE_INFINITY });
   yield* stage.expect(() => {
-    const status = target.run?.status;
-    const said = digest === "function" ? status?.trouble : status?.alarms?.join();
-    return (
-      !(said ?? status?.trouble)?.includes("differs") && `${target.id} goes on as if it agreed`
-    );
+    const { run } = target;
+    const hasStopped = tagOfMessage(run?.status?.trouble ?? "") === "wrong-machine";
+    const hasNoticed = run?.differs && (hasStopped || digest !== "function");
+    return !hasNoticed && `${target.id} goes on as if it agreed`;
   });
   site.blame(target, { kind: "state", noticedAt: stage.now + lasts });
   yield* untilMended(fault);

@@ -1,7 +1,6 @@
 /** Checks what a server tells its program: subscriptions, `onLeader` and `whileLeader`. */
 import { baseIndex, type LogIndex, type ServerId, type Term } from "../../kernel/index.ts";
-import type { AppliedEvent, Status } from "../../shell/index.ts";
-import { rowOf } from "../../shell/participation/codes.ts";
+import type { AppliedEvent, Status, Stopped } from "../../shell/index.ts";
 import type { Settled } from "../world/guest.ts";
 import type { Process } from "../world/process.ts";
 import type { Cluster } from "./cluster.ts";
@@ -96,7 +95,7 @@ export class Listeners {
         (outcome) => {
           if ("error" in outcome || outcome.value.done) {
             this.#known = null;
-            this.#hasEnded = "value" in outcome || rowOf(outcome.error.message) === null;
+            this.#hasEnded = "value" in outcome || (outcome.error as Stopped).code === undefined;
             return;
           }
           this.#event(outcome.value.value);

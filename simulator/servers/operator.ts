@@ -3,7 +3,7 @@
  * cause in this run is a finding, and so is one whose ways out do not fit its cause.
  */
 import { isMember, type LogIndex } from "../../kernel/index.ts";
-import { rowOf } from "../../shell/participation/codes.ts";
+import { type ErrorCode, tagOfMessage, WAYS_OUT } from "../../shell/participation/codes.ts";
 import type { WayOut } from "../../shell/participation/vocabulary.ts";
 import { checkRunning } from "./bounds.ts";
 import type { Computer } from "./computer.ts";
@@ -16,8 +16,12 @@ const ROUND_MS = 100;
 /** An alarm outlasts its cause by ten seconds, of a clock that may drift or sleep. */
 const AFTERMATH_MS = 15_000;
 
+const ABOUT_PEERS: readonly ErrorCode[] = ["refused-peer", "settings-differ", "states-differ"];
+const ACCUSATIONS: readonly ErrorCode[] = ["wrong-directory", "old-copy", "conflicting-logs"];
+const OF_FOUNDERS: readonly ErrorCode[] = ["refused-peer", "settings-differ", "wrong-directory"];
+
 /** Returns false if this way out does not fit what has happened to the server. */
-type Remedy = (computer: Computer, message: string) => boolean;
+type Remedy = (computer: Computer) => boolean;
 
 export function* deploy(computer: Computer, isEarlier: boolean, how: "stop" | "kill"): Script {
   if (computer.isEarlier === isEarlier) return;
@@ -75,26 +79,25 @@ export class Operator {
   #attend(computer: Computer, message: string): void {
     const { stage } = this.#site;
     if (this.#mayWait(computer, message)) return;
-    const row = rowOf(message);
-    if (row?.waysOut.some((way) => this.#remedies[way]?.(computer, message))) return;
-    const why = row ? "has no cause for this, or its way out does not fit" : "names no way out";
+    const code = tagOfMessage(message);
+    const ways: readonly WayOut[] = code ? WAYS_OUT[code] : [];
+    if (ways.some((way) => this.#remedies[way]?.(computer))) return;
+    const why =
+      ways.length > 0 ? "has no cause for this, or its way out does not fit" : "names no way out";
     stage.find("Servers Run", `${computer.id} ${why}: ${message}`);
   }
 
   #mayWait({ mistake, run }: Computer, message: string): boolean {
     const { mistakes, stage, forgotJoinAt } = this.#site;
-    const reason = rowOf(message)?.reason;
-    if (reason === undefined) return false;
+    const code = tagOfMessage(message);
+    if (code === undefined || WAYS_OUT[code].length === 0) return false;
     if (mistake !== null) return stage.now < mistake.noticedAt;
     // A healthy server complains of its peer, or is left without a quorum by it.
-    const isAccused = reason === "excluded" && !run?.wasExcluded;
-    if (reason !== "alarm" && reason !== "isolated" && !isAccused) return false;
+    const isAccused = ACCUSATIONS.includes(code) && run?.failure === null && !run.wasExcluded;
+    if (!ABOUT_PEERS.includes(code) && !isAccused) return false;
     // Servers without `join` take each other for founders, until the cluster reaches them.
-    const isOfFounders = /different bootstrap members|has not founded|its status says why/.test(
-      message,
-    );
-    if (isOfFounders && stage.now < forgotJoinAt + AFTERMATH_MS) return true;
-    const isOfState = message.includes("its state after entry");
+    if (OF_FOUNDERS.includes(code) && stage.now < forgotJoinAt + AFTERMATH_MS) return true;
+    const isOfState = code === "states-differ";
     const recent = [...mistakes].filter(([, at]) => stage.now < at + AFTERMATH_MS);
     return recent.some(([kind]) => (kind === "state") === isOfState);
   }
@@ -109,7 +112,7 @@ export class Operator {
     "own-directory": (computer) => this.#mountOwn(computer),
     "same-members": ({ mistake }) => mistake?.kind === "members" && this.#emptyAll(),
     "empty-all": ({ mistake }) => mistake !== null && this.#emptyAll(),
-    "right-code": (computer, message) => this.#runRightCode(computer, message),
+    "right-code": (computer) => this.#runRightCode(computer),
     replace: (computer) => this.#replace(computer),
   };
 
@@ -125,7 +128,7 @@ export class Operator {
   }
 
   #restart(computer: Computer): boolean {
-    if (!computer.run?.lacksInitial) return false;
+    if (!computer.run?.lacksInitial || computer.run.failure === null) return false;
     this.#site.stage.trace(`${computer.id} cannot rebuild its state, and is restarted`);
     computer.end("kill");
     return true;
@@ -163,10 +166,11 @@ export class Operator {
     return true;
   }
 
-  #runRightCode(computer: Computer, message: string): boolean {
-    const { stage, options } = this.#site;
-    const needsLater = computer.isEarlier && /is in force|as a success/.test(message);
-    if (!options.hasUpgrade || !needsLater) return false;
+  #runRightCode(computer: Computer): boolean {
+    const { stage, options, version } = this.#site;
+    const { run, isEarlier } = computer;
+    if (!options.hasUpgrade || !isEarlier || run === null || run.differs) return false;
+    if (run.release.version === version && !run.hasMetMended) return false;
     stage.count("rollbacks refused");
     stage.spawn(deploy(computer, false, "stop"));
     return true;

@@ -1,7 +1,7 @@
 /** One run of a server: the program that calls `startServer`, in its simulated process. */
 import type { ServerId } from "../../kernel/index.ts";
 import type { LogFields, SimpleOptions, Status } from "../../shell/index.ts";
-import { rowOf } from "../../shell/participation/codes.ts";
+import { tagOfMessage } from "../../shell/participation/codes.ts";
 import type { Settled } from "../world/guest.ts";
 import type { Process } from "../world/process.ts";
 import { sandbox } from "../world/sandbox.ts";
@@ -64,6 +64,8 @@ export class ServerRun implements Replica {
   /** What needs an operator, and is only in its log. */
   complaint: string | undefined;
   wasExcluded = false;
+  /** It has met a command at which only the earlier release may throw. */
+  hasMetMended = false;
   /** Its machine gave no snapshot at its start. */
   lacksInitial = false;
   isStopping = false;
@@ -98,6 +100,11 @@ export class ServerRun implements Replica {
 
   get status(): Status | undefined {
     return this.process.peek(() => this.server?.status());
+  }
+
+  /** Its state has another digest than that of a peer. */
+  get differs(): boolean {
+    return this.status?.alarms?.some((it) => tagOfMessage(it) === "states-differ") ?? false;
   }
 
   readonly viewOf = (own: Inner): View => {
@@ -238,23 +245,23 @@ export class ServerRun implements Replica {
     );
   }
 
-  #loggedError(text: string, { event }: LogFields): void {
+  #loggedError(text: string, { event, code }: LogFields): void {
     this.site.stage.trace(text);
     if (event === "condemned") this.wasExcluded = true;
-    if (event === "snapshot" && rowOf(text)?.waysOut.includes("right-code")) this.complaint = text;
+    if (event === "snapshot" && code === "wrong-machine") this.complaint = text;
   }
 
-  #logged(text: string, { event, peer, lastIndex }: LogFields): void {
+  #logged(text: string, { event, action, peer, lastIndex }: LogFields): void {
     const { stage } = this.site;
     if (event === "peer-found") this.reaches.add(String(peer));
     if (event === "peer-lost") this.reaches.delete(String(peer));
     if (event !== "snapshot") return;
-    if (text.includes("sent")) this.site.sendLoad();
-    if (text.includes("received a snapshot")) {
+    if (action === "sent") this.site.sendLoad();
+    if (action === "received") {
       stage.trace(text, "snapshots installed");
       this.site.ambush?.(this.id);
     }
-    if (!text.includes("stored a snapshot")) return;
+    if (action !== "stored") return;
     stage.count("snapshots taken");
     if (lastIndex !== this.kernel.recovered?.snapshot.lastIndex) this.snapshotAt ??= stage.now;
   }
@@ -264,6 +271,8 @@ export class ServerRun implements Replica {
     const { stage, machines } = this.site;
     const what = `${this.id} applies entry ${attempt.index}`;
     machines.attempt(this, attempt);
+    const { kind } = attempt.call;
+    if (kind === "mended" || (kind === "user" && attempt.step === null)) this.hasMetMended = true;
     this.#failures.attempt(attempt, this.release);
     if (attempt.index > this.kernel.mayApply) {
       stage.find("Assumptions Hold", `${what} before its kernel allows that`);

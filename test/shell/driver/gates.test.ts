@@ -12,7 +12,6 @@ import type { DriverOptions, Input } from "../../../shell/driver/driver-io.ts";
 import { setUpAdmission } from "../../../shell/identity/admission-setup.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
-import { rowOf } from "../../../shell/participation/codes.ts";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { sum } from "../embed/servers.ts";
@@ -68,7 +67,10 @@ it("a blank server does not campaign, and stops rather than persist", () => {
   });
   const blank = start("n1", durable, { admission: controller });
   blank.wait(3);
-  expect(rowOf(blank.driver.permissions.whyNot("ready") ?? "")?.reason).toBe("blank");
+  expect(blank.driver.permissions.whyNot("ready")).toMatchObject({
+    reason: "blank",
+    code: "waiting-for-members",
+  });
   const candidate = start("n2", durable);
   candidate.wait(1);
   candidate.give({ kind: "written" });
@@ -91,7 +93,7 @@ it("a leader sends neither messages nor snapshots while its disk hangs, and both
   learner.give({ kind: "written" });
   leader.give({ kind: "request", request: { kind: "propose", command: "1", answer: () => {} } });
   leader.wait(6);
-  expect(rowOf(leader.driver.status.trouble ?? "")?.reason).toBe("hanging");
+  expect(leader.driver.status.trouble).toMatch(/ \[disk-hangs\]$/);
   leader.io.send.mockClear();
   leader.hear(learner.io);
   leader.wait(1);

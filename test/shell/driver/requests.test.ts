@@ -117,7 +117,7 @@ describe("a transfer of leadership", () => {
 
   it("is unknown where the server stops before anybody is known to lead", () => {
     const { outcome, n1 } = campaigned();
-    n1.driver?.stop("the disk is full");
+    n1.driver?.stop({ message: "the disk is full" });
     expect(outcome()).toBe("OutcomeUnknown: the server stopped meanwhile: the disk is full");
   });
 });
@@ -276,7 +276,7 @@ describe("a snapshot", () => {
   it("that is being stored when the server stops fails its request", () => {
     const all = applied();
     const outcome = all.take();
-    all.n1.driver?.stop("the disk is full");
+    all.n1.driver?.stop({ message: "the disk is full" });
     expect(outcome()).toBe("Stopped: the disk is full");
   });
 });

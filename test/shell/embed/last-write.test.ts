@@ -14,7 +14,10 @@ function writing() {
   const driver = { stop: () => {}, refuseAll: () => {} } as unknown as Driver<0, 0>;
   const runtime = Effect.runSync(
     Scope.provide(
-      makeRuntime(() => driver),
+      makeRuntime(
+        () => driver,
+        () => {},
+      ),
       scope,
     ),
   );
@@ -40,5 +43,5 @@ it("a write that fails stops the server", async () => {
   write.reject(new StorageError({ message: "no room" }));
   const { message } = await Effect.runPromise(Deferred.await(runtime.failed));
   expect(message).toContain("no room");
-  await Effect.runPromise(runtime.ended);
+  await Effect.runPromise(runtime.shutDown);
 });

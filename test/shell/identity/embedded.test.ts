@@ -156,7 +156,9 @@ it("late credentials of a peer's last run raise no alarm, unlike those of a copy
   expect(meet(last)).not.toBeNull();
   expect(controller.alarms).toEqual([]);
   meet({ ...current, run: "c", writes: 5 });
-  expect(controller.alarms).toEqual([expect.stringContaining("old copy")]);
+  expect(controller.alarms).toEqual([
+    { code: "refused-peer", message: expect.stringContaining("old copy") },
+  ]);
 });
 
 it("a counter that is ahead of the clock still jumps", () => {

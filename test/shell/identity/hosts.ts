@@ -22,7 +22,7 @@ import {
   Transport,
 } from "../../../shell/index.ts";
 import { checksumOf } from "../../../shell/interfaces/checksum.ts";
-import { rowOf } from "../../../shell/participation/codes.ts";
+import { tagOfMessage } from "../../../shell/participation/codes.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
@@ -47,7 +47,7 @@ interface Settings extends Pick<ServerOptions<number, number>, "kernel" | "timin
 
 /** Checks that the manual has a row for `message`. */
 export function listed(message: string): string {
-  expect(rowOf(message), message).not.toBeNull();
+  expect(tagOfMessage(message), message).toBeDefined();
   return message;
 }
 

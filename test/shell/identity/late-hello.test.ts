@@ -11,7 +11,7 @@ function founder(id: string, run: string) {
     isRemoved: () => false,
     log: () => {},
     wallClock: () => 0,
-    exclude: expect.fail,
+    exclude: () => expect.fail("excluded"),
   };
   const start = {
     id,

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import { backupServer } from "../../../shell/index.ts";
-import { rowOf } from "../../../shell/participation/codes.ts";
+import { tagOfMessage, WAYS_OUT } from "../../../shell/participation/codes.ts";
 import { storageError } from "../../../shell/storage/errors.ts";
 import { quarantine } from "../../../shell/storage/quarantine.ts";
 import { until } from "../../tools/until.ts";
@@ -18,7 +18,7 @@ import { listed, Site, THREE } from "./hosts.ts";
 const TWO = ["n1", "n2"];
 const RESTORE = "if no majority is left, back up the newest directory and restore it";
 
-const waysOut = (message: string) => rowOf(message)?.waysOut;
+const waysOut = (message: string) => WAYS_OUT[tagOfMessage(message)!];
 
 const failureOf = (work: Promise<unknown>): Promise<string> =>
   work.then(

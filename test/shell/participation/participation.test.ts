@@ -14,20 +14,20 @@ const diverges: Fact = { reason: "diverged", message: "diverges" };
 it("names the first reason of the table that forbids an activity, whichever came first", () => {
   const state = after(diverges, hangs);
   expect(state).toEqual(after(hangs, diverges));
-  expect(whyNot(state, "serve")).toBe("hangs");
-  expect(whyNot(state, "reveal")).toBe("diverges");
+  expect(whyNot(state, "serve")?.message).toBe("hangs");
+  expect(whyNot(state, "reveal")?.message).toBe("diverges");
   expect(whyNot(state, "receive")).toBeNull();
 });
 
 it("the end of one reason leaves the others", () => {
   const state = after(diverges, hangs, { reason: "hanging", message: null });
   expect(whyNot(state, "send")).toBeNull();
-  expect(whyNot(state, "serve")).toBe("diverges");
+  expect(whyNot(state, "serve")?.message).toBe("diverges");
 });
 
 it.each(["stopped", "quarantined"] as const)("%s never ends, and keeps its message", (reason) => {
   const state = after(...["first", "second", null].map((message) => ({ reason, message })));
-  expect(whyNot(state, "run")).toBe("first");
+  expect(whyNot(state, "run")?.message).toBe("first");
 });
 
 it("a known fact gives the same state", () => {

@@ -1,21 +1,15 @@
 /**
- * The table of reasons agrees with the manual and with the sources. `QUORATE_REWRITE=1` renews the
+ * The table of reasons agrees with the manual. `QUORATE_REWRITE=1` renews the
  * README. `ways-out.slow.test.ts` looks up the messages of running servers.
  */
-import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { CODES, ROWS, rowOf, withCode } from "../../../shell/participation/codes.ts";
+import { tagged, WAYS_OUT, within } from "../../../shell/participation/codes.ts";
 import { REASONS } from "../../../shell/participation/reasons.ts";
 import { ACTIVITIES, type Activity } from "../../../shell/participation/vocabulary.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
-
-const sources = globSync("{shell,service}/**/*.ts", { cwd: ROOT })
-  .filter((path) => !path.endsWith("reasons.ts"))
-  .flatMap((path) => readFileSync(join(ROOT, path), "utf8").split("\n"))
-  .filter((line) => !/^\s*(\/\/|\/?\*)/.test(line))
-  .join("\n");
 
 /** `page` with other rows in the table that has this head. */
 function withTable(page: string, head: string[], rows: string[][]): string {
@@ -47,29 +41,16 @@ it("the manual has a paragraph for each code, and for no other", () => {
     "\n## Server messages\n",
   );
   const sections = messages.split("\n### ").slice(1);
-  expect(sections.map((it) => /^`(.+)`\n\n\w/.exec(it)?.[1] ?? it)).toEqual(CODES.toSorted());
+  expect(sections.map((it) => /^`(.+)`\n\n\w/.exec(it)?.[1] ?? it)).toEqual(Object.keys(WAYS_OUT));
 });
 
 it("a message ends with one code, also if it quotes another message", () => {
-  const quoted = withCode("n2 is an old copy, which lacks writes [1, 2]");
-  expect(quoted).toBe("n2 is an old copy, which lacks writes [1, 2] [old-copy]");
-  expect(withCode(quoted, "server-failed")).toBe(quoted);
-  expect(withCode(`refuses a server that runs as n2: ${quoted}`)).toBe(
-    "refuses a server that runs as n2: n2 is an old copy, which lacks writes [1, 2] [refused-peer]",
+  const quoted = tagged({ code: "old-copy", message: "n2 lacks [1, 2]" });
+  expect(quoted).toEqual({ code: "old-copy", message: "n2 lacks [1, 2] [old-copy]" });
+  expect(tagged(quoted, "server-failed")).toEqual(quoted);
+  expect(tagged({ ...within("refuses", quoted), code: "refused-peer" }).message).toBe(
+    "refuses: n2 lacks [1, 2] [refused-peer]",
   );
-  expect(withCode("a surprise")).toBe("a surprise");
-  expect(withCode("a surprise", "server-failed")).toBe("a surprise [server-failed]");
-});
-
-it("each fragment is in the code that words the messages", () => {
-  const pieces = ROWS.flatMap(({ fragments }) => fragments.flatMap((it) => it.split(" … ")));
-  expect(pieces.filter((it) => !sources.includes(it))).toEqual([]);
-});
-
-it("no row hides another, and other texts have none", () => {
-  for (const row of ROWS) {
-    for (const fragment of row.fragments) expect(rowOf(`n1 ${fragment}.`)).toBe(row);
-  }
-  expect(rowOf("it belongs to no cluster yet")).toBeNull();
-  expect(rowOf("has not founded, but belongs to a cluster that")).toBeNull();
+  expect(tagged({ message: "a surprise" })).toEqual({ message: "a surprise" });
+  expect(tagged({ message: "odd [removed]" }, "server-failed").message).toBe("odd [server-failed]");
 });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { backupServer, type Status, sqliteMachine } from "../../../shell/index.ts";
 import { collected } from "../../../shell/interfaces/snapshot-source.ts";
-import { rowOf } from "../../../shell/participation/codes.ts";
+import { tagOfMessage } from "../../../shell/participation/codes.ts";
 import { sizeOf } from "../../../shell/storage/files.ts";
 import { until } from "../../tools/until.ts";
 import { hosts } from "./hosts.ts";
@@ -73,7 +73,7 @@ it.each([
   await add("n2");
   const alarm = await alarmOf(all[id]);
   expect(alarm).toContain(`${folder}: too little room for an image: 3 MB are missing`);
-  expect(rowOf(alarm)?.waysOut).toEqual(["make-room"]);
+  expect(tagOfMessage(alarm)).toBe("low-space");
   expect(await all.n1.propose("more")).toBe(2);
   leaveFree(folder, 5e6);
   await until(() => all[id].status().alarms === undefined);
@@ -123,7 +123,7 @@ it("a damaged leader says so, gives no backup, and lets another serve the peer",
   expect(fs.existsSync(backup)).toBe(false);
   await (await start("n3")).ready();
   expect(all.n3.stale().prepare("SELECT * FROM t").all()).toEqual([{ text: "needle" }]);
-  expect(rowOf(await alarmOf(all.n1))?.waysOut).toEqual(["replace"]);
+  expect(tagOfMessage(await alarmOf(all.n1))).toBe("damaged-data");
 });
 
 it("the image of a peer that checks none is checked before it replaces the log", async () => {

@@ -146,7 +146,7 @@ it("is refused if it is not whole, gives no index, or meets a snapshot of the ot
     await all.n1.takeSnapshot();
     await all.n1.propose("a");
     await expect(start("n1", second)).rejects.toThrow(
-      /it is of a (stored machine|machine in memory)/,
+      /snapshot.* is of a (stored machine|machine in memory).*\[wrong-machine\]$/,
     );
   }
 });

@@ -1,11 +1,11 @@
 /** A stored machine that stops its server gives a message of the manual's table. */
 import { expect, it } from "vitest";
 import { sqliteMachine } from "../../../shell/index.ts";
-import { rowOf } from "../../../shell/participation/codes.ts";
+import { type Diagnosis, WAYS_OUT } from "../../../shell/participation/codes.ts";
 import { hosts } from "./hosts.ts";
 
 const machineOf = (file: string, version = 0) => sqliteMachine({ file, version, apply: () => 0 });
-const waysOut = ({ message }: Error) => rowOf(message)?.waysOut ?? [message];
+const waysOut = ({ message, code }: Diagnosis) => (code ? WAYS_OUT[code] : [message]);
 
 function lackRoom(): never {
   throw Object.assign(new Error("no room"), { code: "ENOSPC", syscall: "write" });

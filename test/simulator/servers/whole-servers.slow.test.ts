@@ -19,6 +19,8 @@ function planWith(seed: number, kinds: readonly IncidentKind[], more: Partial<Pl
 
 /** What must be counted in some run with the incident: the operator's remedy, if it needs one. */
 const SIGNS: Record<IncidentKind, string> = {
+  "slow-links": "runs on slow links",
+  "slow-fsyncs": "runs with slow fsyncs",
   "full-disk": "disks mended",
   "disk-error": "disks mended",
   "power-cut": "power cuts",
