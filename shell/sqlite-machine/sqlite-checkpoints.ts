@@ -11,20 +11,57 @@ import { replaceFile, sizeOf, syncPath } from "../storage/files.ts";
 import { freeBytes, reserveFor } from "../storage/room.ts";
 import type { OwnConnection } from "./sqlite-guard.ts";
 
-/**
- * A checkpoint blocks the thread until its pages are on the disk, so it gets only so many bytes.
- * SQLite cuts the write-ahead log back to this size, so a longer one is due.
- */
-export const LOG_BYTES = 1_024_000;
+/** A checkpoint blocks the thread until its pages are on the disk, so it gets only so many. */
+const LOG_BYTES = 1_024_000;
+/** Of the write-ahead log: `sqlite.org/fileformat.html`, §4.1. */
+const [LOG_HEADER, FRAME_HEADER] = [32, 24];
 const [IO_ERROR, FULL] = [10, 13];
+
+export function pragma(database: OwnConnection, name: string): number {
+  return Number(database.prepare(`PRAGMA ${name}`).get()?.[name]);
+}
+
+/**
+ * Tells when the write-ahead log has taken `LOG_BYTES`. Node has no hook for that, and SQLite reuses
+ * the file, so its size does not tell. But the header of a frame changes when the log reaches it.
+ */
+class LogWatch {
+  readonly #file: number;
+  readonly #positions: readonly number[];
+  readonly #headers = Buffer.alloc(2 * FRAME_HEADER);
+  readonly #before: Buffer;
+
+  /** The log either begins anew, or goes on after the `frames` that it has. */
+  constructor(file: number, pageBytes: number, frames: number) {
+    const more = Math.floor(LOG_BYTES / pageBytes);
+    this.#file = file;
+    this.#positions = [more, frames + more].map(
+      (it) => LOG_HEADER + it * (FRAME_HEADER + pageBytes),
+    );
+    this.#before = Buffer.from(this.#read());
+  }
+
+  get isDue(): boolean {
+    return !this.#read().equals(this.#before);
+  }
+
+  #read(): Buffer {
+    for (const [at, position] of this.#positions.entries()) {
+      readSync(this.#file, this.#headers, at * FRAME_HEADER, FRAME_HEADER, position);
+    }
+    return this.#headers;
+  }
+}
 
 export class Checkpoints {
   readonly #path: string;
   readonly #log: string;
   /** Empty files. They need no fsync, because a reboot shows what the disk really has. */
   readonly #markers: { readonly growing: string; readonly failed: string };
-  /** The size of the write-ahead log at the last checkpoint, until it begins anew. */
-  #passed = 0;
+  /** SQLite has no lock on the write-ahead log that closing this could release. */
+  #logFile: number | null = null;
+  /** Null if a checkpoint is due. */
+  #watch: LogWatch | null = null;
   #failure: unknown = null;
 
   constructor(path: string) {
@@ -68,23 +105,31 @@ export class Checkpoints {
   /** Call it before each transaction. */
   runIfDue(writer: OwnConnection): void {
     this.assertHealthy();
-    const size = sizeOf(this.#log);
-    if (size < this.#passed) this.#passed = 0;
-    if (size <= this.#passed + LOG_BYTES) return;
-    this.#passed = size;
-    this.run(writer);
+    if (this.#watch?.isDue ?? true) this.run(writer);
+  }
+
+  /** Call it when the last connection has closed. */
+  close(): void {
+    if (this.#logFile !== null) closeSync(this.#logFile);
+    this.#logFile = null;
+    this.#watch = null;
   }
 
   /** Returns whether all pages have moved: a reader or a full disk may prevent that. */
   run(writer: OwnConnection, mode: "PASSIVE" | "TRUNCATE" = "PASSIVE"): boolean {
     this.assertHealthy();
-    const pragma = (name: string): number => Number(writer.prepare(`PRAGMA ${name}`).get()?.[name]);
-    const grows = pragma("page_count") * pragma("page_size") > sizeOf(this.#path);
+    this.#logFile ??= openSync(this.#log, "r");
+    this.#watch = null;
+    const pageBytes = pragma(writer, "page_size");
+    const grows = pragma(writer, "page_count") * pageBytes > sizeOf(this.#path);
     // The process may be killed before it sees the error.
     if (grows) leave(this.#markers.growing);
     try {
       const moved = writer.prepare(`PRAGMA wal_checkpoint(${mode})`).get();
-      return moved?.["log"] === moved?.["checkpointed"];
+      const frames = Number(moved?.["log"]);
+      // It is -1 while another process makes a checkpoint.
+      if (frames >= 0) this.#watch = new LogWatch(this.#logFile, pageBytes, frames);
+      return frames === moved?.["checkpointed"];
     } catch (error) {
       const result = ((error as { errcode?: number }).errcode ?? 0) & 0xff;
       // The file system has refused the bytes, so the disk has lost none.

@@ -19,7 +19,7 @@ import { fail, withErrorContext } from "../storage/errors.ts";
 import { makeDirectory, syncDirectoryAsync, syncPath, syncWayTo } from "../storage/files.ts";
 import { freeBytes } from "../storage/room.ts";
 import { Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
-import { Checkpoints, LOG_BYTES } from "./sqlite-checkpoints.ts";
+import { Checkpoints } from "./sqlite-checkpoints.ts";
 import { hasTable } from "./sqlite-drops.ts";
 import { type OwnConnection, SqliteGuard } from "./sqlite-guard.ts";
 import { keepTemporaryFilesIn, privateFile } from "./sqlite-place.ts";
@@ -151,7 +151,7 @@ export class SqliteFile {
     this.#connect();
     const writer = this.#writer;
     // A write to the write-ahead log may have failed unseen. It gives up its blocks before the next.
-    if (statSync(`${path}-wal`).size > 0) this.#checkpoints.run(writer, "TRUNCATE");
+    this.#checkpoints.run(writer, "TRUNCATE");
     if (writer.prepare("SELECT 1 FROM sqlite_schema").get() === undefined) this.#create(owner);
     this.#owner = owner;
     // Before its first command it belongs to nobody.
@@ -308,7 +308,7 @@ export class SqliteFile {
       writer.exec(`PRAGMA synchronous = NORMAL; ${shrinks} PRAGMA journal_mode = WAL`);
       keepTemporaryFilesIn(dirname(this.#path), writer);
       writer.exec("PRAGMA wal_autocheckpoint = 0");
-      writer.exec(`PRAGMA journal_size_limit = ${LOG_BYTES}; SELECT 1 FROM sqlite_schema`);
+      writer.exec("PRAGMA journal_size_limit = 16777216; SELECT 1 FROM sqlite_schema");
       const guard = new SqliteGuard(writer);
       const reader = this.#newReader();
       this.#connections = { writer, guard, reader, unseen: null, statements: new Map() };
@@ -332,6 +332,7 @@ export class SqliteFile {
     this.#connections = null;
     if (connections?.reader.isOpen) connections.reader.close();
     if (connections?.writer.isOpen) this.#closeWriter(connections);
+    this.#checkpoints.close();
     if (this.#synced !== null) closeSync(this.#synced);
     this.#synced = null;
   }

@@ -1,14 +1,10 @@
 /** Gives the free pages of a database back to the file system. No row changes. */
 import { setImmediate } from "node:timers/promises";
-import type { Checkpoints } from "./sqlite-checkpoints.ts";
+import { type Checkpoints, pragma } from "./sqlite-checkpoints.ts";
 import type { OwnConnection } from "./sqlite-guard.ts";
 
 const BYTES_A_STEP = 1 << 20;
 const INCREMENTAL = 2;
-
-function pragma(database: OwnConnection, name: string): number {
-  return Number(database.prepare(`PRAGMA ${name}`).get()?.[name]);
-}
 
 /** The pages of an imported database have any size up to 64 kB. */
 function pagesIn(database: OwnConnection, bytes: number): number {

@@ -2,7 +2,7 @@
  * Reads a stopped server's directory for a backup. A damaged one may be the last copy, so it gives
  * its newest whole snapshot, and the entries after that up to the first that is damaged.
  */
-import { existsSync } from "node:fs";
+import { accessSync, constants, existsSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
 import {
   type Durable,
@@ -16,6 +16,7 @@ import type { StorageError } from "../interfaces/services.ts";
 import {
   checkDatabase,
   checkUnlocked,
+  databasePath,
   formatOf,
   isOfLaterRelease,
   loadMeta,
@@ -27,7 +28,7 @@ import { entriesOfTable } from "./log-tables.ts";
 import { markPath } from "./mark.ts";
 import { checkQuarantine } from "./quarantine.ts";
 import type { Identity } from "./records.ts";
-import { wholeEntriesAfter } from "./segment-format.ts";
+import { listSegments, segmentPath, wholeEntriesAfter } from "./segment-format.ts";
 import { listSnapshots, openSnapshotFile } from "./snapshot-file.ts";
 
 /** What a stopped server has stored: its log, and the bytes of the snapshot before it. */
@@ -96,6 +97,7 @@ async function salvage<D>(
   damage: StorageError,
 ): Promise<Found<D>> {
   checkUnlocked(directory);
+  checkPermissions(directory);
   using database = unlessThrows(() => openToRead(directory));
   if (database && isOfLaterRelease(database)) throw damage;
   const row = database && unlessThrows(() => loadMeta(database, directory));
@@ -125,6 +127,18 @@ async function salvage<D>(
     warnings,
     damage,
   };
+}
+
+/** A file that only another user may read is not lost, and must not be left out. */
+function checkPermissions(directory: string): void {
+  try {
+    const segments = listSegments(directory).map((it) => segmentPath(directory, it));
+    const snapshots = listSnapshots(directory).map((it) => it.path);
+    for (const path of [...segments, ...snapshots, databasePath(directory)])
+      accessSync(path, constants.R_OK);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EACCES") throw storageError(directory, error);
+  }
 }
 
 async function newestWholeSnapshot(

@@ -62,6 +62,7 @@ export class Descriptor {
   }
 
   read(target: Uint8Array, offset: number, length: number, position: number): number {
+    if (position >= this.#file("read").size) return 0;
     const found = this.#file("read").bytes.subarray(position, position + length);
     target.set(found, offset);
     return found.length;

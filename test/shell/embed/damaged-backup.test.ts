@@ -1,7 +1,8 @@
 /** A damaged directory gives up what is whole, and its backup says what may be missing. */
-import { rmSync, writeFileSync } from "node:fs";
+import fs, { rmSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import {
   backupDirectory,
   migrateStorage,
@@ -90,6 +91,23 @@ it("a directory in which nothing is whole gives no backup", async () => {
   lose("segments", "snapshots")(dataDir);
   await expect(backupDirectory(newPath(), { dataDir, machine, force: true })).rejects.toThrow(
     "were made durable",
+  );
+});
+
+it("segments that this user may not read are not left out", async () => {
+  const dataDir = await written();
+  for (const name of ["readFileSync", "accessSync"] as const) {
+    vi.spyOn(fs, name).mockImplementation(() => {
+      throw Object.assign(new Error("EACCES"), { code: "EACCES" });
+    });
+  }
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+  });
+  await expect(backupDirectory(newPath(), { dataDir, machine, force: true })).rejects.toThrow(
+    "EACCES",
   );
 });
 

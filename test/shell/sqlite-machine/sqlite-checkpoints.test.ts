@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
-import { StatementSync } from "node:sqlite";
+import { DatabaseSync, StatementSync } from "node:sqlite";
 import { afterEach, expect, it, vi } from "vitest";
 import { sqliteMachine } from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
@@ -85,4 +85,17 @@ it("a checkpoint that finds the disk full stops nothing, and later ones keep the
   expect(fs.statSync(`${file}-wal`).size).toBeLessThan(2e6);
   await machine.close?.();
   expect(await restart(file)).toEqual({ rows: 12, isCopy: false });
+});
+
+it("checkpoints go on after a reader has held them up", async () => {
+  const file = newFile();
+  const machine = await nearlyDue(file, () => {});
+  const reader = new DatabaseSync(file, { readOnly: true });
+  reader.exec("BEGIN; SELECT count(*) FROM t");
+  for (let index = 3; index <= 20; index++) {
+    machine.apply("", index, 0);
+    if (index === 8) reader.close();
+  }
+  expect(fs.statSync(file).size).toBeGreaterThan(17 * 600_000);
+  await machine.close?.();
 });
