@@ -1,6 +1,7 @@
 /** The hardware under one server's files, with its faults. */
 
 import type { Chance } from "../../lib/tables/chance.ts";
+import { upTo } from "../fault-injector.ts";
 import type { Drive } from "../world/process.ts";
 import type { Stage } from "./stage.ts";
 
@@ -46,6 +47,11 @@ export class FaultyDrive implements Drive {
     if (isSync)
       return events.after(Math.min(injector.writeTime(this.#id), this.#writeTimeout), done);
     events.after(this.#chance.happens(0.15) ? QUEUED_MS : 1, done);
+  }
+
+  blockMs(): number {
+    const { fsyncMs } = this.#stage.injector;
+    return fsyncMs && Math.ceil(upTo(fsyncMs, this.#chance.next()));
   }
 
   lies(milliseconds: number): boolean {

@@ -1,7 +1,7 @@
 /** The parts of `node:fs` that the shell uses, on the disk of the current process. */
 import { posix } from "node:path";
 import type { File, Inode } from "./disk.ts";
-import { currentProcess } from "./process.ts";
+import { blockForFsync, currentProcess } from "./process.ts";
 import { create, Descriptor, disk, fail, inodeAt, list, remove, rename } from "./system-calls.ts";
 
 type Data = string | Uint8Array;
@@ -41,7 +41,7 @@ function writeFile(target: string | Descriptor, data: Data, options?: { flush?: 
   const file = typeof target === "string" ? new Descriptor(target, "w") : target;
   try {
     file.write(Buffer.from(data));
-    if (options?.flush) file.beginSync()();
+    if (options?.flush) fsyncSync(file);
   } finally {
     if (file !== target) file.close();
   }
@@ -55,7 +55,11 @@ function writeRange(file: Descriptor, bytes: Uint8Array, ...range: number[]): nu
 }
 
 const fsync = (file: Descriptor, done: Callback<void>): void => later(true, file.beginSync(), done);
-const fsyncSync = (file: Descriptor): void => file.beginSync()();
+
+function fsyncSync(file: Descriptor): void {
+  blockForFsync();
+  file.beginSync()();
+}
 
 const fs = {
   // There are no permissions.

@@ -4,7 +4,7 @@ import type { DatabaseSync, DatabaseSyncOptions, StatementSync } from "node:sqli
 import { DatabaseFiles } from "./database-files.ts";
 import { File } from "./disk.ts";
 import { promised } from "./node-files.ts";
-import { currentProcess } from "./process.ts";
+import { blockForFsync, currentProcess } from "./process.ts";
 import { disk } from "./system-calls.ts";
 
 const ERRORS = {
@@ -82,7 +82,10 @@ class Durability {
     // A transaction that writes nothing does not sync what a killed process has left.
     const isSynced = isCheckpoint || (this.#syncsCommits && this.files.log?.size !== logged);
     if (this.#isReader) this.pinned = /BEGIN.*SELECT/s.test(sql) ? this.files.log?.size : undefined;
-    else if (isSynced) this.files.synced();
+    else if (isSynced) {
+      blockForFsync();
+      this.files.synced();
+    }
     return result;
   }
 }

@@ -11,6 +11,8 @@ export interface Drive {
   readonly access: (kind: "write" | "sync" | "allocate" | "name") => "ENOSPC" | "EIO" | null;
   /** Calls `done` when an asynchronous operation has taken its time. */
   readonly wait: (isSync: boolean, done: () => void) => void;
+  /** For how long a synchronous fsync blocks the event loop. */
+  readonly blockMs: () => number;
   /** Whether an fsync that has taken so long reports success without any effect. */
   readonly lies: (milliseconds: number) => boolean;
 }
@@ -48,6 +50,11 @@ let current: Process | null = null;
 export function currentProcess(): Process {
   if (current === null) throw new Error("the shell does I/O outside of any simulated process");
   return current;
+}
+
+export function blockForFsync(): void {
+  const process = currentProcess();
+  process.spend(process.around.drive.blockMs());
 }
 
 export class Process {
