@@ -54,8 +54,11 @@ export const command = clientCommand(
           bytes: data.length,
           isComplete: stored === null,
           warnings,
+          ...(stored?.loss && { loss: stored.loss }),
         },
-        ...(stored === null ? {} : { note: [...warnings, INCOMPLETE].join("\n") }),
+        ...(stored === null
+          ? {}
+          : { note: warnings.concat(stored.loss ?? [], INCOMPLETE).join("\n") }),
       };
     } catch (error) {
       return asUsageError(error);

@@ -180,7 +180,8 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
     const saved = backupStoredDirectory(file, dataDir, { machine, scratch }, trust, skipThrowing);
     return saved.catch(rethrown(dataDir, "it cannot be replayed"));
   }
-  const { cluster, durable, data, warnings } = await readStored(dataDir);
+  const { cluster, durable, data, ...found } = await readStored(dataDir);
+  const warnings = warningsOf(found);
   trust(warnings);
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
     replay(machine, durable, data, skipThrowing),
@@ -241,6 +242,10 @@ export async function restoreDirectory<S, R, I, O extends JsonLike<O>>(
   );
 }
 
+function warningsOf({ warnings, loss }: Pick<Stored, "warnings" | "loss">): Stored["warnings"] {
+  return warnings?.concat(loss ?? []);
+}
+
 type Saved = { readonly lastIndex: number; readonly bytes: number };
 type Machine = StoredMachine<unknown, unknown>;
 
@@ -298,7 +303,7 @@ async function backupStoredDirectory(
   );
   const incarnation = unlessThrows(() => readIdentityFile(dataDir)?.directory);
   const doubt = `its peers.json is damaged or missing, so the machine may belong to another log`;
-  const warnings = incarnation ? found.warnings : [...(found.warnings ?? []), doubt];
+  const warnings = incarnation ? warningsOf(found) : [...(warningsOf(found) ?? []), doubt];
   const [own, copy] = [new StoredReplica(machine), new StoredReplica(scratch)];
   try {
     trust(warnings);

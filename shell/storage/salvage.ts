@@ -39,8 +39,10 @@ export interface Stored {
   readonly durable: Durable;
   /** Null if the log begins with the cluster. */
   readonly data: Uint8Array | null;
-  /** Why its server would not start from it, and what may therefore be missing or uncommitted. */
+  /** Why its server would not start from it: it is damaged, or quarantined. */
   readonly warnings?: readonly string[];
+  /** If it is damaged: which entries may be missing, and which uncommitted. */
+  readonly loss?: string;
 }
 
 type Read<D> = (...where: Parameters<typeof loadSnapshot>) => Promise<D>;
@@ -117,14 +119,14 @@ async function salvage<D>(
   const loss =
     `the log is whole up to entry ${snapshot.lastIndex + entries.length}: acknowledged commands ` +
     `after it may be missing, and those after entry ${snapshot.lastIndex} may be uncommitted`;
-  // Its advice is to make this very backup.
-  const warnings = [damage.message.replace(`; ${REPLACE.message}`, ""), loss];
+  const warnings = [damage.message];
   return {
     cluster,
     server,
     durable: { currentTerm, votedFor: null, snapshot, entries },
     data,
     warnings,
+    loss,
     damage,
   };
 }

@@ -243,7 +243,7 @@ export class Store {
     }
     rewrite(this.#locked, directory, 3, this.#found as FoundLog);
     const what = `has converted its log in ${directory} from format ${from} to 3`;
-    const back = "before a rollback, run quorate migrate --back";
+    const back = "convert it back before a rollback";
     report?.("info", "converted", `${what}; ${back}`, { from, to: 3 });
     return replay(database, directory) as Replayed;
   }

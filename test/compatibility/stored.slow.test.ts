@@ -145,8 +145,9 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
     cpSync(at("stopped/mark"), at("crashed/mark"));
     const { faults } = await json(["inspect", at("crashed")], 1);
     expect(faults).toEqual([expect.stringMatching(new RegExp(` ${writes}\\b`))]);
-    const { warnings } = await json(["backup", at("salvaged"), "--data-dir", at("crashed")]);
+    const { warnings, loss } = await json(["backup", at("salvaged"), "--data-dir", at("crashed")]);
     expect(warnings).toEqual(faults);
+    expect(loss).toMatch(/may be missing, .* may be uncommitted/);
   },
   "peers.json": async (at) => {
     await using storage = await storageAt(today, at("stopped"));

@@ -82,7 +82,6 @@ it.each<[string, string, ...Harm[]]>([
   await expect(backupDirectory(file, { dataDir, machine })).rejects.toThrow("force: true");
   const { warnings, lastIndex } = await backupDirectory(file, { dataDir, machine, force: true });
   expect(warnings?.[1]).toMatch(new RegExp(`entry ${lastIndex}: .* missing, .* uncommitted`));
-  expect(warnings?.[0]).not.toContain("do not start");
   expect(Buffer.from((await readBackup(file)).data).toString()).toBe(state);
 });
 
