@@ -162,8 +162,8 @@ export interface DriverOptions<S, R> {
   readonly snapshots: SnapshotPolicy;
   /** How many requests may wait for an answer. More are refused as `overloaded`. */
   readonly maxRequests: number;
-  /** The limit on those requests together with the calls of the `CallQueue`. */
-  readonly maxOpen?: number;
+  /** The limit on the calls of the `CallQueue`. Without it, they count towards `maxRequests`. */
+  readonly maxQueued?: number;
   /** The limit for the commands of clients, if it is below the kernel's. */
   readonly maxCommandChars?: number;
   /** Why no message to a peer can carry `command`; null if one can. */

@@ -4,6 +4,7 @@ import type { Answer as CoreAnswer, UnknownReason } from "../../host/index.ts";
 import type { Configuration, RejectEffect, ServerId, Snapshot, State } from "../../kernel/index.ts";
 import { NotLeader, OutcomeUnknown, Refused, type RequestError } from "../interfaces/server.ts";
 import type { Outcome } from "../outcomes/apply-entry.ts";
+import type { Diagnosis } from "../participation/codes.ts";
 
 export type Answer<A> = (outcome: Effect.Effect<A, RequestError>) => void;
 
@@ -34,10 +35,12 @@ export type ServerRequest<S, R> =
 
 function failureOf(
   { reason, leaderId, silent }: RejectEffect,
-  removal: string | null,
+  removal: Diagnosis | null,
 ): RequestError {
-  if (reason === "not-leader")
-    return new NotLeader({ leaderId, ...(removal && { detail: removal }) });
+  if (reason === "not-leader") {
+    if (removal === null || leaderId !== null) return new NotLeader({ leaderId });
+    return new NotLeader({ leaderId, detail: removal.message, code: removal.code });
+  }
   return new Refused({ reason, leaderId, ...(silent && { detail: silent.join(", ") }) });
 }
 
@@ -62,7 +65,7 @@ export function effectOf<R>(outcome: Outcome<R>): Effect.Effect<R, RequestError>
 export function deliver<S, R>(
   answer: CoreAnswer<ServerRequest<S, R>, Outcome<R> | undefined>,
   leaderId: ServerId | null,
-  removal: string | null,
+  removal: Diagnosis | null,
 ): void {
   const request = answer.ticket;
   switch (answer.kind) {

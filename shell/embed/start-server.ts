@@ -21,7 +21,6 @@ import type {
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { logFunctionOf } from "../interfaces/log.ts";
 import type { RunningServer, Server } from "../interfaces/server.ts";
 import { Refused } from "../interfaces/server.ts";
 import {
@@ -33,7 +32,7 @@ import {
 import { checkStart } from "../interfaces/starting.ts";
 import {
   assertValid,
-  makeInnerServer,
+  makeEmbeddedServer,
   type ServerOptions,
   type WithStoredMachine,
   withProperties,
@@ -171,21 +170,16 @@ async function start<S, R, A = string>(
     assertValid(options);
     yield* checkStart([storage, transport, journal ?? Layer.empty]);
     const context = yield* Layer.build(services);
-    const run = makeInnerServer(withProperties(options, { onLeader: leadership.onLeader }));
+    const run = makeEmbeddedServer(withProperties(options, { onLeader: leadership.onLeader }));
     return { server: yield* Effect.provide(run, context), context };
   });
   try {
     const { server, context } = await Effect.runPromise(Scope.provide(started, scope));
     const leave = Effect.andThen(
-      Effect.sync(() => leadership.close()),
+      leadership.finish,
       Effect.provide(stepDown(server, options), context),
     );
     const promises = withPromises(server, leave, close, decode, options.logger);
-    const log = logFunctionOf(options.id, options.logger);
-    // A failure has a code, and is logged where it happens.
-    void promises.failed.then(
-      ({ code, message }) => code ?? log("info", "stopped", `has stopped: ${message}`),
-    );
     internals.set(promises.read, server.inner);
     server.inner.onDemoted(() => leadership.end());
     return { ...promises, whileLeader: (work) => leadership.add(work, promises.ready) };
@@ -210,7 +204,7 @@ export function serverLayer<Self, S, R>(
 ): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
   assertNoEffect3({ key });
   warnOfUnknownOptions(options, "layer");
-  const server = Effect.tap(makeInnerServer(options as ServerOptions<S, R>), (it) =>
+  const server = Effect.tap(makeEmbeddedServer(options as ServerOptions<S, R>), (it) =>
     Effect.addFinalizer(() => stepDown(it, options)),
   );
   return Layer.effect(key, server);

@@ -1,5 +1,6 @@
 /** Runs a program's work on the leader only. */
 import { setTimeout as sleep } from "node:timers/promises";
+import * as Effect from "effect/Effect";
 import type { Term } from "../../kernel/index.ts";
 import type { OnLeader } from "../driver/announcements.ts";
 import { messageOf } from "../interfaces/error-message.ts";
@@ -27,6 +28,7 @@ export class Leadership {
   readonly #electionTimeout: number;
   readonly #log: LogFunction;
   readonly #listeners = new Set<(tenure: Tenure) => void>();
+  readonly #runs = new Set<Promise<unknown>>();
   #tenure: Tenure | null = null;
   #isClosed = false;
 
@@ -53,6 +55,14 @@ export class Leadership {
     this.end();
   }
 
+  /** As `close`, but aborted work gets a moment for its last commands, such as to free a lock. */
+  readonly finish: Effect.Effect<void> = Effect.suspend(() => {
+    this.close();
+    if (this.#runs.size === 0) return Effect.void;
+    const ended = Effect.promise(() => Promise.all(this.#runs));
+    return Effect.asVoid(Effect.timeoutOption(ended, "500 millis"));
+  });
+
   end(): void {
     const tenure = this.#tenure;
     this.#tenure = null;
@@ -66,7 +76,9 @@ export class Leadership {
     let last = Promise.resolve();
     const begin = ({ term, end }: Tenure): void => {
       const signal = AbortSignal.any([end.signal, cancel.signal]);
-      last = this.#after(last, signal).then(() => this.#supervise(work, ready, signal, term));
+      const run = this.#after(last, signal).then(() => this.#supervise(work, ready, signal, term));
+      this.#runs.add(run);
+      last = run.then(() => void this.#runs.delete(run));
     };
     this.#listeners.add(begin);
     if (this.#tenure !== null) begin(this.#tenure);

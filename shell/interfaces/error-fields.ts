@@ -2,10 +2,13 @@
 import * as Schema from "effect/Schema";
 import type { ErrorCode } from "../participation/codes.ts";
 
+/** Unchecked, because a storage may pass on the error of a library, whose code can be a number. */
+const Code = Schema.Unknown as unknown as Schema.Codec<ErrorCode>;
+
 export const diagnosisFields = {
   message: Schema.String,
   /** Names the cause and its remedy, if the server has a problem. Match on it, not on the text. */
-  code: Schema.optional(Schema.String as unknown as Schema.Codec<ErrorCode>),
+  code: Schema.optional(Code),
 };
 
 export const socketFields = {

@@ -3,7 +3,7 @@
 import { inspect } from "node:util";
 import type { ServerId } from "../../kernel/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
-import { type ErrorCode, tagged } from "../participation/codes.ts";
+import { type ErrorCode, isCode, tagged } from "../participation/codes.ts";
 
 /** `warn` needs attention some day, `error` needs it now. */
 export type LogLevel = "info" | "warn" | "error";
@@ -51,7 +51,9 @@ function oneLine(text: string): string {
 }
 
 export function logFunctionOf(server: ServerId, logger: Logger = processLogger): LogFunction {
-  return (level, event, text, { code, ...facts } = {}) => {
+  return (level, event, text, { code: given, ...facts } = {}) => {
+    // It may come from an error of a storage or a transport that the program has written.
+    const code = isCode(given) ? given : undefined;
     const fields = { event, server, ...facts, ...(code && { code }) };
     // `console` would spread the fields over several lines.
     const value = (): string => oneLine(inspect({ ...fields }, { compact: true }));

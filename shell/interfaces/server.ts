@@ -25,6 +25,7 @@ export class NotLeader extends Schema.TaggedError<NotLeader>()("NotLeader", {
   leaderId: Schema.NullOr(Schema.String),
   /** Why this server will not find a leader, if it knows that. */
   detail: Schema.optionalKey(Schema.String),
+  code: diagnosisFields.code,
 }) {
   override get message(): string {
     if (this.leaderId !== null) return `not the leader: ask ${this.leaderId}`;

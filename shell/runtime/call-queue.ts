@@ -6,6 +6,7 @@ import { refused } from "../driver/requests.ts";
 import { FifoSemaphore } from "../interfaces/fifo-semaphore.ts";
 import { makeOverloaded, type Route } from "../interfaces/internals.ts";
 import { type RequestError, Stopped } from "../interfaces/server.ts";
+import type { Diagnosis } from "../participation/codes.ts";
 
 /** Far more under way would delay the leader's timers. */
 const WINDOW = 2_000;
@@ -19,9 +20,8 @@ const TURN = { timeouts: 150, leastMs: 60_000 };
 /** The time for each of the two stages of `drain`. */
 const DRAIN_TIMEOUT = "2 seconds";
 
-export const stopping: Effect.Effect<never, Stopped> = Effect.suspend(() =>
-  Effect.fail(new Stopped({ message: "the server is being shut down" })),
-);
+/** A refusal waits for it. Otherwise a caller that retries at once would block the event loop. */
+const nextTurn = Effect.callback<void>((resume) => void setImmediate(() => resume(Effect.void)));
 
 /** The server's count of requests, so that one limit and one metric cover all. */
 interface Room {
@@ -32,6 +32,8 @@ interface Room {
 export class CallQueue {
   /** `draining` takes no new call. `closed` sends only those that may have taken effect. */
   stage: "open" | "draining" | "closed" = "open";
+  /** Refuses a call for the `stage`. A server that has a problem names that instead. */
+  readonly stopping: Effect.Effect<never, Stopped>;
   readonly #room: Room;
   readonly #turnMs: number;
   readonly #window = new FifoSemaphore(WINDOW);
@@ -41,7 +43,11 @@ export class CallQueue {
   #progressAt = -Infinity;
   #onEmpty: (() => void) | null = null;
 
-  constructor(room: Room, electionTimeout: number) {
+  constructor(room: Room, electionTimeout: number, problem?: () => Diagnosis | null) {
+    this.stopping = Effect.flatMap(nextTurn, () => {
+      const { message = "the server is being shut down", code } = problem?.() ?? {};
+      return Effect.fail(new Stopped({ message, code }));
+    });
     this.#room = room;
     this.#turnMs = Math.max(TURN.leastMs, TURN.timeouts * electionTimeout);
   }
@@ -58,8 +64,9 @@ export class CallQueue {
     send: (stalledMs: number) => Effect.Effect<R, RequestError>,
   ): Effect.Effect<R, RequestError> {
     const enter = Effect.suspend((): Effect.Effect<number, RequestError> => {
-      if (this.stage !== "open") return stopping;
-      if (this.#room.isFull || this.#chars >= MAX_CHARS) return this.#overloaded(route.leaderId);
+      if (this.stage !== "open") return this.stopping;
+      if (this.#room.isFull || this.#chars >= MAX_CHARS)
+        return Effect.andThen(nextTurn, this.#overloaded(route.leaderId));
       this.#room.queued++;
       this.#chars += command.length;
       return Effect.succeed(performance.now());

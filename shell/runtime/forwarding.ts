@@ -23,9 +23,10 @@ import {
   type Status,
 } from "../interfaces/server.ts";
 import { TransportError } from "../interfaces/services.ts";
+import { tagOfMessage } from "../participation/codes.ts";
 import { type AnswerPeer, CALL, isCall } from "../transport/request-handler.ts";
 import { Dismissed, NotServed, PeerRequests, QueueFull } from "../transport/requests.ts";
-import { type CallQueue, stopping } from "./call-queue.ts";
+import type { CallQueue } from "./call-queue.ts";
 import { afterAttempt, endingOf } from "./retry-rule.ts";
 
 const Proposal = Schema.Struct({ propose: Schema.String });
@@ -69,7 +70,7 @@ export function forwardingProposals<S, R>(
     });
     const overloaded = makeOverloaded();
     const attempt = (command: string, route: Route): Effect.Effect<R, RequestError> => {
-      if (queue.stage === "closed") return stopping;
+      if (queue.stage === "closed") return queue.stopping;
       const leaderId = leaderToAsk(route);
       if (leaderId === null) return server.inner.proposeQueued(command);
       return askLeader(server.inner.route, peers, leaderId, { propose: command }).pipe(
@@ -91,7 +92,7 @@ export function forwardingProposals<S, R>(
       Effect.catchIf(server.propose(command), isForNextLeader, () => queued(command, route));
     const propose: Server<S, R>["propose"] = (command) =>
       Effect.flatMap(server.inner.route, (route) => {
-        if (queue.stage !== "open") return stopping;
+        if (queue.stage !== "open") return queue.stopping;
         // This server refuses what is no text or too large, and says why.
         if (typeof command !== "string" || !fits(command)) return server.propose(command);
         if (route.leaderId !== route.id) return queued(command, route);
@@ -196,10 +197,11 @@ function answerTo(
         return { failure: new OutcomeUnknown({ message }) };
       }
     },
-    // To the caller, `Stopped` would mean that its own server has stopped.
-    onFailure: (error) => ({
-      failure: error._tag === "Stopped" ? new NotLeader({ leaderId: null }) : error,
-    }),
+    onFailure: (error) => {
+      // The caller must not conclude that its own server has stopped or was removed.
+      const isOwn = error._tag === "Stopped" || (error._tag === "NotLeader" && error.code);
+      return { failure: isOwn ? NO_LEADER : error };
+    },
   });
   return Effect.map(answer, encodeAnswer);
 }
@@ -207,8 +209,12 @@ function answerTo(
 function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect<R, RequestError> {
   try {
     const read = decodeAnswer(answer);
-    if ("failure" in read) return Effect.fail(read.failure);
-    return Effect.succeed(deserialize(Buffer.from(read.response, "base64")) as R);
+    if ("response" in read)
+      return Effect.succeed(deserialize(Buffer.from(read.response, "base64")) as R);
+    if (read.failure._tag !== "OutcomeUnknown") return Effect.fail(read.failure);
+    // A leader of 0.4.0 sends its code only at the end of the message.
+    const { message, code = tagOfMessage(message) } = read.failure;
+    return Effect.fail(new OutcomeUnknown({ message, code }));
   } catch (error) {
     const message = `${leaderId} answered something else: ${messageOf(error)}`;
     return Effect.fail(new OutcomeUnknown({ message }));

@@ -72,7 +72,7 @@ export interface ServerOptions<S, R> {
   readonly snapshots?: Partial<SnapshotPolicy>;
   /**
    * How many requests may wait for an answer. More are refused as `overloaded`. The default is
-   * 10,000, and 100,000 together with the calls of sessions and forwarded proposals.
+   * 10,000, and another 100,000 for sessions and forwarded proposals.
    */
   readonly maxRequests?: number;
   /** How many messages may wait to be handled: 10,000. More are lost, as on a network. */
@@ -208,6 +208,17 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
   return yield* runningServerOf(options, runtime, addresses, subscriptions, stored?.replica);
 });
 
+/** `makeInnerServer`, which also logs that it was shut down. `quorate serve` does that itself. */
+export const makeEmbeddedServer: typeof makeInnerServer = (given) =>
+  Effect.tap(makeInnerServer(given), (server) => {
+    const log = logFunctionOf(given.id, given.logger);
+    // A failure has a code, and is logged where it happens.
+    const logged = Effect.map(server.failed, ({ code, message }) => {
+      if (code === undefined) log("info", "stopped", `has stopped: ${message}`);
+    });
+    return Effect.forkDetach(logged, { startImmediately: true });
+  });
+
 /**
  * Starts a server, which runs until the scope closes or its storage fails. Fails if the storage
  * cannot be trusted, or if the transport cannot listen. Throws RangeError for bad options.
@@ -218,7 +229,7 @@ export const makeServer: <S, R>(
   RunningServer<S, R>,
   StorageError | TransportError,
   Storage | Transport | Scope.Scope
-> = makeInnerServer;
+> = makeEmbeddedServer;
 
 /** What a program calls, around the driver. */
 const runningServerOf = Effect.fnUntraced(function* <S, R>(
@@ -233,7 +244,8 @@ const runningServerOf = Effect.fnUntraced(function* <S, R>(
   const { writes, driver, inbox } = runtime;
   const timing = timingOf(options.timing);
   const { electionTimeout } = timing;
-  const queue = new CallQueue(driver().requests, electionTimeout);
+  const { requests, permissions } = driver();
+  const queue = new CallQueue(requests, electionTimeout, () => permissions.whyNot("serve"));
   const local = serverOf(options.id, driver(), timing, runtime, subscriptions, stored, queue.drain);
   const handoverMs = 2 * electionTimeout;
   const peers = Option.getOrUndefined(yield* Effect.serviceOption(PeerRequests));
@@ -322,7 +334,7 @@ function settingsOf<S, R>(
     timing,
     snapshots: { ...snapshotDefaults, ...options.snapshots },
     maxRequests: options.maxRequests ?? 10_000,
-    maxOpen: options.maxRequests ?? MAX_OPEN,
+    ...(options.maxRequests === undefined && { maxQueued: MAX_OPEN }),
     onApplied: options.onApplied ?? (() => {}),
     ...(options.onLeader && { onLeader: options.onLeader }),
   };

@@ -26,7 +26,8 @@ import {
 } from "../interfaces/server.ts";
 import type { Transport } from "../interfaces/services.ts";
 import { ledgerCommand } from "../outcomes/ledger.ts";
-import { type CallQueue, stopping } from "./call-queue.ts";
+import { tagged } from "../participation/codes.ts";
+import type { CallQueue } from "./call-queue.ts";
 import type { LeaderCalls } from "./forwarding.ts";
 import { afterAttempt, endingOf } from "./retry-rule.ts";
 import { type Ask, changeMembers } from "./server-handle.ts";
@@ -71,7 +72,9 @@ export function membershipOf<S, R>(parts: MembershipParts<S, R>, calls: LeaderCa
       const isTime = waitMs === undefined || (typeof waitMs === "number" && waitMs >= 0);
       const error = isTime ? inputErrorOf(parts, change) : "waitMs: expected a number from 0";
       if (error !== null) return refused("malformed", driver.route, error);
-      return parts.queue.stage === "open" ? repeated(parts, change, attempt, waitMs) : stopping;
+      return parts.queue.stage === "open"
+        ? repeated(parts, change, attempt, waitMs)
+        : parts.queue.stopping;
     });
   };
   return {
@@ -136,7 +139,9 @@ const repeated = Effect.fnUntraced(function* <S, R>(
     if (!isAdded && !isInDoubt) return yield* error;
     const what = isAdded ? `${change.id} was added as a learner` : "the change may have begun";
     const advice = "see the members in the status, and repeat the call at one of them";
-    return yield* new OutcomeUnknown({ message: `${what}, then: ${error.message}; ${advice}` });
+    const message = `${what}, then: ${error.message}; ${advice}`;
+    const code = "code" in error ? error.code : undefined;
+    return yield* new OutcomeUnknown(tagged({ message, code }));
   }
 });
 

@@ -16,7 +16,7 @@ import {
   REPEATED,
 } from "../outcomes/sessions.ts";
 import type { ErrorCode } from "../participation/codes.ts";
-import { type CallQueue, stopping, weightOf } from "./call-queue.ts";
+import { type CallQueue, weightOf } from "./call-queue.ts";
 import { type LeaderCalls, pause, RETRY_MS } from "./forwarding.ts";
 import { afterAttempt, endingOf } from "./retry-rule.ts";
 import type { Ask } from "./server-handle.ts";
@@ -127,7 +127,7 @@ export class ServerSession<S, R> implements Session<R> {
     wasInDoubt: boolean,
   ): Effect.Effect<R, RequestError> {
     const { driver, queue, ask } = this.#parts;
-    if (queue.stage === "closed" && !wasInDoubt) return stopping;
+    if (queue.stage === "closed" && !wasInDoubt) return queue.stopping;
     const before = driver.route;
     // `since` never falls in a session, or a late copy could open it again after it has expired.
     const header = wasInDoubt ? last : { ...last, since: before.appliedIndex };

@@ -231,8 +231,7 @@ export class StoredHost<V, R> {
       // The refusal of a snapshot has only a text, so these words are part of the peer protocol.
       const isFull = error?.message.includes(TOO_LITTLE_ROOM);
       if (isFull) images.peerIsFull(message.to, beganAt);
-      if (error instanceof TransportError) return error;
-      needsImage();
+      if (!(error instanceof TransportError)) needsImage();
       return (
         error &&
         new TransportError({ message: error.message, code: isFull ? "low-space" : error.code })

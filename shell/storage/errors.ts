@@ -4,7 +4,13 @@ import { SnapshotError } from "../../state-machine/state-machine.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
 import { localCauseOf } from "../outcomes/shared-failure.ts";
-import { CodedError, type Diagnosis, type ErrorCode, tagged } from "../participation/codes.ts";
+import {
+  CodedError,
+  type Diagnosis,
+  type ErrorCode,
+  isCode,
+  tagged,
+} from "../participation/codes.ts";
 import { RESTORE } from "../participation/messages.ts";
 
 /** What to do. A plain text has no code: it is for a wrong argument of a tool, for example. */
@@ -84,7 +90,7 @@ export function describeError(where: string, error: unknown): Diagnosis {
 export function diagnose(error: unknown): Diagnosis {
   const message = messageOf(error);
   if (error instanceof StorageError || error instanceof JournalError || error instanceof CodedError)
-    return { message, code: error.code };
+    return { message, code: isCode(error.code) ? error.code : undefined };
   if (error instanceof SnapshotError) return { message, code: "wrong-machine" };
   const local = localCauseOf(error);
   return local === null ? { message } : withAdvice(message, local);

@@ -1,13 +1,15 @@
 /** The limits of sessions and forwarded proposals, and how they end at a stop or a removal. */
+import { once } from "node:events";
 import * as Effect from "effect/Effect";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { RequestBatcher } from "../../../shell/driver/request-batcher.ts";
 import {
   type EmbeddedServer,
   LocalNetwork,
   memoryStorage,
   startServer,
 } from "../../../shell/index.ts";
-import { CallQueue } from "../../../shell/runtime/call-queue.ts";
+import { CallQueue, MAX_OPEN } from "../../../shell/runtime/call-queue.ts";
 import { stub } from "../../service/api/host.ts";
 import { owned, sum } from "./servers.ts";
 
@@ -57,6 +59,18 @@ describe.each(["leader", "follower"] as const)("at a %s", (role) => {
     expect(server.counters()["requests_pending"]).toBe(0);
   });
 
+  it.each(["overloaded", "Stopped"])("%s leaves the event loop a turn", async (refusal) => {
+    const server = (await pair({ maxRequests: 1 }))[role];
+    const turn = vi.fn();
+    setImmediate(turn);
+    const busy = refusal === "Stopped" ? server.stop() : server.session().propose("1");
+    // A leader's plain proposal passes no queue, and may join a batch that is due before `turn`.
+    const door = role === "leader" ? server.session() : server;
+    expect(await outcomeOf(door.propose("1"))).toBe(refusal);
+    expect(turn).toHaveBeenCalled();
+    await busy;
+  });
+
   it("stop lets the open calls end, and refuses new ones", async () => {
     const server = (await pair())[role];
     const open = burst(server, 50);
@@ -72,6 +86,34 @@ it("without maxRequests, the queue takes a burst of more than 10,000 calls", asy
   const { leader } = await pair();
   await Promise.all(Array.from({ length: 10_500 }, () => leader.session().propose("1")));
   expect(await leader.read()).toBe(10_500);
+});
+
+it("without maxRequests, a full queue leaves room for reads and for followers", async () => {
+  const { leader, follower } = await pair();
+  const take = vi.spyOn(RequestBatcher.prototype, "take");
+  await leader.read();
+  const requests = take.mock.contexts.at(-1) as RequestBatcher<number, number>;
+  take.mockRestore();
+  requests.queued = MAX_OPEN;
+  expect(await outcomeOf(leader.session().propose("1"))).toBe("overloaded");
+  expect(await follower.propose("1")).toBe(1);
+  expect(await leader.read()).toBe(1);
+  requests.queued = 0;
+});
+
+it("work that a stop aborts can still propose, and cannot hold up the stop", async () => {
+  const { leader } = await pair();
+  const last = await new Promise<Promise<string>[]>((resolve) => {
+    leader.whileLeader(async (signal) => {
+      const aborted = once(signal, "abort");
+      const stopped = leader.stop();
+      await aborted;
+      resolve(burst(leader, 2));
+      await stopped;
+    });
+  });
+  expect(await Promise.all(last)).toEqual(times(2, "done"));
+  await leader.stop();
 });
 
 it("stop ends without a leader, and a call that was never sent is not in doubt", async () => {
@@ -92,6 +134,7 @@ it("a removed server says so after one attempt", async () => {
   for (const door of [follower.session(), follower]) {
     await expect(door.propose("1")).rejects.toMatchObject({
       _tag: "NotLeader",
+      code: "removed",
       message: expect.stringContaining("n2 was removed"),
     });
   }

@@ -1,6 +1,8 @@
 /** A code names the cause of a problem, whatever words the message has. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import * as Context from "effect/Context";
+import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, it } from "vitest";
 import {
@@ -8,11 +10,22 @@ import {
   backupServer,
   fileJournal,
   Journal,
+  LocalNetwork,
   type LogFields,
+  makeServer,
+  memoryStorage,
+  NotLeader,
   restoreDirectory,
+  type Server,
+  Storage,
+  StorageError,
+  serverLayer,
   sqliteMachine,
   startServer,
 } from "../../../shell/index.ts";
+import { LeaderCalls } from "../../../shell/runtime/forwarding.ts";
+import { CALL } from "../../../shell/transport/request-handler.ts";
+import { stub } from "../../service/api/host.ts";
 import { newFolder } from "../../tools/folders.ts";
 
 const counter = {
@@ -115,6 +128,7 @@ it.each(MISLEADING)("a server that meets %s in a step logs once why it stops", a
   expect(await server.failed).toMatchObject(coded("server-failed"));
   await expect(server.read()).rejects.toMatchObject(coded("server-failed"));
   await server.stop();
+  await expect(server.session().propose("a")).rejects.toMatchObject(coded("server-failed"));
   const text = expect.stringContaining(error.message.slice(0, 15));
   expect(stops()).toMatchObject([{ event: "failed", code: "server-failed", text }]);
 });
@@ -124,4 +138,52 @@ it("a server that is shut down logs that, without a code", async () => {
   await fill();
   const text = "n1 has stopped: the server was shut down";
   expect(stops()).toEqual([{ event: "stopped", server: "n1", text }]);
+});
+
+const alone = { id: "n1", stateMachine: counter, peers: new Map<string, string>() };
+const newStorage = () => memoryStorage({ voters: ["n1"], outgoingVoters: [], learners: [] });
+
+it("makeServer and serverLayer log a shutdown too", async () => {
+  class Counter extends Context.Service<Counter, Server<number, null>>()("Counter") {}
+  const { options, stops } = site();
+  const given = { ...alone, logger: options.logger };
+  const layers = [Layer.effect(Counter, makeServer(given)), serverLayer(Counter, given)];
+  for (const layer of layers) {
+    const services = Layer.merge(
+      Layer.succeed(Storage, newStorage()),
+      new LocalNetwork().transport("n1"),
+    );
+    await Effect.runPromise(Effect.provide(Effect.void, Layer.provide(layer, services)));
+  }
+  expect(stops()).toMatchObject([{ event: "stopped" }, { event: "stopped" }]);
+});
+
+it.each(["ECONNRESET", 14])("the code %s of a storage's library is none of ours", async (code) => {
+  const cause: Error = Object.assign(new Error("no database"), { code });
+  const storage = { ...newStorage(), load: Effect.fail(new StorageError(cause)) };
+  const started = startServer({ ...alone, storage, transport: new LocalNetwork().transport("n1") });
+  await expect(started).rejects.toMatchObject(coded("cannot-start"));
+});
+
+/** How a call fails at a follower whose leader gives `answer`. */
+function forwardedFailure(answer: Effect.Effect<unknown>) {
+  const route = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2" }));
+  const calls = new LeaderCalls(route, { ask: () => answer, serve() {} });
+  return Effect.runPromise(Effect.flip(calls.define("any", () => Effect.void)(null)));
+}
+
+it("a failure from a leader of 0.4.0 has its code as a field", async () => {
+  const failure = { _tag: "OutcomeUnknown", message: "it has stopped [disk-error]" };
+  const error = await forwardedFailure(Effect.succeed({ [CALL]: { failure } }));
+  expect(error).toMatchObject(coded("disk-error"));
+});
+
+it("a follower does not get the code of its former leader's removal", async () => {
+  const former = new LeaderCalls(stub({}).status, undefined);
+  const detail = "n2 was removed [removed]";
+  former.define("any", () =>
+    Effect.fail(new NotLeader({ leaderId: null, detail, code: "removed" })),
+  );
+  const error = await forwardedFailure(former.answer("n1", { [CALL]: "any" }));
+  expect(error).toEqual(new NotLeader({ leaderId: null }));
 });

@@ -4,6 +4,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { backupServer, type Status, sqliteMachine } from "../../../shell/index.ts";
+import type { Logger } from "../../../shell/interfaces/log.ts";
 import { collected } from "../../../shell/interfaces/snapshot-source.ts";
 import { tagOfMessage } from "../../../shell/participation/codes.ts";
 import { sizeOf } from "../../../shell/storage/files.ts";
@@ -23,9 +24,9 @@ const notes = (folder: string) =>
     apply: (db, text) => Number(db.prepare("INSERT INTO t VALUES (?)").run(text).lastInsertRowid),
   });
 
-async function compacted() {
+async function compacted(options: { readonly logger?: Logger } = {}) {
   const shop = await hosts(notes);
-  await (await shop.found({ kernel: { checkQuorum: false } })).propose("needle");
+  await (await shop.found({ ...options, kernel: { checkQuorum: false } })).propose("needle");
   await shop.compact("n1");
   return shop;
 }
@@ -67,13 +68,16 @@ it.each([
   ["n2", "machines/n2"],
   ["n2", "n2/snapshots"],
 ] as const)("%s says what is missing in %s, until it is there", async (id, folder) => {
-  const { all, start, add } = await compacted();
+  const codes: unknown[] = [];
+  const log: Logger["warn"] = (_, { code }) => codes.push(code);
+  const { all, start, add } = await compacted({ logger: { info() {}, warn: log, error: log } });
   leaveFree(folder, 2e6);
   await start("n2");
   await add("n2");
   const alarm = await alarmOf(all[id]);
   expect(alarm).toContain(`${folder}: too little room for an image: 3 MB are missing`);
   expect(tagOfMessage(alarm)).toBe("low-space");
+  await vi.waitUntil(() => codes.includes("low-space"), 10_000);
   expect(await all.n1.propose("more")).toBe(2);
   leaveFree(folder, 5e6);
   await until(() => all[id].status().alarms === undefined);
