@@ -95,15 +95,27 @@ it("a founder that has a log is not expected to notice other members", () => {
   expect(counts["skipped: other-members"]).toBe(1);
 });
 
+/** Loses a server during a change. Returns whether the learner had to lead after that. */
+function hasLearnerLed(seed: number, ...kinds: IncidentKind[]): boolean {
+  const incidents = [...kinds, "lost-in-change" as const].map((kind) => ({
+    kind,
+    at: 0,
+    lasts: 100,
+    pick: 0,
+  }));
+  const plan = planWith(seed, [], { orders: [], incidents });
+  const { finding, lines } = runPlan({ machine: counter }, plan);
+  expect(finding, tokenOf(plan)).toBeNull();
+  const story = lines.map(({ text }) => text).filter((it) => /reaches only|leads term/.test(it));
+  return /reaches only (n[4-6])\n\1 leads/.test(story.join("\n"));
+}
+
 it("a learner that must lead outruns a voter with a shorter timeout and no PreVote", () => {
-  const replay =
-    "2jVDLbsMgEPyXPa8lWMBAfwV88IO4VgiJ_KhaVf33ylaT2HWV9MawM7sz4zjThiTlXKFAhs5xayQyhE8P54uHFw9" +
-    "NiGEMHtDDMXwsX6WHLyjQcWsZ0prcpboPp5DG33z0UM2AL0IiY7ZX2rCV1D8nSOj8MbO6MY1F_txMvTMzC9lzYbU" +
-    "TSpq7SlOMC9I50h1Zu63mjx5vIRWjlVQrvfVTn0-Xsg9ZmZps2MdHD29lnMKC5YLD-yXUY2iWL7qe0Ub-p6F9UCP" +
-    "Fyp_JV7EFV7Rd-iCoIGPviwRZfUUFumJ5oXNwmGLMmm44AnJlLXJJGrllBTo4lF3sUptVUz-MgJRzQqUJBal5fOr" +
-    "avhy7cwIkay0qRWhymkfxPIxZl7L6tUxtABSMMcw1oRayKIpv";
-  const { counts } = simulate(keyValueMachine(), { commands: ["unused"], replay });
-  expect(counts["servers lost in a change"]).toBe(1);
+  expect(hasLearnerLed(10_012)).toBe(true);
+});
+
+it("a learner that must lead is elected over slow links", () => {
+  expect(seeds(40).some((seed) => hasLearnerLed(seed, "slow-links"))).toBe(true);
 });
 
 it("a lone server with a stored machine, a journal and a next segment keeps few files open", () => {
