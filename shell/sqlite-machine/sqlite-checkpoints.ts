@@ -1,6 +1,6 @@
 /**
  * The checkpoints of a machine's database. SQLite would ignore one that fails, and repeat it in the
- * same blocks, which can then lose every write: see `../storage/README.md`. So the machine makes its
+ * same blocks, which can then lose every write: see `../storage/README.md`. So the machine makes
  * checkpoints itself, writes no more after a failure, and copies its files at the next start.
  */
 import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from "node:fs";
@@ -22,19 +22,24 @@ export function pragma(database: OwnConnection, name: string): number {
 }
 
 /**
- * Tells when the write-ahead log has taken `LOG_BYTES`. Node has no hook for that, and SQLite reuses
+ * Tells when the write-ahead log has taken `LOG_BYTES`. Node has no such hook, and SQLite reuses
  * the file, so its size does not tell. But the header of a frame changes when the log reaches it.
  */
 class LogWatch {
-  readonly #file: number;
-  readonly #positions: readonly number[];
+  readonly #path: string;
   readonly #headers = Buffer.alloc(2 * FRAME_HEADER);
-  readonly #before: Buffer;
+  #positions: readonly number[] = [];
+  #before: Buffer | null = null;
+  /** Open for one batch of commands. SQLite has no lock on it that closing could release. */
+  #file: number | undefined;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
 
   /** The log either begins anew, or goes on after the `frames` that it has. */
-  constructor(file: number, pageBytes: number, frames: number) {
+  restart(pageBytes: number, frames: number): void {
     const more = Math.floor(LOG_BYTES / pageBytes);
-    this.#file = file;
     this.#positions = [more, frames + more].map(
       (it) => LOG_HEADER + it * (FRAME_HEADER + pageBytes),
     );
@@ -42,14 +47,26 @@ class LogWatch {
   }
 
   get isDue(): boolean {
-    return !this.#read().equals(this.#before);
+    return this.#before === null || !this.#read().equals(this.#before);
   }
 
   #read(): Buffer {
+    // Clients may have taken every descriptor. Then the checkpoint comes later.
+    this.#file ??= unlessThrows(() => this.#open());
+    if (this.#file === undefined) return this.#headers;
     for (const [at, position] of this.#positions.entries()) {
       readSync(this.#file, this.#headers, at * FRAME_HEADER, FRAME_HEADER, position);
     }
     return this.#headers;
+  }
+
+  #open(): number {
+    const file = openSync(this.#path, "r");
+    void Promise.resolve().then(() => {
+      this.#file = undefined;
+      unlessThrows(() => closeSync(file));
+    });
+    return file;
   }
 }
 
@@ -58,16 +75,14 @@ export class Checkpoints {
   readonly #log: string;
   /** Empty files. They need no fsync, because a reboot shows what the disk really has. */
   readonly #markers: { readonly growing: string; readonly failed: string };
-  /** SQLite has no lock on the write-ahead log that closing this could release. */
-  #logFile: number | null = null;
-  /** Null if a checkpoint is due. */
-  #watch: LogWatch | null = null;
+  readonly #watch: LogWatch;
   #failure: unknown = null;
 
   constructor(path: string) {
     const hidden = join(dirname(path), `.${basename(path)}`);
     this.#path = path;
     this.#log = `${path}-wal`;
+    this.#watch = new LogWatch(this.#log);
     this.#markers = { growing: `${hidden}.growing`, failed: `${hidden}.failed` };
   }
 
@@ -85,7 +100,7 @@ export class Checkpoints {
       rmSync(`${this.#path}-shm`, { force: true });
       syncPath(dirname(this.#path));
     } else if (markers.includes(this.#markers.failed)) {
-      const what = `it must be copied after a disk error: ${Math.ceil(missing / 1e6)} MB are missing`;
+      const what = `a disk error requires a copy: ${Math.ceil(missing / 1e6)} MB are missing`;
       fail(this.#path, what, MAKE_ROOM);
     }
     for (const marker of markers) rmSync(marker);
@@ -105,21 +120,12 @@ export class Checkpoints {
   /** Call it before each transaction. */
   runIfDue(writer: OwnConnection): void {
     this.assertHealthy();
-    if (this.#watch?.isDue ?? true) this.run(writer);
-  }
-
-  /** Call it when the last connection has closed. */
-  close(): void {
-    if (this.#logFile !== null) closeSync(this.#logFile);
-    this.#logFile = null;
-    this.#watch = null;
+    if (this.#watch.isDue) this.run(writer);
   }
 
   /** Returns whether all pages have moved: a reader or a full disk may prevent that. */
   run(writer: OwnConnection, mode: "PASSIVE" | "TRUNCATE" = "PASSIVE"): boolean {
     this.assertHealthy();
-    this.#logFile ??= openSync(this.#log, "r");
-    this.#watch = null;
     const pageBytes = pragma(writer, "page_size");
     const grows = pragma(writer, "page_count") * pageBytes > sizeOf(this.#path);
     // The process may be killed before it sees the error.
@@ -128,7 +134,7 @@ export class Checkpoints {
       const moved = writer.prepare(`PRAGMA wal_checkpoint(${mode})`).get();
       const frames = Number(moved?.["log"]);
       // It is -1 while another process makes a checkpoint.
-      if (frames >= 0) this.#watch = new LogWatch(this.#logFile, pageBytes, frames);
+      if (frames >= 0) this.#watch.restart(pageBytes, frames);
       return frames === moved?.["checkpointed"];
     } catch (error) {
       const result = ((error as { errcode?: number }).errcode ?? 0) & 0xff;

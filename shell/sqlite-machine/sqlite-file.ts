@@ -150,7 +150,7 @@ export class SqliteFile {
     this.#checkpoints.repair(this.temporary());
     this.#connect();
     const writer = this.#writer;
-    // A write to the write-ahead log may have failed unseen. It gives up its blocks before the next.
+    // A write to the write-ahead log may have failed unseen. It gives up its blocks first.
     this.#checkpoints.run(writer, "TRUNCATE");
     if (writer.prepare("SELECT 1 FROM sqlite_schema").get() === undefined) this.#create(owner);
     this.#owner = owner;
@@ -332,7 +332,6 @@ export class SqliteFile {
     this.#connections = null;
     if (connections?.reader.isOpen) connections.reader.close();
     if (connections?.writer.isOpen) this.#closeWriter(connections);
-    this.#checkpoints.close();
     if (this.#synced !== null) closeSync(this.#synced);
     this.#synced = null;
   }
@@ -362,6 +361,7 @@ export class SqliteFile {
       if (existsSync(`${path}-wal`)) fail(path, "another connection has it open", "close that");
       syncPath(folder);
       renameSync(copy, path);
+      this.#checkpoints = new Checkpoints(path);
       syncPath(folder);
     } finally {
       this.#connect();
