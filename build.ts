@@ -20,7 +20,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { parse, type Token, tokTypes } from "acorn";
-import { build, type Metafile, transformSync } from "esbuild";
+import { build, type Metafile, type Plugin, transformSync } from "esbuild";
 import { SOURCES, writeBuildRecord } from "./cli/common/build-record.ts";
 import {
   BUILT_HOST_CORE,
@@ -83,6 +83,17 @@ function bundleCommand(): Promise<readonly string[]> {
   });
 }
 
+/** `sqliteMachine` registers in this module, so a bundled copy of it would know no machine. */
+const SHARED_WITH_SHELL: Plugin = {
+  name: "shared-with-shell",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/stored-machine\.ts$/ }, ({ path, resolveDir }) =>
+      join(resolveDir, path) === join(ROOT, "state-machine/stored-machine.ts")
+        ? { path: "../state-machine/stored-machine.js", external: true }
+        : null,
+    ),
+};
+
 /**
  * Tests of a state machine need no `effect`. The code stays readable, because Node prints the line
  * that throws.
@@ -99,6 +110,7 @@ async function bundleSimulator(): Promise<void> {
     platform: "node",
     target: "node22",
     external: ["fast-check"],
+    plugins: [SHARED_WITH_SHELL],
     logLevel: "warning",
   });
 }

@@ -187,6 +187,17 @@ describe("the package", () => {
     expect(tested).toThrow(/pass 1\n[\s\S]*Your Invariant: the invariant does not hold after "up"/);
   });
 
+  it("simulates a sqliteMachine, which comes from outside the simulator's bundle", () => {
+    const program = `
+      import { sqliteMachine } from "quorate/shell";
+      import { simulate } from "quorate/simulator";
+      const machine = sqliteMachine({ file: "unused", apply: (db, sql) => db.prepare(sql).get() });
+      const options = { commands: ["SELECT 1"], seed: 1, runs: 1, length: 3, wholeServers: 0 };
+      console.log("runs: " + simulate(machine, options).runs);`;
+    writeFileSync(join(project, "sqlite.mjs"), program);
+    expect(run(project, process.execPath, "sqlite.mjs")).toContain("runs: 1");
+  });
+
   it("can be imported and has types at every entry, beside the packages that it names", () => {
     for (const name of ["fast-check", "@types/node"]) link(name);
     writeFileSync(join(project, "main.ts"), importAll(exported));
