@@ -6,7 +6,7 @@
  * Yet the text must stay JSON: earlier releases parse it, and so does a `restore` that a program
  * adds later. So a list of these fields follows, written in the whitespace that JSON ignores.
  */
-import { plainText } from "./json.ts";
+import { isJson, plainText } from "./json.ts";
 import { SnapshotError } from "./state-machine.ts";
 
 /** JSON's four kinds of whitespace are the digits of base 4. */
@@ -20,6 +20,7 @@ type Gap = readonly [position: number, name: string, owners: number[]];
 
 /** Throws TypeError unless `state` is plain JSON, apart from parts that are `undefined`. */
 export function jsonSnapshot(state: unknown): string {
+  if (isJson(state)) return JSON.stringify(state);
   const text = plainText(state, "undefined-parts");
   const gaps = new Map<string, Gap>();
   for (const [number, owner] of objectsIn(state).entries()) {

@@ -77,6 +77,10 @@ function isPlain(value: object, allowed: Allowance): boolean {
   return Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === "Object";
 }
 
+export function isJson(value: unknown): boolean {
+  return validateJson(value, "nothing") === null;
+}
+
 /** Throws TypeError, with the place, if `value` has more than JSON and what is `allowed`. */
 export function plainText(value: unknown, allowed: Allowance): string {
   const error = validateJson(value, allowed);
@@ -107,7 +111,7 @@ export function withExactResponses<A>(isExact: boolean, work: () => A): A {
  * TypeError unless the rest is plain JSON.
  */
 export function keptResponse<R>(response: R, isImmutable: boolean): R & Json {
-  const isExact = validateJson(response, "nothing") === null;
+  const isExact = isJson(response);
   if (isExact && (isImmutable || typeof response !== "object")) return response as R & Json;
   const error = isExact ? null : validateJson(response, allowedInResponses);
   if (error !== null) throw new TypeError(`${REFUSED_RESPONSE}: ${error}`);
