@@ -65,6 +65,9 @@ function encoderOf(codec: CommandCodec | null, upgradeFrom: unknown): Encoder | 
   if (typeof old.encode !== "function" || codec?.isBytes)
     return codec && ((command) => encoded(command, codec));
   return (command) => {
+    // A log still holds the commands that only the old schema accepts.
+    if (codec && unlessThrows(() => codec.encode(command)) === undefined)
+      return unlessThrows(() => old.encode(command)) ?? encoded(command, codec);
     const text = codec ? encoded(command, codec) : (command as string);
     for (const call of oldCalls(codec ? command : unlessThrows(() => JSON.parse(text)))) {
       const oldShape: unknown = unlessThrows(() => old.encode(call));

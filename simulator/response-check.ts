@@ -71,6 +71,9 @@ function appearanceOf(value: unknown, calls = NESTED_CALLS, seen = new Set<unkno
   if (typeof value !== "object" || value === null) return String(value);
   if (types.isDate(value) || types.isAnyArrayBuffer(value) || ArrayBuffer.isView(value))
     return inspect(value, { maxArrayLength: null, customInspect: false });
+  // `inspect` shows the items without using them up.
+  if (types.isMapIterator(value) || types.isSetIterator(value))
+    return inspect(value, { maxArrayLength: null, depth: null, customInspect: false });
   if (seen.has(value)) return "...";
   seen.add(value);
   const items = types.isMap(value) || types.isSet(value) ? [...value] : [];

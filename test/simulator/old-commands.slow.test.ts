@@ -64,3 +64,18 @@ it("an upgrade passes if it reads the field only under a new version", () => {
   const invariant = (sum: number, before: number) => sum >= before;
   expect(simulate({ ...careless, version: 1, apply }, { ...few, invariant }).runs).toBe(2);
 });
+
+it("a command that only the old schema accepts is tested too", () => {
+  const command = z.object({ amount: z.int() });
+  const renamed = (...names: string[]) => ({
+    command,
+    initial: 0,
+    apply: (sum: number, it: Record<string, number>) =>
+      first.apply(sum, { cents: names.map((name) => it[name]).find(Boolean) ?? 0 }),
+  });
+  const options = { ...few, commands: few.commands as never[], wholeServers: 0 };
+  expect(() => simulate(renamed("amount"), options)).toThrow(/Your Upgrade.*"cents":100/);
+  expect(simulate(renamed("amount", "cents"), options).runs).toBe(2);
+  const commands = [{ other: 1 }] as never[];
+  expect(() => simulate(renamed(), { ...options, commands })).toThrow("a server would refuse");
+});

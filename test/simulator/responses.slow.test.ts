@@ -72,3 +72,13 @@ it("whole servers change a state in place, while an invariant and a model see ea
   expect(simulate(machine, options).counts["runs with a machine that is in-place"]).toBe(3);
   expect(machine.initial).toEqual({ token: 0 });
 });
+
+it("an iterator over a set of the state is reported", () => {
+  const machine: StateMachine<Set<number>, unknown> = {
+    initial: new Set(),
+    apply: (state) => ({ state: state.add(state.size), response: state.values() }),
+    snapshot: (state) => JSON.stringify([...state]),
+    restore: (text) => new Set(JSON.parse(text)),
+  };
+  expect(() => simulate(machine, few)).toThrow("a later command");
+});
