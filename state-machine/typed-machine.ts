@@ -10,6 +10,7 @@ import { jsonSnapshot, restoreJson } from "./json-snapshot.ts";
 import { inheritSource } from "./source.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import type { StoredMachine } from "./stored-machine.ts";
+import { convertedFrom } from "./wrapped-initial.ts";
 
 /** A schema of Zod, Valibot, ArkType, Effect and others: see standardschema.dev. */
 export interface CommandSchema<I, O> {
@@ -93,6 +94,7 @@ export function typedMachine<S, R, I, O extends JsonLike<O>>(
     ...(afterRestore && { afterRestore: afterRestore.bind(options) }),
     restore: restore?.bind(options) ?? ((text) => restoreJson(text) as S),
   };
+  if (restore !== undefined) convertedFrom.set(machine, options);
   return inheritSource(machine, options);
 }
 

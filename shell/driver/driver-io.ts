@@ -35,11 +35,11 @@ import type { Subscriptions } from "./subscriptions.ts";
 export type Input<S, R> =
   | { readonly kind: "event"; readonly event: Event }
   | { readonly kind: "request"; readonly request: ServerRequest<S, R> }
-  /** A snapshot arrived, is stored, and gave this state. A machine on disk has not seen it yet. */
+  /** A snapshot arrived, is stored, and gives this state. A machine on disk has not seen it. */
   | {
       readonly kind: "snapshot-received";
       readonly message: InstallSnapshotRequest;
-      readonly restored: Restored<S> | null;
+      readonly restored: (() => Restored<S>) | null;
       readonly bytes?: number;
     }
   /** The write in flight is durable. */

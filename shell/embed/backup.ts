@@ -21,10 +21,10 @@ import { StorageError } from "../interfaces/services.ts";
 import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 import { emptyLedger } from "../outcomes/ledger.ts";
 import { settingsOf } from "../outcomes/replica-state.ts";
-import { readInitial } from "../outcomes/state-copies.ts";
+import { isInitial } from "../outcomes/state-copies.ts";
 import { tagged, tagOfMessage } from "../participation/codes.ts";
 import { type Replayed, replay, replayLog } from "../replica/replay.ts";
-import { preambleOf, restored } from "../replica/snapshot-contents.ts";
+import { preambleOf, restored, splitPreamble } from "../replica/snapshot-contents.ts";
 import { ownerName, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
 import { advise, Damaged, fail } from "../storage/errors.ts";
@@ -183,6 +183,12 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   const { cluster, durable, data, ...found } = await readStored(dataDir);
   const warnings = warningsOf(found);
   trust(warnings);
+  // Before the replay, because `restore` may overwrite the machine's own fields.
+  const isMisread = withMachine(
+    dataDir,
+    "it cannot be replayed",
+    () => options.force !== true && misreadsSnapshot(machine, { durable, data }),
+  );
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
     replay(machine, durable, data, skipThrowing),
   );
@@ -191,10 +197,10 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   if (data === null && commands > 0 && failures.length === commands) {
     fail(dataDir, `every command of its log fails: ${failures[0]?.message}`, ITS_MACHINE);
   }
-  const mismatch = withMachine(dataDir, "it cannot be replayed", () =>
-    options.force === true ? null : machineMismatch(machine, { durable, data }, replayed),
-  );
-  if (mismatch !== null)
+  const mismatch = isMisread
+    ? "the machine makes another snapshot of the stored one"
+    : logMismatch(machine, data, replayed);
+  if (mismatch !== null && options.force !== true)
     fail(
       dataDir,
       mismatch,
@@ -350,32 +356,30 @@ async function backupStoredDirectory(
 }
 
 /** How often each byte occurs. Equal states may have snapshots with keys in another order. */
-function histogramOf(text: string): string {
+function histogramOf(bytes: Uint8Array): string {
   const counts = new Float64Array(256);
-  for (const byte of Buffer.from(text)) counts[byte] = (counts[byte] ?? 0) + 1;
+  for (const byte of bytes) counts[byte] = (counts[byte] ?? 0) + 1;
   return counts.join();
 }
 
-/**
- * Why `machine` seems not to have written the snapshot `data` and the log; null if it may have. A
- * directory does not name its machine, and a wrong one may take all of it without an error.
- */
-function machineMismatch<S, R>(
+/** A directory does not name its machine, and a wrong one may take all of it without an error. */
+function misreadsSnapshot<S, R>(
   machine: StateMachine<S, R>,
   { durable, data }: Pick<Stored, "durable" | "data">,
+): boolean {
+  if (data === null) return false;
+  const { state } = restored(machine, durable.snapshot, data);
+  const again = Buffer.from([...snapshotParts(machine, state)].join(""));
+  return histogramOf(again) !== histogramOf(data.subarray(splitPreamble(data).start));
+}
+
+/** Why `machine` seems not to have written the log after the snapshot `data`, or null. */
+function logMismatch<S, R>(
+  machine: StateMachine<S, R>,
+  data: Stored["data"],
   { state, commands, failures }: Replayed<S>,
 ): string | null {
-  const textOf = (it: S): string => [...snapshotParts(machine, it)].join("");
-  let isChanged = false;
-  const restore = (text: string): S => {
-    const stored = machine.restore(text);
-    isChanged = histogramOf(textOf(stored)) !== histogramOf(text);
-    return stored;
-  };
-  if (data !== null) replay({ ...machine, restore }, { ...durable, entries: [] }, data);
-  if (isChanged) return "the machine makes another snapshot of the stored one";
   if (failures.length * 2 > commands) return `${failures.length} of ${commands} commands fail`;
-  const isUntouched =
-    data === null && commands > 0 && textOf(state) === textOf(readInitial(machine));
+  const isUntouched = data === null && commands > 0 && isInitial(machine, state);
   return isUntouched ? `its ${commands} commands leave the machine in its initial state` : null;
 }

@@ -5,7 +5,7 @@
 
 import { inspect, isDeepStrictEqual } from "node:util";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
-import { innerMachines } from "../../state-machine/wrapped-initial.ts";
+import { convertedFrom, innerMachines } from "../../state-machine/wrapped-initial.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 import { CodedError } from "../participation/codes.ts";
@@ -15,6 +15,8 @@ export interface SavedState<S> {
   readonly isIntact: () => boolean;
   /** `restore` may also reset the fields of its machine, so that must be the caller's own. */
   readonly copy: (by: StateMachine<S, unknown>) => S;
+  /** Of an initial state that is plain data. It is only to be read. */
+  readonly clone?: S;
 }
 
 /** Null if the machine gives no snapshot. */
@@ -58,6 +60,7 @@ function originalOf<S, R>(machine: StateMachine<S, R>, initial: S & object): Sav
   const clone = ifEqual(() => structuredClone(initial), initial);
   if (clone === null) return saved;
   return {
+    clone,
     isIntact: () => isDeepStrictEqual(initial, clone),
     copy: (by) => ifEqual<S>(() => saved.copy(by), clone) ?? structuredClone(clone),
   };
@@ -90,8 +93,9 @@ export function takeInitial<S, R>(machine: StateMachine<S, R>, mayShare = false)
 /** A machine may keep data beside `state`, in its own fields. Only its snapshot shows that. */
 function rewound<S, R>(machine: StateMachine<S, R>, state: S): S {
   const bytes = bytesOf(machine, state);
-  if (!firstSnapshots.has(machine)) firstSnapshots.set(machine, bytes);
-  const first = firstSnapshots.get(machine);
+  const own = convertedFrom.get(machine) ?? machine;
+  if (!firstSnapshots.has(own)) firstSnapshots.set(own, bytes);
+  const first = firstSnapshots.get(own);
   return first === undefined || bytes?.equals(first) ? state : machine.restore(first.toString());
 }
 
@@ -113,4 +117,47 @@ export function readInitial<S, R>(machine: StateMachine<S, R>): S {
   if (inner !== undefined) return { ...initial, machine: readInitial(inner) };
   const original = taken.get(initial as object) as SavedState<S> | undefined;
   return original === undefined || original.isIntact() ? initial : original.copy(machine);
+}
+
+/** Whether `state`, which began with `takeInitial`, still has the snapshot that it had then. */
+export function isInitial<S, R>(machine: StateMachine<S, R>, state: S): boolean {
+  const own = convertedFrom.get(machine) ?? machine;
+  const first = firstSnapshots.get(own) ?? bytesOf(machine, machine.initial);
+  return first !== undefined && bytesOf(machine, state)?.equals(first) === true;
+}
+
+/**
+ * Runs `work`, which calls `restore` while the machine is in use, and takes back what that does to
+ * the machine's own fields. Those show in the snapshot of any state.
+ */
+export function keepingFields<S, R, A>(machine: StateMachine<S, R>, work: () => A): A {
+  const saved = savedFields(machine);
+  try {
+    return work();
+  } finally {
+    if (saved?.isIntact() === false) saved.copy(machine);
+  }
+}
+
+/**
+ * Tries `restore` now, and throws what it throws. The result gives the state when that is due. It
+ * restores a second time only if the machine's own fields are not as the first time left them.
+ */
+export function restoreAhead<S, R, A>(machine: StateMachine<S, R>, restore: () => A): () => A {
+  return keepingFields(machine, () => {
+    const result = restore();
+    const fields = savedFields(machine);
+    return () => (fields?.isIntact() === false ? restore() : result);
+  });
+}
+
+function savedFields<S, R>(machine: StateMachine<S, R>): SavedState<S> | null {
+  return machine.isImmutable === true ? null : savedState(machine, smallStateOf(machine));
+}
+
+/** `initial` may have grown in place, and its snapshot would then block the event loop. */
+function smallStateOf<S, R>({ initial }: StateMachine<S, R>): S {
+  const inner = innerMachines.get(initial as object);
+  if (inner !== undefined) return { ...initial, machine: smallStateOf(inner) };
+  return (taken.get(initial as object)?.clone ?? initial) as S;
 }

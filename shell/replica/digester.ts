@@ -9,7 +9,7 @@ import { messageOf } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
-import { readInitial } from "../outcomes/state-copies.ts";
+import { keepingFields, readInitial } from "../outcomes/state-copies.ts";
 import type { Digested, Digesting } from "./checkpoints.ts";
 
 export interface DigesterOptions<S> {
@@ -34,7 +34,7 @@ export class Digester<S> implements Digesting<S> {
     this.#options = options;
     const { machine, own } = options;
     this.isBinding = own !== undefined;
-    const initial = readInitial(machine);
+    const initial = keepingFields(machine, () => readInitial(machine));
     const digest = this.#digestOf(initial);
     const method = own ? [{ digest: String(own) }, digest] : { snapshot: versionOf(machine) };
     this.#scheme = firstSliceDigest(() => [JSON.stringify(method)]) as string;

@@ -27,6 +27,7 @@ import {
 } from "../interfaces/services.ts";
 import { chunksOfBytes, SnapshotEncoder, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
+import { restoreAhead } from "../outcomes/state-copies.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import { restored } from "../replica/snapshot-contents.ts";
 import { ownerName } from "../replica/stored-replica.ts";
@@ -190,7 +191,7 @@ export function receiverOf<S, R>(
         return yield* receiveStream(message, sourceOfBytes(data).read(0), data.length);
       yield* admitted(message);
       const state = yield* Effect.try({
-        try: () => restored(machine, message.snapshot, data),
+        try: () => restoreAhead(machine, () => restored(machine, message.snapshot, data)),
         catch: (error) =>
           unrestorable(message, { code: "wrong-machine", message: messageOf(error) }),
       });
@@ -208,7 +209,7 @@ function handOver<S, R>(
   driver: Driver<S, R>,
   inbox: Inbox<Input<S, R>>,
   given: InstallSnapshotRequest,
-  restored: Restored<S> | null,
+  restored: (() => Restored<S>) | null,
   /** Stores the snapshot, and gives its size. */
   saved: Effect.Effect<number, TransportError>,
 ): Effect.Effect<number, TransportError> {

@@ -429,7 +429,7 @@ export class Cluster<S, R> {
     server.snapshots.set(keyOf(message.snapshot), data);
     this.#guarded(server, () => {
       const state = this.#restored(server, message.snapshot, data);
-      this.input(server, { kind: "snapshot-received", message, restored: state });
+      this.input(server, { kind: "snapshot-received", message, restored: () => state });
     });
     this.#notifySender(flight, "snapshot-sent");
   }

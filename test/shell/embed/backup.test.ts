@@ -3,6 +3,7 @@
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { z } from "zod";
 import {
   backupDirectory,
   backupServer,
@@ -205,5 +206,38 @@ describe("quorate backup --data-dir refuses the directory of a program", () => {
       expect.stringContaining("backupDirectory"),
       false,
     ]);
+  });
+});
+
+describe("a machine that keeps its data in a closure", () => {
+  const till = (): StateMachine<number[], number> => {
+    let paid: number[] = [];
+    return {
+      initial: paid,
+      apply: (_, amount) => ({ state: paid, response: paid.push(Number(amount)) }),
+      snapshot: () => JSON.stringify(paid),
+      restore: (text) => {
+        paid = JSON.parse(text);
+        return paid;
+      },
+    };
+  };
+
+  it.each([true, false])("is backed up and restored whole (snapshot: %s)", async (hasSnapshot) => {
+    const { server, file, options, restored } = await shop(till(), "5");
+    if (hasSnapshot) await server.takeSnapshot();
+    await server.propose("7");
+    await server.crash();
+    await backupDirectory(file, { ...options, machine: till() });
+    expect(await restored()).toEqual([5, 7]);
+    expect(options.machine.snapshot([])).toBe("[5,7]");
+  });
+
+  it("counts a typed command once in a backup by the object that the server ran", async () => {
+    const machine = { ...till(), command: z.string(), initial: null as never };
+    const { server, file, options, restored } = await shop(machine, "5", "7");
+    await server.crash();
+    await backupDirectory(file, { ...options, force: true });
+    expect(await restored()).toEqual([5, 7]);
   });
 });

@@ -391,3 +391,49 @@ it("a response with an undefined field fails beside 0.4.0, and its change stays"
   const paid = await all.n1.propose(sessionCommand(1, 2, "pay ann 1"));
   expect([paid, errors]).toEqual([{ kind: "answered", response: { sum: 6 } }, []]);
 });
+
+it("a machine's own fields take a snapshot when it is installed, and no late copy of it", async () => {
+  const till = () => ({
+    total: 0,
+    initial: null,
+    apply(state: null, command: string) {
+      this.total += Number(command);
+      return { state, response: null };
+    },
+    snapshot() {
+      return String(this.total);
+    },
+    restore(text: string) {
+      this.total = Number(text);
+      return null;
+    },
+  });
+  const { all, start, network } = await cluster([till(), till(), till()], {
+    snapshots: { trailing: 0 },
+  });
+  await all.n3.crash();
+  await all.n1.propose("1");
+  await all.n1.takeSnapshot();
+  const deliveries: Effect.Effect<void, unknown>[] = [];
+  const recording = Effect.map(Layer.build(network.transport("n3")), (context) => {
+    const own = Context.get(context, Transport);
+    const begin: typeof own.start = (receiver) =>
+      own.start({
+        ...receiver,
+        receiveSnapshot: (...it) => {
+          deliveries.push(receiver.receiveSnapshot(...it));
+          return receiver.receiveSnapshot(...it);
+        },
+      });
+    return Context.make(Transport, { ...own, start: begin });
+  });
+  const late = till();
+  await start("n3", late, { transport: Layer.effectContext(recording) } as object);
+  await all.n1.propose("2");
+  await all.n3.ready();
+  await all.n3.read();
+  expect(late.total).toBe(3);
+  await Effect.runPromise(deliveries[0]!);
+  await all.n3.read();
+  expect(late.total).toBe(3);
+});

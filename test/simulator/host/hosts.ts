@@ -264,7 +264,11 @@ export function driverHost(env: HostEnvironment): HostUnderTest {
         return handle({ kind: "event", event: { kind: "message", message } });
       }
       env.disk.write(fileOf(message.snapshot), snapshot, () =>
-        handle({ kind: "snapshot-received", message, restored: restoredOf(message.snapshot) }),
+        handle({
+          kind: "snapshot-received",
+          message,
+          restored: () => restoredOf(message.snapshot),
+        }),
       );
     },
     propose: (command, acknowledge) =>
