@@ -11,6 +11,7 @@ import { copyOfResponse } from "../shell/outcomes/response-copy.ts";
 import { withStrictness } from "../shell/outcomes/strictness.ts";
 import { textMachineOf } from "../state-machine/command-codec.ts";
 import type { StateMachine, StoredMachine } from "../state-machine/index.ts";
+import { callUnchecked } from "../state-machine/purity.ts";
 import { scratchCopies } from "../state-machine/stored-machine.ts";
 import { textOf } from "../state-machine/text-of.ts";
 
@@ -80,7 +81,7 @@ function applyTo({ machine, commands }: Scratch, command: Command): unknown {
 function scratchAt(of: Stored, commands: readonly Command[]): Scratch {
   const isOnTheWay = (it: Scratch): boolean =>
     it.of === of && it.commands.every((own, at) => own.every((x, i) => x === commands[at]?.[i]));
-  const [scratch = newScratch(of)] = [...scratches]
+  const [scratch = callUnchecked(() => newScratch(of))] = [...scratches]
     .filter(isOnTheWay)
     .sort((a, b) => b.commands.length - a.commands.length);
   scratches.delete(scratch);

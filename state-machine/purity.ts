@@ -132,3 +132,14 @@ export function callPure<T>(work: () => T, refuse: (used: string) => Error): T {
   }
   throw refuse(own.used);
 }
+
+/** Calls `work`, which is quorate's own, so that `callPure` does not blame the machine for it. */
+export function callUnchecked<T>(work: () => T): T {
+  const outer = call;
+  call = null;
+  try {
+    return work();
+  } finally {
+    call = outer;
+  }
+}
