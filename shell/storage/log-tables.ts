@@ -157,16 +157,19 @@ const OVERHEAD = { row: 46, block: 16 } as const;
 
 /** About how many bytes `entries` take in `format`. */
 export function bytesInFormat(entries: readonly Entry[], format: DatabaseFormat): number {
-  return entries.reduce((sum, { payload }) => {
-    const body = Buffer.byteLength(bodyOf(payload));
-    return sum + (format === 1 ? bytesOfRow(body + OVERHEAD.row) : body + OVERHEAD.block);
-  }, 0);
-}
-
-function bytesOfRow(length: number): number {
-  const overflowPages = Math.ceil((length - PAGE.mostOfRow) / PAGE.usable);
-  const rest = Math.max(length - overflowPages * PAGE.usable, Math.min(length, PAGE.leastOfRow));
-  return PAGE.bytes * (overflowPages + 1 / Math.floor(PAGE.usable / rest));
+  const bodies = entries.map(({ payload }) => Buffer.byteLength(bodyOf(payload)));
+  if (format !== 1) return bodies.reduce((sum, it) => sum + it + OVERHEAD.block, 0);
+  let [pages, free] = [0, 0];
+  for (const body of bodies) {
+    const length = body + OVERHEAD.row;
+    const overflowPages = Math.ceil((length - PAGE.mostOfRow) / PAGE.usable);
+    const rest = Math.max(length - overflowPages * PAGE.usable, Math.min(length, PAGE.leastOfRow));
+    // A row that does not fit begins a new page.
+    if (rest > free) [pages, free] = [pages + 1, PAGE.usable];
+    pages += overflowPages;
+    free -= rest;
+  }
+  return pages * PAGE.bytes;
 }
 
 export function dropTable(database: DatabaseSync, format: 1 | 2): void {
