@@ -64,6 +64,7 @@ export function readIdentityFile(directory: string): Contents | null {
 class IdentityFile {
   readonly #directory: string;
   readonly #path: string;
+  readonly isNew: boolean;
   contents: Contents;
   /** Counts the writes, so that one in the background never replaces a later one. */
   #version = 0;
@@ -75,7 +76,7 @@ class IdentityFile {
     this.#path = fileOf(directory);
     const found = readIdentityFile(directory);
     this.contents = found ?? { directory: randomUUID(), peers: {}, removed: [] };
-    if (found === null) this.write(this.contents);
+    this.isNew = found === null;
   }
 
   /** Returns when `contents` is durable. Throws StorageError. */
@@ -128,8 +129,8 @@ function lineOf(contents: Contents): string {
 }
 
 /**
- * The peer registry of `directory`. `writes` returns the number of its durable writes. The run is
- * recorded when `whenRecovered` calls back.
+ * The peer registry of `directory`. `writes` returns the number of its durable writes. Nothing is
+ * stored until `whenRecovered` calls back.
  */
 export function openPeerRegistry(
   directory: string,
@@ -146,7 +147,10 @@ export function openPeerRegistry(
     file.write({ ...file.contents, runs: [...earlier, { run, found }] });
     lineage = { earlier };
   };
-  whenRecovered(() => unlessThrows(recordRun));
+  whenRecovered(() => {
+    if (file.isNew) file.write(file.contents);
+    unlessThrows(recordRun);
+  });
   const identity: IdentityStore = {
     lockOutEarlierReleases,
     read: () => {

@@ -194,8 +194,8 @@ export class Store {
     this.#opened = opened;
     this.#found = replay(locked.database, directory);
     this.#meta = this.#found.meta;
-    // A new directory is durable before it gets an identity.
-    if (readIdentityFile(directory) === null) this.recover();
+    // A new directory is durable before it gets an identity, which a machine may store at once.
+    if (this.#meta.sequence === 1 && readIdentityFile(directory) === null) this.recover();
     this.peerRegistry = openPeerRegistry(
       directory,
       () => this.#meta.sequence,
@@ -243,7 +243,7 @@ export class Store {
     }
     rewrite(this.#locked, directory, 3, this.#found as FoundLog);
     const what = `has converted its log in ${directory} from format ${from} to 3`;
-    const back = "convert it back before a rollback";
+    const back = "convert it back before a rollback to 0.3.0 or earlier";
     report?.("info", "converted", `${what}; ${back}`, { from, to: 3 });
     return replay(database, directory) as Replayed;
   }

@@ -92,6 +92,16 @@ it.each([2, 3] as const)("no mistake changes a directory of format %i", async (f
   }
 });
 
+it("a directory that has lost its identity gets no new one from a start that fails", async () => {
+  const directory = await directoryIn(2);
+  fs.rmSync(join(directory, "peers.json"));
+  const before = Object.keys(imageOf(directory));
+  await expect(start(directory, { machine: onDisk() })).rejects.toThrow("not a stored one");
+  expect(Object.keys(imageOf(directory))).toEqual(before);
+  await (await start(directory)).stop();
+  expect(fs.readdirSync(directory)).toContain("peers.json");
+});
+
 it.each(OF_OPTIONS)("a first start with %s makes no directory", async (_, error, attempt) => {
   const { directory } = inMemory();
   await expect(attempt(directory)).rejects.toThrow(error);
