@@ -19,16 +19,22 @@ import type { Pin } from "../interfaces/internals.ts";
 import type { Status } from "../interfaces/server.ts";
 import { StorageError } from "../interfaces/services.ts";
 import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
+import type { Restored } from "../outcomes/apply-entry.ts";
 import { emptyLedger } from "../outcomes/ledger.ts";
 import { settingsOf } from "../outcomes/replica-state.ts";
 import { isInitial } from "../outcomes/state-copies.ts";
 import { tagged, tagOfMessage } from "../participation/codes.ts";
 import { type Replayed, replay, replayLog } from "../replica/replay.ts";
 import { preambleOf, restored, splitPreamble } from "../replica/snapshot-contents.ts";
-import { ownerName, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
+import {
+  type OpenedImage,
+  ownerName,
+  replicaOf,
+  StoredReplica,
+} from "../replica/stored-replica.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
-import { advise, Damaged, fail } from "../storage/errors.ts";
-import { openSnapshot } from "../storage/load.ts";
+import { advise, Damaged, diagnose, fail } from "../storage/errors.ts";
+import { openSnapshot, verifySnapshot } from "../storage/load.ts";
 import { readIdentityFile } from "../storage/peer-registry.ts";
 import { NoRoom } from "../storage/room.ts";
 import { readStored, readStoredWith, type Stored } from "../storage/salvage.ts";
@@ -292,6 +298,22 @@ async function saveImage(
   return { lastIndex: snapshot.lastIndex, bytes };
 }
 
+/** Writes the image of a `machine` that has `applied` more than is left of its log. */
+async function saveAheadOfLog(
+  file: string,
+  machine: Machine,
+  applied: number,
+  { cluster, durable }: Pick<Stored, "cluster" | "durable">,
+  warnings: readonly string[] = [],
+): Promise<BackupSummary> {
+  const lastTerm = Math.max(1, durable.currentTerm);
+  const snapshot = { ...durable.snapshot, lastIndex: applied, lastTerm };
+  const ledger = { ...emptyLedger, version: versionOf(machine) };
+  const saved = await saveImage(file, cluster, machine, { snapshot, ledger });
+  const more = `the machine has more, so only commands after entry ${applied} may be missing`;
+  return { ...saved, failedCommands: 0, warnings: [...warnings, more] };
+}
+
 /**
  * Copies `machine` into `scratch`, and applies the rest of the log there: it may have entries that
  * were never committed, which the server's own machine must not get. `trust` sees the warnings.
@@ -305,38 +327,39 @@ async function backupStoredDirectory(
 ): Promise<BackupSummary> {
   const { cluster, server, durable, data, damage, ...found } = await readStoredWith(
     dataDir,
-    openSnapshot,
+    (...where) => verifySnapshot(...where).then(() => openSnapshot(...where)),
   );
   const incarnation = unlessThrows(() => readIdentityFile(dataDir)?.directory);
   const doubt = `its peers.json is damaged or missing, so the machine may belong to another log`;
-  const warnings = incarnation ? warningsOf(found) : [...(warningsOf(found) ?? []), doubt];
+  let warnings = incarnation ? warningsOf(found) : [...(warningsOf(found) ?? []), doubt];
   const [own, copy] = [new StoredReplica(machine), new StoredReplica(scratch)];
+  const end = durable.snapshot.lastIndex + durable.entries.length;
   try {
     trust(warnings);
-    const owner = ownerName(server, cluster, incarnation);
-    // A damaged directory may know only a part of that name.
-    const part = server === "" ? (incarnation ?? owner) : owner;
-    const applied = await own.open(owner, (known) => known.includes(part));
-    const end = durable.snapshot.lastIndex + durable.entries.length;
-    if (damage && applied === 0 && end === 0) throw damage;
-    if (damage && applied > end) {
-      const snapshot = {
-        ...durable.snapshot,
-        lastIndex: applied,
-        lastTerm: Math.max(1, durable.currentTerm),
-      };
-      const ledger = { ...emptyLedger, version: versionOf(machine) };
-      const saved = await saveImage(file, cluster, machine, { snapshot, ledger });
-      const more = `the machine has more, so only commands after entry ${applied} may be missing`;
-      return { ...saved, failedCommands: 0, warnings: [...(warnings ?? []), more] };
+    const noLog = { snapshot: { ...durable.snapshot, lastIndex: 0 }, entries: [] };
+    await copy.resume("a backup", noLog, null);
+    const base = async (): Promise<OpenedImage | null> => data && (await copy.opened(data.read(0)));
+    let at: Restored<unknown>;
+    try {
+      const owner = ownerName(server, cluster, incarnation);
+      // A damaged directory may know only a part of that name.
+      const part = server === "" ? (incarnation ?? owner) : owner;
+      const applied = await own.open(owner, (known) => known.includes(part));
+      if (damage && applied === 0 && end === 0) throw damage;
+      if (damage && applied > end)
+        return await saveAheadOfLog(file, machine, applied, { cluster, durable }, warnings);
+      at = await own.resume(owner, durable, await base());
+      await copy.install(durable.snapshot, await copy.opened(own.capture(at.ledger)));
+    } catch (error) {
+      // An image, or a log from the first entry, can stand in for a damaged machine.
+      const fault = diagnose(error);
+      if (fault.code !== "damaged-data" || end === 0) throw error;
+      const start = await base();
+      if (start?.image.hasBytes === false) throw error;
+      warnings = [tagged(fault).message, ...(warnings ?? [])];
+      trust(warnings);
+      at = await copy.resume("a backup", durable, start);
     }
-    const at = await own.resume(owner, durable, data && (await own.opened(data.read(0))));
-    await copy.resume(
-      "a backup",
-      { snapshot: { ...durable.snapshot, lastIndex: 0 }, entries: [] },
-      null,
-    );
-    await copy.install(durable.snapshot, await copy.opened(own.capture(at.ledger)));
     const settings = settingsOf(copy.machine, true);
     const replayed = replayLog(
       { machine: copy.machine, settings, begin: () => at, skipsThrowing },

@@ -85,8 +85,8 @@ async function readWhole<D>(directory: string, read: Read<D>): Promise<Found<D>>
   const durable = { currentTerm, votedFor, snapshot, entries: log.entries() };
   checkMark(log, directory);
   // Without its segments and its mark, a log looks new.
-  const isBehind = listSnapshots(directory).some((it) => it.lastIndex > lastIndex);
-  if (isBehind && (lastIndex === 0 || !existsSync(markPath(directory)))) {
+  if (!existsSync(markPath(directory))) fail(directory, 'the file "mark" is missing', REPLACE);
+  if (lastIndex === 0 && listSnapshots(directory).length > 0) {
     fail(log.end, "the log before the newest snapshot is damaged or missing", REPLACE);
   }
   const data = snapshot.lastIndex > 0 ? await read(directory, log.meta, snapshot, ADVICE) : null;

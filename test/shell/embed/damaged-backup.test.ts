@@ -7,6 +7,7 @@ import {
   backupDirectory,
   migrateStorage,
   readBackup,
+  readStored,
   restoreDirectory,
   sqliteMachine,
   startServer,
@@ -93,6 +94,18 @@ it("a directory in which nothing is whole gives no backup", async () => {
   );
 });
 
+it("a log without its segments and its mark passes neither for new nor for just restored", async () => {
+  const [dataDir, file] = [await written(), newPath()];
+  await backupDirectory(file, { dataDir, machine });
+  const next = { ...common, cluster: "next", dataDir: newPath(), machine };
+  await restoreDirectory(file, next);
+  expect((await readStored(next.dataDir)).loss).toBeUndefined();
+  lose("segments", "mark")(next.dataDir);
+  expect((await readStored(next.dataDir)).loss).toMatch("may be missing");
+  lose("segments", "mark", "snapshots")(dataDir);
+  await expect(readStored(dataDir)).rejects.toThrow("[damaged-data]");
+});
+
 it("segments that this user may not read are not left out", async () => {
   const dataDir = await written();
   for (const name of ["readFileSync", "accessSync"] as const) {
@@ -120,6 +133,7 @@ const onDisk = (file = newPath()) =>
 it.each<[string, Harm]>([
   ["a bad record", flip("command 5")],
   ["neither log nor snapshot", lose("segments", "snapshots", "log.sqlite")],
+  ["a bad byte in the body of the snapshot", flip("lastCommand")],
   ["no identity", lose("peers.json")],
 ])("a machine on disk gives all its commands beside %s", async (_, harm) => {
   const [own, file] = [newPath(), newPath()];
@@ -137,4 +151,26 @@ it.each<[string, Harm]>([
   await using server = await startServer(next);
   await server.ready();
   expect((await server.read()).prepare("SELECT * FROM t").all()).toHaveLength(6);
+});
+
+it("a damaged machine on disk is rebuilt from an image and the log, but never without one", async () => {
+  const [old, own, first, file] = [newPath(), newPath(), newPath(), newPath()];
+  const backUp = (to: string, dataDir: string, database: string, force: boolean) =>
+    backupDirectory(to, { dataDir, machine: onDisk(database), scratch: onDisk(), force });
+  const restore = async (from: string, cluster: string, database?: string) => {
+    const options = { ...common, cluster, dataDir: newPath(), machine: onDisk(database) };
+    await restoreDirectory(from, options);
+    await using server = await startServer(options);
+    await server.ready();
+    await server.propose("one more");
+    return { ...options, rows: (await server.read()).prepare("SELECT * FROM t").all() };
+  };
+  const withoutImage = await written(onDisk(old));
+  await backUp(first, withoutImage, old, false);
+  const { dataDir } = await restore(first, "second", own);
+  for (const it of [old, own]) fs.truncateSync(it, 5000);
+  await expect(backUp(file, withoutImage, old, true)).rejects.toThrow("[damaged-data]");
+  await expect(backUp(file, dataDir, own, false)).rejects.toThrow("force: true");
+  expect((await backUp(file, dataDir, own, true)).warnings?.join()).toContain(own);
+  expect((await restore(file, "third")).rows).toHaveLength(8);
 });
