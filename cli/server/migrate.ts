@@ -10,7 +10,7 @@ import { rollbackWarnings } from "./rollback-warnings.ts";
 
 const parameters = {
   directory: positional("dir", "The server's data directory"),
-  back: switchFlag("back", "Write format 1, which every earlier release reads"),
+  back: switchFlag("back", "Write format 1, for a rollback to 0.3.0 or earlier"),
   json: switchFlag("json", "Print the result as JSON"),
 };
 
