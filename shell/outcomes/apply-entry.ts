@@ -4,7 +4,7 @@ import { validateResult } from "../../state-machine/contract.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { versionOf } from "../../state-machine/version.ts";
-import { recordOf } from "../identity/record.ts";
+import { isReserved, recordOf } from "../identity/record.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
 import type { ErrorCode } from "../participation/codes.ts";
@@ -78,6 +78,7 @@ export function applyEntry<S, R>(
   }
   const at = { index, term, state: before.state, ledger: before.ledger };
   if (payload.kind !== "command") return { at };
+  if (!isReserved(payload.command)) return applyCommand(machine, at, payload.command);
   const record = recordOf(payload.command);
   if (record?.floor !== undefined && machine.afterRestore) {
     return { at: { ...at, state: machine.afterRestore(at.state, record.floor, index) } };
@@ -99,8 +100,10 @@ export function inSession<S>(at: Restored<S>, entry: Entry): Restored<S> | Skipp
 
 /** The command of a client that `entry` holds; null if it is one of Raft or of the server. */
 export function commandOf({ payload }: Entry): string | null {
-  if (payload.kind !== "command" || recordOf(payload.command) !== null) return null;
-  return withoutHeader(payload.command);
+  if (payload.kind !== "command") return null;
+  const { command } = payload;
+  if (!isReserved(command)) return command;
+  return recordOf(command) === null ? withoutHeader(command) : null;
 }
 
 /** Gives the machine `command` as the entry `at.index`. If it throws, the state stays. */

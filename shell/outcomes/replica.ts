@@ -158,11 +158,12 @@ export class Replica<S, R> {
     if (halt !== null && !isFirstJudge) {
       return void state.held.push({ entry, step: { at: before, halt }, isKnownFailure: false });
     }
-    this.#detachLastHeld();
+    if (state.held.length > 0) this.#detachLastHeld();
     const standing = this.#standing(entry, leadership);
     const isKnownFailure = standing === "failed";
     const isExact = isFirstJudge && standing === "open" && leadership.needsExactResponses === true;
-    const apply = (): Step<S, R> => withExactResponses(isExact, () => this.#apply(before, entry));
+    const plain = (): Step<S, R> => this.#apply(before, entry);
+    const apply = isExact ? () => withExactResponses(true, plain) : plain;
     const step = isKnownFailure
       ? this.#repeatFailure(before, entry)
       : withStrictness(this.#strictness(entry, standing), apply);

@@ -23,21 +23,36 @@ const builtIns = new WeakMap<object, BuiltIn | null>();
 
 /** A deep copy of the data in `response`, with its cycles and shared parts. It never throws. */
 export function copyOfResponse<R>(response: R): R {
+  if (!isObject(response)) return response;
+  return isFlat(response) ? { ...response } : deepCopy(response);
+}
+
+/** Most responses are a few numbers and texts, which V8 copies in one step. */
+function isFlat(value: object): boolean {
+  if (types.isProxy(value) || Object.getPrototypeOf(value) !== Object.prototype) return false;
+  const names = Object.getOwnPropertyNames(value);
+  for (const name of names) {
+    const field = Object.getOwnPropertyDescriptor(value, name) as PropertyDescriptor;
+    if (!field.writable || !field.enumerable || isObject(field.value)) return false;
+  }
+  return names.length > 0 && Object.getOwnPropertySymbols(value).length === 0;
+}
+
+function deepCopy<R>(response: R): R {
   const root = beginCopy(response);
   if (Object.is(root, response)) return response;
-  // A flat response needs no map. For others it is also the work list, so depth takes no stack.
-  let copies: Map<object, object> | undefined;
+  // It is also the work list, so depth takes no stack.
+  const copies = new Map<object, object>();
   const copyOf: Copier = (part) => {
     if (!isObject(part)) return part;
     if (part === response) return root;
-    copies ??= new Map();
     const copy = copies.get(part) ?? beginCopy(part);
     if (copy !== part) copies.set(part, copy);
     return copy;
   };
   try {
     fill(root as object, response as object, copyOf);
-    copies?.forEach((copy, part) => void fill(copy, part, copyOf));
+    copies.forEach((copy, part) => void fill(copy, part, copyOf));
     return root;
   } catch {
     // It has more parts than a map can hold, or an object only poses as a built-in one.
