@@ -2,6 +2,7 @@
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   type Checkout,
   checkoutAt,
@@ -12,6 +13,7 @@ import {
   output,
   serve,
   start,
+  urlOf,
 } from "./checkout.ts";
 import { checkWith, input, STALE_READ } from "./inputs.ts";
 
@@ -125,6 +127,7 @@ async function sampleService(checkout: Checkout, sample: Sample, at: (name: stri
   await client("backup", at("backup"));
   await client("members add", memberAt("n2", other));
   await client("members list");
+  await untilReported(port);
   await client("status");
   await sample("transfer", ["transfer", "n1", ...clientFlags(port)], 4);
   // With two voters, a busy machine can lose the leader or miss the timeout of a transfer.
@@ -158,6 +161,16 @@ async function sampleService(checkout: Checkout, sample: Sample, at: (name: stri
     facts.push(`serve ${flag}`, ...eventFields(`serve ${flag}`, server.lines));
   }
   return facts;
+}
+
+/** A leader shows what a peer has applied only after that peer's first report. */
+async function untilReported(port: number): Promise<void> {
+  for (;;) {
+    const response = await fetch(`${urlOf(port)}/v1/status`);
+    const { peers } = (await response.json()) as { peers: object[] };
+    if (peers.some((it) => "appliedIndex" in it)) return;
+    await sleep(20);
+  }
 }
 
 async function retried(attempt: () => Promise<void>, retries = 20): Promise<void> {

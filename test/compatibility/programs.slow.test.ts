@@ -81,5 +81,10 @@ it("serve --json reports a failure to start as beb1454 did", async () => {
     (it) => it,
   );
   expect([code, stdout]).toEqual([4, ""]);
-  expect(JSON.parse(stderr)).toEqual({ event: "failed", id: "n1", reason: expect.any(String) });
+  expect(JSON.parse(stderr)).toEqual({
+    event: "failed",
+    id: "n1",
+    code: "wrong-directory",
+    reason: expect.any(String),
+  });
 });
