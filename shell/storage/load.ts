@@ -5,6 +5,7 @@ import { databasePath, formatOf, loadMeta } from "./database.ts";
 import { type Advice, advise, fail, REPLACE, withErrorContext } from "./errors.ts";
 import { readTable } from "./log-tables.ts";
 import { readMark } from "./mark.ts";
+import { readIdentityFile } from "./peer-registry.ts";
 import type { FoundLog, Identity } from "./records.ts";
 import { replaySegments } from "./segment-format.ts";
 import { type OpenSnapshotFile, openSnapshotFile, snapshotPath, wholeOf } from "./snapshot-file.ts";
@@ -39,8 +40,8 @@ export function checkIdentity(meta: Identity, asked: Identity, directory: string
 /** Throws if the log has lost writes. */
 export function checkMark({ meta, end }: FoundLog, directory: string): void {
   const marked = readMark(directory, meta);
-  // After the first write a crash may have prevented the first mark.
-  if (marked === null && meta.sequence > 1) {
+  // After the first write a crash may have prevented the first mark. The identity comes after it.
+  if (marked === null && (meta.sequence > 1 || readIdentityFile(directory) !== null)) {
     fail(directory, 'the file "mark" is missing', REPLACE);
   }
   if ((marked ?? 0) <= meta.sequence) return;

@@ -1,5 +1,5 @@
 /** A code names the cause of a problem, whatever words the message has. */
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
@@ -94,6 +94,13 @@ it("a stored machine on the snapshot of one in memory is a wrong machine", async
   await fill();
   const machine = sqliteMachine({ file: join(folder, "app.db"), apply: () => null });
   await expect(startServer({ ...options, machine })).rejects.toMatchObject(coded("wrong-machine"));
+});
+
+it("a directory without its segments and its mark is damaged, and not new", async () => {
+  const { options, fill } = site();
+  await fill();
+  for (const name of ["segments", "mark"]) rmSync(join(options.dataDir, name), { recursive: true });
+  await expect(startServer(options)).rejects.toMatchObject(coded("damaged-data"));
 });
 
 it("a bad path blames the data directory only if it is that directory's", async () => {
