@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { ROOT } from "../../../bench/shell-bugs/bugs.ts";
 
 it.each([
-  { set: "put-back", least: 11 },
+  { set: "put-back", least: 14 },
   { set: "blind", least: 17 },
   { set: "quiet", least: 8 },
   { set: "sessions", least: 5 },
