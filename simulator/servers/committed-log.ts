@@ -98,6 +98,7 @@ export class CommittedLog {
   #append(entry: Entry): void {
     const { index, payload } = entry;
     this.#entries.push(entry);
+    this.#stage.longestLog = Math.max(this.#stage.longestLog, this.#entries.length);
     if (payload.kind === "configuration") {
       this.configurations.push({ index, members: payload.configuration });
     }

@@ -55,6 +55,7 @@ export class Stage {
   finding: Finding | null = null;
   /** When the last of the faults ends that have begun. */
   calmAt = 0;
+  longestLog = 0;
   #folder = "";
   #files = 0;
 
@@ -118,12 +119,20 @@ export class Stage {
     rule: Rule = "Progress",
   ): Script {
     const began = this.now;
+    let most = TIME_TO_RECOVER;
     for (let what = pendingCondition(); what; what = pendingCondition()) {
-      if (this.now > Math.max(began, this.calmAt) + TIME_TO_RECOVER) {
-        this.find(rule, `${what}, ${TIME_TO_RECOVER / 1000} s after the last fault`);
-      }
+      const waited = this.now - Math.max(began, this.calmAt);
+      // The limit stops growing, or a cluster that goes on committing would never reach it.
+      if (waited <= TIME_TO_RECOVER) most = TIME_TO_RECOVER + this.#timeToSendLog;
+      if (waited > most)
+        this.find(rule, `${what}, ${Math.round(most / 1000)} s after the last fault`);
       yield POLL_MS;
     }
+  }
+
+  /** On slow links and disks, a new server may need a round trip and an fsync for two entries. */
+  get #timeToSendLog(): number {
+    return this.longestLog * (this.injector.roundTripMs + this.injector.fsyncMs);
   }
 
   scratchFile(): string {
