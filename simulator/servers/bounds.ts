@@ -74,6 +74,12 @@ export function* checkAtRest(site: Site): Script {
     const run = site.leader?.run;
     for (let left = NOTES_AT_ONCE - 1; left > 0 && run; left--) propose(run, { kind: "note" });
     yield* commitNote(site);
+    // A new server may still replay the log, and can compact only what it has applied.
+    for (const it of long) {
+      const index = it.status?.commitIndex ?? 0;
+      const lags = (): boolean => it.process.isAlive && (it.status?.appliedIndex ?? 0) < index;
+      yield* site.stage.expect(() => lags() && `${it.id} does not apply entry ${index}`);
+    }
     long = long.filter((it) => it.process.isAlive && excessOfLog(it));
   }
   yield* site.stage.expect(() => site.runs.map(excessAtRest).find(Boolean), RULE);
