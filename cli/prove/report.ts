@@ -15,6 +15,7 @@ import {
   ASSUMED_FOR_PROGRESS,
   ASSUMED_WITH_HOST,
   ASSUMED_WITHOUT_HOST,
+  NOT_PROVED,
   THEOREM,
   TRUSTED,
   theoremLines,
@@ -141,6 +142,7 @@ export function proofData(proof: Proof): object {
     assumed: ASSUMED,
     assumedWithHost: ASSUMED_WITH_HOST,
     assumedForProgress: ASSUMED_FOR_PROGRESS,
+    notProvedAboutCode: NOT_PROVED,
     trusted: TRUSTED,
     refutation: last?.refutation
       ? { ...last.refutation, test: testOf(last.refutation, proof.kernel.folder) }
@@ -164,6 +166,7 @@ function conclusionLines(): readonly string[] {
     ...listed("Assumed of hosts that run on host/", ASSUMED_WITH_HOST),
     ...listed("A host that calls the kernel itself must also keep", ASSUMED_WITHOUT_HOST),
     ...listed("Progress also needs", ASSUMED_FOR_PROGRESS),
+    ...listed("Not proved about this code", NOT_PROVED),
   ];
 }
 

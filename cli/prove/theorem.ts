@@ -5,6 +5,7 @@ import {
   ASSUMPTIONS,
   ASSUMPTIONS_OF_PROGRESS,
   ASSUMPTIONS_WITH_HOST,
+  NOT_PROVED_OF_CODE,
 } from "../../spec/assumptions.ts";
 
 export const THEOREM = {
@@ -90,6 +91,8 @@ export const ASSUMED_FOR_PROGRESS: readonly string[] = Object.values(ASSUMPTIONS
 export const ASSUMED_WITHOUT_HOST: readonly string[] = ASSUMED.filter(
   (it) => !ASSUMED_WITH_HOST.includes(it),
 );
+
+export const NOT_PROVED: readonly string[] = Object.values(NOT_PROVED_OF_CODE);
 
 export const TRUSTED: readonly string[] = [
   "The code in spec/cluster/, spec/clients/, spec/liveness/ and spec/rankings/ states the same " +

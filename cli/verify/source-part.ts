@@ -15,6 +15,7 @@ interface Proved {
   readonly assumed: readonly string[];
   readonly assumedWithHost: readonly string[];
   readonly assumedForProgress: readonly string[];
+  readonly notProvedAboutCode: readonly string[];
   readonly trusted: readonly string[];
   readonly refutation: { readonly test: string } | null;
   readonly cases: readonly { title: string; verdict: string; open: readonly string[] }[];
@@ -43,6 +44,7 @@ export function sourceParts(variant: Variant): readonly Part[] {
           "Assumed of hosts": data.assumed,
           "Assumed of those that run on host/": data.assumedWithHost,
           "Assumed for progress": data.assumedForProgress,
+          "Not proved about this code": data.notProvedAboutCode,
           Trusted: data.trusted,
           "Not proved": cases.flatMap(({ title, open }) => open.map((it) => `${title}: ${it}`)),
         },

@@ -6,6 +6,7 @@ import {
   ASSUMED_FOR_PROGRESS,
   ASSUMED_WITH_HOST,
   ASSUMED_WITHOUT_HOST,
+  NOT_PROVED,
   THEOREM,
 } from "../../cli/prove/theorem.ts";
 import { CHAIN } from "../../prover/cluster/chain.ts";
@@ -38,6 +39,8 @@ it("the page has the theorem that the command prints", () => {
     list(ASSUMED_WITHOUT_HOST),
     "Progress also needs this:",
     list(ASSUMED_FOR_PROGRESS),
+    "## Not proved about this code",
+    list(NOT_PROVED),
     "<!-- end of theorem -->",
   ].join("\n\n");
   const renewed = read(PAGE).replace(/<!-- theorem -->.*<!-- end of theorem -->/s, text);
