@@ -7,6 +7,8 @@
  *   --peer COMMAND  another library, to compare the embedded writes with
  *   --only PART     embedded, objects, throws, reads or service; all unless given
  *   --rounds N      4 unless given
+ *   --starts N      repeats all with new processes; 1 unless given. Two clusters of the same code
+ *                   can differ by a tenth for as long as they run, so a small gap needs several
  *   --seconds N     of one round; 2 unless given
  *   --warm-up N     writes at each load before the rounds; 20,000 unless given. V8 goes on
  *                   compiling for about 15,000 lone writes, which take a third longer until then
@@ -74,6 +76,7 @@ const { positionals, values } = parseArgs({
     peer: { type: "string" },
     only: { type: "string" },
     rounds: { type: "string", default: "4" },
+    starts: { type: "string", default: "1" },
     seconds: { type: "string", default: "2" },
     "warm-up": { type: "string", default: "20000" },
   },
@@ -84,6 +87,7 @@ const [other = "", rounds, seconds] = [
   Number(values.seconds),
 ];
 
+const starts = Number(values.starts);
 const warmUpWrites = Number(values["warm-up"]);
 
 /** The name of the earlier tree in the tables. */
@@ -173,6 +177,15 @@ function againstOther(what: string, rows: readonly Row[]): Comparison {
     ours: named(rows, "quorate"),
     theirs: named(rows, EARLIER),
   };
+}
+
+/** One comparison for each of several starts, as a single one over all their rounds. */
+function pooled(ofStarts: readonly Comparison[]): Comparison {
+  const rowsOf = (side: "ours" | "theirs"): readonly Row[] => {
+    const rows = ofStarts.flatMap((it) => it[side]);
+    return [...Map.groupBy(rows, (it) => `${it.name} ${it.inFlight}`).values()].map(medianRow);
+  };
+  return { ...(ofStarts[0] as Comparison), ours: rowsOf("ours"), theirs: rowsOf("theirs") };
 }
 
 /** With one write in flight it compares median latencies, so that more is better there too. */
@@ -293,10 +306,10 @@ const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
 if (
   positionals.length !== 1 ||
   parts.length === 0 ||
-  ![rounds, seconds, warmUpWrites].every(isCount)
+  ![rounds, starts, seconds, warmUpWrites].every(isCount)
 ) {
   const flags =
-    "[--peer COMMAND] [--only embedded|objects|throws|reads|service] [--rounds N] [--seconds N] [--warm-up N]";
+    "[--peer COMMAND] [--only embedded|objects|throws|reads|service] [--rounds N] [--starts N] [--seconds N] [--warm-up N]";
   console.error(`usage: npm run bench:writes -- COMMIT|FOLDER ${flags}`);
   process.exit(2);
 }
@@ -314,9 +327,11 @@ console.log(`Node ${process.version}, ${machine}; medians of ${rounds} rounds of
 if (!existsSync(other)) cloneAndBuild(other, scratch, "ignore");
 const comparisons: Comparison[] = [];
 for (const [, measure] of parts) {
-  comparisons.push(
-    ...(await measure(existsSync(other) ? resolve(other) : scratch).finally(cleanUp)),
-  );
+  const found: Comparison[] = [];
+  for (let start = 0; start < starts; start++) {
+    found.push(...(await measure(existsSync(other) ? resolve(other) : scratch).finally(cleanUp)));
+  }
+  comparisons.push(...[...Map.groupBy(found, ({ what }) => what).values()].map(pooled));
 }
 console.log("ratios of writes a second; with 1 in flight, their median latency by ours");
 const ratios = [["", "in flight", "ratio", "its rounds", ""], ...comparisons.flatMap(ratioRows)];
