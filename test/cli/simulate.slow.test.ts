@@ -1,12 +1,11 @@
 /** `quorate simulate` passes the real kernel, finds a seeded bug, and repeats the run that shows it. */
 import { expect, it } from "vitest";
-import { IS_SAMPLE } from "../tools/ci-sample.ts";
 import { quorate, quorateProcess } from "./run.ts";
 
 // Long enough for one block of runs in each process.
 const SHORT = ["--minutes", "0.0001"];
-/** The seed decides the size of the clusters: one server in CI, and else five. */
-const SEED = ["--seed", IS_SAMPLE ? "6" : "1"];
+/** With this seed the clusters have five servers. */
+const SEED = ["--seed", "1"];
 
 it("a simulation of the real kernel finds nothing, and counts the faults", async () => {
   const { code, stdout, stderr } = await quorateProcess(["simulate", ...SHORT, ...SEED, "--json"]);

@@ -19,7 +19,6 @@ import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { inspectStorage, migrateStorage, readStored } from "../../shell/storage/index.ts";
 import { planOf } from "../../simulator/plan.ts";
-import { someInCi } from "../tools/ci-sample.ts";
 import { fileFolder } from "../tools/folders.ts";
 import { PRODUCT } from "../tools/tidy.ts";
 import {
@@ -293,19 +292,11 @@ const ABSENT: Record<string, string[]> = {
   "9b76834": SINCE_C3DF373,
 };
 
-/** These convert files that other tests open, so CI tries them on two releases. */
-const CONVERSIONS = [
-  "backup of a crashed server's directory",
-  "HTTP backup through quorate backup",
-];
-
 describe.each(RELEASES)("of release %s", (release) => {
   const formats = Object.keys(FORMATS).filter((name) => !ABSENT[release]?.includes(name));
   const breaks = knownBreaks(release, "stored");
 
-  const isConverted = someInCi(RELEASES, 2).includes(release);
-
-  for (const format of formats.filter((name) => isConverted || !CONVERSIONS.includes(name))) {
+  for (const format of formats) {
     const symptom = breaks.find((line) => line.startsWith(`${format}: `))?.slice(format.length + 2);
     it(`the ${format} ${symptom ? "fails as known-breaks.txt says" : "opens whole"}`, async () => {
       using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-"));

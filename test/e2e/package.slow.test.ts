@@ -21,7 +21,6 @@ import {
   hashesOf,
   KERNEL,
 } from "../../cli/common/package-files.ts";
-import { sampleInCi, someInCi } from "../tools/ci-sample.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 import { OLDEST_NODE } from "../tools/other-node.ts";
@@ -151,22 +150,15 @@ describe("the package", () => {
     );
   });
 
-  sampleInCi(1).each(["module", "commonjs"])(
-    "checks a protocol in a project of type %s",
-    (type) => {
-      const file = writeProject(
-        join(project, type),
-        type,
-        'export * from "quorate/model-checker";',
-      );
-      const command = join(project, "node_modules/.bin/quorate");
-      expect(run(project, command, "check", file)).toMatch(/^Verified.*Visited 3 states/s);
-    },
-  );
+  it.each(["module", "commonjs"])("checks a protocol in a project of type %s", (type) => {
+    const file = writeProject(join(project, type), type, 'export * from "quorate/model-checker";');
+    const command = join(project, "node_modules/.bin/quorate");
+    expect(run(project, command, "check", file)).toMatch(/^Verified.*Visited 3 states/s);
+  });
 
   it("has types for whoever has nothing else installed", () => {
     writeFileSync(join(project, "main.ts"), importAll(["quorate", "quorate/simulator"]));
-    for (const how of someInCi(RESOLUTIONS, 1)) compile(...how, "--types", "", "main.ts");
+    for (const how of RESOLUTIONS) compile(...how, "--types", "", "main.ts");
   });
 
   it("simulates a state machine in a test of node:test, which fails with a trace", () => {
@@ -202,7 +194,7 @@ describe("the package", () => {
     for (const name of ["fast-check", "@types/node"]) link(name);
     writeFileSync(join(project, "main.ts"), importAll(exported));
     run(project, process.execPath, "main.ts");
-    for (const how of someInCi(RESOLUTIONS, 1)) compile(...how, "--types", "node", "main.ts");
+    for (const how of RESOLUTIONS) compile(...how, "--types", "node", "main.ts");
   });
 
   it("has a short bank that compiles, and counts each deposit once while members change", async () => {
@@ -298,7 +290,7 @@ describe("a built clone whose kernel was edited since", () => {
     edit("kernel/commit.ts", "(log, commitIndex + 1, index)", "(log, 1 + commitIndex, index)");
   });
 
-  sampleInCi(3).each([
+  it.each([
     "check",
     "check smoke --unbounded",
     "check smoke --canaries",

@@ -4,7 +4,6 @@ import * as multiPaxos from "../../examples/protocols/multi-paxos.ts";
 import * as paxos from "../../examples/protocols/paxos.ts";
 import * as pbft from "../../examples/protocols/pbft.ts";
 import { checkProtocol } from "../../model-checker/index.ts";
-import { IS_SAMPLE, sampleInCi } from "../tools/ci-sample.ts";
 import { expectSameCount } from "../tools/protocols.ts";
 
 describe("Paxos", () => {
@@ -77,8 +76,7 @@ describe("Paxos", () => {
 describe("Multi-Paxos", () => {
   const { protocol, bounds } = multiPaxos;
 
-  // In CI, the count of Paxos stands for the two large ones.
-  it.skipIf(IS_SAMPLE)("has the 193,648 states of its specification", async () => {
+  it("has the 193,648 states of its specification", async () => {
     expect(await expectSameCount(protocol, bounds, "MultiPaxos")).toBe(193_648);
   });
 
@@ -126,7 +124,7 @@ describe("PBFT with one Byzantine replica", () => {
     expect(found.violation?.steps.map(({ action }) => action.kind)).toEqual(Array(4).fill("lie"));
   });
 
-  sampleInCi(1).each<[string, pbft.PbftBugs]>([
+  it.each<[string, pbft.PbftBugs]>([
     ["r0", { skipsCommits: true }],
     ["r0", { trustsClaims: true }],
     ["r1", { trustsPrimary: true }],
@@ -135,14 +133,11 @@ describe("PBFT with one Byzantine replica", () => {
     expect(found.violation?.property).toBe(ruleBroken);
   });
 
-  it.skipIf(IS_SAMPLE)(
-    "has the 152,073 states of its specification, with 4 replicas, one of them Byzantine",
-    async () => {
-      expect(await expectSameCount(pbft.protocol, pbft.bounds, "Pbft")).toBe(152_073);
-    },
-  );
+  it("has the 152,073 states of its specification, with 4 replicas, one of them Byzantine", async () => {
+    expect(await expectSameCount(pbft.protocol, pbft.bounds, "Pbft")).toBe(152_073);
+  });
   // r0 is the primary of view 0 and lies above, and r3 is like r2.
-  sampleInCi(1).each([
+  it.each([
     ["r1", "the primary of view 1", 13_426],
     ["r2", "a backup", 31_024],
   ])("agrees with 4 replicas if %s is Byzantine: %s", async (faulty, _, distinct) => {

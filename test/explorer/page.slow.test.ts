@@ -13,7 +13,6 @@ import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { formatTrace, parseTrace, traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
-import { sampleInCi, someInCi } from "../tools/ci-sample.ts";
 import { suiteFolder } from "../tools/folders.ts";
 
 const MOST_BYTES = 310_000;
@@ -121,7 +120,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     await page.getByText("n1 runs for term 1.").waitFor();
   });
 
-  sampleInCi(1).each([
+  it.each([
     ["3w1b1!refuse-repeated-vote-request~t1.u12v.d12v", "this is no step of HandleRequestVote"],
     [
       "3w1b1!new-leader-appends-nothing~t1.d12v.d13v.d21w.d31w.t2.d23v.d32w.p1a",
@@ -143,7 +142,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     await page.getByText(`3 more steps violate “${property}”`).waitFor();
   });
 
-  sampleInCi(1).each([
+  it.each([
     ["count-votes-twice", "An Election Needs A Joint Quorum"],
     ["campaign-keeps-leader-contact", "Kernel Invariants"],
   ])("shows what the bug %s breaks", async (bug, property) => {
@@ -174,7 +173,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     const page = await visit("#3");
     const stories = chapters.flatMap(({ stories }) => stories);
     expect(stories.length).toBeGreaterThan(30);
-    for (const { id: name } of someInCi(stories, 6)) {
+    for (const { id: name } of stories) {
       await page.getByLabel("Story", { exact: true }).selectOption(name);
       await page.locator("h1").click();
       await page.keyboard.press("End");
@@ -231,7 +230,7 @@ describe.skipIf(!hasChromium)("the page of the explorer", () => {
     expect("fault" in trace ? [] : replay(trace).ok).toBe(true);
   });
 
-  sampleInCi(1).each([
+  it.each([
     ["#no-such-story", "no-such-story"],
     ["#3~t1.d23v", "deliver n2 n3 request-vote#1"],
     ["#3@1=0000~t1", "no longer replays"],

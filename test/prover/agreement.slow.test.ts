@@ -1,7 +1,6 @@
-import { afterAll, expect } from "vitest";
+import { afterAll, expect, it } from "vitest";
 import { loadZ3 } from "../../lib/z3.ts";
 import { CASES } from "../../prover/raft/cases.ts";
-import { sampleInCi } from "../tools/ci-sample.ts";
 import { expectAgreement } from "./agreement.ts";
 
 const z3 = await loadZ3();
@@ -11,8 +10,7 @@ afterAll(z3.close);
 const SAMPLE =
   /^(append-entries-request to follower|request-vote-response to candidate|election-timeout to pre-candidate|heartbeat-response to leader|propose to leader|recover|durableAfter)$/;
 
-sampleInCi(2).each(
-  CASES.filter(({ title }) => SAMPLE.test(title)).map((it) => [it.title, it] as const),
-)("Node and the prover agree on %s", async (_, it) =>
-  expect(await expectAgreement(z3, it, 0)).toBeGreaterThan(0),
+it.each(CASES.filter(({ title }) => SAMPLE.test(title)).map((it) => [it.title, it] as const))(
+  "Node and the prover agree on %s",
+  async (_, it) => expect(await expectAgreement(z3, it, 0)).toBeGreaterThan(0),
 );

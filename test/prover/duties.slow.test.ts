@@ -3,7 +3,6 @@ import { afterAll, expect, it } from "vitest";
 import { bugs } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
-import { sampleInCi } from "../tools/ci-sample.ts";
 import { caseNamed, close, edited, isProved, prover, real, withoutClause } from "./chain.ts";
 
 afterAll(close);
@@ -14,7 +13,7 @@ async function brokenBy(name: string, title: string, sources = real) {
   return refutation?.broken;
 }
 
-sampleInCi(2).each([
+it.each([
   [
     "blocking-learner-never-campaigns",
     "pre-vote-request to follower (newer term)",
@@ -47,7 +46,7 @@ it("refutes a voter that also sends a later term, which would depose every candi
   ]);
 });
 
-sampleInCi(1).each([
+it.each([
   ["leader", "    return acceptRead(t, role.reads, name);", "readIsNotDropped"],
   ["follower", "  forward(t, leaderId, read);\n}", "rejectionHasAReason"],
 ])("refutes a %s that takes a read and also rejects it", async (role, find, duty) => {
@@ -59,7 +58,7 @@ sampleInCi(1).each([
   expect(await brokenBy(`rejecting ${role}`, `read to ${role}`, sources)).toEqual([duty]);
 });
 
-sampleInCi(2).each([
+it.each([
   ["laggardIsAsked", "a heartbeat helps"],
   ["newsLowersRank", "a heartbeat helps"],
   ["commitsWhatIsStored", "a quorum commits"],

@@ -1,12 +1,11 @@
 /** A core that breaks a lease or stalls gets no proof. The nightly tier has costlier ones. */
-import { afterAll } from "vitest";
-import { sampleInCi } from "../tools/ci-sample.ts";
+import { afterAll, it } from "vitest";
 import { close } from "./chain.ts";
 import { type Edit, expectNoProof } from "./host-edits.ts";
 
 afterAll(close);
 
-sampleInCi(5).each<Edit>([
+it.each<Edit>([
   [
     "a hint brings the election timer forward",
     "takes hint",

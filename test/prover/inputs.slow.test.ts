@@ -1,14 +1,13 @@
 /** The proof covers what hosts really pass: further fields, absent settings, and the defaults. */
-import { afterAll, expect } from "vitest";
+import { afterAll, expect, it } from "vitest";
 import { kernelOf } from "../../prover/raft/sources.ts";
-import { sampleInCi } from "../tools/ci-sample.ts";
 import { caseNamed, close, edited, prover } from "./chain.ts";
 
 afterAll(close);
 
 const PERSISTED = "durableIndex: event.lastIndex";
 
-sampleInCi(3).each([
+it.each([
   [
     "asks for a field of the write in persisted",
     "persisted to leader",

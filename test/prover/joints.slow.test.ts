@@ -7,7 +7,6 @@ import { changedSource } from "../../prover/cluster/pinned.ts";
 import { discharge } from "../../prover/discharge.ts";
 import { FALSE } from "../../prover/smt/terms.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
-import { sampleInCi } from "../tools/ci-sample.ts";
 import { caseNamed, close, edited, isProved, prover, real, withModules, z3 } from "./chain.ts";
 
 afterAll(close);
@@ -17,7 +16,7 @@ const VOTE = "link: request-vote-request is a step of the hosts";
 const [CORE, HOSTS, READS] = ["RaftCore.tla", "RaftHosts.tla", "RaftReads.tla"];
 
 describe("modules that prove less than the link uses are refused", () => {
-  sampleInCi(2).each([
+  it.each([
     ["a lemma is left out", HOSTS, "    /\\ ServersKnow\n", "", /uses ServersKnow/],
     ["the lemmas are others", "RaftHosts.proof.json", '"HostNext"', '"Next"', /must be about/],
     [
@@ -56,7 +55,7 @@ describe("modules that prove less than the link uses are refused", () => {
 });
 
 describe("modules that say less do not carry the link", () => {
-  sampleInCi(1).each([
+  it.each([
     [
       "a guard is stronger",
       VOTE,
@@ -87,7 +86,7 @@ describe("the link reads the actions of leases", SLOW, () => {
   ) as [string, string];
   const RESTART = "link: a server recovers";
 
-  sampleInCi(1).each([
+  it.each([
     ["Follow: its guard", OTHER, "promise[s][now[s]] <= q", "promise[s][now[s]] < q"],
     ["Recover: its guard", RESTART, "promise[s][done[s]] <= atLeast", "1 <= atLeast"],
     ["sends heartbeat-response", OTHER, "THEN now[s] + 1 ELSE", "THEN now[s] + 2 ELSE"],
@@ -141,7 +140,7 @@ it("what the link assumes of durableAfter is proved for leaders too", SLOW, asyn
 
 describe("a weaker contract does not carry it", () => {
   const HEARTBEAT = "link: heartbeat-request is a step of the hosts";
-  sampleInCi(2).each([
+  it.each([
     ["a heartbeat for another server commits", "rules", "m.to === config.id && ", "", HEARTBEAT],
     ["a vote overtakes its write", "effects", '"send" && !effect.early', '"send"', VOTE],
     [

@@ -2,7 +2,6 @@
 import { afterAll, expect, it } from "vitest";
 import { HOST_LEMMAS } from "../../prover/lemmas/host-cases.ts";
 import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
-import { sampleInCi } from "../tools/ci-sample.ts";
 import { caseNamed, close, edited, prover } from "./chain.ts";
 
 afterAll(close);
@@ -13,7 +12,7 @@ const COMMAND = "sessions: any command";
 const decide = (title: string, file: string, find: string, replace: string) =>
   caseNamed(title).decide({ ...prover, sources: edited(file, find, replace) });
 
-sampleInCi(2).each([
+it.each([
   [
     "appliedIsCommitted",
     "host: takes applied",
@@ -57,7 +56,7 @@ sampleInCi(2).each([
   expect(refutation?.broken).toContain(clause);
 });
 
-sampleInCi(3).each([
+it.each([
   "entry.response ?? null",
   "entry.response || null",
   "entry.response === 0 ? 1 : entry.response",
@@ -76,7 +75,7 @@ sampleInCi(3).each([
   expect(refusal?.place).toContain("host/proposals.ts:");
 });
 
-sampleInCi(2).each([
+it.each([
   [
     "an input of a new kind",
     "host: takes any other input",
@@ -125,7 +124,7 @@ sampleInCi(2).each([
   expect(open.join()).toContain(label);
 });
 
-sampleInCi(2).each([
+it.each([
   [
     "outlives a call",
     "  const check =",

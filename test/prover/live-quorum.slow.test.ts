@@ -1,12 +1,11 @@
 /** The proof that a live quorum has an electable server needs each rule and each premise. */
-import { afterAll, expect } from "vitest";
+import { afterAll, expect, it } from "vitest";
 import { LINK_CASES } from "../../prover/cluster/cases.ts";
 import { exploreLink } from "../../prover/cluster/chain.ts";
 import { TOPICS } from "../../prover/cluster/hints.ts";
 import { discharge } from "../../prover/discharge.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
-import { sampleInCi } from "../tools/ci-sample.ts";
 import { close, edited, prover, real, z3 } from "./chain.ts";
 
 afterAll(close);
@@ -27,15 +26,11 @@ async function openIn(title: string, sources: Sources): Promise<readonly string[
   return open.map(({ label }) => label);
 }
 
-sampleInCi(1).each([ELECTS, VOTERS, SERIAL])(
-  "it holds of the real text that %s",
-  SLOW,
-  async (title) => {
-    expect(await openIn(title, real)).toEqual([]);
-  },
-);
+it.each([ELECTS, VOTERS, SERIAL])("it holds of the real text that %s", SLOW, async (title) => {
+  expect(await openIn(title, real)).toEqual([]);
+});
 
-sampleInCi(2).each([
+it.each([
   ["a leaving voter does not campaign", VOTERS, "campaigns", RULES, "isLeaving(id, s) || ", ""],
   [
     "no server joins in",

@@ -2,7 +2,7 @@
  * Each kind of fault can fail a run. A kernel, a disk or a host has a bug that only shows with that
  * fault: without it, the same runs find nothing.
  */
-import { expect } from "vitest";
+import { expect, it } from "vitest";
 import { bugNamed } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../model-checker/raft/catalog/bugs/load.ts";
 import type { Bugs } from "../../simulator/index.ts";
@@ -15,7 +15,6 @@ import {
   type Plan,
 } from "../../simulator/plan.ts";
 import { runPlan } from "../../simulator/run.ts";
-import { sampleInCi } from "../tools/ci-sample.ts";
 import { counter } from "./machines.ts";
 
 /** Runs to draw at most, until one fails. */
@@ -102,7 +101,7 @@ const CASES: Readonly<Record<FaultKind, Case>> = {
   },
 };
 
-sampleInCi(4).each(allFaults.map((kind) => [kind, CASES[kind].what] as const))(
+it.each(allFaults.map((kind) => [kind, CASES[kind].what] as const))(
   "%s shows %s, which nothing else in these runs does",
   async (kind) => {
     const { bugs, plan } = CASES[kind];
@@ -118,7 +117,7 @@ sampleInCi(4).each(allFaults.map((kind) => [kind, CASES[kind].what] as const))(
   },
 );
 
-sampleInCi(1).each([
+it.each([
   ["a lease", "lease-never-ends"],
   ["a change of members", "no-joint-consensus"],
 ])("random runs with all faults find a bug of %s: %s", async (_, name) => {

@@ -10,7 +10,6 @@ import { sqliteMachine } from "../../shell/index.ts";
 import { clusterProperty } from "../../simulator/fast-check.ts";
 import { simulate } from "../../simulator/index.ts";
 import type { StateMachine, StoredMachine } from "../../state-machine/index.ts";
-import { sampleInCi } from "../tools/ci-sample.ts";
 import { IN_PACKAGE, newFolder } from "../tools/folders.ts";
 import { blocksOf } from "../tools/pages.ts";
 
@@ -91,7 +90,7 @@ describe("a machine that changes in place", () => {
       /changed its state, and then threw Error: late/,
     ],
   };
-  sampleInCi(3).each(Object.entries(bugs))("is caught with %s", (_, [change, said]) => {
+  it.each(Object.entries(bugs))("is caught with %s", (_, [change, said]) => {
     expect(() => simulate(tally(change), { ...few, length: 12, mayThrow: true })).toThrow(said);
   });
 

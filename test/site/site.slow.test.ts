@@ -7,7 +7,6 @@ import { extname, join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
-import { someInCi } from "../tools/ci-sample.ts";
 import { linkErrors } from "./links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -130,7 +129,7 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
     // The pages are laid out without their scripts, and load sooner.
     const page = await visit("overview.html", false);
     const wide: string[] = [];
-    for (const name of someInCi(globSync("docs/*.md", { cwd: ROOT }).sort(), 8)) {
+    for (const name of globSync("docs/*.md", { cwd: ROOT }).sort()) {
       await page.goto(origin + base + name.replace("README", "index").replace(/md$/, "html"));
       for (const width of [390, 1366]) {
         await page.setViewportSize({ width, height: 800 });

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { simulate } from "../../tla-checker/index.ts";
 import { parseConfig } from "../../tla-checker/syntax/config.ts";
-import { firstAndSomeInCi, IS_SAMPLE } from "../tools/ci-sample.ts";
 import {
   DEPTH,
   expectExhausted,
@@ -22,7 +21,7 @@ const witnessesOf = (config: string): readonly string[] =>
 
 describe("the link holds, and every witness is reached", () => {
   const small = INSTANCES.filter((it) => !NIGHTLY.includes(it));
-  it.each(firstAndSomeInCi(small, 2))("in all states of %s", expectExhausted);
+  it.each(small)("in all states of %s", expectExhausted);
 
   // The nightly test takes the longer detours.
   it("one event away from the run in which all features meet", async () => {
@@ -35,7 +34,7 @@ describe("the link holds, and every witness is reached", () => {
   });
 
   // The seed is fixed, because a few walks may miss a witness. The nightly test draws its seed.
-  it.skipIf(IS_SAMPLE)("in random walks with membership changes", async () => {
+  it("in random walks with membership changes", async () => {
     const config = "RaftWalksMembership.cfg";
     const options = { seed: 1, walks: 20, depth: DEPTH };
     const { verdict, violation } = await simulate(await loadLink(config), options);

@@ -10,9 +10,8 @@ import { explore, type TlaResult } from "../../tla-checker/exploration/explore.t
 import { loadFile } from "../../tla-checker/load.ts";
 import { openSolver } from "../../tla-checker/proof/solver.ts";
 import { suiteFolder } from "../tools/folders.ts";
-import { sampled } from "../tools/seed.ts";
 import { FOLDERS } from "../tools/tla-cases.ts";
-import { type Run, refutedAction, weakened, weakenings } from "./core-weakenings.ts";
+import { type Run, weakened, weakenings } from "./core-weakenings.ts";
 
 const folder = suiteFolder();
 
@@ -39,13 +38,6 @@ describe("the core of Raft", () => {
     const model = await loadFile(file, file.replace(".tla", ".cfg"));
     expect(model.assumptions.map(({ name }) => name)).toContain("JointConsensusIsNear");
     expect((await explore(model)).verdict).toBe("exhausted");
-  });
-});
-
-describe("the proof fails, with a step that shows why, if", () => {
-  // The solver needs minutes for all of them: see core-weakenings.nightly.test.ts.
-  it.each(sampled(weakenings, 2))("$name", async (weakening) => {
-    expect(await refutedAction(weakening)).toBe(weakening.action);
   });
 });
 

@@ -8,7 +8,6 @@ import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 import { check, validateCheckOptions } from "../../../model-checker/raft/check/check.ts";
 import { type Bounds, defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
-import { sampleInCi, someInCi } from "../../tools/ci-sample.ts";
 import { figures, LARGER, least, plain, testAgainstOracle } from "./against-oracle.ts";
 import { verdictsOn } from "./verdicts.ts";
 
@@ -58,10 +57,10 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
 };
 
 describe("the engine agrees with the oracle", () => {
-  testAgainstOracle(Object.fromEntries(someInCi(Object.entries(scopes), 8)), [true]);
+  testAgainstOracle(scopes, [true]);
   // Without symmetry there are several times as many states.
-  testAgainstOracle(Object.fromEntries(someInCi(Object.entries(scopes), 3)), [false]);
-  testAgainstOracle(Object.fromEntries(someInCi(Object.entries(LARGER), 1)), [true]);
+  testAgainstOracle(scopes, [false]);
+  testAgainstOracle(LARGER, [true]);
 });
 
 /** These are too large for the oracle, so exact identity is the reference. */
@@ -71,7 +70,7 @@ describe("fingerprints agree with exact identity", () => {
     "asynchronous storage": { servers: 2, storage: "asynchronous", crashes: 1 },
     "FIFO links": { network: "fifo", messages: 4, crashes: 1 },
   };
-  for (const [name, change] of someInCi(Object.entries(larger), 1)) {
+  for (const [name, change] of Object.entries(larger)) {
     for (const symmetry of [false, true]) {
       test(`${name}, symmetry ${symmetry ? "on" : "off"}`, async () => {
         const options = { bounds: { ...least, ...change }, symmetry, maxStates: 60_000 };
@@ -93,7 +92,7 @@ describe("engine and oracle find equally short counterexamples", () => {
     ["quorum-too-small", "the history", { ...plain, messages: 4, loss: true }],
     ["commit-before-durable", "the disks", { ...plain, messages: 2, storage: "asynchronous" }],
   ];
-  sampleInCi(1).each(bugs)("%s, seen in %s", async (name, _where, change) => {
+  test.each(bugs)("%s, seen in %s", async (name, _where, change) => {
     const kernel = await kernelWith(bugNamed(name));
     const verdicts = await verdictsOn(kernel, { ...least, ...change });
     expect(verdicts.length).toBe(10);

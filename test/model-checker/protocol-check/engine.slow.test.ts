@@ -10,7 +10,6 @@ import { referenceModel, THROWN } from "../../../model-checker/protocol/referenc
 import { checkProtocol } from "../../../model-checker/protocol-check/check-protocol.ts";
 import type { Checkpoint } from "../../../model-checker/search/checkpoint.ts";
 import { explore } from "../../../model-checker/search/reference-search.ts";
-import { sampleInCi } from "../../tools/ci-sample.ts";
 import { type RandomProtocol, randomProtocol } from "./random-protocol.ts";
 
 /** More takes the oracle too long. */
@@ -120,7 +119,7 @@ const pairwise: ReturnType<typeof counters> = {
   always: { "c and d do not both end": { over: "pair", holds: (one, other) => one + other < 18 } },
 };
 
-sampleInCi(1).each([
+test.each([
   ["exhausted", "all", counters(99)],
   ["violated", "all", counters(30)],
   ["violated", "pairs", pairwise],
@@ -151,14 +150,11 @@ const tallies: Protocol<number, never, string, string, Readonly<Record<string, n
 };
 
 // A depth takes several rounds here, and every thread meets new histories in each of them.
-sampleInCi(1).each([2, 3])(
-  "%i threads lose no step while they learn of new histories",
-  async (threads) => {
-    const result = await checkProtocol(tallies, {}, { reduce: false, threads, threadsFrom: 0 });
-    const counts = { distinct: 4 ** 10, generated: 1 + 10 * 3 * 4 ** 9 };
-    expect(result).toMatchObject({ verdict: "exhausted", ...counts });
-  },
-);
+test.each([2, 3])("%i threads lose no step while they learn of new histories", async (threads) => {
+  const result = await checkProtocol(tallies, {}, { reduce: false, threads, threadsFrom: 0 });
+  const counts = { distinct: 4 ** 10, generated: 1 + 10 * 3 * 4 ** 9 };
+  expect(result).toMatchObject({ verdict: "exhausted", ...counts });
+});
 
 /** A checkpoint in memory. */
 class Kept implements Checkpoint {
@@ -178,7 +174,7 @@ class Kept implements Checkpoint {
   }
 }
 
-sampleInCi(1).each([
+test.each([
   ["exhausted", counters(99), 0],
   ["exhausted", { ...pairwise, always: {}, sometimes: pairwise.always }, 20_000],
   ["violated", counters(34), 0],

@@ -2,7 +2,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkLinearizability, register } from "../../../linearizability/index.ts";
-import { sampleInCi } from "../../tools/ci-sample.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 
 type Move = readonly [kind: number, index: number];
@@ -135,7 +134,7 @@ function propertyOf(
 }
 
 describe("drivers under schedules", () => {
-  sampleInCi(1).each([
+  it.each([
     ["three servers", { servers: 3 }],
     ["three servers with leases", { servers: 3, kernel: { leaseReads: true } }],
     ["two servers and two that may join", { servers: 2, joining: 2 }],

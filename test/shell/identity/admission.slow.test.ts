@@ -1,11 +1,10 @@
 /** The admission protocol, model-checked. Each planted bug must show in the same bounds. */
-import { describe, expect } from "vitest";
+import { describe, expect, it } from "vitest";
 import { checkProtocol, formatCounterexample } from "../../../model-checker/index.ts";
-import { sampleInCi } from "../../tools/ci-sample.ts";
 import { type Code, rightCode, type Server } from "./model.ts";
 import { checkOf, SCENARIOS } from "./scenarios.ts";
 
-sampleInCi(4).each(Object.entries(SCENARIOS))("all holds if %s", async (_, scenario) => {
+it.each(Object.entries(SCENARIOS))("all holds if %s", async (_, scenario) => {
   const [protocol, bounds] = checkOf(scenario);
   const { verdict, violation, unreached, gaps } = await checkProtocol(protocol, bounds);
   expect(
@@ -14,7 +13,7 @@ sampleInCi(4).each(Object.entries(SCENARIOS))("all holds if %s", async (_, scena
   expect({ verdict, unreached, gaps }).toEqual({ verdict: "exhausted", unreached: [], gaps: [] });
 });
 
-sampleInCi(1).each(["n1", "n3"])(
+it.each(["n1", "n3"])(
   "the others get one id in every fair run, although %s is wiped",
   async (id) => {
     const scenario = SCENARIOS["a bootstrap member changes disks during the bootstrap"];
@@ -52,7 +51,7 @@ async function unreachedGoal(
   return verdict === "exhausted" && gaps.length === 0 ? null : [verdict, gaps];
 }
 
-sampleInCi(1).each(["n1", "n3"])(
+it.each(["n1", "n3"])(
   "all get one id in every fair run without a term, if %s is wiped",
   async (id) => {
     const scenario = SCENARIOS["a bootstrap member changes disks during the bootstrap"];
@@ -182,7 +181,7 @@ describe("a seeded bug breaks a property", () => {
     ],
   ];
 
-  sampleInCi(3).each(bugs)("%s", async (_, scenario, property, planted) => {
+  it.each(bugs)("%s", async (_, scenario, property, planted) => {
     const code = { ...rightCode, meet: planted };
     const hidesTerms = property === "one bootstrap at most gets a majority";
     const [protocol, bounds] = checkOf({ ...SCENARIOS[scenario], hidesTerms }, code);

@@ -1,9 +1,8 @@
 /** Outcomes and digests, model-checked. Each planted bug must show in the same bounds. */
 import { readFileSync } from "node:fs";
 import { build } from "esbuild";
-import { expect } from "vitest";
+import { expect, it } from "vitest";
 import { checkProtocol, formatCounterexample } from "../../../model-checker/index.ts";
-import { sampleInCi } from "../../tools/ci-sample.ts";
 import { digests } from "../replica/digest-model.ts";
 import { outcomes } from "./model.ts";
 import { AGREED, HEALTHY, NOTICED, PAST, SCOPES, SETTLED_PAST } from "./scopes.ts";
@@ -28,7 +27,7 @@ async function check(name: Name, models = { outcomes, digests }) {
   };
 }
 
-sampleInCi(3).each(Object.keys(CHECKS) as Name[])("all holds of %s", async (name) => {
+it.each(Object.keys(CHECKS) as Name[])("all holds of %s", async (name) => {
   const { story, verdict, unreached, gaps } = await check(name);
   expect({ story, verdict, unreached, gaps }).toEqual({
     story: null,
@@ -259,6 +258,6 @@ const bugs: readonly Bug[] = [
   },
 ];
 
-sampleInCi(5).each(bugs)("the check finds that $what", async (bug) => {
+it.each(bugs)("the check finds that $what", async (bug) => {
   expect((await check(bug.scope, await planted(bug))).violation?.property).toBe(bug.breaks);
 });

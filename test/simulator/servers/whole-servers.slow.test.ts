@@ -7,7 +7,6 @@ import { allIncidents, type Incident, type IncidentKind } from "../../../simulat
 import { SimulationError, simulate } from "../../../simulator/index.ts";
 import { type Plan, planOf, tokenOf } from "../../../simulator/plan.ts";
 import { runPlan } from "../../../simulator/run.ts";
-import { sampleInCi } from "../../tools/ci-sample.ts";
 import { counter } from "../machines.ts";
 
 const orders = [700, 800, 900].map((at, client) => ({ at, client, command: "up" }));
@@ -55,7 +54,7 @@ const SIGNS: Record<IncidentKind, string> = {
 
 const seeds = (length: number) => Array.from({ length }, (_, at) => at + 1);
 
-sampleInCi(10).each(allIncidents)("a cluster serves after %s", (kind) => {
+it.each(allIncidents)("a cluster serves after %s", (kind) => {
   const hasSign = seeds(20).some((seed) => {
     const plan = planWith(seed, kind === "ambush" ? [kind, "catch-up"] : [kind]);
     const { finding, counts } = runPlan({ machine: counter }, plan);

@@ -13,7 +13,6 @@ import { pipeline } from "node:stream/promises";
 import { expect, it } from "vitest";
 import { sqliteMachine } from "../../../shell/index.ts";
 import { simulateStored } from "../../../simulator/index.ts";
-import { sampleInCi } from "../../tools/ci-sample.ts";
 
 interface State {
   index: number;
@@ -100,7 +99,7 @@ it("sqliteMachine passes, with commands that fail", async () => {
   expect(counts["crashes during an install"]).toBeGreaterThan(2);
 });
 
-sampleInCi(3).each([
+it.each([
   ["index apart", /Commands Are Atomic|Installs Are Atomic/],
   ["written in place", /Commands Are Atomic/],
   ["a late capture", /Captures Are Consistent/],

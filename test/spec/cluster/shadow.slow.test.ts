@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest";
 import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 import { allFaults } from "../../../simulator/plan.ts";
-import { IS_SAMPLE, sampleInCi, someInCi } from "../../tools/ci-sample.ts";
 import { type HostEvent, modelled, simulated } from "./host-events.ts";
 import {
   failuresOf,
@@ -35,15 +34,14 @@ describe("the cluster's invariant holds", () => {
   });
 
   it("in the adversary's schedules", () => {
-    const outcomes = someInCi(plans, 20).map((plan) => {
+    const outcomes = plans.map((plan) => {
       const { events } = modelled(plan);
       // In a long run, one evaluation takes seconds. The nightly test makes more of them.
       const every = Math.max(40, Math.ceil(events.length / 3));
       return shadow(events, { every: events.length < 50 ? 1 : every });
     });
     expect(failuresOf(outcomes)).toEqual([]);
-    // It takes all plans to reach the rare situations.
-    if (!IS_SAMPLE) expect(missedBy(outcomes, SITUATIONS.model)).toEqual([]);
+    expect(missedBy(outcomes, SITUATIONS.model)).toEqual([]);
   });
 });
 
@@ -62,7 +60,7 @@ function falseClauses<T>(
   return [...clauses];
 }
 
-sampleInCi(2).each([
+it.each([
   ["reports a write at once", { host: reportsWritesAtOnce }, allFaults, "mayHappen persisted"],
   ["gives up waiting for a write", { writeTimeout: 30 }, ["slow-disk"], "mayHappen persisted"],
   [
@@ -87,7 +85,7 @@ it.each([
   ["the real host keeps", {}, false],
   ["a host that never ends a lease breaks", { host: neverEndsALease }, true],
 ])("%s the assumptions about time", (_, bug, isBroken) => {
-  const outcomes = someInCi(seeds(10), isBroken ? 10 : 3).map((seed) =>
+  const outcomes = seeds(10).map((seed) =>
     shadow(simulated(leasePlan(seed), bug).events, { every: 500 }),
   );
   expect(failuresOf(outcomes)).toEqual([]);
@@ -96,7 +94,7 @@ it.each([
 });
 
 // None of these clauses is the contract's: the modules and the link see each bug by themselves.
-sampleInCi(2).each([
+it.each([
   ["acknowledge-before-durable", "isTrue append-entries-accepted"],
   ["heartbeat-commits-too-much", "isTrue heartbeat-request"],
   ["vote-twice", "Step is enabled"],

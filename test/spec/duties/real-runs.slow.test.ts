@@ -1,9 +1,8 @@
 /** The model checker guards the proof of progress: each of its steps does its duties. */
-import { expect } from "vitest";
-import { sampleInCi } from "../../tools/ci-sample.ts";
+import { expect, it } from "vitest";
 import { neglectedIn, stepsOf } from "./steps.ts";
 
-sampleInCi(2).each([
+it.each([
   ...["stale-answers", "stale-elections", "backtracking", "batches", "snapshot", "transfer"],
   ...["reads", "reads-members", "lease", "membership", "membership-remove", "features"],
 ])("in the scope %s", async (scope) => {

@@ -7,7 +7,6 @@ import {
   AdapterEnded,
   AdapterError,
 } from "../../../../model-checker/raft/adapter/wire.ts";
-import { sampleInCi } from "../../../tools/ci-sample.ts";
 import { adapterWithBug, changed, errorOf, exhaust, kernelAdapter, sample } from "./in-process.ts";
 
 type Given = Partial<AdapterBounds>;
@@ -29,7 +28,7 @@ describe("the exhaustive check through an adapter", () => {
     expect(all).toBeLessThanOrEqual(6 * few);
   });
 
-  sampleInCi(1).each<[string, string, Given]>([
+  it.each<[string, string, Given]>([
     ["vote-twice", "Election Safety", {}],
     ["vote-for-outdated-log", "Leader Completeness", {}],
     ["missing-entry-matches", "Durability", {}],
@@ -55,7 +54,7 @@ describe("the exhaustive check through an adapter", () => {
 });
 
 describe("random schedules through an adapter", () => {
-  sampleInCi(1).each<[string, Given]>([
+  it.each<[string, Given]>([
     ["an unordered network", { duplications: 3 }],
     ["FIFO links, with PreVote", { network: "fifo", preVote: true }],
     ["a change of members", CHANGE],
@@ -64,7 +63,7 @@ describe("random schedules through an adapter", () => {
     expect(result).toMatchObject({ verdict: "sampled", warnings: [], unreached: [] });
   });
 
-  sampleInCi(2).each<[string, string, Given]>([
+  it.each<[string, string, Given]>([
     ["figure-8", "Leader Completeness", {}],
     ["apply-skips-an-entry", "State Machine Safety", {}],
     ["restart-loads-no-snapshot", "State Machine Safety", {}],
@@ -77,7 +76,7 @@ describe("random schedules through an adapter", () => {
     expect(counterexample?.steps.length).toBeLessThan(30);
   });
 
-  sampleInCi(2).each<[string, string]>([
+  it.each<[string, string]>([
     ["candidate-keeps-votes", "needs five servers"],
     ["count-votes-twice", "needs a duplicate"],
     ["count-old-acknowledgements", "needs an answer that waits through two elections"],
@@ -160,7 +159,7 @@ describe("a faulty adapter gets an error and no verdict", () => {
     expect((await exhaust(adapter, ELECTION, { symmetry: false })).verdict).toBe("exhausted");
   });
 
-  sampleInCi(1).each(["n1", "n2", "n3"])("if only %s has a bug, in a single step", async (name) => {
+  it.each(["n1", "n2", "n3"])("if only %s has a bug, in a single step", async (name) => {
     const other = name === "n1" ? "n2" : "n1";
     const adapter = changed((outcome, { server, events }) => {
       const { vote, log } = outcome.view;

@@ -15,7 +15,6 @@ import {
 } from "../../../../model-checker/raft/adapter/trace-file.ts";
 import { lastIndexOf } from "../../../../model-checker/raft/adapter/views.ts";
 import type { Adapter, Outcome, WireEvent } from "../../../../model-checker/raft/adapter/wire.ts";
-import { sampleInCi } from "../../../tools/ci-sample.ts";
 import { adapterWithBug, changed, ignoring, kernelAdapter, sample, sticky } from "./in-process.ts";
 
 const FIXED: Partial<AdapterBounds> = { changes: [] };
@@ -103,7 +102,7 @@ function scripted(adapter: Adapter, given: Partial<AdapterBounds> = {}) {
 }
 
 describe("the ending accuses no healthy library", () => {
-  sampleInCi(3).each<[string, () => Adapter | Promise<Adapter>, Partial<AdapterBounds>]>([
+  it.each<[string, () => Adapter | Promise<Adapter>, Partial<AdapterBounds>]>([
     ["with drawn clusters", kernelAdapter, {}],
     ["on FIFO links that break and lose", kernelAdapter, { network: "fifo", loss: true }],
     ["with one server", kernelAdapter, { ...FIXED, servers: 1 }],
@@ -159,7 +158,7 @@ describe("the ending accuses no healthy library", () => {
 });
 
 describe("a cluster that does not recover violates Progress", () => {
-  sampleInCi(2).each<[string, () => Adapter | Promise<Adapter>, RegExp]>([
+  it.each<[string, () => Adapter | Promise<Adapter>, RegExp]>([
     [
       "a follower refuses snapshots",
       () => ignoring((it) => isOfKind(it, "install-snapshot-request")),

@@ -5,12 +5,11 @@ import { reconstructTrace } from "../../../../model-checker/raft/audit/reconstru
 import type { AuditViolation } from "../../../../model-checker/raft/audit/report.ts";
 import { startAfter } from "../../../../model-checker/raft/trace/prefix.ts";
 import { traceOf } from "../../../../model-checker/raft/trace/trace.ts";
-import { sampleInCi } from "../../../tools/ci-sample.ts";
 import { busyWorkload, inDirectory, journaledCluster } from "./journals.ts";
 
 const everything: AuditViolation = { rule: "All Of It", what: "", place: null, event: null };
 
-sampleInCi(1).each([6, 7, 8])("each server reaches the state in its journal, seed %i", (seed) =>
+it.each([6, 7, 8])("each server reaches the state in its journal, seed %i", (seed) =>
   inDirectory(async (directory) => {
     const { cluster, seal } = journaledCluster(directory, { servers: 3, seed });
     busyWorkload(cluster, 250, 0.02);

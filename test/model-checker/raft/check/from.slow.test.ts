@@ -23,7 +23,6 @@ import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { formatAction, parseAction } from "../../../../model-checker/raft/trace/schedule.ts";
 import { digestOfWorld, formatTrace, traceOf } from "../../../../model-checker/raft/trace/trace.ts";
 import { explore } from "../../../../model-checker/search/reference-search.ts";
-import { someInCi } from "../../../tools/ci-sample.ts";
 import { SEED } from "../../../tools/seed.ts";
 import { clusterModel } from "../model/cluster-model.ts";
 import { symmetriesOf } from "../model/world-symmetry.ts";
@@ -70,7 +69,7 @@ describe("engine and oracle agree on what follows", () => {
     ["messages on FIFO links", CAMPAIGN, { network: "fifo" }],
     ["a write in progress", ["timeout n1"], { storage: "asynchronous", messages: 2 }],
   ];
-  for (const [name, lines, change] of someInCi(starts, 2)) {
+  for (const [name, lines, change] of starts) {
     for (const symmetry of [false, true]) {
       test(`${name}, symmetry ${symmetry ? "on" : "off"}`, async () => {
         const bounds = { ...least, ...change };

@@ -24,7 +24,6 @@ import {
 } from "../../../../model-checker/raft/model/world.ts";
 import { parseAction } from "../../../../model-checker/raft/trace/schedule.ts";
 import { emptyLog } from "../../../kernel/build.ts";
-import { sampleInCi } from "../../../tools/ci-sample.ts";
 import { runScript } from "../../../tools/script.ts";
 
 const SCRIPTS = join(import.meta.dirname, "../../../scripts");
@@ -87,7 +86,7 @@ describe("every kernel transition is a step of the specification", () => {
     expect(steps.length).toBeGreaterThan(0);
   });
 
-  sampleInCi(4).each<[string, Partial<Bounds>]>([
+  it.each<[string, Partial<Bounds>]>([
     ["five servers", { servers: 5 }],
     ["a learner, and writes that complete late", { learners: 1, storage: "asynchronous" }],
     ["neither PreVote nor CheckQuorum", { preVote: false, checkQuorum: false }],

@@ -5,7 +5,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
-import { sampleInCi } from "../../../tools/ci-sample.ts";
 import { classOf, gapClasses } from "./gaps/classes.ts";
 import { type Gap, gapsOf, kernel, type Stepper } from "./gaps/gaps.ts";
 import { type LocalSpecification, loadSpecification } from "./gaps/local-specification.ts";
@@ -94,7 +93,7 @@ describe("a kernel that does less stands out", () => {
   const isLeader: Parameters<typeof without>[0] = (process) =>
     process.kind === "up" && process.state.role.kind === "leader";
 
-  sampleInCi(2).each<[string, Name, Stepper, RegExp]>([
+  it.each<[string, Name, Stepper, RegExp]>([
     [
       "no leader steps down where it hears no quorum",
       "four voters",

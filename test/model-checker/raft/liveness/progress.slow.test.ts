@@ -14,7 +14,6 @@ import { initialWorld, perform, type World } from "../../../../model-checker/raf
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { parseAction } from "../../../../model-checker/raft/trace/schedule.ts";
 import { goals, PROGRESS } from "../../../../spec/index.ts";
-import { sampleInCi, someInCi } from "../../../tools/ci-sample.ts";
 import { progressVerdictsOn } from "../../engine/verdicts.ts";
 import { decideByReference } from "./progress-oracle.ts";
 
@@ -50,7 +49,7 @@ const scopes: Readonly<Record<string, Partial<Bounds>>> = {
 };
 
 describe("the engine agrees with the oracle", () => {
-  for (const [name, change] of someInCi(Object.entries(scopes), 4)) {
+  for (const [name, change] of Object.entries(scopes)) {
     test(name, async () => {
       const bounds = { ...least, ...change };
       const { demanded, atRest, length } = decideByReference(bounds);
@@ -73,7 +72,7 @@ describe("the kernel makes progress in every fair run", () => {
     "three servers, two terms": { ...plain, servers: 3, terms: 2, messages: 3 },
     "three servers and pre-votes": { servers: 3, messages: 4 },
   };
-  sampleInCi(5).each(Object.entries({ ...scopes, ...larger }))("%s", async (_, change) => {
+  test.each(Object.entries({ ...scopes, ...larger }))("%s", async (_, change) => {
     const { verdict, stoppedBy } = await check({ bounds: { ...least, ...change }, fair: true });
     expect({ verdict, stoppedBy }).toEqual({ verdict: "exhausted", stoppedBy: null });
   });
@@ -82,7 +81,7 @@ describe("the kernel makes progress in every fair run", () => {
 /** Progress of a state without its messages implies progress with them. */
 describe("where what is in flight arrives, instead of being lost", () => {
   const names = ["everything on", "loss and duplicates", "asynchronous storage, a crash"];
-  for (const name of someInCi(names, 1)) {
+  for (const name of names) {
     test(name, () => {
       const bounds = { ...least, ...scopes[name] };
       const { demanded, length } = decideByReference(bounds, "arrives");
@@ -98,21 +97,18 @@ describe("a kernel that gets stuck has a shortest counterexample", () => {
     ["lost-entries-not-resent", "after one loss", plain, 3],
     ["assume-peers-up-to-date", "in term 2", { ...plain, terms: 2, log: 2, loss: true }, 4],
   ];
-  sampleInCi(1).each(bugs)(
-    "%s, %s: engine and oracle agree",
-    async (name, _when, change, steps) => {
-      const kernel = await kernelWith(bugNamed(name));
-      const verdicts = await progressVerdictsOn(kernel, { ...least, ...change });
-      expect(verdicts.length).toBe(5);
-      for (const { route, property, length, isReplayed } of verdicts) {
-        expect({ property, length, isReplayed }, route).toEqual({
-          property: PROGRESS,
-          length: steps,
-          isReplayed: true,
-        });
-      }
-    },
-  );
+  test.each(bugs)("%s, %s: engine and oracle agree", async (name, _when, change, steps) => {
+    const kernel = await kernelWith(bugNamed(name));
+    const verdicts = await progressVerdictsOn(kernel, { ...least, ...change });
+    expect(verdicts.length).toBe(5);
+    for (const { route, property, length, isReplayed } of verdicts) {
+      expect({ property, length, isReplayed }, route).toEqual({
+        property: PROGRESS,
+        length: steps,
+        isReplayed: true,
+      });
+    }
+  });
 
   const beyond: readonly (readonly [string, string, Partial<Bounds>])[] = [
     [
@@ -142,15 +138,12 @@ describe("a kernel that gets stuck has a shortest counterexample", () => {
     expect(missingGoals({ ...world, kernel })).toContain("Leader Followed");
   });
 
-  sampleInCi(1).each(beyond)(
-    "%s, with %s: all modes of the engine agree",
-    async (name, _, change) => {
-      const kernel = await kernelWith(bugNamed(name));
-      const verdicts = await progressVerdictsOn(kernel, { ...least, ...change }, false);
-      expect(verdicts.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));
-      expect(new Set(verdicts.map(({ length }) => length)).size).toBe(1);
-    },
-  );
+  test.each(beyond)("%s, with %s: all modes of the engine agree", async (name, _, change) => {
+    const kernel = await kernelWith(bugNamed(name));
+    const verdicts = await progressVerdictsOn(kernel, { ...least, ...change }, false);
+    expect(verdicts.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));
+    expect(new Set(verdicts.map(({ length }) => length)).size).toBe(1);
+  });
 });
 
 describe("a bug that stops one thing for ever is found", () => {
@@ -174,7 +167,7 @@ describe("a bug that stops one thing for ever is found", () => {
       within: { ...plain, servers: 3, snapshots: 1, messages: 4 },
     },
   ];
-  sampleInCi(1).each(bugs)("$name", async (bug) => {
+  test.each(bugs)("$name", async (bug) => {
     const kernel = await kernelWith(bug);
     const verdicts = await progressVerdictsOn(kernel, { ...least, ...bug.within }, false);
     expect(verdicts.map(({ property }) => property)).toEqual(Array(4).fill(PROGRESS));

@@ -1,14 +1,13 @@
 /** The checks catch every seeded bug that is not marked as an exception. */
-import { describe, expect } from "vitest";
+import { describe, expect, it } from "vitest";
 import { bugs } from "../../../../../model-checker/raft/catalog/bugs/index.ts";
 import { check } from "../../../../../model-checker/raft/check/check.ts";
 import { CONFORMANCE } from "../../../../../model-checker/raft/conformance/contract.ts";
 import { KERNEL_INVARIANTS } from "../../../../../model-checker/raft/model/evaluate.ts";
-import { sampleInCi } from "../../../../tools/ci-sample.ts";
 import { optionsFor, propertyViolatedBy, propertyViolatedIn } from "./violated-property.ts";
 
 describe("the check of a bug", () => {
-  sampleInCi(30).each(bugs.filter(({ breaks }) => breaks !== null))(
+  it.each(bugs.filter(({ breaks }) => breaks !== null))(
     "$name finds $breaks, and a step that tla/Raft.tla forbids unless it is open",
     async (bug) => {
       const own = await optionsFor(bug);
@@ -28,7 +27,7 @@ describe("the check of a bug", () => {
     },
   );
 
-  sampleInCi(1).each(bugs.filter(({ breaks }) => breaks === null))(
+  it.each(bugs.filter(({ breaks }) => breaks === null))(
     "$name finds nothing yet; when it does, say what in `breaks`",
     async (bug) => {
       expect(await propertyViolatedBy(bug)).toBeNull();

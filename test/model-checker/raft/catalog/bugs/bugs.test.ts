@@ -1,4 +1,4 @@
-/** Every seeded bug applies to the current kernel; a few are model-checked. */
+/** Every seeded bug applies to the current kernel. `bugs.slow.test.ts` model-checks them. */
 import { stripTypeScriptTypes } from "node:module";
 import { describe, expect, it } from "vitest";
 import { bugNamed, bugs } from "../../../../../model-checker/raft/catalog/bugs/index.ts";
@@ -8,10 +8,7 @@ import { CONFORMANCE } from "../../../../../model-checker/raft/conformance/contr
 import { KERNEL_INVARIANTS } from "../../../../../model-checker/raft/model/evaluate.ts";
 import { realKernel } from "../../../../../model-checker/raft/model/kernel.ts";
 import { always, FAIR_PROGRESS, PROGRESS, sometimes } from "../../../../../spec/index.ts";
-import { sampled } from "../../../../tools/seed.ts";
-import { propertyViolatedBy } from "./violated-property.ts";
 
-const SAMPLE = 12;
 const sources = kernelSources();
 
 describe("a bug", () => {
@@ -19,10 +16,6 @@ describe("a bug", () => {
     const changed = [...withBug(sources, bug)].filter(([path, text]) => text !== sources.get(path));
     expect(changed.length).toBeGreaterThan(0);
     for (const [, text] of changed) expect(() => stripTypeScriptTypes(text)).not.toThrow();
-  });
-
-  it.each(sampled(bugs, SAMPLE))("$name is shown by a check", async (bug) => {
-    expect(await propertyViolatedBy(bug)).toBe(bug.breaks);
   });
 });
 

@@ -2,8 +2,7 @@
 import { expect, test } from "vitest";
 import { check, scopeNamed, scopeOptions, scopes } from "../../../../../model-checker/index.ts";
 import { judgeCanary } from "../../../../../model-checker/raft/check/canary.ts";
-import { sampleInCi } from "../../../../tools/ci-sample.ts";
-import { IN_SLOW_TIER, IN_THIS_RUN } from "./slow-tier.ts";
+import { IN_SLOW_TIER } from "./slow-tier.ts";
 
 /** Witnesses that a scope reaches, although it does not declare them. */
 const ALSO_REACHED: Record<string, string[]> = {
@@ -18,10 +17,10 @@ const ALSO_REACHED: Record<string, string[]> = {
   "snapshot-members": ["snapshot during a change", "vote for a stranger"],
 };
 
-test("CI exhausts every scope on progress, whose proof ends on paper", () => {
+test("the slow tier exhausts every scope on progress, whose proof ends on paper", () => {
   const unproved = scopes.filter(({ progress, fair }) => progress || fair);
   expect(unproved.length).toBeGreaterThan(1);
-  expect(unproved.filter((it) => !IN_THIS_RUN.includes(it)).map(({ name }) => name)).toEqual([]);
+  expect(unproved.filter((it) => !IN_SLOW_TIER.includes(it)).map(({ name }) => name)).toEqual([]);
 });
 
 test("a scope of the slow tier has each witness of the others", () => {
@@ -33,7 +32,7 @@ test("a scope of the slow tier has each witness of the others", () => {
   expect(all.filter((it) => !reached.includes(it))).toEqual([]);
 });
 
-sampleInCi(1).each(Object.entries(ALSO_REACHED))("%s also reaches %j", async (name, witnesses) => {
+test.each(Object.entries(ALSO_REACHED))("%s also reaches %j", async (name, witnesses) => {
   const short = { witnesses, conform: false, progress: false, maxStates: 100_000, threads: 1 };
   const { unreached } = await check({ ...scopeOptions(scopeNamed(name)!), ...short });
   expect(witnesses.filter((it) => unreached.includes(it))).toEqual([]);
@@ -44,7 +43,7 @@ const others = scopes.flatMap((scope) =>
   (scope.canaries ?? []).filter((bug) => !caught.includes(bug)).map((bug) => ({ scope, bug })),
 );
 
-sampleInCi(1).each(others)(
+test.each(others)(
   "$scope.name catches $bug, which no scope of the slow tier has",
   async ({ scope, bug }) => {
     const { status } = await judgeCanary({ ...scopeOptions(scope), threads: 1 }, bug);

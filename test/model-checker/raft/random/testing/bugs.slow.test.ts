@@ -1,11 +1,10 @@
 /** Random schedules find bugs of every kind. What they cannot find, exhaustive checks do. */
 import { bugNamed, fuzzKernel, kernelWith } from "quorate/testing";
-import { expect } from "vitest";
-import { sampleInCi } from "../../../../tools/ci-sample.ts";
+import { expect, it } from "vitest";
 
 const RUNS = 20_000;
 
-sampleInCi(3).each([
+it.each([
   "vote-twice",
   "figure-8",
   "truncate-always",
@@ -26,7 +25,7 @@ sampleInCi(3).each([
   expect(violation).not.toBeNull();
 });
 
-sampleInCi(1).each(["blocking-learner-never-campaigns", "stale-leader-refuses-pre-votes"])(
+it.each(["blocking-learner-never-campaigns", "stale-leader-refuses-pre-votes"])(
   "%s leaves a live quorum without a leader",
   async (name) => {
     const kernel = await kernelWith(bugNamed(name));

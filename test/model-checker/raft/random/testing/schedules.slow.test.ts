@@ -1,6 +1,5 @@
-/** Many adversarial schedules with 3 voters, and outside of CI with 5. */
+/** Many adversarial schedules with 3 and with 5 voters. */
 
-import { IS_SAMPLE } from "../../../../tools/ci-sample.ts";
 import { testSchedules } from "./many-schedules.ts";
 
-testSchedules(IS_SAMPLE ? [3] : [3, 5]);
+testSchedules([3, 5]);

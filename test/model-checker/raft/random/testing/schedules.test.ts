@@ -1,5 +1,5 @@
 /**
- * A few adversarial schedules of real kernels, drawn anew by each `npm test`. `QUORATE_RUNS` makes
+ * A few adversarial schedules of real kernels, drawn by the seed of the run. `QUORATE_RUNS` makes
  * them more.
  */
 

@@ -12,7 +12,6 @@ import { replay } from "../../../../../model-checker/index.ts";
 import type { Patch } from "../../../../../model-checker/raft/catalog/bugs/bug.ts";
 import { simulate } from "../../../../../model-checker/raft/random/adversary/adversary.ts";
 import { shrinkRun } from "../../../../../model-checker/raft/random/testing/shrink-run.ts";
-import { sampleInCi } from "../../../../tools/ci-sample.ts";
 
 const knownByIndex: Patch = {
   name: "snapshot-known-by-index",
@@ -20,7 +19,7 @@ const knownByIndex: Patch = {
   replace: "const isKnown = index >= baseIndex(log) && index <= log.entries.length;",
 };
 
-sampleInCi(1).each([
+it.each([
   { bug: knownByIndex, voters: 5, most: 20 },
   { bug: bugNamed("install-keeps-conflicting-log"), voters: 7, most: 20 },
   { bug: bugNamed("no-joint-consensus"), voters: 5, most: 8 },

@@ -5,11 +5,8 @@ import { expect, it } from "vitest";
 import { step } from "../../../../../kernel/index.ts";
 import { messageKinds } from "../../../../../spec/stale-messages.ts";
 import { planWith } from "../../../../cli/verify/reports.ts";
-import { IS_SAMPLE, sampleInCi } from "../../../../tools/ci-sample.ts";
 
-/** In CI, the few runs of `steps.test.ts` stand for those of the kernel. */
-const only = [IS_SAMPLE ? "steps/sessions-500-runs" : "steps"];
-const parts = planWith({ plan: "quick", only }).selected;
+const parts = planWith({ plan: "quick", only: ["steps"] }).selected;
 
 it.each(parts)("$id passes, and reaches its witnesses", async ({ compute }) => {
   const outcome = await compute!();
@@ -47,7 +44,7 @@ async function violationOf(kernel: typeof realKernel, name: string): Promise<Ste
   return null;
 }
 
-sampleInCi(3).each([
+it.each([
   [
     "a quorum of at most four",
     "present * 2 > voters.length",
@@ -88,21 +85,18 @@ sampleInCi(3).each([
 // A stale pre-vote request or refusal is handled like one of the current term.
 const kinds = messageKinds.filter((kind) => !kind.startsWith("pre-vote"));
 
-sampleInCi(2).each(kinds)(
-  "a kernel that takes a stale %s for a current one is caught",
-  async (kind) => {
-    const lenient: typeof step = (config, state, event) => {
-      const isStale =
-        event.kind === "message" &&
-        event.message.kind === kind &&
-        event.message.term < state.currentTerm;
-      if (!isStale) return step(config, state, event);
-      return step(config, state, {
-        ...event,
-        message: { ...event.message, term: state.currentTerm },
-      });
-    };
-    const violation = await violationOf({ ...realKernel, step: lenient }, kind);
-    expect(violation?.event).toMatchObject({ message: { kind } });
-  },
-);
+it.each(kinds)("a kernel that takes a stale %s for a current one is caught", async (kind) => {
+  const lenient: typeof step = (config, state, event) => {
+    const isStale =
+      event.kind === "message" &&
+      event.message.kind === kind &&
+      event.message.term < state.currentTerm;
+    if (!isStale) return step(config, state, event);
+    return step(config, state, {
+      ...event,
+      message: { ...event.message, term: state.currentTerm },
+    });
+  };
+  const violation = await violationOf({ ...realKernel, step: lenient }, kind);
+  expect(violation?.event).toMatchObject({ message: { kind } });
+});

@@ -1,0 +1,5 @@
+/** The scopes of the slow tier. */
+import { testScopes } from "./matrix.ts";
+import { IN_SLOW_TIER } from "./slow-tier.ts";
+
+testScopes((scope) => IN_SLOW_TIER.includes(scope));
