@@ -13,7 +13,6 @@ import type { LogFunction } from "../interfaces/log.ts";
 import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
 import { Durations } from "../metrics/exposition.ts";
-import { isLocal } from "../outcomes/shared-failure.ts";
 import { type Diagnosis, tagged, within } from "../participation/codes.ts";
 import { diagnose } from "../storage/errors.ts";
 
@@ -75,7 +74,7 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
         Effect.map((result) => offer(input(result))),
         // The storage of a program in JavaScript may fail with another class.
         Effect.catch((it) =>
-          fail(it instanceof StorageError ? it : new StorageError(diagnose(it))),
+          fail(it instanceof StorageError ? it : new StorageError(diagnoseForeign(it))),
         ),
         Effect.catchCause((cause) => fail(Cause.squash(cause))),
       ),
@@ -95,13 +94,17 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   return { ...parts, offer, fork, run, whenStored, whenSettled, fail, shutDown };
 });
 
+/** It need not be an `Error`. */
+function diagnoseForeign(failure: { readonly message?: unknown } | undefined): Diagnosis {
+  return diagnose(failure instanceof Error ? failure : (failure?.message ?? failure));
+}
+
 /** Only unexpected errors get a stack trace. */
 function failureOf(error: unknown): Diagnosis {
   const found = diagnose(error);
   if (error instanceof JournalError) return within("the journal failed", found);
   if (error instanceof StorageError) return within("the storage failed", found);
-  const isExpected = found.code !== undefined || isLocal(error);
-  const why = isExpected ? found : { message: Cause.pretty(Cause.die(error)) };
+  const why = found.code !== undefined ? found : { message: Cause.pretty(Cause.die(error)) };
   return within("the server failed", why);
 }
 
