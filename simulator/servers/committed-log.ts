@@ -67,6 +67,12 @@ export class CommittedLog {
     return judge;
   }
 
+  /** Whether a later version of the machine may be in force. A backup can bring one along. */
+  mayHaveVersionAbove(version: number): boolean {
+    const records = this.#entries.map(ledgerRecordOf).filter((it) => it !== "unknown");
+    return this.start > 0 || records.some((it) => it?.kind === "opening" && it.version > version);
+  }
+
   leads(id: ServerId, term: Term): void {
     const known = this.leaders.get(term);
     if (known === id) return;

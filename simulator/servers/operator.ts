@@ -167,10 +167,12 @@ export class Operator {
   }
 
   #runRightCode(computer: Computer): boolean {
-    const { stage, options, version } = this.#site;
+    const { stage, options, version, log } = this.#site;
     const { run, isEarlier } = computer;
     if (!options.hasUpgrade || !isEarlier || run === null || run.differs) return false;
-    if (run.release.version === version && !run.hasMetMended) return false;
+    const own = run.release.version;
+    const lacksVersion = own < version && log.mayHaveVersionAbove(own);
+    if (!lacksVersion && !run.hasMetMended) return false;
     stage.count("rollbacks refused");
     stage.spawn(deploy(computer, false, "stop"));
     return true;
