@@ -3,7 +3,6 @@ import * as Schema from "effect/Schema";
 import { EXIT } from "../common/exit-codes.ts";
 import { quoted } from "../common/shell-quote.ts";
 import type { LinkName } from "./links.ts";
-import { type Variant, variantArguments } from "./variant.ts";
 
 /** Only `passed` supports a claim. */
 export const RESULTS = [
@@ -80,21 +79,6 @@ export class Crash extends Error {
 export function resultOf(code: Printed<unknown>["code"], isAsClaimed: boolean): Result {
   if (code === EXIT.limit) return "inconclusive";
   return code === EXIT.ok && isAsClaimed ? "passed" : "failed";
-}
-
-/** A part whose work is `compute`, in a process of its own. */
-export function computed(claim: Claim, variant: Variant, compute: () => Promise<Outcome>): Part {
-  const run: Part["run"] = async ({ quorate }) => {
-    const { code, data } = await quorate([
-      "verify",
-      "--compute",
-      claim.id,
-      ...variantArguments(variant),
-    ]);
-    if (code !== EXIT.ok) throw new Crash(`its process ended with code ${code}`, "");
-    return Schema.decodeUnknownSync(Outcome)(data);
-  };
-  return { ...claim, run, compute };
 }
 
 export function commandOf(args: readonly string[]): string {

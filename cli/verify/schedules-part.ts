@@ -4,8 +4,8 @@ import { counted } from "../../lib/text/format.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { unreachedGap } from "../common/judge.ts";
 import { grouped } from "../common/progress.ts";
-import { type Claim, computed, type Outcome, outcome, type Part } from "./part.ts";
-import { bugOf, kernelOf, type Variant } from "./variant.ts";
+import { type Claim, type Outcome, outcome, type Part } from "./part.ts";
+import { bugOf, computed, kernelOf, type Variant } from "./variant.ts";
 
 const SEED = 20140522;
 const TACTICS = 150;

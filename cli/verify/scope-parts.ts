@@ -6,8 +6,8 @@ import type { Scope } from "../../model-checker/raft/catalog/scopes.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { boundsPhrases, omissionPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { CONFORMANCE } from "./links.ts";
-import { type Claim, commandOf, computed, type Part } from "./part.ts";
-import { type Variant, variantArguments } from "./variant.ts";
+import { type Claim, commandOf, type Part } from "./part.ts";
+import { computed, type Variant, variantArguments } from "./variant.ts";
 
 /** Only the process of a part needs the model checker. */
 const checks = () => import("./scope-checks.ts");

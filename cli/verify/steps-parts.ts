@@ -5,8 +5,8 @@ import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { staleArrivals } from "../../spec/stale-messages.ts";
 import { unreachedGap } from "../common/judge.ts";
 import { grouped } from "../common/progress.ts";
-import { type Claim, computed, type Outcome, outcome, type Part } from "./part.ts";
-import { kernelOf, type Variant } from "./variant.ts";
+import { type Claim, type Outcome, outcome, type Part } from "./part.ts";
+import { computed, kernelOf, type Variant } from "./variant.ts";
 
 const SEED = 20140522;
 /** Runs that stay smaller, or never get this far, test little. */

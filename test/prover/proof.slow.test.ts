@@ -1,7 +1,8 @@
 /** The whole proof. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { quorateProcess } from "../cli/run.ts";
+import { sourceParts } from "../../cli/verify/source-part.ts";
+import { expectPassed } from "../cli/verify/run-part.ts";
 
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 
@@ -33,10 +34,9 @@ function statementAt(place: string): string {
 }
 
 it("every cluster of the kernel is safe", { timeout: 1_800_000 }, async () => {
-  const { code, stdout } = await quorateProcess(["prove", "--json", "--quiet", "--workers", "1"]);
-  const proof = JSON.parse(stdout);
+  const proof = await expectPassed(sourceParts(null)[0]!);
   expect(proof.cases.filter((it: { verdict: string }) => it.verdict !== "proved")).toEqual([]);
-  expect([code, proof.verdict, proof.isWhole]).toEqual([0, "proved", true]);
+  expect([proof.verdict, proof.isWhole]).toEqual(["proved", true]);
   expect(proof.unexecuted.map(statementAt).sort()).toEqual(Object.values(UNEXECUTED).flat().sort());
   expect(Object.keys(proof.theorem.properties)).toContain("State Machine Safety");
   expect(proof.trusted.join()).toContain("kernel/vector.ts behaves as a sequence");

@@ -1,38 +1,20 @@
-/** RaftHosts.tla and RaftReads.tla: their instances, their weakenings, and their proofs in shards. */
+/** RaftHosts.tla and RaftReads.tla: their weakenings, and their proofs in shards. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { explore } from "../../tla-checker/exploration/explore.ts";
-import { loadFile } from "../../tla-checker/load.ts";
 import { assumedBy } from "../../tla-checker/proof/conditions.ts";
 import { readProof } from "../../tla-checker/proof/module-proof.ts";
 import { prove, type Shard } from "../../tla-checker/proof/prove.ts";
 import type { Solver } from "../../tla-checker/proof/solver.ts";
-import { FOLDERS, hostCases, pathsOf } from "../tools/tla-cases.ts";
+import { FOLDERS } from "../tools/tla-cases.ts";
 import { guardsOfHosts, weakenings } from "./host-weakenings.ts";
 import { outlineOf } from "./proof-outline.ts";
 
 describe("RaftHosts.tla", () => {
-  it.each(hostCases())("$config has TLC's counts, and reaches its witnesses", async (model) => {
-    const { module, config } = pathsOf(model);
-    const result = await explore(await loadFile(module, config));
-    const { generated, distinct, depth } = model;
-    expect(result.violation).toBe(null);
-    expect(result).toMatchObject({ verdict: "exhausted", generated, distinct, depth });
-    expect(result.witnesses.length).toBeGreaterThan(8);
-  });
-
   it("has for each guard a condition that fails without it, or another reason", async () => {
     const guards = (await guardsOfHosts()).map(({ definition, drop }) => ({ definition, drop }));
     expect(weakenings.map(({ definition, drop }) => ({ definition, drop }))).toEqual(guards);
     expect(weakenings.filter(({ breaks, neededBy }) => !breaks === !neededBy)).toEqual([]);
   });
-});
-
-it("a lease of RaftReads.tla is held, outlives a crash, and ends in both ways", async () => {
-  const path = join(FOLDERS.raft, "MCRaftHostsLease");
-  const result = await explore(await loadFile(`${path}.tla`, `${path}.cfg`));
-  expect(result).toMatchObject({ verdict: "exhausted", violation: null, distinct: 13_779 });
-  expect(result.witnesses).toHaveLength(4);
 });
 
 describe("the proof of RaftReads.tla", async () => {

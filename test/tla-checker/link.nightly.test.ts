@@ -2,19 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { explore, simulate } from "../../tla-checker/index.ts";
 import { SEED } from "../tools/seed.ts";
-import {
-  BROKEN_LINK,
-  DEPTH,
-  expectExhausted,
-  loadLink,
-  NIGHTLY,
-  WALKS,
-  WEAKENINGS,
-} from "./link.ts";
+import { BROKEN_LINK, DEPTH, loadLink, WALKS, WEAKENINGS } from "./link.ts";
 
 const OPTIONS = { seed: SEED, walks: 500, depth: DEPTH };
-
-it.each(NIGHTLY)("the link holds in all states of %s", expectExhausted);
 
 it.each(WALKS)("the link holds in many random walks of %s", async (config) => {
   const { verdict, violation, repeat } = await simulate(await loadLink(config), OPTIONS);

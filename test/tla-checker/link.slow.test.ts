@@ -2,27 +2,14 @@
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { simulate } from "../../tla-checker/index.ts";
 import { parseConfig } from "../../tla-checker/syntax/config.ts";
-import {
-  DEPTH,
-  expectExhausted,
-  INSTANCES,
-  loadLink,
-  NIGHTLY,
-  read,
-  rowOf,
-  WALKS,
-} from "./link.ts";
+import { INSTANCES, read, rowOf, WALKS } from "./link.ts";
 import { exploreEdited, substitute } from "./raft.ts";
 
 const witnessesOf = (config: string): readonly string[] =>
   parseConfig(config, read(config)).witnesses.map(({ name }) => name);
 
 describe("the link holds, and every witness is reached", () => {
-  const small = INSTANCES.filter((it) => !NIGHTLY.includes(it));
-  it.each(small)("in all states of %s", expectExhausted);
-
   // The nightly test takes the longer detours.
   it("one event away from the run in which all features meet", async () => {
     const config = "RaftImplementsCoreAllFeatures.cfg";
@@ -31,14 +18,6 @@ describe("the link holds, and every witness is reached", () => {
       (folder) => substitute(join(folder, config), "MaxDetour = 2", "MaxDetour = 1"),
     );
     expect([verdict, violation?.name]).toEqual(["exhausted", undefined]);
-  });
-
-  // The seed is fixed, because a few walks may miss a witness. The nightly test draws its seed.
-  it("in random walks with membership changes", async () => {
-    const config = "RaftWalksMembership.cfg";
-    const options = { seed: 1, walks: 20, depth: DEPTH };
-    const { verdict, violation } = await simulate(await loadLink(config), options);
-    expect([verdict, violation?.name]).toEqual(["simulated", undefined]);
   });
 });
 

@@ -3,8 +3,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect } from "vitest";
-import { explore, loadFile, type TlaModel } from "../../tla-checker/index.ts";
+import { loadFile, type TlaModel } from "../../tla-checker/index.ts";
 import { FOLDERS } from "../tools/tla-cases.ts";
 import { loadEdited, substitute } from "./raft.ts";
 
@@ -62,10 +61,3 @@ export const rowOf = (config: string): string | undefined =>
   read("README.md")
     .split("\n")
     .find((line) => line.startsWith(`| \`${config.replace(".cfg", "")}\` |`));
-
-/** The refinement holds in every state, and these are as many as the README says. */
-export async function expectExhausted(config: string): Promise<void> {
-  const { verdict, violation, distinct } = await explore(await loadLink(config));
-  expect([verdict, violation?.name]).toEqual(["exhausted", undefined]);
-  expect(rowOf(config)).toContain(`| ${distinct.toLocaleString("en-US")} |`);
-}

@@ -25,19 +25,10 @@ it("the package z3-solver names the hypotheses that a refutation needs", async (
 });
 
 describe("the core of Raft", () => {
-  it("keeps its invariant in a run with three changes of members and two leaders", async () => {
-    const file = join(FOLDERS.raft, "MCRaftCoreRun.tla");
-    const { verdict, distinct } = await explore(await loadFile(file, file.replace(".tla", ".cfg")));
-    expect(verdict).toBe("exhausted");
-    // One state for each step of the run, and the first.
-    expect(distinct).toBe(24);
-  });
-
-  it("takes for granted only what holds of the configurations of Raft.tla", async () => {
+  it("has an instance that tests what it assumes of configurations", async () => {
     const file = join(FOLDERS.raft, "MCRaftNear.tla");
     const model = await loadFile(file, file.replace(".tla", ".cfg"));
     expect(model.assumptions.map(({ name }) => name)).toContain("JointConsensusIsNear");
-    expect((await explore(model)).verdict).toBe("exhausted");
   });
 });
 

@@ -1,15 +1,12 @@
-/** The bounded instances of the specification have the states that TLC counts. */
+/** The bounded instances of the specification have TLC's graphs. `parts.ts` compares counts. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { explore } from "../../tla-checker/exploration/explore.ts";
 import { loadFile } from "../../tla-checker/load.ts";
 import { FOLDERS, pathsOf, raftCases, readGraphs } from "../tools/tla-cases.ts";
 import { graphOf } from "./graph.ts";
 
 const cases = raftCases();
-/** The others take up to minutes each: see raft-counts.nightly.test.ts. */
-const small = cases.filter(({ generated }) => (generated ?? 0) <= 60_000);
 
 describe("the instances of the specification", () => {
   it("are all counted", () => {
@@ -28,14 +25,6 @@ describe("the instances of the specification", () => {
     );
     const line = `TLC: ${generated} states generated, ${distinct} distinct, depth ${model.depth}.`;
     expect(readFileSync(join(model.folder, model.config), "utf8")).toContain(line);
-  });
-
-  it.each(small)("$config: TLC's counts, and nothing violated", async (model) => {
-    const { module, config } = pathsOf(model);
-    const result = await explore(await loadFile(module, config));
-    expect(result.violation).toBe(null);
-    const { generated, distinct, depth } = model;
-    expect(result).toMatchObject({ verdict: "exhausted", generated, distinct, depth });
   });
 });
 

@@ -1,4 +1,4 @@
-/** The larger instances of RaftLiveness.tla, and the edits that violate its properties. */
+/** The edits that violate the properties of RaftLiveness.tla in its larger instances. */
 import { testLiveness } from "./raft-liveness.ts";
 
 testLiveness(true);

@@ -1,4 +1,4 @@
-/** Each liveness property of the specification holds in a small instance. */
+/** Each liveness property of the specification has instances, and an edit that violates it. */
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import { FOLDERS, livenessCases, weakenedLivenessCases } from "../tools/tla-cases.ts";

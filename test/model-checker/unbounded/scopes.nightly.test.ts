@@ -1,17 +1,17 @@
 /** The claims of `model-checker/unbounded/README.md`: scopes, certificates and canaries. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { SAME_WHEN_LIFTED } from "../../../cli/verify/plan.ts";
+import { planOf, SAME_WHEN_LIFTED } from "../../../cli/verify/plan.ts";
 import {
   checkUnbounded,
   replay,
   scopeNamed,
   scopeOptions,
   scopes,
-  verifyCertificate,
 } from "../../../model-checker/index.ts";
 import { bugNamed } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
+import { expectPassed } from "../../cli/verify/run-part.ts";
 
 const page = readFileSync(
   new URL("../../../model-checker/unbounded/README.md", import.meta.url),
@@ -20,14 +20,17 @@ const page = readFileSync(
 const decided = /<!-- decided -->(.*)<!-- end of decided -->/s.exec(page)![1]!;
 const names = [...new Set(decided.match(/(?<=`)\w[\w-]*(?=`)/g))];
 
-it.each(names)("%s is verified, and its certificate is accepted", async (name) => {
-  const bounded = { conform: false, progress: false, fair: false };
-  const options = { ...scopeOptions(scopeNamed(name)!), ...bounded };
-  const { verdict, unreached, boxes, certificate } = await checkUnbounded(options);
-  expect([verdict, unreached]).toEqual(["verified", []]);
+const parts = planOf({ plan: "full", bug: null, only: ["unbounded"] }).selected;
+
+it("the page names the scopes of the full plan", () => {
+  expect(names.map((name) => `unbounded/${name}`).sort()).toEqual(parts.map(({ id }) => id).sort());
+});
+
+it.each(parts)("$id is verified, and its certificate is accepted", async (part) => {
+  const { boxes } = await expectPassed(part);
+  const name = part.id.split("/")[1];
   const row = decided.split("\n").find((line) => line.startsWith(`| \`${name}\` |`));
   if (row !== undefined) expect(row).toContain(`| ${boxes.toLocaleString("en-US")} |`);
-  expect(await verifyCertificate(options, certificate!)).toMatchObject({ verdict: "accepted" });
 });
 
 it("clients is verified with three terms", async () => {
