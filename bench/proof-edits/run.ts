@@ -3,30 +3,32 @@
  * `quorate prove`. Arguments select edits by name. The exit code is 1 if one of them is proved.
  */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "../../cli/common/package-files.ts";
+import { type Edit, plant } from "../planted-edit.ts";
 
-interface Edit {
+interface ProofEdit extends Edit {
   readonly name: string;
-  readonly file: string;
-  readonly from: string;
-  readonly to: string;
   /** For `--case`. One case that fails denies the theorem, so the others need not run. */
   readonly cases: readonly string[];
+  /** What the prover says, unless it refutes the edit. */
+  readonly verdict?: "refused" | "unknown";
 }
 
 const FOLDERS = ["kernel", "host", "state-machine"];
 
-function decide(
-  { name, file, from, to, cases }: Edit,
-  copy: string,
-): { verdict: string; summary: string } {
+export const proofEdits: readonly ProofEdit[] = JSON.parse(
+  readFileSync(new URL("edits.json", import.meta.url), "utf8"),
+);
+
+export function decide(edit: ProofEdit): { verdict: string; summary: string } {
+  const { name, cases } = edit;
+  using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-edit-"));
+  const copy = folder.path;
   for (const it of FOLDERS) cpSync(join(ROOT, it), join(copy, it), { recursive: true });
-  const parts = readFileSync(join(copy, file), "utf8").split(from);
-  if (parts.length !== 2) throw new Error(`${name}: ${file} must have its text exactly once`);
-  writeFileSync(join(copy, file), parts.join(to));
+  plant(copy, edit);
   const args = [join(ROOT, "cli/main.ts"), "prove", "--json", "--quiet", "--workers", "1"];
   for (const it of FOLDERS) args.push(`--${it}`, join(copy, it));
   for (const it of cases) args.push("--case", it);
@@ -36,23 +38,16 @@ function decide(
   return proof;
 }
 
-const all: readonly Edit[] = JSON.parse(
-  readFileSync(new URL("edits.json", import.meta.url), "utf8"),
-);
-const names = process.argv.slice(2);
-const unknown = names.find((name) => !all.some((it) => it.name === name));
-if (unknown !== undefined) throw new Error(`no edit has the name ${unknown}`);
-
-const counts = new Map<string, number>();
-for (const edit of all.filter(({ name }) => names.length === 0 || names.includes(name))) {
-  const copy = mkdtempSync(join(tmpdir(), "quorate-edit-"));
-  try {
-    const { verdict, summary } = decide(edit, copy);
+if (import.meta.main) {
+  const names = process.argv.slice(2);
+  const unknown = names.find((name) => !proofEdits.some((it) => it.name === name));
+  if (unknown !== undefined) throw new Error(`no edit has the name ${unknown}`);
+  const counts = new Map<string, number>();
+  for (const edit of proofEdits.filter(({ name }) => names.length === 0 || names.includes(name))) {
+    const { verdict, summary } = decide(edit);
     counts.set(verdict, (counts.get(verdict) ?? 0) + 1);
     console.log(`${edit.name}: ${summary}`);
-  } finally {
-    rmSync(copy, { recursive: true });
   }
+  console.log([...counts].map(([verdict, count]) => `${count} ${verdict}`).join(", "));
+  process.exitCode = counts.has("proved") ? 1 : 0;
 }
-console.log([...counts].map(([verdict, count]) => `${count} ${verdict}`).join(", "));
-process.exitCode = counts.has("proved") ? 1 : 0;

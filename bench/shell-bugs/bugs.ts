@@ -5,12 +5,7 @@
  */
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-
-export interface Edit {
-  readonly file: string;
-  readonly from: string;
-  readonly to: string;
-}
+import type { Edit } from "../planted-edit.ts";
 
 export interface ShellBug {
   /** The name of its file. */
@@ -30,10 +25,3 @@ function bugsIn(file: string): readonly ShellBug[] {
 export const shellBugs: readonly ShellBug[] = globSync(join(import.meta.dirname, "*.json"))
   .sort()
   .flatMap(bugsIn);
-
-/** Throws unless `from` occurs exactly once. */
-export function edited(text: string, { file, from, to }: Edit): string {
-  const parts = text.split(from);
-  if (parts.length !== 2) throw new Error(`${file} has ${parts.length - 1} times: ${from}`);
-  return parts.join(to);
-}

@@ -24,14 +24,10 @@ function printed(seconds: number, ...args: string[]) {
 }
 
 const sources = kernelSources();
-const mutants = sampled(
+const drawn = sampled(
   allMutations(sources).filter(({ path }) => FILES.test(path)),
   MUTANTS,
 );
-const searches: string[] = [];
-const verdicts: string[] = [];
-/** The mutants about which this test says nothing. */
-const unjudged: string[] = [];
 
 /** The folder of a kernel with these sources, and what the main scope says of it. */
 function checked(texts: ReadonlyMap<string, string>) {
@@ -51,22 +47,29 @@ it("a copy without a mutation is searched", { timeout: 200_000 }, () => {
   expect(checked(sources).verdict).toBeOneOf(["verified", "limit"]);
 });
 
-it.each(mutants)("$path at $start", { timeout: 3_600_000 }, (mutation) => {
-  const { kernel, verdict: found } = checked(withMutation(sources, mutation));
-  searches.push(found ?? "without a verdict");
-  if (found === undefined) unjudged.push(diffOf(sources, mutation));
-  if (found !== "violated") return;
-  const { verdict } = printed(3000, "prove", "--kernel", kernel, "--steps", "2000000");
-  verdicts.push(verdict);
-  expect(["refuted", "unknown", "refused"], diffOf(sources, mutation)).toContain(verdict);
-});
-
 const counted = (words: readonly string[]): string =>
   Object.entries(Object.groupBy(words, (it) => it))
     .map(([word, all]) => `${all?.length} ${word}`)
     .join(", ");
 
-it("nine mutants in ten were judged, and some were harmful", async ({ annotate }) => {
+/** An interrupted run goes on after the last share that has passed. */
+const SHARES = [0, 1, 2, 3];
+
+it.for(SHARES)("no harmful mutant of share %i is proved", async (share, { annotate }) => {
+  const mutants = drawn.filter((_, at) => at % SHARES.length === share);
+  const searches: string[] = [];
+  const verdicts: string[] = [];
+  /** The mutants about which this test says nothing. */
+  const unjudged: string[] = [];
+  for (const mutation of mutants) {
+    const { kernel, verdict: found } = checked(withMutation(sources, mutation));
+    searches.push(found ?? "without a verdict");
+    if (found === undefined) unjudged.push(diffOf(sources, mutation));
+    if (found !== "violated") continue;
+    const { verdict } = printed(3000, "prove", "--kernel", kernel, "--steps", "2000000");
+    verdicts.push(verdict);
+    expect.soft(["refuted", "unknown", "refused"], diffOf(sources, mutation)).toContain(verdict);
+  }
   await annotate(`Searches: ${counted(searches)}. Proofs of the violated: ${counted(verdicts)}`);
   for (const diff of unjudged) await annotate(`Without a verdict: ${diff}`);
   expect(unjudged.length).toBeLessThanOrEqual(mutants.length / 10);

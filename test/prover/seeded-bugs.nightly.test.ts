@@ -1,5 +1,3 @@
-/** Each seeded bug of the kernel that harms safety or liveness is refuted, or is excused. */
-import { readFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
@@ -16,7 +14,7 @@ import { Execution } from "../../prover/symbolic/execution.ts";
 import { brokenClauses, leastPast, unmetAssumptions } from "../../spec/contract/evaluate.ts";
 import { latest, messageOf } from "../../spec/contract/terms.ts";
 import { neglectedIn } from "../spec/duties/steps.ts";
-import { rowsUnder } from "../tools/pages.ts";
+import { EXCUSED } from "./excused-bugs.ts";
 
 const z3 = await loadZ3();
 afterAll(z3.close);
@@ -25,12 +23,6 @@ const bugs = bugGroups
   .filter(({ title }) => title !== "Client sessions")
   .flatMap((it) => it.bugs)
   .filter(({ harms }) => harms !== "design");
-
-/** The page says why the theorem holds in spite of each of these. */
-const page = readFileSync(new URL("../../prover/README.md", import.meta.url), "utf8");
-const excused = rowsUnder(page, "Seeded bug").flatMap(([names = ""]) =>
-  names.match(/(?<=`)[a-z-]+(?=`)/g),
-);
 
 const real = sourcesOf();
 const explored = CASES.map((it) => {
@@ -89,5 +81,5 @@ async function verdictOn(bug: Bug) {
 }
 
 it.each(bugs)("$name", { timeout: 3_600_000 }, async (bug) => {
-  expect(await verdictOn(bug)).toBe(excused.includes(bug.name) ? "proved" : "refuted");
+  expect(await verdictOn(bug)).toBe(EXCUSED.includes(bug.name) ? "proved" : "refuted");
 });

@@ -1,18 +1,16 @@
-import { execFileSync } from "node:child_process";
+/** The runs of `quorate simulate` find the harmful edits of the shell. */
 import { expect, it } from "vitest";
-import { ROOT } from "../../../bench/shell-bugs/bugs.ts";
+import { shellBugs } from "../../../bench/shell-bugs/bugs.ts";
+import { searchFor } from "../../../bench/shell-bugs/run.ts";
 
-it.each([
-  { set: "put-back", least: 14 },
-  { set: "blind", least: 17 },
-  { set: "quiet", least: 8 },
-  { set: "sessions", least: 5 },
-])(
-  "quorate simulate finds $least of the $set edits of the shell",
-  ({ set, least }) => {
-    const words = ["bench/shell-bugs/run.ts", set];
-    const report = execFileSync(process.execPath, words, { cwd: ROOT, encoding: "utf8" });
-    expect(Number(/^found (\d+)/m.exec(report)?.[1]), report).toBeGreaterThanOrEqual(least);
-  },
-  2 * 3_600_000,
+/** test/README.md names these too. */
+const MAY_BE_MISSED = ["request-after-stop-hangs"];
+
+it("each edit that may be missed exists", () => {
+  expect(shellBugs.map(({ name }) => name)).toEqual(expect.arrayContaining(MAY_BE_MISSED));
+});
+
+it.each(shellBugs.filter(({ name }) => !MAY_BE_MISSED.includes(name)))(
+  "$name is found",
+  async (bug) => expect(await searchFor(bug)).toMatchObject({ found: expect.any(String) }),
 );
