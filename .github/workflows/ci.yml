@@ -24,5 +24,4 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory '*'
-      - run: apt-get update && apt-get install -y --no-install-recommends iproute2 wrk
       - run: .ci/run

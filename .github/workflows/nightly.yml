@@ -24,11 +24,10 @@ jobs:
         # Without its packages, a part skips tests.
         include:
           - part: suite
-            packages: chromium python3-pysyncobj iproute2 wrk
+            packages: chromium python3-pysyncobj iproute2 wrk spin
           - part: coverage
           - part: check-all
           - part: scopes
-          - part: harmless
           - part: unbounded
           - part: searches
           - part: tla

@@ -23,6 +23,7 @@ function attack(...words: readonly string[]): {
 
 describe.skipIf(!isAble)("the nemesis", () => {
   beforeAll(() => {
+    if (process.env["QUORATE_BUILT"]) return;
     expect(spawnSync("npm", ["run", "build"], { stdio: "inherit" }).status).toBe(0);
   });
 

@@ -11,7 +11,11 @@ export interface Outcome {
   readonly failed: number;
   /** Commands that run again what failed. */
   readonly again: readonly string[];
+  /** What was not checked, such as a test whose program is not installed. */
+  readonly skipped?: readonly string[];
 }
+
+const NOT_CHECKED = "Not checked: ";
 
 /** The exit status and output of a command. */
 export interface Finished {
@@ -21,15 +25,11 @@ export interface Finished {
 }
 
 /** Runs a command of this project in its root folder, to its end. `show` gets what it prints. */
-export function finish(
-  text: string,
-  variables: NodeJS.ProcessEnv,
-  show: (piece: string) => void,
-): Promise<Finished> {
+export function finish(text: string, show: (piece: string) => void): Promise<Finished> {
   const path = `${join(ROOT, "node_modules/.bin")}${delimiter}${process.env["PATH"] ?? ""}`;
   const [program = "", ...words] = text.split(" ");
   return new Promise((resolve) => {
-    const env = { ...process.env, PATH: path, ...variables };
+    const env = { ...process.env, PATH: path };
     const child = spawn(program, words, { cwd: ROOT, env, stdio: ["ignore", "pipe", "pipe"] });
     let stdout = "";
     child.stdout.setEncoding("utf8").on("data", (piece: string) => {
@@ -53,5 +53,25 @@ export function outcomeOfCommand(text: string, { code, stdout }: Finished): Outc
   const counts = /^(\d+) passed, (\d+) failed/m.exec(stdout)?.slice(1).map(Number);
   const [passed = 0, counted = 0] = counts ?? [code === 0 ? 1 : 0];
   const failed = counted === 0 && (code !== 0 || passed === 0) ? 1 : counted;
-  return { passed, failed, again: failed > 0 ? [text] : [] };
+  const skipped = stdout.match(new RegExp(`(?<=^${NOT_CHECKED})test/.*`, "gm")) ?? [];
+  return { passed, failed, again: failed > 0 ? [text] : [], skipped };
+}
+
+/** The end of a run's output, whose last line is `N passed, N failed`. */
+export function summaryOf(outcomes: readonly Outcome[]): {
+  readonly lines: readonly string[];
+  readonly passed: number;
+  readonly failed: number;
+  readonly skipped: number;
+} {
+  const sum = (key: "passed" | "failed"): number => outcomes.reduce((n, it) => n + it[key], 0);
+  const [passed, failed] = [sum("passed"), sum("failed")];
+  const skipped = [...new Set(outcomes.flatMap((it) => it.skipped ?? []))];
+  const again = outcomes.flatMap((it) => it.again);
+  const lines = [
+    ...(skipped.length > 0 ? ["", ...skipped.map((it) => `${NOT_CHECKED}${it}`)] : []),
+    ...(again.length > 0 ? ["", "Again what failed:", ...again] : []),
+    ...["", `${passed} passed, ${failed} failed`],
+  ];
+  return { lines, passed, failed, skipped: skipped.length };
 }

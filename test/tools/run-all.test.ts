@@ -75,11 +75,18 @@ describe("tests", () => {
     seconds: 1,
     passed: 3,
     failed: [],
+    names: ["a", "b", "c"],
+    skipped: [],
     isBroken: false,
   };
 
   test("count one by one", () => {
-    expect(outcomeOfTests([good, good], [])).toEqual({ passed: 6, failed: 0, again: [] });
+    expect(outcomeOfTests([good, good], [])).toEqual({
+      passed: 6,
+      failed: 0,
+      again: [],
+      skipped: [],
+    });
   });
 
   test("that fail come with a command that runs them again", () => {

@@ -1,50 +1,45 @@
 /**
- * `npm test`, `npm run test:all` and `npm run test:nightly`: see CONTRIBUTING.md. The last line
- * says `N passed, N failed`; the exit code is 1 if anything failed or nothing ran.
+ * `npm test`, `test:ci`, `test:all` and `test:nightly`: see CONTRIBUTING.md. The last line says
+ * `N passed, N failed`; the exit code is 1 if anything failed or nothing ran.
  */
 import { randomInt } from "node:crypto";
 import { availableParallelism } from "node:os";
-import { join } from "node:path";
 import { inspect, parseArgs } from "node:util";
+import { sha256 } from "../../cli/common/package-files.ts";
+import { filesInCi } from "./groups.ts";
 import { filesOfPart, NIGHTLY_PARTS, NIGHTLY_STEPS, type NightlyStep } from "./nightly-parts.ts";
-import { finish, type Outcome, outcomeOfCommand } from "./outcome.ts";
+import { type Outcome, summaryOf } from "./outcome.ts";
+import { COVERAGE, EVERY_SCOPE, QUICK_COMMANDS } from "./pieces.ts";
 import { type FileReport, runTests } from "./run-tests.ts";
+import { chooseSeed } from "./seed.ts";
 import { filesNamed, type Tier } from "./tiers.ts";
 
 /** One thing to run. It gives `show` its progress; test files that it ran are added to `files`. */
 interface Step {
   readonly name: string;
-  readonly run: (files: FileReport[], show: (piece: string) => void) => Promise<Outcome>;
+  readonly run: (show: (piece: string) => void, files: FileReport[]) => Promise<Outcome>;
   /** Steps that run meanwhile, one after the other, so that no core is idle. */
   readonly beside?: readonly Step[];
 }
 
 const HOW = `npm test                     minutes: before every commit
-npm run test:all             half an hour: the slow tests, with samples of their long tables
-npm run test:nightly         hours: everything, with *.nightly.test.ts
+npm run test:ci              the slow tests that CI runs on every push
+npm run test:all             all slow tests, and the coverage of kernel and spec
+npm run test:nightly         hours: everything, with a new seed
+For test:changed and test:release, see their own --help.
 
 After --:
   FILE       only this test file, whatever its tier
   FOLDER     only the command's test files in this folder
-  --seed N   draw the same samples as a run that printed this seed
+  --seed N   the seed of random inputs; 1 unless given, but test:nightly draws one
   --part P   only this part of test:nightly: ${NIGHTLY_PARTS.map(({ name }) => name).join(", ")}
 `;
 
-/** A command of this project; its samples are drawn by `seed` if there is one. */
-function command(name: string, text: string, seed?: string): Step {
-  const again = `${seed === undefined ? "" : `QUORATE_SEED=${seed} `}npx ${text}`;
-  const variables = seed === undefined ? {} : { QUORATE_SEED: seed };
+function tests(name: string, paths: readonly string[], maxWorkers?: number): Step {
   return {
     name,
-    run: async (_, show) => outcomeOfCommand(again, await finish(text, variables, show)),
-  };
-}
-
-function tests(name: string, paths: readonly string[], workers?: number): Step {
-  return {
-    name,
-    run: async (files) => {
-      const ran = await runTests(paths, workers);
+    run: async (_, files) => {
+      const ran = await runTests(paths, maxWorkers === undefined ? {} : { maxWorkers });
       files.push(...ran.files);
       return ran.outcome;
     },
@@ -56,7 +51,7 @@ function tests(name: string, paths: readonly string[], workers?: number): Step {
  * wait for real servers, then the other long ones.
  */
 const ORDER = [
-  /\/(?:prover\/proof|matrix-even)\.slow/,
+  /\/(?:prover\/proof|matrix)\.slow/,
   /^test\/(?:e2e|service|shell|recipes)\b/,
   /\/(?:catalog|random|prover|tla-checker|tla|site|compatibility|explorer|examples|engine)\//,
   /^test\/(?:simulator|spec)\//,
@@ -68,55 +63,16 @@ function filesOf(tier: Tier): readonly string[] {
   return filesNamed("test/", [tier]).toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** With the compiler's record of the last run, it checks only what a change can have affected. */
-function types(name: string, folder: string): Step {
-  const record = join("node_modules/.cache/types", folder, "tsconfig.tsbuildinfo");
-  const config = join(folder, "tsconfig.json");
-  // Each further thread would work out the types that the files share once more.
-  return command(
-    name,
-    `tsc -p ${config} --singleThreaded --incremental --tsBuildInfoFile ${record}`,
-  );
-}
+/** The tests of real servers mostly wait, so one more worker keeps every core busy. */
+const WORKERS = availableParallelism() + 1;
 
-const quick: readonly Step[] = [
-  {
-    ...tests("tests", filesOf("quick")),
-    beside: [
-      types("types", "."),
-      types("types of the kernel alone", "kernel"),
-      types("types of the host core alone", "host"),
-      types("types of the explorer", "explorer"),
-      command("lint", "biome check --error-on-warnings ."),
-      command("exhaustive check", "node cli/main.ts check"),
-    ],
-  },
-];
-/** The tests of kernel and spec, and runs of clusters: only these reach what must be reachable. */
-const COVERING = [
-  "test/kernel",
-  "test/spec",
-  "test/state-machine",
-  "test/scripts",
-  "test/model-checker/raft/random/adversary",
-];
-/** Only these folders have a threshold. `npm run coverage` reports on the whole product. */
-const THRESHOLD = "--check-coverage --include=kernel --include=spec";
-const slow: readonly Step[] = [
-  command(
-    "coverage of kernel and spec",
-    `c8 ${THRESHOLD} vitest run --project quick --reporter dot ${COVERING.join(" ")}`,
-    // A fixed seed, so that the coverage is reproducible.
-    "1",
-  ),
-  // The tests of real servers mostly wait, so one more worker keeps every core busy.
-  tests("slow tests", filesOf("slow"), availableParallelism() + 1),
-];
+const quick: readonly Step[] = [{ ...tests("tests", filesOf("quick")), beside: QUICK_COMMANDS }];
+const slow: readonly Step[] = [tests("slow tests", filesOf("slow"), WORKERS)];
 const NAMED: Readonly<Record<NightlyStep, readonly Step[]>> = {
   quick,
   slow,
-  coverage: [command("coverage of the product", "npm run coverage")],
-  "every scope": [command("every scope", "node cli/main.ts check --all")],
+  coverage: [COVERAGE],
+  "every scope": [EVERY_SCOPE],
 };
 
 function nightlySteps(names: readonly NightlyStep[], files: readonly string[]): readonly Step[] {
@@ -128,7 +84,8 @@ const nightly = nightlySteps(NIGHTLY_STEPS, filesOf("nightly"));
 /** What each command runs if it is given no path, and the tiers that it looks at in a folder. */
 const COMMANDS = new Map<string, { steps: readonly Step[]; tiers: readonly Tier[] }>([
   ["quick", { steps: quick, tiers: ["quick"] }],
-  ["all", { steps: slow, tiers: ["slow"] }],
+  ["ci", { steps: [tests("the slow tests of CI", filesInCi(), WORKERS)], tiers: ["slow"] }],
+  ["all", { steps: [COVERAGE, ...slow], tiers: ["slow"] }],
   ["nightly", { steps: nightly, tiers: ["quick", "slow", "nightly"] }],
 ]);
 
@@ -161,7 +118,7 @@ async function runStep(
 ): Promise<Outcome> {
   show(`\n--- ${name}\n`);
   const started = performance.now();
-  const outcome = await run(files, show).catch((error: unknown): Outcome => {
+  const outcome = await run(show, files).catch((error: unknown): Outcome => {
     show(`${inspect(error)}\n`);
     return { passed: 0, failed: 1, again: [] };
   });
@@ -193,6 +150,14 @@ function printSeconds(files: readonly FileReport[]): void {
     console.log(`${seconds.toFixed(1).padStart(7)} s  ${file}`);
 }
 
+/** Two runs with the same digest had the same tests. */
+function printDigest(files: readonly FileReport[]): void {
+  const all = files.flatMap(({ file, names }) => names.map((name) => `${file} > ${name}`)).sort();
+  const digest = sha256(all.join("\n")).slice(0, 12);
+  if (all.length > 0)
+    console.log(`\nThe digest of the names of these ${all.length} tests: ${digest}`);
+}
+
 async function main(): Promise<number> {
   const options = {
     seed: { type: "string" },
@@ -200,24 +165,18 @@ async function main(): Promise<number> {
     help: { type: "boolean" },
   } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const seed = Number(values.seed ?? process.env["QUORATE_SEED"] ?? randomInt(2 ** 31));
   if (values.help) console.log(HOW);
   if (values.help) return 0;
-  if (!Number.isSafeInteger(seed)) throw new Error("the seed must be a whole number");
+  const seed = chooseSeed(values.seed, positionals[0] === "nightly" ? randomInt(2 ** 31) : 1);
   const steps =
     values.part === undefined ? stepsFor(positionals) : stepsOfPart(values.part, positionals);
-  process.env["QUORATE_SEED"] = String(seed);
-  // See `ci-sample.ts`.
-  process.env["QUORATE_SAMPLE"] = steps === slow ? "1" : "0";
-  console.log(`seed ${seed}: --seed ${seed} draws the same samples`);
+  console.log(`seed ${seed}: --seed ${seed} draws the same inputs`);
   const files: FileReport[] = [];
   const outcomes = await runSteps(steps, files, (piece) => process.stdout.write(piece));
   printSeconds(files);
-  const again = outcomes.flatMap((outcome) => outcome.again);
-  if (again.length > 0) console.log(["\nAgain what failed:", ...again].join("\n"));
-  const sum = (key: "passed" | "failed"): number => outcomes.reduce((n, it) => n + it[key], 0);
-  const [passed, failed] = [sum("passed"), sum("failed")];
-  console.log(`\n${passed} passed, ${failed} failed`);
+  printDigest(files);
+  const { lines, passed, failed } = summaryOf(outcomes);
+  console.log(lines.join("\n"));
   return failed > 0 || passed === 0 ? 1 : 0;
 }
 

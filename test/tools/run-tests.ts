@@ -1,8 +1,17 @@
 /** Runs test files with Vitest, and reports the results. */
 import { join } from "node:path";
+import { Writable } from "node:stream";
 import { stripVTControlCharacters } from "node:util";
-import { createVitest, type TestCase, type TestModule } from "vitest/node";
+import {
+  createVitest,
+  type Reporter,
+  type TestCase,
+  type TestModule,
+  VerboseReporter,
+} from "vitest/node";
 import { type Outcome, ROOT } from "./outcome.ts";
+import { PASSED_BEFORE } from "./passed-before.ts";
+import type { Resumption } from "./run-pieces.ts";
 
 /** A test that did not pass. */
 export interface Failure {
@@ -19,6 +28,9 @@ export interface FileReport {
   readonly seconds: number;
   readonly passed: number;
   readonly failed: readonly Failure[];
+  /** The names of all its tests, and of those that were skipped. */
+  readonly names: readonly string[];
+  readonly skipped: readonly string[];
   /** Whether something failed outside of its tests, such as loading it. */
   readonly isBroken: boolean;
 }
@@ -29,35 +41,86 @@ export interface TestRun {
   readonly files: readonly FileReport[];
 }
 
+export interface RunOptions {
+  readonly root?: string;
+  readonly maxWorkers?: number;
+  /** Takes what Vitest prints. */
+  readonly log?: (text: string) => void;
+  readonly resumption?: Resumption;
+}
+
 /** Runs test files of any tier. Vitest prints how far it is, and what failed. */
-export async function runTests(paths: readonly string[], maxWorkers?: number): Promise<TestRun> {
-  const options = { root: ROOT, mode: "all", silent: "passed-only" } as const;
-  const vitest = await createVitest("test", { ...options, ...(maxWorkers && { maxWorkers }) });
+export async function runTests(
+  paths: readonly string[],
+  { root = ROOT, maxWorkers, log, resumption }: RunOptions = {},
+): Promise<TestRun> {
+  const options = {
+    ...({ root, mode: "all", silent: "passed-only" } as const),
+    ...(maxWorkers && { maxWorkers }),
+  };
+  const reporters = [
+    new VerboseReporter({ isTTY: false }),
+    ...(resumption ? [keeperOf(resumption)] : []),
+  ];
+  const streams = log && { stdout: streamTo(log), stderr: streamTo(log) };
+  const vitest = await createVitest("test", { ...options, ...(log && { reporters }) }, {}, streams);
+  if (resumption) vitest.provide("passedBefore", resumption.passedBefore);
   try {
     await vitest.standalone();
-    const chosen = paths.flatMap((path) => vitest.getModuleSpecifications(join(ROOT, path)));
+    const chosen = paths.flatMap((path) => vitest.getModuleSpecifications(join(root, path)));
     const { testModules, unhandledErrors } = await vitest.runTestSpecifications(chosen, true);
     const files = testModules.map(reportOf);
     const missing = paths.length - files.length;
     const errors = unhandledErrors.map((error) => `outside of tests: ${inOneLine(error)}`);
     if (missing > 0) errors.push(`${missing} test files did not run`);
+    // Such a failure may come from any test, so all must run again.
+    if (errors.length > 0 || files.some(({ isBroken }) => isBroken)) resumption?.keep([]);
     return { files, outcome: outcomeOfTests(files, errors) };
   } finally {
     await vitest.close();
   }
 }
 
+function streamTo(log: (text: string) => void): Writable {
+  return new Writable({
+    write(chunk, _encoding, done) {
+      log(stripVTControlCharacters(String(chunk)));
+      done();
+    },
+  });
+}
+
+/** Keeps each pass at once, because the run may be killed. */
+function keeperOf({ passedBefore, keep }: Resumption): Reporter {
+  const passed = [...passedBefore];
+  return {
+    onTestCaseResult(test) {
+      if (test.result().state !== "passed") return;
+      passed.push(test.id);
+      keep(test.project.vitest.state.getUnhandledErrors().length > 0 ? [] : passed);
+    },
+  };
+}
+
+function stateOf(test: TestCase): string {
+  const result = test.result();
+  return result.state === "skipped" && result.note === PASSED_BEFORE ? "passed" : result.state;
+}
+
 function reportOf(module: TestModule): FileReport {
   const tests = [...module.children.allTests()];
-  const passed = tests.filter((test) => test.result().state === "passed").length;
-  const failed = tests.filter((test) => !["passed", "skipped"].includes(test.result().state));
+  const passed = tests.filter((test) => stateOf(test) === "passed").length;
+  const failed = tests.filter((test) => !["passed", "skipped"].includes(stateOf(test)));
+  const hasErrors = [module, ...module.children.allSuites()].some((it) => it.errors().length > 0);
   const { duration, collectDuration } = module.diagnostic();
   return {
     file: module.relativeModuleId,
     seconds: (duration + collectDuration) / 1000,
     passed,
     failed: failed.map(failureOf),
-    isBroken: tests.length === 0 || (!module.ok() && failed.length === 0),
+    names: tests.map(({ fullName }) => fullName),
+    skipped: tests.filter((test) => stateOf(test) === "skipped").map(({ fullName }) => fullName),
+    isBroken: tests.length === 0 || hasErrors || (!module.ok() && failed.length === 0),
   };
 }
 
@@ -73,13 +136,15 @@ function inOneLine(error: unknown): string {
 }
 
 /**
- * Counts every test, every file that is broken, and `errors` that belong to no file. If nothing
- * ran, that is a failure, too.
+ * Counts every test, every file that is broken, and `errors` that belong to no file. If there
+ * was no test, that is a failure, too.
  */
 export function outcomeOfTests(files: readonly FileReport[], errors: readonly string[]): Outcome {
   const passed = files.reduce((sum, file) => sum + file.passed, 0);
   const again = [...files.flatMap(commandsFor), ...errors.map((error) => `# ${error}`)];
-  return { passed, failed: passed === 0 ? Math.max(again.length, 1) : again.length, again };
+  const skipped = files.flatMap((it) => it.skipped.map((name) => `${it.file} > ${name}`));
+  const isEmpty = passed + skipped.length === 0;
+  return { passed, failed: Math.max(again.length, Number(isEmpty)), again, skipped };
 }
 
 /** The commands that run again what failed in a file, one for each failure, with the reason. */
