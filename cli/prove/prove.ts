@@ -3,6 +3,8 @@ import * as Flag from "effect/cli/Flag";
 import { countFlag, limitFlag, outputFlags, switchFlag, textFlag } from "../common/flags.ts";
 import { concluding, work } from "../common/handler.ts";
 import { grouped } from "../common/progress.ts";
+import { SOLVER_SECONDS } from "./confirm.ts";
+import { LEAST_PERCENT } from "./confirm-report.ts";
 import { runProve, STEPS } from "./run-prove.ts";
 import { answerCases } from "./worker.ts";
 
@@ -19,6 +21,17 @@ const parameters = {
   list: switchFlag("list", "Print the titles of the cases"),
   explain: textFlag("explain", "CASE", "Print its premises and goals, and where each is proved"),
   smt: textFlag("smt", "DIR", "Write the proved conditions there, in SMT-LIB"),
+  confirm: textFlag("confirm", "DIR", "Check the conditions of --smt DIR with a second solver"),
+  solvers: Flag.String("solver").pipe(
+    Flag.withMetavar("COMMAND"),
+    Flag.withDescription("That solver, which is given a file; may be repeated (default: cvc5)"),
+    Flag.atLeast(0),
+  ),
+  solverSeconds: limitFlag(
+    "solver-seconds",
+    "N",
+    `Its time for one query (default: ${SOLVER_SECONDS})`,
+  ),
   steps: limitFlag(
     "steps",
     "N",
@@ -42,7 +55,10 @@ spec/duties/, by which the ranks of progress fall. It needs the package z3-solve
   Proved    every condition holds; the theorem is printed, with what it assumes
   Refuted   Node ran a call that breaks the contract; it is printed, also as a test
   Unknown   a condition is neither proved nor refuted
-  Refused   the source has a construct outside the subset: see prover/README.md`;
+  Refused   the source has a construct outside the subset: see prover/README.md
+
+So that you need not trust Z3, --confirm gives the conditions to a solver of your own. It fails if
+that refutes one or confirms less than ${LEAST_PERCENT} %, and it names each that stays undecided.`;
 
 export const command = Command.make("prove", parameters, (input) =>
   input.worker
@@ -55,5 +71,6 @@ export const command = Command.make("prove", parameters, (input) =>
     { command: "quorate prove --case request-vote", description: "After an edit of one handler" },
     { command: "quorate prove --explain recovers", description: "What one case rests on" },
     { command: "quorate prove --kernel my-kernel", description: "A kernel that you changed" },
+    { command: "quorate prove --confirm smt", description: "After --smt smt: ask cvc5 too" },
   ]),
 );

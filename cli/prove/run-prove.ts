@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { UnfitBugError, withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
@@ -7,13 +7,16 @@ import { Modules } from "../../prover/cluster/modules.ts";
 import { SourceRefused } from "../../prover/interpreter/folder.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import { sourcesOf, VECTOR } from "../../prover/raft/sources.ts";
-import { makeDirectory } from "../../shell/storage/files.ts";
+import { VERSION } from "../../shell/version.ts";
 import { bugGiven } from "../check/seeded-bugs.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
 import { type Conclusion, listing, type Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
+import { givenFlags } from "../common/flags.ts";
 import { BUILT_HOST_CORE, HOST_CORE, hashOf, ROOT, sha256 } from "../common/package-files.ts";
 import { duration } from "../common/progress.ts";
+import { confirm, SOLVER_SECONDS, SOLVERS } from "./confirm.ts";
+import { conclusionOf } from "./confirm-report.ts";
 import { explain } from "./explain.ts";
 import {
   EXIT_CODES,
@@ -25,11 +28,13 @@ import {
   verdictOf,
 } from "./report.ts";
 import { runCases } from "./run-cases.ts";
+import { casesIn, exportTo } from "./smt-folder.ts";
 
 /** The most steps of the solver for one attempt at one condition. */
 export const STEPS = 8_000_000;
 
 const MODULE_FILES = "tla/Raft{Core,Hosts,Reads}.*";
+const PROVER_FILES = "{prover,tla-checker}/**/*.ts";
 
 export interface ProveSettings extends Session {
   readonly kernel: string | undefined;
@@ -41,6 +46,9 @@ export interface ProveSettings extends Session {
   readonly list: boolean;
   readonly explain: string | undefined;
   readonly smt: string | undefined;
+  readonly confirm?: string | undefined;
+  readonly solvers?: readonly string[];
+  readonly solverSeconds?: number | undefined;
   readonly steps: number | undefined;
   readonly seed: number | undefined;
   readonly workers: number | undefined;
@@ -96,16 +104,50 @@ function hashOfFolder(sources: Sources, name: string): string {
   return sha256(paths.map((path) => `${sha256(sources.get(path) as string)}  ${path}\n`).join(""));
 }
 
-function forSmt(write: () => void): void {
-  try {
-    write();
-  } catch (error) {
-    throw new UsageError(`--smt: ${(error as Error).message}`);
+/** A hash of all that the conditions are made from. An installed package has only built provers. */
+function subjectOf(sources: Sources): string {
+  const files = [MODULE_FILES, PROVER_FILES].map((it) => hashOf(it, ROOT));
+  return sha256(JSON.stringify([VERSION, files, [...sources].sort()]));
+}
+
+function within(maxSeconds: number | undefined, signal: AbortSignal): AbortSignal {
+  if (maxSeconds === undefined) return signal;
+  const ms = Math.min(Math.ceil(1000 * maxSeconds), 2 ** 31 - 1);
+  return AbortSignal.any([signal, AbortSignal.timeout(ms)]);
+}
+
+const workersFor = ({ workers }: ProveSettings): number =>
+  workers ?? Math.min(8, availableParallelism());
+
+function assertFlagsFit(settings: ProveSettings): void {
+  const { smt, steps, seed, list, explain, solvers, solverSeconds } = settings;
+  if (settings.confirm === undefined) {
+    const [flag] = givenFlags({ solver: solvers?.[0], solverSeconds });
+    if (flag !== undefined) throw new UsageError(`${flag} needs --confirm DIR`);
+  } else {
+    const [flag] = givenFlags({ smt, steps, seed, list, explain });
+    if (flag !== undefined) throw new UsageError(`${flag} does not go with --confirm`);
   }
 }
 
-function writeScript(folder: string, title: string, script: string): void {
-  forSmt(() => writeFileSync(join(folder, `${title.match(/\w+/g)?.join("-")}.smt2`), script));
+async function confirmFolder(
+  folder: string,
+  sources: Sources,
+  settings: ProveSettings,
+): Promise<Conclusion> {
+  const { solvers, solverSeconds = SOLVER_SECONDS, maxSeconds } = settings;
+  const run = {
+    folder,
+    cases: casesIn(folder, subjectOf(sources), titlesOf(settings.cases)),
+    solvers: solvers?.length ? solvers : SOLVERS,
+    solverSeconds,
+    workers: workersFor(settings),
+  };
+  const result = await settings.withProgress((progress) =>
+    confirm(run, { ...progress, signal: within(maxSeconds, progress.signal) }),
+  );
+  const isWhole = run.cases.length === CHAIN.length;
+  return { ...conclusionOf(result, isWhole), isInterrupted: settings.wasSignalled() };
 }
 
 /** The case with this title, or else all with it in theirs. */
@@ -119,38 +161,30 @@ function explainCase(text: string, sources: Sources): Promise<Conclusion> {
 }
 
 export async function runProve(settings: ProveSettings): Promise<Conclusion> {
-  const {
-    smt,
-    steps = STEPS,
-    seed = 0,
-    maxSeconds,
-    workers = Math.min(8, availableParallelism()),
-  } = settings;
+  const { smt, steps = STEPS, seed = 0, maxSeconds } = settings;
+  assertFlagsFit(settings);
   const titles = inOrder(titlesOf(settings.cases), settings);
   if (settings.list) return listing(titles, titles);
   assertFreshBuild([HOST_CORE, BUILT_HOST_CORE]);
   const sources = sourcesFor(settings);
   if (settings.explain !== undefined) return explainCase(settings.explain, sources);
-  if (smt !== undefined) forSmt(() => makeDirectory(smt));
+  if (settings.confirm !== undefined) return confirmFolder(settings.confirm, sources, settings);
+  const exportCase = smt === undefined ? undefined : exportTo(smt, subjectOf(sources));
   const [folder, modules] = [join(ROOT, "tla"), hashOf(MODULE_FILES, ROOT)];
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
   const proof = await settings.withProgress(async ({ signal, show, tell }): Promise<Proof> => {
-    const timeout =
-      maxSeconds === undefined
-        ? []
-        : [AbortSignal.timeout(Math.min(Math.ceil(1000 * maxSeconds), 2 ** 31 - 1))];
-    const stop = AbortSignal.any([signal, ...timeout]);
+    const stop = within(maxSeconds, signal);
     let done = 0;
     const results = await runCases({
       titles,
       request: { sources: [...sources], folder, steps, seed, wantsScript: smt !== undefined },
-      workers,
+      workers: workersFor(settings),
       signal: stop,
       onOpen: (title, label) => tell(`Not proved: ${title}: ${label}`),
-      onResult({ title, script }) {
-        if (smt !== undefined && script !== "") writeScript(smt, title, script);
-        show(`${++done} of ${titles.length} cases  ${duration(seconds())}  ${title}`);
+      onResult(result) {
+        exportCase?.(result);
+        show(`${++done} of ${titles.length} cases  ${duration(seconds())}  ${result.title}`);
       },
     });
     return {

@@ -123,8 +123,9 @@ async function decideShare(
       steps: prover.steps,
       search: false,
       shard: { index, count: SHARES[name] },
-      onQuery: (_, text) => {
-        script += `${text}\n(check-sat)\n(reset)\n`;
+      onProved: ({ action, goal }, texts) => {
+        script += `; ${JSON.stringify(`${action}: ${goal.name}`)}\n`;
+        for (const text of texts) script += `(set-logic ALL)\n${text}\n(check-sat)\n(reset)\n`;
       },
     },
   );
@@ -143,7 +144,7 @@ async function decideShare(
     lines: (await prover.modules()).linesOf(name),
     conditions: count,
     open,
-    script: isProved ? script : "",
+    script,
   };
 }
 

@@ -24,7 +24,7 @@ export const real = sourcesOf();
 let modules: Promise<Modules> | undefined;
 let solver: ReturnType<typeof openSolver> | undefined;
 
-/** The real proof holds with this share of the steps, under five seeds. */
+/** The real proof holds with this share of the steps, also under another seed. */
 export const prover: ChainProver = {
   ...{ z3, sources: real, steps: Math.floor(STEPS / 3), seed: 0, folder: TLA },
   load: () => kernelOf(real, "the real kernel"),

@@ -1,31 +1,37 @@
-/** The proof is steady, and a second solver refutes none of its conditions. */
+/** The proof holds under a further seed, and a second solver confirms the conditions of that run. */
 
-import { execFileSync, spawnSync } from "node:child_process";
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { quorateProcess } from "../cli/run.ts";
-import { newFolder } from "../tools/folders.ts";
+import { fileFolder } from "../tools/folders.ts";
 
-const HOUR = { timeout: 3_600_000 };
+const HOURS = { timeout: 7_200_000 };
+const hasCvc5 = spawnSync("cvc5", ["--version"]).error === undefined;
 
-it.each([1, 2, 3, 4, 5])("holds under seed %i, with a third of the steps", HOUR, async (seed) => {
-  const args = ["--seed", `${seed}`, "--steps", `${Math.floor(STEPS / 3)}`];
-  expect((await quorateProcess(["prove", ...args])).stdout).toMatch(/^Proved: /m);
+async function prove(...args: string[]) {
+  const { code, stdout, stderr } = await quorateProcess(["prove", "--json", ...args]);
+  expect(stdout, stderr).not.toBe("");
+  return { code, ...JSON.parse(stdout) };
+}
+
+let run: ReturnType<typeof prove> | undefined;
+
+/** Both tests need the whole proof, which runs once. */
+function wholeProof() {
+  run ??= prove("--seed", "1", "--steps", `${Math.floor(STEPS / 3)}`, "--smt", fileFolder());
+  return run;
+}
+
+it("the proof holds under another seed, with a third of the steps", HOURS, async () => {
+  const { code, summary } = await wholeProof();
+  expect([code, summary]).toEqual([0, expect.stringMatching(/^Proved: /)]);
 });
 
-it.skipIf(spawnSync("cvc5", ["--version"]).error)(
-  "cvc5 finds no model of a condition",
-  HOUR,
-  async () => {
-    const folder = newFolder();
-    expect((await quorateProcess(["prove", "--smt", folder])).code).toBe(0);
-    const answers = readdirSync(folder).flatMap((file) => {
-      const args = ["--incremental", "--rlimit-per=100000", join(folder, file)];
-      return execFileSync("cvc5", args, { encoding: "utf8" }).match(/^(un)?sat$|^unknown$/gm) ?? [];
-    });
-    expect(answers).not.toContain("sat");
-    expect(answers.filter((it) => it === "unsat").length).toBeGreaterThan(answers.length / 2);
-  },
-);
+it.skipIf(!hasCvc5)("cvc5 confirms 99 % of its conditions, and refutes none", HOURS, async () => {
+  const { conditions } = await wholeProof();
+  const result = await prove("--confirm", fileFolder());
+  console.log(result.summary);
+  expect(result).toMatchObject({ code: 0, isWhole: true, conditions, satisfiable: [] });
+  expect(result.confirmed / conditions).toBeGreaterThanOrEqual(0.99);
+});

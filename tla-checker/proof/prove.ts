@@ -47,6 +47,8 @@ export interface ProveOptions extends Limits {
   readonly search?: boolean;
   /** Sees each query that may prove a condition, before the solver does. */
   readonly onQuery?: (condition: VerificationCondition, text: string) => void;
+  /** Sees each proved condition once, with the queries that were all unsatisfiable. */
+  readonly onProved?: (condition: VerificationCondition, texts: readonly string[]) => void;
   readonly onOutcome?: (outcome: Outcome, done: number, all: number) => void;
 }
 
@@ -237,13 +239,16 @@ class Attempt {
     const { goal } = condition;
     // The conjunct itself held before the step: no hint need say so.
     const using = hint === null ? null : [goal.name, ...hint];
+    const texts: string[] = [];
     // One by one: to refute a conjunction, a solver must refute each part anyway.
     for (const term of goal.term.conjuncts ?? [goal.term]) {
       const part = { ...condition, goal: { ...goal, term } };
       const problem = problemOf(part, this.obligations, { using });
       this.options.onQuery?.(condition, problem.text);
       if ((await this.solver.check(problem, steps)).verdict !== "unsat") return false;
+      texts.push(problem.text);
     }
+    this.options.onProved?.(condition, texts);
     return true;
   }
 }
