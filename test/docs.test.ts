@@ -38,7 +38,7 @@ describe("links", () => {
 });
 
 describe("a page of the manual", () => {
-  const GENERATED = ["command-line", "scopes", "seeded-bugs", "server-options"];
+  const GENERATED = ["command-line", "scopes", "seeded-bugs", "server-options", "theorem"];
   const written = texts.filter(
     ({ path }) => /^docs\/|^README/.test(path) && !GENERATED.some((it) => path === `docs/${it}.md`),
   );

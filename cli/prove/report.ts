@@ -175,7 +175,7 @@ function adviceFor(link: LinkName | undefined): string {
     return "A changed loop may need a hint in prover/raft/hints.ts or spec/duties/hints.ts.";
   if (link === "progress") return "A clause of spec/duties/ may be too weak.";
   if (link === "host") return "A changed loop may need a hint in spec/clients/invariants/loops.ts.";
-  if (link === "sessions") return "spec/clients/session-rules.ts has the rules of sessions.";
+  if (link === "sessions") return "spec/clients/README.md has the rules of sessions.";
   return "The contract may be too weak, or a module wrong.";
 }
 

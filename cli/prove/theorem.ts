@@ -8,34 +8,77 @@ import {
   NOT_PROVED_OF_CODE,
 } from "../../spec/assumptions.ts";
 
+/** The words of the theorem that the Raft paper lacks. */
+export const TERMS: Readonly<Record<string, string>> = {
+  Kernel:
+    "The Raft algorithm as a pure function, in kernel/. It takes the state of one server and an " +
+    "event, such as a message or a timeout. It returns the next state and a list of effects, " +
+    "such as a write to disk or a message to send. One such call is a step.",
+  Host: "The program around a kernel, which passes it events and performs its effects.",
+  "host/":
+    "The proved part of a host, which you import as quorate/host. It orders effects, runs timers " +
+    "and matches answers to requests. The program that calls it does all I/O.",
+  "Voter, learner":
+    "A voter is a member that counts in elections and commits. A learner is a member that " +
+    "receives the log, and counts in neither.",
+  Quorum:
+    "A majority of the voters. In joint consensus, a majority of the old voters together with a " +
+    "majority of the new ones.",
+  Lease:
+    "A time in which a leader answers reads without asking its followers, because a quorum has " +
+    "promised to elect nobody else. Leases are off by default.",
+  Session:
+    "A series of numbered commands from one sender. Each sending of a command is an attempt, " +
+    "whose header has the numbers. The servers keep a table of sessions, by which they skip a " +
+    "repeat. With `withSessions` the sender is a client, and with `server.session()` it is the " +
+    "process of a server.",
+};
+
 export const THEOREM = {
   about:
-    "Every cluster of this kernel has these properties. That is so for any number of servers, " +
-    "terms and entries, with slow writes, crashes, snapshots and changes of members, and however " +
-    "messages are lost, delayed, repeated or misdelivered.",
+    "Every cluster of this kernel has these properties, under the assumptions on its hosts. That " +
+    "is so for any number of servers, terms and entries, with slow writes, crashes, snapshots " +
+    "and changes of members, and however messages are lost, delayed, repeated or misdelivered. " +
+    "Logs are compared where no snapshot has replaced their entries.",
   properties: {
     "Election Safety": "A term has at most one leader.",
-    "Leader Append-Only": "A leader only appends to its log, or compacts it.",
-    "Log Matching": "Two logs with the same term at an index agree up to there.",
+    "Leader Append-Only":
+      "A leader never overwrites or deletes an entry of its log, except that a snapshot may " +
+      "replace the beginning of the log.",
+    "Log Matching":
+      "If two logs have an entry with the same index and term, they have the same entries up to " +
+      "that index.",
     "Leader Completeness": "A leader has every entry that was committed in an earlier term.",
     "State Machine Safety": "No two servers ever apply different entries at one index.",
-    "Once and in order": "Since its last start, a server has applied each entry once, in order.",
-    "Linearizable reads": "A read's index covers all that was committed when it was asked.",
+    "Once and in order":
+      "Since its last start, a server has applied entries in the order of the log, and none " +
+      "twice. It has skipped only those of a snapshot that it installed.",
+    "Linearizable reads":
+      "The kernel answers a read with an index, up to which the host must apply the log first. " +
+      "No entry beyond that index was committed anywhere when the read was asked. That also " +
+      "holds with leases.",
   },
   clients: {
-    about:
-      "If its servers run on host/, and sessions are those of withSessions, it also has these.",
+    about: "If its servers run on host/, the cluster also has these properties.",
     properties: {
       Validity:
-        "Each applied command and configuration was proposed, but for the kernel's own entries.",
+        "Each applied entry is a command or a configuration that a caller proposed, or one that " +
+        "Raft adds itself: the no-op of a new leader, or the configuration that ends joint " +
+        "consensus.",
       "Answers are true":
-        '"Done" is committed, with the response of its index. "Did not happen" is never applied. ' +
-        "No request has two answers.",
+        "If host/ answers that a command or a change of members succeeded (`applied`, `done`), " +
+        "its entry is committed, and a command gets the response to that very entry. If it " +
+        "answers that the request did not happen (`rejected`, `displaced`), no server ever " +
+        "applies it. The answer `unknown` promises nothing. No request has two answers.",
       "At most once":
-        "A command of a session takes effect at most once, and a retry gets its first response " +
-        "or a refusal.",
+        "A command of a session takes effect at most once, however often it is sent, and also " +
+        "after its session has expired. With `withSessions`, a retry gets the first response or " +
+        "a refusal. With `server.session()`, if the rule for retries says that a command did not " +
+        "happen, none of its attempts ever takes effect.",
       Linearizability:
-        "The order of the log explains all answers to commands and reads, and respects real time.",
+        "Commands and reads get the responses of a single state machine that runs them in the " +
+        "order of the log. If one was answered before another was asked, it comes first in that " +
+        "order.",
     },
   },
   progress: {
@@ -74,6 +117,8 @@ function rowsOf(properties: Readonly<Record<string, string>>): readonly string[]
 export function theoremLines(): readonly string[] {
   const { about, properties, clients, progress, notProved } = THEOREM;
   const paragraphs = [
+    ["The theorem uses the words of the Raft paper, and these:"],
+    rowsOf(TERMS),
     wrapped(`Theorem. ${about}`, 0, 96),
     rowsOf(properties),
     [clients.about],
@@ -99,10 +144,14 @@ export const TRUSTED: readonly string[] = [
     "theorem as its English text.",
   "Three arguments are on paper, in the READMEs of the first three folders: the inductions that " +
     "join the conditions, the step to linearizability, and the step from ranks to progress.",
-  "The provers' models of JavaScript and TLA+ are right, and so are Z3 and Node.",
+  "The provers' models of JavaScript and TLA+ are right. So are Z3, Node, the TypeScript " +
+    "compiler, and the parsers: acorn, and tree-sitter with its grammar of TLA+.",
   "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
   "The tables of sessions, in memory and on disk, and the text form of their commands and " +
     "snapshots are also modelled and tested, not proved.",
+  "Of `server.session()`, the headers, the rule for retries and the decisions of the table are " +
+    "proved. It is tested, not proved, that our server keeps the assumptions around them, as on " +
+    "forwarding and snapshots, and that it returns the right response.",
   "Arguments have their declared types, numbers are integers, and no array has a hole.",
   "Timeouts are whole milliseconds. It is tested, not proved, that hostSettings rounds them.",
   "It is tested, not proved, that step and recover refuse all other events, settings and disks.",

@@ -3,6 +3,7 @@
 import { counted } from "../../lib/text/format.ts";
 import { escaped } from "../audit/html-report.ts";
 import { duration } from "../common/progress.ts";
+import { TERMS } from "../prove/theorem.ts";
 import { ownKernelSentence } from "./own-kernel.ts";
 import { type ListedPart, type Report, type ReportedPart, tallyOf, worstOf } from "./report.ts";
 import { THEOREM_PART } from "./source-part.ts";
@@ -101,6 +102,8 @@ function theorem({ theorem, parts }: Report): readonly string[] {
     `<p>${escaped(theorem.progress.about)}</p>`,
     rowsOf(theorem.progress.properties),
     `<p>${escaped(theorem.notProved)}</p>`,
+    "<p>The theorem uses the words of the Raft paper, and these:</p>",
+    rowsOf(TERMS),
     definitions(Object.entries(findings).map(([name, items]) => [name, list(items)])),
   ];
 }

@@ -12,6 +12,7 @@ import { JOINT_LEMMAS } from "../lemmas/joint-cases.ts";
 import { type Lemma, LemmaRun } from "../lemmas/lemma.ts";
 import { proveLemma } from "../lemmas/prove-lemma.ts";
 import { RANKING_LEMMAS } from "../lemmas/ranking-cases.ts";
+import { SERVER_SESSION_LEMMAS } from "../lemmas/server-session-cases.ts";
 import { SESSION_LEMMAS } from "../lemmas/session-cases.ts";
 import { CASES } from "../raft/cases.ts";
 import {
@@ -189,6 +190,7 @@ export const CHAIN: readonly ChainCase[] = [
     family: it.family,
   })),
   ...lemmaCases("sessions", SESSION_LEMMAS),
+  ...lemmaCases("sessions", SERVER_SESSION_LEMMAS),
   ...lemmaCases("host", HOST_LEMMAS),
   ...lemmaCases("clients", JOINT_LEMMAS),
   ...lemmaCases("progress", RANKING_LEMMAS),

@@ -43,20 +43,24 @@ import { response } from "./host-shapes.ts";
 import type { Lemma } from "./lemma.ts";
 import { aroundSessions, parsed } from "./session-models.ts";
 
+export const PLAIN_TABLE: Readonly<Record<string, string>> = {
+  "state-machine/session-table.ts": 'export * from "../spec/clients/plain-table.ts";',
+};
+
+/** The tables whose sessions keep a response of this shape. */
+export function tableOf<R>(kept: Shape<R>): Shape<PlainTable> {
+  type Row = Omit<Session, "response"> & { readonly response: R };
+  const session = open(record<Row>({ client: integer, sequence: integer, response: kept }));
+  const fields = { size: integer, oldest: integer, newest: integer, [CONTENT]: array(session) };
+  return record<never>(fields as never) as Shape<PlainTable>;
+}
+
 const machine = memberOf<unknown>(opaqueFamily("machine's state"));
-const session = open(
-  record<Session>({ client: integer, sequence: integer, response: nullable(response) }),
-);
 const sessions = record<PlainSessions>({
   machine,
   opened: integer,
   skipped: optional(integer),
-  table: record<never>({
-    size: integer,
-    oldest: integer,
-    newest: integer,
-    [CONTENT]: array(session),
-  } as never) as Shape<PlainTable>,
+  table: tableOf<Session["response"]>(nullable(response)),
 });
 const watched = record<WatchedCommand>({
   client: integer,
@@ -85,7 +89,7 @@ function textOf(it: SessionCommand): string {
 const common = {
   result: sessions,
   surroundings: aroundSessions,
-  standIns: { "state-machine/session-table.ts": 'export * from "../spec/clients/plain-table.ts";' },
+  standIns: PLAIN_TABLE,
   mayThrow: (calls: readonly string[]): boolean => calls.at(-1) === "withSessions",
 };
 

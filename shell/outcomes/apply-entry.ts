@@ -2,6 +2,7 @@
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import { validateResult } from "../../state-machine/contract.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import { noSessions } from "../../state-machine/server-sessions.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { isReserved, recordOf } from "../identity/record.ts";
@@ -9,14 +10,7 @@ import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
 import type { ErrorCode } from "../participation/codes.ts";
 import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf, type Range } from "./ledger.ts";
-import {
-  afterCommand,
-  headerOf,
-  isSkipped,
-  noSessions,
-  type Skipped,
-  withoutHeader,
-} from "./sessions.ts";
+import { afterCommand, headerOf, isSkipped, type Skipped, withoutHeader } from "./sessions.ts";
 import { isExhaustion, isLocal, isStrictRefusal } from "./shared-failure.ts";
 import { takeInitial } from "./state-copies.ts";
 

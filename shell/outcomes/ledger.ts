@@ -4,8 +4,8 @@
  * nobody, which earlier releases skip.
  */
 import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
+import type { ServerSessions } from "../../state-machine/server-sessions.ts";
 import { recordCommand, recordOf } from "../identity/record.ts";
-import type { Sessions } from "./sessions.ts";
 
 const FORMAT = 1;
 /** Of a verdict on a `StrictRefusal`. 0.2.0 has applied that command, so it must stop. */
@@ -90,7 +90,7 @@ export interface Ledger extends Omit<Opening, "kind"> {
   readonly index: LogIndex;
   readonly term: Term;
   /** Absent until a session is used. */
-  readonly sessions?: Sessions | undefined;
+  readonly sessions?: ServerSessions | undefined;
 }
 
 export const emptyLedger: Ledger = {

@@ -1,21 +1,16 @@
 /**
  * The sessions of `server.session()` (thesis §6.3). They are the server's, so the machine sees only
  * plain commands. The log alone decides whether a command runs: outcomes have no say, and are not
- * replicated.
- *
- * A session needs no request of its own to open. Its client is a random number, and each command
- * names an entry that was committed before its first attempt. If no session that was used after
- * that entry has expired, the command of an unknown client cannot have run before.
+ * replicated. `state-machine/server-sessions.ts` has the decisions, and this file their formats.
  */
 import type { Entry, LogIndex } from "../../kernel/index.ts";
 import {
-  emptySessionTable,
-  type SessionTable,
-  sessionOf,
-  sessionsByUse,
-  useSession,
-  withoutSession,
-} from "../../state-machine/session-table.ts";
+  admit,
+  evict,
+  type Header,
+  type ServerSessions,
+} from "../../state-machine/server-sessions.ts";
+import { emptySessionTable, sessionsByUse, useSession } from "../../state-machine/session-table.ts";
 import { SESSION_PREFIX } from "../identity/record.ts";
 
 /** It is part of the format: all replicas must let the same session expire. */
@@ -23,23 +18,6 @@ export const MAX_SESSIONS = 8192;
 export const MAX_HEADER_CHARS = 80;
 
 const HEADER = new RegExp(`^${SESSION_PREFIX}([1-9]\\d{0,15}) (\\d{1,16}) (\\d{1,16}):`);
-
-/** What precedes a command of a session in the log. */
-export interface Header {
-  readonly client: number;
-  readonly sequence: number;
-  /** This entry was committed before any attempt that may have entered a log. */
-  readonly since: LogIndex;
-}
-
-export interface Sessions {
-  /** In the place of a response, each session has the index of its latest command. */
-  readonly table: SessionTable;
-  /** The latest command of any session that has expired. */
-  readonly expiredUpTo: LogIndex;
-}
-
-export const noSessions: Sessions = { table: emptySessionTable, expiredUpTo: 0 };
 
 /** The responses to a command that does not run: it has had its turn, or may have had it. */
 export const REPEATED: unique symbol = Symbol("repeated");
@@ -77,27 +55,23 @@ export function withoutHeader(text: string): string {
 
 /** The sessions after the command of entry `index`, or why that does not run. */
 export function afterCommand(
-  sessions: Sessions,
-  { client, sequence, since }: Header,
+  sessions: ServerSessions,
+  header: Header,
   index: LogIndex,
-): Sessions | Skipped {
-  const known = sessionOf(sessions.table, client);
-  if (known !== undefined && sequence <= known.sequence) return REPEATED;
-  if (known === undefined && since < sessions.expiredUpTo) return EXPIRED;
-  const table = useSession(sessions.table, { client, sequence, response: index });
-  if (table.size <= MAX_SESSIONS) return { table, expiredUpTo: sessions.expiredUpTo };
-  const expiredUpTo = sessionOf(table, table.oldest)?.response as LogIndex;
-  return { table: withoutSession(table, table.oldest), expiredUpTo };
+): ServerSessions | Skipped {
+  const admitted = admit(sessions, header, index);
+  if (admitted === "repeated") return REPEATED;
+  return admitted === "expired" ? EXPIRED : evict(admitted, MAX_SESSIONS);
 }
 
 /** For a snapshot: `expiredUpTo`, and then three numbers for each session, the oldest first. */
-export function numbersOf({ table, expiredUpTo }: Sessions): readonly number[] {
+export function numbersOf({ table, expiredUpTo }: ServerSessions): readonly number[] {
   const all = [...sessionsByUse(table)];
   return [expiredUpTo, ...all.flatMap((it) => [it.client, it.sequence, it.response as LogIndex])];
 }
 
 /** Throws unless `numbersOf` can have given `numbers`. */
-export function sessionsOf(numbers: readonly number[]): Sessions {
+export function sessionsOf(numbers: readonly number[]): ServerSessions {
   if (numbers.length % 3 !== 1 || !numbers.every((it) => Number.isSafeInteger(it) && it >= 0)) {
     throw new RangeError("expected the numbers of sessions");
   }

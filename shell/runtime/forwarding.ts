@@ -11,6 +11,7 @@ import { identity } from "effect/Function";
 import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
 import { isMember, type ServerId } from "../../kernel/index.ts";
+import { afterAttempt } from "../../state-machine/retry-rule.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { Expired, type InnerServer, makeOverloaded, type Route } from "../interfaces/internals.ts";
 import {
@@ -27,7 +28,7 @@ import { tagOfMessage } from "../participation/codes.ts";
 import { type AnswerPeer, CALL, isCall } from "../transport/request-handler.ts";
 import { Dismissed, NotServed, PeerRequests, QueueFull } from "../transport/requests.ts";
 import type { CallQueue } from "./call-queue.ts";
-import { afterAttempt, endingOf } from "./retry-rule.ts";
+import { endingOf } from "./endings.ts";
 
 const Proposal = Schema.Struct({ propose: Schema.String });
 const Failure = Schema.Union([NotLeader, Refused, MachineFailed, OutcomeUnknown]);

@@ -7,6 +7,7 @@
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
+import { afterAttempt } from "../../state-machine/retry-rule.ts";
 import type { Driver } from "../driver/driver.ts";
 import { expectedName, isName, namesIn, reusedNameText } from "../driver/request-batcher.ts";
 import { refused } from "../driver/requests.ts";
@@ -28,8 +29,8 @@ import type { Transport } from "../interfaces/services.ts";
 import { ledgerCommand } from "../outcomes/ledger.ts";
 import { tagged } from "../participation/codes.ts";
 import type { CallQueue } from "./call-queue.ts";
+import { endingOf } from "./endings.ts";
 import type { LeaderCalls } from "./forwarding.ts";
-import { afterAttempt, endingOf } from "./retry-rule.ts";
 import { type Ask, changeMembers } from "./server-handle.ts";
 
 /** `id` is to be a member, and `old` none. A removal has only `old`. */

@@ -3,22 +3,22 @@
 import { randomBytes } from "node:crypto";
 import { types } from "node:util";
 import * as Effect from "effect/Effect";
+import { afterAttempt } from "../../state-machine/retry-rule.ts";
+import {
+  firstCommand,
+  type Header,
+  nextAttempt,
+  nextCommand,
+} from "../../state-machine/server-sessions.ts";
 import type { Driver } from "../driver/driver.ts";
 import { effectOf, refused } from "../driver/requests.ts";
 import type { Route } from "../interfaces/internals.ts";
 import { OutcomeUnknown, Refused, type RequestError, type Session } from "../interfaces/server.ts";
-import {
-  callOf,
-  EXPIRED,
-  type Header,
-  headerIn,
-  headerText,
-  REPEATED,
-} from "../outcomes/sessions.ts";
+import { callOf, EXPIRED, headerIn, headerText, REPEATED } from "../outcomes/sessions.ts";
 import type { ErrorCode } from "../participation/codes.ts";
 import { type CallQueue, weightOf } from "./call-queue.ts";
+import { endingOf } from "./endings.ts";
 import { type LeaderCalls, pause, RETRY_MS } from "./forwarding.ts";
-import { afterAttempt, endingOf } from "./retry-rule.ts";
 import type { Ask } from "./server-handle.ts";
 
 /** A command is sent again for so many election timeouts, and at least so many milliseconds. */
@@ -34,6 +34,9 @@ type Attempt = Readonly<Record<"from" | "header" | "command", string>>;
 
 /** `applied`: the command has run, and the caller must take the outcome from its own machine. */
 type Reply<R> = { readonly response: R } | "applied" | "expired";
+
+/** A session while it has a call, with its latest header. */
+type Busy = { header: Header };
 
 /** 52 random bits, so that no two sessions in a table have the same number. */
 const newClient = (): number => Number(randomBytes(8).readBigUInt64BE() >> 12n) + 1;
@@ -76,7 +79,7 @@ export class ServerSession<S, R> implements Session<R> {
   readonly #parts: SessionParts<S, R>;
   readonly #route: Effect.Effect<Route>;
   readonly #atLeader: (argument: unknown) => Effect.Effect<Reply<R>, RequestError>;
-  /** The latest command of each session that has no call. A session has one call at a time. */
+  /** The latest header of each session that has no call. A session has one call at a time. */
   readonly #idle: Header[] = [];
 
   constructor(parts: SessionParts<S, R>, calls: LeaderCalls) {
@@ -95,16 +98,17 @@ export class ServerSession<S, R> implements Session<R> {
       return queue.run("session", command, driver.route, (stalledMs) =>
         Effect.acquireUseRelease(
           Effect.sync(() => this.#begin()),
-          (header) => this.#send(command, performance.now() + ms - stalledMs, header, false),
-          (header) => Effect.sync(() => this.#end(header)),
+          (session) => this.#send(command, performance.now() + ms - stalledMs, session, false),
+          (session) => Effect.sync(() => this.#end(session.header)),
         ),
       );
     });
 
-  #begin(): Header {
-    const { client, sequence } = this.#idle.pop() ?? { client: newClient(), sequence: 0 };
-    this.#parts.driver.openCalls.set(client, { sequence: sequence + 1 });
-    return { client, sequence: sequence + 1, since: 0 };
+  #begin(): Busy {
+    const last = this.#idle.pop();
+    const header = last === undefined ? firstCommand(newClient()) : nextCommand(last);
+    this.#parts.driver.openCalls.set(header.client, { sequence: header.sequence });
+    return { header };
   }
 
   /** Also after an unknown outcome: a copy that arrives after the next command does not run. */
@@ -123,14 +127,14 @@ export class ServerSession<S, R> implements Session<R> {
   #send(
     command: string,
     deadline: number,
-    last: Header,
+    session: Busy,
     wasInDoubt: boolean,
   ): Effect.Effect<R, RequestError> {
     const { driver, queue, ask } = this.#parts;
     if (queue.stage === "closed" && !wasInDoubt) return queue.stopping;
     const before = driver.route;
-    // `since` never falls in a session, or a late copy could open it again after it has expired.
-    const header = wasInDoubt ? last : { ...last, since: before.appliedIndex };
+    const header = nextAttempt(session.header, wasInDoubt, before.appliedIndex);
+    session.header = header;
     const failed = (
       error: RequestError,
       isInDoubt = wasInDoubt,
@@ -149,7 +153,7 @@ export class ServerSession<S, R> implements Session<R> {
         return this.#outcome(header) ?? unknown(why + error.message, code);
       return Effect.flatMap(
         pause(this.#route, before, RETRY_MS),
-        () => this.#outcome(header) ?? this.#send(command, deadline, header, next.isInDoubt),
+        () => this.#outcome(header) ?? this.#send(command, deadline, session, next.isInDoubt),
       );
     };
     /** After a read, this server has passed each attempt that is committed. */

@@ -7,7 +7,9 @@ import {
   ASSUMED_WITH_HOST,
   ASSUMED_WITHOUT_HOST,
   NOT_PROVED,
+  TERMS,
   THEOREM,
+  TRUSTED as TRUSTED_ITEMS,
 } from "../../cli/prove/theorem.ts";
 import { CHAIN } from "../../prover/cluster/chain.ts";
 import { rowsUnder } from "../tools/pages.ts";
@@ -18,13 +20,16 @@ const PAGE = "docs/theorem.md";
 const TRUSTED = "prover/README.md";
 
 it("the page has the theorem that the command prints", () => {
-  const table = (properties: object) => {
+  const table = (properties: object, head = "| Property | Says |") => {
     const rows = Object.entries(properties).map(([name, says]) => `| ${name} | ${says} |`);
-    return ["| Property | Says |", "| --- | --- |", ...rows].join("\n");
+    return [head, "| --- | --- |", ...rows].join("\n");
   };
-  const list = (items: readonly string[]) => items.map((it) => `- ${it}`).join("\n");
+  const list = (items: readonly string[]) => items.map((it, at) => `${at + 1}. ${it}`).join("\n");
   const text = [
     "<!-- theorem -->",
+    "## Terms",
+    table(TERMS, "| Term | Meaning |"),
+    "## Properties",
     THEOREM.about,
     table(THEOREM.properties),
     THEOREM.clients.about,
@@ -35,12 +40,14 @@ it("the page has the theorem that the command prints", () => {
     "## Assumptions",
     "The theorem assumes this of a program that runs on host/:",
     list(ASSUMED_WITH_HOST),
-    "A host that calls the kernel itself gets the first table, if it also keeps this:",
+    "A host that calls the kernel itself gets the first table of properties. It must keep the assumptions above on names, founding voters, messages and snapshots, and these:",
     list(ASSUMED_WITHOUT_HOST),
     "Progress also needs this:",
     list(ASSUMED_FOR_PROGRESS),
     "## Not proved about this code",
     list(NOT_PROVED),
+    "## Trusted, and not proved",
+    list(TRUSTED_ITEMS),
     "<!-- end of theorem -->",
   ].join("\n\n");
   const renewed = read(PAGE).replace(/<!-- theorem -->.*<!-- end of theorem -->/s, text);

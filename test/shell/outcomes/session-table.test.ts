@@ -5,22 +5,21 @@ import {
   callOf,
   EXPIRED,
   MAX_SESSIONS,
-  noSessions,
   REPEATED,
-  type Sessions,
 } from "../../../shell/outcomes/sessions.ts";
 import { preambleOf, splitPreamble } from "../../../shell/replica/snapshot-contents.ts";
+import { noSessions, type ServerSessions } from "../../../state-machine/server-sessions.ts";
 
 const header = (client: number, sequence = 1, since = 0) => ({ client, sequence, since });
 
 /** Client n has had its first command in entry n, and the first two sessions have expired. */
 let full = noSessions;
 for (let n = 1; n <= MAX_SESSIONS + 2; n++) {
-  full = afterCommand(full, header(n, 1, n - 1), n) as Sessions;
+  full = afterCommand(full, header(n, 1, n - 1), n) as ServerSessions;
 }
 
 it("a command runs once, and not after a later one of its session", () => {
-  const next = afterCommand(full, header(3, 5), 9000) as Sessions;
+  const next = afterCommand(full, header(3, 5), 9000) as ServerSessions;
   expect(next.table.size).toBe(MAX_SESSIONS);
   for (const sequence of [4, 5])
     expect(afterCommand(next, header(3, sequence), 9001)).toBe(REPEATED);

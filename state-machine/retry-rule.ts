@@ -1,5 +1,7 @@
-/** What follows a failed attempt: in a session, a forwarded request or a membership call. */
-import type { Refused, RequestError } from "../interfaces/server.ts";
+/**
+ * What follows a failed attempt: in `server.session()`, a forwarded request or a membership call.
+ * `quorate prove` reads this file, and the server calls it.
+ */
 
 /** `passing` and `final` had no effect, and only the cause of the first may soon be gone. */
 export type Ending = "passing" | "final" | "unknown";
@@ -25,20 +27,4 @@ export function afterAttempt(call: Call, ending: Ending): Next {
   const mayHelp = ending !== "final" && call.hasTime && !call.isRemoved;
   if (mayHelp && (call.isIdempotent || !isInDoubt)) return { action: "retry", isInDoubt };
   return { action: isInDoubt ? "doubt" : "deny", isInDoubt };
-}
-
-/** These refusals come from the state of the cluster, which soon changes. */
-const PASSING: readonly Refused["reason"][] = [
-  "overloaded",
-  "transferring",
-  "not-ready",
-  "change-in-progress",
-  "timed-out",
-  "leader-lost",
-];
-
-export function endingOf(error: RequestError): Ending {
-  if (error._tag === "OutcomeUnknown") return "unknown";
-  if (error._tag === "Refused") return PASSING.includes(error.reason) ? "passing" : "final";
-  return error._tag === "NotLeader" ? "passing" : "final";
 }

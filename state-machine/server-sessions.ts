@@ -1,0 +1,69 @@
+/**
+ * The decisions of `server.session()` (thesis §6.3): which header an attempt carries, and whether
+ * an entry with a header runs. `quorate prove` reads this file, and the server calls it.
+ *
+ * A session needs no request of its own to open. Its client is a random number, and each command
+ * names an entry that was committed before it could run. If no session that was used after that
+ * entry has expired, the command of an unknown client cannot have run before.
+ */
+import type { LogIndex } from "../kernel/types.ts";
+import {
+  emptySessionTable,
+  type SessionTable,
+  sessionOf,
+  useSession,
+  withoutSession,
+} from "./session-table.ts";
+
+/** What precedes a command of a session in the log. */
+export interface Header {
+  readonly client: number;
+  readonly sequence: number;
+  /** This entry was committed before the attempt was sent. */
+  readonly since: LogIndex;
+}
+
+export function firstCommand(client: number): Header {
+  return { client, sequence: 1, since: 0 };
+}
+
+/** `last` is the latest header of the session, however its call has ended. */
+export function nextCommand(last: Header): Header {
+  return { client: last.client, sequence: last.sequence + 1, since: last.since };
+}
+
+/** `isInDoubt`: an earlier attempt at this command may run. `applied`: any committed index. */
+export function nextAttempt(last: Header, isInDoubt: boolean, applied: LogIndex): Header {
+  // If `since` fell, a late copy of an earlier command could open an expired session again.
+  if (isInDoubt || applied <= last.since) return last;
+  return { client: last.client, sequence: last.sequence, since: applied };
+}
+
+export interface ServerSessions {
+  /** In the place of a response, each session has the index of its latest command. */
+  readonly table: SessionTable;
+  /** The latest command of any session that has expired. */
+  readonly expiredUpTo: LogIndex;
+}
+
+export const noSessions: ServerSessions = { table: emptySessionTable, expiredUpTo: 0 };
+
+/** The sessions after the command of entry `index`, or why that does not run. */
+export function admit(
+  { table, expiredUpTo }: ServerSessions,
+  { client, sequence, since }: Header,
+  index: LogIndex,
+): ServerSessions | "repeated" | "expired" {
+  const known = sessionOf(table, client);
+  if (known !== undefined && sequence <= known.sequence) return "repeated";
+  if (known === undefined && since < expiredUpTo) return "expired";
+  return { table: useSession(table, { client, sequence, response: index }), expiredUpTo };
+}
+
+/** Lets the least recently used session expire, if there are more than `max`. */
+export function evict(sessions: ServerSessions, max: number): ServerSessions {
+  const { table, expiredUpTo } = sessions;
+  if (table.size <= max) return sessions;
+  const usedAt = (sessionOf(table, table.oldest)?.response ?? 0) as LogIndex;
+  return { table: withoutSession(table, table.oldest), expiredUpTo: Math.max(expiredUpTo, usedAt) };
+}

@@ -1,0 +1,127 @@
+/** `prove --smt` writes what was proved, and `prove --confirm` accepts nothing less. */
+import { spawnSync } from "node:child_process";
+import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { sha256 } from "../../cli/common/package-files.ts";
+import { fileOf } from "../../cli/prove/smt-folder.ts";
+import { conditionsIn } from "../../cli/prove/smt-queries.ts";
+import type { Solver } from "../../tla-checker/proof/solver.ts";
+import { file, quorate, quorateJson, refusalOf } from "../cli/run.ts";
+import { newFolder, suiteFolder } from "../tools/folders.ts";
+import { caseNamed, close, prover } from "./chain.ts";
+
+const CASE = "sessions: a server's table makes room";
+const hasCvc5 = spawnSync("cvc5", ["--version"]).error === undefined;
+const exported = suiteFolder();
+let conditions: number;
+
+beforeAll(async () => {
+  ({ conditions } = await quorateJson(["prove", "--case", CASE, "--smt", exported]));
+}, 300_000);
+afterAll(close);
+
+/** A solver that answers the two probes rightly, and runs `line` for any other query. */
+function solver(line: string): string[] {
+  const script = `if grep -qF "(< x 1)" "$1"; then echo sat
+    elif grep -qF "(< x x)" "$1"; then echo unsat
+    else ${line}; fi`;
+  return ["--solver", `sh ${file(`${sha256(line)}.sh`, script)}`];
+}
+
+const confirming = (folder: string) => ["prove", "--confirm", folder, "--case", CASE];
+
+function copy(): string {
+  const folder = newFolder();
+  cpSync(exported, folder, { recursive: true });
+  return folder;
+}
+
+/** The folder that a faulty prover would write: its index agrees with the changed script. */
+function withScript(change: (script: string) => string): string {
+  const folder = copy();
+  const [path, index] = [join(folder, fileOf(CASE)), join(folder, "index.json")];
+  const script = readFileSync(path, "utf8");
+  writeFileSync(path, change(script));
+  writeFileSync(index, readFileSync(index, "utf8").replace(sha256(script), sha256(change(script))));
+  return folder;
+}
+
+it("exports each proved condition of a module, and no failed attempt", async () => {
+  const failed = new Set<string>();
+  const check: Solver["check"] = async ({ text }) => {
+    const holds = sha256(text) > "2";
+    if (!holds) failed.add(text);
+    return { verdict: holds ? "unsat" : "sat", unsatCore: [], values: new Map() };
+  };
+  const { script, conditions, open } = await caseNamed("RaftCore.tla, part 2 of 4").decide({
+    ...prover,
+    solver: async () => ({ name: "one that often fails", check, close: async () => {} }),
+  });
+  expect(open.length).toBeGreaterThan(0);
+  expect([...failed].filter((it) => script.includes(`${it}\n(check-sat)`))).toEqual([]);
+  expect([...conditionsIn(script)]).toHaveLength(conditions - open.length);
+});
+
+it.skipIf(!hasCvc5)("cvc5 confirms a case, and refutes a false condition in it", async () => {
+  const patient = ["--solver-seconds", "60"];
+  const good = await quorateJson([...confirming(exported), ...patient]);
+  expect(good).toMatchObject({ code: 0, isWhole: false, confirmed: conditions });
+  const planted = withScript((it) => `${it}(reset)(set-logic ALL)(assert (< 0 1))(check-sat)`);
+  const bad = await quorateJson([...confirming(planted), ...patient]);
+  expect(bad).toMatchObject({ code: 1, satisfiable: [{ title: CASE, number: conditions }] });
+});
+
+it("a further solver gets what is undecided, and cannot overrule sat", async () => {
+  const after = (line: string) =>
+    quorateJson([...confirming(exported), ...solver(line), ...solver("echo unsat")]);
+  expect(await after("echo unknown")).toMatchObject({ code: 0, confirmed: conditions });
+  expect(await after("echo sat")).toMatchObject({ code: 1, confirmed: 0 });
+});
+
+it("stops a solver that hangs, and names what stays undecided", async () => {
+  const args = [...confirming(exported), ...solver("exec sleep 600")];
+  const { code, stdout } = await quorate([...args, "--solver-seconds", "0.05"]);
+  expect(code).toBe(3);
+  expect(stdout).toMatch(/makes room, condition \d+: .*expiryIsRemembered/);
+  const stopped = await quorateJson([...args, "--solver-seconds", "600", "--max-seconds", "0.2"]);
+  expect(stopped).toMatchObject({ code: 3, confirmed: 0, undecided: [] });
+});
+
+it.each(["echo '(error x)'; echo unsat", "echo unsat; exit 1", "echo unsat; echo unsat", "true"])(
+  "refuses a solver that does `%s`",
+  async (line) => {
+    expect(await refusalOf([...confirming(exported), ...solver(line)])).toContain(`at ${CASE}`);
+  },
+);
+
+it("refuses a solver that is missing, or agrees with everything", async () => {
+  const refusal = (it: string) => refusalOf([...confirming(exported), "--solver", it]);
+  expect(await refusal(file("absent"))).toContain("there is no program");
+  expect(await refusal(`sh ${file("yes.sh", "echo unsat")}`)).toContain("not sat");
+});
+
+it("refuses a folder that is empty, incomplete, changed or about other sources", async () => {
+  const [missing, changed] = [copy(), copy()];
+  rmSync(join(missing, fileOf(CASE)));
+  appendFileSync(join(changed, fileOf(CASE)), "(assert false)");
+  const short = withScript((it) => it.replace("(check-sat)", ""));
+  for (const [args, message] of [
+    [confirming(newFolder()), "index.json"],
+    [["prove", "--confirm", exported], "lists no proof of the case"],
+    [confirming(missing), "no such file"],
+    [confirming(changed), "has changed"],
+    [confirming(short), `has ${conditions - 1} of ${conditions} conditions`],
+    [[...confirming(exported), "--bug", "vote-twice"], "other sources"],
+    [[...confirming(exported), "--list"], "does not go with"],
+    [["prove"], "needs --confirm"],
+  ] as const) {
+    expect(await refusalOf([...args, ...solver("echo unsat")])).toContain(message);
+  }
+});
+
+it("a run that proves nothing leaves no earlier case in the index", async () => {
+  const folder = copy();
+  expect((await quorate(["prove", "--case", CASE, "--steps", "1", "--smt", folder])).code).toBe(3);
+  expect(await refusalOf(confirming(folder))).toContain("lists no proof");
+});
