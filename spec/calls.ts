@@ -26,6 +26,7 @@ import {
 } from "./contract/storage.ts";
 import { neglectedAtStart, neglectedDuties, unmetFlow } from "./duties/evaluate.ts";
 import { sceneOf, type Watch } from "./liveness/terms.ts";
+import { limits } from "./liveness/theorem.ts";
 
 /** The functions that the contract is about. */
 export type ContractKernel = Pick<typeof kernel, ContractCall["name"]>;
@@ -151,7 +152,10 @@ function made(subject: ContractKernel, call: ContractCall): Omit<Judgement, "unm
     case "kernelConfig": {
       const result = unlessRefused(() => subject.kernelConfig(call.id, call.options));
       if (result === null) return { broken: [] };
-      return { broken: falseIn(configured(call.id, call.options, result)), result };
+      return {
+        broken: falseIn(configured(call.id, call.options, result), limits(call.options, result)),
+        result,
+      };
     }
     case "noConfiguration":
       return {

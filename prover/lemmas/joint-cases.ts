@@ -18,7 +18,7 @@ import { books, inputs, life, response, state, ticket } from "./host-shapes.ts";
 import type { Lemma } from "./lemma.ts";
 
 const input = anyVariant(inputs);
-const answers = array(
+export const answers = array(
   anyVariant(
     variants<Answer<unknown, unknown>>({
       applied: { ticket, response },

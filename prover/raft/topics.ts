@@ -2,10 +2,11 @@
 import type { Topic } from "../discharge.ts";
 
 export const TOPICS: readonly Topic[] = [
+  { facts: /copiesAgree/, conditions: /copiesAgree/ },
   {
     facts: /^configurations(Ascend|Are)|configurationsAfter \d|configurationsFrom/,
     conditions:
-      /onfigurations|logChanges|snapshot(?!IsOwed)|campaignerStays|electionTimerRuns|PutOff/i,
+      /onfigurations|logChanges|snapshot(?!IsOwed)|campaignerStays|electionTimerRuns|PutOff|officeDuties|winnerKeeps/i,
   },
   {
     facts: /^termsAscend|validateEntries 1 ascend/,

@@ -1,5 +1,5 @@
 /** What candidates and voters must do, and when they must leave a leader alone. */
-import type { Message, ServerId, State } from "../../kernel/index.ts";
+import type { ServerId } from "../../kernel/index.ts";
 import { campaigns, isUpToDate, isVoter, knowsVoters, mustJoinIn } from "../cluster/electable.ts";
 import { requestIn } from "../contract/leases.ts";
 import {
@@ -12,26 +12,18 @@ import {
   sameMembers,
   termAt,
 } from "../contract/terms.ts";
-import { isCounted, isOfLeader, isQuorumIn, lacksOneOf, type Scene } from "../liveness/terms.ts";
+import {
+  hasPreVoted,
+  hearsLeader,
+  isCounted,
+  isGrant,
+  isQuorumIn,
+  isStart,
+  lacksOneOf,
+  type Scene,
+} from "../liveness/terms.ts";
 import { type Move, termSeen } from "./deeds.ts";
 import { arrived } from "./messages.ts";
-
-const isStart = ({ event }: Scene): boolean =>
-  event.kind === "election-timeout" || event.kind === "campaign";
-
-function hearsLeader({ s, event }: Scene): boolean {
-  const m = messageOf(event);
-  return m !== null && isOfLeader(m) && m.term >= s.currentTerm;
-}
-
-/** Whether `m` is a vote or a pre-vote for the campaign of `s`. */
-function isGrant(s: State, m: Message | null): boolean {
-  const { role, currentTerm } = s;
-  if (m?.kind === "pre-vote-response")
-    return m.voteGranted && role.kind === "pre-candidate" && m.term === currentTerm + 1;
-  if (m?.kind !== "request-vote-response") return false;
-  return m.voteGranted && role.kind === "candidate" && m.term === currentTerm;
-}
 
 /** Whose vote the event brings, if the server must count it. Its own counts once it is stored. */
 function voterOf(scene: Scene): ServerId | null {
@@ -77,9 +69,10 @@ export function candidateDuties(move: Move): Clauses {
     voteIsCounted: voter === null || hasWon || isCounted(n, voter),
     quorumWins: !stillWaits || !isQuorumIn(s, up) || lacksOneOf(s, up, (it) => isCounted(n, it)),
     campaignGoesOn:
-      isStart(move) || hearsLeader(move) || termSeen(move) > s.currentTerm || goesOn || hasWon,
+      isStart(event) || hearsLeader(move) || termSeen(move) > s.currentTerm || goesOn || hasWon,
     refusalTeachesTerm: !isRefusal || n.currentTerm >= m.term,
-    targetCampaigns: !isInvited || !isVoter(latest(s).configuration, id) || beganElection,
+    targetCampaigns:
+      !isInvited || !isVoter(latest(s).configuration, id) || (beganElection && did.election),
     // Only a leader changes what an election depends on.
     logWaitsForALeader:
       hearsLeader(move) ||
@@ -118,6 +111,12 @@ export function voterDuties(move: Move): Clauses {
   return {
     bestLogGetsVote:
       !isFree || defends || !isUpToDate(s, m.lastLogIndex, m.lastLogTerm) || did.grants,
+    voteRestartsTimer: !isVote || !did.grants || did.election,
+    voteIsNotWasted:
+      n.votedFor === null ||
+      (n.currentTerm === s.currentTerm && n.votedFor === s.votedFor) ||
+      n.currentTerm > termSeen(move) ||
+      (isVote && n.votedFor === m.from && did.grants),
     staleCandidateIsTold:
       !isRequest || m.term - (isPreVote ? 1 : 0) >= s.currentTerm || did.tellsTerm,
     blockerJoinsIn: !isBlocker || campaigns(config.id, n),
@@ -136,12 +135,8 @@ export function restraint(move: Move): Clauses {
   const m = messageOf(event);
   const { configuration } = latest(s);
   const isInvited = m?.kind === "timeout-now-request" && hearsLeader(move);
-  const mayStart = isStart(move) && !leads(s) && (campaigns(id, s) || !knowsVoters(s));
-  const hasPreVoted = (it: ServerId): boolean =>
-    it === id ||
-    (!(isStart(move) && campaigns(id, s)) &&
-      s.role.kind === "pre-candidate" &&
-      (isCounted(s, it) || (isGrant(s, m) && m?.from === it)));
+  const mayStart = isStart(event) && !leads(s) && (campaigns(id, s) || !knowsVoters(s));
+  const supports = (it: ServerId): boolean => hasPreVoted(move, it);
   const isRaised = n.currentTerm > termSeen(move);
   const isRequest = m?.kind === "pre-vote-request" || m?.kind === "request-vote-request";
   return {
@@ -152,13 +147,18 @@ export function restraint(move: Move): Clauses {
       (isInvited && isVoter(configuration, id)),
     termIsNotInvented:
       !isRaised || mayStart || isInvited || (m?.kind === "pre-vote-response" && isGrant(s, m)),
+    termRisesByOne:
+      !isRaised ||
+      (n.role.kind === "candidate" &&
+        n.currentTerm === termSeen(move) + 1 &&
+        (!leads(s) || termSeen(move) > s.currentTerm)),
     electionFollowsPreVote:
-      !isRaised || !config.preVote || isInvited || isQuorum(configuration, hasPreVoted),
+      !isRaised || !config.preVote || isInvited || isQuorum(configuration, supports),
     preVotesAreFresh:
-      n.role.kind !== "pre-candidate" || !isCounted(n, watch.peer) || hasPreVoted(watch.peer),
+      n.role.kind !== "pre-candidate" || !isCounted(n, watch.peer) || supports(watch.peer),
     onlyABlockerJoinsIn:
       n.blocksCandidate !== true ||
       s.blocksCandidate === true ||
-      (isRequest && m.lastLogTerm < termAt(s, last(s))),
+      (isRequest && !campaigns(id, s) && m.lastLogTerm < termAt(s, last(s))),
   };
 }

@@ -7,18 +7,23 @@ import { acceptance, timersRun, timersStart } from "../liveness/theorem.ts";
 import { type Deeds, deedsOf, KINDS, type Move, moveOf } from "./deeds.ts";
 import { candidateDuties, restraint, voterDuties } from "./elections.ts";
 import { flow, hasAName } from "./flow.ts";
+import { loyalty, officeDuties, winnerDuties } from "./leadership.ts";
 import { effectDuties } from "./messages.ts";
 import { followerReadDuties, leaderReadDuties } from "./reads.ts";
-import { followerDuties, leaderDuties, peerDuties } from "./replication.ts";
+import { compaction, followerDuties, leaderDuties, peerDuties } from "./replication.ts";
 
 /** The duties of a step as a whole. */
 export const DUTIES: readonly ((move: Move) => Clauses)[] = [
   peerDuties,
   leaderDuties,
   followerDuties,
+  compaction,
   candidateDuties,
   voterDuties,
   restraint,
+  winnerDuties,
+  officeDuties,
+  loyalty,
   leaderReadDuties,
   followerReadDuties,
 ];

@@ -2,8 +2,8 @@
 import type { KernelConfig, Peer, State } from "../../kernel/index.ts";
 import { at, some } from "../contract/logic.ts";
 import { roundOf, waitingIn } from "../contract/reads.ts";
-import { type Clauses, excludes, latest, leads } from "../contract/terms.ts";
-import { hasCommittedInTerm, type Watch } from "../liveness/terms.ts";
+import { type Clauses, each, excludes, latest, leads } from "../contract/terms.ts";
+import { hasCommittedInTerm, peersOf, type Watch } from "../liveness/terms.ts";
 import { uncommittedChars } from "../liveness/theorem.ts";
 import { haveOrigins, isPlain } from "./messages.ts";
 
@@ -22,6 +22,8 @@ export function flow({ id }: KernelConfig, s: State, watch: Watch, peer: Peer | 
       peer !== null ||
       watch.peer === id ||
       excludes(latest(s).configuration, watch.peer),
+    copiesAgree: peer === null || agreeWith(peersOf(s), peer),
+    leaderBlocksNobody: !leads(s) || s.blocksCandidate !== true,
     windowFlows: peer === null || flows(peer),
     charsAreCounted: role.kind !== "leader" || role.uncommittedChars <= uncommittedChars(s),
     readsWaitForARound: waiting.length === 0 || round !== null || !hasCommittedInTerm(s),
@@ -29,6 +31,14 @@ export function flow({ id }: KernelConfig, s: State, watch: Watch, peer: Peer | 
     roundIsPlain: round === null || isPlain(id, round.context),
     readsHaveOrigins: haveOrigins(waiting) && (round === null || haveOrigins(round.context)),
   };
+}
+
+/** The duties speak of the first peer of a name. A second one must not count in its place. */
+export function agreeWith(peers: readonly Peer[], { id, matchIndex, silentFor }: Peer): boolean {
+  return each(
+    peers,
+    (it) => it.id !== id || (it.matchIndex === matchIndex && it.silentFor === silentFor),
+  );
 }
 
 /** A pipeline waits only for messages that are not acknowledged. */

@@ -13,7 +13,7 @@ import { type Clauses, each, excludes, latest, leads, sameMembers } from "../con
 import type { Scene } from "../liveness/terms.ts";
 import { keepPace, wereHeard } from "../liveness/theorem.ts";
 import type { Deeds } from "./deeds.ts";
-import { flows } from "./flow.ts";
+import { agreeWith, flows } from "./flow.ts";
 import { isSnapshotOwed } from "./replication.ts";
 
 /** A loop after `round` rounds: see `prover/raft/hints.ts`. */
@@ -84,6 +84,7 @@ function ofPeers(scene: Scene, did: Deeds, before: State, now: State): Clauses {
     : y.mode === "replicate" || y.nextIndex === x.nextIndex;
   return {
     peerFlows: flows(y),
+    copiesAgree: agreeWith(is, y),
     peerIsKnown:
       y.matchIndex === x.matchIndex &&
       y.silentFor === x.silentFor &&
@@ -93,6 +94,8 @@ function ofPeers(scene: Scene, did: Deeds, before: State, now: State): Clauses {
     peerIsOwed: isSnapshotOwed(now, x, y, did.snapshot),
   };
 }
+
+const isNew = (it: Peer): boolean => it.mode === "probe" && it.matchIndex === 0;
 
 function isKept(x: Peer, y: Peer): boolean {
   return (
@@ -151,7 +154,8 @@ export const lemmasAfter = {
         k < result.length || peer === config.id || excludes(latest(state).configuration, peer),
       peerIsAsItWas:
         k >= result.length ||
-        (j < known.length ? isKept(at(known, j), at(result, k)) : at(result, k).mode === "probe"),
+        (j < known.length ? isKept(at(known, j), at(result, k)) : isNew(at(result, k))),
+      copiesAgree: k >= result.length || agreeWith(result, at(result, k)),
     };
   },
 };

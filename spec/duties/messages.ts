@@ -1,8 +1,9 @@
 /** Which messages a server must take, and that it sends no others. */
 import type { Effect, Message, ReadName, ServerId, State } from "../../kernel/index.ts";
+import { isUpToDate } from "../cluster/electable.ts";
 import { requestIn } from "../contract/leases.ts";
 import { all, at } from "../contract/logic.ts";
-import { type Clauses, each, messageOf } from "../contract/terms.ts";
+import { type Clauses, each, last, messageOf } from "../contract/terms.ts";
 import { hasSoundChanges, type Scene, sent } from "../liveness/terms.ts";
 
 /** The message of the event, if it is for this server and its numbers are possible. */
@@ -67,13 +68,27 @@ function proposesATerm(n: State, m: Message | null, out: Message): boolean {
 }
 
 /** For each effect. That entries are those of the log is a clause of the contract. */
-export function effectDuties({ event }: Scene, n: State, effect: Effect): Clauses {
+export function effectDuties({ config, s, event }: Scene, n: State, effect: Effect): Clauses {
   const [m, out] = [messageOf(event), sent(effect)];
   const hasContext = out?.kind === "heartbeat-request" || out?.kind === "heartbeat-response";
   return {
     termIsReal: out === null || out.term <= n.currentTerm || proposesATerm(n, m, out),
     numbersAreWellFormed: out === null || hasCounts(out),
     contextIsWellFormed: !hasContext || haveOrigins(out.context),
+    conflictIsInTheLog:
+      out?.kind !== "append-entries-rejected" ||
+      (out.conflictIndex <= last(n) + 1 && out.conflictTerm <= n.currentTerm),
+    preVoteWasAskedFor:
+      out?.kind !== "pre-vote-response" ||
+      !out.voteGranted ||
+      (m?.kind === "pre-vote-request" &&
+        out.to === m.from &&
+        out.term === m.term &&
+        isUpToDate(s, m.lastLogIndex, m.lastLogTerm)),
+    promiseIsItsTimeout:
+      out?.kind !== "heartbeat-request" ||
+      isPlain(config.id, out.context) ||
+      (config.leaseReads && requestIn(out) === (config.minimumElectionTimeout ?? 0)),
     delayWasAskedFor:
       effect.kind !== "reset-timer" ||
       effect.atLeast === undefined ||

@@ -9,6 +9,7 @@ import {
   isQuorumIn,
   lacksOneOf,
   pendingIn,
+  readsIn,
   sameReads,
 } from "../liveness/terms.ts";
 import { fromPeer, type Move, termSeen } from "./deeds.ts";
@@ -49,6 +50,8 @@ export function leaderReadDuties(move: Move): Clauses {
     readIsNotDropped:
       !isOwn || !did.rejectsRead || !leads(n) || (isAsked && (isFull || isPending(s, read))),
     lostReadIsRejected: !isOwn || !isPending(s, read) || leads(n) || did.rejectsRead,
+    answerMakesRoom:
+      pendingIn(n) + (isInRound(s, read) && isAnswered ? 1 : 0) <= pendingIn(s) + readsIn(event),
     roundIsKept:
       !isLive ||
       round === null ||
@@ -81,7 +84,7 @@ export function followerReadDuties(move: Move): Clauses {
     readWaitsForItsLeader: !wasHeld || !keepsLeader || isHeld || did.readies,
     rejectionHasAReason: !did.rejectsRead || (isAsked ? wasHeld || !mayForward : !keepsLeader),
     readIsForwardedAgain: !wasHeld || event.kind !== "heartbeat-timeout" || did.forwards,
-    responseEndsRead: !wasHeld || !isResponse || m.read !== read || did.readies,
-    timeoutEndsReads: event.kind !== "election-timeout" || !isHeld,
+    responseEndsRead: !wasHeld || !isResponse || m.read !== read || (did.readies && !isHeld),
+    onlyReadsTakeRoom: pendingIn(n) <= pendingIn(s) + readsIn(event),
   };
 }

@@ -2,6 +2,7 @@
 import type { LogIndex, Message, Peer, State } from "../../kernel/index.ts";
 import { fitsItsReceiver } from "../cluster/arrivals.ts";
 import { isVoter } from "../cluster/electable.ts";
+import { all, at } from "../contract/logic.ts";
 import {
   base,
   type Clauses,
@@ -13,7 +14,15 @@ import {
   targetOf,
   termAt,
 } from "../contract/terms.ts";
-import { isBelow, isQuorumIn, isSound, peerIn, tier } from "../liveness/terms.ts";
+import {
+  isBelow,
+  isQuorumIn,
+  isRemoved,
+  isSound,
+  peerIn,
+  tier,
+  tracksContact,
+} from "../liveness/terms.ts";
 import { fromPeer, type Move, termSeen } from "./deeds.ts";
 import { arrived, hasSoundLists } from "./messages.ts";
 
@@ -64,6 +73,9 @@ export function peerDuties(move: Move): Clauses {
     event.lastIndex === a.nextIndex - 1;
   const isReady = targetOf(n) === watch.peer && b.matchIndex === last(n);
   const wasHeard = a.silentFor === 0 || messageOf(event)?.from === watch.peer;
+  const isLost =
+    (event.kind === "peer-unreachable" || event.kind === "snapshot-failed") &&
+    event.peer === watch.peer;
   return {
     snapshotIsOwed,
     matchFollowsAnswers: b.matchIndex === Math.max(a.matchIndex, acknowledged(s, r)),
@@ -78,6 +90,7 @@ export function peerDuties(move: Move): Clauses {
       event.kind === "election-timeout"
         ? b.silentFor === (a.silentFor === 0 ? 1 : 2)
         : b.silentFor === a.silentFor || (b.silentFor === 0 && wasHeard),
+    lossWasReported: b.isUnreachable !== true || a.isUnreachable === true || isLost,
     targetIsTold: !isReady || !(isEcho || b.matchIndex > a.matchIndex) || did.handOver,
     onlyAReadyTargetIsTold: !did.handOver || isReady,
   };
@@ -109,11 +122,10 @@ export function leaderDuties(move: Move): Clauses {
   const { config, s, event, n, watch } = move;
   if (s.role.kind !== "leader") return {};
   const { durableIndex, peers, transferTo } = s.role;
-  const { index, configuration } = latest(s);
+  const { configuration } = latest(s);
   const m = arrived(move);
   const isTimeout = event.kind === "election-timeout";
-  const isOutside = !isVoter(configuration, config.id);
-  const isRemoved = isOutside && index <= s.commitIndex;
+  const retires = isRemoved(config.id, s) && transferTo !== null;
   const hasQuorum = isTimeout && isQuorumIn(s, watch.up);
   const wasHeard = (id: string): boolean => id === config.id || peerIn(s, id)?.silentFor === 0;
   const isStale = m?.kind === "heartbeat-response" && m.term > s.currentTerm && hasSoundLists(m);
@@ -129,11 +141,13 @@ export function leaderDuties(move: Move): Clauses {
       !isSound(configuration) ||
       isSound(latest(n).configuration),
     leaderStays:
-      (leads(n) && n.currentTerm === s.currentTerm) || isTimeout || termSeen(move) > s.currentTerm,
+      (leads(n) && n.currentTerm === s.currentTerm) ||
+      isTimeout ||
+      (termSeen(move) > s.currentTerm && n.currentTerm > s.currentTerm),
     staleLeaderYields: !isStale || (!leads(n) && n.currentTerm === m.term),
     quorumKeepsLeader:
       !isTimeout ||
-      isRemoved ||
+      retires ||
       leads(n) ||
       (config.checkQuorum && !(hasQuorum && each(watch.up, wasHeard))),
     lonelyLeaderYields:
@@ -143,25 +157,13 @@ export function leaderDuties(move: Move): Clauses {
       hasQuorum ||
       !watch.up.includes(config.id) ||
       !each(peers, (it) => it.silentFor !== 0 || watch.up.includes(it.id)),
-    removedLeaderHandsOver:
-      !isOutside ||
-      !leads(n) ||
-      n.commitIndex === s.commitIndex ||
-      latest(n).index !== index ||
-      index > n.commitIndex ||
-      targetOf(n) !== null,
-    removedLeaderYields: !isTimeout || !isRemoved || transferTo === null || !leads(n),
+    removedLeaderYields: !isTimeout || !retires || !leads(n),
     transferBegins:
       event.kind !== "transfer-leadership" ||
       transferTo !== null ||
       event.to === config.id ||
       !isVoter(configuration, event.to) ||
       targetOf(n) === event.to,
-    transferHasAReason:
-      targetOf(n) === null ||
-      targetOf(n) === transferTo ||
-      event.kind === "transfer-leadership" ||
-      (isOutside && n.commitIndex > s.commitIndex),
     transferStopsProposals:
       transferTo === null || !(isProposal || event.kind === "propose-batch") || last(n) === last(s),
     transferEnds: !isTimeout || targetOf(n) === null,
@@ -182,8 +184,22 @@ export function followerDuties(move: Move): Clauses {
   return {
     staleLeaderIsTold: !isStale || !isBeat || !isWellFormed || did.echo,
     leaderIsFollowed: !isDue || (follows && did.election),
-    contactIsNoted: !isDue || !(config.preVote || config.checkQuorum) || n.leaderContact,
+    contactIsNoted: !isDue || !tracksContact(config, n) || (n.leaderContact && did.minimum),
+    leaderEndsBlocking: !isDue || n.blocksCandidate !== true,
     requestIsAnswered: !isDue || (isBeat ? did.echo : did.answer),
     commitIsLearned: !isDue || !isBeat || n.commitIndex >= m.leaderCommit,
+  };
+}
+
+/** A caller may keep only its latest snapshot. It could then never send an earlier one. */
+export function compaction({ s, event, n }: Move): Clauses {
+  if (event.kind !== "snapshot-taken") return {};
+  const [{ configurations }, { lastIndex }] = [s, event];
+  // A server that has joined knows no voters before the first configuration in its log.
+  const from = configurations.length > 1 && at(configurations, 1).index <= lastIndex ? 1 : 0;
+  const hasVoters = (k: number): boolean => at(configurations, k).configuration.voters.length > 0;
+  const isPossible = lastIndex <= s.commitIndex && all(from, configurations.length, hasVoters);
+  return {
+    logIsCompacted: !isPossible || base(n) >= lastIndex,
   };
 }

@@ -10,11 +10,12 @@ import type {
   ReadName,
   ServerId,
   State,
+  Term,
 } from "../../kernel/index.ts";
-import { isVoter } from "../cluster/electable.ts";
+import { campaigns, isVoter } from "../cluster/electable.ts";
 import { all, at, first, some } from "../contract/logic.ts";
 import { forwardedBy, isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
-import { each, isQuorum, latest, termAt } from "../contract/terms.ts";
+import { each, isQuorum, latest, messageOf, termAt } from "../contract/terms.ts";
 
 /** What the duties of a step speak of. They hold for every choice. */
 export interface Watch {
@@ -45,6 +46,13 @@ export function peerIn({ role }: State, id: ServerId): Peer | null {
   const k = first(0, role.peers.length, (j) => at(role.peers, j).id === id);
   return k < role.peers.length ? at(role.peers, k) : null;
 }
+
+export const peersOf = ({ role }: State): readonly Peer[] =>
+  role.kind === "leader" ? role.peers : [];
+
+/** How far a leader knows that it has written its own entries. */
+export const durableIn = ({ role }: State): LogIndex =>
+  role.kind === "leader" ? role.durableIndex : 0;
 
 export const sent = (effect: Effect): Message | null =>
   effect.kind === "send" || effect.kind === "send-snapshot" ? effect.message : null;
@@ -81,6 +89,32 @@ export function hasSoundChanges(m: Message): boolean {
   );
 }
 
+/** Whether the event is a message of a leader that is not stale. */
+export function hearsLeader({ s, event }: Scene): boolean {
+  const m = messageOf(event);
+  return m !== null && isOfLeader(m) && m.term >= s.currentTerm;
+}
+
+/** Whether some rule asks if this server has heard a leader lately. */
+export const tracksContact = ({ preVote, checkQuorum }: KernelConfig, s: State): boolean =>
+  preVote || checkQuorum || s.leasePromise !== undefined;
+
+/** The term that a message tells its receiver of, or 0. A pre-vote only proposes one. */
+export function termOf(m: Message | null): Term {
+  if (m === null || m.kind === "pre-vote-request") return 0;
+  return m.kind === "pre-vote-response" && m.voteGranted ? 0 : m.term;
+}
+
+/** Whether the event tells a server to begin a campaign. */
+export const isStart = ({ kind }: Event): boolean =>
+  kind === "election-timeout" || kind === "campaign";
+
+export const isJoint = (s: State): boolean => latest(s).configuration.outgoingVoters.length > 0;
+
+/** Whether the latest configuration is committed, and `id` is no voter of it. */
+export const isRemoved = (id: ServerId, s: State): boolean =>
+  latest(s).index <= s.commitIndex && !isVoter(latest(s).configuration, id);
+
 export const isQuorumIn = (s: State, up: readonly ServerId[]): boolean =>
   isQuorum(latest(s).configuration, (it) => up.includes(it));
 
@@ -89,6 +123,26 @@ export const hasCommittedInTerm = (s: State): boolean => termAt(s, s.commitIndex
 /** Whether `id` has given its vote or pre-vote in the campaign of `s`. */
 export const isCounted = ({ role }: State, id: ServerId): boolean =>
   (role.kind === "candidate" || role.kind === "pre-candidate") && role.votesGranted.includes(id);
+
+/** Whether `m` is a vote or a pre-vote for the campaign of `s`. */
+export function isGrant(s: State, m: Message | null): boolean {
+  const { role, currentTerm } = s;
+  if (m?.kind === "pre-vote-response")
+    return m.voteGranted && role.kind === "pre-candidate" && m.term === currentTerm + 1;
+  if (m?.kind !== "request-vote-response") return false;
+  return m.voteGranted && role.kind === "candidate" && m.term === currentTerm;
+}
+
+/** Whether `id` has given its pre-vote since the present campaign began, this event included. */
+export function hasPreVoted({ config, s, event }: Scene, id: ServerId): boolean {
+  const m = messageOf(event);
+  return (
+    id === config.id ||
+    (!(isStart(event) && campaigns(config.id, s)) &&
+      s.role.kind === "pre-candidate" &&
+      (isCounted(s, id) || (isGrant(s, m) && m?.from === id)))
+  );
+}
 
 export const isInRound = (s: State, read: ReadName): boolean =>
   isAmong(roundOf(s)?.reads ?? [], read);
@@ -112,6 +166,10 @@ export function sameReads(a: readonly ReadName[], b: readonly ReadName[]): boole
 
 export const pendingIn = (s: State): number =>
   (roundOf(s)?.reads.length ?? 0) + waitingIn(s).length + forwardedBy(s).length;
+
+/** How many reads the event asks for. */
+export const readsIn = (event: Event): number =>
+  event.kind === "read" || messageOf(event)?.kind === "read-index-request" ? 1 : 0;
 
 export const hasRoom = ({ maxPendingReads }: KernelConfig, pending: number): boolean =>
   maxPendingReads === undefined || pending < maxPendingReads;

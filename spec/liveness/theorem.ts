@@ -15,7 +15,7 @@ import {
   messageOf,
   targetOf,
 } from "../contract/terms.ts";
-import { hasCommittedInTerm, isOfLeader, isSound, type Scene } from "./terms.ts";
+import { hasCommittedInTerm, hearsLeader, isSound, type Scene, tracksContact } from "./terms.ts";
 
 /** One truth value for each timer of the kernel. */
 export type Timers = Readonly<Record<"election" | "heartbeat" | "minimum" | "lease", boolean>>;
@@ -41,10 +41,13 @@ export function neededBy({ id }: KernelConfig, s: State): Timers {
 }
 
 /** A timer that `n` needs is `started` now, or was needed before and has not fired. */
-export function timersRun({ config, s, event }: Scene, n: State, started: Timers): Clauses {
+export function timersRun(scene: Scene, n: State, started: Timers): Clauses {
+  const { config, s, event } = scene;
   const [before, now] = [neededBy(config, s), neededBy(config, n)];
   const m = messageOf(event);
-  const hearsLeader = m !== null && isOfLeader(m) && m.term >= s.currentTerm;
+  const follows = hearsLeader(scene) && !leads(n);
+  const votes =
+    m?.kind === "request-vote-request" && n.votedFor === m.from && n.currentTerm === m.term;
   const isTimeout = event.kind === "election-timeout";
   const isBeat = event.kind === "heartbeat-timeout";
   const isMinimum = event.kind === "minimum-election-timeout";
@@ -58,14 +61,14 @@ export function timersRun({ config, s, event }: Scene, n: State, started: Timers
     electionIsNotPutOff:
       !started.election ||
       isTimeout ||
-      event.kind === "campaign" ||
-      hearsLeader ||
-      (m?.kind === "request-vote-request" && n.votedFor === m.from && n.currentTerm === m.term) ||
+      (event.kind === "campaign" && n.leaderId === null) ||
+      follows ||
+      (votes && !leads(n)) ||
       leads(n) !== leads(s) ||
       (targetOf(n) !== null && (targetOf(s) === null || n.commitIndex > s.commitIndex)) ||
-      (campaigns(config.id, n) && !campaigns(config.id, s)),
+      (!leads(n) && campaigns(config.id, n) && !campaigns(config.id, s)),
     heartbeatIsNotPutOff: !started.heartbeat || !before.heartbeat || isBeat,
-    minimumIsNotPutOff: !started.minimum || hearsLeader,
+    minimumIsNotPutOff: !started.minimum || (follows && tracksContact(config, n)),
   };
 }
 
@@ -78,6 +81,7 @@ export function timersStart(config: KernelConfig, n: State, effects: readonly Ef
     electionTimerStarts: !election || starts((it) => it.election),
     minimumTimerStarts: !minimum || starts((it) => it.minimum),
     needsNoOtherTimer: !heartbeat && !lease,
+    blocksNobodyYet: n.blocksCandidate !== true,
     waitsOnlyForItsPromise: each(
       effects,
       (it) =>
@@ -103,6 +107,19 @@ export function acceptance(scene: Scene, n: State): Clauses {
     batchIsAccepted:
       event.kind !== "propose-batch" || !isRefused || !fit(config, s, event.commands),
     changeIsAccepted: !isRefused || !isTimelyChange(scene),
+  };
+}
+
+/** For the result of `kernelConfig`. Else our own settings could refuse every request. */
+export function limits(options: Partial<KernelConfig> | undefined, config: KernelConfig): Clauses {
+  return {
+    limitsAreTheCallers:
+      config.maxCommandChars === (options?.maxCommandChars ?? 1 << 20) &&
+      config.maxUncommittedChars === (options?.maxUncommittedChars ?? 1 << 26) &&
+      config.maxPendingReads === (options?.maxPendingReads ?? 16),
+    defencesAreTheCallers:
+      config.preVote === (options?.preVote ?? true) &&
+      config.checkQuorum === (options?.checkQuorum ?? true),
   };
 }
 

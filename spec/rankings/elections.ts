@@ -2,21 +2,42 @@
  * A leader is elected. The rank: the servers of `up` that do not campaign; the candidate's distance
  * from the highest term; whether it asks for pre-votes; and the voters of `up` that it lacks.
  */
-import type { Event, State } from "../../kernel/index.ts";
+import type { Event, PersistEffect, ServerId, State, Term } from "../../kernel/index.ts";
+import { hasBounds } from "../clients/life.ts";
 import { given, show } from "../clients/words.ts";
 import { campaigns, isUpToDate, isVoter, mustJoinIn } from "../cluster/electable.ts";
-import { last, latest, leads, messageOf, sameMembers, termAt } from "../contract/terms.ts";
+import { electable, type Live } from "../cluster/live-quorum.ts";
+import { at } from "../contract/logic.ts";
+import { writeRules } from "../contract/rules.ts";
+import { each, last, latest, leads, messageOf, termAt } from "../contract/terms.ts";
 import type { Move } from "../duties/deeds.ts";
-import { candidateDuties, voterDuties } from "../duties/elections.ts";
-import { isCounted, isOfLeader, isQuorumIn, lacksOneOf, type Watch } from "../liveness/terms.ts";
+import { candidateDuties, restraint, voterDuties } from "../duties/elections.ts";
+import { isFavourite, winsElection } from "../liveness/milestones.ts";
+import {
+  hearsLeader,
+  isCounted,
+  isGrant,
+  isOfLeader,
+  isQuorumIn,
+  isStart,
+  lacksOneOf,
+  termOf,
+  type Watch,
+} from "../liveness/terms.ts";
 
-import { arrival, type Call, effectOf, outcome, situation, step } from "./steps.ts";
-
-const TIMEOUT: Event = { kind: "election-timeout" };
+import {
+  arrival,
+  type Call,
+  contractOf,
+  effectOf,
+  outcome,
+  sameVoters,
+  situation,
+  step,
+  TIMEOUT,
+} from "./steps.ts";
 
 const lastTerm = (s: State): number => termAt(s, last(s));
-const sameVoters = (s: State, n: State): boolean =>
-  sameMembers(latest(s).configuration, latest(n).configuration);
 const hasWon = ({ s, n }: Call): boolean =>
   s.role.kind === "candidate"
     ? leads(n)
@@ -40,37 +61,59 @@ export function campaignIsNeverSetBack(watch: Watch, call: Call, event: Event): 
   given(voterDuties, move);
   given(situation, { isUndisturbed: !leads(s) && !leads(n) && isQuiet(s, event) });
   const isSame = n.role.kind === s.role.kind && n.currentTerm === s.currentTerm;
-  const isWritten = event.kind === "persisted" && event.currentTerm === s.currentTerm;
-  const isOwnVote = isWritten && event.lastIndex >= 0 && event.lastTerm >= 0;
   show(outcome, {
     keepsItsLog: last(n) === last(s) && lastTerm(n) === lastTerm(s) && sameVoters(s, n),
     keepsCampaigning: !campaigns(config.id, s) || campaigns(config.id, n),
     keepsItsVotes:
       hasWon(call) || (isSame && (!isCounted(s, watch.peer) || isCounted(n, watch.peer))),
-    countsItsOwn:
-      s.role.kind !== "candidate" ||
-      !isOwnVote ||
-      (isCounted(n, config.id) && awaitsAVote(call, watch)),
     contactRunsOut:
       !n.leaderContact || (s.leaderContact && event.kind !== "minimum-election-timeout"),
   });
 }
 
-/** A campaign begins at a timeout, or after its pre-votes. The watched voter takes the request. */
-function request(watch: Watch, a: Call, event: Event, b: Call): Move {
+/** A campaign begins at a timeout, or after its pre-votes. */
+function begin(watch: Watch, a: Call, event: Event): Move {
   const { config, s, n } = a;
   const first = step(a, event, watch);
   given(candidateDuties, first);
   const isTimeout = event.kind === "election-timeout" && campaigns(config.id, s);
   given(situation, {
     begins: !leads(s) && (isTimeout || (isQuiet(s, event) && hasWon(a) && !leads(n))),
-    isWatched: b.config.id === watch.peer && watch.peer !== config.id,
-    isVoter: isVoter(latest(s).configuration, watch.peer),
   });
   const isVote = n.role.kind === "candidate";
   show(outcome, {
     campaigns: isVote || (n.role.kind === "pre-candidate" && awaitsAVote(a, watch)),
   });
+  return first;
+}
+
+/** An election begins (`a`), and its write ends (`b`). A single voter needs no more. */
+export function ownVoteIsStored(
+  watch: Watch,
+  a: Call,
+  event: Event,
+  write: PersistEffect | null,
+  b: Call,
+): void {
+  given(writeRules, contractOf(begin(watch, a, event)), write);
+  given(situation, {
+    isAnElection: a.n.role.kind === "candidate" && b.s.role.kind === "candidate",
+    goesOn: b.config.id === a.config.id && b.s.currentTerm === a.n.currentTerm,
+  });
+  show(outcome, { asksForAWrite: write !== null });
+  const { currentTerm, lastIndex, lastTerm } = write as PersistEffect;
+  given(candidateDuties, step(b, { kind: "persisted", currentTerm, lastIndex, lastTerm }, watch));
+  if (!isCounted(b.n, b.config.id) || !awaitsAVote(b, watch)) show(winsElection, b.s, b.n);
+}
+
+/** The watched voter takes the request of a campaign that begins. */
+function request(watch: Watch, a: Call, event: Event, b: Call): Move {
+  const first = begin(watch, a, event);
+  given(situation, {
+    isWatched: b.config.id === watch.peer && watch.peer !== a.config.id,
+    isVoter: isVoter(latest(a.s).configuration, watch.peer),
+  });
+  const isVote = a.n.role.kind === "candidate";
   const effect = effectOf(a, first, (it) => (isVote ? it.asksVote : it.asksPreVote));
   const answer = arrival(b, effect, watch);
   given(voterDuties, answer);
@@ -94,19 +137,72 @@ export function refusalTeachesTerm(watch: Watch, a: Call, b: Call, c: Call): voi
   show(outcome, { learnsTheTerm: c.n.currentTerm >= b.s.currentTerm });
 }
 
-const isFree = (a: Call, { s }: Call): boolean =>
-  s.currentTerm <= a.s.currentTerm && !leads(s) && !s.leaderContact;
+export function haveBounds(states: readonly State[]): boolean {
+  return each(states, (it) => hasBounds(it));
+}
+
+/** The servers that are up have these `states`. The candidate and its voter are two of them. */
+export function quorumHasFavourite(
+  { up, peer }: Watch,
+  states: readonly State[],
+  id: ServerId,
+): void {
+  given(situation, { areUp: states.length === up.length && up.includes(id) && up.includes(peer) });
+  given(haveBounds, states);
+  const stateOf = (name: ServerId): State => at(states, up.indexOf(name));
+  const s = stateOf(id);
+  const isPassive = (name: ServerId): boolean => !campaigns(name, stateOf(name));
+  given(electable, { names: up, stateOf } as Live, id, peer);
+  show(outcome, { someServerCampaigns: !each(up, isPassive) });
+  given(situation, {
+    hasTheBestLog:
+      !isPassive(id) &&
+      each(up, (it) => isPassive(it) || isUpToDate(stateOf(it), last(s), lastTerm(s))),
+  });
+  show(outcome, { needsNobodyElse: isQuorumIn(s, up) });
+  show(isFavourite, id, s, peer, stateOf(peer));
+}
+
+const hasNoLeader = (s: State): boolean => !leads(s) && !s.leaderContact;
+
+/** Whether `s` can still vote for `id` in `term`. */
+const hasAVote = (s: State, id: ServerId, term: Term): boolean =>
+  s.currentTerm < term || (s.currentTerm === term && (s.votedFor === null || s.votedFor === id));
+
+/** The watched server campaigns for `term`. Only another campaign takes away a vote for it. */
+export function voteIsKept(watch: Watch, call: Call, event: Event, term: Term): void {
+  const [{ s, n }, m] = [call, messageOf(event)];
+  const move = step(call, event, watch);
+  for (const duties of [voterDuties, restraint]) given(duties, move);
+  given(situation, {
+    hasAVote: hasAVote(s, watch.peer, term) && termOf(m) <= term,
+    doesNotCampaign: !isStart(event) && !isGrant(s, m) && !hearsLeader(move),
+    grantsNobodyElse: !call.did.grants || m?.kind === "pre-vote-request" || m?.from === watch.peer,
+  });
+  show(outcome, { hasAVote: hasAVote(n, watch.peer, term) });
+}
 
 export function blockerJoinsIn(watch: Watch, a: Call, b: Call): void {
   request(watch, a, TIMEOUT, b);
-  given(situation, { blocks: isFree(a, b) && mustJoinIn(b.s, last(a.s), lastTerm(a.s)) });
-  show(outcome, { campaigns: campaigns(b.config.id, b.n) });
+  given(isFavourite, a.config.id, a.s, watch.peer, b.s);
+  given(situation, {
+    isFree: b.s.currentTerm <= a.s.currentTerm && hasNoLeader(b.s),
+    isBetter: !isUpToDate(b.s, last(a.s), lastTerm(a.s)),
+  });
+  show(outcome, { rankFalls: !campaigns(watch.peer, b.s) && campaigns(watch.peer, b.n) });
 }
 
 export function voteIsWon(watch: Watch, a: Call, event: Event, b: Call, c: Call): void {
   const answer = request(watch, a, event, b);
+  const isVote = a.n.role.kind === "candidate";
+  const isUnbound = !b.config.checkQuorum && b.s.leasePromise === undefined;
+  given(isFavourite, a.config.id, a.s, watch.peer, b.s);
   given(situation, {
-    isNoBetter: isFree(a, b) && isUpToDate(b.s, last(a.s), lastTerm(a.s)),
+    isFree: isVote
+      ? hasAVote(b.s, a.config.id, a.n.currentTerm)
+      : b.s.currentTerm <= a.s.currentTerm,
+    defendsNobody: hasNoLeader(b.s) || (isUnbound && b.s.currentTerm < a.s.currentTerm),
+    isNoBlocker: campaigns(watch.peer, b.s) || !mustJoinIn(b.s, last(a.s), lastTerm(a.s)),
     isTheCandidate: c.config.id === a.config.id,
     goesOn: c.s.role.kind === a.n.role.kind && c.s.currentTerm === a.n.currentTerm,
   });
@@ -121,5 +217,7 @@ export function voteIsWon(watch: Watch, a: Call, event: Event, b: Call, c: Call)
   given(situation, { keepsItsVoters: sameVoters(a.s, c.s) });
   show(outcome, {
     rankFalls: hasWon(c) || (isCounted(c.n, watch.peer) && awaitsAVote(c, watch)),
+    voterWaits: !isVote || b.did.election,
   });
+  if (isVote && (leads(c.n) || !awaitsAVote(c, watch))) show(winsElection, c.s, c.n);
 }

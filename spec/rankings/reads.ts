@@ -2,11 +2,12 @@
  * Reads are answered. The rank: a read waits, or is in the round; that may give a lease, or not;
  * and then the voters of `up` that have not responded to it.
  */
-import type { Event, KernelConfig, State } from "../../kernel/index.ts";
+import type { Event, KernelConfig, ReadName, State } from "../../kernel/index.ts";
 import { given, show } from "../clients/words.ts";
 import { forwardedBy, roundOf } from "../contract/reads.ts";
-import { leads } from "../contract/terms.ts";
+import { leads, messageOf } from "../contract/terms.ts";
 import type { Move } from "../duties/deeds.ts";
+import { loyalty } from "../duties/leadership.ts";
 import { followerReadDuties, leaderReadDuties } from "../duties/reads.ts";
 import { leaderDuties, peerDuties } from "../duties/replication.ts";
 import {
@@ -17,7 +18,9 @@ import {
   isQuorumIn,
   lacksOneOf,
   pendingIn,
+  readsIn,
   sameReads,
+  termOf,
   type Watch,
 } from "../liveness/terms.ts";
 import { timersRun } from "../liveness/theorem.ts";
@@ -39,6 +42,9 @@ function advances({ config, s, n, watch: { read }, did }: Move): boolean {
   return isAnswered || (!isInRound(s, read) && isInRound(n, read));
 }
 
+const holds = (s: State, name: ReadName): boolean =>
+  isPending(s, name) || forwardedBy(s).includes(name.read);
+
 const hasResponded = ({ id }: KernelConfig, s: State, voter: string): boolean =>
   voter === id || roundOf(s)?.acknowledgedBy.includes(voter) === true;
 
@@ -47,13 +53,31 @@ export function readIsAccepted(watch: Watch, call: Call): void {
   const [{ config, s, n, did }, { origin, read }] = [call, watch.read];
   const move = step(call, { kind: "read", read }, watch);
   for (const duties of [leaderDuties, leaderReadDuties, followerReadDuties]) given(duties, move);
-  const holdsIt = (it: State): boolean =>
-    isPending(it, watch.read) || forwardedBy(it).includes(read);
   given(situation, {
-    isNew: origin === config.id && !holdsIt(s),
+    isNew: origin === config.id && !holds(s, watch.read),
     hasRoom: s.leaderId !== null && hasRoom(config, pendingIn(s)),
   });
-  show(outcome, { isTaken: holdsIt(n) || did.readies, isNotRejected: !did.rejectsRead });
+  show(outcome, { isTaken: holds(n, watch.read) || did.readies, isNotRejected: !did.rejectsRead });
+}
+
+/** `host/` asks for one read at a time. So one that got no answer would hold up all others. */
+export function readIsNotLost(watch: Watch, call: Call, event: Event): void {
+  const [{ config, s, n, did }, { origin, read }] = [call, watch.read];
+  const move = step(call, event, watch);
+  for (const duties of [leaderReadDuties, followerReadDuties, loyalty]) given(duties, move);
+  given(situation, { isOwn: origin === config.id });
+  const isAsked = event.kind === "read" && event.read === read;
+  const isOpen = isAsked || holds(s, watch.read);
+  const isTaken = holds(n, watch.read) || did.readies;
+  const isForwarded = forwardedBy(s).includes(read);
+  const keepsLeader = n.leaderId === s.leaderId && termOf(messageOf(event)) <= s.currentTerm;
+  const ended = isInRound(s, watch.read) && did.readies ? 1 : 0;
+  show(outcome, {
+    isHeldOrAnswered: !isOpen || isTaken || did.rejectsRead,
+    waitsForItsLeader: !isForwarded || !keepsLeader || (isTaken && (isAsked || !did.rejectsRead)),
+    waitsNoLonger: !isForwarded || event.kind !== "election-timeout" || !holds(n, watch.read),
+    roomComesBack: pendingIn(n) <= pendingIn(s) + readsIn(event) - ended,
+  });
 }
 
 export function readIsNeverSetBack(watch: Watch, call: Call, event: Event): void {
@@ -134,5 +158,8 @@ export function forwardingEnds(watch: Watch, a: Call, b: Call, c: Call, d: Call)
   );
   given(followerReadDuties, end);
   const effect = effectOf(d, end, (it) => it.readies);
-  show(outcome, { isReady: effect.kind === "read-ready" && effect.read === read });
+  show(outcome, {
+    isReady: effect.kind === "read-ready" && effect.read === read,
+    makesRoom: !forwardedBy(d.n).includes(read),
+  });
 }

@@ -2,13 +2,22 @@
  * Followers catch up. The rank of a peer: the entries that it lacks, and then `isBelow`. While a
  * sure message is on its way, the rank is lower than all of those.
  */
-import type { Effect, Event, Peer, State } from "../../kernel/index.ts";
+import type { Effect, Event, Peer } from "../../kernel/index.ts";
 import { given, show } from "../clients/words.ts";
 import { isVoter } from "../cluster/electable.ts";
-import { each, excludes, last, latest, leads, termAt } from "../contract/terms.ts";
+import { each, excludes, last, latest, leads } from "../contract/terms.ts";
 import type { Move } from "../duties/deeds.ts";
 import { leaderDuties, peerDuties } from "../duties/replication.ts";
-import { isBelow, isQuorumIn, tier, type Watch } from "../liveness/terms.ts";
+import { awaitsCommit, commits, lags } from "../liveness/milestones.ts";
+import {
+  durableIn,
+  isBelow,
+  isJoint,
+  isQuorumIn,
+  peersOf,
+  tier,
+  type Watch,
+} from "../liveness/terms.ts";
 
 import {
   answerTo,
@@ -26,8 +35,9 @@ import {
 function laggard(move: Move): Peer {
   const { config, s, n, watch, peer } = move;
   given(peerDuties, move);
+  given(lags, s, peer);
   given(situation, {
-    lags: peer !== null && peer.matchIndex < last(s) && watch.peer !== config.id,
+    isAnother: watch.peer !== config.id,
     staysMember: leads(n) && !excludes(latest(n).configuration, watch.peer),
   });
   return peer as Peer;
@@ -137,12 +147,11 @@ export function quorumCommits(watch: Watch, call: Call, event: Event, isItself: 
   const [{ config, s, n, peer, nextPeer }, { index, up }] = [move, watch];
   given(peerDuties, move);
   given(leaderDuties, move);
-  const durableIn = ({ role }: State): number => (role.kind === "leader" ? role.durableIndex : 0);
-  const peers = s.role.kind === "leader" ? s.role.peers : [];
+  given(awaitsCommit, s, index);
+  const peers = peersOf(s);
   const latecomer = isItself ? config.id : watch.peer;
   const rises = (from: number, to: number): boolean => from < index && index <= to;
   given(situation, {
-    isOwn: leads(s) && rises(s.commitIndex, last(s)) && termAt(s, index) === s.currentTerm,
     isQuorum: isQuorumIn(s, up) && isVoter(latest(s).configuration, latecomer),
     othersHaveIt:
       each(peers, (it) => it.id === latecomer || !up.includes(it.id) || it.matchIndex >= index) &&
@@ -151,11 +160,8 @@ export function quorumCommits(watch: Watch, call: Call, event: Event, isItself: 
       ? rises(durableIn(s), durableIn(n))
       : peer !== null && nextPeer !== null && rises(peer.matchIndex, nextPeer.matchIndex),
   });
-  const isJoint = latest(n).configuration.outgoingVoters.length > 0;
-  show(outcome, {
-    isCommitted: n.commitIndex >= index,
-    jointIsLeft: n.commitIndex < last(n) || !isJoint,
-  });
+  show(commits, s, n, index);
+  show(outcome, { jointIsLeft: n.commitIndex < last(n) || !isJoint(n) });
 }
 
 export function commitSpreads(watch: Watch, a: Call, b: Call): void {

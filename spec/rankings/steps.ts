@@ -7,7 +7,8 @@ import { given, show } from "../clients/words.ts";
 import { fitsItsLeader, fitsItsReceiver } from "../cluster/arrivals.ts";
 import { effectRules } from "../contract/effects.ts";
 import { invariant } from "../contract/invariant.ts";
-import { type Clauses, last, leads } from "../contract/terms.ts";
+import { rules, type Step } from "../contract/rules.ts";
+import { type Clauses, last, latest, leads, sameMembers } from "../contract/terms.ts";
 import { type Deeds, deedsOf, type Move, moveOf } from "../duties/deeds.ts";
 import { flow, hasAName } from "../duties/flow.ts";
 import { effectDuties } from "../duties/messages.ts";
@@ -33,6 +34,10 @@ export function outcome(clauses: Clauses): Clauses {
 }
 
 export const BEAT: Event = { kind: "heartbeat-timeout" };
+export const TIMEOUT: Event = { kind: "election-timeout" };
+
+export const sameVoters = (s: State, n: State): boolean =>
+  sameMembers(latest(s).configuration, latest(n).configuration);
 
 /** The contract is weakest for the past in which everybody has stored and voted for everything. */
 const pastOf = (s: State) => ({ stored: () => last(s), voted: () => true });
@@ -46,13 +51,25 @@ export function step({ config, s, n, did }: Call, event: Event, watch: Watch): M
   return move;
 }
 
-/** Shows that the step has an effect of some kind, and then takes that one. */
-export function effectOf({ effect }: Call, move: Move, isOfKind: (did: Deeds) => boolean): Effect {
-  show(outcome, { effectIsGiven: isOfKind(move.did) });
-  given(situation, { isThatEffect: isOfKind(deedsOf(move, effect)) });
+/** The step, as the contract speaks of it. */
+export const contractOf = (move: Move): Step => ({ ...move, past: pastOf(move.n) });
+
+/** Takes what the contract says of the next term, log and commit index. */
+export function keepsTheRules(move: Move): void {
+  given(rules, contractOf(move));
+}
+
+export function anyEffect({ effect }: Call, move: Move): Effect {
   given(effectDuties, move, move.n, effect);
-  given(effectRules, { ...move, past: pastOf(move.n) }, effect);
+  given(effectRules, contractOf(move), effect);
   return effect;
+}
+
+/** Shows that the step has an effect of some kind, and then takes that one. */
+export function effectOf(call: Call, move: Move, isOfKind: (did: Deeds) => boolean): Effect {
+  show(outcome, { effectIsGiven: isOfKind(move.did) });
+  given(situation, { isThatEffect: isOfKind(deedsOf(move, call.effect)) });
+  return anyEffect(call, move);
 }
 
 /** The step that takes the message of `effect`. Its addressee has acknowledged `watch.index`. */

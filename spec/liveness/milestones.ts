@@ -1,0 +1,51 @@
+/**
+ * The way from a live quorum to an answered command, in order. One lemma of `../rankings/` shows
+ * each milestone, and the next takes it as its premise. The graph of the proof checks that.
+ */
+import type { Effect, LogIndex, Peer, ServerId, State, Term } from "../../kernel/index.ts";
+import { gives } from "../clients/books.ts";
+import { campaigns, isUpToDate, isVoter, mustJoinIn } from "../cluster/electable.ts";
+import { each, has, last, latest, leads, targetOf, termAt } from "../contract/terms.ts";
+
+/** Server `id` campaigns. If it needs `voter`, that has no better log, or has yet to join in. */
+export function isFavourite(id: ServerId, s: State, voter: ServerId, other: State): boolean {
+  const [index, term] = [last(s), termAt(s, last(s))];
+  const isNeeded = isVoter(latest(s).configuration, voter);
+  const joinsIn = !campaigns(voter, other) && mustJoinIn(other, index, term);
+  return campaigns(id, s) && (!isNeeded || isUpToDate(other, index, term) || joinsIn);
+}
+
+/** The step from `s` to `n` wins an election. */
+export function winsElection(s: State, n: State): boolean {
+  return s.role.kind === "candidate" && leads(n);
+}
+
+/** The server leads, and does not hand over. */
+export function isInOffice(s: State): boolean {
+  return leads(s) && targetOf(s) === null;
+}
+
+/** The server leads, and has an uncommitted entry of its own term at `index`. */
+export function awaitsCommit(s: State, index: LogIndex): boolean {
+  return leads(s) && index > s.commitIndex && has(s, index, s.currentTerm);
+}
+
+/** The leader tracks the peer, and knows that it lacks an entry. */
+export function lags(s: State, peer: Peer | null): boolean {
+  return peer !== null && peer.matchIndex < last(s);
+}
+
+/** The step from `s` to `n` commits that entry. */
+export function commits(s: State, n: State, index: LogIndex): boolean {
+  return awaitsCommit(s, index) && leads(n) && n.commitIndex >= index;
+}
+
+/** The effect gives the entry of `index` and `term` to the state machine. */
+export function applies(effect: Effect, index: LogIndex, term: Term): boolean {
+  return gives(effect, (it) => it.index === index && it.term === term);
+}
+
+/** `host/` gives such an effect to its caller. */
+export function handsOut(actions: readonly Effect[], index: LogIndex, term: Term): boolean {
+  return !each(actions, (it) => !applies(it, index, term));
+}

@@ -1,0 +1,97 @@
+/** A leader hands over when it is asked to, or is no voter. That lasts one election timeout. */
+import type { Event, Message } from "../../kernel/index.ts";
+import { given, show } from "../clients/words.ts";
+import { campaigns, isVoter } from "../cluster/electable.ts";
+import { last, latest, leads, targetOf } from "../contract/terms.ts";
+import { candidateDuties, restraint } from "../duties/elections.ts";
+import { officeDuties } from "../duties/leadership.ts";
+import { leaderDuties, peerDuties } from "../duties/replication.ts";
+import { commits, isInOffice } from "../liveness/milestones.ts";
+import { isJoint, isRemoved, type Watch } from "../liveness/terms.ts";
+import { timersRun } from "../liveness/theorem.ts";
+import {
+  answerTo,
+  arrival,
+  BEAT,
+  type Call,
+  effectOf,
+  isItsLeader,
+  outcome,
+  situation,
+  step,
+} from "./steps.ts";
+
+/** The answer of a voter commits an entry, and with it a configuration without the leader. */
+export function outsiderHandsOver(watch: Watch, call: Call, message: Message): void {
+  const { config, s, n } = call;
+  given(officeDuties, step(call, { kind: "message", message }, watch));
+  given(commits, s, n, watch.index);
+  const { index, configuration } = latest(s);
+  given(situation, {
+    isNoVoter: !isJoint(s) && !isVoter(configuration, config.id) && index <= watch.index,
+    isOfAVoter: isVoter(configuration, message.from),
+  });
+  const target = targetOf(n);
+  show(outcome, {
+    choosesAVoter: target !== null && isVoter(latest(n).configuration, target),
+    isRemoved: isRemoved(config.id, n),
+  });
+}
+
+export function handoverBegins(watch: Watch, call: Call): void {
+  const [{ config, s, n, did }, to] = [call, watch.peer];
+  const move = step(call, { kind: "transfer-leadership", to }, watch);
+  given(isInOffice, s);
+  for (const duties of [leaderDuties, officeDuties]) given(duties, move);
+  given(situation, { isAnotherVoter: to !== config.id && isVoter(latest(s).configuration, to) });
+  show(outcome, { begins: targetOf(n) === to, hasTime: did.election });
+}
+
+/** The log stands still, so the target catches up. Only a commit of that log puts off the end. */
+export function handoverEnds(watch: Watch, call: Call, event: Event): void {
+  const { config, s, n, did } = call;
+  const move = step(call, event, watch);
+  for (const duties of [leaderDuties, officeDuties, peerDuties, restraint]) given(duties, move);
+  given(timersRun, move, n, did);
+  given(situation, { handsOver: targetOf(s) === watch.peer });
+  const isTimeout = event.kind === "election-timeout";
+  const goesOn = !isTimeout && leads(n);
+  const { peer, nextPeer } = move;
+  show(outcome, {
+    logStandsStill: !goesOn || isJoint(s) || last(n) === last(s),
+    keepsItsTarget:
+      !goesOn || !isVoter(latest(s).configuration, watch.peer) || targetOf(n) === watch.peer,
+    waitsForItsTarget:
+      !did.handOver || peer === null || nextPeer === null || nextPeer.matchIndex === last(n),
+    isNotPutOff: !goesOn || !did.election || n.commitIndex > s.commitIndex,
+    resumesOrYields: !isTimeout || !leads(n) || (isInOffice(n) && !isRemoved(config.id, s)),
+    outsiderRetires: !isTimeout || !isRemoved(config.id, n) || !campaigns(config.id, n),
+  });
+}
+
+/** A heartbeat (`a`), its response (`b`), the TimeoutNow (`c`), and the election (`d`). */
+export function targetTakesOver(watch: Watch, a: Call, b: Call, c: Call, d: Call): void {
+  const beat = step(a, BEAT, watch);
+  given(peerDuties, beat);
+  given(situation, {
+    isTracked: beat.peer !== null && beat.nextPeer !== null,
+    follows: b.s.currentTerm <= a.s.currentTerm,
+    stays: isItsLeader(a, c) && targetOf(c.n) === watch.peer,
+  });
+  const echo = answerTo(a, beat, (it) => it.beat, b);
+  const response = effectOf(b, echo, (it) => it.echo);
+  const told = arrival(c, response, watch);
+  given(peerDuties, told);
+  given(situation, {
+    hasCaughtUp: told.peer !== null && told.nextPeer?.matchIndex === last(c.n),
+    isTheTarget: d.config.id === watch.peer,
+    stillFollows: d.s.leaderId === b.n.leaderId && d.s.currentTerm === b.n.currentTerm,
+  });
+  const invitation = effectOf(c, told, (it) => it.handOver);
+  given(candidateDuties, arrival(d, invitation, watch));
+  given(situation, { hasThatLog: isVoter(latest(d.s).configuration, watch.peer) });
+  show(outcome, {
+    campaigns: d.n.role.kind === "candidate" && d.n.currentTerm === a.s.currentTerm + 1,
+    hasTime: d.did.election,
+  });
+}
