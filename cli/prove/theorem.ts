@@ -83,26 +83,42 @@ export const THEOREM = {
   },
   progress: {
     about:
-      "From any reachable state, once a quorum of the configurations stays up and connected: " +
-      "that is, of the last committed one, and of each later one in the logs of those servers.",
+      "Call servers live if they stay up and connected from some moment on. Let them hold a " +
+      "quorum of the last committed configuration, and of each later one in their logs. Then, " +
+      "whatever happened before, the cluster makes progress in these steps.",
     properties: {
-      "A leader can be elected":
-        "One of these servers is electable, once those that block a candidate were asked. It " +
-        "wins within two undisturbed election timeouts.",
-      "Followers catch up":
-        "Under a leader that stays, every connected member gets every entry, through probes, " +
-        "rejections, windows and snapshots.",
-      "Requests finish":
-        "A valid proposal is accepted unless a named limit is reached. Each entry is committed " +
-        "and applied, each read is answered, and a joint configuration is left.",
       "Timers run":
-        "The timers that these need are always started, and host/ fires them. It holds back a " +
-        "campaign only for a bounded time.",
+        "1. The kernel starts each timer that the next steps need, and host/ fires it. A " +
+        "promise for a lease holds back a campaign for at most one election timeout of the " +
+        "leader that asked.",
+      "Early elections run out":
+        "2. host/ may campaign before its timeout for a short while, for example when the " +
+        "leader falls silent. Once it has given up that leader, only a hint of the caller or a " +
+        "new term of another server renews that while.",
+      "A leader can be elected":
+        "3. Some live server campaigns, and has a log for which a live quorum would vote. It " +
+        "wins by its second campaign if it is undisturbed: no other server campaigns or leads " +
+        "meanwhile.",
+      "A leader stays":
+        "4. A voter that wins takes commands, and leads until it hears no quorum for an " +
+        "election timeout, meets a later term, or is asked to hand over or to leave. Followers " +
+        "that hear it in time begin no later term. A winner that is no voter commits its log, " +
+        "and hands over to a voter.",
+      "Followers catch up":
+        "5. While that leader stays, every live member gets every entry, or a snapshot in its " +
+        "place.",
+      "Requests finish":
+        "6. While that leader stays, it accepts each command and read within the limits that " +
+        "the caller has set on sizes and on waiting requests. Each accepted command is " +
+        "committed, applied and answered, each read is answered, and a membership change is " +
+        "completed.",
     },
   },
   notProved:
-    "For progress it is proved that no step raises a rank, and that certain steps lower it. That " +
-    "those steps then come, so that the goal is reached in the end, is an argument on paper.",
+    "For progress, the prover checks lemmas about a few events at a time: no event leads away " +
+    "from the goal, certain events lead towards it, and each goal is a premise of the next " +
+    "step. That those events then come, so that the goal is reached in the end, is an argument " +
+    "on paper.",
 } as const;
 
 const NAME_COLUMN = 27;

@@ -6,7 +6,7 @@ export const TOPICS: readonly Topic[] = [
   {
     facts: /^configurations(Ascend|Are)|configurationsAfter \d|configurationsFrom/,
     conditions:
-      /onfigurations|logChanges|snapshot(?!IsOwed)|campaignerStays|electionTimerRuns|PutOff|officeDuties|winnerKeeps/i,
+      /onfigurations|logChanges|snapshot(?!IsOwed)|nerStays|ionTimerRuns|PutOff|office|ItsMembers/i,
   },
   {
     facts: /^termsAscend|validateEntries 1 ascend/,

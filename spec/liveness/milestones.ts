@@ -35,6 +35,11 @@ export function lags(s: State, peer: Peer | null): boolean {
   return peer !== null && peer.matchIndex < last(s);
 }
 
+/** The leader knows that the peer has stored more than `before`. */
+export function gains(before: Peer | null, after: Peer | null): boolean {
+  return before !== null && after !== null && after.matchIndex > before.matchIndex;
+}
+
 /** The step from `s` to `n` commits that entry. */
 export function commits(s: State, n: State, index: LogIndex): boolean {
   return awaitsCommit(s, index) && leads(n) && n.commitIndex >= index;

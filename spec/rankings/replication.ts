@@ -8,7 +8,7 @@ import { isVoter } from "../cluster/electable.ts";
 import { each, excludes, last, latest, leads } from "../contract/terms.ts";
 import type { Move } from "../duties/deeds.ts";
 import { leaderDuties, peerDuties } from "../duties/replication.ts";
-import { awaitsCommit, commits, lags } from "../liveness/milestones.ts";
+import { awaitsCommit, commits, gains, lags } from "../liveness/milestones.ts";
 import {
   durableIn,
   isBelow,
@@ -60,7 +60,7 @@ export function peerIsNeverSetBack(watch: Watch, call: Call, event: Event): void
 
 export function sureMessageGains(watch: Watch, a: Call, event: Event, b: Call, c: Call): void {
   const first = step(a, event, watch);
-  const { matchIndex } = laggard(first);
+  const peer = laggard(first);
   given(situation, { isSure: a.did.sure, follows: b.s.currentTerm <= a.s.currentTerm });
   given(situation, { stays: isItsLeader(a, c) });
   const answer = answerTo(a, first, (it) => it.sure, b);
@@ -70,7 +70,7 @@ export function sureMessageGains(watch: Watch, a: Call, event: Event, b: Call, c
     watch,
   );
   laggard(end);
-  show(outcome, { matchRises: (end.nextPeer as Peer).matchIndex > matchIndex });
+  show(gains, peer, end.nextPeer);
 }
 
 /** A heartbeat, its response, entries or a question, and their answer. */
@@ -148,6 +148,7 @@ export function quorumCommits(watch: Watch, call: Call, event: Event, isItself: 
   given(peerDuties, move);
   given(leaderDuties, move);
   given(awaitsCommit, s, index);
+  if (!isItself) given(gains, peer, nextPeer);
   const peers = peersOf(s);
   const latecomer = isItself ? config.id : watch.peer;
   const rises = (from: number, to: number): boolean => from < index && index <= to;
@@ -158,7 +159,7 @@ export function quorumCommits(watch: Watch, call: Call, event: Event, isItself: 
       (isItself || !up.includes(config.id) || durableIn(s) >= index),
     getsIt: isItself
       ? rises(durableIn(s), durableIn(n))
-      : peer !== null && nextPeer !== null && rises(peer.matchIndex, nextPeer.matchIndex),
+      : rises(peer?.matchIndex ?? 0, nextPeer?.matchIndex ?? 0),
   });
   show(commits, s, n, index);
   show(outcome, { jointIsLeft: n.commitIndex < last(n) || !isJoint(n) });

@@ -68,10 +68,10 @@ export function withoutClause(clause: string, from: Sources = real): Sources {
   for (const path of [...CONTRACT, ...[...from.keys()].filter((it) => /^spec\/duties/.test(it))]) {
     let text = from.get(path) as string;
     const values = nodesOf(parseModule(path, text)).flatMap((it) =>
-      it.type === "Property" && "name" in it.key && it.key.name === clause ? it.value : [],
+      it.type === "Property" && "name" in it.key && it.key.name === clause ? it : [],
     );
     for (const { start, end } of values.toSorted((a, b) => b.start - a.start))
-      text = `${text.slice(0, start)}true${text.slice(end)}`;
+      text = `${text.slice(0, start)}${clause}: true${text.slice(end)}`;
     sources.set(path, text);
   }
   return sources;

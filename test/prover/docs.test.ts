@@ -113,6 +113,14 @@ it("the ledger of the duties has each of their clauses, and no other", () => {
   expect(rows.sort()).toEqual(clauses.sort());
 });
 
+it("the ledger says of each duty outside the statement who needs it", () => {
+  const statement = read("spec/liveness/theorem.ts");
+  const unassigned = rowsUnder(read("spec/duties/README.md"), "Clause").filter(
+    ([name = "", , neededBy]) => !neededBy && !statement.includes(` ${name.slice(1, -1)}:`),
+  );
+  expect(unassigned).toEqual([]);
+});
+
 it("the inductions use every case beyond the kernel, and name no other", () => {
   const pages = ["cluster", "clients", "liveness"]
     .map((it) => read(`spec/${it}/README.md`))

@@ -1,9 +1,9 @@
-/** A kernel that stalls gets no theorem, and a duty that is too weak fails a ranking lemma. */
+/** A kernel that stalls gets no theorem. */
 import { afterAll, expect, it } from "vitest";
 import { bugs } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
-import { caseNamed, close, edited, isProved, prover, real, withoutClause } from "./chain.ts";
+import { caseNamed, close, edited, prover, real } from "./chain.ts";
 
 afterAll(close);
 
@@ -56,17 +56,6 @@ it.each([
     `reject(t, "read", "overloaded", { read });${find}`,
   );
   expect(await brokenBy(`rejecting ${role}`, `read to ${role}`, sources)).toEqual([duty]);
-});
-
-it.each([
-  ["laggardIsAsked", "a heartbeat helps"],
-  ["newsLowersRank", "a heartbeat helps"],
-  ["commitsWhatIsStored", "a quorum commits"],
-  ["quorumEndsRound", "a heartbeat confirms"],
-  ["blockerJoinsIn", "a blocker joins in"],
-  ["quorumWins", "a vote is won"],
-])("without the duty %s, the lemma fails that %s", async (duty, lemma) => {
-  expect(await isProved(`progress: ${lemma}`, withoutClause(duty))).toBe(false);
 });
 
 it("refutes a kernel that ignores every event", async () => {

@@ -42,14 +42,6 @@ it.each<Edit>([
     "{ ...turns, next, until: next }",
   ],
   [
-    "a learner's own campaign starts its next one",
-    "takes event",
-    "turnsEnd",
-    "early-election",
-    'state.role.kind !== "follower" || event.kind !== "message"',
-    'event.kind !== "message"',
-  ],
-  [
     "a server yields for ever",
     "takes event",
     "passesEachEventOn",

@@ -6,7 +6,7 @@ import { RANKING_LEMMAS } from "../../prover/lemmas/ranking-cases.ts";
 import { TOPICS } from "../../prover/lemmas/topics.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { rowsUnder } from "../tools/pages.ts";
-import { caseNamed, close, prover, real, withoutClause, z3 } from "./chain.ts";
+import { caseNamed, close, isProved, prover, real, withoutClause, z3 } from "./chain.ts";
 
 afterAll(close);
 
@@ -17,9 +17,11 @@ const rows = rowsUnder(page, "Clause").flatMap(([name = "", , lemma]) =>
 const trusted = rows.filter(({ lemma }) => lemma === "trusted").map(({ duty }) => duty);
 const needed = rows.filter(({ lemma }) => lemma !== "trusted");
 
-/** It makes only the first attempts at each condition. The first test shows that they suffice. */
+/** A lemma gets only the first attempts at each condition. The first test shows them enough. */
 async function holdsWithout(lemma: string, duties: readonly string[]): Promise<boolean> {
   const sources = duties.reduce((from, duty) => withoutClause(duty, from), real);
+  // An invariant may serve only to show another duty, in a case of the kernel.
+  if (!RANKING_LEMMAS.some((it) => it.title === lemma)) return isProved(lemma, sources);
   const [title, run] = [`progress: ${lemma}`, new Execution()];
   await caseNamed(title).argue({ ...prover, sources }, run);
   const options = { ...prover, title, topics: TOPICS, mostOpen: 1, isFalse: () => true };

@@ -72,9 +72,30 @@ function roundTrip(it: Taken, other: Taken, watch: Watch, ...kinds: (keyof Deeds
   return [a, b, next(b, after(a), watch, ...kinds)] as const;
 }
 
+function ofOneStep(lemma: (watch: Watch, call: Call, event: Event) => void) {
+  return (it: Taken, _: Taken, w: Watch) => lemma(w, callOf(it, it.event, w), it.event);
+}
+
 const TRIALS: Record<string, (it: Taken, other: Taken, watch: Watch) => void> = {
   peerIsNeverSetBack: (it, _, w) => lemmas.peerIsNeverSetBack(w, callOf(it, it.event, w), it.event),
   readIsNeverSetBack: (it, _, w) => lemmas.readIsNeverSetBack(w, callOf(it, it.event, w), it.event),
+  winnerTakesOffice: ofOneStep(lemmas.winnerTakesOffice),
+  leaderStaysInOffice: ofOneStep(lemmas.leaderStaysInOffice),
+  leaderKnowsWhoAnswered: ofOneStep(lemmas.leaderKnowsWhoAnswered),
+  followerStays: ofOneStep(lemmas.followerStays),
+  entryIsNeverSetBack: ofOneStep(lemmas.entryIsNeverSetBack),
+  readIsNotLost: ofOneStep(lemmas.readIsNotLost),
+  commandIsTaken(it, _, w) {
+    const call = callOf(it, { kind: "propose", command: "x" }, w);
+    lemmas.commandIsTaken(w, call, "x", call.n.log === call.s.log);
+  },
+  handoverEnds(it, _, w) {
+    const begun = callOf(it, { kind: "transfer-leadership", to: w.peer }, w);
+    lemmas.handoverBegins(w, begun);
+    lemmas.handoverEnds(w, callOf(after(begun), TIMEOUT, w), TIMEOUT);
+  },
+  heartbeatKeepsBoth: (it, other, w) =>
+    lemmas.heartbeatKeepsBoth(w, ...roundTrip({ ...it, event: BEAT }, other, w, "beat", "echo")),
   readIsAccepted: (it, _, w) =>
     lemmas.readIsAccepted(w, callOf(it, { kind: "read", read: w.read.read }, w)),
   campaignIsNeverSetBack: (it, _, w) =>

@@ -1,0 +1,135 @@
+/** Edits that stop a cluster by making a premise of progress false. None gets the theorem. */
+import { afterAll, expect, it } from "vitest";
+import { Graph } from "../../prover/argument/graph.ts";
+import { CHAIN } from "../../prover/cluster/chain.ts";
+import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
+import { RANKING_LEMMAS } from "../../prover/lemmas/ranking-cases.ts";
+import { kernelOf } from "../../prover/raft/sources.ts";
+import * as milestones from "../../spec/liveness/milestones.ts";
+import { caseNamed, close, edited, prover } from "./chain.ts";
+import type { Edit } from "./host-edits.ts";
+
+afterAll(close);
+
+it.each<Edit>([
+  [
+    "each winner hands over",
+    "persisted to candidate",
+    "winnerServes",
+    "kernel/election.ts",
+    "transferTo: null,",
+    "transferTo: configurationOf(t.state).voters.find((id) => id !== t.config.id) ?? null,",
+  ],
+  [
+    "a winner checks its quorum before anybody can answer",
+    "persisted to candidate",
+    "winnerGetsAFullTimeout",
+    "kernel/election.ts",
+    'resetTimer(t, "election");\n  resetTimer(t, "heartbeat");',
+    'resetTimer(t, "heartbeat");',
+  ],
+  [
+    "a learner that has led campaigns again",
+    "persisted to candidate",
+    "leaderBlocksNobody",
+    "kernel/election.ts",
+    "t.state = withoutBlockedCandidate(t.state);",
+    "",
+  ],
+  [
+    "a server spends its vote when it learns of a term",
+    "heartbeat-response to follower (newer term)",
+    "voteIsNotWasted",
+    "kernel/term.ts",
+    "votedFor: null",
+    "votedFor: message.from",
+  ],
+  [
+    "a follower forgets its leader at each write",
+    "persisted to follower",
+    "leaderIsKept",
+    "kernel/durability.ts",
+    "  const isOwnTerm =",
+    'if (role.kind === "follower" && role.reads.length === 0) update(t, { leaderId: null });\nconst isOwnTerm =',
+  ],
+  [
+    "answered reads fill a follower",
+    "read-index-response to follower",
+    "responseEndsRead",
+    "kernel/reads.ts",
+    "role.reads.filter((other) => other !== read)",
+    "role.reads",
+  ],
+  [
+    "the log is never compacted",
+    "snapshot-taken to candidate",
+    "logIsCompacted",
+    "kernel/snapshot.ts",
+    "if (index <= baseIndex(log))",
+    "if (index <= commitIndex)",
+  ],
+  [
+    "no command fits the default limit",
+    "kernelConfig",
+    "limitsAreTheCallers",
+    "kernel/settings.ts",
+    "maxCommandChars: 1 << 20",
+    "maxCommandChars: 0",
+  ],
+  [
+    "the default timeout is a day",
+    "host: makes its settings",
+    "isDefaultTiming",
+    "host/settings.ts",
+    "electionTimeout: 400",
+    "electionTimeout: 86_400_000",
+  ],
+  [
+    "a hint about any server ends the contact with the leader",
+    "host: takes hint",
+    "timeoutsAreDue",
+    "host/early-election.ts",
+    "!hint.isUp && hint.peer === state.leaderId",
+    "!hint.isUp",
+  ],
+  // This makes the host/ of release 0.4.0.
+  [
+    "a learner's won pre-vote starts its next campaign",
+    "host: takes event",
+    "turnsEnd",
+    "host/early-election.ts",
+    'state.role.kind !== "follower" || event.kind !== "message"',
+    'event.kind !== "message"',
+  ],
+])("refuted: %s", { timeout: 600_000 }, async (name, title, clause, file, find, replace) => {
+  const sources = edited(file, find, replace);
+  const load = () => kernelOf(sources, name);
+  const { refutation } = await caseNamed(title).decide({ ...prover, sources, load });
+  expect(refutation?.broken).toContain(clause);
+});
+
+it.each([
+  ["a won pre-vote", 'state.role.kind === "follower" && ', ""],
+  ["the silence of no leader", " && state.leaderId !== null", ""],
+  ["any hint", "input.isUp || input.peer === books.state.leaderId", "true"],
+])("a contract that lets %s renew early elections has no rank", async (_, find, replace) => {
+  const title = "early elections run out";
+  const lemma = RANKING_LEMMAS.find((it) => it.title === title)!;
+  const sources = edited("spec/clients/timer-rules.ts", find, replace);
+  const { refutation } = await proveLemma({ ...prover, sources }, title, lemma);
+  expect(refutation?.broken).toEqual(["renewalLowersRank"]);
+});
+
+it("the answer to a command rests on each milestone, back to the live quorum", async () => {
+  const cases = [];
+  for (const { link, title, argue } of CHAIN)
+    if (link === "progress") cases.push({ title, lines: await argue(prover) });
+  const graph = new Graph(cases);
+  const reached = new Set(graph.nodes.filter((it) => it.title.endsWith("a command is answered")));
+  for (const node of reached) {
+    const sources = node.line.grounds.flatMap((it) => Object.values(graph.sourcesOf(node, it)));
+    for (const it of [...node.above, ...sources.flat()]) reached.add(it);
+  }
+  const names = [...reached].map(({ line }) => line.name);
+  expect(names).toEqual(expect.arrayContaining([...Object.keys(milestones), "electable"]));
+});
