@@ -45,7 +45,8 @@ export function conclusionOf(result: Confirmation, isWhole: boolean): Conclusion
     lines: (paint) => [
       ...listed("Undecided (try --solver-seconds, or a further --solver):", result.undecided),
       ...listed("Satisfiable, although Z3 has proved them:", result.satisfiable),
-      `${solvers.join(", then ")}, up to ${solverSeconds} s for a query: ${duration(seconds)}`,
+      `Solvers: ${solvers.join(", then ")}`,
+      `Time: ${duration(seconds)}, with up to ${solverSeconds} s for a query`,
       paintVerdict(summary, exitCode, paint),
     ],
   };

@@ -7,16 +7,20 @@ import type { Answer } from "../../prover/smt/session.ts";
 import type { ProgressHandle } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { duration, grouped } from "../common/progress.ts";
-import { type Asking, ask, probe } from "./second-solver.ts";
+import { type Asking, ask, askAll, probe } from "./second-solver.ts";
 import { fileOf, type Listed, scriptOf } from "./smt-folder.ts";
-import { conditionsIn, type ExportedCondition } from "./smt-queries.ts";
+import { conditionsIn } from "./smt-queries.ts";
 
-export const SOLVERS: readonly string[] = ["cvc5", "cvc5 --enum-inst"];
+export const INCREMENTAL = "cvc5 --incremental --tlimit-per=1000";
+/** The first keeps to the patterns of our quantifiers, as Z3 does. The second looks beyond them. */
+export const SOLVERS: readonly string[] = ["cvc5 --user-pat=strict --no-cbqi", "cvc5 --enum-inst"];
 export const SOLVER_SECONDS = 5;
 
 export interface ConfirmRun {
   readonly folder: string;
   readonly cases: readonly Listed[];
+  /** It goes first, and gets whole scripts. That is faster, since queries share most facts. */
+  readonly incremental: string | undefined;
   /** Each gets the queries that those before it leave undecided. */
   readonly solvers: readonly string[];
   readonly solverSeconds: number;
@@ -41,40 +45,44 @@ export interface Confirmation {
   readonly seconds: number;
 }
 
-type Task = NamedCondition & ExportedCondition;
-
 export function inWords({ title, number, label }: NamedCondition): string {
   return `${title}, condition ${number}: ${label}`;
 }
 
-function* tasksOf({ folder, cases }: ConfirmRun): Generator<Task> {
-  for (const listed of cases) {
-    const { title, conditions } = listed;
-    let number = 0;
-    for (const it of conditionsIn(scriptOf(folder, listed))) {
-      if (it.queries.length > 0) yield { ...it, title, number: ++number };
+async function* decide(
+  { folder, incremental, solvers }: ConfirmRun,
+  listed: Listed,
+  how: Asking,
+  tell: ProgressHandle["tell"],
+): AsyncGenerator<[NamedCondition, Answer]> {
+  const { title, conditions } = listed;
+  const script = scriptOf(folder, listed);
+  const early = incremental === undefined ? [] : await askAll(incremental, script, how);
+  if (how.signal.aborted) return;
+  if (early === null) tell(`${title}: the incremental solver failed, so no answer of it counts`);
+  let number = 0;
+  for (const { label, queries } of conditionsIn(script)) {
+    if (queries.length === 0) continue;
+    const condition = { title, number: ++number, label };
+    let worst: Answer = "unsat";
+    for (const query of queries) {
+      let answer = early?.shift() ?? "unknown";
+      for (const solver of solvers) {
+        if (answer === "unknown") answer = await ask(solver, query, inWords(condition), how);
+      }
+      if (answer !== "unsat" && worst !== "sat") worst = answer;
     }
-    if (number !== conditions)
-      throw new UsageError(`--confirm: ${fileOf(title)} has ${number} of ${conditions} conditions`);
+    if (worst === "unknown" && how.signal.aborted) return;
+    yield [condition, worst];
   }
-}
-
-async function decide(task: Task, solvers: readonly string[], how: Asking): Promise<Answer> {
-  let result: Answer = "unsat";
-  for (const query of task.queries) {
-    let answer: Answer = "unknown";
-    for (const solver of solvers) {
-      if (answer === "unknown") answer = await ask(solver, query, inWords(task), how);
-    }
-    if (answer === "sat") return answer;
-    if (answer === "unknown") result = answer;
-  }
-  return result;
+  if (number !== conditions)
+    throw new UsageError(`--confirm: ${fileOf(title)} has ${number} of ${conditions} conditions`);
 }
 
 /** If the signal of `progress` aborts, the result has what is known by then. */
 export async function confirm(run: ConfirmRun, progress: ProgressHandle): Promise<Confirmation> {
-  const { solvers, solverSeconds } = run;
+  const { incremental, solverSeconds } = run;
+  const solvers = incremental === undefined ? run.solvers : [incremental, ...run.solvers];
   const conditions = run.cases.reduce((sum, it) => sum + it.conditions, 0);
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
@@ -86,17 +94,16 @@ export async function confirm(run: ConfirmRun, progress: ProgressHandle): Promis
     return { file: join(scratch, `${worker}.smt2`), seconds: solverSeconds, signal };
   };
   const found: Record<Answer, NamedCondition[]> = { sat: [], unsat: [], unknown: [] };
-  const tasks = tasksOf(run);
+  const cases = run.cases.values();
   let done = 0;
   const work = async (worker: number): Promise<void> => {
-    for (const task of tasks) {
-      const answer = await decide(task, solvers, askingOf(worker));
-      if (answer === "unknown" && signal.aborted) return;
-      const { title, number, label } = task;
-      found[answer].push({ title, number, label });
-      if (answer !== "unsat") progress.tell(`${answer}: ${inWords(task)}`);
-      const share = `${grouped(++done)} of ${grouped(conditions)} conditions`;
-      progress.show(`${share}  ${duration(seconds())}  ${title}`);
+    for (const listed of cases) {
+      for await (const [it, answer] of decide(run, listed, askingOf(worker), progress.tell)) {
+        found[answer].push(it);
+        if (answer !== "unsat") progress.tell(`${answer}: ${inWords(it)}`);
+        const share = `${grouped(++done)} of ${grouped(conditions)} conditions`;
+        progress.show(`${share}  ${duration(seconds())}  ${it.title}`);
+      }
     }
   };
   try {

@@ -32,6 +32,7 @@ const parameters = {
     "N",
     `Its time for one query (default: ${SOLVER_SECONDS})`,
   ),
+  incremental: textFlag("incremental", "COMMAND", "A solver that first gets each case as a whole"),
   steps: limitFlag(
     "steps",
     "N",

@@ -15,7 +15,7 @@ import { UsageError } from "../common/exit-codes.ts";
 import { givenFlags } from "../common/flags.ts";
 import { BUILT_HOST_CORE, HOST_CORE, hashOf, ROOT, sha256 } from "../common/package-files.ts";
 import { duration } from "../common/progress.ts";
-import { confirm, SOLVER_SECONDS, SOLVERS } from "./confirm.ts";
+import { confirm, INCREMENTAL, SOLVER_SECONDS, SOLVERS } from "./confirm.ts";
 import { conclusionOf } from "./confirm-report.ts";
 import { explain } from "./explain.ts";
 import {
@@ -47,6 +47,7 @@ export interface ProveSettings extends Session {
   readonly explain: string | undefined;
   readonly smt: string | undefined;
   readonly confirm?: string | undefined;
+  readonly incremental?: string | undefined;
   readonly solvers?: readonly string[];
   readonly solverSeconds?: number | undefined;
   readonly steps: number | undefined;
@@ -120,9 +121,9 @@ const workersFor = ({ workers }: ProveSettings): number =>
   workers ?? Math.min(8, availableParallelism());
 
 function assertFlagsFit(settings: ProveSettings): void {
-  const { smt, steps, seed, list, explain, solvers, solverSeconds } = settings;
+  const { smt, steps, seed, list, explain, solvers, solverSeconds, incremental } = settings;
   if (settings.confirm === undefined) {
-    const [flag] = givenFlags({ solver: solvers?.[0], solverSeconds });
+    const [flag] = givenFlags({ solver: solvers?.[0], solverSeconds, incremental });
     if (flag !== undefined) throw new UsageError(`${flag} needs --confirm DIR`);
   } else {
     const [flag] = givenFlags({ smt, steps, seed, list, explain });
@@ -139,6 +140,7 @@ async function confirmFolder(
   const run = {
     folder,
     cases: casesIn(folder, subjectOf(sources), titlesOf(settings.cases)),
+    incremental: settings.incremental ?? (solvers?.length ? undefined : INCREMENTAL),
     solvers: solvers?.length ? solvers : SOLVERS,
     solverSeconds,
     workers: workersFor(settings),

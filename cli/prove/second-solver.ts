@@ -1,5 +1,5 @@
-/** Asks any program that reads a file of SMT-LIB. Each query gets a process of its own. */
-import { execFile } from "node:child_process";
+/** Asks any program that reads a file of SMT-LIB. */
+import { type ExecFileException, execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import type { Answer } from "../../prover/smt/session.ts";
 import { UsageError } from "../common/exit-codes.ts";
@@ -14,38 +14,68 @@ export interface Asking {
 /** A loaded machine must not make a working solver look broken. */
 const PROBE_SECONDS = 60;
 
-/**
- * `solver` is a program and its arguments, with spaces between them. `about` names the query.
- * @throws UsageError if it prints anything but an answer: after an error a solver may go on, with
- * another problem than was asked.
- */
-export function ask(solver: string, query: string, about: string, how: Asking): Promise<Answer> {
+interface Output {
+  readonly said: string;
+  readonly stderr: string;
+  readonly error: ExecFileException | null;
+  readonly wasStopped: boolean;
+}
+
+/** `solver` is a program and its arguments, with spaces between them. */
+async function run(solver: string, text: string, how: Asking): Promise<Output> {
   const { file, seconds, signal } = how;
   const [program, ...args] = solver.match(/\S+/g) ?? [];
-  if (program === undefined) throw new UsageError("--solver: expected a program");
-  if (signal.aborted) return Promise.resolve("unknown");
-  writeFileSync(file, query);
+  if (program === undefined) throw new UsageError("--confirm: a solver's command is empty");
+  if (signal.aborted) return { said: "", stderr: "", error: null, wasStopped: true };
+  writeFileSync(file, text);
   const timeout = Math.min(Math.ceil(1000 * seconds), 2 ** 31 - 1);
-  return new Promise((resolve, reject) => {
+  const output = await new Promise<Output>((resolve) => {
     const options = { timeout, killSignal: "SIGKILL" } as const;
     const child = execFile(program, [...args, file], options, (error, stdout, stderr) => {
       signal.removeEventListener("abort", kill);
-      const said = stdout.trim();
-      if (said === "sat" || (said === "unsat" && error === null)) return resolve(said);
-      const isCutShort = child.killed && (said === "" || said === "unsat");
-      const hasGivenUp = said === "unknown" || said === "timeout";
-      if (isCutShort || hasGivenUp || signal.aborted) return resolve("unknown");
-      const output = `${said} ${stderr}`.trim().slice(0, 300) || "no output";
-      const why =
-        error?.code === "ENOENT"
-          ? `there is no program ${program}: install it, or name another`
-          : `"${solver}" failed (${error?.signal ?? error?.code ?? 0}) at ${about}: ${output}`;
-      reject(new UsageError(`--solver: ${why}`));
+      resolve({ said: stdout.trim(), stderr, error, wasStopped: child.killed });
     });
     const kill = (): boolean => child.kill("SIGKILL");
     signal.addEventListener("abort", kill);
     child.stdin?.end();
   });
+  if (output.error?.code !== "ENOENT") return output;
+  throw new UsageError(`--confirm: there is no program ${program}: install it, or use --solver`);
+}
+
+/**
+ * `about` names the query.
+ * @throws UsageError if the solver prints anything but an answer: after an error it may go on, with
+ * another problem than was asked.
+ */
+export async function ask(
+  solver: string,
+  query: string,
+  about: string,
+  how: Asking,
+): Promise<Answer> {
+  const { said, stderr, error, wasStopped } = await run(solver, query, how);
+  if (said === "sat" || (said === "unsat" && error === null)) return said;
+  const isCutShort = wasStopped && (said === "" || said === "unsat");
+  if (isCutShort || said === "unknown" || said === "timeout") return "unknown";
+  const output = `${said} ${stderr}`.trim().slice(0, 300) || "no output";
+  const end = error?.signal ?? `exit code ${error?.code ?? 0}`;
+  throw new UsageError(`--confirm: "${solver}" failed at ${about} (${end}): ${output}`);
+}
+
+const isAnswer = (word: string): word is Answer => ["sat", "unsat", "unknown"].includes(word);
+
+/** The answers to a whole script. Null unless the solver ends well, with one for each query. */
+export async function askAll(
+  solver: string,
+  script: string,
+  how: Asking,
+): Promise<Answer[] | null> {
+  const count = script.split("(check-sat)").length - 1;
+  if (count === 0) return [];
+  const { said, error } = await run(solver, script, { ...how, seconds: count * how.seconds });
+  const words = said.split(/\s+/);
+  return error === null && words.length === count && words.every(isAnswer) ? words : null;
 }
 
 /** @throws UsageError unless the solver can tell a true condition from a false one. */
@@ -54,6 +84,6 @@ export async function probe(solver: string, how: Asking): Promise<void> {
     const query = `(set-logic ALL)\n(declare-const x Int)\n(assert ${formula})\n(check-sat)\n`;
     const answer = await ask(solver, query, formula, { ...how, seconds: PROBE_SECONDS });
     if (answer !== expected && !how.signal.aborted)
-      throw new UsageError(`--solver: "${solver}" says ${answer} of ${formula}, not ${expected}`);
+      throw new UsageError(`--confirm: "${solver}" says ${answer} of ${formula}, not ${expected}`);
   }
 }

@@ -22,11 +22,11 @@ beforeAll(async () => {
 afterAll(close);
 
 /** A solver that answers the two probes rightly, and runs `line` for any other query. */
-function solver(line: string): string[] {
+function solver(line: string, flag = "--solver"): string[] {
   const script = `if grep -qF "(< x 1)" "$1"; then echo sat
     elif grep -qF "(< x x)" "$1"; then echo unsat
     else ${line}; fi`;
-  return ["--solver", `sh ${file(`${sha256(line)}.sh`, script)}`];
+  return [flag, `sh ${file(`${sha256(line)}.sh`, script)}`];
 }
 
 const confirming = (folder: string) => ["prove", "--confirm", folder, "--case", CASE];
@@ -77,6 +77,23 @@ it("a further solver gets what is undecided, and cannot overrule sat", async () 
     quorateJson([...confirming(exported), ...solver(line), ...solver("echo unsat")]);
   expect(await after("echo unknown")).toMatchObject({ code: 0, confirmed: conditions });
   expect(await after("echo sat")).toMatchObject({ code: 1, confirmed: 0 });
+});
+
+it("an incremental solver counts only with one answer for each query, and no error", async () => {
+  const after = (line: string) =>
+    quorateJson([
+      ...confirming(exported),
+      ...solver(line, "--incremental"),
+      ...solver("echo unknown"),
+    ]);
+  const rest = "echo unsat;".repeat(conditions - 1);
+  expect(await after(`${rest} echo unsat`)).toMatchObject({ code: 0 });
+  expect(await after(`${rest} echo sat`)).toMatchObject({ satisfiable: [{ number: conditions }] });
+  expect(await after(`${rest} echo unknown`)).toMatchObject({
+    undecided: [{ number: conditions }],
+  });
+  for (const end of ["true", "echo error", "echo unsat unsat", "echo unsat; exit 1"])
+    expect(await after(`${rest} ${end}`)).toMatchObject({ code: 3, confirmed: 0 });
 });
 
 it("stops a solver that hangs, and names what stays undecided", async () => {
