@@ -3,8 +3,16 @@ import type { Effect, Message, ReadName, ServerId, State } from "../../kernel/in
 import { isUpToDate } from "../cluster/electable.ts";
 import { requestIn } from "../contract/leases.ts";
 import { all, at } from "../contract/logic.ts";
+import { waitingIn } from "../contract/reads.ts";
 import { type Clauses, each, last, messageOf } from "../contract/terms.ts";
-import { hasSoundChanges, type Scene, sent } from "../liveness/terms.ts";
+import {
+  hasSoundChanges,
+  isOfLeader,
+  isStart,
+  readsIn,
+  type Scene,
+  sent,
+} from "../liveness/terms.ts";
 
 /** The message of the event, if it is for this server and its numbers are possible. */
 export function arrived({ config: { id }, event }: Scene): Message | null {
@@ -67,14 +75,42 @@ function proposesATerm(n: State, m: Message | null, out: Message): boolean {
   return out.kind === "pre-vote-response" && out.voteGranted && out.term === m?.term;
 }
 
+/** Whether the event calls for `out`. It does not say how many such messages may leave. */
+function hasACause({ s, event }: Scene, out: Message): boolean {
+  const m = messageOf(event);
+  switch (out.kind) {
+    case "pre-vote-request":
+      return isStart(event);
+    case "pre-vote-response":
+      return m?.kind === "pre-vote-request" && out.to === m.from;
+    case "request-vote-response":
+      return m?.kind === "request-vote-request" && out.to === m.from;
+    case "heartbeat-request":
+      return event.kind === "heartbeat-timeout" || readsIn(event) + waitingIn(s).length > 0;
+    case "heartbeat-response":
+      if (m === null || out.to !== m.from) return false;
+      return m.kind === "heartbeat-request" || (isOfLeader(m) && m.term < s.currentTerm);
+    case "append-entries-request":
+      return out.entries.length > 0 || m?.kind === "heartbeat-response";
+    case "read-index-request":
+      return event.kind === "heartbeat-timeout" || event.kind === "read";
+    default:
+      return true;
+  }
+}
+
 /** For each effect. That entries are those of the log is a clause of the contract. */
-export function effectDuties({ config, s, event }: Scene, n: State, effect: Effect): Clauses {
+export function effectDuties(scene: Scene, n: State, effect: Effect): Clauses {
+  const { config, s, event } = scene;
   const [m, out] = [messageOf(event), sent(effect)];
   const hasContext = out?.kind === "heartbeat-request" || out?.kind === "heartbeat-response";
   return {
     termIsReal: out === null || out.term <= n.currentTerm || proposesATerm(n, m, out),
     numbersAreWellFormed: out === null || hasCounts(out),
     contextIsWellFormed: !hasContext || haveOrigins(out.context),
+    messageHasACause: out === null || hasACause(scene, out),
+    batchKeepsItsLimit:
+      out?.kind !== "append-entries-request" || out.entries.length <= config.maxEntriesPerMessage,
     conflictIsInTheLog:
       out?.kind !== "append-entries-rejected" ||
       (out.conflictIndex <= last(n) + 1 && out.conflictTerm <= n.currentTerm),

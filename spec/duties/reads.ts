@@ -79,7 +79,6 @@ export function followerReadDuties(move: Move): Clauses {
   const keepsLeader = n.leaderId === s.leaderId && termSeen(move) === s.currentTerm;
   const mayForward = s.leaderId !== null && hasRoom(config, forwardedBy(s).length);
   return {
-    readIsForwarded: !isAsked || !mayForward || isHeld,
     readIsHeld: !(wasHeld || isAsked) || isHeld || did.readies || did.rejectsRead,
     readWaitsForItsLeader: !wasHeld || !keepsLeader || isHeld || did.readies,
     rejectionHasAReason: !did.rejectsRead || (isAsked ? wasHeld || !mayForward : !keepsLeader),

@@ -1,5 +1,5 @@
 /** A command in the kernel: from a leader in office to the effect that applies it. */
-import type { Event, LogIndex, PersistEffect } from "../../kernel/index.ts";
+import type { Event, LogIndex, PersistEffect, State } from "../../kernel/index.ts";
 import { decided, firstBooks } from "../clients/books.ts";
 import { given, show } from "../clients/words.ts";
 import { requesting } from "../cluster/requests.ts";
@@ -35,7 +35,6 @@ export function commandIsTaken(
   const move = step(call, event, watch);
   given(isInOffice, s);
   given(acceptance, move, n);
-  given(requesting, s, event, n, isRejected);
   for (const duties of [leaderDuties, officeDuties, peerDuties]) given(duties, move);
   given(situation, {
     isNotTooLong: command.length <= config.maxCommandChars,
@@ -43,15 +42,18 @@ export function commandIsTaken(
       s.commitIndex === last(s) ||
       uncommittedChars(s) + command.length <= config.maxUncommittedChars,
   });
+  const isListed = (it: State): boolean => !excludes(latest(it).configuration, watch.peer);
+  const isMember = watch.peer !== config.id && isListed(s) && isListed(n);
+  if (isMember && leads(n) && last(n) > last(s)) show(lags, n, move.nextPeer);
+  given(requesting, s, event, n, isRejected);
   const seen = { event, state: n, end: 0, isRejected };
   const { fate, index, term } = decided(firstBooks(s).request, s, seen, 0);
   show(outcome, {
     hostWaitsForIt: fate === "accepted" && term === s.currentTerm && index === last(n),
+    isAppended: leads(n) && last(n) > last(s),
     isNotWrittenYet: durableIn(n) < index,
   });
   if (n.commitIndex < index) show(awaitsCommit, n, index);
-  if (watch.peer !== config.id && !excludes(latest(s).configuration, watch.peer))
-    show(lags, n, move.nextPeer);
 }
 
 export function entryIsNeverSetBack(watch: Watch, call: Call, event: Event): void {

@@ -92,6 +92,24 @@ it.each<Edit>([
     "!hint.isUp && hint.peer === state.leaderId",
     "!hint.isUp",
   ],
+  [
+    "each response to a heartbeat is answered",
+    "heartbeat-response to follower",
+    "messageHasACause",
+    "kernel/leader.ts",
+    "  const peer = answeringPeer(t, message.from);",
+    `const back = { from: message.to, to: message.from, term: message.term, context: [] };
+    t.effects.push({ kind: "send", early: true, message: { kind: "heartbeat-response", ...back } });
+    const peer = answeringPeer(t, message.from);`,
+  ],
+  [
+    "a batch ignores its limit",
+    "heartbeat-response to leader",
+    "batchKeepsItsLimit",
+    "kernel/replication.ts",
+    "from + maxEntriesPerMessage - 1",
+    "from + maxEntriesPerMessage",
+  ],
   // This makes the host/ of release 0.4.0.
   [
     "a learner's won pre-vote starts its next campaign",
