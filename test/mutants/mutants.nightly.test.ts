@@ -6,8 +6,8 @@ import { allMutations, diffOf } from "./mutations.ts";
 import { testAll } from "./run.ts";
 
 /**
- * The quick trials notice about two mutants in three. The seed is fixed, so a kernel always gets
- * the same sample. A changed kernel gets another, so the threshold leaves three standard
+ * The quick trials notice more than two mutants in three. The seed is fixed, so a kernel always gets
+ * the same sample. A changed kernel gets another, so the threshold leaves over three standard
  * deviations.
  */
 const SAMPLE = { size: 60, seed: 1, threshold: 30 };

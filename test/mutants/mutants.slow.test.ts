@@ -56,5 +56,5 @@ it("the trials detect a quorum that is too small, and nothing in an equivalent m
     verdicts.set(it.mutation, it.answer);
   });
   expect(verdicts.get(wrongMajority)?.killedBy).toBeTruthy();
-  expect(verdicts.get(equivalent)).toEqual({ killedBy: null, differs: 0 });
+  expect(verdicts.get(equivalent)).toEqual({ killedBy: null });
 });

@@ -1,6 +1,6 @@
 /**
  * Mutation testing of the kernel: `npm run mutants -- --random 100 --seed 1`. Each mutant is the
- * kernel with one small change. Properties, scopes and schedules must notice it; unit tests do not
+ * kernel with one small change. `fuzzKernel` or `fuzzSteps` must notice it; unit tests do not
  * count. Prints each mutant that survives, as a diff.
  */
 import { once } from "node:events";
@@ -10,7 +10,6 @@ import { Worker } from "node:worker_threads";
 import { kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { sampled } from "../tools/seed.ts";
 import { allMutations, diffOf, type Mutation } from "./mutations.ts";
-import { endless } from "./trials.ts";
 import type { Answer, WorkerData } from "./worker.ts";
 
 const HELP = `npm run mutants -- [--random N] [--seed S] [--file NAME] [--json]
@@ -33,7 +32,7 @@ export interface MutantResult {
 export interface TestOptions {
   /** How many are tested at once. */
   readonly threads: number;
-  /** Without it there are only a few small scopes, and no schedules. */
+  /** Without it there are only a few runs. */
   readonly isThorough: boolean;
   /** After so many seconds without a call of a kernel, a mutant is in a loop without an end. */
   readonly maxSilence?: number;
@@ -45,7 +44,8 @@ const MAX_SILENCE = 60;
 /** Ten times what the costliest mutants need. */
 const MAX_CALLS = 50_000_000;
 
-const undecided: Answer = { killedBy: null, differs: 1 };
+const undecided: Answer = { killedBy: null };
+const endless: Answer = { killedBy: { trial: "all trials", fault: "It does not end" } };
 
 /** A thread that tests one mutant after another. It starts with the first. */
 class TestThread {
@@ -154,10 +154,7 @@ async function main(): Promise<void> {
   });
   if (process.stderr.isTTY) process.stderr.write("\n");
   if (values.json) return;
-  for (const { mutation, answer } of survivors) {
-    const hint = answer?.differs === 0 ? "does the same as the right kernel in every trial" : "";
-    console.log(`\n${diffOf(sources, mutation)}\n${hint}`);
-  }
+  for (const { mutation } of survivors) console.log(`${diffOf(sources, mutation)}\n`);
   console.log(`${killed} killed, ${survivors.length} survived (seed ${values.seed})`);
 }
 

@@ -2,8 +2,13 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { kernelFrom, kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
+import { fuzzKernel, fuzzSteps } from "../../model-checker/raft/random/testing/index.ts";
 import { type Mutation, withMutation } from "./mutations.ts";
-import { MutantTester, type Verdict } from "./trials.ts";
+
+/** Whether a mutant was killed, and by which check. */
+interface Verdict {
+  readonly killedBy: { readonly trial: string; readonly fault: string } | null;
+}
 
 /** The worker's response: null if the mutant does not compile. */
 export type Answer = Verdict | null;
@@ -17,7 +22,12 @@ export interface WorkerData {
 
 const { isThorough, calls } = workerData as WorkerData;
 const sources = kernelSources();
-const tester = new MutantTester(counted(realKernel), isThorough);
+
+/** Most mutants fail early, so a few runs of both kinds come first. */
+const ROUNDS = [
+  { schedules: 15, steps: 4, seed: 1 },
+  ...(isThorough ? [{ schedules: 100, steps: 20, seed: 2 }] : []),
+];
 
 /** The same kernel. Each call counts when it begins. */
 function counted(kernel: Kernel): Kernel {
@@ -35,6 +45,19 @@ function counted(kernel: Kernel): Kernel {
   };
 }
 
+/** The verdict of the test kit that users have. */
+async function fuzz(kernel: Kernel): Promise<Verdict> {
+  for (const { schedules, steps, seed } of ROUNDS) {
+    const ofRun = fuzzKernel(kernel, { runs: schedules, seed, servers: [3, 5], shrink: false });
+    const { violation } = ofRun.violation ? ofRun : await fuzzSteps(kernel, { runs: steps, seed });
+    const trial = ofRun.violation ? "schedules" : "steps";
+    if (violation !== null) return { killedBy: { trial, fault: violation.property } };
+  }
+  return { killedBy: null };
+}
+
+let control: Promise<Verdict> | undefined;
+
 async function testMutation(mutation: Mutation): Promise<Answer> {
   let kernel: Kernel;
   try {
@@ -42,7 +65,14 @@ async function testMutation(mutation: Mutation): Promise<Answer> {
   } catch {
     return null;
   }
-  return tester.test(counted(kernel));
+  // Checks that fail every kernel would kill every mutant.
+  control ??= fuzz(counted(realKernel));
+  const { killedBy } = await control;
+  if (killedBy !== null) throw new Error(`the real kernel violates ${killedBy.fault}`);
+  // A mutant may leave a log that no check can read.
+  return fuzz(counted(kernel)).catch((error) => {
+    return { killedBy: { trial: "all trials", fault: `A check throws: ${error}` } };
+  });
 }
 
 parentPort?.on("message", (mutation: Mutation) => {
