@@ -95,3 +95,8 @@ describe("a promise", () => {
     expect(effects).toContainEqual({ kind: "read-ready", read: "r", index: 1 });
   });
 });
+
+it("a heartbeat asks for a promise after any number of reads", () => {
+  const context = ["a", "b", "c", "lease 900"].map((read) => ({ origin: "n1", read }));
+  expect(leaseRequestOf({ from: "n1", context })).toBe(900);
+});

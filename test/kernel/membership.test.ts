@@ -1,11 +1,13 @@
 /** Membership changes, rule by rule. Thesis chapter 4. */
 import { describe, expect, it } from "vitest";
+import { isCaughtUp } from "../../kernel/catch-up.ts";
 import {
   type Configuration,
   configurationOf,
   type Event,
   latestConfiguration,
   noConfiguration,
+  type Peer,
   type RejectReason,
   type State,
 } from "../../kernel/index.ts";
@@ -513,4 +515,13 @@ describe("a malformed configuration in a message is refused as a whole", () => {
     const installed = receive(server(), message("install-snapshot-request", { snapshot }));
     expect(ignoredFor(installed)).toEqual(["malformed"]);
   });
+});
+
+it.each([
+  ["replicate", true],
+  ["probe", false],
+  ["snapshot", false],
+] as const)("a lagging peer that ended its round in the mode %s is caught up: %s", (mode, is) => {
+  const peer = { matchIndex: 5, roundEnd: 4, mode } as Peer;
+  expect(isCaughtUp({ commitIndex: 9 } as State, peer)).toBe(is);
 });
