@@ -48,7 +48,8 @@ export const GROUPS: readonly Group[] = [
     CHECKERS,
     `host/ prover/ cli/prove/ cli/check/ cli/verify/source-part.ts cli/verify/variant.ts explorer/
     bench/proof-edits/ bench/planted-edit.ts test/mutants/mutations.ts
-    shell/storage/files.ts shell/interfaces/error-message.ts`,
+    shell/storage/files.ts shell/interfaces/error-message.ts test/tools/pages.ts
+    spec/duties/README.md`,
   ),
   group(
     "model-checker",
