@@ -2,6 +2,9 @@
  * Loops. One over a known number of elements is unrolled. One that only looks for an element is a
  * search. Any other needs an invariant: first an arbitrary round runs on the side, and must keep
  * it. Then the run goes on from an arbitrary state in which it holds and the loop ends.
+ *
+ * A loop over elements ends, because nothing may change them while it runs. Any other needs a
+ * rank: an integer that is not negative when a round begins, and lower when the next one would.
  */
 import type { AnyNode } from "acorn";
 import {
@@ -47,6 +50,8 @@ export interface Loop {
   readonly goesOn: (round: Term) => Term;
   /** Runs one round. The paths that leave the loop end in the frame. */
   readonly round: (round: Term) => void;
+  /** Without `items`: the rank to try if no hint gives one. */
+  readonly rank?: () => Value;
 }
 
 export function runLoop(loop: Loop): void {
@@ -232,6 +237,11 @@ function refuseOtherChanges(changed: readonly Cell[], changes: Changes): void {
   if (changed.some((it) => !changes.has(it))) refuse("a loop whose changes could not be found");
 }
 
+interface Rank {
+  readonly value: Term;
+  readonly isDefined: Term;
+}
+
 /** The proof of a loop by its invariant. */
 class Induction {
   readonly #loop: Loop;
@@ -277,9 +287,11 @@ class Induction {
     run.rounds = [...rounds, isOn];
     const oneRound = (k: Term): Value => {
       const before = run.point;
+      const rank = loop.items === null ? this.#rank(k) : null;
       loop.round(k);
       refuseOtherChanges(changedCells(before, run.point), this.#changes);
       this.#require(add(k, ONE), "after a round");
+      if (rank !== null) this.#requireLower(rank, this.#rank(add(k, ONE)));
       return undefined;
     };
     const aside = (): Value => {
@@ -295,22 +307,43 @@ class Induction {
     [run.point, run.rounds] = [point, rounds];
   }
 
-  /** The clauses of the invariant after `round` rounds. */
-  #clauses(mode: Mode, round: Term): Clauses {
+  #rank(round: Term): Rank {
+    const [run, { scope, rank }] = [this.#run, this.#loop];
+    const hint = scope.interpreter.hooks.rankOf?.(this.#label);
+    const { value = ZERO, isDefined } = run.formula("claim", () =>
+      run.expect(hint === undefined ? rank?.() : hint(this.#forHints(round)), "Int"),
+    );
+    return { value, isDefined };
+  }
+
+  #requireLower(before: Rank, after: Rank): void {
+    const falls = and(le(ZERO, before.value), lt(after.value, before.value));
+    const label = `loop ${this.#label}: it ends, as each round lowers its rank`;
+    this.#run.require(and(before.isDefined, after.isDefined, falls), label);
+  }
+
+  /** What a hint gets after `round` rounds. */
+  #forHints(round: Term): Value {
     const [run, { items, scope }] = [this.#run, this.#loop];
-    const { invariantOf, stateInLoops } = scope.interpreter.hooks;
     const changes = [...this.#changes];
     const own = changes.filter(([cell, { stride }]) => cell.role === "variable" && stride === null);
-    const given = rec({
+    return rec({
       args: list((scope.frame as Frame).args),
       items: items ?? list([]),
       round,
       before: list(own.map(([, { before }]) => before)),
       now: list(own.map(([cell]) => run.read(cell))),
     });
+  }
+
+  /** The clauses of the invariant after `round` rounds. */
+  #clauses(mode: Mode, round: Term): Clauses {
+    const run = this.#run;
+    const { invariantOf, stateInLoops } = this.#loop.scope.interpreter.hooks;
+    const given = this.#forHints(round);
     const hint = invariantOf?.(this.#label);
     const parts = hint === undefined ? [] : [clausesOf(run, mode, () => hint(given))];
-    for (const [cell, { before }] of changes) {
+    for (const [cell, { before }] of this.#changes) {
       if (cell.role !== "state") continue;
       parts.push(clausesOf(run, mode, () => stateInLoops?.invariant(before, run.read(cell))));
     }

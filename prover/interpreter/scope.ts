@@ -32,7 +32,9 @@ export interface Hooks {
   readonly replace?: (name: string, declared: Callable, node: AnyNode, file: string) => Callable;
   /** The invariant of a loop, by `FILE FUNCTION NUMBER`. It gets a `Loop` of `hints.ts`. */
   readonly invariantOf?: (loop: string) => Callable | undefined;
-  /** Whether to use that invariant even if the loop has a constant length. */
+  /** The rank of a `while` or its like, with the same key and argument. */
+  readonly rankOf?: (loop: string) => Callable | undefined;
+  /** Whether to use the invariant even if the loop has a constant length. */
   readonly inducts?: (loop: string) => boolean;
   readonly stateInLoops?: StateInLoops;
   /** Whether an exception is allowed here. The run then says nothing about such a path. */

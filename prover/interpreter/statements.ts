@@ -193,8 +193,7 @@ function loopOver(
 function forOf(node: ForOfStatement, outer: Scope): undefined {
   const { left, right } = node;
   if (node.await) refuse("for await");
-  const scope = outer.inner();
-  scope.reserve(declaredBy(left));
+  const scope = blockScope([left], outer);
   const hasPositions =
     methodOf(right) === "entries" &&
     right.type === "CallExpression" &&
@@ -213,7 +212,7 @@ function forOf(node: ForOfStatement, outer: Scope): undefined {
 /** Of most records the order of the keys is not known. Then the body must not read the key. */
 function forIn(node: ForInStatement, scope: Scope): undefined {
   const { run } = scope;
-  const record = plainRecord(run, scope.evaluate(node.right));
+  const record = plainRecord(run, blockScope([node.left], scope).evaluate(node.right));
   const names = declaredBy(node.left);
   const isRead = nodesOf(node.body).some(
     (it) => it.type === "Identifier" && names.includes(it.name),
@@ -310,5 +309,15 @@ function whileLoop(node: WhileStatement | ForStatement, outer: Scope): undefined
     roundOf(body, scope);
     if (update) scope.evaluate(update);
   };
-  if (scope.run.decide(goesOn()) !== FALSE) runLoop({ node, scope, items: null, goesOn, round });
+  if (scope.run.decide(goesOn()) === FALSE) return;
+  runLoop({ node, scope, items: null, goesOn, round, rank: () => gapOf(test, scope) });
+}
+
+/** For a test that begins with a comparison, such as `a < b`: how far its sides are apart. */
+function gapOf(test: AnyNode | null | undefined, scope: Scope): Value {
+  if (test?.type === "LogicalExpression" && test.operator === "&&") return gapOf(test.left, scope);
+  if (test?.type !== "BinaryExpression" || !/^[<>]=?$/.test(test.operator)) return undefined;
+  const left = scope.run.expect(scope.evaluate(test.left), "Int");
+  const right = scope.run.expect(scope.evaluate(test.right), "Int");
+  return test.operator.startsWith("<") ? sub(right, left) : sub(left, right);
 }

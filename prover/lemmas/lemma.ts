@@ -108,6 +108,7 @@ export class LemmaRun {
       replace: (name, declared, _, file) =>
         this.#declare(file, name, around?.call(file, name, declared) ?? declared),
       invariantOf: (loop) => this.#hint(loop.replace(/^\S+ /, "")),
+      rankOf: (loop) => this.#hint(loop.replace(/^\S+ /, "rank of ")),
       inducts: (loop) => loop.endsWith(" onTick 1"),
       mayThrow: (calls) => {
         if (this.#atThrow === null || lemma.mustThrow) return lemma.mayThrow?.(calls) ?? false;

@@ -4,6 +4,7 @@ import { appendAll, emptyVector } from "../../kernel/vector.ts";
 import { importSources } from "../../lib/import-sources.ts";
 import type { Trial, tryLemma } from "../../spec/clients/words.ts";
 import { nameOf } from "../argument/formulas.ts";
+import { withRoundLimit } from "../interpreter/round-limit.ts";
 import type { Sources } from "../interpreter/syntax.ts";
 import { IDENTITY } from "../symbolic/values.ts";
 import { type Lemma, sourcesFor, WORDS } from "./lemma.ts";
@@ -37,7 +38,7 @@ export async function replayOf(lemma: Lemma, given: Sources): Promise<Replay> {
   const digest = createHash("sha256")
     .update(JSON.stringify([...sources]))
     .digest("hex");
-  const [lemmas, words] = await importSources(sources, digest, [file, WORDS]);
+  const [lemmas, words] = await importSources(withRoundLimit(sources), digest, [file, WORDS]);
   const call = (lemmas as Record<string, (...args: unknown[]) => unknown>)[name];
   return (args) => {
     try {

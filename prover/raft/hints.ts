@@ -16,7 +16,7 @@ import type {
   Term,
 } from "../../kernel/index.ts";
 import { arePeersRight } from "../../spec/contract/invariant.ts";
-import { all, at, count, some } from "../../spec/contract/logic.ts";
+import { all, at, count, first, some } from "../../spec/contract/logic.ts";
 import {
   ascend,
   type Clauses,
@@ -130,6 +130,19 @@ export const loops = {
       added: all(kept.length, listed.length, (j) => isAdded(at(listed, j))),
       complete: all(0, round, (k) => !isChange(at(items, k)) || isListed(k)),
     };
+  },
+};
+
+/** What each round lowers, for the loops whose test does not show that. By `FUNCTION NUMBER`. */
+export const ranks = {
+  "configurationsAfter 1": ({ now }: Loop<unknown, never, [Configurations]>) => now[0].length,
+  // A pipeline runs out of entries. After a probe or a snapshot, the leader waits.
+  "replicateTo 1": ({ args: [{ state }, id] }: Loop<[{ state: State }, ServerId], never, []>) => {
+    const { peers } = state.role as LeaderRole;
+    const k = first(0, peers.length, (j) => at(peers, j).id === id);
+    const { mode, nextIndex, inFlight } = at(peers, k);
+    if (mode === "replicate") return last(state) + 1 - nextIndex;
+    return mode === "probe" && inFlight.length === 0 ? 1 : 0;
   },
 };
 

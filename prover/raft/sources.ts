@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { importSources } from "../../lib/import-sources.ts";
 import type { ContractKernel } from "../../spec/calls.ts";
 import { readFolder } from "../interpreter/folder.ts";
+import { withRoundLimit } from "../interpreter/round-limit.ts";
 import type { Sources } from "../interpreter/syntax.ts";
 import { ROOT } from "./declared-types.ts";
 import { CONTRACT, HINTS, KERNEL } from "./subject.ts";
@@ -65,8 +66,8 @@ export function sourcesOf(folder = join(ROOT, "kernel"), copies: Copies = {}): S
   return sources;
 }
 
-/** The kernel of `sources` in Node. A name is loaded once. */
+/** The kernel of `sources` in Node, for replays. A name is loaded once. */
 export async function kernelOf(sources: Sources, name: string): Promise<ContractKernel> {
-  const [kernel] = await importSources(sources, `proof of ${name}`, [KERNEL]);
+  const [kernel] = await importSources(withRoundLimit(sources), `proof of ${name}`, [KERNEL]);
   return kernel as ContractKernel;
 }

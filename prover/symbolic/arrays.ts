@@ -108,9 +108,9 @@ function reversed(array: Arr): Arr {
 }
 
 /** The last position at which `test` holds, or -1. */
-function searchBack(run: Execution, array: Arr, test: Value): Term {
+function searchBack(run: Execution, array: Arr, test: Callable): Term {
   const mirrored = (k: Term): Term => sub(sub(array.length, ONE), k);
-  return mirrored(search(run, reversed(array), (it, k) => callbackOf(test)(it, mirrored(k))));
+  return mirrored(search(run, reversed(array), (it, k) => test(it, mirrored(k))));
 }
 
 /** A negative position counts from the end. */
@@ -133,9 +133,9 @@ function slice(run: Execution, array: Arr, start: Value = ZERO, end: Value = arr
 }
 
 /** Two new functions map the positions of the result to those of `array`, and back. */
-function filter(run: Execution, array: Arr, test: Value): Arr {
+function filter(run: Execution, array: Arr, test: Callable): Arr {
   const { length } = array;
-  const isKept = (k: Term): Value => callbackOf(test)(array.at(k), k);
+  const isKept = (k: Term): Value => test(array.at(k), k);
   const { v, body } = predicateOn(run, ZERO, length, isKept);
   if (length === ZERO || body === FALSE) return list([]);
   const keeps = (k: Term): Term => substitute(body, v, k);
@@ -285,54 +285,46 @@ function concatAll(run: Execution, array: Arr, ...others: Value[]): Arr {
   return others.map((it) => mapCases(run.narrow(it), elementsOf) as Arr).reduce(concat, array);
 }
 
-/** Each with the most arguments that are modelled. */
-const METHODS: Readonly<Record<string, readonly [most: number, method: Method]>> = {
+/** A method, after the most arguments that are modelled. */
+type Modelled = readonly [most: number, method: Method];
+
+/** Node checks a callback before it looks at the array, so also if that is empty. */
+function withCallback(method: (run: Execution, array: Arr, f: Callable) => Value): Modelled {
+  return [1, (run, array, f) => method(run, array, callbackOf(f))];
+}
+
+const METHODS: Readonly<Record<string, Modelled>> = {
   at: [1, (run, array, k) => element(run, array, fromStart(run, array, k))],
   concat: [Number.POSITIVE_INFINITY, concatAll],
-  every: [
-    1,
-    (run, array, f) => {
-      const fails = (it: Value, k: Term): Term => not(truthy(callbackOf(f)(it, k)));
-      return le(array.length, search(run, array, fails));
-    },
-  ],
-  filter: [1, filter],
-  find: [
-    1,
-    (run, array, f) => {
-      const k = search(run, array, callbackOf(f));
-      return merge(lt(k, array.length), array.at(k), undefined);
-    },
-  ],
-  findIndex: [
-    1,
-    (run, array, f) => {
-      const k = search(run, array, callbackOf(f));
-      return ite(lt(k, array.length), k, num(-1));
-    },
-  ],
-  findLast: [
-    1,
-    (run, array, f) => {
-      const k = searchBack(run, array, f);
-      return merge(le(ZERO, k), array.at(k), undefined);
-    },
-  ],
-  findLastIndex: [1, searchBack],
+  every: withCallback((run, array, f) => {
+    const fails = (it: Value, k: Term): Term => not(truthy(f(it, k)));
+    return le(array.length, search(run, array, fails));
+  }),
+  filter: withCallback(filter),
+  find: withCallback((run, array, f) => {
+    const k = search(run, array, f);
+    return merge(lt(k, array.length), array.at(k), undefined);
+  }),
+  findIndex: withCallback((run, array, f) => {
+    const k = search(run, array, f);
+    return ite(lt(k, array.length), k, num(-1));
+  }),
+  findLast: withCallback((run, array, f) => {
+    const k = searchBack(run, array, f);
+    return merge(le(ZERO, k), array.at(k), undefined);
+  }),
+  findLastIndex: withCallback(searchBack),
   includes: [1, (run, array, value) => includes(run, array, run.narrow(value))],
   indexOf: [1, (run, array, value) => indexOf(run, array, run.narrow(value))],
   join: [1, (run) => someText(run, [])],
-  map: [
-    1,
-    (run, array, f) => {
-      if (array.items) return list(array.items.map((it, k) => callbackOf(f)(it, num(k))));
-      const { at } = run.bind(ZERO, array.length, (k) => callbackOf(f)(array.at(k), k));
-      return new Arr(array.length, at);
-    },
-  ],
+  map: withCallback((run, array, f) => {
+    if (array.items) return list(array.items.map((it, k) => f(it, num(k))));
+    const { at } = run.bind(ZERO, array.length, (k) => f(array.at(k), k));
+    return new Arr(array.length, at);
+  }),
   reduce: [2, reduce],
   slice: [2, slice],
-  some: [1, (run, array, f) => lt(search(run, array, callbackOf(f)), array.length)],
+  some: withCallback((run, array, f) => lt(search(run, array, f), array.length)),
   toReversed: [0, (_, array) => reversed(array)],
   toSorted: [1, sort],
   with: [2, replacedAt],

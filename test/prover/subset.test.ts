@@ -90,6 +90,16 @@ describe("is refused, with its place:", () => {
     "const next = (() => { let n = 0; return (c) => { if (c) n = 5; return n; }; })()";
   test.each<[body: string, what: string, top?: string]>([
     ["return xs.reduce(Math.max, 0);", "a callback that takes the array"],
+    ...["every", "filter", "find", "findIndex", "findLast", "findLastIndex", "forEach"]
+      .concat("map", "some", "toSorted")
+      .map((it): [string, string] => [`[].${it}(null);`, "a callback that is no known function"]),
+    ["[].reduce(null, 0);", "a callback that is no known function"],
+    ["for (const r in r);", "r before its declaration"],
+    ["for (const xs of xs);", "xs before its declaration"],
+    ["for (let a = a; a < 9; a++);", "a before its declaration"],
+    ["for (let a = a; a < 9; a += 2);", "a before its declaration"],
+    ["switch (b) { case a: let a; }", "a before its declaration"],
+    ["return ((a = a) => a)();", "a before its declaration"],
     ["return xs.map((e, k, all) => all.length);", "a callback that takes the array"],
     [
       "let n = 0; xs.toSorted((p, q) => { n++; return p - q; });",
