@@ -11,7 +11,6 @@ import type {
   State,
   StepResult,
 } from "../kernel/index.ts";
-import { recover } from "../kernel/index.ts";
 import { appendAll, emptyVector, slice } from "../kernel/vector.ts";
 import { brokenClauses, falseIn, leastPast, unmetAssumptions } from "./contract/evaluate.ts";
 import { invariant, settings } from "./contract/invariant.ts";
@@ -24,6 +23,7 @@ import {
   reported,
   written,
 } from "./contract/storage.ts";
+import { mayRefuseOptions, mayRefuseToStart } from "./contract/well-formed.ts";
 import { neglectedAtStart, neglectedDuties, unmetFlow } from "./duties/evaluate.ts";
 import { sceneOf, type Watch } from "./liveness/terms.ts";
 import { limits } from "./liveness/theorem.ts";
@@ -150,7 +150,8 @@ function made(subject: ContractKernel, call: ContractCall): Omit<Judgement, "unm
       return { broken: falseIn(reported(call.argument, result)), result };
     }
     case "kernelConfig": {
-      const result = unlessRefused(() => subject.kernelConfig(call.id, call.options));
+      const make = (): KernelConfig => subject.kernelConfig(call.id, call.options);
+      const result = mayRefuseOptions(call.id, call.options) ? unlessRefused(make) : make();
       if (result === null) return { broken: [] };
       return {
         broken: falseIn(configured(call.id, call.options, result), limits(call.options, result)),
@@ -180,7 +181,7 @@ function recovery(
 ): Omit<Judgement, "unmet"> {
   const start = (): StepResult<State> => subject.recover(config, disk);
   // It is a duty to start from a good disk with good settings.
-  const isDue = watch !== undefined && unlessRefused(() => recover(config, disk)) !== null;
+  const isDue = watch !== undefined && !mayRefuseToStart(config, disk);
   const result = isDue ? start() : unlessRefused(start);
   if (result === null) return { broken: [] };
   const { state, effects } = result;

@@ -112,6 +112,10 @@ export const THEOREM = {
         "the caller has set on sizes and on waiting requests. Each accepted command is " +
         "committed, applied and answered, each read is answered, and a membership change is " +
         "completed.",
+      "Servers restart":
+        "At any time, a server can start from every disk that it has written, also after a crash.",
+      "Calls return":
+        "Each start and each step returns: it does not throw, loop for ever or recurse for ever.",
     },
   },
   notProved:
@@ -162,15 +166,13 @@ export const TRUSTED: readonly string[] = [
     "join the conditions, the step to linearizability, and the step from ranks to progress.",
   "The provers' models of JavaScript and TLA+ are right. So are Z3, Node, the TypeScript " +
     "compiler, and the parsers: acorn, and tree-sitter with its grammar of TLA+.",
-  "kernel/vector.ts behaves as a sequence. It is modelled and tested, not proved.",
+  "kernel/vector.ts behaves as a sequence, and its calls return. It is modelled and tested, " +
+    "not proved. The prover refuses any other text of that file.",
   "The tables of sessions, in memory and on disk, and the text form of their commands and " +
     "snapshots are also modelled and tested, not proved.",
   "Of `server.session()`, the headers, the rule for retries and the decisions of the table are " +
     "proved. It is tested, not proved, that our server keeps the assumptions around them, as on " +
     "forwarding and snapshots, and that it returns the right response.",
   "Arguments have their declared types, numbers are integers, and no array has a hole.",
-  "Timeouts are whole milliseconds. It is tested, not proved, that hostSettings rounds them.",
-  "It is tested, not proved, that step and recover refuse all other events, settings and disks.",
-  "Terms and indexes stay below 2^53.",
-  "Every call ends, within Node's stack and memory. That is not proved.",
+  "A cluster takes too few steps and commands to count a term or an index up to 2^53.",
 ];

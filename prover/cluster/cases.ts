@@ -9,11 +9,13 @@ import { LEADER_CASES } from "./leading.ts";
 import { LEASE_CASES } from "./leases.ts";
 import type { LinkCase } from "./link.ts";
 import { membersCase } from "./members.ts";
+import { NEWCOMER_CASES } from "./newcomers.ts";
 import { NOTICE_CASES } from "./notices.ts";
 import { READ_CASES } from "./reads.ts";
 import { REQUEST_CASES } from "./requests.ts";
 import { SAFETY_CASES } from "./safety.ts";
 import { STEP_CASES } from "./steps.ts";
+import { WELL_FORMED_CASES } from "./well-formed.ts";
 
 export const LINK_CASES: readonly LinkCase[] = [
   ...STEP_CASES,
@@ -24,6 +26,8 @@ export const LINK_CASES: readonly LinkCase[] = [
   ...SAFETY_CASES,
   ...REQUEST_CASES,
   ...NOTICE_CASES,
+  ...WELL_FORMED_CASES,
+  ...NEWCOMER_CASES,
   ...ELECTABLE_CASES,
   membersCase,
   ...COUNTING_CASES,

@@ -70,7 +70,7 @@ const voters: LinkCase = {
     link.recall(lemmas, { now: link.cluster("g", g), instances });
     server.givenInForce(i);
     link.given(that(wasReached, g, link.id, s), proved());
-    link.given(that(claims.joinedAsNewcomer, g, link.id, s), assumed("newcomers"));
+    link.given(that(claims.joinedAsNewcomer, g, link.id, s), proved());
     link.given(that(members.noChangeBetween, g, s, ZERO, i), proved());
     const stays = link.term(members.staysOrChanges, g, lastTerm, server.base, i);
     link.given(restated(members.votersFollowChanges, stays), BEFORE);

@@ -15,12 +15,12 @@ import { anyInt, anyName, partOf, recordOf, termOf } from "./values.ts";
 export const TOPICS: readonly Topic[] = [
   {
     facts: /^configurations(Ascend|Are)/,
-    conditions: /invariant config|listsEveryMember/,
+    conditions: /invariant config|lists(Every|Sound)|isWellFormed changes|^join|^followsAChange/,
   },
   { facts: /^votersFollow/, conditions: /votersFollow/ },
   { facts: /InForce$/, conditions: /Can(?!Step)|Voters|snapshot|stage|quorum|^electable/ },
   { facts: /^(LeaderLogsMatch|entries|changesAreWrittenFirst)$/, conditions: /^(?!votersFollow)/ },
-  { facts: /^termsAscend/, conditions: /CanChange|termsAscend/ },
+  { facts: /^termsAscend/, conditions: /CanChange|termsAscend|isSoundDisk/ },
   { facts: /^(peers|voters)Are/, conditions: /^invariant (peers|voters)/ },
 ];
 

@@ -14,6 +14,7 @@ import {
   sendsTheTruth,
 } from "../../spec/cluster/messages.ts";
 import { plainView } from "../../spec/cluster/moves.ts";
+import { changesFollowCommits } from "../../spec/cluster/newcomers.ts";
 import { effectRules } from "../../spec/contract/effects.ts";
 import { invariant } from "../../spec/contract/invariant.ts";
 import { writeRules } from "../../spec/contract/rules.ts";
@@ -75,6 +76,7 @@ const start: LinkCase = {
     link.where(sentence("t is a term", le(ZERO, t)), () => {
       link.show(that(votersFollowChanges, now.core, t), atFirst);
       link.show(that(changesAreSerial, now.core, t, anyInt("i"), anyInt("j")), atFirst);
+      link.show(that(changesFollowCommits, now.core, now.core, t, anyInt("i")), atFirst);
     });
   },
 };

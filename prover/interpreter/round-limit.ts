@@ -14,7 +14,8 @@ type Insertion = readonly [position: number, text: string];
 function insertionsFor(path: string, text: string): readonly Insertion[] {
   return nodesOf(parseModule(path, text)).flatMap((it): readonly Insertion[] => {
     if (it.type !== "WhileStatement" && it.type !== "ForStatement") return [];
-    const error = `the loop at ${path}:${it.loc?.start.line} was stopped after ${MOST_ROUNDS} rounds`;
+    const place = `${path}:${it.loc?.start.line}`;
+    const error = `the loop at ${place} was stopped after ${MOST_ROUNDS} rounds`;
     const check = `if (++$rounds > ${MOST_ROUNDS}) throw new RangeError(${JSON.stringify(error)});`;
     return [
       [it.start, "{ let $rounds = 0; "],

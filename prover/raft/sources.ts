@@ -23,9 +23,11 @@ export const CLUSTER = [
   "members",
   "messages",
   "moves",
+  "newcomers",
   "reads",
   "requests",
   "theorem",
+  "well-formed",
 ].map((name) => `spec/cluster/${name}.ts`);
 
 /** Duties and lemmas, and the modules that only Node reads when it replays a lemma. */

@@ -10,7 +10,7 @@ export const TOPICS: readonly Topic[] = [
   },
   {
     facts: /^termsAscend|validateEntries 1 ascend/,
-    conditions: /termsAscend|validateEntries|L2|members/,
+    conditions: /termsAscend|validateEntries|mayRefuse|L2|members/,
   },
   { facts: /^votersAreTracked/, conditions: /Tracked|tracks every/ },
   {

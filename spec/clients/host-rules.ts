@@ -4,6 +4,7 @@ import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/i
 import { all, at, sameNames, some } from "../contract/logic.ts";
 import { isWriteOf } from "../contract/rules.ts";
 import { type Clauses, each } from "../contract/terms.ts";
+import { areInRange } from "../contract/well-formed.ts";
 import { type Books, type Call, type Input, isPassedOn, nextWrite, ticketsOf } from "./books.ts";
 import { isSame, positionOf } from "./identity.ts";
 import { isCommitted, type Life } from "./life.ts";
@@ -195,6 +196,7 @@ export function settingsRules(asked: HostSettings, made: HostSettings): Clauses 
   return {
     runsTheKernel: isSame(made.step, asked.step) && isSame(made.recover, asked.recover),
     keepsItsSettings: made.run === asked.run && KEPT.every(isKept),
+    staysInRange: !areInRange(asked.config.id, asked.config) || areInRange(config.id, config),
     keepsItsTiming: TIMES.every((key) => timing[key] === asked.timing[key]),
     asksForItsTimeout:
       !config.leaseReads || config.minimumElectionTimeout === timing.electionTimeout,

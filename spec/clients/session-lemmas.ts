@@ -25,7 +25,7 @@ import {
   sessionInvariant,
   type WatchedCommand,
 } from "./session-rules.ts";
-import { given, reach, show } from "./words.ts";
+import { given, reach, show, showAtThrow } from "./words.ts";
 
 type Inner = StateMachine<unknown, Json>;
 type Outer = Required<StateMachine<PlainSessions, SessionResponse<unknown>>>;
@@ -58,8 +58,14 @@ export function sessionsOf(machine: Inner, options: SessionOptions): Outer {
   return withSessions(machine, options) as unknown as Outer;
 }
 
+/** The only reason for which `withSessions` may throw. */
+function hasNoRoom({ maxSessions }: SessionOptions): boolean {
+  return !Number.isSafeInteger(maxSessions) || maxSessions < 1;
+}
+
 export function begins(setup: Setup, watched: WatchedCommand): PlainSessions {
   given(hasNotRun, watched);
+  showAtThrow(hasNoRoom, setup.options);
   const sessions = around(setup, {});
   show(declaresTheSame, setup.declared, sessions);
   show(sessionInvariant, sessions.initial, watched);

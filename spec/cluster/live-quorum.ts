@@ -30,7 +30,7 @@ export function isLiveQuorum(g: Core & History, live: Live, w: ServerId): boolea
   );
 }
 
-/** Assumed of each live server. A founding member that starts without voters has nobody to ask. */
+/** A lemma about each live server: see `newcomers.ts`. */
 export function joinedAsNewcomer(g: Core & History, id: ServerId, s: State): boolean {
   if (at(s.configurations, 0).configuration.voters.length > 0) return true;
   const wasVoter = hasVoter(g.entry(lastTerm(s), base(s)).config, id);

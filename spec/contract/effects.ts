@@ -93,7 +93,8 @@ function ofLeader({ n, past }: Step, out: Message | null): Clauses {
         (out.leaderCommit === 0 || out.leaderCommit <= past.stored(out.to, out.term))),
     // §5.1
     snapshotIsTheLeaders:
-      out?.kind !== "install-snapshot-request" || (isLeaders && isBaseOf(n, out.snapshot)),
+      out?.kind !== "install-snapshot-request" ||
+      (isLeaders && out.snapshot.lastIndex > 0 && isBaseOf(n, out.snapshot)),
   };
 }
 

@@ -14,6 +14,7 @@ import { at } from "./logic.ts";
 import { forwardedBy } from "./reads.ts";
 import { isWriteOf } from "./rules.ts";
 import { areInLog, base, type Clauses, each, isBaseOf, last, sameMembers } from "./terms.ts";
+import { areInRange } from "./well-formed.ts";
 
 /** Whether `disk` holds exactly the term, vote, promise and log of `s` (§3.8). */
 export function holds(disk: Durable, s: State): boolean {
@@ -27,7 +28,7 @@ export function holds(disk: Durable, s: State): boolean {
   );
 }
 
-/** If `recover` returns. It throws for settings and stored states that it refuses. */
+/** If `recover` returns. `mayRefuseToStart` says when it need not. */
 export function recovered(disk: Durable, n: State, effects: readonly Effect[]): Clauses {
   const loads = base(n) > 0 ? 1 : 0;
   const isLoaded = (it: Effect): boolean =>
@@ -88,13 +89,15 @@ export function reported(
   };
 }
 
-/** `kernelConfig(id, options)` gave `config`. It throws for settings that it refuses. */
+/** `kernelConfig(id, options)` gave `config`. `mayRefuseOptions` says when it may throw. */
 export function configured(
   id: ServerId,
   options: Partial<KernelConfig> | undefined,
   config: KernelConfig,
 ): Clauses {
   return {
+    // §10.2.2. The theorem does not need it: it assumes settings that `recover` must accept.
+    givesUsableSettings: areInRange(id, config),
     // §3.3. The theorem does not need it: it assumes that names differ, and this keeps them so.
     keepsItsName: config.id === id,
     // §6.4.1. The theorem does not need it: it assumes more of clocks where leases are on.

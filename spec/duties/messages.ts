@@ -5,14 +5,8 @@ import { requestIn } from "../contract/leases.ts";
 import { all, at } from "../contract/logic.ts";
 import { waitingIn } from "../contract/reads.ts";
 import { type Clauses, each, last, messageOf } from "../contract/terms.ts";
-import {
-  hasSoundChanges,
-  isOfLeader,
-  isStart,
-  readsIn,
-  type Scene,
-  sent,
-} from "../liveness/terms.ts";
+import { hasSoundChanges } from "../contract/well-formed.ts";
+import { isOfLeader, isStart, readsIn, type Scene, sent } from "../liveness/terms.ts";
 
 /** The message of the event, if it is for this server and its numbers are possible. */
 export function arrived({ config: { id }, event }: Scene): Message | null {

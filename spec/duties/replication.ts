@@ -14,15 +14,7 @@ import {
   targetOf,
   termAt,
 } from "../contract/terms.ts";
-import {
-  isBelow,
-  isQuorumIn,
-  isRemoved,
-  isSound,
-  peerIn,
-  tier,
-  tracksContact,
-} from "../liveness/terms.ts";
+import { isBelow, isQuorumIn, isRemoved, peerIn, tier, tracksContact } from "../liveness/terms.ts";
 import { fromPeer, type Move, termSeen } from "./deeds.ts";
 import { arrived, hasSoundLists } from "./messages.ts";
 
@@ -135,11 +127,6 @@ export function leaderDuties(move: Move): Clauses {
       n.role.kind !== "leader" || n.role.durableIndex === Math.max(durableIndex, written(move)),
     commitsWhatIsStored:
       !completesQuorum(move, durableIndex, peers) || n.commitIndex >= watch.index,
-    changeIsWellFormed:
-      latest(n).index <= last(s) ||
-      !leads(n) ||
-      !isSound(configuration) ||
-      isSound(latest(n).configuration),
     leaderStays:
       (leads(n) && n.currentTerm === s.currentTerm) ||
       isTimeout ||

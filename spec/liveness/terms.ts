@@ -1,6 +1,5 @@
 /** The notions of the theorem of progress. None calls the kernel: a bug must not change them. */
 import type {
-  Configuration,
   Effect,
   Event,
   KernelConfig,
@@ -15,7 +14,7 @@ import type {
 import { campaigns, isVoter } from "../cluster/electable.ts";
 import { all, at, first, some } from "../contract/logic.ts";
 import { forwardedBy, isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
-import { each, isQuorum, latest, messageOf, termAt } from "../contract/terms.ts";
+import { isQuorum, latest, messageOf, termAt } from "../contract/terms.ts";
 
 /** What the duties of a step speak of. They hold for every choice. */
 export interface Watch {
@@ -63,29 +62,6 @@ export function isOfLeader({ kind }: Message): boolean {
     kind === "heartbeat-request" ||
     kind === "install-snapshot-request" ||
     kind === "timeout-now-request"
-  );
-}
-
-/** Whether there are voters, and no name is empty or stands twice in one role. */
-export function isSound({ voters, outgoingVoters, learners }: Configuration): boolean {
-  const areNames = (list: readonly ServerId[]): boolean =>
-    all(0, list.length, (k) => at(list, k) !== "" && list.indexOf(at(list, k)) === k);
-  return (
-    voters.length > 0 &&
-    areNames(voters) &&
-    areNames(outgoingVoters) &&
-    areNames(learners) &&
-    each(learners, (it) => !voters.includes(it))
-  );
-}
-
-/** Leaders append only such configurations, and messages hold only what leaders have appended. */
-export function hasSoundChanges(m: Message): boolean {
-  if (m.kind === "install-snapshot-request") return isSound(m.snapshot.configuration);
-  const entries = m.kind === "append-entries-request" ? m.entries : [];
-  return each(
-    entries,
-    ({ payload: it }) => it.kind !== "configuration" || isSound(it.configuration),
   );
 }
 

@@ -15,7 +15,8 @@ import {
   messageOf,
   targetOf,
 } from "../contract/terms.ts";
-import { hasCommittedInTerm, hearsLeader, isSound, type Scene, tracksContact } from "./terms.ts";
+import { isSound } from "../contract/well-formed.ts";
+import { hasCommittedInTerm, hearsLeader, type Scene, tracksContact } from "./terms.ts";
 
 /** One truth value for each timer of the kernel. */
 export type Timers = Readonly<Record<"election" | "heartbeat" | "minimum" | "lease", boolean>>;

@@ -9,11 +9,12 @@ import { effectRules } from "../contract/effects.ts";
 import { invariant } from "../contract/invariant.ts";
 import { rules, type Step } from "../contract/rules.ts";
 import { type Clauses, last, latest, leads, sameMembers } from "../contract/terms.ts";
+import { hasSoundChanges } from "../contract/well-formed.ts";
 import { type Deeds, deedsOf, type Move, moveOf } from "../duties/deeds.ts";
 import { flow, hasAName } from "../duties/flow.ts";
 import { effectDuties } from "../duties/messages.ts";
 import { followerDuties } from "../duties/replication.ts";
-import { hasSoundChanges, isOfLeader, sceneOf, sent, type Watch } from "../liveness/terms.ts";
+import { isOfLeader, sceneOf, sent, type Watch } from "../liveness/terms.ts";
 
 /** Any call of `step`, but for its event. `effect` is any of its effects. */
 export interface Call {

@@ -34,7 +34,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   ],
   "heartbeat-timeout to leader": ["peersAreRight"],
   "propose-configuration to leader": ["jointIsLeft"],
-  "heartbeat-response to leader": ["leaseIsRight"],
+  "heartbeat-response to leader": ["leaseIsRight", "onlyMembersAreTracked", "windowIsOpen"],
   "link: request-vote-request is a step of the hosts": [
     "termNeverFalls",
     "oneVotePerTerm",
@@ -112,11 +112,19 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "removalWasReported",
   ],
   "link: a server starts with the right members, and no leader": ["startsWithoutLeader"],
+  "link: what a step stores and sends is well-formed": [
+    "voteHasAName",
+    "promiseWasAskedFor",
+    "changeIsWellFormed",
+  ],
+  "link: a step puts no newcomer ahead": ["entriesGoToMembers", "takesOnlyItsEntries"],
 };
 
 /** The theorem holds without these. A comment at each says what else needs it. */
 export const OTHERWISE_NEEDED = [
-  "windowIsOpen",
+  "termRisesByOne",
+  "logGrowsByOne",
+  "givesUsableSettings",
   "namesItsTransfer",
   "keepsItsName",
   "leasesAreAskedFor",

@@ -32,6 +32,7 @@ import { all } from "../../../spec/contract/logic.ts";
 import { hasLease, sameRead } from "../../../spec/contract/reads.ts";
 import { bootstrapped, holds, recovered } from "../../../spec/contract/storage.ts";
 import { appliedAfter, type Clauses, last, leads } from "../../../spec/contract/terms.ts";
+import { isSoundDisk } from "../../../spec/contract/well-formed.ts";
 import type { TlaState } from "../../../tla-checker/evaluator/machine.ts";
 import type { Plain } from "../../../tla-checker/values/plain.ts";
 import type { Call, HostEvent } from "./host-events.ts";
@@ -39,6 +40,7 @@ import { Instance, type Universe } from "./instance.ts";
 import { LeaseShadow, ofFollow, ofHold, ofRecover } from "./leases.ts";
 import { LiveQuorums } from "./live-quorums.ts";
 import { Requests } from "./requests.ts";
+import { Starts } from "./starts.ts";
 import { universeOf } from "./universe.ts";
 import { readsOf, someOf, tabulatedAfter } from "./watches.ts";
 
@@ -103,6 +105,7 @@ class Shadow {
   readonly #universe: Universe;
   readonly #names: readonly ReadName[];
   readonly #requests: Requests;
+  readonly #starts = new Starts();
   readonly #liveQuorums: LiveQuorums;
   readonly #leases: LeaseShadow;
   readonly #hosts = new Map<ServerId, Host>();
@@ -212,6 +215,7 @@ class Shadow {
     this.#hosts.set(id, { memory: held, queue: [], ended: held, disk, applied: 0 });
     if (before === undefined) {
       const members = disk.snapshot.configuration;
+      this.#starts.noteFirst(id, members);
       this.#claim("bootstrapped", bootstrapped(members, disk));
       this.#claim("areVoters", link.areVoters(this.#core.entry(0, 0), members));
       const { voters } = this.#universe.founders;
@@ -337,6 +341,7 @@ class Shadow {
   /** The theorem's clauses about effects. */
   #perform(id: ServerId, before: State, { state, effects }: Call): void {
     this.#requests.afterCall(this.#core, id, before, state, effects);
+    for (const it of this.#starts.claims(this.#core, id, state, effects)) this.#claim("starts", it);
     const host = this.#host(id);
     for (const effect of effects) {
       this.#claim("theorem", application(state, host.applied, effect));
@@ -362,6 +367,7 @@ class Shadow {
     const isViewOf = (where: "Memory" | "Disk", { state }: Held): boolean =>
       link.sameView(modules.view(where, id), moves.plainView(state));
     this.#claim("Disk is the view of the last write", isViewOf("Disk", ended));
+    this.#claim("isSoundDisk", isSoundDisk(disk));
     this.#claim("the disk holds the last write", holds(disk, ended.state));
     if (memory === null) return;
     this.#claim("Memory is the view of the state", isViewOf("Memory", memory));

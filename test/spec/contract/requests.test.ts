@@ -22,7 +22,7 @@ const tick: Event = { kind: "lease-timeout" };
 const change = { kind: "propose-configuration", voters: ["n2", "n1"], learners: ["n3"] } as const;
 const transfer: Event = { kind: "transfer-leadership", to: "n2" };
 const taken = { kind: "snapshot-taken", lastIndex: 0 } as const;
-const snapshot = { lastIndex: 0, lastTerm: 0, configuration: members };
+const snapshot = { lastIndex: 1, lastTerm: 1, configuration: members };
 
 /** The real step for `event`, with further effects. */
 function stepOf(event: Event, ...more: readonly Effect[]): StepResult<State> {
@@ -63,8 +63,11 @@ it.each<[string, Event, StepResult<State>]>([
   ],
   [
     "snapshotGoesWithItsBytes",
-    tick,
-    stepOf(tick, send({ kind: "install-snapshot-request", ...outward, snapshot })),
+    { ...taken, lastIndex: 1 },
+    stepOf(
+      { ...taken, lastIndex: 1 },
+      send({ kind: "install-snapshot-request", ...outward, snapshot }),
+    ),
   ],
   ["removalWasReported", tick, stepOf(tick, { kind: "removed", index: 1 })],
 ])("%s", (clause, event, wrong) => {

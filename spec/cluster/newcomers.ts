@@ -1,0 +1,85 @@
+/**
+ * A server that starts without voters cannot campaign until its log has a change of members. Until
+ * then, that log must not be better than those of all voters, or it could block each election.
+ *
+ * It is not, because only a leader with a change in its log sends it entries, and a change follows
+ * the commit of an entry of its term. So no entry before a change has a later term than the last
+ * committed one.
+ */
+import type {
+  Configuration,
+  Event,
+  LogIndex,
+  Message,
+  ServerId,
+  State,
+  Term,
+} from "../../kernel/index.ts";
+import { all, at, some } from "../contract/logic.ts";
+import { base, type Clauses, entry, excludes, inLog, isChange } from "../contract/terms.ts";
+import type { Committed, Core, CoreEntry, History } from "./core.ts";
+import { lastTerm } from "./link.ts";
+import { hasVoter } from "./voters.ts";
+
+/** One server is watched, which may be any of a live quorum. */
+export interface Joiner {
+  readonly id: ServerId;
+  /** Whether it first started without voters. */
+  readonly isNew: boolean;
+}
+
+/** Assumed of the first start of each server `id`: its `members` lack a new server. */
+export function startsApart(x: Joiner, id: ServerId, members: Configuration): boolean {
+  const isAsSaid = id !== x.id || x.isNew === (members.voters.length === 0);
+  return isAsSaid && (!x.isNew || excludes(members, x.id));
+}
+
+/** Assumed: so do the founding voters. */
+export function isNoFounder(x: Joiner, founding: CoreEntry): boolean {
+  return !x.isNew || !hasVoter(founding.config, x.id);
+}
+
+export function commitTermOf(g: Committed): Term {
+  return g.lastCommitted < 1 ? 0 : Math.max(0, g.committed(g.lastCommitted).term);
+}
+
+const changes = ({ value }: CoreEntry): boolean => value.kind === "configuration";
+
+/** For the log of each leader, and each index `i`: a change at or after `i` bounds its term. */
+export function changesFollowCommits(g: Core, h: Committed, term: Term, i: LogIndex): boolean {
+  return (
+    i < 1 ||
+    all(i, g.last(term) + 1, (j) => !changes(g.entry(term, j))) ||
+    g.entry(term, i).term <= commitTermOf(h)
+  );
+}
+
+/** A snapshot at `index` names a new server only if it stands for a change. */
+function wasAdded(g: Committed, x: Joiner, index: LogIndex, members: Configuration): boolean {
+  if (!x.isNew || excludes(members, x.id)) return true;
+  return index <= g.lastCommitted && some(1, index + 1, (i) => changes(g.committed(i)));
+}
+
+/** For each state that server `id` was ever in. */
+export function joinsInOrder(g: Committed, x: Joiner, id: ServerId, s: State): Clauses {
+  const members = at(s.configurations, 0).configuration;
+  const hasItsFirstBase = id === x.id && base(s) === 0;
+  const waits = hasItsFirstBase && x.isNew && inLog(s, (i) => !isChange(entry(s, i)));
+  return {
+    wasAdded: wasAdded(g, x, base(s), members),
+    keepsItsStart: !hasItsFirstBase || x.isNew === (members.voters.length === 0),
+    isNotAhead: !waits || lastTerm(s) <= commitTermOf(g),
+  };
+}
+
+/** What is true of a message after its step, and ever after. */
+export function followsAChange(g: Core & History, x: Joiner, m: Message): boolean {
+  if (m.kind === "install-snapshot-request")
+    return wasAdded(g, x, m.snapshot.lastIndex, m.snapshot.configuration);
+  if (m.kind !== "append-entries-request" || m.to !== x.id || !x.isNew) return true;
+  return some(1, g.last(m.term) + 1, (j) => changes(g.entry(m.term, j)));
+}
+
+export function hearsAfterAChange(g: Core & History, x: Joiner, event: Event): boolean {
+  return event.kind !== "message" || followsAChange(g, x, event.message);
+}

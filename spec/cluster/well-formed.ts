@@ -1,0 +1,29 @@
+/** What the induction keeps, so that no server refuses a message of a peer, or its own disk. */
+import type { Event, State } from "../../kernel/index.ts";
+import { at } from "../contract/logic.ts";
+import { base, type Clauses, each, entry, inLog } from "../contract/terms.ts";
+import {
+  hasSoundChanges,
+  hasSoundNames,
+  isSoundBase,
+  isSoundEntry,
+} from "../contract/well-formed.ts";
+
+/** For each state that a server was ever in. */
+export function isWellFormed(s: State): Clauses {
+  return {
+    vote: s.votedFor !== "",
+    promise: (s.leasePromise ?? 0) >= 0,
+    baseMembers: isSoundBase(base(s), at(s.configurations, 0).configuration),
+    changes: inLog(s, (i) => isSoundEntry(entry(s, i))),
+  };
+}
+
+/** A lemma about such a state. */
+export function listsSoundNames(s: State): boolean {
+  return each(s.configurations, (it) => hasSoundNames(it.configuration));
+}
+
+export function hearsSoundChanges(event: Event): boolean {
+  return event.kind !== "message" || hasSoundChanges(event.message);
+}

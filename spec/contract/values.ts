@@ -1,0 +1,29 @@
+/** Which values a step may make up. Others could keep a server from starting, or overflow. */
+import { requestIn } from "./leases.ts";
+import type { Step } from "./rules.ts";
+import { type Clauses, last, latest, leads, messageOf } from "./terms.ts";
+import { isSound } from "./well-formed.ts";
+
+export function valueRules({ config, s, event, n }: Step): Clauses {
+  const m = messageOf(event);
+  const promise = n.leasePromise ?? 0;
+  return {
+    // §3.4
+    voteHasAName: n.votedFor !== "" || s.votedFor === "" || config.id === "",
+    // §6.4.1: after a restart, the server waits for as long as it has stored.
+    promiseWasAskedFor:
+      promise === 0 ||
+      promise === s.leasePromise ||
+      (promise > (s.leasePromise ?? 0) && promise === requestIn(m)),
+    // §4.1
+    changeIsWellFormed:
+      latest(n).index <= last(s) ||
+      !leads(n) ||
+      !isSound(latest(s).configuration) ||
+      isSound(latest(n).configuration),
+    // §3.3. The theorem does not need it: its integers have no end, but those of Node do.
+    termRisesByOne: n.currentTerm <= Math.max(s.currentTerm, m?.term ?? 0) + 1,
+    // §3.5. The theorem does not need it: as above. A batch has one entry for each command.
+    logGrowsByOne: !leads(n) || event.kind === "propose-batch" || last(n) <= last(s) + 1,
+  };
+}

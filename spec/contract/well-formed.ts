@@ -1,0 +1,88 @@
+/** The configurations, messages, settings and disks that a kernel must not refuse. */
+import type {
+  Configuration,
+  Durable,
+  Entry,
+  KernelConfig,
+  LogIndex,
+  Message,
+  ServerId,
+} from "../../kernel/index.ts";
+import { all, at } from "./logic.ts";
+import { each } from "./terms.ts";
+
+/** Whether no name is empty or stands twice in one role, and no voter is a learner. */
+export function hasSoundNames({ voters, outgoingVoters, learners }: Configuration): boolean {
+  const areNames = (list: readonly ServerId[]): boolean =>
+    all(0, list.length, (k) => at(list, k) !== "" && list.indexOf(at(list, k)) === k);
+  return (
+    areNames(voters) &&
+    areNames(outgoingVoters) &&
+    areNames(learners) &&
+    each(learners, (it) => !voters.includes(it))
+  );
+}
+
+export function isSound(members: Configuration): boolean {
+  return members.voters.length > 0 && hasSoundNames(members);
+}
+
+/** Of the members where a log begins. A server that waits to be added knows no voters. */
+export function isSoundBase(index: LogIndex, members: Configuration): boolean {
+  return (index === 0 || members.voters.length > 0) && hasSoundNames(members);
+}
+
+export function isSoundEntry({ payload }: Entry): boolean {
+  return payload.kind !== "configuration" || isSound(payload.configuration);
+}
+
+export function hasSoundChanges(m: Message): boolean {
+  if (m.kind === "install-snapshot-request") return isSound(m.snapshot.configuration);
+  return m.kind !== "append-entries-request" || each(m.entries, isSoundEntry);
+}
+
+/** Whether there is a name, and each setting that is given has its documented range. */
+export function areInRange(id: ServerId, options: Partial<KernelConfig> | undefined): boolean {
+  const isFrom = (least: number, value: number | undefined): boolean => (value ?? least) >= least;
+  return (
+    id !== "" &&
+    isFrom(1, options?.maxEntriesPerMessage) &&
+    isFrom(0, options?.maxCharsPerMessage) &&
+    isFrom(1, options?.maxInFlight) &&
+    isFrom(0, options?.maxCharsInFlight) &&
+    isFrom(0, options?.maxCommandChars) &&
+    isFrom(0, options?.maxUncommittedChars) &&
+    isFrom(1, options?.maxPendingReads) &&
+    isFrom(1, options?.minimumElectionTimeout)
+  );
+}
+
+/** The link shows this of each disk in a cluster. So if it asks too much, a condition fails. */
+export function isSoundDisk(disk: Durable): boolean {
+  const { currentTerm, entries } = disk;
+  const { lastIndex, lastTerm, configuration } = disk.snapshot;
+  return (
+    disk.votedFor !== "" &&
+    (disk.leasePromise ?? 0) >= 0 &&
+    (lastIndex === 0 ? lastTerm === 0 : lastIndex > 0 && lastTerm > 0) &&
+    lastTerm <= currentTerm &&
+    isSoundBase(lastIndex, configuration) &&
+    all(0, entries.length, (k) => at(entries, k).index === lastIndex + 1 + k) &&
+    each(entries, ({ term }) => term >= 1 && term >= lastTerm && term <= currentTerm) &&
+    all(0, entries.length, (j) => all(0, j, (i) => at(entries, i).term <= at(entries, j).term)) &&
+    each(entries, isSoundEntry)
+  );
+}
+
+/** A goal wherever `recover` throws. */
+export function mayRefuseToStart(config: KernelConfig, disk: Durable): boolean {
+  return !areInRange(config.id, config) || !isSoundDisk(disk);
+}
+
+/** A goal wherever `kernelConfig` throws. */
+export function mayRefuseOptions(
+  id: ServerId,
+  options: Partial<KernelConfig> | undefined,
+): boolean {
+  return !areInRange(id, options);
+}
