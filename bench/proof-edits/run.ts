@@ -1,5 +1,5 @@
 /**
- * Puts each edit of `edits.json` into a copy of the sources, and prints the verdict of
+ * Puts each edit of this folder into a copy of the sources, and prints the verdict of
  * `quorate prove`. Arguments select edits by name. The exit code is 1 if one of them is proved.
  */
 import { spawnSync } from "node:child_process";
@@ -19,9 +19,14 @@ interface ProofEdit extends Edit {
 
 const FOLDERS = ["kernel", "host", "state-machine"];
 
-export const proofEdits: readonly ProofEdit[] = JSON.parse(
-  readFileSync(new URL("edits.json", import.meta.url), "utf8"),
-);
+function editsIn(file: string): readonly ProofEdit[] {
+  return JSON.parse(readFileSync(new URL(file, import.meta.url), "utf8"));
+}
+
+/** These were written with the clauses of progress in view, to get past them. */
+export const aimedEdits: readonly ProofEdit[] = editsIn("aimed.json");
+
+export const proofEdits: readonly ProofEdit[] = [...editsIn("edits.json"), ...aimedEdits];
 
 export function decide(edit: ProofEdit): { verdict: string; summary: string } {
   const { name, cases } = edit;

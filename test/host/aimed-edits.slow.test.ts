@@ -1,0 +1,31 @@
+/** Each edit that was aimed at the proof of progress stops a run which the real code finishes. */
+import { expect, it } from "vitest";
+import { aimedEdits } from "../../bench/proof-edits/run.ts";
+import * as real from "./healthy-runs.ts";
+import { importWith } from "./sources.ts";
+
+const RUNS: Readonly<Record<string, keyof typeof real>> = {
+  "campaign-counts-as-an-answer": "commandAfterOneWayCuts",
+  "campaigner-sends-a-sign-of-life": "commandAfterOneWayCuts",
+  "transfer-ends-in-silence": "transferToADeadServer",
+  "refusal-names-no-leader": "redirectedCommand",
+  "vote-has-an-undefined-field": "batch",
+  "no-op-names-its-leader": "batch",
+  "catch-up-round-is-out-of-reach": "changeDuringWrites",
+  "stored-state-refuses-a-long-write": "batch",
+  "change-is-never-done": "change",
+  "transfer-supersedes-itself": "transfer",
+  "one-more-read-is-abandoned": "readThatIsNotOverdue",
+  "new-read-restarts-the-round": "overlappingReads",
+};
+
+const SOURCES = "{kernel/*,host/*,test/host/cluster,test/host/healthy-runs}.ts";
+
+it.each(aimedEdits)("$name stops a healthy cluster", async ({ name, file, from, to }) => {
+  const run = RUNS[name] as keyof typeof real;
+  expect(real[run]()).toBe(true);
+  const edit = { file, find: from, replace: to };
+  const edited = await importWith<typeof real>(SOURCES, "test/host/healthy-runs.ts", edit);
+  if (name === "stored-state-refuses-a-long-write") expect(edited[run]).toThrow("a write is short");
+  else expect(edited[run]()).toBe(false);
+});
