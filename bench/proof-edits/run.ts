@@ -23,10 +23,8 @@ function editsIn(file: string): readonly ProofEdit[] {
   return JSON.parse(readFileSync(new URL(file, import.meta.url), "utf8"));
 }
 
-/** These were written with the clauses of progress in view, to get past them. */
-export const aimedEdits: readonly ProofEdit[] = editsIn("aimed.json");
-
-export const proofEdits: readonly ProofEdit[] = [...editsIn("edits.json"), ...aimedEdits];
+/** Those of `aimed.json` were written with the clauses of progress in view, to get past them. */
+export const proofEdits: readonly ProofEdit[] = ["edits.json", "aimed.json"].flatMap(editsIn);
 
 export function decide(edit: ProofEdit): { verdict: string; summary: string } {
   const { name, cases } = edit;

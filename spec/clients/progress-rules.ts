@@ -2,7 +2,7 @@
 import type { Action } from "../../host/index.ts";
 import type { Effect, Entry, LogIndex, Term } from "../../kernel/index.ts";
 import { all, at } from "../contract/logic.ts";
-import { base, type Clauses, each, leads, messageOf, termAt } from "../contract/terms.ts";
+import { base, type Clauses, each, givesUp, leads, messageOf, termAt } from "../contract/terms.ts";
 import { type AnyAnswer, isFinal, ofWatched, wasAccepted } from "./answer-rules.ts";
 import { type Answers, type Books, gives, type Input, nextWrite, ticketsOf } from "./books.ts";
 import type { Life } from "./life.ts";
@@ -66,7 +66,7 @@ export function endRules(
   input: Input,
   answers: Answers,
 ): Clauses {
-  const { kind, fate, index, term, servedAt, isCommitted, isAnswered } = after.request;
+  const { kind, fate, index, term, name, servedAt, isCommitted, isAnswered } = after.request;
   const { state } = after;
   const isOpen = (as: Input["kind"]): boolean => wasAccepted(after, as) && !isAnswered;
   const noneHadItsTurn = (ends: (it: Effect) => boolean): boolean =>
@@ -74,25 +74,29 @@ export function endRules(
   const decides = (it: Entry): boolean =>
     (it.index === index && it.term !== term) ||
     (isCommitted && it.index >= index && isFinal(it.payload));
-  const endsChange = (it: Effect): boolean =>
-    gives(it, decides) || (it.kind === "install-snapshot" && it.snapshot.lastIndex >= index);
-  const givesUp = (it: Effect): boolean =>
-    it.kind === "reject" && it.request === "transfer-leadership" && it.reason === "timed-out";
+  const skips = (it: Effect): boolean =>
+    it.kind === "install-snapshot" && it.snapshot.lastIndex >= index;
+  const endsChange = (it: Effect): boolean => gives(it, decides) || skips(it);
   const knowsNoSuccessor = state.currentTerm === term || (!leads(state) && state.leaderId === null);
   const goesOn = knowsNoSuccessor && noneHadItsTurn(givesUp);
   const isServed =
     input.kind === "serve-reads" && servedAt !== null && servedAt <= input.appliedIndex;
+  const isSuperseded =
+    input.kind === before.request.kind && each(answers, (it) => it.kind !== "rejected");
+  const hasOtherLeader = !knowsNoSuccessor && (leads(state) || state.leaderId !== name);
   const mayBeUnknown =
     input.kind === (kind === "read" ? "abandon-reads" : "abandon") ||
     (kind === "propose" && isSkipped(input, index)) ||
-    (kind === "propose-configuration" && (input.kind === kind || !noneHadItsTurn(endsChange))) ||
-    (kind === "transfer-leadership" && (input.kind === kind || !goesOn));
+    (kind === "propose-configuration" && (isSuperseded || !noneHadItsTurn(skips))) ||
+    (kind === "transfer-leadership" &&
+      (isSuperseded || hasOtherLeader || !noneHadItsTurn(givesUp)));
   const endsRound = (it: Effect): boolean => it.kind === "reject" && it.read === before.round;
   const mayBeRejected = kind !== "read" || !noneHadItsTurn(endsRound);
   const hasCause = (it: AnyAnswer): boolean =>
     it.kind === "unknown" ? mayBeUnknown : it.kind !== "rejected" || mayBeRejected;
   return {
     failsOnlyForACause: ofWatched(life, answers, hasCause),
+    abandonsNoMoreReads: input.kind !== "abandon-reads" || answers.length <= input.count,
     startsEachRound: kind !== "read" || fate !== "waiting" || isAnswered || after.round !== null,
     answersARefusal: fate !== "rejected" || isAnswered,
     answersAProposal: !isOpen("propose") || !hasPassed(input, index, term),

@@ -217,3 +217,7 @@ export function excludes(members: Configuration, id: ServerId): boolean {
   const { voters, outgoingVoters, learners } = members;
   return !voters.includes(id) && !outgoingVoters.includes(id) && !learners.includes(id);
 }
+
+/** Whether the effect tells the host that a transfer has failed. */
+export const givesUp = (it: Effect): boolean =>
+  it.kind === "reject" && it.request === "transfer-leadership" && it.reason === "timed-out";

@@ -1,12 +1,12 @@
 /** The kinds of effects that a step may owe. The prover keeps one truth value for each. */
 import type { Effect, LogIndex, Message, Peer, State, Term } from "../../kernel/index.ts";
 import { roundOf } from "../contract/reads.ts";
-import { base, last, messageOf, termAt } from "../contract/terms.ts";
+import { base, givesUp, last, messageOf, termAt } from "../contract/terms.ts";
 import { peerIn, type Scene, sameReads, sent, tier } from "../liveness/terms.ts";
 import { startedBy, type Timers } from "../liveness/theorem.ts";
 import { arrived, isPlain } from "./messages.ts";
 
-type OfLeader = "sure" | "question" | "snapshot" | "beat" | "handOver";
+type OfLeader = "sure" | "question" | "snapshot" | "beat" | "handOver" | "givesUp";
 type OfFollower = "echo" | "answer";
 type OfElections = "asksPreVote" | "asksVote" | "grants" | "tellsTerm";
 type OfReads = "serves" | "readies" | "rejectsRead" | "forwards";
@@ -17,7 +17,7 @@ export type Deeds = Timers & Some<OfLeader | OfFollower | OfElections | OfReads>
 
 export const KINDS: readonly (keyof Deeds)[] = [
   ...(["election", "heartbeat", "minimum", "lease"] as const),
-  ...(["sure", "question", "snapshot", "beat", "handOver", "echo", "answer"] as const),
+  ...(["sure", "question", "snapshot", "beat", "handOver", "givesUp", "echo", "answer"] as const),
   ...(["asksPreVote", "asksVote", "grants", "tellsTerm"] as const),
   ...(["serves", "readies", "rejectsRead", "forwards"] as const),
 ];
@@ -90,6 +90,7 @@ function ofLeader(scene: Scene, effect: Effect, out: Message | null): Some<OfLea
       effect.kind === "send-snapshot" && effect.message.snapshot.lastIndex === base(s) && isToPeer,
     beat: event.kind === "heartbeat-timeout" && isTracked && isBeatFor(s, peer, out) && isToPeer,
     handOver: out?.kind === "timeout-now-request" && isToPeer,
+    givesUp: givesUp(effect),
   };
 }
 

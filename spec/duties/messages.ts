@@ -119,6 +119,8 @@ export function effectDuties(scene: Scene, n: State, effect: Effect): Clauses {
       out?.kind !== "heartbeat-request" ||
       isPlain(config.id, out.context) ||
       (config.leaseReads && requestIn(out) === (config.minimumElectionTimeout ?? 0)),
+    refusalRedirects:
+      effect.kind !== "reject" || effect.request !== event.kind || effect.leaderId === s.leaderId,
     delayWasAskedFor:
       effect.kind !== "reset-timer" ||
       effect.atLeast === undefined ||

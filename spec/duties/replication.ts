@@ -14,7 +14,15 @@ import {
   targetOf,
   termAt,
 } from "../contract/terms.ts";
-import { isBelow, isQuorumIn, isRemoved, peerIn, tier, tracksContact } from "../liveness/terms.ts";
+import {
+  hearsAnswer,
+  isBelow,
+  isQuorumIn,
+  isRemoved,
+  peerIn,
+  tier,
+  tracksContact,
+} from "../liveness/terms.ts";
 import { fromPeer, type Move, termSeen } from "./deeds.ts";
 import { arrived, hasSoundLists } from "./messages.ts";
 
@@ -64,7 +72,7 @@ export function peerDuties(move: Move): Clauses {
     event.term === s.currentTerm &&
     event.lastIndex === a.nextIndex - 1;
   const isReady = targetOf(n) === watch.peer && b.matchIndex === last(n);
-  const wasHeard = a.silentFor === 0 || messageOf(event)?.from === watch.peer;
+  const wasHeard = a.silentFor === 0 || hearsAnswer(move);
   const isLost =
     (event.kind === "peer-unreachable" || event.kind === "snapshot-failed") &&
     event.peer === watch.peer;
@@ -153,6 +161,11 @@ export function leaderDuties(move: Move): Clauses {
       targetOf(n) === event.to,
     transferStopsProposals:
       transferTo === null || !(isProposal || event.kind === "propose-batch") || last(n) === last(s),
+    failedTransferIsReported:
+      transferTo === null ||
+      targetOf(n) !== null ||
+      n.currentTerm > s.currentTerm ||
+      move.did.givesUp,
     transferEnds: !isTimeout || targetOf(n) === null,
   };
 }

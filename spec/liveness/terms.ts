@@ -71,6 +71,16 @@ export function hearsLeader({ s, event }: Scene): boolean {
   return m !== null && isOfLeader(m) && m.term >= s.currentTerm;
 }
 
+/** Whether the event shows a leader that its messages reach the watched server. */
+export function hearsAnswer({ s, event, watch }: Scene): boolean {
+  const m = messageOf(event);
+  const isAnswer =
+    m?.kind === "heartbeat-response" ||
+    m?.kind === "append-entries-accepted" ||
+    m?.kind === "append-entries-rejected";
+  return isAnswer && m.from === watch.peer && m.term === s.currentTerm;
+}
+
 /** Whether some rule asks if this server has heard a leader lately. */
 export const tracksContact = ({ preVote, checkQuorum }: KernelConfig, s: State): boolean =>
   preVote || checkQuorum || s.leasePromise !== undefined;

@@ -65,6 +65,7 @@ export function handoverEnds(watch: Watch, call: Call, event: Event): void {
       !did.handOver || peer === null || nextPeer === null || nextPeer.matchIndex === last(n),
     isNotPutOff: !goesOn || !did.election || n.commitIndex > s.commitIndex,
     resumesOrYields: !isTimeout || !leads(n) || (isInOffice(n) && !isRemoved(config.id, s)),
+    hostLearnsOfTheEnd: targetOf(n) !== null || n.currentTerm > s.currentTerm || did.givesUp,
     outsiderRetires: !isTimeout || !isRemoved(config.id, n) || !campaigns(config.id, n),
   });
 }

@@ -13,6 +13,7 @@ import { awaitsCommit, isInOffice, winsElection } from "../liveness/milestones.t
 import {
   durableIn,
   hasPreVoted,
+  hearsAnswer,
   isCounted,
   isQuorumIn,
   isStart,
@@ -111,7 +112,7 @@ export function leaderKnowsWhoAnswered(watch: Watch, call: Call, event: Event): 
   given(peerDuties, move);
   given(situation, { isTracked: a !== null && b !== null });
   const isTimeout = event.kind === "election-timeout";
-  const isSilent = isTimeout || (a?.silentFor !== 0 && messageOf(event)?.from !== watch.peer);
+  const isSilent = isTimeout || (a?.silentFor !== 0 && !hearsAnswer(move));
   const isReported = event.kind === "peer-unreachable" || event.kind === "snapshot-failed";
   show(outcome, {
     staysHeard: a?.silentFor !== 0 || b?.silentFor === (isTimeout ? 1 : 0),

@@ -1,8 +1,10 @@
 /** Each edit that was aimed at the proof of progress stops a run which the real code finishes. */
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { aimedEdits } from "../../bench/proof-edits/run.ts";
-import * as real from "./healthy-runs.ts";
+import * as runs from "./healthy-runs.ts";
 import { importWith } from "./sources.ts";
+
+const real = { ...runs };
 
 const RUNS: Readonly<Record<string, keyof typeof real>> = {
   "campaign-counts-as-an-answer": "commandAfterOneWayCuts",
@@ -19,9 +21,19 @@ const RUNS: Readonly<Record<string, keyof typeof real>> = {
   "new-read-restarts-the-round": "overlappingReads",
 };
 
+/** The proof accepts this one, and names that gap under "Not proved about this code". */
+const UNCAUGHT = {
+  name: "catch-up-round-is-out-of-reach",
+  file: "kernel/catch-up.ts",
+  from: "withRound(state, peer, lastIndex(state.log))",
+  to: "withRound(state, peer, lastIndex(state.log) + 1000)",
+};
+const CAUGHT = new URL("../../bench/proof-edits/aimed.json", import.meta.url);
+const EDITS: (typeof UNCAUGHT)[] = [...JSON.parse(readFileSync(CAUGHT, "utf8")), UNCAUGHT];
+
 const SOURCES = "{kernel/*,host/*,test/host/cluster,test/host/healthy-runs}.ts";
 
-it.each(aimedEdits)("$name stops a healthy cluster", async ({ name, file, from, to }) => {
+it.each(EDITS)("$name stops a healthy cluster", async ({ name, file, from, to }) => {
   const run = RUNS[name] as keyof typeof real;
   expect(real[run]()).toBe(true);
   const edit = { file, find: from, replace: to };
