@@ -10,6 +10,11 @@ it("each edit that may be missed exists", () => {
   expect(shellBugs.map(({ name }) => name)).toEqual(expect.arrayContaining(MAY_BE_MISSED));
 });
 
+// Otherwise one false alarm would count as a find of every edit.
+it("the same runs find nothing without an edit", async () => {
+  expect(await searchFor({ edits: [] })).toMatchObject({ found: null });
+});
+
 it.each(shellBugs.filter(({ name }) => !MAY_BE_MISSED.includes(name)))(
   "$name is found",
   async (bug) => expect(await searchFor(bug)).toMatchObject({ found: expect.any(String) }),
