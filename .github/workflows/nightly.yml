@@ -24,7 +24,7 @@ jobs:
         # Without its packages, a part skips tests.
         include:
           - part: suite
-            packages: chromium python3-pysyncobj iproute2 wrk spin
+            packages: chromium python3-pysyncobj iproute2 wrk spin cvc5
           - part: coverage
           - part: check-all
           - part: scopes

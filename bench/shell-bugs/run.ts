@@ -4,7 +4,7 @@
  * Each edit is made in a copy of the sources, where failures are not shrunk.
  */
 import { execFile, execFileSync } from "node:child_process";
-import { cpSync, mkdtempDisposableSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdtempDisposableSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
@@ -24,13 +24,15 @@ interface Search {
 }
 
 export async function searchFor(
-  { edits }: ShellBug,
+  { edits }: Pick<ShellBug, "edits">,
   { seed = "1", runs = RUNS, minutes = "Infinity" } = {},
 ): Promise<Search> {
   using tree = mkdtempDisposableSync(join(tmpdir(), "quorate-shell-bugs-"));
   const listing = ["ls-files", "-co", "--exclude-standard", ":!test"];
   const files = execFileSync("git", listing, { cwd: ROOT, encoding: "utf8" }).trim().split("\n");
-  for (const file of files) cpSync(join(ROOT, file), join(tree.path, file));
+  // Git also lists a file whose deletion is not staged.
+  for (const file of files.filter((it) => existsSync(join(ROOT, it))))
+    cpSync(join(ROOT, file), join(tree.path, file));
   symlinkSync(join(ROOT, "node_modules"), join(tree.path, "node_modules"));
   for (const edit of [NO_SHRINKING, ...edits]) plant(tree.path, edit);
   const words = ["bench/shell-bugs/search.ts", seed, runs, minutes];

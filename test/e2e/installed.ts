@@ -2,13 +2,13 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { copyTree } from "../tools/working-tree.ts";
 
 export const ROOT = join(import.meta.dirname, "../..");
 export const MODULES = join(ROOT, "node_modules");
 const DEPENDENCIES = Object.keys(
   JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")).dependencies,
 );
-const LEFT_OUT = ["node_modules", "dist", ".git", "coverage"];
 
 /** What the program printed. @throws where it fails, with all that it printed. */
 export function run(cwd: string, program: string, ...args: readonly string[]): string {
@@ -23,7 +23,7 @@ export function run(cwd: string, program: string, ...args: readonly string[]): s
 
 /** Builds in `copy`, keeps the archives in `folder`, and creates `project`. */
 export function packAndInstall(folder: string, copy: string, project: string): void {
-  cpSync(ROOT, copy, { recursive: true, filter: (from) => !LEFT_OUT.includes(basename(from)) });
+  copyTree(ROOT, copy);
   symlinkSync(MODULES, join(copy, "node_modules"));
   // `.ci/run` has just built these sources. Elsewhere `dist/` may be old.
   if (process.env["QUORATE_BUILT"])

@@ -3,11 +3,12 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { modulesOf } from "../../docs/site/pages.ts";
 import { serverLayer, startServer } from "../../shell/index.ts";
 import { suiteFolder } from "../tools/folders.ts";
+import { copyTree } from "../tools/working-tree.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const MANIFEST = readFileSync(join(ROOT, "package.json"), "utf8");
@@ -23,9 +24,7 @@ const main = join(project, "main.ts");
 beforeAll(() => {
   const npm = (cwd: string, ...words: string[]) =>
     execFileSync("npm", words, { cwd, stdio: "pipe" });
-  const filter = (from: string) =>
-    !["node_modules", "dist", ".git", "coverage"].includes(basename(from));
-  cpSync(ROOT, copy, { recursive: true, filter });
+  copyTree(ROOT, copy);
   symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
   npm(copy, "run", "build");
   const older = ["ts50@npm:typescript@5.0", "ts59@npm:typescript@5.9", "effect@3"];

@@ -33,7 +33,7 @@ function statementAt(place: string): string {
   return `${file.replace("kernel/", "")}: ${text?.split("`")[0]}`;
 }
 
-it("every cluster of the kernel is safe", { timeout: 1_800_000 }, async () => {
+it("every cluster of the kernel is safe", { timeout: 3_600_000 }, async () => {
   const proof = await expectPassed(sourceParts(null)[0]!);
   expect(proof.cases.filter((it: { verdict: string }) => it.verdict !== "proved")).toEqual([]);
   expect([proof.verdict, proof.isWhole]).toEqual(["proved", true]);

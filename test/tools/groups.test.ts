@@ -38,7 +38,9 @@ it("every path of a group or of CI names something", () => {
 
 it.each(GROUPS)("the tests of $name use only its inputs", (group) => {
   const own = tests.filter((file) => groupOf(file) === group);
-  const outside = [...own, "vitest.config.ts", "test/tools/setup.ts"]
+  // Some parts of `verify` start that command again, which no test's text shows.
+  const started = ["cli/verify/verify.ts"].filter((path) => isInput(group, path));
+  const outside = [...own, ...started, "vitest.config.ts", "test/tools/setup.ts"]
     .flatMap((file) => [...dependenciesOf(file)])
     .filter(([path, user]) => !isInput(group, path) && (own.includes(user) || isInput(group, user)))
     .map(([path, user]) => `${user} uses ${path}`);

@@ -49,7 +49,7 @@ export const GROUPS: readonly Group[] = [
     `host/ prover/ cli/prove/ cli/check/ cli/verify/source-part.ts cli/verify/variant.ts explorer/
     bench/proof-edits/ bench/planted-edit.ts test/mutants/mutations.ts
     shell/storage/files.ts shell/interfaces/error-message.ts test/tools/pages.ts
-    spec/duties/README.md`,
+    spec/duties/README.md spec/contract/README.md spec/clients/README.md`,
   ),
   group(
     "model-checker",
@@ -60,7 +60,8 @@ export const GROUPS: readonly Group[] = [
     model-checker/raft/conformance/README.md model-checker/unbounded/README.md
     test/cli/verify/reports.ts test/kernel/build.ts test/scripts/ test/tools/compile-loop.ts
     test/tools/evidence.ts test/tools/protocols.ts test/tools/script.ts
-    test/tools/typescript-project.ts cli/README.md`,
+    test/tools/typescript-project.ts cli/README.md cli/audit/ shell/storage/files.ts
+    shell/interfaces/error-message.ts`,
   ),
   group(
     "server",

@@ -41,9 +41,11 @@ function settings(): string {
   return JSON.stringify([process.version, process.platform, process.arch, own.sort()]);
 }
 
-/** Once, because a test that built `dist/` would disturb those that run it. */
+/**
+ * Once, because a test that built `dist/` would disturb those that run it. Also if `QUORATE_BUILT`
+ * is set: a pass of an old build would be recorded for today's sources.
+ */
 function build(): void {
-  if (process.env["QUORATE_BUILT"]) return;
   console.log("Building the package");
   execFileSync("npm", ["run", "--silent", "build"], { cwd: ROOT, stdio: "inherit" });
   process.env["QUORATE_BUILT"] = "1";
@@ -67,11 +69,10 @@ async function main(): Promise<number> {
   if (!Number.isInteger(jobs) || jobs < 1) throw new Error("--jobs must be a whole number above 0");
   chooseSeed(values.seed);
   const pieces = piecesFor(positionals).filter(({ group }) => groups.includes(group));
-  const options = { root: ROOT, jobs, settings: settings(), print: console.log };
-  const due = piecesDue(pieces, options);
-  if (values.list) for (const { group, name } of due) console.log(`${group}: ${name}`);
+  const options = { root: ROOT, jobs, settings: settings(), prepare: build, print: console.log };
+  if (values.list)
+    for (const { group, name } of piecesDue(pieces, options)) console.log(`${group}: ${name}`);
   if (values.list || pieces.length === 0) return 0;
-  if (due.length > 0) build();
   const { outcomes, table } = await runPieces(pieces, options);
   const { lines, failed, skipped } = summaryOf(outcomes);
   console.log([...lines, "", ...table].join("\n"));

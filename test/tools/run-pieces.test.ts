@@ -1,13 +1,13 @@
 /** A long check repeats exactly what has not passed with today's inputs. */
 import { execFileSync } from "node:child_process";
-import { readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";
 import { IN_PACKAGE, newFolder } from "./folders.ts";
 import { ROOT } from "./outcome.ts";
 import { type Piece, piecesDue, RESULTS, runPieces } from "./run-pieces.ts";
 import { runTests } from "./run-tests.ts";
-import { changedSince } from "./working-tree.ts";
+import { changedSince, copyTree } from "./working-tree.ts";
 
 let root: string;
 const write = (name: string, text: string) => writeFileSync(join(root, name), text);
@@ -61,6 +61,20 @@ it.each<[string, string, Piece["run"]]>([
 ])("a piece that %s is %s, and runs again", async (_, result, run) => {
   expect(await rowOf(piece("a", run))).toContain(result);
   expect(due()).toEqual(["a"]);
+});
+
+it("a piece whose input is written during the build has not passed", async () => {
+  await runPieces([piece("a"), piece("b")], { ...options(), prepare: touching });
+  expect(due()).toEqual(["a"]);
+});
+
+it("a copy of the tree has new files, but no ignored or deleted one", () => {
+  git("add a");
+  rmSync(join(root, "a"));
+  write(RESULTS, "");
+  const copy = newFolder();
+  copyTree(root, copy);
+  expect(readdirSync(copy).sort()).toEqual([".gitignore", "b"]);
 });
 
 it("a file goes on after its passed tests, but never counts a skipped one", async () => {

@@ -43,6 +43,8 @@ export interface Options {
   readonly jobs: number;
   /** What else a result depends on, such as the seed and the release of Node. */
   readonly settings: string;
+  /** Runs before the first piece. The inputs must stay as they are from its start on. */
+  readonly prepare?: () => void;
   readonly print: (line: string) => void;
 }
 
@@ -130,6 +132,7 @@ export async function runPieces(
   const waiting = jobs.filter(isDue);
   let done = jobs.length - waiting.length;
   print(`${done} of ${jobs.length} pieces have passed with these inputs. Logs are in ${RESULTS}/`);
+  if (waiting.length > 0) options.prepare?.();
   const running = new Set<Job>();
   const work = async (): Promise<void> => {
     for (let job = waiting.shift(); job !== undefined; job = waiting.shift()) {

@@ -1,6 +1,6 @@
 /** The files of a checkout, committed or not: which differ from a commit, and their hashes. */
 import { execFileSync } from "node:child_process";
-import { statSync } from "node:fs";
+import { cpSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { hashOfFiles, sha256 } from "../../cli/common/package-files.ts";
 
@@ -16,6 +16,11 @@ export function filesIn(root: string): readonly string[] {
   return listed(root, "ls-files", "--cached", "--others", "--exclude-standard")
     .filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile())
     .sort();
+}
+
+/** Without ignored files, which other tests may create and delete meanwhile. */
+export function copyTree(root: string, copy: string): void {
+  for (const path of filesIn(root)) cpSync(join(root, path), join(copy, path));
 }
 
 /** With new and deleted files, and both names of one that has moved. */

@@ -49,7 +49,7 @@ it("merges the shards of two processes, and a selection is not verified", async 
   expect(existsSync(join(out, "certificate-four-voters.json"))).toBe(true);
 });
 
-it("fails with a seeded bug, with counterexamples that replay, on a page that fits a phone", async () => {
+it("a seeded bug fails, with traces that replay, on a page that fits a phone", async ({ skip }) => {
   const out = file("bug");
   const parts = only("seeded-bug", "schedules/3-voters-50-runs");
   const ran = await quorateProcess(["verify", "--bug", "vote-twice", ...parts, "--out", out]);
@@ -57,7 +57,7 @@ it("fails with a seeded bug, with counterexamples that replay, on a page that fi
   for (const { output } of ranIn(out)) {
     expect((await quorate(["replay", file("bug.trace", output!), "--quiet"])).code).toBe(1);
   }
-  if (!hasChromium) return;
+  skip(!hasChromium, "the page needs Chromium");
   const browser = await launchChromium();
   try {
     const page = await browser.newPage({ viewport: { width: 360, height: 700 } });

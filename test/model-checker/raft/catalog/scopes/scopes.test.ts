@@ -24,7 +24,7 @@ test("the matrix has one row for each scope", () => {
   expect([...publishedRows().keys()]).toEqual(namesOf(scopes));
 });
 
-test("the canaries that CI runs are exactly the safety bugs that are not out of reach", () => {
+test("the canaries of short scopes are exactly the safety bugs that are not out of reach", () => {
   expect(new Set(quick.flatMap(({ canaries }) => canaries))).toEqual(new Set(namesOf(inReach)));
 });
 
@@ -33,7 +33,7 @@ test("the README counts them", () => {
   expect(readme).toContain(`${inReach.length} of our ${harmful.length} seeded`);
 });
 
-test("every situation is required by a scope that CI runs", () => {
+test("every situation is required by a short scope", () => {
   const demanded = quick.flatMap(({ bounds, prefix, witnesses = [] }) => [
     ...witnesses,
     ...namesOf(sometimes.filter(({ needs }) => prefix === undefined && meets(bounds, needs))),
