@@ -19,6 +19,25 @@ const RUNS: Readonly<Record<string, keyof typeof real>> = {
   "transfer-supersedes-itself": "transfer",
   "one-more-read-is-abandoned": "readThatIsNotOverdue",
   "new-read-restarts-the-round": "overlappingReads",
+  "newcomer-campaigns": "readAtANewcomer",
+  "short-log-teaches-no-term": "commandBesideAHastyVoter",
+  "change-outlives-its-term": "changeAtADeposedLeader",
+  "server-yields-before-its-first-turn": "commandOnNegativeClocks",
+  "idle-server-sleeps-for-a-year": "lostReadAtANewcomer",
+  "limit-must-be-finite": "commandWithoutALimit",
+  "undefined-setting-gets-no-default": "commandWithAnUndefinedSetting",
+  "founders-forget-their-learners": "readAtALearner",
+  "null-is-no-response": "batch",
+  "restart-refuses-a-second-change": "commandAfterRestarts",
+  "read-travels-as-a-snapshot": "readAtALearner",
+  "learner-forwards-only-once": "lostReadAtANewcomer",
+};
+
+const ERRORS: Readonly<Record<string, string>> = {
+  "stored-state-refuses-a-long-write": "a write is short",
+  "limit-must-be-finite": "maxInFlight: Infinity",
+  "undefined-setting-gets-no-default": "maxInFlight: undefined",
+  "restart-refuses-a-second-change": "one change at a time",
 };
 
 /** The proof accepts this one, and names that gap under "Not proved about this code". */
@@ -38,6 +57,6 @@ it.each(EDITS)("$name stops a healthy cluster", async ({ name, file, from, to })
   expect(real[run]()).toBe(true);
   const edit = { file, find: from, replace: to };
   const edited = await importWith<typeof real>(SOURCES, "test/host/healthy-runs.ts", edit);
-  if (name === "stored-state-refuses-a-long-write") expect(edited[run]).toThrow("a write is short");
+  if (name in ERRORS) expect(edited[run]).toThrow(ERRORS[name]);
   else expect(edited[run]()).toBe(false);
 });

@@ -12,7 +12,13 @@ import {
   startHost,
   stepHost,
 } from "../../host/index.ts";
-import { type Durable, durableAfter, initialDurable, kernelConfig } from "../../kernel/index.ts";
+import {
+  type Durable,
+  durableAfter,
+  initialDurable,
+  type KernelConfig,
+  kernelConfig,
+} from "../../kernel/index.ts";
 
 export type Input = HostInput<string, null>;
 
@@ -21,10 +27,30 @@ interface Server {
   host: HostState<string>;
   disk: Durable;
   appliedIndex: number;
+  tickAt: number;
 }
 
-const MEMBERS = { voters: ["a", "b", "c"], outgoingVoters: [], learners: ["d"] };
-const TIMEOUTS = { a: 400, b: 400, c: 190, d: 400 };
+export interface Setup {
+  readonly options: Partial<KernelConfig>;
+  /** The servers, each with its election timeout. */
+  readonly timeouts: Readonly<Record<string, number>>;
+  readonly firstDisk: (id: string) => Durable;
+  readonly delayMs: (from: string, to: string) => number;
+  readonly startTime: number;
+  /** Whether the caller asks for `nextTick` only after a tick, and not after other inputs. */
+  readonly sleeps: boolean;
+}
+
+export const MEMBERS = { voters: ["a", "b", "c"], outgoingVoters: [], learners: ["d"] };
+const USUAL: Setup = {
+  options: {},
+  timeouts: { a: 400, b: 400, c: 190, d: 400 },
+  firstDisk: () => initialDurable(MEMBERS),
+  // The learner is far away.
+  delayMs: (from, to) => (from === "d" || to === "d" ? 40 : 5),
+  startTime: 0,
+  sleeps: false,
+};
 
 export class Cluster {
   /** "ab" loses the messages from a to b. */
@@ -33,20 +59,30 @@ export class Cluster {
   readonly answers: Map<string, Answer<string, null>> = new Map();
   readonly #servers = new Map<string, Server>();
   readonly #inputs = new Map<number, readonly (readonly [string, Input])[]>();
-  #now = 0;
+  readonly #setup: Setup;
+  #now: number;
   #random = 1;
 
   /** Server a gets the time to become leader. */
-  constructor() {
-    for (const [id, electionTimeout] of Object.entries(TIMEOUTS)) {
-      const timing = { electionTimeout, heartbeatInterval: 80, leaseDuration: 100 };
-      const settings = hostSettings(kernelConfig(id), id, timing);
-      const disk = initialDurable(MEMBERS);
-      const host = startHost<string>(settings, disk, this.#clock(settings));
-      this.#servers.set(id, { settings, host, disk, appliedIndex: 0 });
-    }
+  constructor(setup: Partial<Setup> = {}) {
+    this.#setup = { ...USUAL, ...setup };
+    this.#now = this.#setup.startTime;
+    this.startAll();
     this.give("a", { kind: "event", event: { kind: "campaign" } });
     this.pass(1000);
+  }
+
+  /** Starts each server from its disk. No write may be running. */
+  startAll(): void {
+    const { options, timeouts, firstDisk } = this.#setup;
+    for (const [id, electionTimeout] of Object.entries(timeouts)) {
+      const timing = { electionTimeout, heartbeatInterval: 80, leaseDuration: 100 };
+      const settings = hostSettings(kernelConfig(id, options), `${id}${this.#now}`, timing);
+      const disk = this.#servers.get(id)?.disk ?? firstDisk(id);
+      const host = startHost<string>(settings, disk, this.#clock(settings));
+      const tickAt = nextTick(settings, host, this.#now);
+      this.#servers.set(id, { settings, host, disk, appliedIndex: 0, tickAt });
+    }
   }
 
   give(id: string, input: Input): void {
@@ -54,14 +90,16 @@ export class Cluster {
     this.#call(server, input);
     while (needsFlush(server.host)) this.#call(server, { kind: "flush" });
     this.#call(server, { kind: "serve-reads", appliedIndex: server.appliedIndex });
+    if (input.kind === "tick" || !this.#setup.sleeps)
+      server.tickAt = nextTick(server.settings, server.host, this.#now);
   }
 
   pass(ms: number): void {
     for (let k = 0; k < ms; k++) {
       const now = ++this.#now;
       for (const [id, input] of this.#inputs.get(now) ?? []) this.give(id, input);
-      for (const [id, { settings, host }] of this.#servers)
-        if (nextTick(settings, host, now) <= now) this.give(id, { kind: "tick" });
+      for (const [id, { tickAt }] of this.#servers)
+        if (tickAt <= now) this.give(id, { kind: "tick" });
     }
   }
 
@@ -93,8 +131,7 @@ export class Cluster {
       this.#call(server, { kind: "applied", entries });
     } else if (action.kind === "send" && !this.cut.has(id + action.message.to)) {
       const { message } = action;
-      // The learner is far away.
-      const ms = id === "d" || message.to === "d" ? 40 : 5;
+      const ms = this.#setup.delayMs(id, message.to);
       this.#later(ms, message.to, { kind: "event", event: { kind: "message", message } });
     }
   }

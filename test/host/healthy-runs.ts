@@ -1,5 +1,6 @@
 /** Requests to a cluster that has a live quorum. Each run returns whether its request finished. */
-import { Cluster, type Input } from "./cluster.ts";
+import { initialDurable, noConfiguration } from "../../kernel/index.ts";
+import { Cluster, type Input, MEMBERS, type Setup } from "./cluster.ts";
 
 function propose(...tickets: readonly string[]): Input {
   return { kind: "propose", proposals: tickets.map((ticket) => ({ ticket, command: "x" })) };
@@ -22,6 +23,34 @@ function ends(cluster: Cluster, kind: string, everyMs = 50, act?: () => void): b
   return false;
 }
 
+function appliesACommand(cluster: Cluster): boolean {
+  return ends(cluster, "applied", 200, () => {
+    for (const id of ["a", "b", "c"]) cluster.give(id, propose("it"));
+  });
+}
+
+function readsAtD(cluster: Cluster): boolean {
+  return ends(cluster, "readable", 500, () => cluster.give("d", { kind: "read", tickets: ["it"] }));
+}
+
+function isolate({ cut }: Cluster, id: string): void {
+  for (const other of ["a", "b", "c", "d"]) cut.add(id + other).add(other + id);
+}
+
+/** Server d starts without members, and is then added as a learner. */
+function withNewcomer(setup: Partial<Setup>): Cluster {
+  const founders = { ...MEMBERS, learners: [] };
+  const cluster = new Cluster({
+    ...setup,
+    firstDisk: (id) => initialDurable(id === "d" ? noConfiguration : founders),
+  });
+  const { voters, learners } = MEMBERS;
+  for (const id of voters)
+    cluster.give(id, { kind: "propose-configuration", ticket: "add", voters, learners });
+  cluster.pass(1000);
+  return cluster;
+}
+
 export function batch(): boolean {
   const cluster = new Cluster();
   return ends(cluster, "applied", 200, () => {
@@ -42,9 +71,7 @@ export function redirectedCommand(): boolean {
 export function commandAfterOneWayCuts(): boolean {
   const cluster = new Cluster();
   cluster.cut.add("ba").add("ac");
-  return ends(cluster, "applied", 200, () => {
-    for (const id of ["a", "b", "c"]) cluster.give(id, propose("it"));
-  });
+  return appliesACommand(cluster);
 }
 
 export function change(): boolean {
@@ -69,7 +96,7 @@ export function transfer(): boolean {
 
 export function transferToADeadServer(): boolean {
   const cluster = new Cluster();
-  for (const id of ["a", "c", "d"]) cluster.cut.add(`${id}b`).add(`b${id}`);
+  isolate(cluster, "b");
   cluster.give("a", { kind: "transfer-leadership", ticket: "it", to: "b" });
   return ends(cluster, "unknown");
 }
@@ -86,4 +113,61 @@ export function overlappingReads(): boolean {
   const cluster = new Cluster();
   for (const ticket of ["it", "next"]) cluster.give("a", { kind: "read", tickets: [ticket] });
   return ends(cluster, "readable");
+}
+
+export function readAtALearner(): boolean {
+  return readsAtD(new Cluster());
+}
+
+export function readAtANewcomer(): boolean {
+  const timeouts = { a: 1200, b: 1200, c: 1200, d: 190 };
+  return readsAtD(withNewcomer({ options: { preVote: false }, timeouts }));
+}
+
+export function lostReadAtANewcomer(): boolean {
+  const cluster = withNewcomer({ sleeps: true });
+  isolate(cluster, "d");
+  cluster.give("d", { kind: "read", tickets: ["lost"] });
+  cluster.cut.clear();
+  return readsAtD(cluster);
+}
+
+/** b and c are the live quorum. c has the shorter timeout, and lacks an entry. */
+export function commandBesideAHastyVoter(): boolean {
+  const timeouts = { a: 800, b: 800, c: 190, d: 800 };
+  const cluster = new Cluster({ options: { preVote: false }, timeouts });
+  cluster.cut.add("ac");
+  cluster.give("a", propose("missed"));
+  isolate(cluster, "a");
+  return appliesACommand(cluster);
+}
+
+export function changeAtADeposedLeader(): boolean {
+  const cluster = new Cluster();
+  isolate(cluster, "a");
+  cluster.give("a", propose("first", "second"));
+  cluster.give("a", PROMOTE);
+  cluster.pass(2000);
+  cluster.cut.clear();
+  return ends(cluster, "displaced");
+}
+
+export function commandOnNegativeClocks(): boolean {
+  return appliesACommand(new Cluster({ startTime: -1e12 }));
+}
+
+export function commandWithoutALimit(): boolean {
+  return appliesACommand(new Cluster({ options: { maxInFlight: Number.POSITIVE_INFINITY } }));
+}
+
+export function commandWithAnUndefinedSetting(): boolean {
+  return appliesACommand(new Cluster({ options: { maxInFlight: undefined as never } }));
+}
+
+export function commandAfterRestarts(): boolean {
+  const cluster = new Cluster();
+  cluster.give("a", PROMOTE);
+  cluster.pass(1000);
+  cluster.startAll();
+  return appliesACommand(cluster);
 }
