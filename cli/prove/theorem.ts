@@ -88,34 +88,35 @@ export const THEOREM = {
       "whatever happened before, the cluster makes progress in these steps.",
     properties: {
       "Timers run":
-        "1. The kernel starts each timer that the next steps need, and host/ fires it. A " +
-        "promise for a lease holds back a campaign for at most one election timeout of the " +
-        "leader that asked.",
+        "1. The kernel starts each timer that the next steps need, and host/ fires it. A promise " +
+        "for a lease holds back a campaign for at most one election timeout of the leader that " +
+        "asked, counted from the request or from a restart.",
       "Early elections run out":
         "2. host/ may campaign before its timeout for a short while, for example when the " +
         "leader falls silent. Once it has given up that leader, only a hint of the caller or a " +
         "new term of another server renews that while.",
       "A leader can be elected":
-        "3. Some live server campaigns, and has a log for which a live quorum would vote. It " +
-        "wins by its second campaign if it is undisturbed: no other server campaigns or leads " +
-        "meanwhile.",
+        "3. Some live server campaigns, and has a log for which a live quorum would vote. Once " +
+        "early elections have run out and no voter waits for an old leader, it wins by its " +
+        "second campaign if it is undisturbed: no other server campaigns or leads meanwhile.",
       "A leader stays":
-        "4. A voter that wins takes commands, and leads until it hears no quorum for an " +
-        "election timeout, meets a later term, or is asked to hand over or to leave. Followers " +
-        "that hear it in time begin no later term. A winner that is no voter commits its log, " +
-        "and hands over to a voter.",
+        "4. A voter that wins takes commands, and leads until it hears no quorum for an election " +
+        "timeout, meets a later term, or is asked to hand over or to leave. Followers that hear " +
+        "it in time begin no later term. A winner that is no voter commits its log, and then " +
+        "hands over to a voter or steps down.",
       "Followers catch up":
         "5. While that leader stays, every live member gets every entry, or a snapshot in its " +
         "place.",
       "Requests finish":
-        "6. While that leader stays, it accepts each command and read within the limits that " +
-        "the caller has set on sizes and on waiting requests. Each accepted command is " +
-        "committed, applied and answered, each read is answered, and a membership change is " +
-        "completed.",
+        "6. While that leader stays, it accepts each command and read within the limits that the " +
+        "caller has set on sizes and on waiting requests, where the reads of all servers count " +
+        "together. Each accepted command is committed, applied and answered, each read is " +
+        "answered, and an accepted membership change is completed.",
       "Servers restart":
         "At any time, a server can start from every disk that it has written, also after a crash.",
       "Calls return":
-        "Each start and each step returns: it does not throw, loop for ever or recurse for ever.",
+        "Each start and each step with valid arguments returns: it does not throw, loop for ever " +
+        "or recurse for ever.",
     },
   },
   notProved:

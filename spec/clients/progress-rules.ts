@@ -1,5 +1,5 @@
 /** What `host/` must do in one call, so that the progress of the kernel reaches its clients. */
-import type { Action } from "../../host/index.ts";
+import type { Action, Timing } from "../../host/index.ts";
 import type { Effect, Entry, LogIndex, Term } from "../../kernel/index.ts";
 import { all, at } from "../contract/logic.ts";
 import { base, type Clauses, each, givesUp, leads, messageOf, termAt } from "../contract/terms.ts";
@@ -21,6 +21,15 @@ export function wakeRules(books: Books, needsFlush: boolean, nextTick: number): 
   return {
     asksForEachFlush: needsFlush === (seen < effects || durable > done || mayWrite(books)),
     asksForEachTick: !hasDue(books, nextTick - 1),
+  };
+}
+
+/** A caller may sleep until `nextTick`, while other inputs start timers. */
+export function sleepRules(timing: Timing, now: number, nextTick: number): Clauses {
+  const isWithin = (ms: number): boolean => nextTick <= Math.floor(now) + ms;
+  // An election timer lasts at least two heartbeat intervals.
+  return {
+    missesNoLaterTimer: isWithin(timing.heartbeatInterval) && isWithin(timing.leaseDuration),
   };
 }
 
@@ -73,10 +82,13 @@ export function endRules(
     all(before.done, after.done, (p) => !ends(at(life.effects, p)));
   const decides = (it: Entry): boolean =>
     (it.index === index && it.term !== term) ||
+    (it.index < index && it.term > term) ||
     (isCommitted && it.index >= index && isFinal(it.payload));
   const skips = (it: Effect): boolean =>
     it.kind === "install-snapshot" && it.snapshot.lastIndex >= index;
-  const endsChange = (it: Effect): boolean => gives(it, decides) || skips(it);
+  const outdates = (it: Effect): boolean =>
+    it.kind === "install-snapshot" && it.snapshot.lastTerm > term;
+  const endsChange = (it: Effect): boolean => gives(it, decides) || skips(it) || outdates(it);
   const knowsNoSuccessor = state.currentTerm === term || (!leads(state) && state.leaderId === null);
   const goesOn = knowsNoSuccessor && noneHadItsTurn(givesUp);
   const isServed =

@@ -17,10 +17,16 @@ function isLeaving(id: ServerId, s: State): boolean {
   return isVoter(at(configurations, configurations.length - 2).configuration, id);
 }
 
+/** Whether an election may need server `id`. No other server may campaign. */
+export function isEligible(id: ServerId, s: State): boolean {
+  const isNeeded = isLeaving(id, s) || s.blocksCandidate === true;
+  return isVoter(latest(s).configuration, id) || isNeeded;
+}
+
 /** Whether server `id` must campaign at its election timeout, unless it leads. */
 export function campaigns(id: ServerId, s: State): boolean {
-  const isNeeded = isLeaving(id, s) || s.blocksCandidate === true;
-  return knowsVoters(s) && (isVoter(latest(s).configuration, id) || isNeeded);
+  const mayCampaign = isEligible(id, s);
+  return knowsVoters(s) && mayCampaign;
 }
 
 /**

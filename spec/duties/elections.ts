@@ -1,6 +1,6 @@
 /** What candidates and voters must do, and when they must leave a leader alone. */
 import type { ServerId } from "../../kernel/index.ts";
-import { campaigns, isUpToDate, isVoter, knowsVoters, mustJoinIn } from "../cluster/electable.ts";
+import { campaigns, isEligible, isUpToDate, isVoter, mustJoinIn } from "../cluster/electable.ts";
 import { requestIn } from "../contract/leases.ts";
 import {
   type Clauses,
@@ -119,6 +119,7 @@ export function voterDuties(move: Move): Clauses {
       (isVote && n.votedFor === m.from && did.grants),
     staleCandidateIsTold:
       !isRequest || m.term - (isPreVote ? 1 : 0) >= s.currentTerm || did.tellsTerm,
+    requestTeachesTerm: !isVote || defends || n.currentTerm >= m.term,
     blockerJoinsIn: !isBlocker || campaigns(config.id, n),
     contactEnds: event.kind !== "minimum-election-timeout" || !n.leaderContact,
     contactNeedsALeader: s.leaderContact || hearsLeader(move) || !n.leaderContact,
@@ -135,7 +136,7 @@ export function restraint(move: Move): Clauses {
   const m = messageOf(event);
   const { configuration } = latest(s);
   const isInvited = m?.kind === "timeout-now-request" && hearsLeader(move);
-  const mayStart = isStart(event) && !leads(s) && (campaigns(id, s) || !knowsVoters(s));
+  const mayStart = isStart(event) && !leads(s) && isEligible(id, s);
   const supports = (it: ServerId): boolean => hasPreVoted(move, it);
   const isRaised = n.currentTerm > termSeen(move);
   const isRequest = m?.kind === "pre-vote-request" || m?.kind === "request-vote-request";

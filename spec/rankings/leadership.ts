@@ -1,7 +1,7 @@
 /** A leader stays until its surroundings end that, and no server disturbs it without a cause. */
 import type { Event, ServerId, Term } from "../../kernel/index.ts";
 import { given, show } from "../clients/words.ts";
-import { campaigns, isUpToDate, knowsVoters } from "../cluster/electable.ts";
+import { isEligible, isUpToDate } from "../cluster/electable.ts";
 import { requestIn } from "../contract/leases.ts";
 import { each, isQuorum, last, latest, leads, messageOf } from "../contract/terms.ts";
 import { deedsOf } from "../duties/deeds.ts";
@@ -162,7 +162,7 @@ export function laterTermNeedsElection(watch: Watch, call: Call, event: Event, t
   given(situation, { isTheHighest: s.currentTerm <= top && termOf(m) <= top });
   const out = sent(anyEffect(call, move));
   const isInvited = m?.kind === "timeout-now-request";
-  const mayBegin = isStart(event) && (campaigns(config.id, s) || !knowsVoters(s));
+  const mayBegin = isStart(event) && isEligible(config.id, s);
   const isLater = n.currentTerm > top;
   const supports = (id: ServerId): boolean => hasPreVoted(move, id);
   show(outcome, {

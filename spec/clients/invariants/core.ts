@@ -1,6 +1,7 @@
 /** How the state of the core stands to the books. It is proved, and so not trusted. */
 
 import type { Barrier } from "../../../host/barrier.ts";
+import type { Turns } from "../../../host/early-election.ts";
 import type { HostState } from "../../../host/index.ts";
 import type { Proposals } from "../../../host/proposals.ts";
 import type { Timers } from "../../../host/timers.ts";
@@ -47,10 +48,15 @@ export function hostInvariant(life: Life, books: Books, host: Host): Clauses {
     ...ofOthers(life, books, host),
     ...ofTimers(books.timers, host.timers),
     timersAreHeld: isHeld(books.timers.election) && isHeld(books.timers.minimumElection),
-    turnsEnd: host.turns.until <= books.turnsUntil,
+    turnsEnd: endInTime(books, host.turns),
     refusalIsAnswered: fate !== "rejected" || isAnswered,
     proposalIsKept: !waitsAs(books, "propose") || hasIt(life, host.proposals),
   };
+}
+
+/** `until` means nothing before the first turn. */
+export function endInTime({ turnsUntil }: Books, { until, next, hasYielded }: Turns): boolean {
+  return until <= turnsUntil || (next === null && !hasYielded);
 }
 
 export function ofTimers(asked: Timers, timers: Timers): Clauses {

@@ -42,6 +42,7 @@ import {
   timersAfter,
 } from "../timer-rules.ts";
 import {
+  endInTime,
   type Host,
   hasIt,
   hostInvariant,
@@ -309,7 +310,7 @@ function ticketsOf({ life, books }: Scene, loop: Loop<[Proposals<unknown>], [unk
 
 export function hostHints(scene: Scene): object {
   const { life, t, books } = scene;
-  const turns = ({ until }: Turns): Clauses => ({ turnsEnd: until <= books().turnsUntil });
+  const turns = (it: Turns): Clauses => ({ turnsEnd: endInTime(books(), it) });
   return {
     turnsAfterStep: turns,
     turnsAfterHint: turns,
