@@ -43,6 +43,7 @@ it("refutes a voter that also sends a later term, which would depose every candi
   const sources = edited("kernel/election.ts", find, extra + find);
   expect(await brokenBy("later", "request-vote-request to follower", sources)).toEqual([
     "termIsReal",
+    "messageHasACause",
   ]);
 });
 
