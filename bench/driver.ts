@@ -14,7 +14,7 @@ import { nanoseconds, type Work } from "./measure.ts";
 const REQUESTS = 20_480;
 const FROM_PEER = { from: "n2", to: "n1", term: 1 };
 const OPTIONS = {
-  config: kernelConfig("n1", { preVote: false, maxInFlight: 4, maxEntriesPerMessage: 512 }),
+  config: kernelConfig("n1", { preVote: false, maxInFlight: 64, maxEntriesPerMessage: 512 }),
   machine: {
     initial: 0,
     apply: (count: number) => ({ state: count + 1, response: count }),

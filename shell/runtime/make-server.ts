@@ -109,8 +109,8 @@ export type WithStoredMachine<O, R, V> = Omit<O, "stateMachine" | "digest"> & {
   readonly stateMachine: StoredMachine<R, V>;
 };
 
-/** For low-latency networks: few, large messages. */
-export const kernelDefaults: Partial<KernelConfig> = { maxInFlight: 4, maxEntriesPerMessage: 512 };
+/** Lone commands fill a narrow window during one fsync. `maxCharsInFlight` bounds the memory. */
+export const kernelDefaults: Partial<KernelConfig> = { maxInFlight: 64, maxEntriesPerMessage: 512 };
 export const snapshotDefaults: SnapshotPolicy = {
   every: 50_000,
   trailing: 5_000,

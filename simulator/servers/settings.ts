@@ -65,7 +65,7 @@ export function drawSettings({ plan, bugs }: Stage, program: Program, chance: Ch
       leaseReads: plan.leases,
       preVote: chance.happens(0.85),
       checkQuorum: plan.leases || chance.happens(0.85),
-      maxInFlight: chance.pick([1, 2, 4]),
+      maxInFlight: chance.pick([1, 2, 64]),
       maxEntriesPerMessage: chance.pick([2, 8, 512]),
     },
     timing: { ...timing, ...bugs.timing },
