@@ -54,15 +54,6 @@ export function timedRun(tool: string, cwd: string, command: readonly string[]):
   return { stdout: run.stdout, seconds, processorSeconds };
 }
 
-/** A deterministic PRNG (Lehmer's, modulus 2^31 - 1). */
-export function lehmer(first = 20_141_119): (below: number) => number {
-  let seed = first;
-  return (below) => {
-    seed = (seed * 48_271) % 2_147_483_647;
-    return seed % below;
-  };
-}
-
 /** What was kept, so that it counts as used. */
 export function lastKept(): unknown {
   return kept;

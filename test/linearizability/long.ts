@@ -1,6 +1,5 @@
 /** Long histories of one register, with busy clients and indeterminate writes. */
 
-import { lehmer } from "../../bench/measure.ts";
 import type { Data, History, RegisterInput } from "../../linearizability/index.ts";
 
 /** The parameters of a generated history. */
@@ -12,6 +11,15 @@ export interface Load {
   /** How many values there are to write. */
   readonly values: number;
   readonly seed?: number;
+}
+
+/** A deterministic PRNG (Lehmer's, modulus 2^31 - 1). */
+function lehmer(first = 20_141_119): (below: number) => number {
+  let seed = first;
+  return (below) => {
+    seed = (seed * 48_271) % 2_147_483_647;
+    return seed % below;
+  };
 }
 
 /** A linearizable history of a register: each operation takes effect within its interval. */

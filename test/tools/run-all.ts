@@ -96,8 +96,10 @@ function stepsFor(words: readonly string[]): readonly Step[] {
   if (chosen === undefined) return stepsFor(["quick", ...words]);
   if (paths.length === 0) return chosen.steps;
   const files = paths.flatMap((path) => {
-    const named = filesNamed(path, chosen.tiers);
-    if (named.length === 0) throw new Error(`${path} names no ${chosen.tiers.join(" or ")} test`);
+    const all = filesNamed(path, chosen.tiers);
+    const isCiFolder = first === "ci" && !path.endsWith(".ts");
+    const named = isCiFolder ? filesInCi().filter((file) => all.includes(file)) : all;
+    if (named.length === 0) throw new Error(`${path} names no test of this command`);
     return named;
   });
   return [tests("tests", [...new Set(files)])];
@@ -106,6 +108,7 @@ function stepsFor(words: readonly string[]): readonly Step[] {
 function stepsOfPart(name: string, words: readonly string[]): readonly Step[] {
   if (words.join() !== "nightly") throw new Error("--part needs test:nightly, and takes no path");
   const part = NIGHTLY_PARTS.find((it) => it.name === name);
+  if (name === "harmless") throw new Error("this part is now a command: npm run harmless");
   if (part === undefined) throw new Error(`there is no part ${name}`);
   return nightlySteps(part.steps ?? [], filesOfPart(part));
 }
