@@ -24,9 +24,17 @@ export interface Turns {
   readonly quietUntil: number | null;
   /** In its last turn it has granted a pre-vote to a voter whose turn comes before. */
   readonly hasYielded: boolean;
+  /** Its election timeout began its last campaign. */
+  readonly hasTimedOut: boolean;
 }
 
-export const noTurns: Turns = { next: null, until: 0, quietUntil: null, hasYielded: false };
+export const noTurns: Turns = {
+  next: null,
+  until: 0,
+  quietUntil: null,
+  hasYielded: false,
+  hasTimedOut: false,
+};
 
 /** So many turns make an election timeout. */
 const TURNS = 25;
@@ -108,14 +116,15 @@ export function turnsAfterStep(
   { event, state, effects }: KernelStep,
   now: number,
 ): Turns {
-  if (isOutrun(before, event, state)) return { ...turns, next: now + turnMs(timing), until: now };
+  if (isOutrun(turns, before, event, state))
+    return { ...turns, next: now + turnMs(timing), until: now };
   const isSameVote = state.currentTerm === before.currentTerm && state.votedFor === before.votedFor;
+  const isCampaign = event.kind === "campaign" || event.kind === "election-timeout";
+  const hasTimedOut = isCampaign ? event.kind === "election-timeout" : turns.hasTimedOut;
   if (!isSameVote && state.votedFor !== null) {
-    return { ...turns, next: null, quietUntil: now + timing.electionTimeout };
+    return { ...turns, hasTimedOut, next: null, quietUntil: now + timing.electionTimeout };
   }
-  if (event.kind === "campaign" || event.kind === "election-timeout") {
-    return { ...turns, hasYielded: false };
-  }
+  if (isCampaign) return { ...turns, hasTimedOut, hasYielded: false };
   if (event.kind === "minimum-election-timeout") {
     if (!config.preVote || turns.next !== null) return turns;
     if (state.role.kind !== "follower" || state.leaderId === null) return turns;
@@ -132,11 +141,13 @@ export function turnsAfterStep(
 /**
  * Voters do not ask a server that is no voter, so it learns their term only from a refusal. If it
  * then waited for its timeout, a voter with a shorter one would always be a term ahead again.
+ * It tries again only once for each timeout, or two such servers could outbid each other for ever.
  * A won pre-vote also raises the term, but makes a candidate, which must wait for its votes.
  */
-function isOutrun(before: State, event: Event, state: State): boolean {
+function isOutrun(turns: Turns, before: State, event: Event, state: State): boolean {
   if (state.blocksCandidate !== true || state.currentTerm <= before.currentTerm) return false;
-  if (state.role.kind !== "follower" || event.kind !== "message") return false;
+  if (!turns.hasTimedOut || state.role.kind !== "follower" || event.kind !== "message")
+    return false;
   const { kind } = event.message;
   return kind === "pre-vote-response" || kind === "request-vote-response";
 }

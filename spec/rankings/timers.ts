@@ -33,7 +33,8 @@ export interface HostCall {
 
 /**
  * There is no leader, and `top` is the last term that another server has begun. The rank: how far
- * this server is behind that term. Its own campaigns thus never pay for more early elections.
+ * this server is behind that term. Its own campaigns thus never pay for more early elections. Nor
+ * do two servers pay for each other's: after an early election, each needs its own timeout again.
  */
 export function earlyElectionsRunOut(
   watch: Watch,
@@ -55,13 +56,16 @@ export function earlyElectionsRunOut(
   const taken = timeAfterInput({ ...books, state: s }, t, input);
   const after = timeAfterStep(taken, t, input, { event, state: n, resets });
   const rank = (it: State): number => Math.max(0, top - it.currentTerm);
+  const renews = after.turnsUntil > books.turnsUntil;
   const remembersLeader = s.leaderId !== null;
   show(outcome, {
     awaitsItsTimeout:
       !remembersLeader || (s.role.kind === "follower" && neededBy(config, s).election),
     forgetsForGood: n.leaderId === null || (remembersLeader && event.kind !== "election-timeout"),
     rankNeverRises: rank(n) <= rank(s),
-    renewalLowersRank: remembersLeader || after.turnsUntil <= books.turnsUntil || rank(n) < rank(s),
+    renewalIsEarned: remembersLeader || !renews || (rank(n) < rank(s) && books.hasTimedOut),
+    earlyElectionSpendsTimeout: event.kind !== "campaign" || !after.hasTimedOut,
+    onlyATimeoutEarns: books.hasTimedOut || !after.hasTimedOut || event.kind === "election-timeout",
     renewalIsShort: after.turnsUntil <= Math.max(books.turnsUntil, t.now + 3 * t.electionTimeout),
   });
 }

@@ -32,7 +32,7 @@ interface Server {
 
 export interface Setup {
   readonly options: Partial<KernelConfig>;
-  /** The servers, each with its election timeout. */
+  /** The servers, each with its election timeout. Other members are dead. */
   readonly timeouts: Readonly<Record<string, number>>;
   readonly firstDisk: (id: string) => Durable;
   readonly delayMs: (from: string, to: string) => number;
@@ -85,6 +85,10 @@ export class Cluster {
     }
   }
 
+  get hasLeader(): boolean {
+    return [...this.#servers.values()].some(({ host }) => host.kernel.role.kind === "leader");
+  }
+
   give(id: string, input: Input): void {
     const server = this.#servers.get(id) as Server;
     this.#call(server, input);
@@ -131,6 +135,7 @@ export class Cluster {
       this.#call(server, { kind: "applied", entries });
     } else if (action.kind === "send" && !this.cut.has(id + action.message.to)) {
       const { message } = action;
+      if (!this.#servers.has(message.to)) return;
       const ms = this.#setup.delayMs(id, message.to);
       this.#later(ms, message.to, { kind: "event", event: { kind: "message", message } });
     }

@@ -116,8 +116,16 @@ it.each<Edit>([
     "host: takes event",
     "turnsEnd",
     "host/early-election.ts",
-    'state.role.kind !== "follower" || event.kind !== "message"',
-    'event.kind !== "message"',
+    '!turns.hasTimedOut || state.role.kind !== "follower" || ',
+    "",
+  ],
+  [
+    "a learner tries again at once after each refusal",
+    "host: takes event",
+    "turnsEnd",
+    "host/early-election.ts",
+    "!turns.hasTimedOut || ",
+    "",
   ],
 ])("refuted: %s", { timeout: 600_000 }, async (name, title, clause, file, find, replace) => {
   const sources = edited(file, find, replace);
@@ -129,13 +137,14 @@ it.each<Edit>([
 it.each([
   ["a won pre-vote", 'state.role.kind === "follower" && ', ""],
   ["the silence of no leader", " && state.leaderId !== null", ""],
+  ["every refusal", "books.hasTimedOut && isOutrun", "isOutrun"],
   ["any hint", "input.isUp || input.peer === books.state.leaderId", "true"],
 ])("a contract that lets %s renew early elections has no rank", async (_, find, replace) => {
   const title = "early elections run out";
   const lemma = RANKING_LEMMAS.find((it) => it.title === title)!;
   const sources = edited("spec/clients/timer-rules.ts", find, replace);
   const { refutation } = await proveLemma({ ...prover, sources }, title, lemma);
-  expect(refutation?.broken).toEqual(["renewalLowersRank"]);
+  expect(refutation?.broken).toEqual(["renewalIsEarned"]);
 });
 
 it("the answer to a command rests on each milestone, back to the live quorum", async () => {

@@ -55,8 +55,9 @@ export function hostInvariant(life: Life, books: Books, host: Host): Clauses {
 }
 
 /** `until` means nothing before the first turn. */
-export function endInTime({ turnsUntil }: Books, { until, next, hasYielded }: Turns): boolean {
-  return until <= turnsUntil || (next === null && !hasYielded);
+export function endInTime(books: Books, { until, next, hasYielded, hasTimedOut }: Turns): boolean {
+  if (hasTimedOut && !books.hasTimedOut) return false;
+  return until <= books.turnsUntil || (next === null && !hasYielded);
 }
 
 export function ofTimers(asked: Timers, timers: Timers): Clauses {
