@@ -1,7 +1,7 @@
 /** Maintains the state machine's address book, for clients and for servers of 0.3.0. */
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
-import { isMember, otherVoters, type ServerId } from "../kernel/index.ts";
+import { isMember, type ServerId } from "../kernel/index.ts";
 import type { PeerRequests } from "../shell/transport/index.ts";
 import { enter } from "./api/cluster-handlers.ts";
 import { askPeer } from "./api/forwarding.ts";
@@ -37,10 +37,7 @@ export function maintainAddressBook(
   return Effect.ignore(check).pipe(Effect.repeat(Schedule.spaced(INTERVAL)), Effect.asVoid);
 }
 
-/**
- * A member announces its own address to the leader when it starts. It may have moved while it was
- * down. Then the leader cannot reach it yet, so it asks all others who leads.
- */
+/** A member that starts corrects its own row of the book, which also has its URL for clients. */
 export function announceAddress(
   server: ApiContext["server"],
   configured: ReadonlyMap<ServerId, Address>,
@@ -49,15 +46,14 @@ export function announceAddress(
   const { id } = server;
   const own = configured.get(id);
   const attempt = Effect.gen(function* () {
-    const { role, configuration, removedAt } = yield* server.status;
+    const { role, removedAt } = yield* server.status;
     if (own === undefined || removedAt !== null) return true;
+    const listed = (yield* server.read).addresses.get(id);
+    if (listed?.peer === own.peer && listed.client === own.client) return true;
     if (role === "leader") return yield* Effect.as(enter(server, { id, ...own }), true);
-    const answers = yield* Effect.forEach(
-      otherVoters(configuration, id),
-      (other) => askPeer(peers, other, "cluster.addMember", { id, ...own }),
-      { concurrency: "unbounded" },
-    );
-    return answers.some((answer) => answer !== null);
+    const { leaderId } = yield* server.inner.route;
+    if (leaderId === null) return false;
+    return (yield* askPeer(peers, leaderId, "cluster.addMember", { id, ...own })) !== null;
   });
   return Effect.flatMap(server.status, ({ configuration }) => {
     // The request that adds a new server carries its address.

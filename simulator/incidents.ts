@@ -35,6 +35,7 @@ const SUDDEN = {
  */
 const DRILLS = {
   "lost-disk": "servers start on empty disks; their own may be lost for good",
+  "returning-name": "servers get empty disks, and are brought back under their names",
   "old-copy": "a server starts on an old copy of its disk",
   "stray-copy": "copies of all disks run elsewhere, and then one of them dials the real servers",
   "foreign-disk": "a server starts on the disk of another server or cluster",
@@ -63,6 +64,7 @@ export const LEAST_SERVERS: Readonly<Partial<Record<IncidentKind, number>>> = {
   "old-copy": 2,
   "stray-copy": 2,
   "foreign-disk": 2,
+  "returning-name": 3,
   "wiped-founder": 3,
   "damaged-file": 3,
   "wrong-state": 3,

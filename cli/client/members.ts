@@ -16,6 +16,7 @@ const ABOUT = `Print the members, or change them
   promote ID                       make a learner a voter, once it is up to date
   remove ID                        remove a member
   replace ID ID=HOST:PORT@URL      replace the first by the second, once that is up to date
+  replace ID                       bring back a member that now runs on an empty directory
 
 Nothing can undo a change whose majority never answers. So the leader refuses a change if
 servers that must agree have not answered lately, and names them.`;
@@ -69,6 +70,13 @@ async function change(
   force: boolean,
 ): Promise<string> {
   const [action, first, second] = words;
+  if (action === "replace" && first !== undefined && second === undefined) {
+    const known = (await client.members.list()).addresses.find(({ id }) => id === first);
+    if (known === undefined)
+      throw new UsageError(`replace: ${first} is not a member: expected ID ID=HOST:PORT@URL`);
+    await client.members.replace(first, known, { force });
+    return `${first} is a voter, and serves`;
+  }
   const expected = EXPECTED.get(action ?? "");
   if (expected === undefined) {
     throw new UsageError(`${action}: expected ${[...EXPECTED.keys()].join(", ")}`);
@@ -95,6 +103,7 @@ async function change(
       return `${first} is no longer a member: stop it`;
     default:
       await members.replace(first, memberOf(second as string), { force });
+      if (memberOf(second as string).id === first) return `${first} is a voter, and serves`;
       return (
         `${memberOf(second as string).id} is a voter now, ` +
         `and ${first} is no longer a member: stop it`

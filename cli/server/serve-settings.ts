@@ -167,8 +167,10 @@ class Settings {
   options(): ServiceOptions {
     const identity = this.identity();
     const { id, members } = identity;
-    const join = this.#switch("join");
     const own = members.get(id);
+    // The replicas of a StatefulSet all have the same settings, also those that are added later.
+    const hasPlace = ["peer-listen", "client-listen"].every((it) => this.#given(it) !== null);
+    const join = this.#switch("join") || (own === undefined && hasPlace);
     if (!join && own === undefined) {
       throw new UsageError(`members: ${id} is not among them (--join: start as a new server)`);
     }

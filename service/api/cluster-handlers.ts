@@ -34,7 +34,14 @@ export const clusterHandlers: Handlers<Cluster> = {
   addMember: ({ server }, request) =>
     Effect.gen(function* () {
       const force = yield* forceOf(request);
-      yield* enter(server, yield* memberOf(request), force);
+      const member = yield* memberOf(request);
+      const { id, peer, client } = member;
+      const { voters } = yield* leaderConfiguration(server);
+      const listed = (yield* server.stale).addresses.get(id);
+      // Unless it moves a voter, the call says that this server serves.
+      if (voters.includes(id) && listed?.peer === peer && listed.client === client)
+        yield* server.addMember(id, peer, { ...ONCE, force, waitMs: request.progressAfter });
+      yield* enter(server, member, force);
       return done;
     }),
   promoteMember: ofMember("promoteMember", "learner"),
@@ -115,6 +122,9 @@ export const enter = Effect.fnUntraced(function* (
     yield* server.addMember(id, place.peer, { ...ONCE, force, learner: true });
   else if (hasMoved || members.learners.includes(id))
     yield* server.moveMember(id, place.peer, ONCE);
+  // A learner that has lost its disk needs a new id.
+  if (members.learners.includes(id))
+    yield* server.addMember(id, place.peer, { ...ONCE, force, learner: true });
   if (listed?.peer === place.peer && listed.client === place.client) return;
   const proposed = server.propose(addressCommand(id, place));
   const response = yield* Effect.mapError(proposed, inDoubt(`${id} is a member`));
@@ -140,13 +150,17 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
     const force = yield* forceOf(request);
     const member = yield* memberOf(request);
     const { id, peer } = member;
-    if (id === old) return yield* malformed(`id: ${old} cannot replace itself`);
+    if (id === old) {
+      yield* server.replaceMember(id, id, peer, { ...ONCE, force, waitMs: request.progressAfter });
+      yield* Effect.mapError(enter(server, member, force), inDoubt(`${id} is a voter`));
+      return done;
+    }
     const { voters } = yield* leaderConfiguration(server);
     if (!voters.includes(old)) return yield* notFound(`${old} is not a voter`);
     yield* enter(server, member, force);
     const options = { ...ONCE, force, waitMs: Math.max(0, giveUpAt - performance.now()) };
     const replaced = voters.includes(id)
-      ? server.removeMember(old, options)
+      ? Effect.andThen(server.promoteMember(id, options), server.removeMember(old, options))
       : server.replaceMember(old, id, peer, options);
     return yield* Effect.mapError(
       Effect.as(replaced, done),

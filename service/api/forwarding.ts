@@ -10,6 +10,7 @@ import { Finite, String as Text, Unknown } from "effect/Schema";
 import { isMember } from "../../kernel/index.ts";
 import type { Route } from "../../shell/interfaces/internals.ts";
 import type { RequestError } from "../../shell/interfaces/server.ts";
+import { nameOf } from "../../shell/participation/names.ts";
 import { askLeader, leaderToAsk } from "../../shell/runtime/forwarding.ts";
 import type { AnswerPeer } from "../../shell/transport/index.ts";
 import { limited } from "./batch.ts";
@@ -86,14 +87,14 @@ function askOnce(
     return handler(context, request);
   }
   const { query, idempotencyKey, atLeader, progressAfter: patience, ...rest } = request;
-  atLeader?.(leaderHint(context, Effect.runSync(server.stale), leaderId)?.url ?? null);
+  atLeader?.(leaderHint(context, Effect.runSync(server.stale), nameOf(leaderId))?.url ?? null);
   const key = idempotencyKey === undefined ? {} : { idempotencyKey };
   const asked: typeof Forwarded.Type = { name, query: `${query}`, patience, ...rest, ...key };
   return askLeader(server.inner.route, peers, leaderId, asked).pipe(
     // It was not sent, so nothing happened.
     Effect.catchTag("TransportError", ({ message }) => {
       const detail = `${leaderId} leads, but does not take requests from ${route.id}: ${message}`;
-      return Effect.fail(new Unreached({ code: "not-leader", detail }));
+      return Effect.fail(new Unreached({ code: "not-leader", detail: nameOf(detail) }));
     }),
     Effect.flatMap((answer) => outcomeOf(answer, leaderId)),
   );
@@ -141,7 +142,7 @@ export function answerForwarded(
   waiting: ClientQuota,
 ): AnswerPeer {
   const refusal = (code: ProblemCode, detail: string): Effect.Effect<typeof Answered.Type> =>
-    Effect.succeed({ code, detail });
+    Effect.succeed({ code, detail: nameOf(detail) });
   return (peer, asked) =>
     Effect.flatMap(context.server.inner.route, ({ id, leaderId, configuration }) => {
       const read = readForwarded(asked);

@@ -2,6 +2,7 @@
 import * as Effect from "effect/Effect";
 import type { Route } from "../../shell/interfaces/internals.ts";
 import { NotLeader, Refused, type RequestError } from "../../shell/interfaces/server.ts";
+import { nameOf } from "../../shell/participation/names.ts";
 import { retryAcrossLeaderChange } from "../../shell/runtime/forwarding.ts";
 import { type Result, type Results, resultOf } from "./batch.ts";
 import type { Answer, ApiContext, ApiRequest } from "./handler.ts";
@@ -18,7 +19,7 @@ const CAUSES = new Map<string, RequestError>([
 export class Unreached extends Problem {}
 
 function causeOf(error: Problem | RequestError, { leaderId }: Route): RequestError | null {
-  if (error instanceof Unreached) return new NotLeader({ leaderId });
+  if (error instanceof Unreached) return new NotLeader({ leaderId: nameOf(leaderId) });
   return error instanceof Problem ? (CAUSES.get(error.code) ?? null) : error;
 }
 

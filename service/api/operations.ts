@@ -307,7 +307,8 @@ const cluster = {
     byLeader: true,
     about:
       "Adds a server, which takes the place of a voter once it has the log. It waits a minute " +
-      "at most, or as long as `Prefer: wait=SECONDS` says.",
+      "at most, or as long as `Prefer: wait=SECONDS` says. With the same name, it brings back " +
+      "a member that runs on an empty directory.",
     query: force,
     body: Member,
     answer: Done,

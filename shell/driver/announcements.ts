@@ -9,6 +9,7 @@ import {
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
+import { nameOf } from "../participation/names.ts";
 
 /** Called when another server leads, with its name, or when none is known, with null. */
 export type OnLeader = (leaderId: ServerId | null, term: Term) => void;
@@ -17,7 +18,7 @@ export type OnLeader = (leaderId: ServerId | null, term: Term) => void;
 const LEADERLESS_MS = 5000;
 
 export class Announcements {
-  readonly #id: ServerId;
+  readonly #id: () => ServerId;
   readonly #log: LogFunction;
   readonly #onLeader: OnLeader;
   readonly #throttle = new LogThrottle();
@@ -29,7 +30,7 @@ export class Announcements {
   /** Called while this server is no voter, and leads only until it has handed over. */
   onDemoted = (): void => {};
 
-  constructor(id: ServerId, log: LogFunction, onLeader: OnLeader) {
+  constructor(id: () => ServerId, log: LogFunction, onLeader: OnLeader) {
     this.#id = id;
     this.#log = log;
     this.#onLeader = onLeader;
@@ -50,7 +51,7 @@ export class Announcements {
     }
     this.#leads(leaderId, term);
     const handsOver = role.kind === "leader" && role.transferTo !== null;
-    if (handsOver && !isVoter(configurationOf(state), this.#id)) this.onDemoted();
+    if (handsOver && !isVoter(configurationOf(state), this.#id())) this.onDemoted();
   }
 
   /** The server has withdrawn, so it knows no leader. The reason is logged elsewhere. */
@@ -62,7 +63,7 @@ export class Announcements {
     if (!this.#changes(leaderId, term)) return;
     const facts = { leader: leaderId, term };
     if (leaderId === null) this.#log("info", "leader", "knows no leader", facts);
-    else if (leaderId === this.#id) this.#log("info", "leader", `leads term ${term}`, facts);
+    else if (leaderId === this.#id()) this.#log("info", "leader", `leads term ${term}`, facts);
     else this.#log("info", "leader", `follows ${leaderId} in term ${term}`, facts);
   }
 
@@ -71,7 +72,7 @@ export class Announcements {
     if (leaderId === this.#leaderId && (leaderId === null || term === this.#term)) return false;
     this.#leaderId = leaderId;
     this.#term = term;
-    this.callBack("onLeader", () => this.#onLeader(leaderId, term));
+    this.callBack("onLeader", () => this.#onLeader(nameOf(leaderId), term));
     return true;
   }
 

@@ -5,6 +5,7 @@ import type { Configuration, RejectEffect, ServerId, Snapshot, State } from "../
 import { NotLeader, OutcomeUnknown, Refused, type RequestError } from "../interfaces/server.ts";
 import type { Outcome } from "../outcomes/apply-entry.ts";
 import type { Diagnosis } from "../participation/codes.ts";
+import { nameOf } from "../participation/names.ts";
 
 export type Answer<A> = (outcome: Effect.Effect<A, RequestError>) => void;
 
@@ -34,14 +35,15 @@ export type ServerRequest<S, R> =
   | { readonly kind: "take-snapshot"; readonly answer: Answer<Snapshot> };
 
 function failureOf(
-  { reason, leaderId, silent }: RejectEffect,
+  { reason, leaderId: leader, silent }: RejectEffect,
   removal: Diagnosis | null,
 ): RequestError {
+  const leaderId = nameOf(leader);
   if (reason === "not-leader") {
     if (removal === null || leaderId !== null) return new NotLeader({ leaderId });
     return new NotLeader({ leaderId, detail: removal.message, code: removal.code });
   }
-  return new Refused({ reason, leaderId, ...(silent && { detail: silent.join(", ") }) });
+  return new Refused({ reason, leaderId, ...(silent && { detail: nameOf(silent.join(", ")) }) });
 }
 
 /** The error for a request that never reached the kernel. */
@@ -50,7 +52,8 @@ export function refused(
   { leaderId }: Pick<State, "leaderId">,
   detail?: string,
 ): Effect.Effect<never, RequestError> {
-  return Effect.fail(new Refused({ reason, leaderId, ...(detail && { detail }) }));
+  const more = detail && { detail: nameOf(detail) };
+  return Effect.fail(new Refused({ reason, leaderId: nameOf(leaderId), ...more }));
 }
 
 const displaced: Effect.Effect<never, RequestError> = Effect.fail(
@@ -83,7 +86,7 @@ export function deliver<S, R>(
     case "displaced":
       return request.answer(displaced);
     case "unknown": {
-      const message = whyUnknown(request, answer.reason, leaderId);
+      const message = nameOf(whyUnknown(request, answer.reason, leaderId));
       return request.answer(Effect.fail(new OutcomeUnknown({ message })));
     }
     case "readable":

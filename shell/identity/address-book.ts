@@ -6,6 +6,7 @@ import { type Configuration, type Entry, isMember, type ServerId } from "../../k
 import type { MemberAddress } from "../interfaces/identity.ts";
 import type { Peers } from "../interfaces/server.ts";
 import type { PeerRegistry, Transport } from "../interfaces/services.ts";
+import { nameOf, withNames } from "../participation/names.ts";
 import type { AdmissionController } from "./admission-controller.ts";
 import { recordOf } from "./record.ts";
 
@@ -45,7 +46,7 @@ export class AddressBook {
   }
 
   addressOf(id: ServerId): string | undefined {
-    return this.replicated(id) ?? this.#configured.get(id);
+    return this.replicated(id) ?? this.#configured.get(nameOf(id));
   }
 
   /**
@@ -65,7 +66,9 @@ export class AddressBook {
     if (Object(peers) !== peers || !entries.every(isPair)) {
       throw new TypeError('setPeers: expected a Map, or an object such as { n4: "10.0.0.4:9101" }');
     }
-    const kept = [...this.#configured].filter(([id]) => id === this.#id || isMember(members, id));
+    const kept = [...this.#configured].filter(
+      ([id]) => id === this.#id || isMember(withNames(members), id),
+    );
     this.#configured = new Map([...kept, ...entries]);
     this.publish();
   }
@@ -89,11 +92,13 @@ export class AddressBook {
   /** Gives the transport all addresses. */
   publish(): void {
     const all = new Map(this.#configured);
+    const own = this.#admission?.ownId() ?? this.#id;
     for (const [id, tried] of this.#tried) {
-      const configured = all.get(id);
+      const configured = this.#configured.get(nameOf(id));
       // A server knows best where it is itself.
-      if (id === this.#id) all.set(id, configured ?? (tried[0] as string));
-      else all.set(id, [...new Set([...tried, configured || []].flat().join().split(","))].join());
+      if (id === own) all.set(this.#id, configured ?? (tried[0] as string));
+      else if (nameOf(id) !== this.#id)
+        all.set(id, [...new Set([...tried, configured || []].flat().join().split(","))].join());
     }
     const gone = this.#replicated.size > 0 ? this.#removed : [];
     for (const id of gone) if (id !== this.#id) all.delete(id);

@@ -41,10 +41,11 @@ import {
   introduction,
   meet,
   needsThisRelease,
+  receiverOf,
   type Start,
   started,
 } from "./admission.ts";
-import type { Admission } from "./admission-state.ts";
+import { type Admission, awaitsId } from "./admission-state.ts";
 import { afterDeparture, awaitedMembers } from "./bootstrap.ts";
 import { Encounters } from "./encounters.ts";
 import { isPastOf } from "./lineage.ts";
@@ -63,6 +64,10 @@ export interface AdmissionHost {
   readonly isRemoved: (id: ServerId) => boolean;
   /** Whether the transport calls `meet`. If not, nobody is held back. */
   readonly isChecked: boolean;
+  /** As `Transport.takesLaterIds`. */
+  readonly takesLaterIds?: boolean;
+  /** This server's configured address. */
+  readonly address?: string | undefined;
   readonly log: LogFunction;
   /** Milliseconds since 1970. */
   readonly wallClock: () => number;
@@ -129,7 +134,7 @@ export class AdmissionController implements PeerAdmission {
   /** What identity says about the participation of this server. */
   get facts(): readonly Fact[] {
     return [
-      factOf("excluded", exclusionOf(this.#self)),
+      factOf("excluded", awaitsId(this.#self) ? null : exclusionOf(this.#self)),
       factOf("late", this.#lateness()),
       factOf("isolated", this.#isolation()),
       factOf("blank", this.#blankness()),
@@ -160,6 +165,36 @@ export class AdmissionController implements PeerAdmission {
     this.#transition({ ...this.#self, stored: { ...stored, configuredFrom: index } });
   }
 
+  readonly ownId = (): ServerId | null => (this.#self.blank === null ? this.#self.id : null);
+
+  /** All ids that have had a directory. */
+  get boundIds(): readonly ServerId[] {
+    return Object.keys(this.#self.stored.cluster?.incarnations ?? {});
+  }
+
+  /** Whether a server with an empty directory has lately answered in the place of `id`. */
+  isVacant(id: ServerId): boolean {
+    return this.#encounters.isVacant(id);
+  }
+
+  /** Whether `id`, when it was last met, could not have talked to a name that has returned. */
+  refusesLaterIds(id: ServerId): boolean {
+    if (id === this.#self.id) return !this.#host.takesLaterIds;
+    if (this.isVacant(id)) return false;
+    const data = this.#encounters.present(id)?.data ?? valueFor(this.#self.stored.peers, id);
+    return this.#encounters.runsEarlierRelease(id) || (data !== undefined && !data.takesLaterIds);
+  }
+
+  /** Its configured address, if it had another in its last run, until `announced` is called. */
+  get movedTo(): string | undefined {
+    const { address } = this.#host;
+    return (this.#self.stored.ownAddress ?? address) === address ? undefined : address;
+  }
+
+  announced(ownAddress: string): void {
+    this.#transition({ ...this.#self, stored: { ...this.#self.stored, ownAddress } });
+  }
+
   get clusterId(): string | undefined {
     return this.#self.stored.cluster?.id;
   }
@@ -175,6 +210,7 @@ export class AdmissionController implements PeerAdmission {
   /** Whom a blank bootstrap member waits for; undefined for any other server. */
   get awaits(): readonly ServerId[] | undefined {
     const { id, blank } = this.#self;
+    if (awaitsId(this.#self)) return undefined;
     return blank?.bootstrapMembers.length ? awaitedMembers(id, blank) : undefined;
   }
 
@@ -183,8 +219,10 @@ export class AdmissionController implements PeerAdmission {
     // Its `trouble` says more.
     if (excluded !== null || blank?.isTooLate || this.#isolation() !== null) return [];
     const refused = new Map<ServerId, Diagnosis>();
-    for (const [peer, message] of this.#encounters.alarms)
-      refused.set(peer, { code: "refused-peer", message });
+    for (const [peer, message] of this.#encounters.alarms) {
+      const isSettled = this.isVacant(peer) && this.#host.isRemoved(peer);
+      if (!isSettled) refused.set(peer, { code: "refused-peer", message });
+    }
     for (const member of otherMembers(configuration, id)) {
       const why = contradictionOf(this.#self, member);
       if (why !== null) refused.set(member, why);
@@ -208,7 +246,7 @@ export class AdmissionController implements PeerAdmission {
     const addresses = this.addresses.filter(({ id }) => !this.#host.isRemoved(id));
     const book = whole.isMember && addresses.length > 0 && { addresses };
     const identity = { ...(isHandshake ? whole : { ...later, ...book }), ...removal };
-    const data = this.#host.own();
+    const data = { ...this.#host.own(), ...(this.#host.takesLaterIds && { takesLaterIds: true }) };
     const { cluster } = identity;
     if (cluster === undefined) return { data, identity };
     const disclosed = Object.entries(cluster.incarnations).filter(
@@ -230,6 +268,11 @@ export class AdmissionController implements PeerAdmission {
     const before = { ...this.#self, data: this.#host.own() };
     const hasTwin = this.#encounters.hasTwin(id, presented);
     const { next, refusal } = meet(before, { ...presented, id, hasWelcomed, mayBeLate, hasTwin });
+    // A connection from before this server got its id is no cause for alarm.
+    if (before.blank === null && receiverOf(before, presented) !== before.id) return refusal;
+    // A learner that is not bound yet is about to take `id`.
+    const isTaken = refusal !== null || isVoter(before.configuration, id);
+    this.#encounters.noteVacancy(id, isTaken && presented.identity?.awaitsId === true);
     // The last bytes of a run may arrive after the first of the next. They are no cause for alarm.
     const mark = valueFor(before.stored.peers, id);
     if (refusal && mark && presented.data && isPastOf(mark, presented.data)) return refusal;
@@ -366,8 +409,11 @@ export class AdmissionController implements PeerAdmission {
     if (identity?.addresses && blank === null && isBelieved) this.onAddresses(identity.addresses);
   }
 
-  #transition(next: Admission): void {
+  #transition(given: Admission): void {
     const before = this.#self;
+    const { address: ownAddress } = this.#host;
+    const isFirst = ownAddress && given.blank === null && given.stored.ownAddress === undefined;
+    const next = isFirst ? { ...given, stored: { ...given.stored, ownAddress } } : given;
     const hasChanged =
       DURABLE.some((field) => next.stored[field] !== before.stored[field]) ||
       (next.blank === null) !== (before.blank === null);
@@ -376,7 +422,8 @@ export class AdmissionController implements PeerAdmission {
     const isJustAdded = next.stored.isAdded && !before.stored.isAdded;
     this.#become(isJustAdded ? { ...next, configuration: noConfiguration } : next);
     if (hasChanged) this.#lockOutEarlierReleases();
-    if (next.excluded !== before.excluded) this.#announceExclusion();
+    if (next.id !== before.id) this.#host.log("info", "identity", "returns with a new directory");
+    else if (next.excluded !== before.excluded) this.#announceExclusion();
     this.#logAwaited();
     if (hasChanged || next.excluded !== before.excluded) this.#watcher();
   }
@@ -399,7 +446,7 @@ export class AdmissionController implements PeerAdmission {
     const why = exclusionOf(this.#self);
     const { log, exclude } = this.#host;
     if (why === null) log("info", "identity", "takes part again: its data is no old copy");
-    else if (this.#self.stored.excluded === undefined) exclude(why);
+    else if (this.#self.stored.excluded === undefined && !awaitsId(this.#self)) exclude(why);
     else log("error", "condemned", `takes no part: ${why.message}`, { code: why.code });
   }
 
@@ -419,6 +466,7 @@ export class AdmissionController implements PeerAdmission {
 
   #lateness(): Diagnosis | null {
     const { id, blank } = this.#self;
+    if (awaitsId(this.#self)) return exclusionOf(this.#self);
     if (!blank?.isTooLate) return null;
     return { code: "not-a-member", message: `${id} ${removalText({ lastIndex: 0 })}` };
   }

@@ -8,8 +8,7 @@ import type { IdentityStore, PeerRegistry, Receiver } from "../interfaces/servic
 import { AdmissionController, type AdmissionHost } from "./admission-controller.ts";
 import { strangersIn } from "./void-configuration.ts";
 
-export interface AdmissionOptions
-  extends Pick<AdmissionHost, "isChecked" | "log" | "wallClock" | "exclude"> {
+export interface AdmissionOptions extends Omit<AdmissionHost, "store" | "own" | "isRemoved"> {
   readonly id: ServerId;
   readonly peerRegistry: PeerRegistry;
   readonly durable: Durable;
@@ -59,7 +58,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
       return { reason: `${id} cannot store its identity`, isFinal: false };
     }
   };
-  const { credentials, admits, refusedPermanently, watch, connected } = controller;
+  const { credentials, admits, refusedPermanently, watch, connected, ownId } = controller;
   // For a transport or a storage that was written for an earlier release: it acts as one.
   const earlier: AdmissionSetup["receiver"] = {
     peerRegistry: {
@@ -76,7 +75,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     onExcluded: (message) => host.exclude({ code: "wrong-directory", message }),
   };
   if (identity === undefined) return { controller, receiver: earlier };
-  const admission = { credentials, meet, admits, refusedPermanently, watch, connected };
+  const admission = { credentials, meet, admits, refusedPermanently, watch, connected, ownId };
   return { controller, receiver: { ...earlier, admission } };
 }
 

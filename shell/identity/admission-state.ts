@@ -15,7 +15,7 @@ export interface Admission {
   readonly stored: StoredIdentity;
   /** The bootstrap state, while its kernel waits. Null once it belongs to a cluster. */
   readonly blank: Blank | null;
-  /** Why it does not participate: as `stored.excluded` says, or else until it restarts. */
+  /** Why it does not participate: as `stored.excluded` says, or until a restart or a new id. */
   readonly excluded: string | null;
   /** Its state machine ignores identity records, so peers of earlier releases may get them. */
   readonly isRecordHarmless: boolean;
@@ -50,6 +50,11 @@ export interface Peer extends Credentials {
 
 export function hasNothingToLose({ data, stored }: Admission): boolean {
   return !hasWritten(data) && stored.cluster === undefined;
+}
+
+/** It is blank, and cannot take part under the id that its name has had. */
+export function awaitsId({ blank, excluded, stored }: Admission): boolean {
+  return blank !== null && excluded !== null && stored.excluded === undefined;
 }
 
 /** `record` without the entries of `ids`. */

@@ -8,6 +8,7 @@
 import { isQuorum, noConfiguration, otherMembers, type ServerId } from "../../kernel/index.ts";
 import {
   type ClusterIdentity,
+  type Credentials,
   type DataIdentity,
   hasWritten,
   type Introduction,
@@ -17,8 +18,9 @@ import {
   valueFor,
 } from "../interfaces/identity.ts";
 import { type Diagnosis, within } from "../participation/codes.ts";
-import { RESTORE, replaceAdvice } from "../participation/messages.ts";
-import { type Admission, hasNothingToLose, type Peer } from "./admission-state.ts";
+import { RESTORE, replaceAdvice, returnAdvice } from "../participation/messages.ts";
+import { isLaterId, nameOf } from "../participation/names.ts";
+import { type Admission, awaitsId, hasNothingToLose, type Peer } from "./admission-state.ts";
 import { afterBootstrapStep } from "./bootstrap.ts";
 import { haveForked, lastWritingRun, missingWrites } from "./lineage.ts";
 import {
@@ -44,9 +46,11 @@ export interface Start extends Pick<Admission, "id" | "data" | "stored" | "isRec
 }
 
 export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: Start): Admission {
-  const { id, stored, data } = start;
+  const { stored, data } = start;
+  const { id = start.id } = stored;
   const self: Admission = {
     ...start,
+    id,
     bootstrapHash,
     blank: null,
     excluded: stored.excluded ?? null,
@@ -88,17 +92,40 @@ export function introduction(
     ...(disowns !== undefined && { disowns }),
     ...(marks.length > 0 && { marks: marks.slice(0, MAX_MARKS) }),
     ...(self.blank && { founding: self.blank.bootstrapHash }),
+    ...(awaitsId(self) && { awaitsId: true }),
+    ...(isLaterId(peer) && { receiver: peer }),
     ...(seen && { seen }),
     isMember: role !== null,
     isVoter: role === "voter",
   };
 }
 
+interface Meeting {
+  readonly next: Admission;
+  readonly refusal: PeerRefusal | null;
+}
+
+/** The id for which these credentials are meant. */
+export function receiverOf({ id }: Admission, { identity }: Credentials): ServerId {
+  return identity?.receiver ?? nameOf(id);
+}
+
 /** The transition on a peer's credentials, and the refusal if the peer is not admitted. */
-export function meet(
-  before: Admission,
-  peer: Peer,
-): { readonly next: Admission; readonly refusal: PeerRefusal | null } {
+export function meet(self: Admission, peer: Peer): Meeting {
+  const id = receiverOf(self, peer);
+  if (id === self.id) return meetAsItself(self, peer);
+  if (self.blank === null || nameOf(id) !== self.id) {
+    const reason = `${peer.id} expects another data directory of ${self.id}`;
+    return { next: self, refusal: { reason, isFinal: false } };
+  }
+  // A blank server takes a later id of its name, exactly if a newcomer with that id would join.
+  const blank = { bootstrapMembers: [], bootstrapHash: "", met: {}, isTooLate: true };
+  const { next, refusal } = meetAsItself({ ...self, id, blank, excluded: null }, peer);
+  if (next.blank === null) return { next: { ...next, stored: { ...next.stored, id } }, refusal };
+  return { next: { ...self, excluded: self.excluded ?? nameOf(next.excluded) }, refusal };
+}
+
+function meetAsItself(before: Admission, peer: Peer): Meeting {
   const heard = afterHearing(afterRebinding(noteCloneOfSelf(before, peer), peer), peer);
   const exclusion = exclusionOf(heard);
   if (exclusion !== null) {
@@ -267,9 +294,9 @@ function detectOwnMismatch(self: Admission, peer: Peer): Diagnosis | null {
   const mayHaveVoted = peer.identity
     ? peerHash === undefined && isVoter
     : (peer.data?.found ?? 0) > 1;
-  if (!mayHaveVoted || blank?.bootstrapMembers.includes(peer.id) !== true) return null;
+  if (!mayHaveVoted || blank?.bootstrapMembers.includes(nameOf(peer.id)) !== true) return null;
   const isNew = "if it was just added by force and never took part, start it empty and with join";
-  const advice = `start it with its data directory; ${isNew}; if it has none, ${replaceAdvice(id)}`;
+  const advice = `start it with its data directory; ${isNew}; if it has none, ${returnAdvice(id)}`;
   const message = `${peer.id} belongs to a cluster that ${id} has not founded: ${advice}`;
   return { code: "wrong-directory", message };
 }
@@ -325,6 +352,6 @@ function afterLearning(self: Admission, peer: Peer): Admission {
 
 function otherDirectory(id: ServerId): Diagnosis {
   const what = `${id} had another data directory before`;
-  const message = `${what}: start it with that one; if it is lost, ${replaceAdvice(id)}`;
+  const message = `${what}: start it with that one; if it is lost, ${returnAdvice(id)}`;
   return { code: "wrong-directory", message };
 }

@@ -18,6 +18,7 @@ import {
   type StoredIdentity,
   valueFor,
 } from "../interfaces/identity.ts";
+import { nameOf } from "../participation/names.ts";
 
 /** The volatile bootstrap state of a blank server. */
 export interface Blank {
@@ -64,7 +65,7 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
   const { stored, blank } = self;
   if (peer === null) return decided(self);
   if (blank.bootstrapMembers.length === 0) return joined(self, peer);
-  if (!blank.bootstrapMembers.includes(peer.id)) return { stored, blank };
+  if (!blank.bootstrapMembers.includes(nameOf(peer.id))) return { stored, blank };
   const { cluster, isPartial, founding: peerHash, seen } = peer.identity ?? {};
   const isCoordinator = peer.id === blank.bootstrapMembers[0];
   if (cluster !== undefined && !isPartial) {

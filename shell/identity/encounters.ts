@@ -35,6 +35,8 @@ export class Encounters {
   readonly #admitted = new Map<ServerId, Admitted | "earlier">();
   readonly #refused = new Map<ServerId, Refused>();
   readonly #metAt = new Map<ServerId, number>();
+  /** When a server that waits for a new id last answered for each id. */
+  readonly #vacatedAt = new Map<ServerId, number>();
   /** The open connection on which each peer sends its messages. */
   readonly #connections = new Map<ServerId, { readonly run: string }>();
 
@@ -82,6 +84,15 @@ export class Encounters {
     this.#refused.set(id, { ...refusal, run, at, since, isCertain });
     if (!hasTwin) this.#admitted.delete(id);
     return isCertain && !hadAlarm;
+  }
+
+  noteVacancy(id: ServerId, isVacant: boolean): void {
+    if (isVacant) this.#vacatedAt.set(id, this.#now());
+    else this.#vacatedAt.delete(id);
+  }
+
+  isVacant(id: ServerId): boolean {
+    return this.#isRecent(this.#vacatedAt.get(id) ?? Number.NEGATIVE_INFINITY, ALARM_MS);
   }
 
   /** The admitted run of `id`, if it has just presented its credentials. */

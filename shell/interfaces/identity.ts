@@ -23,6 +23,8 @@ export interface DataIdentity {
   readonly writes: number;
   /** The runs on this directory just before this one, oldest first. Earlier releases have none. */
   readonly earlier?: readonly RunStart[];
+  /** This run can talk to a server whose name has returned. Absent before release 0.5.0. */
+  readonly takesLaterIds?: boolean;
 }
 
 /** What a cluster has agreed on, at its bootstrap or in its log. It only grows. */
@@ -46,6 +48,10 @@ export interface MemberAddress {
 
 /** What a server keeps on its disk, beside its log. */
 export interface StoredIdentity {
+  /** The id of this directory, if its server's name had another directory before. */
+  readonly id?: ServerId;
+  /** Its configured address. If a start finds another, the server has moved, and announces that. */
+  readonly ownAddress?: string;
   readonly cluster?: ClusterIdentity;
   /** The replicated addresses. Only members are told them, and never in a handshake. */
   readonly addresses?: readonly MemberAddress[];
@@ -79,6 +85,10 @@ export interface Introduction
    * added.
    */
   readonly founding?: string;
+  /** The id that it takes the receiver to have, unless that is the receiver's name. */
+  readonly receiver?: ServerId;
+  /** It is blank, and knows that its name had another directory. It waits for a new id. */
+  readonly awaitsId?: boolean;
   /** `cluster` names only the receiver's incarnation, because a handshake is short. */
   readonly isPartial?: boolean;
   /** Its high-water mark of the receiver. */

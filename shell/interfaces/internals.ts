@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import type { ServerId } from "../../kernel/index.ts";
 import type { Diagnosis } from "../participation/codes.ts";
+import { nameOf } from "../participation/names.ts";
 import type { Activity } from "../participation/vocabulary.ts";
 import type { AppliedEvent, SubscribeOptions } from "./server.ts";
 import { Refused, type RequestError, type Server, type Status } from "./server.ts";
@@ -10,7 +11,7 @@ import { Refused, type RequestError, type Server, type Status } from "./server.t
 /** Keeps lazy `parts` of the state as they are now, whatever later commands do. */
 export type Pin = (parts: Iterable<string>) => Iterable<string>;
 
-/** The part of a status that says where a request goes. Its configuration is the kernel's own. */
+/** The part of a status that says where a request goes. It has the kernel's ids, not names. */
 export interface Route
   extends Pick<Status, "id" | "term" | "role" | "leaderId" | "configuration" | "appliedIndex"> {
   readonly trouble?: string | undefined;
@@ -85,7 +86,8 @@ export class Expired extends Refused {}
 /** Refusals that share their error: making one costs more than serving the request would. */
 export function makeOverloaded(): (leaderId: ServerId | null) => Effect.Effect<never, Refused> {
   let error: Refused | null = null;
-  return (leaderId) => {
+  return (leader) => {
+    const leaderId = nameOf(leader);
     if (error?.leaderId !== leaderId) error = new Refused({ reason: "overloaded", leaderId });
     return Effect.fail(error);
   };

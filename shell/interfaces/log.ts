@@ -4,6 +4,7 @@ import { inspect } from "node:util";
 import type { ServerId } from "../../kernel/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { type ErrorCode, isCode, tagged } from "../participation/codes.ts";
+import { nameOf } from "../participation/names.ts";
 
 /** `warn` needs attention some day, `error` needs it now. */
 export type LogLevel = "info" | "warn" | "error";
@@ -50,11 +51,17 @@ function oneLine(text: string): string {
   return text.slice(0, MAX_TEXT).replace(/\s*\p{Cc}+\s*/gu, " ");
 }
 
+function withoutIds(fact: unknown): unknown {
+  if (Array.isArray(fact)) return fact.map(withoutIds);
+  return typeof fact === "string" ? nameOf(fact) : fact;
+}
+
 export function logFunctionOf(server: ServerId, logger: Logger = processLogger): LogFunction {
   return (level, event, text, { code: given, ...facts } = {}) => {
     // It may come from an error of a storage or a transport that the program has written.
     const code = isCode(given) ? given : undefined;
-    const fields = { event, server, ...facts, ...(code && { code }) };
+    const named = Object.entries(facts).map(([key, fact]) => [key, withoutIds(fact)]);
+    const fields = { event, server, ...Object.fromEntries(named), ...(code && { code }) };
     // `console` would spread the fields over several lines.
     const value = (): string => oneLine(inspect({ ...fields }, { compact: true }));
     Object.defineProperty(fields, inspect.custom, { value });

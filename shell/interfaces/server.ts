@@ -211,13 +211,16 @@ export type MemberChange = Effect.Effect<void, RequestError>;
  * nothing. They return `A`, and take the options `O`.
  */
 export interface Membership<A = MemberChange, O = MemberOptions> {
-  /** Replicates the address, adds a learner, and promotes it once it has caught up. */
+  /** Replicates the address, adds a learner, and promotes it once it serves. */
   readonly addMember: (id: ServerId, address: string, options?: O) => A;
-  /** Makes a learner a voter, once it has caught up. */
+  /** Makes a learner a voter, once it has applied the log and its machine is sound. */
   readonly promoteMember: (id: ServerId, options?: O) => A;
-  /** Removes a voter or a learner. Its name cannot be used again. */
+  /** Removes a voter or a learner. Its name can return with an empty directory. */
   readonly removeMember: (id: ServerId, options?: O) => A;
-  /** As `addMember`, but the promotion also removes `old`, whose address the server may have. */
+  /**
+   * As `addMember`, but the promotion also removes `old`, whose address the server may have. With
+   * one name twice, it brings back a member that has lost its disk and runs on an empty directory.
+   */
   readonly replaceMember: (old: ServerId, id: ServerId, address: string, options?: O) => A;
   /** Replicates another address of a member, before or after it has moved there. */
   readonly moveMember: (id: ServerId, address: string, options?: O) => A;

@@ -161,6 +161,8 @@ export interface ElectionTimeouts {
  * watcher is called.
  */
 export interface PeerAdmission {
+  /** The id of this server's directory; null while it may still get any id of its name. */
+  readonly ownId?: () => ServerId | null;
   /** The credentials for `peer`. Those of a handshake are abbreviated. */
   readonly credentials: (peer: ServerId, isHandshake: boolean) => Required<Credentials>;
   /**
@@ -246,6 +248,8 @@ export class Transport extends Context.Service<
     readonly owner?: Owner;
     /** Whether it shows peers the data of this server, and uses `admission` or calls `welcomed`. */
     readonly introduces?: boolean;
+    /** Whether it uses `admission.ownId`, and reaches `n2~directory:2` as `n2`. */
+    readonly takesLaterIds?: boolean;
     /** The size of its largest message, as JSON in UTF-8. Larger commands are refused. */
     readonly maxMessageBytes?: number;
     /**

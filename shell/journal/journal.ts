@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { Journal, type JournalError } from "../interfaces/services.ts";
 import { withStartCheck } from "../interfaces/starting.ts";
+import { nameOf } from "../participation/names.ts";
 import { checkWritable, makeDirectory } from "../storage/files.ts";
 import { fileName, NO_HASH, type RunLink } from "./record.ts";
 import { type JournalOptions, JournalWriter, journalError } from "./writer.ts";
@@ -22,19 +23,26 @@ export function fileJournal(options: JournalOptions): Layer.Layer<Journal, Journ
       catch: (error) => journalError(options.directory, error, "cannot-start"),
     });
   const check = attempt(() => checkWritable(options.directory));
+  const writerOf = (server: string): JournalWriter =>
+    new JournalWriter({ ...options, server }, previousRun(options.directory, server));
   const open = attempt(() => {
     makeDirectory(options.directory);
-    return new JournalWriter(options, previousRun(options.directory, options.server));
+    return { writer: writerOf(options.server) };
   });
   // Without a seal, an audit says that the last steps may be missing.
-  const close = (writer: JournalWriter): Effect.Effect<void> =>
+  const close = ({ writer }: { writer: JournalWriter }): Effect.Effect<void> =>
     Effect.ignore(Effect.try(() => writer.close()));
   const layer = Layer.effect(
     Journal,
-    Effect.map(Effect.acquireRelease(open, close), (writer) => ({
-      started: (config, durable, state) => writer.started(config, durable, state),
-      stepped: (event, state, effects) => writer.stepped(event, state, effects),
-      flush: () => writer.flush(),
+    Effect.map(Effect.acquireRelease(open, close), (run) => ({
+      started: (config, durable, state) => {
+        // To an audit, each directory of a name is a server of its own.
+        const { id } = config;
+        if (id !== options.server && nameOf(id) === options.server) run.writer = writerOf(id);
+        run.writer.started(config, durable, state);
+      },
+      stepped: (event, state, effects) => run.writer.stepped(event, state, effects),
+      flush: () => run.writer.flush(),
     })),
   );
   return withStartCheck(layer, check);

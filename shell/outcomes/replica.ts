@@ -46,7 +46,7 @@ import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } fr
 
 /** No code helps a replica whose snapshot has another state than the leader had. */
 const OTHER_STATE =
-  "if it stops again, replace it under a new name; " +
+  "if it stops again, replace it; " +
   "if all do, restore a backup that `backupDirectory` makes with `skipThrowing`";
 
 /** When a judge appends a verdict: if it is paused, also if any success lacks one, or to stop. */
@@ -403,10 +403,7 @@ export class Replica<S, R> {
 
   #contradict(index: LogIndex): null {
     const what = `entry ${index} has succeeded here, but a later leader has recorded its failure`;
-    const wayOut =
-      this.settings.kind === "stored"
-        ? "replace this server under a new name"
-        : "restart this server";
+    const wayOut = this.settings.kind === "stored" ? "replace this server" : "restart this server";
     const advice = `see whether a client relies on that command; then ${wayOut}`;
     if (this.state.contradiction === null) this.haltCode = "revoked-success";
     this.state.contradiction ??= `${what}: ${advice}`;
@@ -415,7 +412,7 @@ export class Replica<S, R> {
 
   #doubt(index: LogIndex): void {
     const what = `entry ${index} may have succeeded before a later leader recorded its failure`;
-    const stored = "replace this server under a new name if its machine has that command";
+    const stored = "replace this server if its machine has that command";
     const advice = this.settings.kind === "stored" ? stored : "see whether a client relies on it";
     this.state.alarm ??= `${what}: ${advice}`;
   }

@@ -1,4 +1,6 @@
 /** The codes of server messages. The place that finds a problem names its code. */
+
+import { nameOf } from "./names.ts";
 import type { WayOut } from "./vocabulary.ts";
 
 /**
@@ -52,9 +54,10 @@ export function isCode(value: unknown): value is ErrorCode {
 
 const TAGS = new RegExp(` \\[(?:${Object.keys(WAYS_OUT).join("|")})\\]`, "g");
 
-/** Ends the message with its code, and drops the codes of the messages that it quotes. */
+/** The message for users: it has names for ids, and ends with its code, but has no other. */
 export function tagged(found: Diagnosis, otherwise?: ErrorCode): Diagnosis {
-  const { message, code = otherwise } = found;
+  const { code = otherwise } = found;
+  const message = nameOf(found.message);
   if (code === undefined) return { message };
   return { message: `${message.replace(TAGS, "")} [${code}]`, code };
 }

@@ -26,5 +26,12 @@ export const RESTORE: string =
 
 /** For a server whose data is lost or cannot be trusted. */
 export function replaceAdvice(server: string): string {
-  return `replace ${server} by a server with a new name and an empty directory; ${RESTORE}`;
+  return `replace ${server} by a server with an empty directory; ${RESTORE}`;
+}
+
+/** For a server that may be on an empty directory already. */
+export function returnAdvice(id: ServerId): string {
+  const call = `call replaceMember("${id}", "${id}", address) on a member`;
+  const command = `run quorate members replace ${id}`;
+  return `replace ${id}: while it runs on an empty directory, ${call}, or ${command}; ${RESTORE}`;
 }

@@ -46,7 +46,7 @@ export type WayOut =
   | "empty-all"
   /** Start it with its own, latest data. */
   | "own-directory"
-  /** A new name and an empty directory. Without a majority, it means `restore`. */
+  /** An empty directory, under any name. Without a majority, it means `restore`. */
   | "replace"
   | "restore"
   /** Stop the stray copy, or the other process. */

@@ -26,11 +26,11 @@ export const MAX_REPORTED = 1024;
 const REPORT_HEARTBEATS = 3;
 
 const ADVICE =
-  "restart the wrong server with the right code, or replace it under a new name; " +
+  "restart the wrong server with the right code, or replace it; " +
   "if only the snapshots differ, set the option `digest`";
 const ADVICE_ON_DISK =
   "see that all have one schema and a deterministic `apply`; " +
-  "then take a snapshot on the others, and replace the wrong server under a new name";
+  "then take a snapshot on the others, and replace the wrong server";
 
 export interface MonitorHost<S> {
   readonly id: ServerId;
@@ -330,6 +330,6 @@ export class Monitor<S, R> {
 function outvoteText(id: ServerId, index: LogIndex | null): string | null {
   if (index === null) return null;
   const what = `its state after entry ${index} differs from that of a quorum`;
-  const otherwise = `replace ${id} by a server with a new name and an empty directory`;
+  const otherwise = `replace ${id} by a server with an empty directory`;
   return `${what}; restart it with the code of the others; if it differs again, ${otherwise}`;
 }

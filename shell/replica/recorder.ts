@@ -22,6 +22,7 @@ import {
 } from "../outcomes/ledger.ts";
 import type { Leadership } from "../outcomes/outcome-rule.ts";
 import type { Occasion, Replica } from "../outcomes/replica.ts";
+import { nameOf } from "../participation/names.ts";
 import type { Monitor } from "./monitor.ts";
 
 /** What remains of an error if its record would be too large, and of a command in a warning. */
@@ -101,7 +102,7 @@ export class Recorder<S, R> {
     if (this.#sessionsTerm === this.#led.term) return null;
     const { config, mayMeetEarlierReleases, hasReports, clusterId } = this.#host;
     const refusal = (reason: Refused["reason"], detail: string): Refused =>
-      new Refused({ reason, leaderId: config.id, detail });
+      new Refused({ reason, leaderId: nameOf(config.id), detail: nameOf(detail) });
     const unheard = this.#members().filter((id) => !this.#monitor.heard(id));
     const earlier = this.#members().filter((id) => {
       const heard = this.#monitor.heard(id);

@@ -113,10 +113,7 @@ export class StoredReplica<V, R> {
     }
     if (entries.map(verdictOf).some((it) => it?.upTo === index && it.failure?.isStrict)) {
       const what = `entry ${index} has succeeded here, but a later leader has recorded its failure`;
-      throw new CodedError(
-        "revoked-success",
-        `${what}: 0.2.0 has applied it; replace this server under a new name`,
-      );
+      throw new CodedError("revoked-success", `${what}: 0.2.0 has applied it; replace this server`);
     }
     if (base !== null && index < base.image.lastCommand) {
       if (base.image.hasBytes) {
@@ -125,7 +122,7 @@ export class StoredReplica<V, R> {
       }
       const lost = `it had made entry ${base.image.lastCommand} durable`;
       const what = `the stored machine is at entry ${index}, but ${lost}`;
-      const otherwise = "replace this server by one with a new name and empty directories";
+      const otherwise = "replace this server by one with empty directories";
       throw new CodedError(
         "wrong-directory",
         `${what}: give it the machine's latest files; if they are lost, ${otherwise}`,

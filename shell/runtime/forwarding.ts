@@ -25,6 +25,7 @@ import {
 } from "../interfaces/server.ts";
 import { TransportError } from "../interfaces/services.ts";
 import { tagOfMessage } from "../participation/codes.ts";
+import { nameOf } from "../participation/names.ts";
 import { type AnswerPeer, CALL, isCall } from "../transport/request-handler.ts";
 import { Dismissed, NotServed, PeerRequests, QueueFull } from "../transport/requests.ts";
 import type { CallQueue } from "./call-queue.ts";
@@ -163,7 +164,8 @@ export class LeaderCalls {
   };
 }
 
-function unknownTo(leaderId: ServerId, name: unknown): Effect.Effect<never, Refused> {
+function unknownTo(leader: ServerId, name: unknown): Effect.Effect<never, Refused> {
+  const leaderId = nameOf(leader);
   const detail = `the leader ${leaderId} does not answer the call "${name}": upgrade it`;
   return Effect.fail(new Refused({ reason: "malformed", leaderId, detail }));
 }
@@ -175,7 +177,7 @@ function notTaken(
   overloaded: ReturnType<typeof makeOverloaded>,
 ): Effect.Effect<never, RequestError> {
   if (error instanceof QueueFull) return overloaded(leaderId);
-  return Effect.fail(new NotLeader({ leaderId }));
+  return Effect.fail(new NotLeader({ leaderId: nameOf(leaderId) }));
 }
 
 /** A request is never forwarded again: a server that does not lead says so. */
@@ -186,7 +188,9 @@ function answerTo(
 ): Effect.Effect<unknown> {
   const outcome = Effect.flatMap(route, ({ id, configuration, leaderId }) =>
     // A server that was removed still has its certificate.
-    isMember(configuration, peer) ? run(id) : Effect.fail(new NotLeader({ leaderId })),
+    isMember(configuration, peer)
+      ? run(nameOf(id))
+      : Effect.fail(new NotLeader({ leaderId: nameOf(leaderId) })),
   );
   const answer: Effect.Effect<typeof Answer.Type> = Effect.match(outcome, {
     onSuccess: (response) => {
@@ -324,7 +328,7 @@ function whenLost(
   let replacedMs = 0;
   let leaderlessMs = 0;
   const lost = poll.until(route, ({ leaderId, role, silentLeader }) => {
-    if (role === "stopped") return `the server stopped before ${asked} answered`;
+    if (role === "stopped") return `the server stopped before ${nameOf(asked)} answered`;
     if (leaderId === asked) {
       replacedMs = 0;
       leaderlessMs = 0;
@@ -332,7 +336,7 @@ function whenLost(
     else replacedMs += POLL_MS;
     const mayAnswer = replacedMs < GRACE_MS && leaderlessMs < LEADERLESS_MS;
     if (mayAnswer && silentLeader !== asked) return null;
-    return `the leader ${asked} was lost before it answered`;
+    return `the leader ${nameOf(asked)} was lost before it answered`;
   });
   return Effect.flatMap(lost, (message) => Effect.fail(new OutcomeUnknown({ message })));
 }
@@ -350,8 +354,9 @@ function isHandover(error: RequestError, before: Route, now: Status): boolean {
   // An early election may end soon. Any other pre-candidate has waited for a timeout already.
   if (now.role === "pre-candidate" && !before.expectsLeader) return false;
   if (now.lastIndex === 0) return false;
-  if (now.leaderId === null || now.leaderId !== before.leaderId) return true;
-  return now.term !== before.term || error.leaderId !== before.leaderId;
+  const asked = nameOf(before.leaderId);
+  if (now.leaderId === null || now.leaderId !== asked) return true;
+  return now.term !== before.term || error.leaderId !== asked;
 }
 
 /**

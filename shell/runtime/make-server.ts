@@ -43,6 +43,7 @@ import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
 import { MAX_HEADER_CHARS } from "../outcomes/sessions.ts";
 import { tagged } from "../participation/codes.ts";
+import { isLaterId, RESERVED_TEXT } from "../participation/names.ts";
 import type { Digested, Digesting } from "../replica/checkpoints.ts";
 import { Digester } from "../replica/digester.ts";
 import { rangeDigesting } from "../replica/range-digester.ts";
@@ -53,7 +54,7 @@ import { TransportStatus } from "../transport/settings.ts";
 import { CallQueue, MAX_OPEN } from "./call-queue.ts";
 import { forwardingProposals, LeaderCalls } from "./forwarding.ts";
 import { driverIoOf, receiverOf, type ServerMachine, serverMachineOf } from "./io.ts";
-import { membershipOf } from "./membership.ts";
+import { announceMove, membershipOf } from "./membership.ts";
 import { makeRuntime, type Runtime, wakeTimerOf } from "./runtime.ts";
 import { requestsTo, serverOf } from "./server-handle.ts";
 import { ServerSession } from "./session.ts";
@@ -161,6 +162,8 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
       log,
       wallClock,
       isChecked: transport.introduces === true,
+      takesLaterIds: transport.takesLaterIds === true && peerRegistry.identity !== undefined,
+      address: new Map(options.peers).get(options.id),
       isRecordHarmless: options.ignoresUnknownCommands === true,
       exclude: (why) => void offer({ kind: "excluded", why }),
       fail: (error) => runtime.run(fail(new StorageError(diagnose(error)))),
@@ -173,7 +176,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
   const subscriptions = new Subscriptions<S, R>(applied, kindOf(machine, Boolean(stored)));
   const driver: Driver<S, R> = new Driver(
     {
-      ...settingsOf(options, timing, transport, log),
+      ...settingsOf(admission?.ownId() ?? options.id, options, timing, transport, log),
       ...(peerRegistry && { peerRegistry }),
       ...(admission && { admission }),
       ...(reporting && { reporting }),
@@ -258,9 +261,11 @@ const runningServerOf = Effect.fnUntraced(function* <S, R>(
   const { ask } = requestsTo(driver(), inbox);
   const parts = { driver: driver(), ask, addresses, transport, electionTimeout, queue };
   const session = new ServerSession({ ...parts, fits }, calls);
+  const membership = membershipOf(parts, calls);
+  runtime.fork(announceMove(parts, membership));
   return {
     ...server,
-    ...membershipOf(parts, calls),
+    ...membership,
     session: () => session,
     metrics: metricsOf(server, status?.counters, writes),
   };
@@ -269,6 +274,7 @@ const runningServerOf = Effect.fnUntraced(function* <S, R>(
 /** Throws RangeError or TypeError for options with which no server starts. */
 export function assertValid<S, R>(options: ServerOptions<S, R>): void {
   kernelConfig(options.id, options.kernel);
+  if (isLaterId(options.id)) throw new RangeError(`id: ${RESERVED_TEXT}`);
   if (!(Symbol.iterator in Object(options.peers ?? [])))
     throw new TypeError("peers: expected a Map");
   const timingError = validateTiming(timingOf(options.timing));
@@ -313,12 +319,13 @@ function refusalToStart(error: StorageError): StorageError {
 
 /** The driver's settings, with defaults. */
 function settingsOf<S, R>(
+  id: ServerId,
   options: ServerOptions<S, R>,
   timing: Timing,
   transport: typeof Transport.Service,
   log: LogFunction,
 ) {
-  const given = kernelConfig(options.id, { ...kernelDefaults, ...options.kernel });
+  const given = kernelConfig(id, { ...kernelDefaults, ...options.kernel });
   const config = fittedTo(transport, withTiming(given, timing), log);
   const { maxCommandChars } = config;
   const withHeader = Math.min(maxCommandChars + MAX_HEADER_CHARS, Number.MAX_SAFE_INTEGER);

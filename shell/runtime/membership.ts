@@ -8,10 +8,8 @@ import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
 import { afterAttempt } from "../../state-machine/retry-rule.ts";
-import type { Driver } from "../driver/driver.ts";
-import { expectedName, isName, namesIn, reusedNameText } from "../driver/request-batcher.ts";
+import { namesIn } from "../driver/request-batcher.ts";
 import { refused } from "../driver/requests.ts";
-import type { AddressBook } from "../identity/address-book.ts";
 import { type IdentityRecord, recordCommand, recordOf } from "../identity/record.ts";
 import { FifoSemaphore } from "../interfaces/fifo-semaphore.ts";
 import {
@@ -25,38 +23,32 @@ import {
   removalText,
   type Status,
 } from "../interfaces/server.ts";
-import type { Transport } from "../interfaces/services.ts";
 import { ledgerCommand } from "../outcomes/ledger.ts";
 import { tagged } from "../participation/codes.ts";
-import type { CallQueue } from "./call-queue.ts";
+import { nameOf, withNames } from "../participation/names.ts";
 import { endingOf } from "./endings.ts";
 import type { LeaderCalls } from "./forwarding.ts";
-import { type Ask, changeMembers } from "./server-handle.ts";
+import {
+  type Change,
+  canonical,
+  conflictOf,
+  inputErrorOf,
+  isAt,
+  type MembershipParts,
+  withIds,
+} from "./member-rules.ts";
+import { changeMembers } from "./server-handle.ts";
 
-/** `id` is to be a member, and `old` none. A removal has only `old`. */
-interface Change extends Omit<MemberOptions, "waitMs"> {
-  readonly kind: "add" | "promote" | "remove" | "replace" | "move";
-  readonly id?: ServerId;
-  readonly address?: string;
-  readonly old?: ServerId;
-  /** An earlier attempt has added `id`. If another call has removed it since, that stands. */
-  readonly isAdded?: boolean;
-}
-
-/** The kernel has refused to promote a learner, which is so far. */
+/** Why a server does not serve as a voter yet, and how far it is. */
 interface Lag extends Pick<Refused, "reason" | "detail"> {
   readonly matchIndex: number;
   readonly lastIndex: number;
   readonly takesSnapshot: boolean;
-}
-
-export interface MembershipParts<S, R> {
-  readonly driver: Driver<S, R>;
-  readonly ask: Ask<S, R>;
-  readonly queue: CallQueue;
-  readonly addresses: AddressBook;
-  readonly transport: Transport["Service"];
-  readonly electionTimeout: number;
+  /** Leaders before release 0.5.0 send none of these. */
+  readonly appliedIndex?: number;
+  readonly hasDiverged?: boolean;
+  /** The call has not made it a learner. */
+  readonly isUnchanged?: boolean;
 }
 
 export function membershipOf<S, R>(parts: MembershipParts<S, R>, calls: LeaderCalls): Membership {
@@ -89,6 +81,24 @@ export function membershipOf<S, R>(parts: MembershipParts<S, R>, calls: LeaderCa
   };
 }
 
+/**
+ * A server that starts at another address than last time tells its cluster. Its peers dial that
+ * address only while it is connected, so after all had moved, none would find another.
+ */
+export const announceMove = Effect.fnUntraced(function* <S, R>(
+  { driver, transport, electionTimeout }: MembershipParts<S, R>,
+  { moveMember }: Membership,
+): Effect.fn.Return<void> {
+  const address = driver.admission?.movedTo;
+  if (address === undefined || /^(?:0\.0\.0\.0|\[::\]):/.test(address)) return;
+  if (canonical(transport, address) === null) return;
+  const move = moveMember(nameOf(driver.route.id), address, { mayShareAddress: true });
+  while (driver.status.removedAt === null) {
+    if (yield* Effect.isSuccess(move)) return driver.admission?.announced(address);
+    yield* Effect.sleep(electionTimeout);
+  }
+});
+
 const RETRY_MS = 50;
 
 const repeated = Effect.fnUntraced(function* <S, R>(
@@ -104,7 +114,7 @@ const repeated = Effect.fnUntraced(function* <S, R>(
       ? performance.now() - since >= ms
       : performance.now() - startedAt >= waitMs;
   let [answeredAt, progressAt, silentAt] = [startedAt, startedAt, Infinity];
-  let [matchIndex, isAdded, isInDoubt] = [0, false, false];
+  let [position, isAdded, isInDoubt] = [0, false, false];
   for (; ; yield* Effect.sleep(RETRY_MS)) {
     const result = yield* Effect.result(attempt({ ...change, isAdded }));
     let error: RequestError;
@@ -112,11 +122,13 @@ const repeated = Effect.fnUntraced(function* <S, R>(
       const lag = result.success;
       if (lag === null) return;
       answeredAt = performance.now();
-      if (lag.matchIndex > matchIndex || lag.takesSnapshot) progressAt = answeredAt;
-      matchIndex = Math.max(matchIndex, lag.matchIndex);
-      isAdded = change.kind !== "promote";
-      if (!isOver(progressAt, 3 * patienceMs)) continue;
-      if (isAdded) return yield* new OutcomeUnknown({ message: lagText(change, lag) });
+      const reached = lag.isUnchanged ? 0 : lag.matchIndex + (lag.appliedIndex ?? 0);
+      if (reached > position || lag.takesSnapshot) progressAt = answeredAt;
+      position = Math.max(position, reached);
+      isAdded ||= change.kind !== "promote" && !lag.isUnchanged;
+      if (!lag.hasDiverged && !isOver(progressAt, 3 * patienceMs)) continue;
+      if (isAdded && !lag.isUnchanged)
+        return yield* new OutcomeUnknown({ message: lagText(change, lag) });
       error = yield* Effect.flip(refused(lag.reason, driver.route, lag.detail));
     } else {
       error = result.failure;
@@ -148,70 +160,110 @@ const repeated = Effect.fnUntraced(function* <S, R>(
 
 /** No leader answers a server that it has removed. */
 function isOwnRemoval({ id, old, learner }: Change, own: Status): boolean {
-  if (old !== own.id || own.removedAt === null || own.lastIndex === 0) return false;
-  return id === undefined || own.configuration[learner ? "learners" : "voters"].includes(id);
+  if (old !== nameOf(own.id) || id === old || own.removedAt === null || own.lastIndex === 0)
+    return false;
+  return (
+    id === undefined || withNames(own.configuration)[learner ? "learners" : "voters"].includes(id)
+  );
 }
 
-function lagText({ id, address, old }: Change, { matchIndex, lastIndex }: Lag): string {
-  const has = `has ${matchIndex} of ${lastIndex} entries so far and did not catch up in time`;
-  const stays = `it stays a learner, which is sent the log${old ? `, and ${old} a voter` : ""}`;
+function lagText({ id, address, old }: Change, lag: Lag): string {
+  const has = `has ${lag.matchIndex} of ${lag.lastIndex} entries so far`;
+  const unfit = lag.reason === "not-caught-up" ? lag.detail : undefined;
+  const voter = old && old !== id ? `, and ${old} a voter` : "";
+  const stays = `it stays a learner, which is sent the log${voter}`;
   const look = `see that ${id} runs, is reached at ${address} and reaches the others`;
-  const advice = `${look}, then ask again or remove it`;
-  return `${id} was added as a learner, then: it ${has}: ${stays}; ${advice}`;
+  const advice = `${unfit ? `see the status of ${id}` : look}, then ask again or remove it`;
+  const why = unfit ?? `it ${has} and did not catch up in time`;
+  return `${id} was added as a learner, then: ${why}: ${stays}; ${advice}`;
 }
 
 /** One attempt at the leader. Null: all is done. A definite error has changed nothing. */
 const attemptAt = Effect.fnUntraced(function* <S, R>(
   parts: MembershipParts<S, R>,
-  change: Change,
+  asked: Change,
 ): Effect.fn.Return<Lag | null, RequestError> {
   const { driver, ask, addresses } = parts;
-  const { kind, id, address, old, learner, force = false, isAdded } = change;
   const members = yield* committedMembers(parts);
-  const error = inputErrorOf(parts, change) ?? conflictOf(parts, change, members);
+  const inputError = inputErrorOf(parts, asked);
+  const change = inputError === null ? withIds(parts, asked, members) : asked;
+  const error = inputError ?? conflictOf(parts, change, members);
   if (error !== null) return yield* refused("malformed", driver.route, error);
+  const { kind, id, address, old, learner, force = false, isAdded } = change;
   const { voters, learners } = members;
   const become = (voters: readonly ServerId[], learners: readonly ServerId[]): MemberChange =>
     changeMembers(driver, { voters, learners, force }, parts.electionTimeout, (wanted) =>
       ask((answer) => ({ kind: "propose-configuration", ...wanted, basedOn: members, answer })),
     );
-  if (id !== undefined && address !== undefined && !isAdded) {
+  const hasOtherName = (it: ServerId): boolean => nameOf(it) !== asked.id;
+  if (id !== undefined && address !== undefined) {
     const isNew = !isMember(members, id);
-    const isKnown = addresses.replicated(id) === address;
+    if (!isNew && asked.old === asked.id && !isAt(parts, id, address)) {
+      const detail = `${id} still runs at ${addresses.addressOf(id)}: stop that server first`;
+      return { ...lagOf(parts, id, { reason: "malformed", detail }), isUnchanged: true };
+    }
+    const isKnown = isAdded || addresses.replicated(id) === address;
     if (!isKnown) yield* replicate(parts, members, id, address);
     if (isNew) {
-      const added = become(voters, [...learners, id]);
+      const added = become(voters, [...learners.filter(hasOtherName), id]);
       yield* isKnown ? added : Effect.mapError(added, inDoubt(`the address of ${id} was stored`));
       if (learner && old === undefined) return null;
-      const rest = attemptAt(parts, { ...change, isAdded: true });
+      const rest = attemptAt(parts, { ...asked, isAdded: true });
       return yield* Effect.mapError(rest, inDoubt(`${id} was added as a learner`));
     }
   }
-  const promoted = learners.filter((it) => it === id && kind !== "move" && !learner);
-  if (promoted.length === 0 && (old === undefined || !isMember(members, old))) return null;
+  const voter = kind === "move" || learner ? undefined : id;
+  // A voter takes the place of the other directory of its name.
+  const stays = (it: ServerId): boolean =>
+    nameOf(it) !== nameOf(old ?? null) && (voter === undefined || it === voter || hasOtherName(it));
+  const promoted = learners.filter((it) => it === voter);
   const changed = become(
-    [...voters.filter((it) => it !== old), ...promoted],
-    learners.filter((it) => it !== old && !promoted.includes(it)),
+    [...voters.filter(stays), ...promoted],
+    learners.filter((it) => stays(it) && it !== voter),
   );
-  return yield* Effect.catch(
-    Effect.as(changed, null),
-    (error): Effect.Effect<Lag, RequestError> => {
-      if (error._tag !== "Refused") return Effect.fail(error);
-      const { reason, detail } = error;
-      const { peers, lastIndex } = driver.status;
-      const peer = peers.find((it) => promoted.includes(it.id));
-      if (!peer || (reason !== "silent" && reason !== "not-caught-up")) return Effect.fail(error);
-      const takesSnapshot = driver.requests.timeouts.takesSnapshot(peer);
-      const { matchIndex } = peer;
-      return Effect.succeed({
-        reason,
-        ...(detail && { detail }),
-        matchIndex,
-        lastIndex,
-        takesSnapshot,
-      });
-    },
-  );
+  if (voter === undefined || promoted.length === 0) {
+    const isChecked = id !== undefined && !force && (id === voter || asked.old === asked.id);
+    const lag = isChecked ? yield* whyNotServing(parts, id) : null;
+    if (lag === null && !namesIn(members).every(stays)) yield* changed;
+    return lag;
+  }
+  return yield* Effect.catch(Effect.as(changed, null), (error) => {
+    const isLag = error._tag === "Refused" && ["silent", "not-caught-up"].includes(error.reason);
+    return isLag ? Effect.succeed(lagOf(parts, voter, error)) : Effect.fail(error);
+  });
+});
+
+function lagOf<S, R>(
+  { driver }: MembershipParts<S, R>,
+  id: ServerId,
+  { reason, detail }: Pick<Lag, "reason" | "detail">,
+): Lag {
+  const { peers, lastIndex } = driver.status;
+  const peer = peers.find((it) => it.id === id);
+  const { matchIndex = 0, appliedIndex = 0, hasDiverged = false } = peer ?? {};
+  const takesSnapshot = peer !== undefined && driver.requests.timeouts.takesSnapshot(peer);
+  const progress = { matchIndex, appliedIndex, lastIndex, takesSnapshot, hasDiverged };
+  const why = hasDiverged ? driver.fitness.flawOf(id) : null;
+  if (why !== null) return { reason: "not-caught-up", detail: nameOf(why), ...progress };
+  return { reason, ...(detail && { detail }), ...progress };
+}
+
+/** That it is a member already is not enough: it may have lost its disk a moment ago. */
+const whyNotServing = Effect.fnUntraced(function* <S, R>(
+  parts: MembershipParts<S, R>,
+  id: ServerId,
+): Effect.fn.Return<Lag | null> {
+  const { fitness, route } = parts.driver;
+  if (id === route.id) return null;
+  const hasSpoken = fitness.listenTo(id);
+  for (let ms = 0; !hasSpoken() && ms < parts.electionTimeout; ms += RETRY_MS) {
+    yield* Effect.sleep(RETRY_MS);
+  }
+  const advice = "start it, and read its status";
+  const detail = hasSpoken() ? fitness.flawOf(id) : `${id} is a member, but is silent: ${advice}`;
+  if (detail === null) return null;
+  const reason = hasSpoken() ? "not-caught-up" : "silent";
+  return { ...lagOf(parts, id, { reason, detail }), isUnchanged: true };
 });
 
 /** No failure is definite after something was `done`. */
@@ -219,7 +271,7 @@ export function inDoubt(done: string): (error: { readonly message: string }) => 
   return (error) =>
     error instanceof OutcomeUnknown
       ? error
-      : new OutcomeUnknown({ message: `${done}, then: ${error.message}` });
+      : new OutcomeUnknown({ message: `${nameOf(done)}, then: ${error.message}` });
 }
 
 /** After the read, this leader has applied all earlier changes and records. */
@@ -229,7 +281,7 @@ const committedMembers = Effect.fnUntraced(function* <S, R>({
 }: MembershipParts<S, R>): Effect.fn.Return<Configuration, RequestError> {
   yield* ask<S>((answer) => ({ kind: "read", answer }));
   const { role, leaderId } = driver.route;
-  if (role !== "leader") return yield* new NotLeader({ leaderId });
+  if (role !== "leader") return yield* new NotLeader({ leaderId: nameOf(leaderId) });
   return driver.settledMembers ?? (yield* refused("change-in-progress", driver.route));
 });
 
@@ -255,79 +307,4 @@ function replicate<S, R>(
     : (recordOf(ledgerCommand("none", { kind: "checkpoint" })) as IdentityRecord);
   const command = recordCommand({ ...record, addresses });
   return ask<R>((answer) => ({ kind: "propose", command, isRecord: true, answer }));
-}
-
-/** Credentials carry all names and addresses, several times a second. */
-const MAX_CHARS = 300;
-
-function canonical(transport: Transport["Service"], address: unknown): string | null {
-  if (typeof address !== "string" || !isName(address) || address.length > MAX_CHARS) return null;
-  return transport.canonicalAddress ? transport.canonicalAddress(address) : address;
-}
-
-const NEEDS: Readonly<Record<Change["kind"], readonly ("old" | "id" | "address")[]>> = {
-  add: ["id", "address"],
-  promote: ["id"],
-  remove: ["old"],
-  replace: ["old", "id", "address"],
-  move: ["id", "address"],
-};
-
-/** What is wrong with a change, whoever the members are; null if nothing is. */
-function inputErrorOf<S, R>({ transport }: MembershipParts<S, R>, change: Change): string | null {
-  if (!Object.hasOwn(NEEDS, change.kind)) return `${change.kind} is no change of a member`;
-  for (const field of ["old", "id", "address"] as const) {
-    const value = change[field];
-    if (value === undefined && !NEEDS[change.kind].includes(field)) continue;
-    if (field === "address" && canonical(transport, value) === null) {
-      const got = typeof value === "string" ? `, got "${value.slice(0, MAX_CHARS)}"` : "";
-      return `the address of ${change.id}: expected a text such as "10.0.0.4:9101"${got}`;
-    }
-    if (value === undefined || !isName(value)) return expectedName(value);
-    if (value.length > MAX_CHARS) return `a name has at most ${MAX_CHARS} characters`;
-  }
-  const flags = ["learner", "force", "mayShareAddress"] as const;
-  const flag = flags.find((it) => typeof change[it] !== "boolean");
-  if (flag !== undefined) return `${flag}: expected true or false`;
-  return change.id === change.old ? `${change.id} cannot replace itself` : null;
-}
-
-/** Why `members` cannot be changed in this way; null if they can be, or have been. */
-function conflictOf<S, R>(
-  { driver, addresses, transport }: MembershipParts<S, R>,
-  { kind, id, address, old, learner, isAdded, mayShareAddress }: Change,
-  members: Configuration,
-): string | null {
-  const { voters, learners } = members;
-  const wasRemoved = (it: ServerId): boolean => driver.requests.members.wasRemoved(it);
-  if (old !== undefined && !isMember(members, old)) {
-    const isDone = id === undefined || (learner ? learners : voters).includes(id);
-    if (!isDone || !wasRemoved(old)) return `${old} is not a member`;
-  } else if (old !== undefined && id !== undefined) {
-    if (voters.includes(id)) return `${id} is a voter already: remove ${old} instead`;
-    if (learners.includes(old) !== learner)
-      return `${old} is a ${learner ? "voter" : "learner"}: give the option learner: ${!learner}`;
-  } else if (voters.length === 1 && voters[0] === old) {
-    return `${old} is the only voter: it cannot be removed`;
-  }
-  if (id === undefined) return null;
-  if (!isMember(members, id)) {
-    if (kind === "promote" || kind === "move" || isAdded) return `${id} is not a member`;
-    if (wasRemoved(id)) return reusedNameText(id);
-    const own = driver.route.id;
-    if (transport.canonicalAddress && addresses.addressOf(own)?.endsWith(":0"))
-      return `${own} has port 0, so ${id} could not reach it: start ${own} with a fixed port`;
-  }
-  if (address === undefined || isAdded) return null;
-  const isAt = (member: ServerId): boolean =>
-    addresses.addressOf(member) === address ||
-    (addresses.addressOf(member) ?? "")
-      .split(",")
-      .some((it) => canonical(transport, it) === canonical(transport, address));
-  if (isMember(members, id) && isAt(id)) return null;
-  const present = isMember(members, id) && kind !== "move" && addresses.addressOf(id);
-  if (present) return `${id} is a member already, at ${present}: moveMember changes its address`;
-  const other = namesIn(members).find((it) => it !== old && isAt(it));
-  const isTaken = other !== undefined && transport.canonicalAddress && !mayShareAddress;
-  return isTaken ? `${address} is the address of ${other}` : null;
 }

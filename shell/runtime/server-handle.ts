@@ -2,17 +2,24 @@ import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Driver } from "../driver/driver.ts";
+import { namesIn } from "../driver/request-batcher.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
-import { copyOf } from "../interfaces/copies.ts";
-import { type InnerServer, type Internals, proposeBy } from "../interfaces/internals.ts";
+import {
+  type InnerServer,
+  type Internals,
+  proposeBy,
+  type Route,
+} from "../interfaces/internals.ts";
 import {
   type MembersWanted,
+  type PeerStatus,
   Refused,
   type RequestError,
   type Status,
 } from "../interfaces/server.ts";
 import type { Timing } from "../interfaces/timers.ts";
+import { idsOf, nameOf, withNames } from "../participation/names.ts";
 import type { Runtime } from "./runtime.ts";
 
 /** Gives the driver a request, and waits for its answer. */
@@ -71,18 +78,48 @@ export function serverOf<S, R>(
     stale: Effect.sync(() => driver.machineState),
     subscribe: (options) => subscriptions.stream(options),
     changeMembers: (wanted) =>
-      changeMembers(driver, wanted, electionTimeout, (members) =>
-        ask((answer) => ({ kind: "propose-configuration", ...members, answer })),
+      Effect.suspend(() =>
+        changeMembers(driver, withIds(wanted, driver.route), electionTimeout, (members) =>
+          ask((answer) => ({ kind: "propose-configuration", ...members, answer })),
+        ),
       ),
-    transfer: (to) => ask((answer) => ({ kind: "transfer-leadership", to, answer })),
+    transfer: (to) =>
+      ask((answer) => ({
+        kind: "transfer-leadership",
+        to: idsIn(driver.route, to)[0] ?? to,
+        answer,
+      })),
     takeSnapshot: Effect.map(
       ask<Snapshot>((answer) => ({ kind: "take-snapshot", answer })),
-      (snapshot) => copyOf(snapshot),
+      (snapshot) => ({ ...snapshot, configuration: withNames(snapshot.configuration) }),
     ),
-    status: Effect.sync(() => driver.status),
+    status: Effect.sync(() => statusWithNames(driver.status)),
     counters: Effect.sync(() => driver.counters),
     failed: Deferred.await(failed),
   };
+}
+
+/** While a voter's new directory catches up, its name is a learner too. `peers` has that one. */
+function statusWithNames(status: Status): Status {
+  const isLatest = ({ id }: PeerStatus): boolean => (idsIn(status, nameOf(id)).at(-1) ?? id) === id;
+  return {
+    ...status,
+    id: nameOf(status.id),
+    leaderId: nameOf(status.leaderId),
+    configuration: withNames(status.configuration),
+    peers: status.peers.filter(isLatest).map((it) => ({ ...it, id: nameOf(it.id) })),
+  };
+}
+
+function idsIn({ configuration }: Route, name: ServerId): readonly ServerId[] {
+  return idsOf(name, namesIn(configuration));
+}
+
+/** Of two ids with one name, the earlier is the voter. What is no array is rejected later. */
+function withIds({ voters, learners, force = false }: MembersWanted, route: Route): MembersWanted {
+  const ids = (names: readonly ServerId[], at: number): readonly ServerId[] =>
+    Array.isArray(names) ? Array.from(names, (it) => idsIn(route, it).at(at) ?? it) : names;
+  return { voters: ids(voters, 0), learners: ids(learners, -1), force };
 }
 
 const POLL_MS = 10;
@@ -92,6 +129,7 @@ const CATCH_UP_MS = 100;
  * A change of members, which waits out the moments in which the server itself is in the way.
  * A new voter's incarnation is bound within moments of its first connection: that may take
  * `bindingMs`. Such a record can put a learner that had caught up behind, for one round trip.
+ * Its report that it has applied its log may take `bindingMs` too.
  */
 export const changeMembers = Effect.fnUntraced(function* <S, R>(
   driver: Driver<S, R>,
@@ -99,20 +137,24 @@ export const changeMembers = Effect.fnUntraced(function* <S, R>(
   bindingMs: number,
   propose: (members: Required<MembersWanted>) => Effect.Effect<void, RequestError>,
 ): Effect.fn.Return<void, RequestError> {
-  const { force = false } = wanted;
-  const voters = ownList(wanted.voters);
-  const change = propose({ voters, learners: ownList(wanted.learners), force });
+  const { voters, learners, force = false } = wanted;
+  const change = propose({ voters, learners, force });
   if (force || !Array.isArray(voters)) return yield* change;
   let giveUpAt = CATCH_UP_MS;
   for (let waited = 0; ; waited += POLL_MS) {
     if (driver.awaitsIdentityOf(voters)) {
-      const leaderId = driver.status.id;
+      const leaderId = nameOf(driver.status.id);
       if (waited >= bindingMs) return yield* new Refused({ reason: "not-caught-up", leaderId });
       giveUpAt += POLL_MS;
     } else {
       const error = yield* Effect.catch(Effect.as(change, null), Effect.succeed);
       if (error === null) return;
-      if (waited >= giveUpAt || !isBriefLag(error, driver.status, voters)) return yield* error;
+      const awaitsReport = error._tag === "Refused" && error.detail !== undefined;
+      if (
+        waited >= giveUpAt + (awaitsReport ? bindingMs : 0) ||
+        !isBriefLag(error, driver.status, voters)
+      )
+        return yield* error;
     }
     yield* Effect.sleep(POLL_MS);
   }
@@ -122,10 +164,5 @@ function isBriefLag(error: RequestError, status: Status, voters: readonly Server
   if (error._tag !== "Refused" || error.reason !== "not-caught-up") return false;
   return status.peers
     .filter(({ id }) => voters.includes(id) && status.configuration.learners.includes(id))
-    .every(({ mode }) => mode === "replicate");
-}
-
-/** A defensive copy. A value that is no array is rejected later. */
-function ownList(names: readonly ServerId[]): readonly ServerId[] {
-  return Array.isArray(names) ? [...names] : names;
+    .every(({ mode, hasDiverged }) => mode === "replicate" && !hasDiverged);
 }

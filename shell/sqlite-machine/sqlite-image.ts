@@ -13,7 +13,7 @@ import type { SqliteFile } from "./sqlite-file.ts";
 import { positionOf, SET_OWNER } from "./sqlite-tables.ts";
 
 const BYTES_A_STEP = 1 << 22;
-const REPLACE_THIS = "replace this server by one with a new name and empty directories";
+const REPLACE_THIS = "replace this server by one with empty directories";
 const REPLACE_MAKER = "replace the server that has made it, or use another backup";
 
 export async function* capture(file: SqliteFile): AsyncGenerator<Uint8Array> {

@@ -35,7 +35,7 @@ export class Damaged extends CodedError {
 export const REPLACE: Diagnosis = advise(
   "damaged-data",
   "do not start this server from it: remove the server from its cluster, " +
-    `and add a new one with a new name and an empty directory; ${RESTORE}`,
+    `and add a new one with an empty directory; ${RESTORE}`,
 );
 export const OTHER_RELEASE: Diagnosis = advise("wrong-release", "use the version that wrote it");
 export const OTHER_PATH: Diagnosis = advise("wrong-directory", "check the path of the directory");

@@ -1,7 +1,7 @@
 /**
  * The file `peers.json`: the incarnation of a data directory, its cluster's identity, and the peer
  * registry. Format 2 adds fields to the first, which had no number. Earlier releases keep the
- * fields that they do not know.
+ * fields that they do not know. Format 3 locks them out of a cluster in which a name has returned.
  */
 
 import { randomUUID } from "node:crypto";
@@ -23,10 +23,11 @@ import { unlessThrows } from "../interfaces/error-message.ts";
 import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
 import { replaceAdvice } from "../participation/messages.ts";
+import { isLaterId } from "../participation/names.ts";
 import { advise, fail, OTHER_RELEASE, withErrorContext } from "./errors.ts";
 import { openNew, replaceFile, syncPath } from "./files.ts";
 
-const FORMAT = 2;
+const FORMAT = 3;
 /** High-water marks rise with every write of a peer. They are stored this often, in ms. */
 const FLUSH_INTERVAL_MS = 500;
 
@@ -124,7 +125,8 @@ class IdentityFile {
 }
 
 function lineOf(contents: Contents): string {
-  const text = JSON.stringify({ ...contents, format: FORMAT });
+  const ids = [contents.id ?? "", ...Object.keys(contents.cluster?.incarnations ?? {})];
+  const text = JSON.stringify({ ...contents, format: ids.some(isLaterId) ? FORMAT : 2 });
   return `${checksumOf(text)} ${text}\n`;
 }
 

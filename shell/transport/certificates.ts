@@ -6,6 +6,7 @@ import * as Schedule from "effect/Schedule";
 import type { ServerId } from "../../kernel/index.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { TransportError } from "../interfaces/services.ts";
+import { nameOf } from "../participation/names.ts";
 import type { TlsOptions } from "./options.ts";
 
 const DAY = 86_400_000;
@@ -178,7 +179,7 @@ export function validateIdentity(
   cluster: string,
   id: ServerId,
 ): string | null {
-  const expected = identityUri(cluster, id);
+  const expected = identityUri(cluster, nameOf(id));
   if (names === undefined || names === "")
     return `it has no alternative names: ${expected} is expected`;
   // Node quotes a name that could look like several. Our names never need that.

@@ -21,7 +21,7 @@ import {
   type Purpose,
   RefusalSchema,
 } from "./schema.ts";
-import type { PeerCheck, Settings } from "./settings.ts";
+import { type PeerCheck, type Settings, senderOf } from "./settings.ts";
 
 /** The maximum size of a hello or a refusal. */
 export const MAX_HANDSHAKE_BYTES = 4_096;
@@ -60,7 +60,7 @@ export function dial(
   purpose: Purpose,
   onWelcome: (welcome: Greeting) => void = () => {},
 ): Effect.Effect<Socket, TransportError, Scope.Scope> {
-  const { counts, limits, id: from, cluster } = settings;
+  const { counts, limits, cluster } = settings;
   const fail: Fail = (kind, why, codes) => {
     counts.add(`handshake_failures_${kind}`);
     return new TransportError({ message: `${peer} at ${address}: ${why}`, ...codes });
@@ -81,7 +81,7 @@ export function dial(
       const pings = purpose === "snapshots" ? {} : { pingMs: pingIntervalMs(settings) };
       const blocks = purpose === "messages" && { blocks: true };
       const optional = { ...ownAddress, ...timing, ...known, ...pings, ...blocks };
-      const hello: Hello = { cluster, from, to: peer, purpose, ...optional };
+      const hello: Hello = { cluster, from: senderOf(settings), to: peer, purpose, ...optional };
       const connected = settings.tls === null ? "connect" : "secureConnect";
       return Effect.map(greet(socket, connected, hello, fail, settings.peerCheck), onWelcome);
     }),

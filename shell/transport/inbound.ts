@@ -9,6 +9,7 @@ import { LogThrottle } from "../interfaces/log.ts";
 import type { OutcomeReport, ReplicaReport } from "../interfaces/replica-report.ts";
 import type { Receiver } from "../interfaces/services.ts";
 import type { ErrorCode } from "../participation/codes.ts";
+import { nameOf, numberOf } from "../participation/names.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decode, decoderOf, encode, messageInBlock } from "./codec.ts";
 import { ConnectionSlots } from "./connection-slots.ts";
@@ -22,7 +23,7 @@ import {
   HelloSchema,
   ReportSchema,
 } from "./schema.ts";
-import { contextOptions, type Settings } from "./settings.ts";
+import { contextOptions, type Settings, senderOf } from "./settings.ts";
 
 const readHello = decoderOf(HelloSchema);
 const readCredentials = decoderOf(CredentialsSchema);
@@ -236,14 +237,21 @@ export class Inbound {
     if (hello.cluster !== cluster) {
       return { kind: "cluster", why: `this is cluster ${cluster}, not ${hello.cluster}` };
     }
-    if (hello.to !== id) return { kind: "receiver", why: `this is ${id}, not ${hello.to}` };
-    if (hello.from === id) return { kind: "identity", why: `${id} is this server itself` };
+    if (nameOf(hello.to) !== id) return { kind: "receiver", why: `this is ${id}, not ${hello.to}` };
+    if (nameOf(hello.from) === id) return { kind: "identity", why: `${id} is this server itself` };
     if (socket instanceof TLSSocket) {
       const names = socket.getPeerCertificate().subjectaltname;
       const why = validateIdentity(names, cluster, hello.from);
       if (why !== null) return { kind: "identity", why: `the certificate: ${why}` };
     }
     const { peerCheck, timeouts } = this.settings;
+    const own = peerCheck.ownId(id) ?? hello.to;
+    if (numberOf(own) < numberOf(hello.to)) {
+      const advice = "start it with its latest one, or with an empty one";
+      const why = `${id} runs on a data directory that was replaced: ${advice}`;
+      return { kind: "receiver", why, code: "wrong-directory" };
+    }
+    if (own !== hello.to) return { kind: "receiver", why: `${id} has a later data directory now` };
     const { electionTimeout = Infinity } = hello;
     if (timeouts !== null && electionTimeout < timeouts.least) {
       const found = `${hello.from} has an election timeout of ${electionTimeout} ms`;
@@ -353,9 +361,9 @@ export class MessageFilter {
     // The kernel checks messages too. But the host journals and stores them before that.
     if (validateMessage(value) !== null) return "malformed";
     const message = value as Message;
-    const { id, limits } = this.settings;
+    const { limits } = this.settings;
     if (message.from !== peer) return "wrong_sender";
-    if (message.to !== id) return "wrong_receiver";
+    if (message.to !== senderOf(this.settings)) return "wrong_receiver";
     if (message.term - this.highestTerm > limits.maxTermJump) return "term_jump";
     this.sent(message.term);
     return message;

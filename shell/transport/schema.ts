@@ -32,6 +32,7 @@ const Data = Schema.Struct({
   found: Count,
   writes: Count,
   earlier: Schema.optionalKey(Runs),
+  takesLaterIds: Schema.optionalKey(Schema.Boolean),
 });
 
 const credentials = {
@@ -52,6 +53,8 @@ const credentials = {
       backup: Schema.optionalKey(Short),
       promised: Schema.optionalKey(Short),
       founding: Schema.optionalKey(Schema.String.check(Schema.isMaxLength(64))),
+      receiver: Schema.optionalKey(Name),
+      awaitsId: Schema.optionalKey(Schema.Boolean),
       isPartial: Schema.optionalKey(Schema.Boolean),
       seen: Schema.optionalKey(Data),
       marks: Schema.optionalKey(Schema.Array(Data).check(Schema.isMaxLength(64))),

@@ -63,6 +63,11 @@ export function settingsOf(options: TransportOptions): Settings {
   };
 }
 
+/** The id under which this server speaks. */
+export function senderOf({ id, peerCheck }: Settings): ServerId {
+  return peerCheck.ownId(id) ?? id;
+}
+
 /** Prepares certificates for use. Throws an Error that names what is wrong with them. */
 export function tlsSettingsOf(tls: TlsOptions, cluster: string, id: ServerId): TlsSettings {
   const error = validateReplacement(tls, Date.now());
@@ -89,6 +94,12 @@ export class PeerCheck {
   constructor(receiver: Partial<Receiver>) {
     this.receiver = receiver;
     this.peerRegistry = memberOf(receiver, "peerRegistry");
+  }
+
+  /** As `PeerAdmission.ownId`. */
+  ownId(name: ServerId): ServerId | null {
+    const { admission } = this.receiver;
+    return admission?.ownId ? admission.ownId() : name;
   }
 
   greeting(peer: ServerId): Greeting {

@@ -14,6 +14,7 @@ import { type Receiver, Transport, TransportError } from "../interfaces/services
 import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import { withStartCheck } from "../interfaces/starting.ts";
 import { tagged } from "../participation/codes.ts";
+import { idsOf } from "../participation/names.ts";
 import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
 import { Inbound, MessageFilter, messagesTo } from "./inbound.ts";
 import {
@@ -29,6 +30,7 @@ import {
   contextOptions,
   PeerCheck,
   type Settings,
+  senderOf,
   settingsOf,
   TransportStatus,
   tlsSettingsOf,
@@ -72,7 +74,7 @@ class TcpTransport {
   private readonly outbound = new Map<ServerId, readonly [Outbound, Fiber.Fiber<never>]>();
   /** Since when messages to each peer have lacked an address; infinite once that is logged. */
   private readonly unaddressed = new Map<ServerId, number>();
-  private readonly channels = new Map<ServerId, RequestChannel>();
+  private readonly channels = new Map<string, RequestChannel>();
   private readonly answers: RequestHandler;
   private running: Running | null = null;
   private wasStarted = false;
@@ -91,6 +93,7 @@ class TcpTransport {
     return Context.make(Transport, {
       owner: { cluster, server: id },
       introduces: true,
+      takesLaterIds: true,
       maxMessageBytes: maxMessageBytesOf(limits),
       start: withStartCheck(this.start, this.checkPort()),
       send: this.send,
@@ -229,18 +232,27 @@ class TcpTransport {
     return this.outbound.get(peer)?.[0].at || this.addresses.get(peer);
   }
 
-  readonly ask: typeof PeerRequests.Service.ask = (peer, request) =>
+  /** A request may go to a name. It is for the id of that name which answers. */
+  private idFor(name: ServerId): ServerId {
+    const isUp = (id: ServerId): boolean => this.outbound.get(id)?.[0].isConnected === true;
+    return isUp(name) ? name : (idsOf(name, this.outbound.keys()).findLast(isUp) ?? name);
+  }
+
+  readonly ask: typeof PeerRequests.Service.ask = (asked, request) =>
     Effect.suspend(() => {
+      const peer = this.idFor(asked);
+      // A blank server may have opened a channel before it got its id.
+      const key = `${senderOf(this.settings)} ${peer}`;
       const address = this.addressOf(peer);
       if (this.running === null || address === undefined) {
         return Effect.fail(new TransportError({ message: `${peer}: no address is known` }));
       }
-      const known = this.channels.get(peer);
+      const known = this.channels.get(key);
       if (known !== undefined) return known.ask(request);
       const heardAt = (): number => this.outbound.get(peer)?.[0].heardAt ?? 0;
       const channel = new RequestChannel(this.settings, heardAt);
-      this.channels.set(peer, channel);
-      const forget = Effect.sync(() => this.channels.delete(peer));
+      this.channels.set(key, channel);
+      const forget = Effect.sync(() => this.channels.delete(key));
       this.running.fork(Effect.ensuring(channel.run(peer, address), forget));
       return channel.ask(request);
     });

@@ -1,6 +1,7 @@
 /** The calls of clients and operators. Each answer is compared with what has really happened. */
 import type { ServerId } from "../../kernel/index.ts";
 import type { MembersWanted } from "../../shell/index.ts";
+import { nameOf, withNames } from "../../shell/participation/names.ts";
 import type { Settled } from "../world/guest.ts";
 import { membersText } from "./committed-log.ts";
 import type { Computer } from "./computer.ts";
@@ -94,7 +95,7 @@ export function* transfer(run: ServerRun, to: ServerId): Script<boolean> {
   const { stage, log } = run.site;
   const before = run.kernel.state?.currentTerm ?? 0;
   const check = (): void => {
-    if ([...log.leaders].some(([term, id]) => term > before && id === to)) return;
+    if ([...log.leaders].some(([term, id]) => term > before && nameOf(id) === to)) return;
     stage.find("Answers Are True", `${run.id} has handed over to ${to}, which did not lead`);
   };
   stage.trace(`${run.id} is asked to hand leadership to ${to}`, "leadership transfers");
@@ -106,7 +107,8 @@ export function* changeMembers(run: ServerRun, wanted: MembersWanted): Script<bo
   const text = membersText({ ...wanted, outgoingVoters: [] });
   const before = log.configurations.length;
   const check = (): void => {
-    if (log.configurations.slice(before).some((it) => membersText(it.members) === text)) return;
+    if (log.configurations.slice(before).some((it) => membersText(withNames(it.members)) === text))
+      return;
     stage.find("Answers Are True", `${run.id} has changed to ${text}, but that is not committed`);
   };
   return yield* run.ask("changeMembers", (it) => it.changeMembers(wanted), check);

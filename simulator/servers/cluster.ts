@@ -4,6 +4,7 @@
  */
 import type { Configuration, LogIndex, ServerId } from "../../kernel/index.ts";
 import { checksumOf } from "../../shell/interfaces/checksum.ts";
+import { withNames } from "../../shell/participation/names.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Machine, MachineChecker } from "../machine-checker.ts";
 import { Network } from "../world/network.ts";
@@ -84,9 +85,9 @@ export abstract class Cluster {
   /** The servers that the operator has not retired. */
   abstract get ids(): readonly ServerId[];
 
-  /** As last committed. */
+  /** As last committed, by name. */
   get members(): Configuration {
-    return this.log.membersAt(this.log.lastIndex);
+    return withNames(this.log.membersAt(this.log.lastIndex));
   }
 
   addresses(ids: readonly ServerId[]): Map<ServerId, string> {

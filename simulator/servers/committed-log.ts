@@ -2,6 +2,7 @@
 import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import { recordOf } from "../../shell/identity/record.ts";
 import { type Judge, ledgerRecordOf, verdictOf } from "../../shell/outcomes/ledger.ts";
+import { nameOf } from "../../shell/participation/names.ts";
 import { type Call, callOf, sentOf } from "./envelope.ts";
 import type { Stage } from "./stage.ts";
 
@@ -16,6 +17,8 @@ export class CommittedLog {
   /** The cluster has begun after this entry. */
   readonly start: LogIndex;
   readonly leaders: Map<Term, ServerId> = new Map();
+  /** The volume with which each id has voted, or has stored entries as a voter. */
+  readonly volumes: Map<ServerId, symbol> = new Map();
   readonly calls: Map<LogIndex, Call> = new Map();
   /** Where each call is, by its number. */
   readonly places: Map<number, LogIndex> = new Map();
@@ -73,6 +76,10 @@ export class CommittedLog {
     return this.start > 0 || records.some((it) => it?.kind === "opening" && it.version > version);
   }
 
+  leaderOf(term: Term): ServerId | null {
+    return nameOf(this.leaders.get(term) ?? null);
+  }
+
   leads(id: ServerId, term: Term): void {
     const known = this.leaders.get(term);
     if (known === id) return;
@@ -109,7 +116,8 @@ export class CommittedLog {
       this.configurations.push({ index, members: payload.configuration });
     }
     const record = payload.kind === "command" ? recordOf(payload.command) : null;
-    for (const [id, at] of Object.entries(record?.addresses ?? {})) this.addresses.set(id, at);
+    for (const [id, at] of Object.entries(record?.addresses ?? {}))
+      this.addresses.set(nameOf(id), at);
     const call = payload.kind === "command" ? this.#callToRun(payload.command) : null;
     if (call === null) return;
     const earlier = this.places.get(call.number);

@@ -43,6 +43,8 @@ export class Computer {
   /** Its option `listen`. */
   listen: string | null = null;
   joins = false;
+  /** The operator is bringing its name back with an empty disk. */
+  isReturning = false;
   isEarlier: boolean;
   mistake: Mistake | null = null;
   /** How many faults and procedures keep it from starting. */

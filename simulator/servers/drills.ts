@@ -6,6 +6,7 @@ import { File } from "../world/disk.ts";
 import type { Computer } from "./computer.ts";
 import { type FaultContext, skip, untilBack } from "./faults.ts";
 import { commitNote, healthy } from "./health.ts";
+import { bringBack } from "./membership.ts";
 import { amongFaults, backlog, catchUp, isSpare, loseInChanges, outage } from "./outages.ts";
 import { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
@@ -74,6 +75,22 @@ function* putBackOldCopy(fault: FaultContext): Script {
   for (const other of site.computers)
     if (other !== target && chance.happens(0.3)) other.end("kill");
   yield* startOn(fault, copy);
+}
+
+/** One or two servers lose their disks at once, or one leaves and is added again. */
+function* returnNames(fault: FaultContext): Script {
+  const { stage, site, target, chance } = fault;
+  const { voters } = site.members;
+  if (voters.length < 3 || !site.options.replicatesAddresses) return skip(fault);
+  for (let left = chance.pick([1, 2, 3]); left > 0; left--) {
+    yield* leaveMarks(fault);
+    const lost = new Set([chance.pick(site.computers), ...(voters.length >= 5 ? [target] : [])]);
+    if (lost.size > 1) stage.count("two empty disks at once");
+    for (const computer of lost) computer.joins = chance.happens(0.5);
+    const leaves = lost.size === 1 && chance.happens(0.3);
+    const returns = [...lost].map((it) => bringBack(site, it, chance, leaves));
+    yield* stage.together([...returns, amongFaults(fault)]);
+  }
 }
 
 /** Runs the servers of `elsewhere` until they have written, and stops them. */
@@ -162,6 +179,7 @@ export const DRILLS: Readonly<
   Record<Exclude<DrillKind, "lost-majority">, (it: FaultContext) => Script>
 > = {
   "lost-disk": loseDisks,
+  "returning-name": returnNames,
   "old-copy": putBackOldCopy,
   "stray-copy": runStrayCopy,
   "foreign-disk": mountForeignDisk,

@@ -1,9 +1,11 @@
 /** Stands between one run of a shell and its kernel, and checks the theorem's assumptions. */
 import {
+  configurationOf,
   type Durable,
   durableAfter,
   type Effect,
   type Event,
+  isVoter,
   type KernelConfig,
   type LogIndex,
   recover,
@@ -133,6 +135,7 @@ export class KernelWatch implements KernelCode {
     const { role, currentTerm } = result.state;
     this.state = result.state;
     if (currentTerm > 0) this.#log.hasTerm = true;
+    if (currentTerm > 0) this.#checkVolume(result.state);
     if (role.kind === "leader") {
       this.#takesPart();
       this.#log.leads(this.#id, currentTerm);
@@ -178,6 +181,20 @@ export class KernelWatch implements KernelCode {
     this.mayApply = Math.max(this.mayApply, barrier.applies);
     this.writes++;
     if (barrier.isCut) this.onCut();
+  }
+
+  /** The theorem rests on this. */
+  #checkVolume(state: State): void {
+    // A foreign disk has votes of its own cluster. `#takesPart` sees that it stays out of this one.
+    if (
+      this.hasWrongDisk ||
+      (state.votedFor === null && !isVoter(configurationOf(state), this.#id))
+    )
+      return;
+    const { origin } = this.#volume;
+    const first = this.#log.volumes.get(this.#id) ?? origin;
+    this.#log.volumes.set(this.#id, first);
+    if (first !== origin) this.#breaks("votes from a second disk");
   }
 
   #takesPart(): void {

@@ -53,7 +53,7 @@ export class Listeners {
 
   onLeader(leader: ServerId | null, term: Term): void {
     this.#leader = leader;
-    if (leader === null || this.#run.site.log.leaders.get(term) === leader) return;
+    if (leader === null || this.#run.site.log.leaderOf(term) === leader) return;
     this.#lies(`tells onLeader that ${leader} leads term ${term}`);
   }
 
@@ -82,7 +82,7 @@ export class Listeners {
     const { site, id, status } = this.#run;
     this.#work = { signal, term };
     const isCaughtUp = site.log.at(status?.appliedIndex ?? 0)?.term === term;
-    if (site.log.leaders.get(term) === id && isCaughtUp) return;
+    if (site.log.leaderOf(term) === id && isCaughtUp) return;
     this.#lies(`calls whileLeader before it leads term ${term} with all earlier entries`);
   }
 

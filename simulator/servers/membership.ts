@@ -1,15 +1,17 @@
 /** The operator's procedures that change the members. Each goes on until it is committed. */
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import type { Chance } from "../../lib/tables/chance.ts";
+import { namesIn } from "../../shell/driver/request-batcher.ts";
 import type { CallOptions, MembersWanted } from "../../shell/index.ts";
+import { idsOf, nameOf } from "../../shell/participation/names.ts";
 import { changeMembers, takeSnapshot } from "./calls.ts";
 import { membersText } from "./committed-log.ts";
-import type { Computer } from "./computer.ts";
+import { Computer } from "./computer.ts";
 import type { Server } from "./outer-machine.ts";
 import { type CallName, tagOf } from "./rejections.ts";
 import type { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
-import { DATA } from "./volume.ts";
+import { DATA, emptyVolume, type Volume } from "./volume.ts";
 
 const PAUSE_MS = 100;
 /** A cluster grows by at most so many servers. */
@@ -82,7 +84,7 @@ function add(site: Site, id: ServerId, learner: boolean): Script {
 /** Which member has not stored the replicated address of another; undefined if all have. */
 export function lackingAddress({ computers, members, log }: Site): string | undefined {
   for (const { id, volume } of computers.filter((it) => isMember(members, it.id))) {
-    const stored = String(volume.disk.fileAt(`${DATA}/peers.json`)?.bytes);
+    const stored = nameOf(String(volume.disk.fileAt(`${DATA}/peers.json`)?.bytes));
     for (const [peer, address] of log.addresses) {
       if (!isMember(members, peer) || stored.includes(`"${peer}","address":"${address}"`)) continue;
       return `${id} has not stored that ${peer} is at ${address}`;
@@ -134,6 +136,53 @@ export function* replace(site: Site, old: Computer): Script {
     ids.map((it) => (it === old.id ? id : it));
   yield* addLearners(site, added);
   yield* reach(site, { voters: swapped(voters), learners: swapped(learners) });
+}
+
+/** A second process runs under the name of `computer`, and dials the others, while `work` lasts. */
+function* beside(site: Site, computer: Computer, volume: Volume, work: Script): Script {
+  const twin = new Computer(site, computer.id);
+  Object.assign(twin, { volume, joins: true, listen: site.addressOf(twin.id, -1) });
+  site.stage.trace(`a second process runs as ${twin.id}`, "second processes of a name");
+  twin.start();
+  yield* work;
+  twin.end("kill");
+}
+
+/** A member gets an empty disk, and keeps its name. With `leaves`, it is removed first. */
+export function* bringBack(site: Site, computer: Computer, chance: Chance, leaves = false): Script {
+  const { stage, log } = site;
+  const { id, volume: old } = computer;
+  const learner = site.members.learners.includes(id);
+  const before = namesIn(log.membersAt(log.lastIndex));
+  computer.isReturning = true;
+  site.blame(computer, { kind: computer.mistake?.kind ?? "disk", noticedAt: stage.now });
+  const isGone = (): boolean => !isMember(site.members, id);
+  if (leaves) yield* call(site, "removeMember", id, (it, how) => it.removeMember(id, how), isGone);
+  stage.trace(`${id} gets an empty disk, and keeps its name`, "names that return");
+  computer.end("kill");
+  computer.volume = emptyVolume();
+  computer.faults.skews = false;
+  computer.start();
+  const work = (it: Server, options: CallOptions) =>
+    it.replaceMember(id, id, site.addressOf(id), { ...options, learner });
+  const isDone = (): boolean => {
+    const ids = idsOf(id, namesIn(log.membersAt(log.lastIndex)));
+    return ids.length === 1 && !before.includes(ids[0] as ServerId);
+  };
+  const crash = function* (): Script {
+    yield chance.below(1000);
+    stage.trace(`a server crashes while ${id} returns`, "crashes in a return");
+    yield* chance.pick([computer, site.leader ?? computer]).downFor("lost", () => undefined);
+  };
+  const calling = call(site, "replaceMember", id, work, isDone);
+  const scripts = [chance.happens(0.3) ? beside(site, computer, emptyVolume(), calling) : calling];
+  yield* stage.together(chance.happens(0.5) ? [...scripts, crash()] : scripts);
+  if (chance.happens(0.4)) {
+    stage.trace(`the old disk of ${id} turns up`, "replaced disks that return");
+    yield* beside(site, computer, old, stage.suffer(chance.below(2000)));
+  }
+  computer.isReturning = false;
+  computer.mistake = null;
 }
 
 /** The server is told last, so that the others know where to look for it. */

@@ -4,10 +4,11 @@
  */
 import { isMember, type LogIndex } from "../../kernel/index.ts";
 import { type ErrorCode, tagOfMessage, WAYS_OUT } from "../../shell/participation/codes.ts";
+import { withNames } from "../../shell/participation/names.ts";
 import type { WayOut } from "../../shell/participation/vocabulary.ts";
 import { checkRunning } from "./bounds.ts";
 import type { Computer } from "./computer.ts";
-import { replace } from "./membership.ts";
+import { bringBack, replace } from "./membership.ts";
 import type { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
 import { emptyVolume } from "./volume.ts";
@@ -19,6 +20,7 @@ const AFTERMATH_MS = 15_000;
 const ABOUT_PEERS: readonly ErrorCode[] = ["refused-peer", "settings-differ", "states-differ"];
 const ACCUSATIONS: readonly ErrorCode[] = ["wrong-directory", "old-copy", "conflicting-logs"];
 const OF_FOUNDERS: readonly ErrorCode[] = ["refused-peer", "settings-differ", "wrong-directory"];
+const OF_RETURNS: readonly ErrorCode[] = ["wrong-directory", "not-a-member"];
 
 /** Returns false if this way out does not fit what has happened to the server. */
 type Remedy = (computer: Computer) => boolean;
@@ -49,6 +51,7 @@ export class Operator {
   #look(computer: Computer): void {
     const { stage, mistakes } = this.#site;
     if (computer.mistake !== null) mistakes.set(computer.mistake.kind, stage.now);
+    if (computer.isReturning) mistakes.set("disk", stage.now);
     computer.start();
     const { run } = computer;
     if (run === null || run.isStopping || run.process.isStalled) return;
@@ -60,14 +63,14 @@ export class Operator {
     const alarm = status.alarms?.find((it) => !this.#mayWait(computer, it));
     const message = status.trouble ?? run.complaint ?? alarm;
     if (message !== undefined) return this.#attend(computer, message);
-    if (status.removedAt !== null && status.lastIndex > 0)
+    if (status.removedAt !== null && status.lastIndex > 0 && !computer.isReturning)
       this.#removed(computer, status.removedAt);
     if (!this.#site.deploysEarlier) stage.spawn(deploy(computer, false, "stop"));
   }
 
   #removed(computer: Computer, index: LogIndex): void {
     const { log, stage } = this.#site;
-    const has = (at: LogIndex): boolean => isMember(log.membersAt(at), computer.id);
+    const has = (at: LogIndex): boolean => isMember(withNames(log.membersAt(at)), computer.id);
     if (has(index) && has(log.lastIndex)) {
       return stage.find("Servers Run", `${computer.id} is a member, but says that it was removed`);
     }
@@ -87,10 +90,11 @@ export class Operator {
     stage.find("Servers Run", `${computer.id} ${why}: ${message}`);
   }
 
-  #mayWait({ mistake, run }: Computer, message: string): boolean {
+  #mayWait({ mistake, run, isReturning }: Computer, message: string): boolean {
     const { mistakes, stage, forgotJoinAt } = this.#site;
     const code = tagOfMessage(message);
     if (code === undefined || WAYS_OUT[code].length === 0) return false;
+    if (isReturning && OF_RETURNS.includes(code)) return true;
     if (mistake !== null) return stage.now < mistake.noticedAt;
     // A healthy server complains of its peer, or is left without a quorum by it.
     const isAccused = ACCUSATIONS.includes(code) && run?.failure === null && !run.wasExcluded;
@@ -180,7 +184,13 @@ export class Operator {
 
   #replace(computer: Computer): boolean {
     const site = this.#site;
-    if (computer.mistake === null) return false;
+    if (computer.mistake === null || computer.isReturning) return false;
+    const chance = site.stage.chance("returns");
+    if (site.options.replicatesAddresses && chance.happens(0.7)) {
+      computer.isReturning = true;
+      site.stage.spawn(bringBack(site, computer, chance));
+      return true;
+    }
     site.stage.trace(`${computer.id} refuses, and is replaced`, "servers replaced");
     computer.holds++;
     computer.end("kill");

@@ -11,6 +11,8 @@ export const JOURNAL = "/journal";
 
 export interface Volume {
   disk: Disk;
+  /** Only its copies have the same. */
+  readonly origin: symbol;
   /** What a start may find: the state that was last reported durable, and all later ones. */
   candidates: Durable[];
   /** Why no server may take part with it, such as "an old copy"; null if its own may. */
@@ -18,7 +20,7 @@ export interface Volume {
 }
 
 export function emptyVolume(flaw: string | null = null): Volume {
-  return { disk: new Disk(), candidates: [], flaw };
+  return { disk: new Disk(), origin: Symbol(), candidates: [], flaw };
 }
 
 /** An operator has made these directories, and `mkdir` does not fsync. */
@@ -28,8 +30,8 @@ export function volumeWith(directories: readonly string[]): Volume {
   return volume;
 }
 
-export function copyOfVolume({ disk, candidates }: Volume, flaw: string | null): Volume {
-  return { disk: disk.copy(), candidates: [...candidates], flaw };
+export function copyOfVolume({ disk, origin, candidates }: Volume, flaw: string | null): Volume {
+  return { disk: disk.copy(), origin, candidates: [...candidates], flaw };
 }
 
 /** The segments of the log that have a record, oldest first. */

@@ -131,7 +131,7 @@ test("messages of a removed server and of a non-member are ignored", async () =>
   await first.changeMembers({ voters: ["n1"], learners: ["n2"] });
   await first.changeMembers({ voters: ["n1"], learners: [] });
   await expect(first.changeMembers({ voters: ["n1"], learners: ["n2"] })).rejects.toMatchObject({
-    message: expect.stringContaining("n2 was removed: give the new server another name"),
+    message: expect.stringContaining("n2 was removed: addMember brings it back"),
   });
   const [removed, stranger] = [await forgerOf("n2"), await forgerOf("n9")];
   const { term } = first.status();

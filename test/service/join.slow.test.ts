@@ -1,6 +1,7 @@
 /** Servers that join a cluster with an incomplete list of its members. */
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
+import type { ApiContext } from "../../service/api/handler.ts";
 import { Unknown } from "../../service/client/index.ts";
 import type { Service } from "../../service/service.ts";
 import { cleanUp, clientOf, freeAddress, newFolder, run, runStoppable } from "./in-process.ts";
@@ -59,9 +60,12 @@ it("a leader that joined by a snapshot knows who was removed, and forgets where 
   const later = clientOf([second], 50_000);
   // It leads now.
   await later.put("a", "1");
-  await expect(later.members.add({ id: "n2", ...n2 })).rejects.toMatchObject({
-    message: expect.stringContaining("n2 was removed: give the new server another name"),
-  });
+  await later.members.add({ id: "n2", ...n2 });
+  const { configuration } = await Effect.runPromise(
+    (second.server as ApiContext["server"]).inner.route,
+  );
+  expect(configuration.learners).toEqual(["n2~directory:2"]);
+  await later.members.remove("n2");
   for (;;) {
     const { voters, addresses } = await later.members.list();
     expect(voters).toEqual(["n3"]);

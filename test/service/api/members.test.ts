@@ -102,5 +102,7 @@ it("a replacement that fails is definite only before the learner was added", asy
     });
   }
   expect(await ask("POST", "/members/n9/replace", n2)).toMatchObject({ code: "not-found" });
-  expect(await ask("POST", "/members/n2/replace", n2)).toMatchObject({ code: "malformed" });
+  expect(await ask("POST", "/members/n9/replace", { ...n2, id: "n9" })).toMatchObject({
+    code: "malformed",
+  });
 });

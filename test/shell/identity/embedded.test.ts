@@ -168,9 +168,9 @@ it("a counter that is ahead of the clock still jumps", () => {
 it("a server refuses the identity file of a later release", async () => {
   await (await start("later")).stop();
   const path = join(folder, "later", "peers.json");
-  const text = readFileSync(path, "utf8").trim().slice(23).replace('"format":2', '"format":3');
+  const text = readFileSync(path, "utf8").trim().slice(23).replace('"format":2', '"format":4');
   writeFileSync(path, `${checksumOf(text)} ${text}\n`);
-  await expect(start("later")).rejects.toThrow("peers.json: its format is 3, not 2");
+  await expect(start("later")).rejects.toThrow("peers.json: its format is 4, not 3");
 });
 
 it.each([

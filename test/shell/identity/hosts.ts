@@ -10,9 +10,9 @@ import type { Message } from "../../../kernel/index.ts";
 import { generalOptions } from "../../../shell/embed/options.ts";
 import {
   backupDirectory,
+  type EmbeddedServer,
   fileJournal,
   inspectStorage,
-  type PromiseServer,
   restoreDirectory,
   type ServerOptions,
   Storage,
@@ -31,6 +31,7 @@ export const THREE = ["n1", "n2", "n3"];
 export const NO_ELECTION = { timing: { electionTimeout: 1e6, heartbeatInterval: 50 } };
 
 interface Settings extends Pick<ServerOptions<number, number>, "kernel" | "timing"> {
+  readonly machine?: typeof sum;
   readonly join?: boolean;
   readonly cluster?: string;
   /** A fault of its disk. */
@@ -54,7 +55,7 @@ export function listed(message: string): string {
 /** Machines with addresses and disks of their own. */
 export class Site {
   readonly addresses: Record<string, string> = {};
-  readonly running = new Map<string, PromiseServer<number, number>>();
+  readonly running = new Map<string, EmbeddedServer<number, number>>();
   readonly log: string[] = [];
   readonly #folder = mkdtempSync(join(tmpdir(), "quorate-site-"));
   readonly #common: Settings;
@@ -88,8 +89,8 @@ export class Site {
     return join(this.#folder, this.cluster, disk);
   }
 
-  server(id: string): PromiseServer<number, number> {
-    return this.running.get(id) as PromiseServer<number, number>;
+  server(id: string): EmbeddedServer<number, number> {
+    return this.running.get(id) as EmbeddedServer<number, number>;
   }
 
   async start(ids: readonly string[], own: Settings = {}): Promise<void> {
@@ -155,7 +156,7 @@ export class Site {
   }
 
   /** Repeats `request` at the leader until it succeeds. */
-  async atLeader(request: (leader: PromiseServer<number, number>) => Promise<unknown>) {
+  async atLeader(request: (leader: EmbeddedServer<number, number>) => Promise<unknown>) {
     await until(() => {
       const leader = [...this.running.values()].find((it) => it.status().role === "leader");
       return (
@@ -223,7 +224,7 @@ export class Site {
     return listed(alarm() as string);
   }
 
-  /** "Replace it by a server with a new name and an empty directory." */
+  /** "Replace it by a server with an empty directory", here under a new name. */
   async replace(old: string): Promise<void> {
     const id = `${old}b`;
     await this.stop([old]);

@@ -187,7 +187,7 @@ export const SCENARIOS = {
   },
 } as const satisfies Record<string, Check>;
 
-function sorted<A>(value: A): A {
+export function sorted<A>(value: A): A {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(sorted) as A;
   const fields = Object.entries(value).toSorted(([one], [other]) => (one < other ? -1 : 1));

@@ -82,7 +82,7 @@ it.each(Object.entries(DAMAGE))("%s: replace it, or back up and restore", async 
     damage(site.path(id));
     return failureOf(site.start([id]));
   };
-  expect(await refusalOf("n2")).toMatch(new RegExp(`${text}.*a new name and an empty directory`));
+  expect(await refusalOf("n2")).toMatch(new RegExp(`${text}.*an empty directory`));
   await site.replace("n2");
   expect(await site.serves()).toBe(total);
   for (const id of ["n1", "n3"]) expect(await refusalOf(id)).toContain(RESTORE);

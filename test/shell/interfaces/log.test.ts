@@ -37,7 +37,11 @@ it("`console` prints an event on one line, and other loggers get its fields", ()
 
 it("a server warns once that it has no leader, and only if that lasts", () => {
   const log = logFunctionOf("n1", lineLogger("text", write));
-  const announcements = new Announcements("n1", log, () => {});
+  const announcements = new Announcements(
+    () => "n1",
+    log,
+    () => {},
+  );
   const at = (now: number, leaderId: string | null): readonly string[] => {
     announcements.at({ role: { kind: "follower" }, leaderId, currentTerm: 1 } as State, now);
     return output().flatMap((line) => (line.includes("warn") ? [line.slice(25)] : []));
@@ -59,7 +63,11 @@ it("a logger that fails stops nobody", () => {
 
 it("a disk that stays slow is logged once a minute", () => {
   const log = logFunctionOf("n1", lineLogger("text", write));
-  const announcements = new Announcements("n1", log, () => {});
+  const announcements = new Announcements(
+    () => "n1",
+    log,
+    () => {},
+  );
   for (const now of [0, 1000, 59_000, 61_000])
     announcements.slowWrite({ cause: "disk", ms: 900.4 }, now);
   expect(output().map((line) => line.slice(25))).toEqual([

@@ -96,7 +96,7 @@ describe("with the program's digest", () => {
     await all.n1.propose("x").then(() => all.n3.read());
     for (const id of ids) await start(id, right, { digest: String });
     await until(() => troubled().join() === "n3");
-    expect(all.n3.status().trouble).toContain("replace n3 by a server with a new name");
+    expect(all.n3.status().trouble).toContain("replace n3 by a server with an empty directory");
     await start("n9", right, { digest: String });
     await all.n1.changeMembers({ voters: ["n1", "n2"], learners: ["n9"] });
     await all.n9.ready();

@@ -121,7 +121,7 @@ it("a server with a success that its successor has overruled stops, and is quara
   await start("n1", strictAt("n1"), { storage } as object);
   network.reconnect("n1");
   await until(() => reasons.length > 0);
-  expect(reasons[0]).toMatch(/a later leader has recorded its failure.*under a new name/);
+  expect(reasons[0]).toMatch(/a later leader has recorded its failure.*replace this server/);
   await expect(all.n1.read()).rejects.toThrow(reasons[0]);
 });
 

@@ -41,6 +41,7 @@ const SIGNS: Record<IncidentKind, string> = {
   migration: "migrations",
   backup: "restores",
   "lost-disk": "servers replaced",
+  "returning-name": "names that return",
   "old-copy": "disks put back",
   "stray-copy": "stray copies",
   "foreign-disk": "disks put back",

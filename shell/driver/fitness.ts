@@ -1,0 +1,69 @@
+/**
+ * Whether a peer serves. The kernel knows only what a learner has stored, so by itself it would
+ * replace all voters by servers that cannot apply the log.
+ */
+import {
+  configurationOf,
+  type Event,
+  isMember,
+  isVoter,
+  otherMembers,
+  type ServerId,
+  step,
+} from "../../kernel/index.ts";
+import { isLaterId } from "../participation/names.ts";
+import type { Monitor } from "../replica/monitor.ts";
+import type { Shared } from "./shared.ts";
+
+export class Fitness<S, R> {
+  readonly #shared: Shared<S, R>;
+  readonly #monitor: Monitor<S, R>;
+
+  constructor(shared: Shared<S, R>, monitor: Monitor<S, R>) {
+    this.#shared = shared;
+    this.#monitor = monitor;
+  }
+
+  /** Whether `id` has been heard within an election timeout. */
+  answers(id: ServerId): boolean {
+    const { options, lastHeard, now } = this.#shared;
+    if (id === options.config.id || this.#monitor.recent(id, now) !== null) return true;
+    return lastHeard.silentMs(id, now) < options.timing.electionTimeout;
+  }
+
+  /** The result says whether `id` has sent a message since now, and a report if it sends any. */
+  listenTo(id: ServerId): () => boolean {
+    const { lastHeard, now: since } = this.#shared;
+    const before = this.#monitor.heard(id);
+    const hasReported = (): boolean => !this.#reports(id) || this.#monitor.heard(id) !== before;
+    return () => lastHeard.silentMs(id, since) < 0 && hasReported();
+  }
+
+  /** Why the member `id` cannot serve, by its last report; null if it can, or sends no reports. */
+  flawOf(id: ServerId): string | null {
+    const { state, options } = this.#shared;
+    if (id === options.config.id || !this.#reports(id)) return null;
+    const { health = "sound", confirmed = 0 } = this.#monitor.heard(id)?.report ?? {};
+    if (health !== "sound") return `the state machine of ${id} has stopped or diverged`;
+    const hasReturns = otherMembers(configurationOf(state), id).some(isLaterId);
+    if (hasReturns && options.admission?.refusesLaterIds(id))
+      return `${id} must run release 0.5.0 or a later one, because a name has returned`;
+    const added = state.configurations.find((it) => isMember(it.configuration, id))?.index ?? 0;
+    if (confirmed >= added) return null;
+    return `${id} has applied ${confirmed} entries, and needs ${added} to serve`;
+  }
+
+  /** Why a new voter of `change` cannot serve. Null also if the kernel has a reason of its own. */
+  objectionTo(change: Extract<Event, { kind: "propose-configuration" }>): string | null {
+    const { state, options } = this.#shared;
+    const promoted = change.voters.filter((id) => !isVoter(configurationOf(state), id));
+    const flaw = change.force ? null : promoted.map((id) => this.flawOf(id)).find(Boolean);
+    if (!flaw) return null;
+    const { effects } = step(options.config, state, change);
+    return effects.some(({ kind }) => kind === "reject") ? null : flaw;
+  }
+
+  #reports(id: ServerId): boolean {
+    return this.#shared.options.reporting !== undefined && this.#monitor.heard(id)?.report !== null;
+  }
+}

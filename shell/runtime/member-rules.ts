@@ -1,0 +1,170 @@
+/** Which membership calls make sense, and which ids the names in a call stand for. */
+import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
+import type { Driver } from "../driver/driver.ts";
+import { expectedName, isName, namesIn } from "../driver/request-batcher.ts";
+import type { AddressBook } from "../identity/address-book.ts";
+import type { MemberOptions } from "../interfaces/server.ts";
+import type { Transport } from "../interfaces/services.ts";
+import { idsOf, isLaterId, nameOf, nextId, RESERVED_TEXT } from "../participation/names.ts";
+import type { CallQueue } from "./call-queue.ts";
+import type { Ask } from "./server-handle.ts";
+
+/** `id` is to be a member, and `old` none. A removal has only `old`. */
+export interface Change extends Omit<MemberOptions, "waitMs"> {
+  readonly kind: "add" | "promote" | "remove" | "replace" | "move";
+  readonly id?: ServerId | undefined;
+  readonly address?: string;
+  readonly old?: ServerId | undefined;
+  /** An earlier attempt has added `id`. If another call has removed it since, that stands. */
+  readonly isAdded?: boolean;
+}
+
+export interface MembershipParts<S, R> {
+  readonly driver: Driver<S, R>;
+  readonly ask: Ask<S, R>;
+  readonly queue: CallQueue;
+  readonly addresses: AddressBook;
+  readonly transport: Transport["Service"];
+  readonly electionTimeout: number;
+}
+
+/** Credentials carry all names and addresses, several times a second. */
+const MAX_CHARS = 300;
+
+export function canonical(transport: Transport["Service"], address: unknown): string | null {
+  if (typeof address !== "string" || !isName(address) || address.length > MAX_CHARS) return null;
+  return transport.canonicalAddress ? transport.canonicalAddress(address) : address;
+}
+
+const NEEDS: Readonly<Record<Change["kind"], readonly ("old" | "id" | "address")[]>> = {
+  add: ["id", "address"],
+  promote: ["id"],
+  remove: ["old"],
+  replace: ["old", "id", "address"],
+  move: ["id", "address"],
+};
+
+/** What is wrong with a change, whoever the members are; null if nothing is. */
+export function inputErrorOf<S, R>(
+  { transport }: MembershipParts<S, R>,
+  change: Change,
+): string | null {
+  if (!Object.hasOwn(NEEDS, change.kind)) return `${change.kind} is no change of a member`;
+  for (const field of ["old", "id", "address"] as const) {
+    const value = change[field];
+    if (value === undefined && !NEEDS[change.kind].includes(field)) continue;
+    if (field === "address" && canonical(transport, value) === null) {
+      const got = typeof value === "string" ? `, got "${value.slice(0, MAX_CHARS)}"` : "";
+      return `the address of ${change.id}: expected a text such as "10.0.0.4:9101"${got}`;
+    }
+    if (value === undefined || !isName(value)) return expectedName(value);
+    if (isLaterId(value)) return RESERVED_TEXT;
+    if (value.length > MAX_CHARS) return `a name has at most ${MAX_CHARS} characters`;
+  }
+  const flags = ["learner", "force", "mayShareAddress"] as const;
+  const flag = flags.find((it) => typeof change[it] !== "boolean");
+  return flag === undefined ? null : `${flag}: expected true or false`;
+}
+
+export function isAt<S, R>(
+  { addresses, transport }: MembershipParts<S, R>,
+  id: ServerId,
+  address: string,
+): boolean {
+  const known = addresses.addressOf(id) ?? "";
+  const isSame = (it: string): boolean =>
+    canonical(transport, it) === canonical(transport, address);
+  return known === address || known.split(",").some(isSame);
+}
+
+/**
+ * The same change with ids for names. A name gets a new id if it was removed, or if its directory
+ * is silent and another server has taken its place. A server that is only down keeps its id.
+ */
+export function withIds<S, R>(
+  parts: MembershipParts<S, R>,
+  change: Change,
+  members: Configuration,
+): Change {
+  const { admission, fitness, requests } = parts.driver;
+  const { kind, id: name, address = "", isAdded } = change;
+  const all = namesIn(members);
+  const old = change.old && (idsOf(change.old, all)[0] ?? change.old);
+  if (name === undefined) return { ...change, old };
+  const ids = idsOf(name, all);
+  const [first, latest] = [ids[0], ids.at(-1)];
+  const used = [...all, ...requests.members.removed, ...(admission?.boundIds ?? [])];
+  if (idsOf(name, used).length === 0) return { ...change, old };
+  const isReturn = change.old === name;
+  const kept = { ...change, id: latest ?? name, old: isReturn ? undefined : old };
+  if (kind === "move" || kind === "promote") return kept;
+  const renewed = { ...kept, id: nextId(name, used), isAdded: false };
+  if (first === undefined || latest === undefined) return isAdded ? kept : renewed;
+  if (kept.old !== undefined && members.voters.includes(first)) return { ...kept, id: first };
+  // The earlier directory may have come back before the later one could take its place.
+  if (fitness.answers(first)) return { ...kept, id: first };
+  if (fitness.answers(latest)) return kept;
+  const isLost = isAt(parts, latest, address) ? admission?.isVacant(latest) : isReturn && !isAdded;
+  return isLost ? renewed : kept;
+}
+
+/** Why the name of `id` cannot return now; null if it can. */
+function returnErrorOf<S, R>(
+  { driver }: MembershipParts<S, R>,
+  id: ServerId,
+  members: Configuration,
+): string | null {
+  const { admission, route } = driver;
+  if (admission === undefined || admission.refusesLaterIds(route.id))
+    return `${id} was a member before: with this storage and transport, use another name`;
+  const earlier = namesIn(members).filter(
+    (it) => nameOf(it) !== nameOf(id) && admission.refusesLaterIds(it),
+  );
+  if (earlier.length === 0 && admission.clusterId !== undefined) return null;
+  const advice = `upgrade ${earlier.join(", ") || "them"}, or use another name`;
+  return `${id} can return only if all members run release 0.5.0 or a later one: ${advice}`;
+}
+
+/** Why `members` cannot be changed in this way; null if they can be, or have been. */
+export function conflictOf<S, R>(
+  parts: MembershipParts<S, R>,
+  { kind, id, address, old, learner, isAdded, mayShareAddress }: Change,
+  members: Configuration,
+): string | null {
+  const { driver, addresses, transport } = parts;
+  const { voters, learners } = members;
+  const wasRemoved = (it: ServerId): boolean => driver.requests.members.wasRemoved(it);
+  if (old !== undefined && !isMember(members, old)) {
+    const isDone = id === undefined || (learner ? learners : voters).includes(id);
+    if (!isDone || !wasRemoved(old)) return `${old} is not a member`;
+  } else if (old !== undefined && id !== undefined) {
+    if (voters.includes(id)) return `${id} is a voter already: remove ${old} instead`;
+    if (learners.includes(old) !== learner)
+      return `${old} is a ${learner ? "voter" : "learner"}: give the option learner: ${!learner}`;
+  } else if (voters.length === 1 && voters[0] === old) {
+    return `${old} is the only voter: it cannot be removed`;
+  }
+  if (id === undefined) return null;
+  if (!isMember(members, id)) {
+    if (kind === "promote" || kind === "move" || isAdded) return `${id} is not a member`;
+    const error = isLaterId(id) ? returnErrorOf(parts, id, members) : null;
+    if (error !== null) return error;
+    const own = driver.route.id;
+    if (transport.canonicalAddress && addresses.addressOf(own)?.endsWith(":0"))
+      return `${own} has port 0, so ${id} could not reach it: start ${own} with a fixed port`;
+  }
+  const twin = voters.find((it) => it !== id && nameOf(it) === nameOf(id));
+  if (twin !== undefined && kind !== "move" && driver.fitness.answers(twin))
+    return `two servers run as ${id}: stop the one at ${addresses.addressOf(twin)}, or the new one`;
+  if (address === undefined || isAdded) return null;
+  if (isMember(members, id) && isAt(parts, id, address)) return null;
+  const present = isMember(members, id) && kind !== "move" && addresses.addressOf(id);
+  // The attempt waits for such a server to fall silent.
+  if (present && kind === "replace" && old === undefined) return null;
+  if (present) return `${id} is a member already, at ${present}: moveMember changes its address`;
+  const other = namesIn(members).find(
+    (it) => it !== old && nameOf(it) !== nameOf(id) && isAt(parts, it, address),
+  );
+  const isTaken = other !== undefined && transport.canonicalAddress && !mayShareAddress;
+  return isTaken ? `${address} is the address of ${other}` : null;
+}

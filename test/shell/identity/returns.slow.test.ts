@@ -1,0 +1,142 @@
+/** A name returns with an empty directory, and a membership call succeeds only if the server serves. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { quorate } from "../../cli/run.ts";
+import { freePort } from "../../tools/free-port.ts";
+import { until } from "../../tools/until.ts";
+import { sum } from "../embed/servers.ts";
+import { Site, THREE } from "./hosts.ts";
+
+const at = (site: Site, id: string) => site.addresses[id] as string;
+const bringBack = (site: Site, id: string, by = "n1") =>
+  site.server(by).replaceMember(id, id, at(site, id));
+
+async function membersOf(site: Site) {
+  await site.server("n1").ready();
+  const { voters, learners } = site.server("n1").status().configuration;
+  return [voters.toSorted(), learners];
+}
+
+it.each([true, false])(
+  "each name returns twice, and programs see names (join: %s)",
+  async (join) => {
+    const site = await Site.serving(THREE, { isJournaled: true });
+    let total = await site.serves();
+    for (const id of [...THREE, ...THREE]) {
+      await site.stop([id]);
+      site.erase(id);
+      await site.start([id], { join });
+      const ready = site.server(id).ready();
+      expect(await site.troubleOf(id)).toContain(`replaceMember("${id}", "${id}", address)`);
+      await bringBack(site, id, id === "n1" ? "n2" : "n1");
+      await ready;
+      expect(await site.server(id).session().propose("1")).toBe(++total);
+    }
+    await site.start(THREE);
+    expect(await site.serves()).toBe(total);
+    expect(await membersOf(site)).toEqual([THREE, []]);
+    const works = new Promise((done) => site.server("n2").whileLeader(done));
+    await site.atLeader(async (it) => it.id === "n2" || it.transfer("n2"));
+    await works;
+    await site.server("n1").ready();
+    expect(site.server("n2").status()).toMatchObject({ id: "n2", leaderId: "n2" });
+    await expect(site.server("n1").propose("1")).rejects.toMatchObject({ leaderId: "n2" });
+    await site.atLeader((it) => it.changeMembers({ voters: ["n1", "n2"], learners: ["n3"] }));
+    const shown = THREE.map((id) => [site.server(id).status(), site.server(id).metrics()]);
+    expect(JSON.stringify([shown, site.log])).not.toContain("~directory");
+    await site.stop();
+    expect(readFileSync(site.path("n1/peers.json"), "utf8")).toContain('"format":3');
+    expect(await quorate(["audit", site.path("journals")])).toMatchObject({ code: 0 });
+  },
+);
+
+it("a cluster shrinks, and grows again with the same name", async () => {
+  const site = await Site.serving(THREE);
+  for (const disk of ["second", "third"]) {
+    await site.server("n1").removeMember("n3");
+    await site.start(["n3"], { disk, join: true });
+    await site.server("n1").addMember("n3", at(site, "n3"));
+    expect(await site.serves()).toBeGreaterThan(0);
+    expect(await membersOf(site)).toEqual([THREE, []]);
+  }
+});
+
+it("a voter that is only down keeps its directory, and no call succeeds for it", async () => {
+  const site = await Site.serving(THREE);
+  await site.stop(["n3"]);
+  await site.serves(["n1", "n2"]);
+  const [n1, soon] = [site.server("n1"), { waitMs: 700 }];
+  const silent = { _tag: "Refused", reason: "silent" };
+  await expect(n1.addMember("n3", at(site, "n3"), soon)).rejects.toMatchObject(silent);
+  await expect(n1.promoteMember("n3", soon)).rejects.toMatchObject(silent);
+  await expect(n1.replaceMember("n3", "n3", at(site, "n3"), soon)).rejects.toMatchObject(silent);
+  await site.start(["n3"]);
+  await bringBack(site, "n3");
+  expect(site.stored("n3")).toMatchObject({ format: 2 });
+});
+
+it.each(["n3", "third"])("half way back, the server gets the disk %s", async (disk) => {
+  const site = await Site.serving(THREE);
+  await site.start(["n3"], { disk: "second" });
+  await until(async () => {
+    await site.server("n1").addMember("n3", at(site, "n3"), { learner: true });
+    return Object.keys(site.stored("n1").cluster!.incarnations).length === 4;
+  });
+  await site.start(["n3"], { disk });
+  await bringBack(site, "n3");
+  expect(await site.serves()).toBeGreaterThan(0);
+  expect(await membersOf(site)).toEqual([THREE, []]);
+});
+
+it("a replaced directory stays out", async () => {
+  const site = await Site.serving(THREE);
+  await site.start(["n3"], { disk: "second" });
+  await bringBack(site, "n3");
+  await site.start(["n3"]);
+  await until(() => site.server("n3").status().removedAt);
+  await until(() => site.log.some((it) => it.includes("a data directory that was replaced")));
+  await site.start(["n3"], { disk: "second" });
+  expect(await site.serves()).toBeGreaterThan(0);
+});
+
+it("a second process takes a name only once the first is silent", async () => {
+  const [site, other] = [await Site.serving(THREE), await Site.of(["n3"])];
+  await other.start(["n3"], { join: true });
+  const replace = (options = {}) =>
+    site.server("n1").replaceMember("n3", "n3", at(other, "n3"), options);
+  await expect(replace({ waitMs: 0 })).rejects.toThrow("stop that server first");
+  await site.stop(["n3"]);
+  await replace();
+  expect(await other.server("n3").session().propose("0")).toBeGreaterThan(0);
+});
+
+it("a newcomer with an old machine is not promoted, and can be removed", async () => {
+  const site = await Site.serving(THREE, { machine: { ...sum, version: 1 } });
+  const n1 = site.server("n1");
+  await until(() => n1.status().machineVersion === 1);
+  site.addresses["n4"] = `127.0.0.1:${await freePort()}`;
+  await site.start(["n4"], { join: true, machine: sum });
+  const why = "the state machine of n4 has stopped";
+  await expect(n1.replaceMember("n3", "n4", at(site, "n4"))).rejects.toThrow(why);
+  await expect(n1.promoteMember("n4")).rejects.toThrow(why);
+  const all = { voters: [...THREE, "n4"], learners: [] };
+  await site.atLeader((it) => expect(it.changeMembers(all)).rejects.toThrow(why));
+  await n1.removeMember("n4");
+  expect(await membersOf(site)).toEqual([THREE, []]);
+});
+
+it("each server moves in turn, and tells the others by itself", async () => {
+  const site = await Site.serving(THREE);
+  const settings = new Map<string, { members: Record<string, string> }>();
+  for (const id of THREE) {
+    const address = `127.0.0.1:${await freePort()}`;
+    settings.set(id, { members: { ...site.addresses, [id]: address } });
+    await site.start([id], settings.get(id));
+    await until(() =>
+      THREE.every((it) => site.stored(it).addresses?.some((known) => known.address === address)),
+    );
+  }
+  await site.stop();
+  for (const id of THREE) await site.start([id], settings.get(id));
+  expect(await site.serves()).toBeGreaterThan(0);
+});
