@@ -270,6 +270,18 @@ export class Cluster extends Fleet {
     return next;
   }
 
+  /** Makes `server` a voter again, on an empty directory. It is restarted to get a journal. */
+  async bringBack(server: Server): Promise<void> {
+    await server.kill();
+    await this.start(server);
+    let isBack = false;
+    const replace = async () => {
+      await this.client.members.replace(server.id, server.place);
+      isBack = true;
+    };
+    await this.changes(`${server.id} returns`, () => (isBack ? null : replace()));
+  }
+
   /** Asks for a membership change until `ask`, which is given the voters, has nothing to ask. */
   async changes(
     what: string,

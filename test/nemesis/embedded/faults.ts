@@ -1,4 +1,5 @@
 /** The faults of embedded servers: those of any server, and the membership calls. */
+import { globSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Fault, Prng } from "../fault.ts";
 import { diskFaults } from "../faults/disks.ts";
@@ -68,6 +69,19 @@ const replacement = (name: string, isDead: boolean): Fault<EmbeddedCluster> => (
 const memberFaults: readonly Fault<EmbeddedCluster>[] = [
   replacement("a running member is replaced", false),
   replacement("a lost member is replaced", true),
+  {
+    name: "a member returns with an empty disk",
+    staysAvailable: true,
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
+      const { id, place, disk } = server;
+      await server.kill();
+      for (const path of globSync(`${disk.data}*`)) rmSync(path, { recursive: true });
+      await cluster.start(server);
+      await change(cluster, random, others(cluster, server), "replaceMember", id, id, place.peer);
+      return { what: id, heal: () => hasMembers(cluster) };
+    },
+  },
   {
     name: "a member is added, and another removed",
     staysAvailable: true,

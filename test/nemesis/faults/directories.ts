@@ -116,9 +116,10 @@ export const directoryFaults: readonly Fault[] = [
       await server.kill();
       rmSync(server.disk.data, { recursive: true });
       const why = await isRefused(cluster, server, "an empty directory under its old name");
+      const keepsName = random.below(3) > 0 && !cluster.servers.some((it) => it.runsEarlier);
       return {
-        what: `${server.id}: ${why}`,
-        heal: async () => void (await cluster.replace(server)),
+        what: `${server.id}, ${keepsName ? "which returns" : "for good"}: ${why}`,
+        heal: async () => void (await cluster[keepsName ? "bringBack" : "replace"](server)),
       };
     },
   },
