@@ -15,18 +15,19 @@ export function onFlush<T>(
   clock: Clock,
 ): HostResult<T> {
   if (needsRelease(host.barrier)) {
-    const result = handOut(host);
+    const result = handOut(host, clock.now - settings.timing.electionTimeout);
     if (!needsRound(result.host.reads)) return result;
     return joined(result, askForReads(settings, result.host, clock));
   }
   if (!canWrite(host.barrier)) return resultOf(host);
-  const { barrier, write } = beginWrite(host.barrier);
+  const { barrier, write } = beginWrite(host.barrier, clock.now);
   return { host: { ...host, barrier }, actions: [write], answers: none, steps: none };
 }
 
-function handOut<T>(host: HostState<T>): HostResult<T> {
-  const { barrier, due, actions } = release(host.barrier);
-  const reads = settleRound(host.reads, due);
+function handOut<T>(host: HostState<T>, overdue: number): HostResult<T> {
+  const { barrier, due, news, actions } = release(host.barrier, overdue);
+  // A read stores nothing. It waits only for the `apply` of its index.
+  const reads = settleRound(host.reads, news);
   const change = settleChange(host.change, due);
   const transfer = settleTransfer(host.transfer, due);
   return {

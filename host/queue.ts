@@ -11,6 +11,10 @@ export function firstOf<T>(queue: Vector<T>, count: number): readonly T[] {
   return slice(queue, queue.start, queue.start + count);
 }
 
+export function between<T>(queue: Vector<T>, from: number, to: number): readonly T[] {
+  return slice(queue, queue.start + from, queue.start + to);
+}
+
 export function allOf<T>(queue: Vector<T>): readonly T[] {
   return slice(queue, queue.start, queue.length);
 }

@@ -72,9 +72,9 @@ export interface SnapshotTransfer {
 
 /**
  * Something that the host must do. It does all effects in order, and each `persist` is a barrier:
- * what comes after it waits until the write is durable. Only `reset-timer`, `send-snapshot` and
+ * what comes after it waits until the write is durable. `reset-timer`, `send-snapshot` and
  * messages marked `early` do not wait. Timers must not: a lease timer has to start before the
- * heartbeats of its round leave.
+ * heartbeats of its round leave. `host/README.md` lists what else a host may let pass.
  */
 export type Effect =
   | PersistEffect

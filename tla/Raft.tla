@@ -22,7 +22,8 @@ CONSTANTS
     Requests,             \* what else is asked for: of {"snapshot", "transfer", "batch",
                           \*   "inquiry": whether a learner is still a member, without PreVote,
                           \*   "promise": of followers, for a lease; older leaders ask for none;
-                          \*   "longer": for a promise that may be longer than the stored one}
+                          \*   "longer": for a promise that may be longer than the stored one;
+                          \*   "overtake": heartbeat responses pass writes that only append}
     Query,                \* the names of reads that clients may ask for, each once
     PreVoteEnabled,       \* ask whether an election could be won first [9.6]
     LeaseReads,           \* leaders answer reads by their clock where CheckQuorum is on
@@ -33,7 +34,8 @@ CONSTANTS
 
 ASSUME Nil \notin Server
 ASSUME (Voters \cup OutgoingVoters \cup Learners) \subseteq Server
-ASSUME Requests \subseteq {"snapshot", "transfer", "batch", "inquiry", "promise", "longer"}
+ASSUME Requests \subseteq {"snapshot", "transfer", "batch", "inquiry", "promise", "longer",
+                           "overtake"}
 ASSUME LeaseReads \in BOOLEAN /\ ClocksBounded \in BOOLEAN
 ASSUME PreVoteEnabled \in BOOLEAN /\ CheckQuorumEnabled \in BOOLEAN
 
@@ -249,8 +251,25 @@ CommittedInTerm(s) == TermAt(log[s], commitIndex[s]) = currentTerm[s]
 (* Whether the server leads, or heard a leader lately [4.2.3]. *)
 HasLeader(s) == role[s] = "leader" \/ leaderContact[s]
 
+(* The k-th write in progress only adds entries to the end of the log. *)
+OnlyAppends(s, k) ==
+    LET a == IF k = 1 THEN durable[s] ELSE pending[s][k - 1]
+        b == pending[s][k]
+    IN  /\ b.currentTerm = a.currentTerm /\ b.votedFor = a.votedFor /\ b.promised = a.promised
+        /\ b.log.base = a.log.base
+        /\ Len(a.log.entries) < Len(b.log.entries)
+        /\ SubSeq(b.log.entries, 1, Len(a.log.entries)) = a.log.entries
+
+(* For how many of the writes in progress these messages wait. A heartbeat response says nothing
+   of entries, so a host may let it overtake writes that only append. *)
+Awaited(s, held) ==
+    LET all == Len(pending[s])
+    IN  IF "overtake" \in Requests /\ \A m \in held : m.kind = "heartbeat-response"
+        THEN Cardinality({j \in 1..all : \E k \in j..all : ~OnlyAppends(s, k)})
+        ELSE all
+
 (* A change of term, vote, promise or log starts one write, and the messages of the step wait
-   for it; without a change they wait for the last write in progress, if any [3.8]. The
+   for it; without a change they wait for the last awaited write, if any [3.8]. The
    early ones promise nothing, and leave at once [9.6, 10.2.1]. A promise that becomes longer
    is a change too, although no variable holds its duration. *)
 WriteAll(s, promised, isLonger, held, early) ==
@@ -261,7 +280,7 @@ WriteAll(s, promised, isLonger, held, early) ==
                    \/ isLonger
         write == [currentTerm |-> currentTerm'[s], votedFor |-> votedFor'[s],
                   promised |-> promised, log |-> log'[s], messages |-> held]
-        last == Len(pending[s])
+        last == Awaited(s, held)
     IN  /\ CASE changed ->
                   /\ pending' = [pending EXCEPT ![s] = Append(@, write)]
                   /\ messages' = messages \cup early

@@ -119,8 +119,9 @@ VARIABLES
     promise,              \* by position in a queue, the leasePromise of that view. 0: none
     bound,                \* the memory has a promise and leaderContact
     outlasts,             \* by leader: the server's election timers run out after its lease timer
-    answer                \* by leader: the position of the view that first promised enough. 0: none
-followerVars == <<promise, bound, outlasts, answer>>
+    settled,              \* the position from which all views have the memory's term and promise
+    answer                \* by leader: the position of the view that the answer waits for. 0: none
+followerVars == <<promise, bound, outlasts, settled, answer>>
 
 VARIABLES
     leaseTerm,            \* the term in which a server last started its lease timer as a leader
@@ -139,6 +140,7 @@ LeaseTypeOK ==
     /\ promise \in [Server -> [Nat -> Nat]]
     /\ bound \in [Server -> BOOLEAN]
     /\ outlasts \in [Server -> [Server -> BOOLEAN]]
+    /\ settled \in [Server -> Nat]
     /\ answer \in [Server -> [Server -> Nat]]
     /\ leaseTerm \in [Server -> Term]
     /\ asks \in [Server -> Nat]
@@ -151,6 +153,7 @@ NoLeases ==
     /\ promise = [s \in Server |-> [k \in Nat |-> 0]]
     /\ bound = [s \in Server |-> FALSE]
     /\ outlasts = [s \in Server |-> [l \in Server |-> FALSE]]
+    /\ settled = [s \in Server |-> 1]
     /\ answer = [s \in Server |-> [l \in Server |-> 0]]
     /\ leaseTerm = [s \in Server |-> 0]
     /\ asks = [s \in Server |-> 0]
@@ -176,6 +179,11 @@ KeepsItsPromise(s, b, q, isBound) ==
 (* The view at position k has the promise q. So has each later one, until the next Follow. *)
 Promises(s, k, q) == [j \in Nat |-> IF j < k THEN promise[s][j] ELSE q]
 
+(* An answer to a heartbeat waits only for the last view that has changed the term or the promise.
+   So it may overtake writes that only append entries. *)
+Settles(s, b, q) ==
+    IF b.term = Memory(s).term /\ q = promise[s][now[s]] THEN settled[s] ELSE now[s] + 1
+
 (* Goes with a Step to the view b, whose promise is q. The step holds both election timers back for
    atLeast. `timesOut`: its event is the timeout of one of them. *)
 Follow(s, b, q, isBound, atLeast, timesOut) ==
@@ -183,10 +191,11 @@ Follow(s, b, q, isBound, atLeast, timesOut) ==
     /\ promise' = [promise EXCEPT ![s] = Promises(s, now[s] + 1, q)]
     /\ bound' = [bound EXCEPT ![s] = isBound]
     /\ outlasts' = [outlasts EXCEPT ![s] = [l \in Server |-> outlasts[s][l] \/ asks[l] <= atLeast]]
+    /\ settled' = [settled EXCEPT ![s] = Settles(s, b, q)]
     /\ answer' = [answer EXCEPT ![s] = [l \in Server |->
          IF /\ answer[s][l] = 0 /\ b.term = leaseTerm[l] /\ isBound
             /\ asks[l] <= q /\ asks[l] <= atLeast
-         THEN now[s] + 1 ELSE answer[s][l]]]
+         THEN Settles(s, b, q) ELSE answer[s][l]]]
     /\ due' = [l \in Server |-> due[l] \/ (timesOut /\ outlasts[s][l])]
     /\ gaveUp' = [gaveUp EXCEPT ![s] = FALSE]
     /\ UNCHANGED <<leaseTerm, asks, invites, successor>>
@@ -202,7 +211,7 @@ Hold(s, starts, d, givesUp) ==
     /\ answer' = [p \in Server |-> [answer[p] EXCEPT ![s] = IF starts THEN 0 ELSE @]]
     /\ gaveUp' = [gaveUp EXCEPT ![s] = @ \/ givesUp]
     /\ invites' = [invites EXCEPT ![Memory(s).term] = @ \/ givesUp]
-    /\ UNCHANGED <<promise, bound, successor>>
+    /\ UNCHANGED <<promise, bound, settled, successor>>
 
 (* Goes with a Crash. The next process has new timers, so the whole promise on disk begins anew. *)
 Recover(s, isBound, atLeast) ==
@@ -211,6 +220,7 @@ Recover(s, isBound, atLeast) ==
     /\ promise' = [promise EXCEPT ![s] = Promises(s, done[s], promise[s][done[s]])]
     /\ bound' = [bound EXCEPT ![s] = isBound]
     /\ outlasts' = [outlasts EXCEPT ![s] = [l \in Server |-> asks[l] <= atLeast]]
+    /\ settled' = [settled EXCEPT ![s] = done[s] + 1]
     /\ answer' = [answer EXCEPT ![s] = [l \in Server |->
          IF answer[s][l] <= done[s] THEN answer[s][l] ELSE 0]]
     /\ gaveUp' = [gaveUp EXCEPT ![s] = FALSE]
@@ -272,6 +282,17 @@ PromisesLast == \A s \in Server : \A k \in Nat : now[s] <= k => promise[s][k] = 
 
 AnswersAreQueued == \A l, p \in Server : 0 <= answer[p][l] /\ answer[p][l] <= now[p]
 
+SettledIsQueued == \A s \in Server : 1 <= settled[s] /\ settled[s] <= now[s] + 1
+
+TermsAreSettled ==
+    \A s \in Server : \A k \in Nat :
+      settled[s] <= k /\ k <= now[s] => queue[s][k].term = Memory(s).term
+
+PromisesAreSettled ==
+    \A s \in Server : \A k \in Nat : settled[s] <= k => promise[s][k] = promise[s][now[s]]
+
+AnswersAreSettled == \A l, p \in Server : answer[p][l] <= settled[p]
+
 AnswerersHaveTheTerm ==
     \A l, p \in Server : \A k \in Nat :
       0 < answer[p][l] /\ answer[p][l] <= k /\ Pending(p, k) => leaseTerm[l] <= queue[p][k].term
@@ -302,6 +323,10 @@ LeaseInv ==
     /\ LeadersKnowTheyInvite
     /\ PromisesLast
     /\ AnswersAreQueued
+    /\ SettledIsQueued
+    /\ TermsAreSettled
+    /\ PromisesAreSettled
+    /\ AnswersAreSettled
     /\ AnswerersHaveTheTerm
     /\ TimersOutlastTheLease
     /\ PromisesStayWritten

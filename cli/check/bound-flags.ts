@@ -32,7 +32,7 @@ const ABOUT: Readonly<Record<keyof Bounds, string>> = {
   loss: "Losing a message is an action of its own",
   heartbeats: "Leaders send heartbeats",
   network: "fifo: each link delivers in the order of sending",
-  storage: "asynchronous: a crash loses what is not yet written",
+  storage: "asynchronous: a crash loses what is not yet written; overtaking: heartbeats pass it",
   preVote: "PreVote: ask before raising the term (thesis 9.6)",
   checkQuorum: "CheckQuorum: a leader without a quorum steps down (thesis 6.2)",
   leaseReads: "Leaders answer reads under a lease (thesis 6.4.1)",

@@ -38,7 +38,7 @@ export function unboundedPart(scope: Scope, variant: Variant, conforms: boolean)
     assumptions: [
       ...clockAssumptions(scope),
       ...(conforms ? [CONFORMANCE] : []),
-      ...(bounds.storage === "asynchronous" ? [HELD_SENDS] : []),
+      ...(bounds.storage !== "synchronous" ? [HELD_SENDS] : []),
     ],
     details: [search(fileName), verify(fileName)].map(commandOf),
     async run({ quorate, folder }) {

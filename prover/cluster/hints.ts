@@ -104,6 +104,7 @@ export function recallReads(link: Link, now: Cluster, s: Server): void {
 export function recallPromises(link: Link, now: Cluster, position: Term): void {
   const instances = { Server: [link.id, anyName("event.message.from")], Nat: [position] };
   link.recall(["PromisesLast", "AnswersAreQueued"], { now, instances });
+  link.recall(["SettledIsQueued", "AnswersAreSettled"], { now, instances });
 }
 
 export function recallLease(link: Link, now: Cluster): void {

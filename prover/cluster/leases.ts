@@ -1,8 +1,10 @@
 /** The cases for `spec/cluster/leases.ts`. */
 import * as leases from "../../spec/cluster/leases.ts";
+import { keepsTheDisk, onlyAppends, summaryOf } from "../../spec/cluster/overtaking.ts";
 import { settings } from "../../spec/contract/invariant.ts";
 import * as contract from "../../spec/contract/leases.ts";
 import { hasLease, readRules } from "../../spec/contract/reads.ts";
+import { writeRules } from "../../spec/contract/rules.ts";
 import { heldBy, type Started } from "../../spec/contract/terms.ts";
 import { by, named, type Sentence, sentence } from "../argument/argument.ts";
 import { nameOf, that } from "../argument/formulas.ts";
@@ -86,7 +88,20 @@ function showStep(link: Link, step: Rec, g: Cluster, from: Term, act: Act): Clus
     link.show(that(leases.sendsTheTruthOfLeases, ...after, to, effect), sends);
   }
   showKept(link, before, after, from);
+  showOvertaking(link, step, before[0], after[0]);
   return h;
+}
+
+/** An effect that overtakes the write of this step needs nothing of it. */
+function showOvertaking(link: Link, step: Rec, g: Rec, h: Rec): void {
+  const stays = that(leases.staysSettled, g, h, link.id);
+  const hasNone = by(that(writeRules, step, null), BY_STEP);
+  link.show(stays, { from: [hasNone], inParts: "without a write" });
+  const write = any(shapes.effects.persist, "write");
+  const from = [by(that(writeRules, step, write), BY_STEP)];
+  const when = that(onlyAppends, link.record(summaryOf, step.raw("s")), write);
+  link.show(stays, { from, when, inParts: "with a write that only appends" });
+  link.show(that(keepsTheDisk, step.raw("s"), step.raw("n")), { from, when });
 }
 
 /** Gives the next cluster, and the position of the memory in it. */

@@ -30,9 +30,9 @@ const READ_BY_EYE: Readonly<Record<string, readonly [digest: string, says: strin
     "9af10add1befce05",
     "they hold of the constants in states.ts, by the cases of counting.ts",
   ],
-  LeaseInit: ["199d91f0e0973b02", "it only gives each variable a value, so there is a first state"],
+  LeaseInit: ["64bb104c01df75da", "it only gives each variable a value, so there is a first state"],
   LeaseNext: [
-    "0ff5e0d1dbd6e315",
+    "78a96c5488049781",
     "it allows Ask, Hold and each step of HostNext, for all arguments of their types. Step goes " +
       "with Follow, Crash with Recover, and no other changes what the link reads of leases",
   ],

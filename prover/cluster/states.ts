@@ -250,6 +250,7 @@ export function ofLeases(): Readonly<Record<string, Tla>> {
     promise: nested("Nat", unknown("promise", "Int")),
     bound: new Fn("Server", unknown("bound", "Bool")),
     outlasts: nested("Server", unknown("outlasts", "Bool")),
+    settled: new Fn("Server", unknown("settled", "Int")),
     answer: nested("Server", unknown("answer", "Int")),
     leaseTerm: new Fn("Server", unknown("leaseTerm", "Int")),
     asks: new Fn("Server", unknown("asks", "Int")),

@@ -44,6 +44,7 @@ const flush = record<rankings.Flush>({
   actions,
   effects: integer,
   done: integer,
+  passed: integer,
   seen: integer,
 });
 

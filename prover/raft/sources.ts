@@ -24,6 +24,7 @@ export const CLUSTER = [
   "messages",
   "moves",
   "newcomers",
+  "overtaking",
   "reads",
   "requests",
   "theorem",

@@ -33,8 +33,13 @@ export class Assumptions {
   #asked = 0;
   #begun = 0;
   #durable = 0;
+  /** How many writes there were up to the last one that did more than append entries. */
+  #settled = 0;
+  /** The first entry of the writes that wait, and of the write in flight. */
+  #waitingFrom = Number.POSITIVE_INFINITY;
+  #writingFrom = Number.POSITIVE_INFINITY;
   #lastAsked: PersistEffect | null = null;
-  /** The unsent messages that followed an open write, and how many writes came before each. */
+  /** The unsent messages that followed an open write, and how many writes each waits for. */
   readonly #sends = new Map<SendEffect, number>();
   #committed: LogIndex;
   #applied: Place = { index: 0, term: 0 };
@@ -51,8 +56,11 @@ export class Assumptions {
       if (effect.kind === "persist") {
         this.#asked++;
         this.#lastAsked = effect;
+        this.#waitingFrom = Math.min(this.#waitingFrom, effect.replaceFrom);
+        if (!onlyAppends(before, effect)) this.#settled = this.#asked;
       } else if (effect.kind === "send" && !effect.early && this.#durable < this.#asked) {
-        this.#sends.set(effect, this.#asked);
+        const passesAppends = effect.message.kind === "heartbeat-response";
+        this.#sends.set(effect, passesAppends ? this.#settled : this.#asked);
       } else if (effect.kind === "reject" && effect.request === event.kind) {
         assert(lastIndex(state.log) === lastIndex(before.log), "a refused request is in no log");
       }
@@ -63,14 +71,18 @@ export class Assumptions {
     if (action.kind === "send" && !action.early) {
       const earlier = this.#sends.get(action) ?? 0;
       this.#sends.delete(action);
-      assert(earlier <= this.#durable, "a send that is not early follows every earlier write");
+      assert(earlier <= this.#durable, "a send follows every earlier write that it depends on");
     } else if (action.kind === "persist") {
       assert(this.#begun === this.#durable, "only one write is in flight");
       assert(endsAs(action, this.#lastAsked), "a write includes every earlier one");
       this.#begun = this.#asked;
       this.#lastAsked = null;
+      this.#writingFrom = this.#waitingFrom;
+      this.#waitingFrom = Number.POSITIVE_INFINITY;
     } else if (action.kind === "apply") {
-      this.#committed = Math.max(this.#committed, action.entries.at(-1)?.index ?? 0);
+      const index = action.entries.at(-1)?.index ?? 0;
+      assert(index < Math.min(this.#writingFrom, this.#waitingFrom), "an applied entry is durable");
+      this.#committed = Math.max(this.#committed, index);
     } else if (action.kind === "install-snapshot") {
       this.#committed = Math.max(this.#committed, action.snapshot.lastIndex);
     }
@@ -79,6 +91,7 @@ export class Assumptions {
   /** The core asserts that a write was in flight. */
   written(): void {
     this.#durable = this.#begun;
+    this.#writingFrom = Number.POSITIVE_INFINITY;
   }
 
   /** A peer's machine had applied the entries up to `index`. */
@@ -106,6 +119,16 @@ export class Assumptions {
     const failed = this.#failedFrom.get(entry.term) ?? Number.POSITIVE_INFINITY;
     assert(entry.index < failed, "a proposal that failed for certain is never applied");
   }
+}
+
+function onlyAppends(before: State, write: PersistEffect): boolean {
+  return (
+    write.currentTerm === before.currentTerm &&
+    write.votedFor === before.votedFor &&
+    write.leasePromise === before.leasePromise &&
+    write.snapshot === null &&
+    write.replaceFrom > lastIndex(before.log)
+  );
 }
 
 function endsAs(write: PersistEffect, last: PersistEffect | null): boolean {

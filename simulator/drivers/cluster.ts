@@ -36,10 +36,11 @@ import { inheritSource } from "../../state-machine/source.ts";
 import { textOf } from "../../state-machine/text-of.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { Agreement, type Finding } from "../agreement.ts";
+import { awaitedWrites } from "../awaited-writes.ts";
 import type { Bugs, DiskBugs, KernelCode } from "../system-under-test.ts";
 import { type View, watchReplica } from "./watched-replica.ts";
 
-type Sent = { readonly barrier: number; readonly early: boolean };
+type Sent = { readonly barrier: number };
 
 /** One server: its disk, which survives a crash, and what does not. */
 export interface Server<S, R> {
@@ -336,7 +337,8 @@ export class Cluster<S, R> {
             server.awaited.push(effect);
           }
           if (effect.kind === "send") {
-            server.sends.set(effect.message, { barrier: server.asked, early: effect.early });
+            const awaited = awaitedWrites(server.durable, server.awaited, effect);
+            server.sends.set(effect.message, { barrier: server.done + awaited });
           }
         }
       },
@@ -356,7 +358,7 @@ export class Cluster<S, R> {
         const sent = server.sends.get(message);
         server.sends.delete(message);
         if (sent === undefined) this.find("Effects", `${id} sends what its kernel did not ask for`);
-        else if (!sent.early && sent.barrier > server.done) {
+        else if (sent.barrier > server.done) {
           this.find("Durability", `${id} sends ${message.kind} before its write is durable`);
         }
         this.#send(id, { message, data: null });

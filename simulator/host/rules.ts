@@ -9,6 +9,7 @@ import {
   type SnapshotTransfer,
   transferOf,
 } from "../../kernel/index.ts";
+import { awaitedWrites } from "../awaited-writes.ts";
 
 /**
  * The rules that `simulateHost` checks. A host may give up on a read, so Released Reads Are
@@ -135,7 +136,7 @@ export class Obligations {
       this.transfers.set(keyOf(transferOf(effect.message)), effect);
     if (effect.kind !== "send" && effect.kind !== "send-snapshot") return;
     const text = textOf(effect.message);
-    const barrier = effect.kind === "send" && !effect.early ? this.#writes.length : 0;
+    const barrier = this.#barrierOf(effect);
     // The network may duplicate a message, so an equal one needs no later barrier.
     this.#barriers.set(text, Math.min(barrier, this.#barriers.get(text) ?? barrier));
   }
@@ -149,8 +150,9 @@ export class Obligations {
   }
 
   /** An `apply` or `install-snapshot` is to bring the state machine to so many commands. */
-  askedToApply(count: number): void {
-    while (this.#applyBarriers.length < count) this.#applyBarriers.push(this.#writes.length);
+  askedToApply(effect: Effect, count: number): void {
+    const barrier = this.#barrierOf(effect);
+    while (this.#applyBarriers.length < count) this.#applyBarriers.push(barrier);
   }
 
   /** The state machine, or an answer to a client, shows that so many commands are applied. */
@@ -158,6 +160,10 @@ export class Obligations {
     const barrier = this.#applyBarriers[count - 1];
     if (barrier === undefined) return;
     this.#checkBarrier("Persist Before Apply", `${this.#id} applies command ${count}`, barrier);
+  }
+
+  #barrierOf(effect: Effect): number {
+    return awaitedWrites(this.#states[0] as Durable, this.#writes, effect);
   }
 
   #checkBarrier(rule: HostRule, what: string, barrier: number): void {

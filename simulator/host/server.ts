@@ -268,7 +268,7 @@ export class HostServer {
     if (effect.kind === "apply") for (const it of effect.entries) committed[it.index - 1] ??= it;
     if (effect.kind === "apply" || effect.kind === "install-snapshot") {
       const { length } = commandsIn(committed.slice(0, process.applied));
-      this.#inOrder(() => this.obligations?.askedToApply(length));
+      this.#inOrder(() => this.obligations?.askedToApply(effect, length));
     }
     if (effect.kind === "persist" && effect.snapshot !== null) count("logs compacted");
     if (effect.kind === "install-snapshot") {

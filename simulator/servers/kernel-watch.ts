@@ -8,6 +8,7 @@ import {
   isVoter,
   type KernelConfig,
   type LogIndex,
+  type PersistEffect,
   recover,
   type Snapshot,
   type State,
@@ -15,6 +16,7 @@ import {
   step,
 } from "../../kernel/index.ts";
 import { FRAME, FRAME_OVERHEAD } from "../../shell/transport/frames.ts";
+import { awaitedWrites } from "../awaited-writes.ts";
 import type { KernelCode } from "../system-under-test.ts";
 import { framesOf } from "../world/network.ts";
 import { currentProcess } from "../world/process.ts";
@@ -25,6 +27,7 @@ import { isLogDurable, type Volume } from "./volume.ts";
 
 /** The effects that wait for one write. */
 interface Barrier {
+  readonly write: PersistEffect;
   readonly messages: string[];
   readonly isCut: boolean;
   applies: LogIndex;
@@ -145,26 +148,33 @@ export class KernelWatch implements KernelCode {
   }
 
   #expect(effect: Effect): void {
-    const barrier = this.#barriers.at(-1);
     if (effect.kind === "reset-timer") this.#timers.reset(effect.timer, effect.atLeast);
     if (effect.kind === "persist") {
       const { candidates } = this.#volume;
       const before = candidates.at(-1) as Durable;
       const isCut = effect.replaceFrom <= (before.entries.at(-1)?.index ?? 0);
       candidates.push(durableAfter(before, effect));
-      this.#barriers.push({ messages: [], isCut, applies: 0 });
+      this.#barriers.push({ write: effect, messages: [], isCut, applies: 0 });
       if (effect.snapshot !== null) this.#checkSnapshot(effect.snapshot);
     }
     if (effect.kind === "send" && !effect.early) {
+      const barrier = this.#barrierOf(effect);
       if (barrier) barrier.messages.push(keyOf(effect.message));
       else this.#free.add(keyOf(effect.message));
     }
     if (effect.kind !== "apply") return;
+    const barrier = this.#barrierOf(effect);
     for (const entry of effect.entries) {
       this.#log.commit(this.#id, entry);
       if (barrier) barrier.applies = entry.index;
       else this.mayApply = entry.index;
     }
+  }
+
+  #barrierOf(effect: Effect): Barrier | undefined {
+    const disk = this.#volume.candidates[0] as Durable;
+    const writes = this.#barriers.map(({ write }) => write);
+    return this.#barriers[awaitedWrites(disk, writes, effect) - 1];
   }
 
   #persisted({ currentTerm, lastIndex }: Extract<Event, { kind: "persisted" }>): void {

@@ -1,13 +1,23 @@
 /** The contract of `host/` towards kernel, disk and network: what the theorem assumes of hosts. */
 import type { Action, HostSettings } from "../../host/index.ts";
 import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/index.ts";
+import { onlyAppends, passesAppends, summaryOf } from "../cluster/overtaking.ts";
 import { all, at, sameNames, some } from "../contract/logic.ts";
 import { isWriteOf } from "../contract/rules.ts";
-import { type Clauses, each } from "../contract/terms.ts";
+import { type Clauses, each, last } from "../contract/terms.ts";
 import { areInRange } from "../contract/well-formed.ts";
-import { type Books, type Call, type Input, isPassedOn, nextWrite, ticketsOf } from "./books.ts";
+import {
+  type Books,
+  type Call,
+  type Counts,
+  type Input,
+  isPassedOn,
+  nextWrite,
+  ticketsOf,
+} from "./books.ts";
 import { isSame, positionOf } from "./identity.ts";
 import { isCommitted, type Life } from "./life.ts";
+import type { Moment } from "./timer-rules.ts";
 
 export type Settings = Omit<HostSettings, "step" | "recover">;
 
@@ -114,37 +124,75 @@ function overtakes(effect: Effect): boolean {
 /** A write has its own rules. */
 const keepsItsTurn = (it: Effect): boolean => !overtakes(it) && it.kind !== "persist";
 
-/** For the actions of a call, after which the books have these `done` and `seen`. */
+/** For the actions of a call, after which the books have these counts. */
 export function turnRules(
   { effects }: Life,
   books: Books,
   actions: readonly Action[],
-  done: number,
-  seen: number,
+  { done, passed, seen }: Counts,
 ): Clauses {
   const placeOf = (action: Action): number => positionOf(effects, action);
   const isBetween = (from: number, to: number, action: Action): boolean =>
     from <= placeOf(action) && placeOf(action) < to;
   const areInOrder = (a: Action, b: Action): boolean =>
     !keepsItsTurn(a) || !keepsItsTurn(b) || placeOf(a) < placeOf(b);
-  const mustLeave = (it: Effect, p: number): boolean =>
-    overtakes(it)
-      ? p >= books.seen
-      : p < done && it.kind !== "persist" && it.kind !== "reset-timer" && it.kind !== "read-ready";
+  const isInTurn = (it: Action): boolean =>
+    passesAppends(it) ? isBetween(books.passed, passed, it) : isBetween(books.done, done, it);
+  const mustLeave = (it: Effect, p: number): boolean => {
+    if (overtakes(it)) return p >= books.seen;
+    if (passesAppends(it)) return books.passed <= p && p < passed;
+    return (
+      p < done && it.kind !== "persist" && it.kind !== "reset-timer" && it.kind !== "read-ready"
+    );
+  };
   const isKept = (effect: Effect, p: number): boolean =>
     !mustLeave(effect, p) || some(0, actions.length, (k) => isSame(at(actions, k), effect));
   return {
-    turnsGoOn: books.done <= done && Math.max(done, books.seen) <= seen && seen <= books.effects,
+    turnsGoOn:
+      books.done <= done &&
+      Math.max(done, books.passed) <= passed &&
+      Math.max(passed, books.seen) <= seen &&
+      seen <= books.effects,
     waitsForWrites: all(books.durable, done, (p) => at(effects, p).kind !== "persist"),
     inventsNoAction: each(
       actions,
       (it) => it.kind === "persist" || isBetween(0, books.effects, it),
     ),
-    waitsForItsTurn: each(actions, (it) => !keepsItsTurn(it) || isBetween(books.done, done, it)),
+    waitsForItsTurn: each(actions, (it) => !keepsItsTurn(it) || isInTurn(it)),
     keepsTheOrder: all(0, actions.length, (j) =>
       all(0, j, (i) => areInOrder(at(actions, i), at(actions, j))),
     ),
     dropsNoEffect: all(books.done, seen, (p) => isKept(at(effects, p), p)),
+  };
+}
+
+/** Whether the effects from `from` to `to` change the disk and its snapshot only by appending. */
+export function areAppends({ effects, stored }: Life, from: number, to: number): boolean {
+  return all(from, to, (p) => {
+    const it = at(effects, p);
+    if (it.kind !== "persist") return it.kind !== "install-snapshot";
+    return onlyAppends(summaryOf(at(stored, p)), it);
+  });
+}
+
+/** For the effects between `done` and `passed`, which are behind a write that is not durable. */
+export function passRules(
+  life: Life,
+  books: Books,
+  t: Moment,
+  done: number,
+  passed: number,
+): Clauses {
+  const from = Math.max(done, books.passed);
+  const isStored = (it: Effect): boolean =>
+    it.kind !== "apply" ||
+    it.entries.length === 0 ||
+    at(it.entries, it.entries.length - 1).index <= last(at(life.stored, done));
+  const hangs = books.begun > books.durable && t.now > books.begunAt + t.electionTimeout;
+  return {
+    passesOnlyAppends: areAppends(life, done, passed),
+    appliesWhatIsStored: all(from, passed, (p) => isStored(at(life.effects, p))),
+    passesNoHungWrite: !hangs || passed <= from,
   };
 }
 

@@ -79,7 +79,7 @@ export function endRules(
   const { state } = after;
   const isOpen = (as: Input["kind"]): boolean => wasAccepted(after, as) && !isAnswered;
   const noneHadItsTurn = (ends: (it: Effect) => boolean): boolean =>
-    all(before.done, after.done, (p) => !ends(at(life.effects, p)));
+    all(before.passed, after.passed, (p) => !ends(at(life.effects, p)));
   const decides = (it: Entry): boolean =>
     (it.index === index && it.term !== term) ||
     (it.index < index && it.term > term) ||
@@ -103,7 +103,8 @@ export function endRules(
     (kind === "transfer-leadership" &&
       (isSuperseded || hasOtherLeader || !noneHadItsTurn(givesUp)));
   const endsRound = (it: Effect): boolean => it.kind === "reject" && it.read === before.round;
-  const mayBeRejected = kind !== "read" || !noneHadItsTurn(endsRound);
+  const mayBeRejected =
+    kind !== "read" || !all(before.seen, after.seen, (p) => !endsRound(at(life.effects, p)));
   const hasCause = (it: AnyAnswer): boolean =>
     it.kind === "unknown" ? mayBeUnknown : it.kind !== "rejected" || mayBeRejected;
   return {

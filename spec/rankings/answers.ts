@@ -21,7 +21,7 @@ import { applies, handsOut } from "../liveness/milestones.ts";
 import { outcome, situation } from "./steps.ts";
 
 /** What `needsFlush` and `nextTick` said before a flush, its actions, and its counts after it. */
-export interface Flush extends Pick<Books, "effects" | "done" | "seen"> {
+export interface Flush extends Pick<Books, "effects" | "done" | "passed" | "seen"> {
   readonly isNeeded: boolean;
   readonly nextTick: number;
   readonly actions: readonly Action[];
@@ -39,7 +39,7 @@ export function effectLeaves(
   flush: Flush,
   position: number,
 ): void {
-  const { effects, done, seen, actions } = flush;
+  const { effects, done, passed, seen, actions } = flush;
   const { index, term } = books.request;
   given(hostInvariant, life, books, host);
   given(situation, {
@@ -48,17 +48,19 @@ export function effectLeaves(
   });
   const stepped = { ...books, effects };
   given(wakeRules, books, flush.isNeeded, flush.nextTick);
-  given(turnRules, life, stepped, actions, done, seen);
-  const after = { ...afterActions(stepped, actions, done), seen };
+  given(turnRules, life, stepped, actions, flush);
+  const after = afterActions(stepped, actions, flush, t.now);
   given(dutyRules, life, books, after, t, { kind: "flush" }, actions);
   const isWriting = books.begun > books.durable;
   show(outcome, {
     asksForAFlush: isWriting || flush.isNeeded,
-    isNeverSetBack: done >= books.done && seen >= books.effects,
+    isNeverSetBack:
+      done >= books.done && passed >= Math.max(done, books.passed) && seen >= books.effects,
     rankFalls: isWriting || done > books.done || books.seen < effects || after.begun > position,
   });
   given(applies, at(life.effects, position), index, term);
-  if (position < done) show(handsOut, actions, index, term);
+  // An `apply` leaves when `passed` moves over it, which is by its turn.
+  if (books.passed <= position && position < passed) show(handsOut, actions, index, term);
 }
 
 /** The caller reports each entry of the `actions` in `input`, and gets these `answers`. */

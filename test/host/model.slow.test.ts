@@ -6,7 +6,7 @@ import { SEED } from "../tools/seed.ts";
 import { randomRun } from "./random-run.ts";
 import { importWith } from "./sources.ts";
 
-const SEEDS = Array.from({ length: 35 }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: 40 }, (_, at) => at + 1);
 
 it("agrees with the model, and gives each request one true answer", () => {
   const seen = new Set(SEEDS.flatMap((seed) => randomRun(core, seed)));

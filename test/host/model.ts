@@ -23,6 +23,7 @@ import {
   type RejectEffect,
   type Timer,
 } from "../../kernel/index.ts";
+import { onlyAppends, passesAppends } from "../../spec/cluster/overtaking.ts";
 
 export type Input = HostInput<number, string>;
 
@@ -39,6 +40,7 @@ interface Pending {
   readonly effect: Effect;
   /** How many writes must be durable first. */
   readonly needs: number;
+  readonly isNew: boolean;
 }
 
 export class Model {
@@ -57,6 +59,9 @@ export class Model {
   /** When the leader had been silent for the minimum timeout, unless it was heard since. */
   #silentAt = -Infinity;
   #begun = 0;
+  #begunAt = 0;
+  /** The effects that can end no further change or transfer. */
+  readonly #passed = new WeakSet<Effect>();
   #durable = 0;
   #round: string | null = null;
 
@@ -76,7 +81,7 @@ export class Model {
     const steps = [...result.steps];
     if (steps[0]?.event.kind === "lease-timeout") this.#step(steps.shift()!, input, clock);
     ok(steps.length === 0 || !(this.#deadlines.get("lease-timeout")! <= clock.now), "late lease");
-    if (input.kind === "flush") this.#flush(result.actions);
+    if (input.kind === "flush") this.#flush(result.actions, clock);
     else deepStrictEqual(result.actions, []);
     this.#take(input, clock);
     for (const step of steps) this.#step(step, input, clock);
@@ -170,7 +175,7 @@ export class Model {
       const isEarly = effect.kind === "send-snapshot" || (effect.kind === "send" && effect.early);
       if (effect.kind === "persist") this.#writes.push(effect);
       else if (effect.kind === "reset-timer") this.#arm(effect.timer, clock, effect.atLeast);
-      else this.#held.push({ effect, needs: isEarly ? 0 : this.#writes.length });
+      else this.#held.push({ effect, needs: isEarly ? 0 : this.#writes.length, isNew: true });
     }
     const leader = state.role.kind === "leader" ? this.#id : state.leaderId;
     const [transfer] = this.#all("transfer-leadership");
@@ -223,7 +228,7 @@ export class Model {
     }
   }
 
-  #flush(actions: readonly Action[]): void {
+  #flush(actions: readonly Action[], { now }: Clock): void {
     if (!this.#hasNews && this.needsFlush) {
       const [write] = actions;
       ok(actions.length === 1 && write?.kind === "persist");
@@ -231,19 +236,43 @@ export class Model {
       const inTurn = this.#writes.slice(this.#durable).reduce(durableAfter, stored);
       deepStrictEqual(durableAfter(stored, write), inTurn);
       this.#begun = this.#writes.length;
+      this.#begunAt = now;
       return;
     }
-    const ready = this.#held.filter(({ needs }) => needs <= this.#durable);
-    this.#held = this.#held.filter(({ needs }) => needs > this.#durable);
+    const held = this.#held;
+    const hangs = this.#begun > this.#durable && now - this.#begunAt > timing.electionTimeout;
+    const ready = held.filter(({ needs }) => needs <= this.#durable);
+    const waiting = held.filter(({ needs }) => needs > this.#durable);
+    const end = waiting.findIndex((it) => hangs || !this.#isIndependent(it));
+    const passed = end === -1 ? waiting : waiting.slice(0, end);
+    const leaving = [...ready, ...passed.filter(({ effect }) => passesAppends(effect))];
+    this.#held = held.filter((it) => !leaving.includes(it)).map((it) => ({ ...it, isNew: false }));
     this.#hasNews = false;
-    const expected = ready.map((it) => it.effect).filter(({ kind }) => kind !== "read-ready");
+    const expected = leaving.map((it) => it.effect).filter(({ kind }) => kind !== "read-ready");
     deepStrictEqual(actions, expected);
-    for (const { effect } of ready) {
+    for (const { effect } of held.filter(({ isNew }) => isNew)) {
       if (effect.kind === "reject") this.#rejected(effect);
-      if (effect.kind === "apply") for (const entry of effect.entries) this.#committed(entry);
-      if (effect.kind === "install-snapshot") this.#skip("propose-configuration", effect.snapshot);
       if (effect.kind === "read-ready") for (const it of this.#endRound()) it.index = effect.index;
     }
+    for (const { effect } of [...ready, ...passed]) this.#pass(effect);
+  }
+
+  /** Whether the writes before it leave all that the disk has, which is all that it needs. */
+  #isIndependent({ effect, needs }: Pending): boolean {
+    const stored = this.#writes[this.#durable - 1];
+    if (stored === undefined || effect.kind === "install-snapshot") return false;
+    if (effect.kind === "apply" && effect.entries.at(-1)!.index > stored.lastIndex) return false;
+    const pending = this.#writes.slice(this.#durable, needs);
+    return pending.every((write, k) => onlyAppends(pending[k - 1] ?? stored, write));
+  }
+
+  #pass(effect: Effect): void {
+    if (this.#passed.has(effect)) return;
+    this.#passed.add(effect);
+    if (effect.kind === "reject" && effect.reason === "timed-out")
+      this.#unknown(this.#all("transfer-leadership"), "timed-out");
+    if (effect.kind === "apply") for (const entry of effect.entries) this.#committed(entry);
+    if (effect.kind === "install-snapshot") this.#skip("propose-configuration", effect.snapshot);
   }
 
   #endRound(): readonly Request[] {
@@ -253,8 +282,6 @@ export class Model {
   }
 
   #rejected(rejection: RejectEffect): void {
-    if (rejection.reason === "timed-out")
-      this.#unknown(this.#all("transfer-leadership"), "timed-out");
     if (rejection.request !== "read") return;
     for (const it of this.#endRound())
       this.#end({ kind: "rejected", ticket: it.ticket, rejection });

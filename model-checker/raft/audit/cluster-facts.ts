@@ -12,7 +12,7 @@ import {
 } from "../../../kernel/index.ts";
 import { entriesOf, payloadText } from "../../../spec/index.ts";
 import { encode } from "../../search/canonical.ts";
-import type { Host, Write } from "./host.ts";
+import { type Host, overtaking } from "./host.ts";
 import { KeySet, keyOf } from "./key-set.ts";
 import { LogFacts } from "./log-facts.ts";
 import type { Observer, Transition } from "./replay.ts";
@@ -62,8 +62,8 @@ export class ClusterFacts implements Observer {
   >();
   readonly #sent = new KeySet();
   #awaited: Awaited[] = [];
-  /** For each run, the writes that were not confirmed at its last step. */
-  readonly #unfinished: (readonly Write[])[] = [];
+  /** For each run, the server at its last step, if some write was not confirmed then. */
+  readonly #unfinished: (Host | null)[] = [];
   elections = 0;
   votes = 0;
   restarts = 0;
@@ -77,7 +77,7 @@ export class ClusterFacts implements Observer {
 
   started(place: JournalPosition, _config: unknown, { disk }: Host, isFirst: boolean): void {
     const { snapshot, log } = disk;
-    this.#unfinished.push([]);
+    this.#unfinished.push(null);
     this.logs.snapshot(snapshot, place);
     // Later runs start with entries whose writes were observed already.
     if (isFirst) this.logs.hold(entriesOf(log), snapshot.lastTerm, place);
@@ -86,7 +86,7 @@ export class ClusterFacts implements Observer {
 
   stepped(transition: Transition): void {
     const { event, sent, place, after } = transition;
-    this.#unfinished.splice(-1, 1, after.writes);
+    this.#unfinished.splice(-1, 1, after.writes.length > 0 ? after : null);
     for (const message of sent) {
       this.#sent.add(keyOf(textOf(message)));
       this.#voted(message, place);
@@ -111,6 +111,9 @@ export class ClusterFacts implements Observer {
 
   /** The checks that need all journals. Call it once, after them. */
   finish(missing: ReadonlyMap<ServerId, JournalGaps> = new Map()): void {
+    for (const message of this.#unfinished.flatMap((host) => (host ? overtaking(host) : []))) {
+      this.#sent.add(keyOf(textOf(message)));
+    }
     for (const { key, place, message } of this.#awaited) {
       if (this.#sent.has(key)) continue;
       const { from } = message;
@@ -128,7 +131,9 @@ export class ClusterFacts implements Observer {
   #failUnsent(message: Message, place: JournalPosition): never {
     const [rule, text] = ["Messages Were Sent", textOf(message)];
     const never = `${message.from} never sent this`;
-    const waited = this.#unfinished.flatMap((writes) => writes.flatMap(({ held }) => held));
+    const waited = this.#unfinished
+      .flatMap((host) => host?.writes ?? [])
+      .flatMap(({ held }) => held);
     if (!waited.some((it) => textOf(it) === text)) {
       failAssumption("messages", rule, never, place, message);
     }

@@ -21,6 +21,7 @@ import {
   truncateAfter,
 } from "../../../kernel/index.ts";
 import { isEqual } from "../../search/canonical.ts";
+import { awaitedWrites } from "../model/awaited-writes.ts";
 
 /** The durable state. */
 export interface Disk {
@@ -106,6 +107,18 @@ export function performEffects(
     }
   }
   return { host: { state, disk, writes: waiting }, sent };
+}
+
+/** The held messages that a host may have sent all the same: they depend on no pending write. */
+export function overtaking({ disk, writes }: Host): readonly Message[] {
+  const summary = { ...disk, lastIndex: lastIndex(disk.log) };
+  const effects = writes.map(({ effect }) => effect);
+  return writes.flatMap(({ held }, k) =>
+    held.filter((message) => {
+      const send = { kind: "send", message, early: false } as const;
+      return awaitedWrites(summary, effects.slice(0, k + 1), send) === 0;
+    }),
+  );
 }
 
 /** The term of the entry at `index` of a log, where it is still known. */

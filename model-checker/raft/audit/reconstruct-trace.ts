@@ -106,7 +106,7 @@ function boundsOf(
     servers: voters.length,
     learners: learners.length,
     joining: members.length - voters.length - learners.length,
-    storage: "asynchronous",
+    storage: "overtaking",
     clocks: "free",
     preVote: config.preVote,
     checkQuorum: config.checkQuorum,

@@ -32,7 +32,7 @@ export function unboundedCluster(
   const { initial, after } = protocol.history as NonNullable<ClusterProtocol["history"]>;
   const finite: ClusterProtocol = {
     ...protocol,
-    step: bounds.storage === "asynchronous" ? withHeldSends(protocol, kernel) : protocol.step,
+    step: bounds.storage !== "synchronous" ? withHeldSends(protocol, kernel) : protocol.step,
     history: {
       initial,
       after(history, fact, name) {
@@ -122,7 +122,7 @@ export function raftPartitioning(bounds: Bounds): Partitioning<Process, Message>
       if (process.kind === "down") return [disk, [], [], false];
       // A crash can lose entries that a leader has sent. Their acknowledgements must not meet a
       // leader with the same disk that never had them.
-      const sendsEarly = storage === "asynchronous" && process.state.role.kind === "leader";
+      const sendsEarly = storage !== "synchronous" && process.state.role.kind === "leader";
       return [disk, process.stream, openReads(process), sendsEarly];
     },
     // Votes, until the candidate leaves their term or knows its leader.

@@ -79,11 +79,12 @@ export function conformanceWithin(specification: Specification, bounds: Bounds):
   const [name = "n1"] = serverNames(bounds);
   const [servers, bootstrap] = [serverNames(bounds), bootstrapConfiguration(bounds)];
   const usual = kernelConfigOf(bounds, name);
-  if (bounds.settings !== "mixed") return conformanceOf(specification, servers, bootstrap, usual);
-  // A step depends on the settings of its own server alone.
+  const ofHost = bounds.storage === "overtaking" ? ["overtake"] : [];
   const checkerOf = (settings: Settings): StepChecker =>
-    checkerFor(specification.modules, constantsOf(servers, bootstrap, settings));
-  return new SpecificationConformance(checkerOf(usual), servers, specification.text, checkerOf);
+    checkerFor(specification.modules, constantsOf(servers, bootstrap, settings, ofHost));
+  // A step depends on the settings of its own server alone.
+  const ofServer = bounds.settings === "mixed" ? checkerOf : undefined;
+  return new SpecificationConformance(checkerOf(usual), servers, specification.text, ofServer);
 }
 
 /** The kernel settings that the specification depends on, equal for all servers. */
@@ -120,6 +121,7 @@ function constantsOf(
   servers: readonly ServerId[],
   bootstrap: Configuration,
   { preVote, checkQuorum, leaseReads }: Settings,
+  ofHost: readonly string[] = [],
 ): ModelConfig {
   const names = (ids: readonly ServerId[]): ConfigValue => ({
     kind: "set",
@@ -129,7 +131,7 @@ function constantsOf(
     Server: names(servers),
     Value: { kind: "set", elements: [] },
     Targets: { kind: "set", elements: [] },
-    Requests: names(["inquiry", "promise", "longer"]),
+    Requests: names(["inquiry", "promise", "longer", ...ofHost]),
     Query: { kind: "set", elements: [] },
     Nil: { kind: "model-value", name: NIL.name },
     Voters: names(bootstrap.voters),

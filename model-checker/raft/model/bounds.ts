@@ -64,8 +64,11 @@ export interface Bounds {
   readonly heartbeats: boolean;
   /** `fifo`: each link delivers in the order of sending. */
   readonly network: "unordered" | "fifo";
-  /** `asynchronous`: a write completes later, and a crash loses what was not yet written. */
-  readonly storage: "synchronous" | "asynchronous";
+  /**
+   * `asynchronous`: a write completes later, and a crash loses what was not yet written.
+   * `overtaking`: heartbeat responses also pass writes that only append, as in `quorate/host`.
+   */
+  readonly storage: "synchronous" | "asynchronous" | "overtaking";
   readonly preVote: boolean;
   readonly checkQuorum: boolean;
   /** Leaders answer reads under a lease (`leaseReads` of the kernel). */
@@ -136,7 +139,7 @@ export const defaultBounds: Required<Bounds> = {
 /** Bounds that are one of a few words. */
 export const boundChoices = {
   network: ["unordered", "fifo"],
-  storage: ["synchronous", "asynchronous"],
+  storage: ["synchronous", "asynchronous", "overtaking"],
   clocks: ["bounded", "free"],
   settings: ["same", "mixed"],
 } as const satisfies { readonly [K in keyof Bounds]?: readonly Bounds[K][] };
@@ -305,7 +308,7 @@ export function meets(bounds: Bounds, needs: Needs): boolean {
     (bounds.heartbeats || !needs.heartbeats) &&
     (bounds.preVote || !needs.preVote) &&
     (bounds.checkQuorum || !needs.checkQuorum) &&
-    (bounds.storage === "asynchronous" || !needs.asynchronousStorage)
+    (bounds.storage !== "synchronous" || !needs.asynchronousStorage)
   );
 }
 

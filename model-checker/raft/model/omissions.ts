@@ -13,7 +13,7 @@ const IS_ON: Readonly<Record<string, (bounds: Bounds) => boolean>> = {
   batches: (it) => it.proposals > 0 && (it.commands ?? 1) > 1,
   sessions: (it) => it.sessions,
   crashes: (it) => it.crashes > 0,
-  "late writes": (it) => it.storage === "asynchronous",
+  "late writes": (it) => it.storage !== "synchronous",
   duplicates: (it) => it.duplications > 0,
   "broken connections": (it) => it.disconnections > 0,
   heartbeats: (it) => it.heartbeats,

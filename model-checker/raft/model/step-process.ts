@@ -21,6 +21,7 @@ import {
   type KernelStep,
   type ServerView,
 } from "../../../spec/index.ts";
+import { awaitedWrites } from "./awaited-writes.ts";
 import { type Bounds, otherSettings } from "./bounds.ts";
 import { clockObservations } from "./clocks.ts";
 import { type HistoryObservation, historyAfter, type Observation } from "./environment.ts";
@@ -83,6 +84,7 @@ interface Draft {
   readonly config: KernelConfig;
   /** Whether some server uses leases. */
   readonly hasClocks: boolean;
+  readonly storage: Bounds["storage"];
   readonly sent: Message[];
   readonly serverSteps: ServerStep[];
   readonly observations: Observation[];
@@ -104,11 +106,12 @@ export function stepProcess(
 ): ServerOutcome {
   const config = event.kind === "restart-other" ? otherSettings(usual) : settingsOf(usual, process);
   const empty = { sent: [], serverSteps: [], observations: [], steps: [] };
-  const draft: Draft = { process, kernel, config, hasClocks: usual.leaseReads, ...empty };
+  const { storage } = bounds;
+  const draft: Draft = { process, kernel, config, hasClocks: usual.leaseReads, storage, ...empty };
   let broken: string | null = null;
   try {
     carryOut(draft, event);
-    for (let writes = 0; bounds.storage === "synchronous" && isWriting(draft.process); writes++) {
+    for (let writes = 0; storage === "synchronous" && isWriting(draft.process); writes++) {
       if (writes === MAX_WRITES) throw new Error(ENDLESS_WRITES);
       carryOut(draft, { kind: "flush" });
     }
@@ -165,12 +168,23 @@ function callKernel(draft: Draft, event: Event): void {
     if (effect.kind === "persist") stream.push(effect);
     const send = sendOf(effect);
     if (send === null) continue;
-    if (send.early || stream.length === 0) draft.sent.push(send.message);
-    else stream.push(send);
+    const place = placeOf(draft, stream, send);
+    if (place === 0) draft.sent.push(send.message);
+    else stream.splice(place, 0, send);
   }
   const stepped = { ...process, state: after, host: hostAfter(step) };
   draft.process = { ...stepped, stream: inCanonicalOrder(stream) };
   observeClocks(draft, process, effects, event);
+}
+
+/** Where a send joins the stream: before the first write that it does not wait for. */
+function placeOf({ storage, process }: Draft, stream: Up["stream"], send: SendEffect): number {
+  if (storage !== "overtaking") return send.early ? 0 : stream.length;
+  const writes = stream.filter((it) => it.kind === "persist");
+  const { durable } = process;
+  const disk = { ...durable, lastIndex: durable.snapshot.lastIndex + durable.entries.length };
+  const overtaken = writes[awaitedWrites(disk, writes, send)];
+  return overtaken === undefined ? stream.length : stream.indexOf(overtaken);
 }
 
 /** Clocks matter only where leases are used: elsewhere they would split equal states. */

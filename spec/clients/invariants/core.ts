@@ -3,13 +3,15 @@
 import type { Barrier } from "../../../host/barrier.ts";
 import type { Turns } from "../../../host/early-election.ts";
 import type { HostState } from "../../../host/index.ts";
+import type { Passed } from "../../../host/passing.ts";
 import type { Proposals } from "../../../host/proposals.ts";
 import type { Timers } from "../../../host/timers.ts";
 import { at as elementAt, type Vector } from "../../../kernel/vector.ts";
 import { all, at, some } from "../../contract/logic.ts";
-import { type Clauses, each, leads } from "../../contract/terms.ts";
+import { type Clauses, each, last, leads } from "../../contract/terms.ts";
 import { isConfirmed, wasAccepted } from "../answer-rules.ts";
 import type { Books, Input } from "../books.ts";
+import { areAppends } from "../host-rules.ts";
 import { isSame } from "../identity.ts";
 import { hasBounds, hasEffects, isCommitted, type Life } from "../life.ts";
 import type { Countdown } from "../timer-rules.ts";
@@ -76,15 +78,34 @@ const isHeld = ({ deadline, promised }: Countdown): boolean =>
   deadline === null || promised === null || deadline >= promised;
 
 function ofBarrier(life: Life, books: Books, host: Host): Clauses {
-  const { queue, seen, begun, durable } = host.barrier;
+  const { queue, seen, begun, durable, passed, begunAt } = host.barrier;
   const { done } = books;
   const isInside = hasEffects(life, done, books.effects) && done === books.effects - sizeOf(queue);
   return {
     barrierCounts: isInside && books.begun === done + begun && books.durable === done + durable,
     barrierHasSeen: books.seen === done + seen,
     barrierBounds: durable >= 0 && durable <= begun && begun <= seen && seen <= sizeOf(queue),
+    barrierHasPassed:
+      books.passed === done + passed.count && passed.count >= 0 && passed.count <= seen,
+    barrierKnowsTheTime: begunAt === books.begunAt,
+    passedAreAppends:
+      !isInside || books.passed > books.effects || areAppends(life, done, books.passed),
+    passedWriteIsTheLast: isLastWrite(life, books.passed, passed.write),
     ...ofQueue(life, books, host.barrier),
   };
+}
+
+/** Whether `write`, if there is one, describes the disk before the effect at `position`. */
+export function isLastWrite({ stored }: Life, position: number, write: Passed["write"]): boolean {
+  if (write === null) return true;
+  if (position < 0 || position >= stored.length || write.kind !== "persist") return false;
+  const s = at(stored, position);
+  return (
+    write.currentTerm === s.currentTerm &&
+    write.votedFor === s.votedFor &&
+    write.leasePromise === s.leasePromise &&
+    write.lastIndex === last(s)
+  );
 }
 
 export function ofQueue({ effects }: Life, books: Books, { queue, seen }: Barrier): Clauses {

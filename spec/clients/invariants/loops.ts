@@ -2,6 +2,7 @@
 import type { Barrier, Released } from "../../../host/barrier.ts";
 import type { Turns } from "../../../host/early-election.ts";
 import type { Action, HostResult } from "../../../host/index.ts";
+import type { Passed } from "../../../host/passing.ts";
 import type { Proposals } from "../../../host/proposals.ts";
 import type { Timers } from "../../../host/timers.ts";
 import type {
@@ -28,7 +29,7 @@ import {
 } from "../../contract/terms.ts";
 import { answerRules, ofWatched } from "../answer-rules.ts";
 import type { Answers, Books, Call } from "../books.ts";
-import { turnRules } from "../host-rules.ts";
+import { passRules, turnRules } from "../host-rules.ts";
 import { isSame, positionOf } from "../identity.ts";
 import { hasBounds, type Life, leadsTo, type Resets } from "../life.ts";
 import { isSkipped } from "../progress-rules.ts";
@@ -47,6 +48,7 @@ import {
   hasIt,
   hostInvariant,
   inAll,
+  isLastWrite,
   isUpTo,
   lacksIt,
   ofProposals,
@@ -80,9 +82,11 @@ function addEffects(
   before: Barrier,
   added: readonly Effect[],
 ): Clauses {
-  const { queue, seen, begun, durable } = result;
+  const { queue, seen, begun, durable, passed, begunAt } = result;
   return {
     keepsItsCounts: seen === before.seen && begun === before.begun && durable === before.durable,
+    keepsWhatPassed: passed.count === before.passed.count && begunAt === before.begunAt,
+    keepsItsLastWrite: passed.write === null || isSame(passed.write, before.passed.write),
     grows: sizeOf(queue) === sizeOf(before.queue) + added.length,
     ...ofQueue(life, books(), result),
   };
@@ -97,30 +101,52 @@ function areAt(life: Life, from: number, effects: readonly Effect[]): boolean {
 function release({ life, books }: Scene, loop: Loop<[Barrier], [Action[]]>): Clauses {
   const [[{ queue }], [actions]] = [loop.args, loop.now];
   const done = books().done + loop.round;
+  const [passed, seen] = [Math.max(done, books().passed), Math.max(done, books().seen)];
   return {
-    ...turnRules(life, books(), actions, done, Math.max(done, books().seen)),
+    ...turnRules(life, books(), actions, { done, passed, seen }),
     queueIsInTheLife: areAt(life, books().done, slice(queue, queue.start, queue.length)),
     releasesNoWrite: each(actions, (it) => it.kind !== "persist"),
   };
 }
 
+type Passing = Loop<[unknown, Passed, number], [Action[], Passed["write"]]>;
+
+function pass({ life, t, books }: Scene, { args, round, now: [actions, write] }: Passing): Clauses {
+  const passed = books().passed + round;
+  const done = books().done + args[2];
+  const counts = { done, passed: Math.max(done, passed), seen: books().effects };
+  return {
+    staysInside: passed <= books().effects,
+    ...passRules(life, books(), t, done, passed),
+    ...turnRules(life, books(), actions, counts),
+    releasesNoWrite: each(actions, (it) => it.kind !== "persist"),
+    passedWriteIsTheLast: isLastWrite(life, passed, write),
+  };
+}
+
 /** All that the proof keeps of the result. */
-function released({ life, books }: Scene, { barrier, due, actions }: Released): Clauses {
+function released({ life, t, books }: Scene, { barrier, due, news, actions }: Released): Clauses {
   const { effects, begun, durable } = books();
   const done = effects - sizeOf(barrier.queue);
+  const passed = done + barrier.passed.count;
   const isGiven = (it: Effect): boolean =>
     positionOf(life.effects, it) >= 0 && positionOf(life.effects, it) < effects;
   return {
-    ...turnRules(life, books(), actions, done, effects),
+    ...turnRules(life, books(), actions, { done, passed, seen: effects }),
+    ...passRules(life, books(), t, done, passed),
+    passedWriteIsTheLast: isLastWrite(life, passed, barrier.passed.write),
     ...ofQueue(life, books(), barrier),
     counts:
       barrier.seen === sizeOf(barrier.queue) &&
       barrier.durable === 0 &&
+      barrier.begunAt === books().begunAt &&
       durable <= done &&
       done + barrier.begun === Math.max(begun, done),
     releasesNoWrite: each(actions, (it) => it.kind !== "persist"),
     dueWereGiven: each(due, isGiven),
-    dueAreInTurn: due.length === done - books().done && areAt(life, books().done, due),
+    dueAreInTurn: due.length === passed - books().passed && areAt(life, books().passed, due),
+    newsWereGiven: each(news, isGiven),
+    newsAreUnseen: news.length === effects - books().seen && areAt(life, books().seen, news),
   };
 }
 
@@ -240,7 +266,11 @@ function heldInACall(life: Life, t: Moment, was: Books, books: Books, host: Host
     ...hostInvariant(life, books, host),
     transferKnowsNoLeader: true,
     leaseIsInTime: !isLeaseOver(books.timers, t),
-    beginsNothing: books.done === was.done && books.rounds === was.rounds,
+    beginsNothing:
+      books.done === was.done &&
+      books.passed === was.passed &&
+      books.seen === was.seen &&
+      books.rounds === was.rounds,
   };
 }
 
@@ -319,6 +349,7 @@ export function hostHints(scene: Scene): object {
       addEffects(scene, result, before, added),
     release: (result: never) => released(scene, result),
     "release 1": (loop: never) => release(scene, loop),
+    "pass 1": (loop: never) => pass(scene, loop),
     ...timerHints({ t, resets: () => at(life.steps, books().steps - 1).resets }),
     "countUpTo 1": countUpTo,
     "mergeWrites 1": (loop: never) => mergeWrites(scene, loop),

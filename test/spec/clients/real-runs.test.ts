@@ -170,6 +170,7 @@ it("each kind of answer of real clusters comes from a life that meets the premis
   expect([...followed].sort()).toMatchInlineSnapshot(`
     [
       "propose applied",
+      "propose displaced",
       "propose rejected",
       "propose unknown",
       "propose-configuration done",

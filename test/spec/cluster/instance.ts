@@ -84,6 +84,7 @@ Renumber(s) ==
         New(k) == IF k = 0 THEN 0 ELSE IF k <= by THEN 1 ELSE k - by IN
       /\ queue' = [queue EXCEPT ![s] = [k \in Nat |-> queue[s][Old(k)]]]
       /\ promise' = [promise EXCEPT ![s] = [k \in Nat |-> promise[s][Old(k)]]]
+      /\ settled' = [settled EXCEPT ![s] = New(@)]
       /\ answer' = [answer EXCEPT ![s] = [l \in Server |-> New(answer[s][l])]]
       /\ now' = [now EXCEPT ![s] = @ - by] /\ done' = [done EXCEPT ![s] = 1]
       /\ UNCHANGED <<role, vars>>

@@ -92,10 +92,28 @@ export const durability: readonly Bug[] = [
   },
   {
     name: "answer-heartbeat-before-durable",
-    about: "a follower answers a heartbeat before it has stored the new term",
+    about: "a follower answers a heartbeat before it has stored the new term or its promise",
     find: `  send(t, { kind: "heartbeat-response", ...envelope(t, from), context });`,
     replace: `  sendEarly(t, { kind: "heartbeat-response", ...envelope(t, from), context });`,
-    harms: "design",
+    harms: "safety",
+    within: "heartbeats",
+    breaks: "Conformance To The Specification",
+  },
+  {
+    name: "answer-overtakes-term",
+    about: "the answer to a heartbeat waits for the write of a promise, but not of a term",
+    find: `  send(t, { kind: "heartbeat-response", ...envelope(t, from), context });`,
+    replace: `  const response = { kind: "heartbeat-response", ...envelope(t, from), context };
+  if (t.state.leasePromise === promised) sendEarly(t, response);
+  else send(t, response);`,
+    also: [
+      {
+        find: `  if (!hearLeader(t, message.from, leaseRequestOf(message))) return;`,
+        replace: `  const promised = t.state.leasePromise;
+  if (!hearLeader(t, message.from, leaseRequestOf(message))) return;`,
+      },
+    ],
+    harms: "safety",
     within: "heartbeats",
     breaks: "Conformance To The Specification",
   },

@@ -4,6 +4,8 @@ import { basic, COMMAND_COMMITTED, N1_LEADS, N2_TAKES_OVER, type Scope, shipped 
 
 const leases: Bounds = { ...shipped, leaseReads: true, proposals: 0, reads: 1 };
 
+const overtaking = { storage: "overtaking", crashes: 1 } as const;
+
 /** With leases, a server that starts gives no vote until its minimum timeout. */
 const READY_FOR_LEASES = ["minimum-timeout n2", "minimum-timeout n3", ...COMMAND_COMMITTED];
 
@@ -171,6 +173,68 @@ export const readScopes: readonly Scope[] = [
       "promise-not-written",
       "lease-without-promise",
     ],
+  },
+  {
+    name: "reads-overtaking",
+    about: "answers to heartbeats overtake the write of a command, which a crash may lose",
+    bounds: { ...shipped, ...overtaking, terms: 1, log: 2, reads: 1, messages: 3 },
+    prefix: N1_LEADS,
+    witnesses: ["read sees a command", "read confirmed by a round", "unstored entry lost"],
+    canaries: ["read-at-old-index"],
+  },
+  {
+    name: "lease-unstored-promise",
+    about: "a follower crashes while it writes its promise, and restarts without leases",
+    bounds: { ...leases, ...overtaking, preVote: false, crashes: 0, settings: "mixed" },
+    prefix: [
+      ...READY_FOR_LEASES,
+      "read n1 r1",
+      "drop n1 n3 heartbeat",
+      "deliver n1 n2 heartbeat",
+      "crash n2",
+      "restart-other n2",
+      "timeout n3",
+      "stabilize n2 n3",
+      "drop n3 n1 request-vote",
+      "drop n3 n1 append-entries",
+    ],
+    witnesses: ["read sees a command", "stale leader"],
+    canaries: ["answer-heartbeat-before-durable"],
+  },
+  {
+    name: "lease-unstored-term",
+    about: "a crash loses the term in which a follower promised, and an old TimeoutNow arrives",
+    bounds: { ...leases, ...overtaking, preVote: false, terms: 3, log: 4, crashes: 0 },
+    prefix: [
+      // n3 stores a promise in term 1. The TimeoutNow of that term stays in flight.
+      ...READY_FOR_LEASES,
+      "read n1 r1",
+      "stabilize",
+      "transfer n1 n3",
+      "crash n1",
+      "restart n1",
+      "minimum-timeout n1",
+      "timeout n2",
+      "stabilize n1 n2",
+      "drop n2 n3 request-vote",
+      "drop n2 n3 append-entries",
+      // n2 asks n3 for a promise in term 2.
+      "read n2 r2",
+      "drop n2 n1 heartbeat",
+      "deliver n2 n3 heartbeat",
+      "crash n3",
+      "restart n3",
+      "deliver n1 n3 timeout-now",
+      "stabilize n3",
+      "drop n3 n1 request-vote",
+      "drop n3 n2 request-vote",
+      "timeout n1",
+      "stabilize n1 n3",
+      "drop n1 n2 request-vote",
+      "drop n1 n2 append-entries",
+    ],
+    witnesses: ["read sees a command", "stale leader"],
+    canaries: ["answer-overtakes-term"],
   },
   {
     name: "lease-higher-term",

@@ -80,7 +80,7 @@ function fieldsOfUp(process: Up, bounds: Bounds): readonly Field[] {
     { name: "leader contact", value: state.leaderContact ? "yes" : "no", usual: "no" },
     { name: "blocks a candidate", value: state.blocksCandidate ? "yes" : "no", usual: "no" },
     ...("votesGranted" in role ? [{ name: "votes", value: votes, usual: NONE }] : []),
-    ...(bounds.storage === "asynchronous" ? diskFields(process) : []),
+    ...(bounds.storage !== "synchronous" ? diskFields(process) : []),
     ...peerFields(process),
     ...requestFields(process),
   ];

@@ -1,7 +1,15 @@
 /** What an audit says of the theorem's assumptions: of healthy clusters, and of planted faults. */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type Durable, type Event, kernelConfig, recover, step } from "../../../../kernel/index.ts";
+import {
+  type Durable,
+  type Effect,
+  type Event,
+  kernelConfig,
+  recover,
+  type SendEffect,
+  step,
+} from "../../../../kernel/index.ts";
 import { audit } from "../../../../model-checker/raft/audit/audit.ts";
 import type { AuditReport } from "../../../../model-checker/raft/audit/report.ts";
 import { previousRun } from "../../../../shell/journal/journal.ts";
@@ -293,6 +301,28 @@ it("a message may arrive once its write was reported", async () => {
     start("n2").take(request);
   });
   expect(summaryOf(report)).toEqual({ verdict: "verified", ...HEALTHY });
+});
+
+it.each([
+  ["only appends", "verified", true],
+  ["has its term", "violated", false],
+])("a heartbeat response overtakes a lost write that %s: %s", async (_, verdict, isTermStored) => {
+  const report = await acted((start) => {
+    const [n1, n2, n3] = ["n1", "n2", "n3"].map((id) => start(id, diskOf("n1", "n2", "n3")));
+    const to = (id: string, effects: readonly Effect[]): Event => {
+      const send = effects.find((it) => it.kind === "send" && it.message.to === id);
+      return { kind: "message", message: (send as SendEffect).message };
+    };
+    const requests = n1!.take(CAMPAIGN);
+    n1!.take(WRITTEN);
+    const vote = n2!.take(to("n2", requests));
+    n2!.take(WRITTEN);
+    const entries = n1!.take(to("n1", vote));
+    const [id, follower] = isTermStored ? ["n2", n2!] : ["n3", n3!];
+    follower.take(to(id, entries));
+    n1!.take(to("n1", follower.take(to(id, n1!.take({ kind: "heartbeat-timeout" })))));
+  });
+  expect(report.verdict).toBe(verdict);
 });
 
 it("the command lists each assumption, as text and as JSON", () =>

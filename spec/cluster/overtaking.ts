@@ -1,0 +1,36 @@
+/** Which writes a heartbeat response and an `apply` may overtake, and why that is harmless. */
+import type { Effect, PersistEffect, State } from "../../kernel/index.ts";
+import { type Clauses, keeps, last, sameBase } from "../contract/terms.ts";
+
+/** What a disk holds, but for its entries. A write has these fields of the disk after it. */
+export type Summary = Pick<
+  PersistEffect,
+  "currentTerm" | "votedFor" | "leasePromise" | "lastIndex"
+>;
+
+export function summaryOf(s: State): Summary {
+  const summary = { currentTerm: s.currentTerm, votedFor: s.votedFor, lastIndex: last(s) };
+  return s.leasePromise === undefined ? summary : { ...summary, leasePromise: s.leasePromise };
+}
+
+/** Whether `write` only adds entries to the end of a disk that holds `before`. */
+export function onlyAppends(before: Summary, write: PersistEffect): boolean {
+  return (
+    write.currentTerm === before.currentTerm &&
+    write.votedFor === before.votedFor &&
+    write.leasePromise === before.leasePromise &&
+    write.snapshot === null &&
+    write.replaceFrom === before.lastIndex + 1
+  );
+}
+
+/** Whether `effect` is of a kind that may overtake such a write. */
+export function passesAppends(effect: Effect): boolean {
+  if (effect.kind !== "send") return effect.kind === "apply";
+  return !effect.early && effect.message.kind === "heartbeat-response";
+}
+
+/** After such a write, the entries that the disk had before it are still those of the log. */
+export function keepsTheDisk(s: State, n: State): Clauses {
+  return { keepsItsSnapshot: sameBase(s, n), keepsItsEntries: keeps(s, n, last(s)) };
+}
