@@ -1,52 +1,55 @@
-/** Base64 (RFC 4648 §4) without a host API. */
+/** Base64 (RFC 4648 §4) by the platform: a loop in JavaScript costs more than the replication. */
 
-const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-/** So many bytes become one string at a time: a call takes only so many arguments. */
-const CHUNK_BYTES = 3 * 1024;
-const PADDING = 61;
+interface NodeBuffer {
+  toString(encoding: "base64"): string;
+  write(text: string, encoding: "latin1"): number;
+}
 
-/** The six bits of each ASCII character; -1 if it is not of the alphabet. */
-const SEXTETS = /* @__PURE__ */ Int8Array.from({ length: 128 }, (_, code) =>
-  ALPHABET.indexOf(String.fromCharCode(code)),
-);
+/** A *binary* text has one character for each byte. */
+interface Platform {
+  atob(base64: string): string;
+  btoa(binary: string): string;
+  /** Browsers lack it. */
+  readonly Buffer?: { from(memory: ArrayBufferLike, offset?: number, length?: number): NodeBuffer };
+}
+
+const platform = globalThis as unknown as Platform;
 
 export function base64Length(bytes: number): number {
   return 4 * Math.ceil(bytes / 3);
 }
 
 export function toBase64(bytes: Uint8Array): string {
-  const parts: string[] = [];
-  for (let start = 0; start < bytes.length; start += CHUNK_BYTES) {
-    const end = Math.min(bytes.length, start + CHUNK_BYTES);
-    const codes: number[] = [];
-    for (let at = start; at < end; at += 3) {
-      const bits = ((bytes[at] ?? 0) << 16) | ((bytes[at + 1] ?? 0) << 8) | (bytes[at + 2] ?? 0);
-      codes.push(
-        ALPHABET.charCodeAt(bits >> 18),
-        ALPHABET.charCodeAt((bits >> 12) & 63),
-        at + 1 < end ? ALPHABET.charCodeAt((bits >> 6) & 63) : PADDING,
-        at + 2 < end ? ALPHABET.charCodeAt(bits & 63) : PADDING,
-      );
-    }
-    parts.push(String.fromCharCode(...codes));
+  const view = platform.Buffer?.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  if (view) return view.toString("base64");
+  return platform.btoa(Array.from(bytes, (it) => String.fromCharCode(it)).join(""));
+}
+
+/** `Buffer` would skip what is not of the alphabet, and take the alphabet of URLs too. */
+function binaryOf(text: string): string | null {
+  if (text.length % 4 !== 0) return null;
+  const padding = text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0;
+  try {
+    const binary = platform.atob(text);
+    // `atob` skips whitespace, and then gives fewer bytes.
+    return binary.length === (text.length / 4) * 3 - padding ? binary : null;
+  } catch (error) {
+    if ((error as Error).name === "InvalidCharacterError") return null;
+    throw error;
   }
-  return parts.join("");
+}
+
+/** Several times as fast as a regular expression. */
+export function isBase64(text: string): boolean {
+  return binaryOf(text) !== null;
 }
 
 /** The bytes of `text`, in a buffer of their own; null if it is not base64. */
 export function fromBase64(text: string): Uint8Array | null {
-  if (text.length % 4 !== 0) return null;
-  const length = text.length - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
-  const bytes = new Uint8Array(Math.floor((length * 3) / 4));
-  let [bits, count, written] = [0, 0, 0];
-  for (let at = 0; at < length; at++) {
-    const sextet = SEXTETS[text.charCodeAt(at)] ?? -1;
-    if (sextet < 0) return null;
-    bits = (bits << 6) | sextet;
-    count += 6;
-    if (count < 8) continue;
-    count -= 8;
-    bytes[written++] = bits >> count;
-  }
+  const binary = binaryOf(text);
+  if (binary === null) return null;
+  const bytes = new Uint8Array(binary.length);
+  if (platform.Buffer) platform.Buffer.from(bytes.buffer).write(binary, "latin1");
+  else for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at);
   return bytes;
 }

@@ -3,7 +3,7 @@
  * and has no space, so no command can pass for a record of the server or of a session.
  */
 import type { LogIndex } from "../kernel/types.ts";
-import { fromBase64, toBase64 } from "./base64.ts";
+import { fromBase64, isBase64, toBase64 } from "./base64.ts";
 import { inheritSource } from "./source.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { isStoredMachine, type StoredMachine } from "./stored-machine.ts";
@@ -56,8 +56,9 @@ export function bytesMachine(own: object): object {
   const passed = PASSED_ON.filter((name) => name in own).map((name) => [name, bound(name)]);
   const check = bound("check") as BytesMachine<never, never>["check"];
   const checkText = (text: string): string | null => {
+    if (!check) return isBase64(text) ? null : NOT_BYTES;
     const bytes = fromBase64(text);
-    return bytes === null ? NOT_BYTES : (check?.(bytes) ?? null);
+    return bytes === null ? NOT_BYTES : (check(bytes) ?? null);
   };
   const machine = {
     ...Object.fromEntries(passed),

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { base64Length, fromBase64, toBase64 } from "../../state-machine/base64.ts";
 import { type BytesMachine, bytesMachine, typedMachine } from "../../state-machine/index.ts";
 
@@ -18,6 +18,31 @@ it("base64 agrees with that of Node, and gives the bytes back", () => {
 
 it.each(["A", "AA=A", "A===", "====", "AA A", "AAAé", "AA-_"])("%s is not base64", (text) => {
   expect(fromBase64(text)).toBeNull();
+});
+
+it("base64 is whole groups of the alphabet, with any spare bits, and nothing else", () => {
+  const valid = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
+  const letters = [..."A/= \n-Ł"];
+  let groups = [""];
+  for (let at = 0; at < 4; at++) groups = groups.flatMap((it) => letters.map((last) => it + last));
+  const texts = groups.flatMap((it) => [it, `${it}AA==`, "ABCD".repeat(20) + it]);
+  expect(texts.filter((it) => valid.test(it) !== (fromBase64(it) !== null))).toEqual([]);
+  expect(fromBase64("//==")).toEqual(Uint8Array.of(255));
+});
+
+it.each([
+  ["with", Buffer],
+  ["without", undefined],
+])("%s Buffer, a view is encoded alone, and decoded into memory of its own", (_, given) => {
+  vi.stubGlobal("Buffer", given);
+  const text = toBase64(Uint8Array.of(1, 255, 128, 4).subarray(1, 3));
+  const bytes = fromBase64(text);
+  vi.unstubAllGlobals();
+  expect([text, bytes, bytes?.buffer.byteLength]).toStrictEqual([
+    "/4A=",
+    Uint8Array.of(255, 128),
+    2,
+  ]);
 });
 
 it("a machine of bytes may be an object of a class, and refuses other text", () => {
