@@ -6,7 +6,7 @@
  * Yet the text must stay JSON: earlier releases parse it, and so does a `restore` that a program
  * adds later. So a list of these fields follows, written in the whitespace that JSON ignores.
  */
-import { isJson, plainText } from "./json.ts";
+import { type Fields, type Gap, JsonWriter, type Level } from "./json-writer.ts";
 import { SnapshotError } from "./state-machine.ts";
 
 /** JSON's four kinds of whitespace are the digits of base 4. */
@@ -14,26 +14,39 @@ const DIGITS = " \t\n\r";
 /** The list begins with this. `JSON.stringify` writes none of its characters. */
 const MARK = "\r\t\r\t";
 
-type Fields = Record<string, unknown>;
-/** An `undefined` field: its position among the keys, its name, and the numbers of its owners. */
-type Gap = readonly [position: number, name: string, owners: number[]];
-
 /** Throws TypeError unless `state` is plain JSON, apart from parts that are `undefined`. */
 export function jsonSnapshot(state: unknown): string {
-  if (isJson(state)) return JSON.stringify(state);
-  const text = plainText(state, "undefined-parts");
-  const gaps = new Map<string, Gap>();
-  for (const [number, owner] of objectsIn(state).entries()) {
-    if (!Object.values(owner).includes(undefined)) continue;
-    for (const [position, name] of Object.keys(owner).entries()) {
-      if (owner[name] !== undefined) continue;
-      const key = `${position} ${name}`;
-      if (!gaps.has(key)) gaps.set(key, [position, name, []]);
-      gaps.get(key)?.[2].push(number);
+  return [...jsonSnapshotParts(state)].join("");
+}
+
+export function* jsonSnapshotParts(state: unknown): Generator<string> {
+  const writer = new JsonWriter();
+  yield* writer.parts(state);
+  if (writer.levels.every(({ gaps }) => gaps.size === 0)) return;
+  yield MARK;
+  let separator = "[";
+  for (const gap of takeGaps(writer.levels)) {
+    yield toWhitespace(separator);
+    for (const part of new JsonWriter().parts(gap)) yield toWhitespace(part);
+    separator = ",";
+  }
+  yield toWhitespace("]");
+}
+
+/** Each gap once, with its owners of all levels, numbered as by `objectsIn`. */
+function* takeGaps(levels: readonly Level[]): Generator<Gap> {
+  for (const level of levels) {
+    for (const [key, [position, name]] of level.gaps) {
+      const owners: number[] = [];
+      let above = 0;
+      for (const { count, gaps } of levels) {
+        for (const number of gaps.get(key)?.[2] ?? []) owners.push(above + number);
+        gaps.delete(key);
+        above += count;
+      }
+      yield [position, name, owners];
     }
   }
-  if (gaps.size === 0) return text;
-  return text + MARK + toWhitespace(JSON.stringify([...gaps.values()]));
 }
 
 /** The state of `jsonSnapshot`, or of any JSON text. Throws SnapshotError for another text. */
@@ -89,8 +102,11 @@ const ORDINARY = { writable: true, enumerable: true, configurable: true };
 /** Four digits for each character of a JSON text, once all are ASCII. */
 function toWhitespace(json: string): string {
   const escaped = (it: string): string => `\\u${it.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  const digits = (it: string): string =>
-    [6, 4, 2, 0].map((shift) => DIGITS[(it.charCodeAt(0) >> shift) & 3]).join("");
+  const digits = (it: string): string => {
+    const code = it.charCodeAt(0);
+    const digit = (shift: number): string => DIGITS.charAt((code >> shift) & 3);
+    return digit(6) + digit(4) + digit(2) + digit(0);
+  };
   return json.replace(/[^ -~]/g, escaped).replace(/./g, digits);
 }
 

@@ -47,7 +47,7 @@ type JsonField<T, K extends keyof T> =
 type Allowance = "nothing" | "undefined-fields" | "undefined-parts";
 
 /** The first part of `value` that is not plain JSON, such as `at .list[2]: NaN`, or null. */
-function validateJson(value: unknown, allowed: Allowance, path = ""): string | null {
+export function validateJson(value: unknown, allowed: Allowance, path = ""): string | null {
   if (value === null || typeof value === "boolean" || typeof value === "string") return null;
   if (typeof value === "number") {
     const isExact = Number.isFinite(value) && !Object.is(value, -0);
@@ -70,14 +70,14 @@ function validateJson(value: unknown, allowed: Allowance, path = ""): string | n
   });
 }
 
-function isPlain(value: object, allowed: Allowance): boolean {
+export function isPlain(value: object, allowed: Allowance): boolean {
   const prototype = Object.getPrototypeOf(value);
   if (prototype === Object.prototype) return true;
   if (prototype === null || allowed === "nothing") return false;
   return Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === "Object";
 }
 
-export function isJson(value: unknown): boolean {
+function isJson(value: unknown): boolean {
   return validateJson(value, "nothing") === null;
 }
 

@@ -2,11 +2,15 @@
  * Snapshots in parts. Making one can take long, and must not block the server meanwhile. With
  * immutable states, commands go on too (thesis §5.1.1).
  */
+import { jsonSnapshot, jsonSnapshotParts } from "./json-snapshot.ts";
 import type { StateMachine } from "./state-machine.ts";
 
-/** The snapshot of `state` in parts, or in one part if the machine has no `snapshotParts`. */
+/** The snapshot of `state` in parts, or in one part if the machine has only its own `snapshot`. */
 export function snapshotParts<S>(machine: StateMachine<S, unknown>, state: S): Iterable<string> {
-  return machine.snapshotParts?.(state) ?? [machine.snapshot(state)];
+  const own = machine.snapshotParts?.(state);
+  // As a member, the default parts would override the snapshot of `{ ...typed, snapshot }`.
+  const isDefault = machine.snapshot === jsonSnapshot;
+  return own ?? (isDefault ? jsonSnapshotParts(state) : [machine.snapshot(state)]);
 }
 
 /** The first position where `text` differs from the joined `parts`, or -1 if they are equal. */

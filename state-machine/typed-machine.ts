@@ -80,8 +80,9 @@ export function typedMachine<S, R, I, O extends JsonLike<O>>(
     ...rest
   } = options;
   assertSchema(schema);
-  const whole = (state: S): string =>
-    snapshotParts ? [...snapshotParts.call(options, state)].join("") : jsonSnapshot(state);
+  const whole = snapshotParts
+    ? (state: S): string => [...snapshotParts.call(options, state)].join("")
+    : jsonSnapshot;
   const machine: TypedMachine<S, R, I> = {
     ...rest,
     initial,

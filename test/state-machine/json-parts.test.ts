@@ -1,0 +1,50 @@
+/** The default snapshot of a typed machine comes in parts. */
+import * as fc from "fast-check";
+import { expect, it } from "vitest";
+import { z } from "zod";
+import { snapshotParts, typedMachine } from "../../state-machine/index.ts";
+
+const machine = typedMachine({
+  command: z.null(),
+  initial: null as unknown,
+  apply: (state) => ({ state, response: null }),
+});
+const partsOf = (state: unknown) => [...snapshotParts(machine, state)];
+
+it("the parts are the text of JSON.stringify", () => {
+  const agrees = (text: string) => void expect(partsOf(JSON.parse(text)).join("")).toBe(text);
+  fc.assert(fc.property(fc.json(), agrees), { seed: 1 });
+  agrees('{"2":[],"__proto__":{"toJSON":1},"":"\\ud800"}');
+});
+
+it("no part is long, wherever the state is large", () => {
+  const keys = Object.fromEntries(Array.from({ length: 9000 }, (_, at) => [`key ${at}`, { at }]));
+  const state = { deep: [{ keys }], list: Object.keys(keys) };
+  const parts = partsOf(state);
+  expect(Math.max(...parts.map((it) => it.length))).toBeLessThan(10_000);
+  expect(parts.join("")).toBe(JSON.stringify(state));
+});
+
+it("undefined fields are listed breadth first, each with all its owners", () => {
+  const state = {
+    a: { deep: { x: undefined }, y: undefined },
+    b: { x: undefined },
+    c: [undefined],
+  };
+  const digits = [...'[[1,"y",[1]],[0,"x",[2,4]],[0,"0",[3]]]']
+    .flatMap((it) => [...it.charCodeAt(0).toString(4).padStart(4, "0")])
+    .map((it) => " \t\n\r"[Number(it)]);
+  expect(partsOf(state).join("")).toBe(`${JSON.stringify(state)}\r\t\r\t${digits.join("")}`);
+});
+
+it("what JSON would change is refused with its place, and so is a cycle", () => {
+  for (const bad of [-0, Number.NaN, new Map(), new Date(), Array(1), String, Object.create(null)])
+    expect(() => partsOf({ list: [0, { bad }] })).toThrow("JSON: at .list[1].bad");
+  const cycle: unknown[] = [];
+  cycle.push(cycle);
+  expect(() => partsOf(cycle)).toThrow("contains itself");
+});
+
+it("a copy of the machine with another snapshot does not get the default parts", () => {
+  expect([...snapshotParts({ ...machine, snapshot: () => "own" }, {})]).toEqual(["own"]);
+});
