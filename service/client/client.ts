@@ -33,7 +33,10 @@ export interface ClientOptions {
   readonly retry?: boolean;
   /** If false, a write that may have been sent is not retried. True by default. */
   readonly sessions?: boolean;
-  /** How many sessions to use, and so how many writes at the same time; 32. */
+  /**
+   * How many sessions to use, and so how many writes at the same time. By default 32, and up to
+   * 256 while all clients together have fewer than about 1,000 writes under way.
+   */
   readonly maxSessions?: number;
   /** If false, each write has a request of its own. By default, concurrent writes share one. */
   readonly batches?: boolean;
@@ -123,7 +126,7 @@ type Given<O extends Operation> = {
 
 /** A client that sends by `send`. */
 export function clientOver(send: Send, options: ClientOptions): Client {
-  const { deadline = 10_000, attemptTimeout = 3000, maxSessions = 32, retry = true } = options;
+  const { deadline = 10_000, attemptTimeout = 3000, maxSessions, retry = true } = options;
   const endpoints = new Endpoints(options.endpoints);
   const failover = retry ? new Failover(send, endpoints, attemptTimeout, deadline) : null;
   /** Asks for an operation; `more` goes with the request. */
@@ -146,7 +149,8 @@ export function clientOver(send: Send, options: ClientOptions): Client {
       error instanceof Failed ? error : new Failed({ code: "no-session", message: error.message }),
     ),
   );
-  const withSession = makeSessionPool<Failed | Unknown>(openSession, maxSessions, isExpired);
+  const size = { least: maxSessions ?? 32, most: maxSessions ?? 256 };
+  const withSession = makeSessionPool<Failed | Unknown>(openSession, size, isExpired);
   /** Asks for a command: in a session, unless the client does without. */
   const write = <O extends Operation>(operation: O, given: Given<O>): Outcome<AnswerTo<O>> =>
     options.sessions === false

@@ -11,7 +11,8 @@ interface Claim {
 }
 
 export class FifoSemaphore {
-  readonly #max: number;
+  /** A change counts from the next release on. */
+  max: number;
   /** By their places. An interrupted claim leaves a gap. */
   readonly #waiting = new Map<number, Claim>();
   #first = 0;
@@ -21,7 +22,7 @@ export class FifoSemaphore {
   #isGrantDue = false;
 
   constructor(max: number) {
-    this.#max = max;
+    this.max = max;
   }
 
   /** What is taken, and what is waited for. */
@@ -72,7 +73,7 @@ export class FifoSemaphore {
     while (this.#first < this.#end && !this.#waiting.has(this.#first)) this.#first++;
     const claim = this.#waiting.get(this.#first);
     if (claim === undefined) return null;
-    if (this.#taken > 0 && this.#taken + claim.amount > this.#max) return null;
+    if (this.#taken > 0 && this.#taken + claim.amount > this.max) return null;
     this.#waiting.delete(claim.place);
     this.#taken += claim.amount;
     return claim;
