@@ -28,15 +28,20 @@ export function recordCommand(record: IdentityRecord): string {
   return PREFIX + JSON.stringify(record);
 }
 
+/** V8's `startsWith` reads one character at a time, and a session's command passes here often. */
+function beginsWith(text: string, prefix: string): boolean {
+  return text.slice(0, prefix.length) === prefix;
+}
+
 /** Whether only the server itself may propose this text. */
 export function isReserved(command: string): boolean {
   // Several times faster for the commands of clients, which are tested at each stage.
-  return command[0] === "q" && command.startsWith(PREFIX);
+  return command[0] === "q" && beginsWith(command, PREFIX);
 }
 
 /** The record that `command` is; null if it is for the state machine. */
 export function recordOf(command: string): IdentityRecord | null {
-  if (!isReserved(command) || command.startsWith(SESSION_PREFIX)) return null;
+  if (!isReserved(command) || beginsWith(command, SESSION_PREFIX)) return null;
   try {
     const record = JSON.parse(command.slice(PREFIX.length)) as IdentityRecord;
     const isWhole = Object.values(record.incarnations).every((it) => typeof it === "string");

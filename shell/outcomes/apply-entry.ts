@@ -93,11 +93,12 @@ export function inSession<S>(at: Restored<S>, entry: Entry): Restored<S> | Skipp
 }
 
 /** The command of a client that `entry` holds; null if it is one of Raft or of the server. */
-export function commandOf({ payload }: Entry): string | null {
+export function commandOf(entry: Entry): string | null {
+  const { payload } = entry;
   if (payload.kind !== "command") return null;
   const { command } = payload;
-  if (!isReserved(command)) return command;
-  return recordOf(command) === null ? withoutHeader(command) : null;
+  if (headerOf(entry) !== null) return withoutHeader(command);
+  return recordOf(command) === null ? command : null;
 }
 
 /** Gives the machine `command` as the entry `at.index`. If it throws, the state stays. */

@@ -45,6 +45,11 @@ const codec = Answer as unknown as Schema.Codec<typeof Answer.Type, unknown>;
 const encodeAnswer = Schema.encodeSync(codec);
 const decodeAnswer = Schema.decodeUnknownSync(codec);
 
+/** The usual answer is spared the cost of the schema. */
+function isResponse(answer: unknown): answer is { readonly response: string } {
+  return typeof Object(answer).response === "string";
+}
+
 /**
  * The same server, which forwards proposals and answers those of other members. Throws RangeError
  * if the transport does not provide `PeerRequests`. `fits` says whether it can carry a command.
@@ -208,12 +213,12 @@ function answerTo(
       return { failure: isOwn ? NO_LEADER : error };
     },
   });
-  return Effect.map(answer, encodeAnswer);
+  return Effect.map(answer, (it) => (isResponse(it) ? it : encodeAnswer(it)));
 }
 
 function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect<R, RequestError> {
   try {
-    const read = decodeAnswer(answer);
+    const read = isResponse(answer) ? answer : decodeAnswer(answer);
     if ("response" in read)
       return Effect.succeed(deserialize(Buffer.from(read.response, "base64")) as R);
     if (read.failure._tag !== "OutcomeUnknown") return Effect.fail(read.failure);
