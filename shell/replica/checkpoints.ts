@@ -25,6 +25,8 @@ export interface Digesting<S> {
   readonly scheme: () => string | null;
   /** The program has chosen the digest, so a quorum that has another one stops this replica. */
   readonly isBinding: boolean;
+  /** It takes no more digests, because they take too long. */
+  readonly hasEnded?: boolean;
   /** Each digest has one range of the state. A *pass* has them all. */
   readonly hasRanges?: true;
   /** Begins a digest, for `digested`. */
@@ -122,7 +124,7 @@ export class Checkpoints<S> {
     const due = this.#due;
     if (due === null || now < this.#skipsUntil) return;
     this.#due = null;
-    if (!this.#digesting?.scheme()) return;
+    if (!this.#digesting?.scheme() || this.#digesting.hasEnded) return;
     this.#restsUntil = Number.POSITIVE_INFINITY;
     this.#skipsUntil = Number.POSITIVE_INFINITY;
     this.#ranges.set(due.at.index, due.from);
@@ -139,10 +141,12 @@ export class Checkpoints<S> {
     }
   }
 
-  /** Null if this replica takes no digests. */
-  report(now: number): CheckpointReport | null {
+  /** Null if this replica takes no digests. The end of the check must not end an alarm. */
+  report(now: number, hasAlarm = false): CheckpointReport | null {
     const scheme = this.#digesting?.scheme() ?? null;
     if (scheme === null) return null;
+    if (this.#digesting?.hasEnded)
+      return hasAlarm ? { scheme, digests: this.#own, wantsNext: false } : null;
     const hasMore = this.#hasChanged || this.#next !== "";
     const wantsNext = hasMore && this.#due === null && this.isRested(now);
     return { scheme, digests: this.#own, wantsNext };

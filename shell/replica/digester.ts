@@ -11,11 +11,14 @@ import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import { keepingFields, readInitial } from "../outcomes/state-copies.ts";
 import type { Digested, Digesting } from "./checkpoints.ts";
+import { HOPELESS_BYTES, MAX_PAUSE_MS, type Pause, PauseLimit } from "./pause-limit.ts";
 
 export interface DigesterOptions<S> {
   readonly machine: StateMachine<S, unknown>;
   /** The program's option. Without it, the text of a state is its snapshot. */
   readonly own: ((state: S) => string | Iterable<string>) | undefined;
+  /** Of the snapshot with which the server starts. */
+  readonly snapshotBytes?: number | undefined;
   readonly log: LogFunction;
   readonly isCancelled: () => boolean;
   readonly done: (digested: Digested) => void;
@@ -23,10 +26,12 @@ export interface DigesterOptions<S> {
 
 export class Digester<S> implements Digesting<S> {
   readonly isBinding: boolean;
+  hasEnded = false;
   readonly #options: DigesterOptions<S>;
   readonly #scheme: string;
   /** The initial state, or a copy that `apply` never gets. Its digest must never change. */
   readonly #control: { readonly state: S; readonly digest: string | null };
+  readonly #limit = new PauseLimit();
   #isUnstable = false;
   #hasWarned = false;
 
@@ -67,17 +72,41 @@ export class Digester<S> implements Digesting<S> {
 
   /** Hashes the first slice at once, and each other one in a later turn of the event loop. */
   begin({ index, state }: Restored<S>): void {
+    const { machine, snapshotBytes = 0, isCancelled, done } = this.#options;
+    // Commands wait for all slices of a state that they may change.
+    const isOnePause = machine.isImmutable !== true;
+    if (!this.isBinding && isOnePause && snapshotBytes > HOPELESS_BYTES) {
+      this.#end();
+      return done({ index, digest: null, ms: 0 });
+    }
     const text = new TextHash(() => this.#textOf(state));
     let ms = 0;
+    let longest: Pause = { ms: 0, chars: 0 };
     const slice = (): void => {
-      if (this.#options.isCancelled()) return;
-      const began = performance.now();
+      if (isCancelled()) return;
+      const [began, before] = [performance.now(), text.chars];
       const digest = this.#takeSlice(text);
-      ms += performance.now() - began;
-      if (digest === undefined) setImmediate(slice);
-      else this.#options.done({ index, digest, ms });
+      const pause = { ms: performance.now() - began, chars: text.chars - before };
+      ms += pause.ms;
+      if (isOnePause) longest = { ms, chars: text.chars };
+      else if (pause.ms > longest.ms) longest = pause;
+      const mayGoOn = this.isBinding || longest.ms <= MAX_PAUSE_MS;
+      if (digest === undefined && mayGoOn) return void setImmediate(slice);
+      if (!this.isBinding && this.#limit.isExceededBy(longest)) this.#end();
+      done({ index, digest: digest ?? null, ms });
     };
     slice();
+  }
+
+  #end(): void {
+    this.hasEnded = true;
+    const text =
+      "no longer compares its state with other servers: " +
+      `that holds up commands for over ${MAX_PAUSE_MS} ms. To compare it, pass the option ` +
+      "`digest`, or use a machine with `isImmutable` and `snapshotParts`. " +
+      "`digest: false` silences this";
+    // A program without a logger sees only errors.
+    this.#options.log("error", "digest", text);
   }
 
   /** The digest after the last slice; null if there can be none. */
@@ -132,6 +161,10 @@ class TextHash {
 
   constructor(text: () => Iterable<string>) {
     this.#text = text;
+  }
+
+  get chars(): number {
+    return this.#chars;
   }
 
   /** Returns whether that was the last slice. Throws if the parts are no text, or have no end. */

@@ -17,6 +17,7 @@ import type { Step } from "../outcomes/apply-entry.ts";
 import { type Range, SESSIONS_FORMAT } from "../outcomes/ledger.ts";
 import type { Replica } from "../outcomes/replica.ts";
 import type { Diagnosis } from "../participation/codes.ts";
+import { AnnouncedPauses } from "./announced-pauses.ts";
 import { Checkpoints, type Digesting } from "./checkpoints.ts";
 import { compareDigests } from "./digests.ts";
 
@@ -53,6 +54,7 @@ export interface Heard {
 
 export class Monitor<S, R> {
   readonly checkpoints: Checkpoints<S>;
+  readonly pauses: AnnouncedPauses;
   readonly #replica: Replica<S, R>;
   readonly #host: MonitorHost<S>;
   readonly #heard = new Map<ServerId, Heard>();
@@ -74,12 +76,14 @@ export class Monitor<S, R> {
   #differsAt: LogIndex | undefined;
   #incomparable = "";
   #hasCutPass = false;
+  #mayPause = false;
 
   constructor(replica: Replica<S, R>, host: MonitorHost<S>) {
     this.#replica = replica;
     this.#host = host;
     this.#start = replica.at.index;
     const { digesting, timing } = host;
+    this.pauses = new AnnouncedPauses(timing.electionTimeout);
     const keepsStates = replica.settings.kind === "immutable";
     this.checkpoints = new Checkpoints(
       digesting,
@@ -148,7 +152,15 @@ export class Monitor<S, R> {
     if (report?.outcomes && isTrusted) this.#replica.noticed(report.outcomes);
     if (report?.outcomes?.isBrief) return;
     this.#heard.set(peer, { report, at: now });
+    this.pauses.note(peer, isTrusted && report?.mayPause === true, now);
     if (report?.failures.length) this.#host.send(peer, this.#report(now, report.failures));
+  }
+
+  /** Reports at once that a snapshot begins or has ended. */
+  announcePause(state: State, mayPause: boolean, now: number): void {
+    if (mayPause === this.#mayPause) return;
+    this.#mayPause = mayPause;
+    for (const peer of this.#members(state)) this.#host.send(peer, this.#report(now));
   }
 
   /** Tells the followers how far they may apply. */
@@ -224,7 +236,7 @@ export class Monitor<S, R> {
     if (!isUrgent && now - this.#comparedAt < heartbeatInterval) return false;
     this.#comparedAt = now;
     const members = this.#members(state);
-    const own = members.length === 0 ? null : this.checkpoints.report(now);
+    const own = members.length === 0 ? null : this.checkpoints.report(now, this.#alarm !== null);
     this.#compare(state, members, own);
     const interval = Math.min(REPORT_HEARTBEATS * heartbeatInterval, electionTimeout / 3);
     if (!isUrgent && now - this.#reportedAt < interval) return true;
@@ -256,11 +268,12 @@ export class Monitor<S, R> {
 
   #report(now: number, asked: readonly LogIndex[] = []): ReplicaReport {
     const { at, halt } = this.#replica;
-    const checkpoints = this.checkpoints.report(now);
+    const checkpoints = this.checkpoints.report(now, this.#alarm !== null);
     return {
       ...this.#briefReport(false),
       ledgerFormat: SESSIONS_FORMAT,
       dropsUndefined: true,
+      ...(this.#mayPause && { mayPause: true }),
       ...(checkpoints && { checkpoints }),
       // Without an answer, a replica of an earlier release would wait for ever.
       votes: asked.flatMap((index) =>

@@ -171,7 +171,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
   );
   const admission = identity?.controller;
   const addresses = new AddressBook(options, transport, admission, peerRegistry);
-  const reporting = reportingOf(options, transport, runtime, stored?.replica, log);
+  const reporting = reportingOf(options, transport, runtime, stored?.replica, log, snapshotBytes);
   const applied = snapshotState ?? { index: 0, state: options.stateMachine.initial };
   const subscriptions = new Subscriptions<S, R>(applied, kindOf(machine, Boolean(stored)));
   const driver: Driver<S, R> = new Driver(
@@ -354,6 +354,7 @@ function reportingOf<S, R>(
   { offer, driver }: Runtime<S, R>,
   stored: StoredReplica<S, R> | undefined,
   log: LogFunction,
+  snapshotBytes: number | undefined,
 ): Reporting<S> | undefined {
   const { version } = machine;
   if (version !== undefined && (version !== versionOf(machine) || report === undefined)) {
@@ -366,7 +367,7 @@ function reportingOf<S, R>(
   const digesting = (): Digesting<S> | null => {
     if (own === false) return null;
     if (stored) return rangeDigesting(stored, log, done);
-    return new Digester({ machine, own, log, isCancelled, done });
+    return new Digester({ machine, own, snapshotBytes, log, isCancelled, done });
   };
   return {
     send: report,

@@ -1,6 +1,6 @@
 /** What a fault costs, in virtual time, and that no hint deposes a leader that works. */
 import { describe, expect, it } from "vitest";
-import { changeMembers, propose, read } from "../../../simulator/servers/calls.ts";
+import { changeMembers, propose, read, takeSnapshot } from "../../../simulator/servers/calls.ts";
 import type { Computer } from "../../../simulator/servers/computer.ts";
 import { type Attempt, commitNote, healthy } from "../../../simulator/servers/health.ts";
 import { Operator } from "../../../simulator/servers/operator.ts";
@@ -204,6 +204,41 @@ it("a forwarded write outlasts a busy leader that nobody can replace", () =>
     yield 5 * T;
     expect(outcomes).toEqual([{ value: expect.anything() }]);
   }));
+
+describe("a leader that makes a snapshot", () => {
+  const scenario = { servers: 3, seed: 5, form: "in-place" } as const;
+  function* beginSnapshot(site: Site): Script {
+    yield* commitNote(site);
+    const { process, server } = site.leader!.run!;
+    const taken = () => process.peek(() => server!.counters()["snapshots_taken"]);
+    const before = taken();
+    site.stage.spawn(takeSnapshot(site.leader!) as Script<never>);
+    while (taken() === before) yield 0.01;
+  }
+
+  it.each([
+    [4, "keeps", 0],
+    [8, "loses", 1],
+  ])("and is blocked for %i timeouts %s its place", (timeouts, _, newTerms) =>
+    play(scenario, function* (site) {
+      const term = termOf(site)!;
+      yield* beginSnapshot(site);
+      site.leader!.run!.process.spend(timeouts * T);
+      yield 10 * T;
+      expect(termOf(site)).toBe(term + newTerms);
+    }),
+  );
+
+  it("is replaced as soon as ever if it freezes afterwards", () =>
+    play(scenario, function* (site) {
+      const term = termOf(site)!;
+      yield* beginSnapshot(site);
+      yield T;
+      site.leader!.run!.process.spend(2 * T);
+      yield 3 * T;
+      expect(termOf(site)).toBe(term + 1);
+    }));
+});
 
 it("with leases, the next leader comes just after the promises have run out", () =>
   play({ servers: 3, seed: 3, kernel: { leaseReads: true } }, function* (site) {

@@ -1,0 +1,30 @@
+/**
+ * When the default consistency check ends. Nobody has asked for it, so it must not hold up commands
+ * again and again. But one slow digest of a small state shows only that the process was stalled.
+ */
+import { CHUNK } from "../interfaces/snapshot-source.ts";
+
+export const MAX_PAUSE_MS = 50;
+/** No processor makes and hashes a text of so many bytes in that time. */
+export const HOPELESS_BYTES: number = 128 * CHUNK;
+/** The check ends at so many long pauses among so many digests. */
+const REPEATS = { count: 3, among: 16 };
+
+/** A time in which no command could be applied, and the characters that were hashed in it. */
+export interface Pause {
+  readonly ms: number;
+  readonly chars: number;
+}
+
+export class PauseLimit {
+  #wereLong: readonly boolean[] = [];
+
+  /** Takes the longest pause of each digest. */
+  isExceededBy({ ms, chars }: Pause): boolean {
+    const isLong = ms > MAX_PAUSE_MS;
+    this.#wereLong = [...this.#wereLong, isLong].slice(-REPEATS.among);
+    const isDueToSize = isLong && chars >= 16 * CHUNK;
+    const risksElection = ms > 4 * MAX_PAUSE_MS && chars >= CHUNK;
+    return isDueToSize || risksElection || this.#wereLong.filter(Boolean).length >= REPEATS.count;
+  }
+}
