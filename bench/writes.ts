@@ -1,11 +1,15 @@
 /**
  * `npm run bench:writes -- COMMIT`: durable writes of 256 bytes on three processes, in this tree,
  * in an earlier commit, in a peer, and in etcd. They take turns, and the median round counts. It
- * takes about 25 minutes.
+ * takes about 40 minutes.
  *
  *   COMMIT          from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
  *   --peer COMMAND  another library, to compare the embedded writes with
- *   --only PART     embedded, objects, throws, reads or service; all unless given
+ *   --only PART     one of `PARTS` below; all unless given
+ *   --trip MS       a round trip between two servers, added by a relay; 0 unless given
+ *   --fsync MS      each fsync takes so long, on a disk in memory; it needs `cc`. Unless given,
+ *                   the disk is real
+ *   --rate N        writes a second in the part `arrivals`, at random times; 500 unless given
  *   --rounds N      4 unless given
  *   --starts N      repeats all with new processes; 1 unless given. Two clusters of the same code
  *                   can differ by a tenth for as long as they run, so a small gap needs several
@@ -13,7 +17,7 @@
  *   --warm-up N     writes at each load before the rounds; 20,000 unless given. V8 goes on
  *                   compiling for about 15,000 lone writes, which take a third longer until then
  *
- * The part `service` needs wrk. etcd is left out if it is not installed.
+ * The part `service` needs wrk, and has no delays. etcd is left out if it is not installed.
  *
  * A peer is started three times, as `COMMAND INDEX FIRST_PORT DIRECTORY`. Server INDEX, from 0,
  * listens on 127.0.0.1 at FIRST_PORT + INDEX, and stores its log in DIRECTORY. Its machine counts
@@ -24,7 +28,11 @@
  *
  * For the second, the leader runs so many clients in its own process. Each proposes 256 bytes,
  * waits until they are durable on a majority and applied, and begins again. Latencies are in
- * microseconds. Other fields of the request can be ignored.
+ * microseconds. A request may also have `bytes`, the size of a command, and `rate`: then so many
+ * proposals a second begin at random times, instead of the clients. Other fields can be ignored.
+ *
+ * Two variables of its environment give the delays. It must dial server INDEX at DIAL_PORT + INDEX.
+ * And unless it syncs through the C library, it must add FSYNC_US microseconds to each fsync.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -49,13 +57,22 @@ import {
   batchedPuts,
   type Contender,
   clientPuts,
+  type Embedded,
   embedded,
+  followerWrites,
+  type Order,
+  readsAt,
   singlePuts,
 } from "./writes/contenders.ts";
+import { meanTrip } from "./writes/delays.ts";
+import { distantService } from "./writes/distant-service.ts";
+import { watchLargeState } from "./writes/large-state.ts";
 
 const SERVER = [process.execPath, join(import.meta.dirname, "writes/embedded-server.ts")];
 const KEYS = 100_000;
 const IN_FLIGHT = [1, 64, 256];
+/** Stands for random arrivals, in the place of a number in flight. */
+const RANDOM = 0;
 const BATCH_SIZES = [16, 64];
 
 /** The medians of a contender's rounds, and the errors of all. */
@@ -66,7 +83,7 @@ interface Row extends Omit<Point, "done"> {
   readonly cpuMicros: number;
   /** The memory of the largest server after a round. */
   readonly bytes: number;
-  /** Of each round: writes a second, or with one in flight the inverse of the median latency. */
+  /** Of each round: writes a second, or with at most one in flight the inverse of the latency. */
   readonly speeds: readonly number[];
 }
 
@@ -75,6 +92,9 @@ const { positionals, values } = parseArgs({
   options: {
     peer: { type: "string" },
     only: { type: "string" },
+    trip: { type: "string", default: "0" },
+    fsync: { type: "string", default: "0" },
+    rate: { type: "string", default: "500" },
     rounds: { type: "string", default: "4" },
     starts: { type: "string", default: "1" },
     seconds: { type: "string", default: "2" },
@@ -87,22 +107,28 @@ const [other = "", rounds, seconds] = [
   Number(values.seconds),
 ];
 
+const delays = { trip: Number(values.trip), fsync: Number(values.fsync) };
+const rate = Number(values.rate);
 const starts = Number(values.starts);
 const warmUpWrites = Number(values["warm-up"]);
 
 /** The name of the earlier tree in the tables. */
 const EARLIER = existsSync(other) ? `./${basename(resolve(other))}` : other;
 
+function orderOf(inFlight: number): Order {
+  return { inFlight, seconds, keys: KEYS, ...(inFlight === RANDOM && { rate }) };
+}
+
 async function sample(contender: Contender, inFlight: number): Promise<Row> {
   const used = (): number => contender.pids().reduce((sum, it) => sum + processorMicros(it), 0);
   const before = used();
-  const point = await contender.load({ inFlight, seconds, keys: KEYS });
+  const point = await contender.load(orderOf(inFlight));
   const { done } = point;
   const cpuMicros = (used() - before) / done;
   // A round without an answer has no latency, and must not pass for a fast one.
   const stalled = done === 0 && { p50: Infinity, p99: Infinity };
-  const speed = inFlight === 1 && done > 0 ? 1 / point.p50 : point.perSecond;
-  const costs = { cpuMicros, bytes: Math.max(...contender.pids().map(residentBytes)) };
+  const speed = inFlight <= 1 && done > 0 ? 1 / point.p50 : point.perSecond;
+  const costs = { cpuMicros, bytes: Math.max(...contender.pids().map((it) => residentBytes(it))) };
   return { ...point, ...stalled, ...costs, name: contender.name, inFlight, speeds: [speed] };
 }
 
@@ -123,13 +149,15 @@ const whole = (it: number): string => Math.round(it).toLocaleString("en-US");
 function cellsOf({ name, inFlight, perSecond, p50, p99, cpuMicros, bytes, errors }: Row): string[] {
   const latencies = [p50, p99].map((it) => (it / 1000).toFixed(2));
   const costs = [cpuMicros, bytes / 2 ** 20].map(whole);
-  return [name, `${inFlight}`, whole(perSecond), ...latencies, ...costs, `${errors}`];
+  return [name, `${inFlight || "random"}`, whole(perSecond), ...latencies, ...costs, `${errors}`];
 }
 
 /** By a count, because a slow machine would otherwise measure the compiler. */
 async function warmUp(contender: Contender, inFlight: number): Promise<void> {
   for (let left = warmUpWrites; left > 0; ) {
-    const { done } = await contender.load({ inFlight, seconds: 1, keys: KEYS });
+    // At the measured rate, random arrivals would take minutes.
+    const hurried = inFlight === RANDOM && { rate: Math.max(rate, 3000) };
+    const { done } = await contender.load({ ...orderOf(inFlight), seconds: 1, ...hurried });
     // Its rounds will show that it stalls.
     if (done === 0) return;
     left -= done;
@@ -201,24 +229,94 @@ function ratioRows({ what, ours, theirs }: Comparison): string[][] {
     const hasErrors = [row, ...others].some((it) => it.errors > 0 || it.p50 === Infinity);
     // Rounded down, so that no miss looks like a tie.
     const shown = (Math.floor(ratio * 100) / 100).toFixed(2);
-    return [[what, `${inFlight}`, shown, spread, hasErrors ? "errors" : ""]];
+    return [[what, `${inFlight || "random"}`, shown, spread, hasErrors ? "errors" : ""]];
   });
 }
 
-async function measureEmbedded(root: string): Promise<readonly Comparison[]> {
-  const place = makeTempDirectory();
-  const contenders = [
-    embedded("quorate", [...SERVER, REPOSITORY, "writes"], 18_431, place),
-    embedded(EARLIER, [...SERVER, root, "writes"], 18_441, place),
+/** This tree and the earlier one. */
+function both(root: string, load: string, variables = {}, port = 18_431): readonly Embedded[] {
+  return [
+    embedded("quorate", [...SERVER, REPOSITORY, load], port, delays, variables),
+    embedded(EARLIER, [...SERVER, root, load], port + 10, delays, variables),
   ];
-  if (values.peer !== undefined) {
-    // By `exec`, the process whose costs are measured is the peer's own.
-    const command = ["sh", "-c", `exec ${values.peer} "$@"`, "peer"];
-    contenders.push(embedded("the peer", command, 18_451, place));
-  }
-  const rows = await table("embedded: proposals at the leader", contenders);
+}
+
+function peers(): readonly Embedded[] {
+  // By `exec`, the process whose costs are measured is the peer's own.
+  const command = ["sh", "-c", `exec ${values.peer} "$@"`, "peer"];
+  return values.peer === undefined ? [] : [embedded("the peer", command, 18_451, delays)];
+}
+
+function againstAll(what: string, rows: readonly Row[]): readonly Comparison[] {
   const [ours, theirs] = [named(rows, "quorate"), named(rows, "the peer")];
-  return [againstOther("embedded", rows), { what: "embedded, to the peer", ours, theirs }];
+  return [againstOther(what, rows), { what: `${what}, to the peer`, ours, theirs }];
+}
+
+const RECOMMENDED = "typed commands in a session at a follower, with TLS";
+
+function recommended(root: string): readonly Contender[] {
+  const CERTIFICATES = join(makeTempDirectory(), "certificates");
+  const members = [0, 1, 2].map(
+    (at) => `n${at}=127.0.0.1:${18_431 + at}@https://127.0.0.1:${18_437 + at}`,
+  );
+  const words = ["certs", CERTIFICATES, "--cluster", "bench", "--members", members.join()];
+  execFileSync(process.execPath, [join(REPOSITORY, "dist/cli/main.js"), ...words]);
+  return both(root, "recommended", { CERTIFICATES }).map(followerWrites);
+}
+
+async function measureArrivals(root: string): Promise<readonly Comparison[]> {
+  const atRandom = async (what: string, contenders: readonly Contender[]) =>
+    againstAll(what, await table(`${rate} writes a second: ${what}`, contenders, [RANDOM]));
+  const clusters = both(root, "writes");
+  const found = [...(await atRandom("writes at the leader", [...clusters, ...peers()]))];
+  for (const role of ["leader", "follower"] as const) {
+    const readers = clusters.map((it) => readsAt(role, it));
+    found.push(...(await atRandom(`reads at the ${role}`, readers)));
+  }
+  await cleanUp();
+  return [...found, ...(await atRandom(RECOMMENDED, recommended(root)))];
+}
+
+async function measureEmbedded(root: string): Promise<readonly Comparison[]> {
+  const contenders = [...both(root, "writes"), ...peers()];
+  return againstAll("embedded", await table("embedded: proposals at the leader", contenders));
+}
+
+async function measureRecommended(root: string): Promise<readonly Comparison[]> {
+  return [againstOther("recommended", await table(RECOMMENDED, recommended(root)))];
+}
+
+async function measureSizes(root: string): Promise<readonly Comparison[]> {
+  const large = (kind: string, clusters: readonly Embedded[]): readonly Contender[] =>
+    clusters.map(({ name, pids, load }) => ({
+      name: `${name}, ${kind}`,
+      pids,
+      load: (run) => load({ ...run, bytes: 65_536 }),
+    }));
+  const contenders = [
+    ...large("text", both(root, "writes")),
+    ...large("bytes", [...both(root, "bytes", {}, 18_461), ...peers()]),
+  ];
+  const rows = await table("embedded: commands of 64 KB", contenders, [32]);
+  const of = (kind: string): readonly Row[] => rows.filter(({ name }) => name.endsWith(kind));
+  return ["text", "bytes"].flatMap((kind) => againstAll(`64 KB of ${kind}`, of(kind)));
+}
+
+/** Only of this tree: two such clusters would need gigabytes, and stall each other. */
+async function measureState(): Promise<readonly Comparison[]> {
+  console.log("a typed machine with one large object, and 20 writes a second");
+  const cluster = embedded("quorate", [...SERVER, REPOSITORY, "state"], 18_431, delays);
+  await watchLargeState(cluster, seconds);
+  return [];
+}
+
+async function measureClient(root: string): Promise<readonly Comparison[]> {
+  const contenders = await Promise.all([
+    distantService("quorate", REPOSITORY, 18_431, delays),
+    distantService(EARLIER, root, 18_441, delays),
+  ]);
+  const rows = await table("service: quorate/client with default options", contenders, [256]);
+  return [againstOther("the default client", rows)];
 }
 
 async function measureLoad(
@@ -226,21 +324,11 @@ async function measureLoad(
   load: string,
   title: string,
 ): Promise<readonly Comparison[]> {
-  const place = makeTempDirectory();
-  const contenders = [
-    embedded("quorate", [...SERVER, REPOSITORY, load], 18_431, place),
-    embedded(EARLIER, [...SERVER, root, load], 18_441, place),
-  ];
-  const rows = await table(`embedded: ${title}`, contenders);
-  return [againstOther(`with ${load}`, rows)];
+  return [againstOther(`with ${load}`, await table(`embedded: ${title}`, both(root, load)))];
 }
 
 async function measureReads(root: string): Promise<readonly Comparison[]> {
-  const place = makeTempDirectory();
-  const contenders = [
-    embedded("quorate", [...SERVER, REPOSITORY, "writes"], 18_431, place, "follower reads"),
-    embedded(EARLIER, [...SERVER, root, "writes"], 18_441, place, "follower reads"),
-  ];
+  const contenders = both(root, "writes").map((it) => readsAt("follower", it));
   const rows = await table("embedded: reads at a follower, beside one writer", contenders);
   return [againstOther("follower reads", rows)];
 }
@@ -295,7 +383,12 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
 }
 
 const PARTS = {
+  arrivals: measureArrivals,
   embedded: measureEmbedded,
+  recommended: measureRecommended,
+  sizes: measureSizes,
+  state: measureState,
+  client: measureClient,
   objects: (root: string) => measureLoad(root, "objects", "the response is a small object"),
   throws: (root: string) => measureLoad(root, "throws", "one command in a hundred throws"),
   reads: measureReads,
@@ -306,10 +399,12 @@ const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
 if (
   positionals.length !== 1 ||
   parts.length === 0 ||
-  ![rounds, starts, seconds, warmUpWrites].every(isCount)
+  ![rounds, starts, seconds, warmUpWrites, rate].every(isCount) ||
+  !Object.values(delays).every((it) => Number.isFinite(it) && it >= 0)
 ) {
   const flags =
-    "[--peer COMMAND] [--only embedded|objects|throws|reads|service] [--rounds N] [--starts N] [--seconds N] [--warm-up N]";
+    `[--peer COMMAND] [--only ${Object.keys(PARTS).join("|")}] [--trip MS] [--fsync MS] ` +
+    "[--rate N] [--rounds N] [--starts N] [--seconds N] [--warm-up N]";
   console.error(`usage: npm run bench:writes -- COMMIT|FOLDER ${flags}`);
   process.exit(2);
 }
@@ -333,6 +428,9 @@ for (const [, measure] of parts) {
   }
   comparisons.push(...[...Map.groupBy(found, ({ what }) => what).values()].map(pooled));
 }
-console.log("ratios of writes a second; with 1 in flight, their median latency by ours");
+if (delays.trip > 0) console.log(`the relays added ${meanTrip().toFixed(2)} ms to a round trip`);
+console.log(
+  "ratios of writes a second; with 1 in flight or at random, their median latency by ours",
+);
 const ratios = [["", "in flight", "ratio", "its rounds", ""], ...comparisons.flatMap(ratioRows)];
 console.log(tableLines(ratios, { words: 1, isIndented: true }).join("\n"));

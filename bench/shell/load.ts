@@ -14,6 +14,9 @@ export interface Point {
   readonly p99: number;
   /** Answers with another status, connections that broke, requests that took over 10 s. */
   readonly errors: number;
+  /** Only our own loads know these two. */
+  readonly slowest?: number;
+  readonly newTerms?: number;
 }
 
 /** A load: so many requests in flight, for so long, on the keys below `keys`. */

@@ -9,6 +9,7 @@ const TMPFS = 0x01021994;
 
 const running = new Set<ChildProcess>();
 const directories = new Set<string>();
+const closers: (() => unknown)[] = [];
 let isEnding = false;
 
 export function isInstalled(command: string): boolean {
@@ -27,17 +28,23 @@ export function start(
   return child;
 }
 
-/** A new directory on a disk: in the temporary folder, or here if that is a tmpfs. */
-export function makeTempDirectory(): string {
+/** A new directory in `parent`, or on a disk: in the temporary folder, or here if that is a tmpfs. */
+export function makeTempDirectory(parent?: string): string {
   const isMemory = statfsSync(tmpdir()).type === TMPFS;
-  const directory = mkdtempSync(join(isMemory ? process.cwd() : tmpdir(), "quorate-bench-"));
+  const onDisk = isMemory ? process.cwd() : tmpdir();
+  const directory = mkdtempSync(join(parent ?? onDisk, "quorate-bench-"));
   directories.add(directory);
   return directory;
+}
+
+export function atCleanUp(close: () => unknown): void {
+  closers.push(close);
 }
 
 /** Asks all processes to end, waits until they have, and removes what they wrote. */
 export async function cleanUp(): Promise<void> {
   isEnding = true;
+  for (const close of closers.splice(0)) await close();
   // One that was about to be started again may still join.
   while (running.size > 0) {
     const ends = [...running].map((child) => {
@@ -58,11 +65,11 @@ export function giveUp(reason: string): void {
   void cleanUp().then(() => process.exit(1));
 }
 
-/** Memory that a process holds (VmRSS of proc(5)), in bytes. */
-export function residentBytes(pid: number): number {
+/** Memory that a process holds (VmRSS of proc(5)), or its peak (VmHWM), in bytes. */
+export function residentBytes(pid: number, field: "VmRSS" | "VmHWM" = "VmRSS"): number {
   const text = readFileSync(`/proc/${pid}/status`, "utf8");
-  const kilobytes = /^VmRSS:\s+(\d+) kB$/m.exec(text)?.[1];
-  if (kilobytes === undefined) throw new Error(`/proc/${pid}/status has no VmRSS`);
+  const kilobytes = new RegExp(`^${field}:\\s+(\\d+) kB$`, "m").exec(text)?.[1];
+  if (kilobytes === undefined) throw new Error(`/proc/${pid}/status has no ${field}`);
   return Number(kilobytes) * 1024;
 }
 

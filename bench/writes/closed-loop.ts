@@ -17,11 +17,16 @@ export async function closedLoop(
     }
   };
   const ends = await Promise.allSettled(Array.from({ length: inFlight }, client));
+  const failures = ends.flatMap((it) => (it.status === "rejected" ? [it.reason] : []));
+  return pointOf(begin, latencies, failures);
+}
+
+export function pointOf(begin: number, latencies: number[], failures: unknown[]): Point {
   const elapsed = (performance.now() - begin) / 1000;
   const sorted = Float64Array.from(latencies).sort();
   const [p50 = 0, p99 = 0] = [0.5, 0.99].map((it) => sorted[Math.floor(it * sorted.length)]);
-  const failed = ends.filter((it) => it.status === "rejected");
-  const errors = failed.length;
-  if (errors > 0) console.error(`${errors} clients ended, the first with ${failed[0]?.reason}`);
-  return { done: sorted.length, perSecond: sorted.length / elapsed, p50, p99, errors };
+  const errors = failures.length;
+  if (errors > 0) console.error(`${errors} calls failed, the first with ${failures[0]}`);
+  const slowest = sorted.at(-1) ?? 0;
+  return { done: sorted.length, perSecond: sorted.length / elapsed, p50, p99, slowest, errors };
 }

@@ -11,13 +11,37 @@ import { type Point, type Run, runLoad } from "../shell/load.ts";
 import { giveUp, start } from "../shell/process.ts";
 import { KEY_DIGITS, leaderOf, type System, until, VALUE } from "../shell/system.ts";
 import { closedLoop } from "./closed-loop.ts";
+import { type Delays, diskOf, slowLinks } from "./delays.ts";
+
+/** A run for an embedded server. */
+export interface Order extends Run {
+  /** Calls a second, at random times. Then `inFlight` does not count. */
+  readonly rate?: number;
+  /** Of a command. */
+  readonly bytes?: number;
+  readonly reads?: boolean;
+  /** A load that runs meanwhile, and of which only the errors count. */
+  readonly beside?: Order;
+  /** It first grows its state to `keys`. */
+  readonly fills?: boolean;
+  readonly takesSnapshot?: boolean;
+}
 
 export interface Contender {
   readonly name: string;
   /** The processes of its three servers. */
   readonly pids: () => readonly number[];
   /** Counts writes, not requests. */
-  readonly load: (run: Run) => Promise<Point>;
+  readonly load: (run: Order) => Promise<Point>;
+}
+
+interface Server {
+  readonly ask: (order: Order) => Promise<Point>;
+}
+
+/** Its `load` writes at the leader. */
+export interface Embedded extends Contender {
+  readonly roles: () => Promise<{ leader: Server; followers: readonly [Server, Server] }>;
 }
 
 const SERVERS = [0, 1, 2];
@@ -27,19 +51,22 @@ export function embedded(
   name: string,
   [program = "", ...words]: readonly string[],
   port: number,
-  place: string,
-  measures: "writes" | "follower reads" = "writes",
-): Contender {
+  delays: Delays,
+  variables: NodeJS.ProcessEnv = {},
+): Embedded {
+  const { place, env } = diskOf(delays);
+  const DIAL_PORT = `${slowLinks(port, delays)}`;
   const servers = SERVERS.map((at) => {
     const directory = join(place, `${port}-${at}`);
     mkdirSync(directory);
     const child = start(program, [...words, `${at}`, `${port}`, directory], {
+      env: { ...env, ...variables, DIAL_PORT },
       stdio: ["pipe", "pipe", "inherit"],
     });
     child.once("close", (code) => code && giveUp(`${name}: server ${at} ended with code ${code}`));
     const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream });
     const answers = lines[Symbol.asyncIterator]();
-    const ask = async (run: (Run & { readonly reads?: true }) | null): Promise<unknown> => {
+    const ask = async (run: Order | null) => {
       child.stdin?.write(`${JSON.stringify(run)}\n`);
       return JSON.parse(`${(await answers.next()).value}`);
     };
@@ -49,19 +76,30 @@ export function embedded(
     for (const server of servers) if (await server.ask(null)) return server;
     return null;
   };
-  return {
-    name,
-    pids: () => servers.map(({ pid }) => pid),
-    load: async (run) => {
-      const leading = await until(`a leader of ${name}`, 50, leader);
-      if (measures === "writes") return leading.ask(run) as Promise<Point>;
-      // A read waits for notices only while somebody writes.
-      const writing = leading.ask({ ...run, inFlight: 1 });
-      const point = await servers.find((it) => it !== leading)?.ask({ ...run, reads: true });
-      await writing;
-      return point as Point;
-    },
+  const roles: Embedded["roles"] = async () => {
+    const leading = await until(`a leader of ${name}`, 50, leader);
+    const followers: Server[] = servers.filter((it) => it !== leading);
+    return { leader: leading, followers: followers as [Server, Server] };
   };
+  const load: Contender["load"] = async (run) => (await roles()).leader.ask(run);
+  return { name, pids: () => servers.map(({ pid }) => pid), roles, load };
+}
+
+export function followerWrites(cluster: Embedded): Contender {
+  return { ...cluster, load: async (run) => (await cluster.roles()).followers[0].ask(run) };
+}
+
+/** Reads beside one writer. With random arrivals, there is one read for three writes. */
+export function readsAt(role: "leader" | "follower", cluster: Embedded): Contender {
+  const load: Contender["load"] = async (run) => {
+    const { leader, followers } = await cluster.roles();
+    const writes = { ...run, inFlight: 1 };
+    const reads = { ...run, reads: true, rate: (run.rate ?? 0) / 3 };
+    if (role === "leader") return leader.ask({ ...reads, beside: writes });
+    const [point, written] = await Promise.all([followers[0].ask(reads), leader.ask(writes)]);
+    return { ...point, errors: point.errors + written.errors };
+  };
+  return { ...cluster, load };
 }
 
 function atLeader(
