@@ -4,7 +4,7 @@ import { join } from "node:path";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { backupServer, MachineFailed, Transport } from "../../../shell/index.ts";
 import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
 import { restored } from "../../../shell/replica/snapshot-contents.ts";
@@ -308,6 +308,8 @@ describe("while commands go on", () => {
   });
 
   it("digests accuse only a replica that differs", async () => {
+    // On a busy machine, the check would drop these digests as too slow.
+    using _clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
     const generous = bank((text) => whole(text) + 1, SIZE);
     const { all, alarmed } = await cluster([large(), large(), generous]);
     await during(all.n1.propose, () => until(() => alarmed().length === 3));
