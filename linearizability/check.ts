@@ -3,6 +3,7 @@
 import { explain, type Failure } from "./explain.ts";
 import type { History, Model } from "./model.ts";
 import { queue } from "./models.ts";
+import { onCopies } from "./on-copies.ts";
 import { itemsOf, type PersistentQueue, persistentQueue } from "./persistent-queue.ts";
 import { Search } from "./search.ts";
 import { timelineOf } from "./timeline.ts";
@@ -99,6 +100,7 @@ function assertIntervals<Input, Output>(history: History<Input, Output>): void {
  * each at one moment between its invocation and its response, can have happened one after
  * another as the model says (Herlihy and Wing, 1990).
  * @throws RangeError for an operation that ends before it starts, or has no times.
+ * @throws TypeError for a value that cannot be compared, or a state that cannot be copied.
  */
 export function checkLinearizability<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -119,7 +121,7 @@ export function* linearizabilityInSlices<State, Input, Output>(
   limits: CheckLimits = {},
 ): Generator<LinearizabilityProgress, LinearizabilityResult<State, Input, Output>, undefined> {
   assertIntervals(history);
-  if (!Object.is(model, queue)) return yield* decideAll(model, history, limits);
+  if (!Object.is(model, queue)) return yield* decideAll(onCopies(model), history, limits);
   // The states of `queue` are arrays for its users, and are shared only within the search.
   const shared = persistentQueue as unknown as Model<PersistentQueue, Input, Output>;
   const result = yield* decideAll(shared, history, limits);

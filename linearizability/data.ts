@@ -1,4 +1,5 @@
 /** Structural equality and hashing of the inputs, outputs and states of models. */
+import { contentOf, isOpaque } from "./instances.ts";
 
 /** A JSON value. */
 export type Data =
@@ -9,19 +10,51 @@ export type Data =
   | readonly Data[]
   | { readonly [name: string]: Data };
 
-/** Deep equality of plain data; other values are compared by identity. */
+/**
+ * Deep equality, also of bytes, Dates, class instances, and Sets and Maps in any order.
+ * @throws TypeError for two objects whose content cannot be read, as with #private fields.
+ */
 export function sameData(a: unknown, b: unknown): boolean {
+  return isSame(a, b, false);
+}
+
+/** Whether no model can tell them apart: order counts, and an unreadable object equals no other. */
+export function interchangeable(a: unknown, b: unknown): boolean {
+  return isSame(a, b, true);
+}
+
+function isSame(a: unknown, b: unknown, isStrict: boolean): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) {
     return Number.isNaN(a) && Number.isNaN(b);
   }
   if (Array.isArray(a)) {
-    return Array.isArray(b) && a.length === b.length && a.every((it, at) => sameData(it, b[at]));
+    if (!Array.isArray(b) || a.length !== b.length) return false;
+    // Unlike `every`, this also visits the gaps of a sparse array.
+    return a.findIndex((it, at) => !isSame(it, b[at], isStrict)) === -1;
   }
-  if (!isPlain(a) || !isPlain(b)) return false;
+  if (!isPlain(a) || !isPlain(b)) return isSameInstance(a, b, isStrict);
   const names = Object.keys(a);
   if (names.length !== Object.keys(b).length) return false;
-  return names.every((name) => Object.hasOwn(b, name) && sameData(a[name], b[name]));
+  return names.every((name) => Object.hasOwn(b, name) && isSame(a[name], b[name], isStrict));
+}
+
+function isSameInstance(a: object, b: object, isStrict: boolean): boolean {
+  const areBytes = !isStrict && a instanceof Uint8Array && b instanceof Uint8Array;
+  if (!areBytes && Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
+  if (isOpaque(a)) {
+    if (isStrict) return false;
+    throw new TypeError(`a ${a.constructor.name} hides its content: record it as plain data`);
+  }
+  if (!ArrayBuffer.isView(a) && !isSame({ ...a }, { ...b }, isStrict)) return false;
+  const [items, others] = [contentOf(a), contentOf(b)];
+  if (isStrict || !(a instanceof Set || a instanceof Map)) return isSame(items, others, isStrict);
+  for (const item of items) {
+    const at = others.findIndex((other) => sameData(item, other));
+    if (at === -1) return false;
+    others.splice(at, 1);
+  }
+  return others.length === 0;
 }
 
 function isPlain(value: object): value is Readonly<Record<string, unknown>> {
@@ -55,7 +88,11 @@ export function hashData(value: unknown): number {
     return value.reduce((hash: number, it) => mixHash(hash, hashData(it)), value.length);
   }
   if (typeof value !== "object" || value === null) return mixHash(3, hashText(String(value)));
-  if (!isPlain(value)) return mixHash(4, 0);
+  if (!isPlain(value)) {
+    // Fields are left out, because those of an instance may lead back to it.
+    const items = isOpaque(value) ? [] : contentOf(value);
+    return items.reduce((hash: number, it) => (hash + hashData(it)) | 0, mixHash(4, 0));
+  }
   // A sum, so that the order of keys does not matter.
   return Object.keys(value).reduce(
     (hash, name) => (hash + mixHash(hashText(name), hashData(value[name]))) | 0,

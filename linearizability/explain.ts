@@ -3,7 +3,7 @@
  * makes its operation pending: it may take effect at any time after its invocation, or never. If
  * the weaker history is still not linearizable, that response is not part of the contradiction.
  */
-import { sameData } from "./data.ts";
+import { interchangeable } from "./data.ts";
 import { type History, type Model, type Operation, unknown } from "./model.ts";
 import { Search, type Start } from "./search.ts";
 import { timelineOf } from "./timeline.ts";
@@ -92,7 +92,7 @@ export function* explain<State, Input, Output>(
 }
 
 function describeWindow<State, Input, Output>(
-  { equal = sameData }: Model<State, Input, Output>,
+  { equal = interchangeable }: Model<State, Input, Output>,
   { after, starts, isExhaustive }: Window<State, Input, Output>,
 ): Failure<State, Input, Output>["window"] {
   if (after === null) return null;

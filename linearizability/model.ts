@@ -9,8 +9,8 @@ export const deadState: unique symbol = Symbol("deadState");
 export type DeadState = typeof deadState;
 
 /**
- * A sequential specification: what one object does when operations come one after another. All
- * functions are pure.
+ * A sequential specification: what one object does when operations come one after another. `step`
+ * may change its state in place. The other functions are pure.
  */
 export interface Model<State, Input, Output> {
   readonly name: string;
@@ -51,7 +51,7 @@ export interface Model<State, Input, Output> {
   ) => State | DeadState;
   /** @deprecated Use `lookahead`. */
   readonly outlook?: NonNullable<Model<State, Input, Output>["lookahead"]>;
-  /** Whether states are the same; by default, by content (`sameData`). */
+  /** Whether states are the same; by default, by content, with the order of Sets and Maps. */
   readonly equal?: (a: State, b: State) => boolean;
   /** 32 bits that are the same for the same states; by default, `hashData`. */
   readonly hash?: (state: State) => number;

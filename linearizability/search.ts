@@ -8,7 +8,7 @@
  * operations that are open there, and the state.
  */
 
-import { hashData, sameData } from "./data.ts";
+import { hashData, interchangeable } from "./data.ts";
 import { lookaheadOf } from "./deprecated-members.ts";
 import {
   type DeadState,
@@ -96,7 +96,7 @@ export class Search<State, Input, Output> {
     this.#horizon = horizon;
     this.#preCheckAt = PRE_CHECK_AFTER * timeline.operations.length;
     const { operations, completed, byInvocation, words } = timeline;
-    const { equal = sameData, hash = hashData } = model;
+    const { equal = interchangeable, hash = hashData } = model;
     this.#equal = equal;
     const width = { exact: words.completed, optional: words.pending };
     this.#visited = new Visited(width, { equal, hash });

@@ -1,5 +1,5 @@
 /** The operations of one partition, indexed by time for the search. */
-import { hashData, sameData } from "./data.ts";
+import { hashData, interchangeable } from "./data.ts";
 import { type History, type Model, type Operation, unknown } from "./model.ts";
 
 /**
@@ -127,7 +127,7 @@ function previousEqualOf<Input, Output>(
     const { input } = operations[number] as Operation<Input, Output>;
     const hash = hashData(input);
     const bucket = latest.get(hash) ?? [];
-    const at = bucket.findIndex((other) => sameData(operations[other]?.input, input));
+    const at = bucket.findIndex((other) => interchangeable(operations[other]?.input, input));
     if (at === -1) bucket.push(number);
     else {
       previousEqual[number] = bucket[at] as number;
