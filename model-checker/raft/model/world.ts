@@ -218,6 +218,12 @@ export function initialWorld(bounds: Bounds, kernel = realKernel): World {
 function newServer(bounds: Bounds, kernel: Kernel, config: KernelConfig): Process {
   try {
     const durable = bootstrapDurable(bounds, config.id, kernel.initialDurable);
+    const given = bootstrapDurable(bounds, config.id).snapshot.configuration.learners;
+    const { learners } = durable.snapshot.configuration;
+    // No property would miss a learner, but the verdict names it.
+    if (learners.toSorted().join() !== given.toSorted().join()) {
+      throw new Error(`it has the learners [${learners}], and the bounds have [${given}]`);
+    }
     return start(kernel, config, durable).process;
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause);

@@ -107,6 +107,15 @@ describe.each([
     ).toBe("violated");
   });
 
+  it("must have the learners of the bounds", async () => {
+    const kernel: Kernel = {
+      ...realKernel,
+      initialDurable: (it) => initialDurable({ ...it, learners: [] }),
+    };
+    const result = search({ bounds: { ...bounds, servers: 2, learners: 1 }, kernel });
+    await expect(result).rejects.toThrow("it has the learners [], and the bounds have [n3]");
+  });
+
   it("may list the voters in any order, which snapshots then keep", async () => {
     const kernel = withVoters((voters) => voters.toReversed());
     const given = { bounds: { ...bounds, snapshots: 1 } };
