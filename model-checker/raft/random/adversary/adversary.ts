@@ -3,9 +3,11 @@
  * any data is a valid schedule, and shrinking the data shrinks the schedule. Beside single actions
  * it draws tactics: sequences that reach in a few choices what single actions rarely do.
  */
+
 import type { ServerId } from "../../../../kernel/index.ts";
 import { type Bounds, serverNames } from "../../model/bounds.ts";
 import { realKernel } from "../../model/kernel.ts";
+import type { PropertySelection } from "../../model/property-selection.ts";
 import { type Action, enabledActions } from "../../model/world.ts";
 import { dividedCore } from "./live-quorum.ts";
 import { checkLiveness } from "./liveness.ts";
@@ -127,8 +129,13 @@ const MAX_LOSSES = 3;
  * Plays `plan` with `kernel`, then ends all faults and checks liveness. A membership change seldom
  * lasts until then. So while one divides the servers, a copy of the run loses all but a core.
  */
-export function simulate(plan: Plan, reached?: Set<string>, kernel = realKernel): Simulation {
-  const run = startSimulation(plan.bounds, reached, kernel);
+export function simulate(
+  plan: Plan,
+  reached?: Set<string>,
+  kernel = realKernel,
+  properties: PropertySelection = "all",
+): Simulation {
+  const run = startSimulation(plan.bounds, reached, kernel, properties);
   let losses = 0;
   for (const choice of plan.choices) {
     playChoices(run, { ...plan, choices: [choice] });

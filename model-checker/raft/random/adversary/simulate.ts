@@ -2,6 +2,7 @@
  * One run of a cluster beyond any exhaustive bound. After each action, every property that it can
  * have changed is evaluated. The list of actions reproduces the run.
  */
+
 import {
   type Always,
   always,
@@ -14,6 +15,11 @@ import {
 import type { Bounds } from "../../model/bounds.ts";
 import { KERNEL_INVARIANTS, reachedBy, viewsOf, violationOf } from "../../model/evaluate.ts";
 import { realKernel } from "../../model/kernel.ts";
+import {
+  type PropertySelection,
+  selectedKernel,
+  selectedProperties,
+} from "../../model/property-selection.ts";
 import {
   type Action,
   environmentStep,
@@ -29,6 +35,7 @@ import { formatAction } from "../../trace/schedule.ts";
 /** A run so far. */
 export interface Simulation {
   world: World;
+  readonly properties: PropertySelection;
   readonly actions: Action[];
   /** How many of them came before faults ended; Infinity while they have not. */
   faultsEnd: number;
@@ -47,11 +54,13 @@ export function startSimulation(
   bounds: Bounds,
   reached = new Set<string>(),
   kernel = realKernel,
+  properties: PropertySelection = "all",
 ): Simulation {
-  const world = initialWorld(bounds, kernel);
-  const violation = violationOf(environmentStep(world));
+  const world = initialWorld(bounds, selectedKernel(kernel, properties));
+  const violation = violationOf(environmentStep(world), selectedProperties(properties));
   return {
     world,
+    properties,
     actions: [],
     faultsEnd: Number.POSITIVE_INFINITY,
     reached,
@@ -71,14 +80,15 @@ export function act(run: Simulation, action: Action): boolean {
   run.world = outcome.world;
   noteTimers(run, outcome);
   const wanted = sometimes.filter(({ name }) => !run.reached.has(name));
+  const selected = selectedProperties(run.properties);
   try {
-    run.violation = violationAfter(before, outcome);
+    run.violation = violationAfter(before, outcome, selected);
     run.detail = outcome.broken ?? "";
     if (run.violation !== null) return true;
     for (const name of reachedBy(before, action, outcome, wanted)) run.reached.add(name);
   } catch (error) {
     const throwing =
-      always.find((it) => throws(() => violationAfter(before, outcome, [it]))) ??
+      selected.find((it) => throws(() => violationAfter(before, outcome, [it]))) ??
       wanted.find((it) => throws(() => reachedBy(before, action, outcome, [it])));
     if (throwing === undefined) throw error;
     run.violation = throwing.name;

@@ -1,6 +1,8 @@
 /** Random schedules as a property of fast-check, and as one call. */
+
 import fc from "fast-check";
 import { type Kernel, realKernel } from "../../model/kernel.ts";
+import { type PropertySelection, propertySelections } from "../../model/property-selection.ts";
 import type { Action, World } from "../../model/world.ts";
 import { type Plan, simulate } from "../adversary/adversary.ts";
 import { type Coverage, CoverageCounter } from "./coverage.ts";
@@ -13,6 +15,11 @@ import { KernelViolation } from "./violation.ts";
 export interface KernelPropertyOptions extends ScheduleOptions {
   /** Whether to shrink a counterexample. Default: true. */
   readonly shrink?: boolean;
+  /**
+   * `end-to-end` is for a kernel that you have changed on purpose. It omits the rules of single
+   * steps, and keeps the safety that clients see, and Liveness. Default: `all`.
+   */
+  readonly properties?: PropertySelection;
 }
 
 /** A property for `fc.assert` and `fc.check`, which also tells what its runs reached. */
@@ -28,8 +35,13 @@ export function kernelProperty(
   options: KernelPropertyOptions = {},
 ): KernelProperty {
   requireKernel(kernel);
-  refuseUnknown(options, ["servers", "tactics", "shrink"]);
-  const { shrink = true, ...size } = options;
+  refuseUnknown(options, ["servers", "tactics", "shrink", "properties"]);
+  const { shrink = true, properties = "all", ...size } = options;
+  if (!propertySelections.includes(properties)) {
+    throw new RangeError(
+      `properties must be ${propertySelections.join(" or ")}, not ${properties}`,
+    );
+  }
   const counter = new CoverageCounter();
   // Removing actions gives shorter counterexamples than shrinking the numbers that chose them.
   const plans = fc.noShrink(schedules(size)).map((plan) => {
@@ -37,7 +49,7 @@ export function kernelProperty(
     return Object.defineProperty(plan, fc.toStringMethod, { value: text });
   });
   const property = fc.property(plans, (plan) => {
-    const run = simulate(plan, counter.reached, kernel);
+    const run = simulate(plan, counter.reached, kernel, properties);
     counter.count(run);
     if (run.violation !== null) throw new KernelViolation(shrink ? shrinkRun(plan, run) : run);
   });

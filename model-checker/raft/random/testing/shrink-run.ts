@@ -66,7 +66,7 @@ class Shrinker {
   shrinkTactics(): void {
     const { kernel } = this.best.world;
     const play = (changed: Partial<Plan>): boolean =>
-      this.#keeps(simulate({ ...this.#plan, ...changed }, undefined, kernel));
+      this.#keeps(simulate({ ...this.#plan, ...changed }, undefined, kernel, this.best.properties));
     for (const bounds of this.#simpler()) play({ bounds });
     const { bounds } = this.best.world;
     const rerun = (choices: Plan["choices"]) => (play({ bounds, choices }) ? choices : null);
@@ -120,7 +120,7 @@ class Shrinker {
 
   /** The decisive actions, if the violation recurs. `isLoose`: each action may differ a little. */
   #rerun({ bounds, actions }: Candidate, isLoose: boolean): readonly Action[] | null {
-    const run = startSimulation(bounds, undefined, this.best.world.kernel);
+    const run = startSimulation(bounds, undefined, this.best.world.kernel, this.best.properties);
     const names = serverNames(bounds);
     for (const action of actions) {
       if (!namesIn(action).every((id) => names.includes(id))) continue;

@@ -1,7 +1,7 @@
 /** The error of a failed random run: the property, the sequence chart, and the trace. */
 
 import { counted, wrapped } from "../../../../lib/text/format.ts";
-import { always } from "../../../../spec/index.ts";
+import { always, endToEnd } from "../../../../spec/index.ts";
 import { KERNEL_INVARIANTS } from "../../model/evaluate.ts";
 import { counterexampleLines } from "../../trace/render/counterexample.ts";
 import { replay } from "../../trace/replay.ts";
@@ -11,6 +11,7 @@ import { type Simulation, scheduleOf } from "../adversary/simulate.ts";
 import { decisiveActions } from "./shrink-run.ts";
 
 const SCREEN = { width: 100, unicode: false };
+const ON_PURPOSE = 'If you have changed this rule on purpose, pass { properties: "end-to-end" }.';
 
 /** A kernel violates a property. The message explains it, and has the sequence chart. */
 export class KernelViolation extends Error {
@@ -27,7 +28,9 @@ export class KernelViolation extends Error {
     const schedule = scheduleOf(bounds, decisiveActions(run), kernel);
     // A replay evaluates only safety properties.
     const isSafety = property === KERNEL_INVARIANTS || always.some((it) => it.name === property);
-    const trace = traceOf({ property: isSafety ? property : null, bounds, schedule });
+    const selection = run.properties !== "all" && { properties: run.properties };
+    const trace = traceOf({ property: isSafety ? property : null, ...selection, bounds, schedule });
+    const isRule = !selection && isSafety && !endToEnd.some((it) => it.name === property);
     const replayed = replay(trace, kernel);
     const detail = property === LIVENESS ? `Faults stop here. Then, ${run.detail}.` : run.detail;
     const lines = replayed.ok
@@ -39,6 +42,7 @@ export class KernelViolation extends Error {
         "",
         ...lines,
         ...(isSafety ? [] : ["", ...wrapped(detail, 2, SCREEN.width)]),
+        ...(isRule ? ["", ON_PURPOSE] : []),
       ].join("\n"),
     );
     this.property = property;
