@@ -8,3 +8,4 @@ export {
   /** @deprecated Use `referenceModel`. */
   referenceModel as plainModel,
 } from "../model-checker/protocol-check/index.ts";
+export * from "../model-checker/with-linearizability.ts";

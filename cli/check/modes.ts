@@ -18,7 +18,9 @@ import { runCheck } from "./run-check.ts";
 import { runMainCheck } from "./run-main-check.ts";
 import {
   runProtocolCheck,
+  runProtocolReplay,
   runProtocolVerifier,
+  runRandomProtocol,
   runUnboundedProtocol,
 } from "./run-protocol-check.ts";
 import { runUnbounded, runVerifier } from "./run-unbounded.ts";
@@ -145,9 +147,22 @@ const MODES: readonly [Mode, ...Mode[]] = [
   {
     about: "A protocol of your own. The file exports its other bounds, such as the network",
     when: ["file"],
-    takes: ["messages", "crashes", "duplications", ...SEARCH],
+    takes: ["messages", "crashes", "duplications", ...SEARCH, "trace"],
     tolerates: { bug: "" },
     run: (input, session) => runProtocolCheck(protocolSettings(input, session)),
+  },
+  {
+    about: "Random runs of it, for bounds that are too large to search",
+    when: ["file", "random"],
+    takes: ["messages", "crashes", "duplications", "runs", "steps", "seed", ...LIMITS, "trace"],
+    run: (input, session) => runRandomProtocol(input, protocolSettings(input, session)),
+  },
+  {
+    about: "The steps of a saved counterexample, within its saved bounds",
+    when: ["file", "replay"],
+    takes: ["maxSeconds"],
+    run: (input, session) =>
+      runProtocolReplay(input.replay as string, protocolSettings(input, session)),
   },
   {
     about: "Its safety for any number of messages, duplicates, losses and crashes",

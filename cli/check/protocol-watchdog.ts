@@ -1,3 +1,4 @@
+import { counted } from "../../lib/text/format.ts";
 import type { ProgressHandle } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { progressLine } from "../common/progress.ts";
@@ -20,9 +21,11 @@ export async function checkWithWatchdog(
     import.meta.url,
   );
   signal.addEventListener("abort", () => running.set([1], 2));
+  const isRandom = typeof request.mode === "object" && "random" in request.mode;
   const functions = new Map<number, string>();
   const onProgress = (it: ProtocolProgress): void => {
     if ("name" in it) functions.set(it.number, it.name);
+    else if (isRandom) show(counted(it.status.distinct, "run"));
     else if (request.mode !== "bounded") show(boxesLine(it.status));
     else show(`${progressLine(it.status)}  ${it.status.hint ?? ""}`.trimEnd());
   };

@@ -1,8 +1,10 @@
 /** Checks a user's protocol in a worker, which can be killed if the user's code never returns. */
+
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import { normalizeProtocol } from "../../model-checker/protocol/deprecated-spellings.ts";
-import { formatCounterexample } from "../../model-checker/protocol/format-counterexample.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
+import { mapSteps } from "../../model-checker/protocol/values/map-values.ts";
+import { packContent } from "../../model-checker/protocol/values/pack.ts";
 import {
   checkProtocol,
   type ProtocolResult,
@@ -12,10 +14,23 @@ import {
   type UnboundedProtocolResult,
   verifyProtocolCertificate,
 } from "../../model-checker/protocol-check/check-unbounded.ts";
+import { messageOf } from "../../model-checker/protocol-check/contract-checks.ts";
 import type {
   ProtocolOptions,
   ProtocolStatus,
 } from "../../model-checker/protocol-check/options.ts";
+import {
+  checkRandomly,
+  type RandomOptions,
+  type RandomResult,
+} from "../../model-checker/protocol-check/random-check.ts";
+import {
+  type ReplayResult,
+  replayTrace,
+} from "../../model-checker/protocol-check/replay-protocol.ts";
+import type { AnyViolation } from "../../model-checker/protocol-check/result.ts";
+import { formatProtocolTrace } from "../../model-checker/protocol-check/trace-file.ts";
+import { violationLines } from "../../model-checker/protocol-check/violation.ts";
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
@@ -29,8 +44,13 @@ export interface ProtocolRequest {
   /** From flags. They override the file's bounds. */
   readonly bounds: ProtocolBounds;
   readonly options: Omit<ProtocolOptions, "signal" | "onProgress" | "onCall">;
-  /** Which search to run, or the certificate to verify. */
-  readonly mode: "bounded" | "unbounded" | { readonly certificate: Certificate };
+  /** Which search to run, the certificate to verify, or the text of the trace to replay. */
+  readonly mode:
+    | "bounded"
+    | "unbounded"
+    | { readonly certificate: Certificate }
+    | { readonly random: RandomOptions }
+    | { readonly trace: string };
   /** In shared memory: the number of the running function or 0, a count of calls, a stop flag. */
   readonly running: Int32Array;
 }
@@ -40,7 +60,11 @@ export interface ProtocolOutcome {
   readonly result:
     | AnyResult
     | UnboundedProtocolResult<unknown, unknown, unknown, unknown>
-    | CertificateResult;
+    | CertificateResult
+    | RandomResult
+    | ReplayResult;
+  /** The counterexample as the text of a file. */
+  readonly trace: string | null;
   readonly counterexample: readonly string[];
   readonly hasSymmetry: boolean;
 }
@@ -79,38 +103,54 @@ async function check(
     onCall,
     onProgress: (status: CheckStatus) => send({ status: { hint: null, ...status } }),
   };
-  const { reduce: _, exact: __, ...limits } = options;
-  const result = await (mode === "bounded"
-    ? checkProtocol(protocol, bounds, { ...options, ...hooks })
-    : mode === "unbounded"
-      ? checkProtocolUnbounded(protocol, bounds, { ...limits, ...hooks })
-      : verifyProtocolCertificate(protocol, bounds, mode.certificate, { ...limits, ...hooks }));
-  const violation = "violation" in result ? result.violation : null;
-  const counterexample = violation === null ? [] : counterexampleLines(file, protocol, violation);
+  const result = await resultOf(mode, protocol, bounds, { ...options, ...hooks });
+  const hasSymmetry = normalizeProtocol(protocol).symmetry !== undefined;
+  const outcome = { bounds: "bounds" in result ? result.bounds : bounds, hasSymmetry };
+  if (!("violation" in result) || result.violation === null) {
+    return { ...outcome, result, counterexample: [], trace: null };
+  }
+  const { violation } = result;
+  // Neither a message between threads nor JSON can hold an instance of a class.
+  const steps = mapSteps(violation.steps, packContent);
   return {
-    bounds,
-    result,
-    counterexample,
-    hasSymmetry: normalizeProtocol(protocol).symmetry !== undefined,
+    ...outcome,
+    result: { ...result, violation: { ...violation, steps } },
+    counterexample: counterexampleLines(file, protocol, violation),
+    trace: formatProtocolTrace(outcome.bounds, violation),
   };
 }
 
-/** If a step throws, the last line says where in `file`. */
+async function resultOf(
+  mode: ProtocolRequest["mode"],
+  protocol: AnyProtocol,
+  bounds: ProtocolBounds,
+  options: Omit<ProtocolOptions, "onProgress"> & { onProgress: (status: CheckStatus) => void },
+): Promise<ProtocolOutcome["result"]> {
+  const { reduce: _, exact: __, ...limits } = options;
+  if (mode === "bounded") return checkProtocol(protocol, bounds, options);
+  if (mode === "unbounded") return checkProtocolUnbounded(protocol, bounds, limits);
+  if ("random" in mode) return checkRandomly(protocol, bounds, mode.random, limits);
+  if ("trace" in mode) return replayTrace(protocol, mode.trace, options.onCall);
+  return verifyProtocolCertificate(protocol, bounds, mode.certificate, limits);
+}
+
+/** If a step throws, a line after the steps says where in `file`. */
 function counterexampleLines(
   file: string,
   protocol: AnyProtocol,
-  { steps, again }: NonNullable<AnyResult["violation"]>,
+  violation: AnyViolation,
 ): readonly string[] {
   const thrown: string[] = [];
   const step: AnyProtocol["step"] = (...question) => {
     try {
       return protocol.step(...question);
     } catch (error) {
-      thrown.push(locatedIn(file, error).message);
-      return null;
+      if (violation.property.endsWith(messageOf(error))) thrown[0] = locatedIn(file, error).message;
+      throw error;
     }
   };
-  return formatCounterexample({ ...protocol, step }, steps, again).concat(thrown);
+  const lines = violationLines({ ...protocol, step }, violation);
+  return lines.toSpliced(violation.steps.length, 0, ...thrown);
 }
 
 answerRequests<ProtocolRequest, ProtocolOutcome, ProtocolProgress>((request, signal, send) =>

@@ -24,15 +24,15 @@ import type { Conclusion, ProgressHandle, Session } from "../common/conclusion.t
 import { UsageError } from "../common/exit-codes.ts";
 import { duration, progressLine } from "../common/progress.ts";
 import { assertWritable, writeUserFile } from "../common/user-files.ts";
+import { runsAndSeed } from "./adapter-flags.ts";
 import { type AdapterCheck, adapterConclusion } from "./adapter-report.ts";
 import { givenBounds } from "./bound-flags.ts";
 import { type Input, searchOptions } from "./flags.ts";
 
 function randomOptions(input: Input): RandomOptions {
-  const { runs = DEFAULT_RUNS, steps = DEFAULT_STEPS, seed = "1", noEnding } = input;
-  if (!Number.isInteger(runs)) throw new UsageError(`--runs takes a whole number, not ${runs}`);
-  if (/^\d{1,9}$/.test(seed)) return { runs, steps, seed: Number(seed), hasEnding: !noEnding };
-  throw new UsageError(`--seed takes a whole number of at most 9 digits, not "${seed}"`);
+  const { steps = DEFAULT_STEPS, noEnding } = input;
+  const { runs, seed } = runsAndSeed(input, DEFAULT_RUNS);
+  return { runs, steps, seed, hasEnding: !noEnding };
 }
 
 /** @throws UsageError if the adapter cannot be checked within the given bounds. */

@@ -1,16 +1,24 @@
-/** The checks of a user's protocol: bounded, unbounded, and of a certificate. */
+/** The checks of a user's protocol: bounded, random, unbounded, of a trace and of a certificate. */
 
 import { counted } from "../../lib/text/format.ts";
 import { normalizeBounds } from "../../model-checker/protocol/deprecated-spellings.ts";
+import { boundsText } from "../../model-checker/protocol/format-bounds.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
-import { losesMessages } from "../../model-checker/protocol/reference-model.ts";
 import type { ProtocolResult } from "../../model-checker/protocol-check/check-protocol.ts";
 import type { UnboundedProtocolResult } from "../../model-checker/protocol-check/index.ts";
+import {
+  DEFAULT_STEPS,
+  type RandomResult,
+} from "../../model-checker/protocol-check/random-check.ts";
+import type { ReplayResult } from "../../model-checker/protocol-check/replay-protocol.ts";
+import { violatedText } from "../../model-checker/protocol-check/violation.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { type Judgement, judge, unreachedGap } from "../common/judge.ts";
 import { duration, statesText } from "../common/progress.ts";
+import { assertWritable, readUserFile, writeUserFile } from "../common/user-files.ts";
+import { type AdapterFlags, runsAndSeed } from "./adapter-flags.ts";
 import { saveCertificate } from "./certificate-file.ts";
 import { checkWithWatchdog } from "./protocol-watchdog.ts";
 import type { ProtocolOutcome, ProtocolRequest } from "./protocol-worker.ts";
@@ -29,7 +37,13 @@ export interface ProtocolSettings extends Session {
   /** From flags. They override the file's bounds. */
   readonly bounds: ProtocolBounds;
   readonly options: ProtocolRequest["options"];
+  /** Where to save a counterexample. */
+  readonly traceFile: string | null;
 }
+
+/** Without `--runs` and `--max-seconds`, random runs end at the first of these. */
+const DEFAULT_RUNS = 100_000;
+const DEFAULT_SECONDS = 30;
 
 /** Checks the `protocol` that a file exports within its `bounds`. */
 export async function runProtocolCheck(settings: ProtocolSettings): Promise<Conclusion> {
@@ -38,7 +52,7 @@ export async function runProtocolCheck(settings: ProtocolSettings): Promise<Conc
   const { verdict, stoppedBy, distinct, violation, notes } = result;
   const soFar = `every property holds in the ${statesText(distinct)} visited so far`;
   const judgement = judge({
-    violation: violatedText(violation),
+    violation: violation && violatedText(violation),
     stop: verdict === "limit" ? { by: stoppedBy ?? "interrupted", soFar } : null,
     gaps: [...result.gaps, ...unreachedGap(result.unreached)],
     holds: "every property holds in every reachable state",
@@ -49,6 +63,56 @@ export async function runProtocolCheck(settings: ProtocolSettings): Promise<Conc
   ]);
 }
 
+/** Random runs. They only test, so their verdict is never "Verified". */
+export async function runRandomProtocol(
+  flags: AdapterFlags,
+  settings: ProtocolSettings,
+): Promise<Conclusion> {
+  const isTimed = settings.options.maxSeconds !== undefined;
+  const { steps = DEFAULT_STEPS } = flags;
+  const random = {
+    ...runsAndSeed(flags, isTimed ? Number.POSITIVE_INFINITY : DEFAULT_RUNS),
+    steps,
+  };
+  const hasCount = flags.runs !== undefined;
+  const options = { ...(!hasCount && { maxSeconds: DEFAULT_SECONDS }), ...settings.options };
+  const outcome = await inWorker<RandomResult>({ ...settings, options }, { random });
+  const { violation, stoppedBy, runs, gaps, unreached, notEvaluated, notes, seconds } =
+    outcome.result;
+  const holds = `no invariant is violated in ${counted(runs, "random run")}`;
+  const isDone = stoppedBy === null || (stoppedBy === "seconds" && !hasCount);
+  const judgement = judge({
+    violation: violation && violatedText(violation),
+    stop: isDone ? null : { by: stoppedBy, soFar: holds },
+    gaps: [...gaps, ...unreachedGap(unreached)],
+    holds,
+    pass: "Tested",
+  });
+  const size = `${counted(runs, "run")} of at most ${counted(steps, "step")}`;
+  return conclusionOf(judgement, outcome, [
+    ...notEvaluated.map((name) => `Not evaluated: "${name}". Liveness needs the full search.`),
+    ...notes.map((note) => `${note}.`),
+    `Made ${size} with --seed ${random.seed}, in ${duration(seconds)}.`,
+  ]);
+}
+
+export async function runProtocolReplay(
+  traceFile: string,
+  settings: ProtocolSettings,
+): Promise<Conclusion> {
+  const trace = readUserFile(traceFile, "--replay");
+  const outcome = await inWorker<ReplayResult>(settings, { trace });
+  const { violation, taken, impossible } = outcome.result;
+  const judgement = judge({
+    violation: violation && violatedText(violation),
+    stop: null,
+    gaps: impossible === null ? [] : [`step ${taken + 1} cannot happen (${impossible})`],
+    holds: `nothing is violated by ${counted(taken, "step")}`,
+    pass: "Replayed",
+  });
+  return conclusionOf(judgement, outcome, [`Only the steps of ${traceFile} were taken.`]);
+}
+
 export async function runUnboundedProtocol(
   certificateFile: string | null,
   settings: ProtocolSettings,
@@ -56,7 +120,7 @@ export async function runUnboundedProtocol(
   const outcome = await inWorker<UnboundedResult>(settings, "unbounded");
   const { certificate, ...result } = outcome.result;
   const judgement = judgeUnbounded(outcome.result, {
-    violation: violatedText(result.violation),
+    violation: result.violation && violatedText(result.violation),
     hasCrashes: outcome.bounds.crashes !== 0,
     gaps: result.gaps,
     properties: "every safety property",
@@ -79,6 +143,7 @@ export async function runProtocolVerifier(
 
 type Outcome<Result> = Omit<ProtocolOutcome, "result"> & {
   readonly file: string;
+  readonly traceFile: string | null;
   readonly result: Result;
 };
 
@@ -87,13 +152,16 @@ type Outcome<Result> = Omit<ProtocolOutcome, "result"> & {
  * @throws UsageError if the file cannot be loaded, exports no protocol, or an invalid one.
  */
 async function inWorker<Result extends ProtocolOutcome["result"]>(
-  { file, bounds: given, options, withProgress }: ProtocolSettings,
+  { file, bounds: given, options, traceFile, withProgress }: ProtocolSettings,
   mode: ProtocolRequest["mode"],
 ): Promise<Outcome<Result>> {
+  if (traceFile !== null) assertWritable(traceFile);
   const request = { file, bounds: given, options, mode };
   const outcome = await withProgress((progress) => checkWithWatchdog(request, progress));
-  const bounds = mode === "bounded" ? outcome.bounds : lifted(outcome.bounds);
-  return { ...outcome, file, bounds, result: outcome.result as Result };
+  if (traceFile !== null && outcome.trace !== null) writeUserFile(traceFile, outcome.trace);
+  const isLifted = mode === "unbounded" || (mode !== "bounded" && "certificate" in mode);
+  const bounds = isLifted ? lifted(outcome.bounds) : outcome.bounds;
+  return { ...outcome, file, traceFile, bounds, result: outcome.result as Result };
 }
 
 /** The bounds within which the unbounded check decides. */
@@ -105,7 +173,7 @@ function lifted(bounds: ProtocolBounds): ProtocolBounds {
 
 function conclusionOf(
   judgement: Judgement,
-  { file, bounds, result, counterexample }: Outcome<object>,
+  { file, bounds, result, counterexample, trace, traceFile }: Outcome<object>,
   details: readonly string[],
 ): Conclusion {
   return {
@@ -114,18 +182,16 @@ function conclusionOf(
     lines: (paint) => [
       `${judgement.painted(paint)}, within these bounds:`,
       `  ${boundsText(normalizeBounds(bounds))}`,
-      ...(counterexample.length === 0 ? [] : ["", ...counterexample.map((line) => `  ${line}`)]),
+      ...(counterexample.length === 0
+        ? []
+        : ["", ...counterexample.map((line) => `  ${line}`.trimEnd())]),
       "",
       ...details,
+      ...(trace && traceFile
+        ? [`Saved. To replay: quorate check ${file} --replay ${traceFile}`]
+        : []),
     ],
   };
-}
-
-function violatedText(violation: AnyResult["violation"]): string | null {
-  if (violation === null) return null;
-  const { property, steps, again } = violation;
-  const kind = again === undefined ? "" : " (liveness)";
-  return `Violated: ${property}${kind}, by ${counted(steps.length, "step")}`;
 }
 
 function figuresOf(
@@ -137,26 +203,4 @@ function figuresOf(
   const visited = `Visited ${states}, in ${duration(seconds)}.`;
   if (violation !== null || how.length === 0) return visited;
   return `${visited} For an unreduced search: ${how.join(" ")}`;
-}
-
-function networkText(bounds: ProtocolBounds): string {
-  if (bounds.network === "unordered-duplicating") {
-    return "unordered network, messages may be duplicated or lost";
-  }
-  const order = bounds.network === "fifo" ? "FIFO" : "unordered";
-  const loss = losesMessages(bounds) ? "messages may be lost" : "no message is lost";
-  return `${order} network, ${loss}`;
-}
-
-function boundsText(bounds: ProtocolBounds): string {
-  const { messages, duplications, crashes = 0, inputs = {}, byzantine = [] } = bounds;
-  return [
-    networkText(bounds),
-    ...(bounds.mergeEqual === true ? ["equal messages in flight count as one"] : []),
-    ...(messages === undefined ? [] : [`at most ${counted(messages, "message")} in flight`]),
-    ...(duplications === undefined ? [] : [counted(duplications, "duplication")]),
-    Number.isFinite(crashes) ? counted(crashes, "crash", "crashes") : "unlimited crashes",
-    ...Object.entries(inputs).map(([input, limit]) => `${input}: ${limit}`),
-    ...(byzantine.length === 0 ? [] : [`Byzantine: ${byzantine.join(", ")}`]),
-  ].join("; ");
 }

@@ -142,5 +142,11 @@ export function protocolSettings(input: Input, session: Session): ProtocolSettin
   const bounds: Pick<Partial<Bounds>, "messages" | "duplications" | "crashes"> = givenBounds(
     input.bounds,
   );
-  return { ...session, file: input.scope as string, bounds, options };
+  return {
+    ...session,
+    file: input.scope as string,
+    bounds,
+    options,
+    traceFile: input.trace ?? null,
+  };
 }

@@ -1,7 +1,8 @@
 /** The protocol page: each process as a table of its state, with its enabled actions. */
 
-import { describeAction, textOf } from "../../model-checker/protocol/format-counterexample.ts";
+import { actionText, textOf } from "../../model-checker/protocol/format-counterexample.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
+import { contentOf, fieldsOf } from "../../model-checker/protocol/values/packed.ts";
 import { encode } from "../../model-checker/search/canonical.ts";
 import { HeaderTools } from "../view/header-tools.tsx";
 import { isForPage, timeKeys } from "../view/keys.ts";
@@ -225,11 +226,8 @@ function wordsFor(action: ProtocolAction<unknown, unknown>): string {
 
 /** The fields of a value, and which of them the last step changed. */
 function Fields({ value, before }: { value: unknown; before: unknown }) {
-  const isRecord = typeof value === "object" && value !== null && !Array.isArray(value);
-  const old: Readonly<Record<string, unknown>> = isRecord
-    ? { ...(before as object) }
-    : { "": before };
-  const fields = Object.entries(isRecord ? value : { "": value });
+  const old = fieldsOf(before) ?? { "": contentOf(before) };
+  const fields = Object.entries(fieldsOf(value) ?? { "": contentOf(value) });
   return (
     <table>
       <tbody>
@@ -335,7 +333,7 @@ function StepList() {
             aria-current={i + 1 === at.value ? "step" : undefined}
             onClick={() => go(i + 1)}
           >
-            {i + 1}. {action === null ? "" : describeAction(action)}
+            {i + 1}. {action === null ? "" : actionText(action)}
           </button>
         </li>
       ))}

@@ -10,7 +10,10 @@ import {
   bounds as twoPhaseCommitBounds,
 } from "../../examples/protocols/two-phase-commit.ts";
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
-import { normalizeBounds } from "../../model-checker/protocol/deprecated-spellings.ts";
+import {
+  normalizeBounds,
+  normalizeProtocol,
+} from "../../model-checker/protocol/deprecated-spellings.ts";
 import type { Protocol, ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import { OWN } from "./own.ts";
 
@@ -135,6 +138,6 @@ export async function loadOwn(url: string): Promise<void> {
   const { protocol, bounds = {}, recording } = await import(url);
   const title = url.slice(url.lastIndexOf("/") + 1);
   const about = recording ?? "Your protocol. What can go wrong?";
-  const own = entry(title, about, protocol, normalizeBounds(bounds));
+  const own = entry(title, about, normalizeProtocol(protocol), normalizeBounds(bounds));
   all.set(OWN, { ...own, isRecording: recording !== undefined });
 }

@@ -3,15 +3,19 @@
 import type { Visit } from "../../model-checker/protocol/evaluate-properties.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
 import { referenceModel } from "../../model-checker/protocol/reference-model.ts";
+import { withCaughtAssertions } from "../../model-checker/protocol/throwing-properties.ts";
+import { contentOf } from "../../model-checker/protocol/values/packed.ts";
+import { PackedProtocol } from "../../model-checker/protocol/values/packed-protocol.ts";
 import { encode } from "../../model-checker/search/canonical.ts";
 import type { Model } from "../../model-checker/search/reference-search.ts";
 import type { Cursor } from "../model/history.ts";
 import { type ProtocolEntry, protocolNamed } from "./catalog.ts";
+import { OWN } from "./own.ts";
 
 export type Action = ProtocolAction<unknown, unknown>;
 type AnyVisit = Visit<unknown, unknown, unknown>;
 
-/** A state, and the action that led to it. */
+/** A state, and the action that led to it. Their values may be packed. */
 export interface Frame {
   readonly visit: AnyVisit;
   readonly action: Action | null;
@@ -37,7 +41,13 @@ export interface Option extends Frame {
 export function initialRun(name: string): ProtocolRun | undefined {
   const entry = protocolNamed(name);
   if (entry === undefined) return undefined;
-  const model = referenceModel(entry.protocol, entry.bounds, false);
+  // The examples are plain data, and links to them depend on the order of their messages' texts.
+  const isPlain = name !== OWN || entry.isRecording;
+  const { rename: _, ...packed } = isPlain
+    ? entry.protocol
+    : new PackedProtocol(entry.protocol).protocol;
+  const hasGoals = Object.keys(packed.eventually ?? {}).length > 0;
+  const model = referenceModel(withCaughtAssertions(packed), entry.bounds, false, hasGoals);
   const [visit] = model.initial as [AnyVisit];
   return { name, entry, model, frames: [{ visit, action: null, choice: 0 }] };
 }
@@ -56,7 +66,7 @@ export function replayed(run: ProtocolRun, actions: readonly Action[]): Protocol
   for (const action of actions) {
     const text = encode(action);
     const options = optionsAfter(run, frames.at(-1) as Frame);
-    const option = options.find((it) => encode(it.action) === text);
+    const option = options.find((it) => encode(contentOf(it.action)) === text);
     if (option === undefined) throw new Error(`this cannot happen: ${text}`);
     frames.push(option);
   }

@@ -1,4 +1,6 @@
 /** Model-checks a protocol. This runs in a worker. */
+import { mapPayload } from "../../model-checker/protocol/values/map-values.ts";
+import { packContent } from "../../model-checker/protocol/values/pack.ts";
 import { checkProtocol } from "../../model-checker/protocol-check/check-protocol.ts";
 import { type Unfinished, withinLimits } from "../model/search-limits.ts";
 import { loadOwn } from "./catalog.ts";
@@ -36,7 +38,7 @@ export function searchProtocol(
       const caveats = [...gaps, ...unreached.map((name) => `unreached witness: ${name}`)];
       return { kind: "none", distinct, isAll: verdict === "exhausted", caveats };
     }
-    const actions = violation.steps.map(({ action }) => action);
+    const actions = violation.steps.map(({ action }) => mapPayload(action, packContent));
     return { kind: "found", property: violation.property, actions };
   });
 }

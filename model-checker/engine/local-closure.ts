@@ -24,7 +24,12 @@ export interface Closure {
 export class ClosureBuilder {
   private readonly processes: number[][];
   private readonly packets: number[][];
-  private readonly known = { processes: new Set<number>(), packets: new Set<number>() };
+  /** Each with its depth: the length of the chain of causes by which it was found. */
+  private readonly known = {
+    processes: new Map<number, number>(),
+    packets: new Map<number, number>(),
+  };
+  private deepest = 0;
   /** By position and local state: how many packets it got. Local moves precede the first. */
   private readonly delivered: number[][];
   private readonly transitions: LocalTransitions;
@@ -43,16 +48,17 @@ export class ClosureBuilder {
     this.packets = initial.map(() => []);
     this.delivered = initial.map(() => []);
     initial.forEach((process, position) => {
-      this.addProcess(process, position);
+      this.addProcess(process, position, 0);
     });
-    for (const packet of packets) this.send(transitions.network.atRank(packet, 0));
+    for (const packet of packets) this.send(transitions.network.atRank(packet, 0), 0);
   }
 
   /**
    * Runs for about `calls` calls. `undefined`: not finished. Null: a limit is exceeded, or the
-   * protocol throws outside of a step, as it may for an unreachable state.
+   * protocol throws outside of a step, as it may for an unreachable state. A local state beyond
+   * `maxDepth` is taken for a counter that only budgets keep finite.
    */
-  advance(calls: number): Closure | null | undefined {
+  advance(calls: number, maxDepth = Number.POSITIVE_INFINITY): Closure | null | undefined {
     const { transitions } = this;
     const [start, before] = [transitions.calls, this.calls];
     const ofOthers = transitions.processes.values.length - this.made;
@@ -65,7 +71,7 @@ export class ClosureBuilder {
             if (this.deliverAll(position, p)) isMore = true;
             this.calls = before + transitions.calls - start;
             this.made = transitions.processes.values.length - ofOthers;
-            if (this.exceedsLimits) return null;
+            if (this.exceedsLimits || this.deepest > maxDepth) return null;
             if (this.calls > before + calls) return undefined;
           }
         }
@@ -90,8 +96,9 @@ export class ClosureBuilder {
     const delivered = this.delivered[position] as number[];
     const from = delivered[place];
     const { transitions } = this;
+    const depth = this.known.processes.get(process) as number;
     if (from === undefined) {
-      for (const slot of transitions.own(process)) this.follow(slot);
+      for (const slot of transitions.own(process)) this.follow(slot, depth + 1);
       this.symmetric?.ownImages(process);
     }
     const count = packets.length;
@@ -99,28 +106,33 @@ export class ClosureBuilder {
       const packet = packets[q] as number;
       const slot = transitions.onPacket(process, packet);
       this.symmetric?.packetImages(process, packet, slot);
-      this.follow(slot);
+      this.follow(slot, Math.max(depth, this.known.packets.get(packet) as number) + 1);
     }
     delivered[place] = count;
     return from !== count;
   }
 
-  private addProcess(process: number, position: number): void {
+  private addProcess(process: number, position: number, depth: number): void {
     if (this.known.processes.has(process)) return;
-    this.known.processes.add(process);
+    this.known.processes.set(process, depth);
+    this.deepest = Math.max(this.deepest, depth);
     this.processes[position]?.push(process);
   }
 
-  private follow(slot: number): void {
+  private follow(slot: number, depth: number): void {
     if (slot < 0) return;
     const { cells } = this.transitions.moves;
-    this.addProcess(cells[slot * WIDTH + TO] as number, cells[slot * WIDTH + ACTOR] as number);
-    for (const packet of this.transitions.moves.sentBy(slot)) this.send(packet);
+    this.addProcess(
+      cells[slot * WIDTH + TO] as number,
+      cells[slot * WIDTH + ACTOR] as number,
+      depth,
+    );
+    for (const packet of this.transitions.moves.sentBy(slot)) this.send(packet, depth);
   }
 
-  private send(packet: number): void {
+  private send(packet: number, depth: number): void {
     if (this.known.packets.has(packet)) return;
-    this.known.packets.add(packet);
+    this.known.packets.set(packet, depth);
     this.packets[this.transitions.network.receivers.data[packet] as number]?.push(packet);
   }
 }

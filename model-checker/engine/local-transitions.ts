@@ -7,7 +7,7 @@ import type {
   ProtocolEvent,
   Sending,
 } from "../protocol/protocol.ts";
-import { crashStep, kindOf, mergesEqual, THROWN } from "../protocol/reference-model.ts";
+import { budgetOf, crashStep, mergesEqual, THROWN } from "../protocol/reference-model.ts";
 import { type Permutation, renamed } from "../protocol/symmetry.ts";
 import { isEqual } from "../search/canonical.ts";
 import { InternTable, type Rename } from "../search/intern-table.ts";
@@ -140,7 +140,7 @@ export class LocalTransitions {
     const inputs = this.protocol.inputs?.(name, process) ?? [];
     const own = inputs.map((input) => {
       const action = { kind: "input", name, input } as const;
-      return this.step(id, { kind: "input", input }, NO_MOVE, kindOf(input), action);
+      return this.step(id, { kind: "input", input }, NO_MOVE, budgetOf(this.bounds, input), action);
     });
     return [...forged, ...own, ...((this.bounds.crashes ?? 0) > 0 ? [this.crash(id)] : [])];
   }

@@ -4,7 +4,7 @@
  */
 import { ExactIdentity } from "../search/exact-identity.ts";
 import type { Block } from "../search/spill-store.ts";
-import { AUXILIARY, HEAD, LAST, UNKNOWN, WIDTH } from "./layout.ts";
+import { AUXILIARY, HEAD, LAST, NO_MOVE, UNKNOWN, WIDTH } from "./layout.ts";
 import { type List, LoopMemory } from "./loop-memory.ts";
 import type { Column } from "./loop-tables.ts";
 import { PiecePool } from "./piece-pool.ts";
@@ -168,7 +168,7 @@ export class Loop {
   private hostFunctions(
     orbits: Orbits,
   ): Record<string, (a: number, b: number, c: number) => unknown> {
-    const { transitions, moves, group, initial } = this.plan;
+    const { transitions, moves, group, initial, rules } = this.plan;
     const { auxiliary, network } = transitions;
     const { onDemand = transitions } = this.plan;
     const synced = (answer: number): number => {
@@ -185,7 +185,8 @@ export class Loop {
     return {
       onPacket: (process, packet) => {
         const known = moves.onPacket(process, packet);
-        return synced(known === UNKNOWN ? onDemand.onPacket(process, packet) : known);
+        const slot = known === UNKNOWN ? onDemand.onPacket(process, packet) : known;
+        return synced(rules.keepsIdle && moves.isIdle(process, slot) ? NO_MOVE : slot);
       },
       own: (process) => listed(moves.own[process] ?? onDemand.own(process)),
       after: (before, change) => synced(auxiliary.after(before, change)),
@@ -221,7 +222,7 @@ function settingsOf({ transitions, rules, moves, initial, group, exact, isReduce
     processCount: initial.length,
     groupSize: group.length,
     capacity,
-    losesAbove: rules.mayLose ? waitsUntil : UNBOUNDED,
+    losesAbove: rules.mayLose && !rules.keepsIdle ? waitsUntil : UNBOUNDED,
     isFifo: Number(rules.isFifo),
     isSet: Number(rules.isSet),
     isDuplicating: Number(rules.isDuplicating),

@@ -10,6 +10,8 @@ import {
   ARRIVES_BIT,
   CHANGE,
   CHANGE_AGAIN,
+  EMPTY_SET,
+  NO_CHANGE,
   ORDER,
   QUOTES,
   SENT_BITS,
@@ -99,6 +101,14 @@ export class Moves {
   sentBy(slot: number): Int32Array {
     const from = this.cells[slot * WIDTH + SENT_FROM] as number;
     return this.sent.data.subarray(from, from + (this.cells[slot * WIDTH + SENT_COUNT] as number));
+  }
+
+  /** Whether `slot` is a move of `process` that changes, sends, reports and triggers nothing. */
+  isIdle(process: number, slot: number): boolean {
+    const { cells } = this;
+    const at = slot * WIDTH;
+    if (slot < 0 || cells[at + TO] !== process || cells[at + SENT_COUNT] !== 0) return false;
+    return cells[at + CHANGE] === NO_CHANGE && cells[at + TRIGGERED] === EMPTY_SET;
   }
 
   /** A hash of all moves with their ids. A checkpoint resumes only if it is equal. */

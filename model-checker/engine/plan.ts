@@ -2,7 +2,7 @@
 
 import type { ProtocolState, Visit } from "../protocol/evaluate-properties.ts";
 import type { Packet, ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
-import { losesMessages, mergesEqual, symmetriesOf } from "../protocol/reference-model.ts";
+import { hasLossSteps, mergesEqual, symmetriesOf } from "../protocol/reference-model.ts";
 import { permutationOf } from "../protocol/symmetry.ts";
 import { encode } from "../search/canonical.ts";
 import type { Model } from "../search/reference-search.ts";
@@ -18,14 +18,15 @@ export interface PlanOptions {
   readonly exact?: boolean;
   /** Drop dead messages even on a lossless network. This over-approximates the bounds. */
   readonly overApproximates?: boolean;
+  /** Skip the losses and idle deliveries that no invariant can see. */
+  readonly isSafetyOnly?: boolean;
+  /** Lose messages on a duplicating network, too. */
+  readonly isForLiveness?: boolean;
 }
 
 /** The search plan for `protocol`. */
-export function planOf(
-  protocol: AnyProtocol,
-  bounds: ProtocolBounds,
-  { symmetry = true, exact = false, overApproximates = false }: PlanOptions,
-): Task {
+export function planOf(protocol: AnyProtocol, bounds: ProtocolBounds, options: PlanOptions): Task {
+  const { symmetry = true, exact = false, overApproximates = false } = options;
   const {
     network = "unordered-non-duplicating",
     byzantine = [],
@@ -34,7 +35,7 @@ export function planOf(
   const isFifo = network === "fifo";
   const names = Object.keys(protocol.processes).filter((name) => !byzantine.includes(name));
   const group = symmetriesOf(protocol, bounds, symmetry).map((it) => permutationOf(it, names));
-  const mayLose = losesMessages(bounds);
+  const mayLose = hasLossSteps(bounds, options.isForLiveness === true);
   const isUnbounded = messages === Number.POSITIVE_INFINITY;
   const transitions = new LocalTransitions(protocol, bounds, names, group);
   return {
@@ -49,6 +50,7 @@ export function planOf(
       isDuplicating: network === "unordered-duplicating",
       mayRepeat: network !== "unordered-duplicating" && (bounds.duplications ?? 0) > 0,
       mayLose,
+      ...(options.isSafetyOnly && isUnbounded && !isFifo && { keepsIdle: true }),
       // On FIFO links a dead message still blocks those behind it.
       mayDrop:
         !isFifo &&

@@ -22,6 +22,9 @@ interface IndexedProperty<T = AnyProperty> {
 }
 type IndexedOver<K extends Over> = IndexedProperty<PropertyOver<K>>;
 
+/** Combinations of all views can be as many as the states, so only the latest are remembered. */
+const MOST_COMBINATIONS = 2 ** 17;
+
 /** Evaluates the properties, and records which were triggered. */
 export class PropertyEvaluator {
   /** The first `always` that a set violates, or null; by set. */
@@ -67,6 +70,8 @@ export class PropertyEvaluator {
   /** The tuples of processes that were evaluated, and the set that each triggers. */
   private readonly lists = new Tuples();
   private readonly ofList = new Int32List();
+  private combinations = new Tuples();
+  private ofCombination: number[] = [];
 
   constructor(
     protocol: AnyProtocol,
@@ -352,6 +357,17 @@ export class PropertyEvaluator {
   }
 
   private onAllViews(processes: readonly number[], history: number): number {
+    if (this.combinations.size === MOST_COMBINATIONS) {
+      this.combinations = new Tuples();
+      this.ofCombination = [];
+    }
+    const views = processes.map((process) => this.viewOf.data[process] as number);
+    const combination = this.combinations.intern([...views, history]);
+    this.ofCombination[combination] ??= this.evaluateAllViews(processes, history);
+    return this.ofCombination[combination];
+  }
+
+  private evaluateAllViews(processes: readonly number[], history: number): number {
     const views = Object.fromEntries(
       this.names.map((name, i) => [name, this.viewAt(processes[i] as number)]),
     );

@@ -29,6 +29,8 @@ const STATES_PER_CALL = 20;
 const CLOSURE_LIMITS: ClosureLimits = { calls: 200_000, processes: 10_000 };
 /** The limits for a search that needs it: one that is reduced at once, or has a checkpoint. */
 const WIDE_CLOSURE_LIMITS: ClosureLimits = { calls: 4_000_000, processes: 20_000 };
+/** The precomputation gives up at a local state this deep, or twice as deep as the search. */
+const CLOSURE_DEPTH = 64;
 /** Calls between two looks at the clock. */
 const SLICE = 2000;
 /** Steps of the random walk before the reduced search. */
@@ -60,11 +62,16 @@ export interface SearchOptions extends PlanOptions {
   readonly reevaluates?: boolean;
   /** Whether the protocol is trusted to be symmetric, and called on one local state an orbit. */
   readonly sharesOrbits?: boolean;
+  /** Whether local states may grow without end if budgets are ignored. */
+  readonly mayHaveCounters?: boolean;
 }
 
 /** Options that are not public. */
 export type Tuning =
   | "overApproximates"
+  | "isSafetyOnly"
+  | "isForLiveness"
+  | "mayHaveCounters"
   | "reevaluates"
   | "manyStates"
   | "statesPerCall"
@@ -103,6 +110,7 @@ export class ProtocolSearch implements Searching {
   /** The precomputation in progress; null once it is over, or if it is not wanted. */
   private closureBuilder: ClosureBuilder | null;
   private readonly isAtOnce: boolean;
+  private readonly limitsDepth: boolean;
   private readonly manyStates: number;
   private readonly statesPerCall: number;
   private readonly isReducing: boolean;
@@ -153,6 +161,7 @@ export class ProtocolSearch implements Searching {
     if (this.checkpoint !== null && (exact || this.task.rules.isFifo)) {
       throw new CheckpointError("an exact search has no checkpoint, nor has one on FIFO links");
     }
+    this.limitsDepth = options.mayHaveCounters === true && !this.isAtOnce && !this.checkpoint;
     this.store = new SpillStore(options.spill);
     this.bounds = bounds;
     const { transitions, initial } = this.task;
@@ -200,6 +209,12 @@ export class ProtocolSearch implements Searching {
     return this.task.transitions.moves.length;
   }
 
+  /** Whether the search leaves out states that only losses and idle deliveries lead to. */
+  get skipsLosses(): boolean {
+    const { rules, transitions } = this.task;
+    const hasMessages = transitions.network.components.values.length > 0;
+    return rules.keepsIdle === true && !rules.isDuplicating && hasMessages;
+  }
   /** Whether the precomputation has begun and is not finished. */
   get isClosing(): boolean {
     return this.isSpeculative && this.closureBuilder !== null;
@@ -235,7 +250,8 @@ export class ProtocolSearch implements Searching {
       return search.expandSome(count, lastDepth);
     }
     this.isSpeculative = true;
-    const closure = closureBuilder.advance(SLICE * share);
+    const maxDepth = this.limitsDepth ? Math.max(CLOSURE_DEPTH, 2 * search.depth) : undefined;
+    const closure = closureBuilder.advance(SLICE * share, maxDepth);
     if (closure === undefined) return true;
     this.closureBuilder = null;
     this.isClosed = closure !== null;

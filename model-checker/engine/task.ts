@@ -20,6 +20,11 @@ export interface NetworkRules {
   /** A delivery may leave a copy in flight, within the budget of duplications. */
   readonly mayRepeat: boolean;
   readonly mayLose: boolean;
+  /**
+   * A message stays in flight until its delivery has an effect: no loss and no idle delivery is a
+   * step. It is absent otherwise, because checkpoints store a hash of the rules.
+   */
+  readonly keepsIdle?: true;
   /** Dead messages take no room. */
   readonly mayDrop: boolean;
 }

@@ -1,11 +1,15 @@
 /** Safety of any protocol for any number of messages, duplicates, losses and crashes. */
+
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { planOf, replayed } from "../engine/plan.ts";
 import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
-import { ProtocolError } from "../protocol/plain-data.ts";
+import { isCausedBy, NotPlainError, ProtocolError } from "../protocol/plain-data.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import { referenceModel } from "../protocol/reference-model.ts";
+import { mapPayload } from "../protocol/values/map-values.ts";
+import { TYPE } from "../protocol/values/packed.ts";
+import type { PackedProtocol } from "../protocol/values/packed-protocol.ts";
 import { type Limits, Run } from "../search/run-search.ts";
 import type { Certificate } from "../unbounded/certificate-format.ts";
 import { decide, type UnboundedOutcome } from "../unbounded/decide.ts";
@@ -15,6 +19,12 @@ import type { AnyAction } from "../unbounded/shrink-run.ts";
 import type { ProtocolResult } from "./check-protocol.ts";
 import { CheckedProtocol } from "./checked-protocol.ts";
 import { gapsIn, refusalNotes } from "./gaps-and-notes.ts";
+import {
+  type Represented,
+  represent,
+  searchRepresented,
+  withoutSymmetry,
+} from "./representations.ts";
 import { validateProtocol } from "./validate-protocol.ts";
 
 /** How to check, and when to stop. `maxStates` counts boxes. */
@@ -42,6 +52,7 @@ const OPTIONS: Readonly<Record<keyof UnboundedOptions<never, never>, true>> = {
   signal: true,
 };
 
+type AnyOptions = UnboundedOptions<unknown, unknown>;
 type Result = UnboundedProtocolResult<unknown, unknown, unknown, unknown>;
 
 const UNTRACKED: Partitioning<unknown, unknown> = { phaseOf: (it) => it, isTracked: () => false };
@@ -63,25 +74,52 @@ export async function checkProtocolUnbounded<P, M, I, F, H, V>(
   options: UnboundedOptions<P, M> = {},
 ): Promise<UnboundedProtocolResult<P, M, I, H>> {
   assertKnownOptions("options", options, OPTIONS);
-  const own = options.partitioning as Partitioning<unknown, unknown> | undefined;
+  const given = normalizeProtocol(protocol as unknown as AnyProtocol);
+  validateProtocol(given, normalizeBounds(givenBounds));
   const run = new Run(options);
+  const result = await searchRepresented(given, async (represented) => {
+    const found = await checkRepresented(represented, givenBounds, run, options as AnyOptions);
+    const { representation } = represented;
+    if (found.certificate === null || representation === "plain") return found;
+    return { ...found, certificate: { ...found.certificate, representation } };
+  });
+  return result as UnboundedProtocolResult<P, M, I, H>;
+}
+
+/** Tries ever finer partitionings, until one decides. */
+async function checkRepresented(
+  { protocol, packed }: Represented,
+  bounds: ProtocolBounds,
+  run: Run,
+  options: AnyOptions,
+): Promise<Result> {
+  const own = options.partitioning && onPackedValues(options.partitioning, packed);
   const attempt = (partitioning: Partitioning<unknown, unknown>): Promise<Result> =>
-    checkWith(
-      partitioning,
-      validated(protocol as unknown as AnyProtocol, givenBounds, options),
-      run,
-      options,
-    );
+    checkWith(partitioning, validated(protocol, bounds, options), run, options);
   for (const partitioning of own === undefined ? [UNTRACKED] : [own, UNTRACKED]) {
     const result = await attempt(partitioning).catch((error: unknown) => {
+      if (packed === null && isCausedBy(error, NotPlainError)) throw error;
       // A function may throw on a state that only the abstraction reaches.
       if (error instanceof ProtocolError && error.cause !== undefined) return null;
       throw error;
     });
-    if (result !== null && result.verdict !== "inconclusive")
-      return result as UnboundedProtocolResult<P, M, I, H>;
+    if (result !== null && result.verdict !== "inconclusive") return result;
   }
-  return (await attempt(EXACT)) as UnboundedProtocolResult<P, M, I, H>;
+  return attempt(EXACT);
+}
+
+function onPackedValues(
+  given: Partitioning<unknown, unknown>,
+  packed: PackedProtocol | null,
+): Partitioning<unknown, unknown> {
+  if (packed === null) return given;
+  return {
+    ...given,
+    phaseOf: (process) => packed.pack(given.phaseOf(packed.unpack(process))),
+    isTracked: (packet, receiver) =>
+      given.isTracked(mapPayload(packet, packed.unpack), packed.unpack(receiver)),
+    rankOf: (process) => given.rankOf?.(packed.unpack(process)) ?? 0,
+  };
 }
 
 async function checkWith(
@@ -131,10 +169,25 @@ export async function verifyProtocolCertificate<P, M, I, F, H, V>(
   options: Omit<UnboundedOptions<P, M>, "partitioning"> = {},
 ): Promise<CertificateResult> {
   assertKnownOptions("options", options, OPTIONS);
-  const { checked, bounds } = validated(protocol as unknown as AnyProtocol, givenBounds, options);
+  const given = normalizeProtocol(protocol as unknown as AnyProtocol);
+  validateProtocol(given, normalizeBounds(givenBounds));
+  const { protocol: whole, ...rest } = represent(given, certificate?.representation ?? "plain");
+  const isAsymmetric = rest.packed !== null && certificate.permutations?.length === 1;
+  const plain = isAsymmetric ? withoutSymmetry(whole) : whole;
+  if (rest.packed !== null && namesUnknownClass(certificate, rest.packed)) {
+    // A file holds only the names of classes. The search meets the classes, and decides nothing.
+    await checkRepresented({ protocol: plain, ...rest }, givenBounds, new Run(options), options);
+  }
+  const { checked, bounds } = validated(plain, givenBounds, options);
   const result = await runVerification(checked.protocol, bounds, certificate, options);
   if (result.verdict === "accepted") await checked.contracts.recheck();
   return result;
+}
+
+function namesUnknownClass(value: unknown, packed: PackedProtocol): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  if (TYPE in value && !packed.codec.classes.has(String(value[TYPE]))) return true;
+  return Object.values(value).some((it) => namesUnknownClass(it, packed));
 }
 
 /** The protocol under contract checks, and its bounds without those that the search lifts. */
@@ -143,11 +196,10 @@ function validated(
   givenBounds: ProtocolBounds,
   options: Pick<UnboundedOptions<never, never>, "symmetry" | "onCall">,
 ): { readonly checked: CheckedProtocol; readonly bounds: ProtocolBounds } {
-  const [given, normal] = [normalizeBounds(givenBounds), normalizeProtocol(protocol)];
-  validateProtocol(normal, given);
+  const given = normalizeBounds(givenBounds);
   const { loss: _, duplications: __, mergeEqual: ___, messages: ____, ...kept } = given;
   const finite = { ...kept, network: "unordered-duplicating" } as const;
-  const checked = new CheckedProtocol(normal, finite, options);
+  const checked = new CheckedProtocol(protocol, finite, options);
   const crashes = (given.crashes ?? 0) > 0 ? Number.POSITIVE_INFINITY : 0;
   return { checked, bounds: { ...finite, crashes } };
 }

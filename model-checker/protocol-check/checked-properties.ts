@@ -1,10 +1,11 @@
 /** The properties and the view of a protocol, wrapped in contract checks. */
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
-import { deepFreeze } from "../protocol/plain-data.ts";
+import { deepFreeze, ProtocolError } from "../protocol/plain-data.ts";
 import type { Property, TakenStep } from "../protocol/protocol.ts";
+import { meansFalse } from "../protocol/throwing-properties.ts";
 import { encode } from "../search/canonical.ts";
-import type { ContractChecks, UserFunction } from "./contract-checks.ts";
+import { type ContractChecks, messageOf, type UserFunction } from "./contract-checks.ts";
 
 type AnyProperty = Property<unknown, unknown, unknown, unknown, unknown, unknown>;
 type Holds = (...values: readonly unknown[]) => boolean;
@@ -26,6 +27,8 @@ const PARTS: Readonly<Record<AnyProperty["over"], readonly string[]>> = {
 export class CheckedProperties {
   /** The names of those in `always` that were evaluated at least once. */
   readonly evaluated = new Set<string>();
+  /** By invariant: the message of its latest failure, if that was an exception. */
+  private readonly errors = new Map<string, string | undefined>();
   private readonly given: AnyProtocol;
   private readonly contracts: ContractChecks;
   private readonly names: readonly string[];
@@ -54,9 +57,19 @@ export class CheckedProperties {
     };
   }
 
+  /** A violation that was just replayed, with the message of its failed assertion. */
+  withError<T extends { readonly property: string }>(
+    violation: T,
+  ): T & { readonly error?: string } {
+    const error = this.errors.get(violation.property);
+    return error === undefined ? violation : { ...violation, error };
+  }
+
   private wrapProperty(part: string, name: string, property: AnyProperty): AnyProperty {
     const title = `${part} ${JSON.stringify(name)}`;
-    const holds = this.wrap(title, PARTS[property.over], property.holds as Holds);
+    const invariant = part === "always" ? name : null;
+    const decided = property.over === "quorum" ? null : invariant;
+    const holds = this.wrap(title, PARTS[property.over], property.holds as Holds, decided);
     const checked = {
       ...property,
       holds: (...values: readonly unknown[]) => {
@@ -65,27 +78,46 @@ export class CheckedProperties {
       },
     };
     if (property.over !== "quorum") return checked as AnyProperty;
-    const enough = this.wrap(`${title}, enough`, ["names", "history"], property.enough as Holds);
+    const enough = this.wrap(
+      `${title}, enough`,
+      ["names", "history"],
+      property.enough as Holds,
+      invariant,
+    );
     return { ...checked, enough } as AnyProperty;
   }
 
-  private wrap(title: string, parts: readonly string[], holds: Holds): Holds {
-    const fn: UserFunction<Values, boolean> = {
+  /** `invariant` is violated if `holds` is false. A string stands for an exception. */
+  private wrap(
+    title: string,
+    parts: readonly string[],
+    holds: Holds,
+    invariant: string | null,
+  ): Holds {
+    const fn: UserFunction<Values, boolean | string> = {
       title,
       call: (args) => holds(...parts.map((part) => this.part(part, args[part]))),
       validate(result) {
         if (typeof result === "boolean") return;
-        throw new TypeError(`expected true or false, and it returns ${result}`);
+        const advice = result === undefined ? ". After assertions, return true" : "";
+        throw new ProtocolError(`expected true or false, and it returns ${result}${advice}`);
       },
-      textOf: String,
+      resultOfThrow: (error) =>
+        meansFalse(error, invariant !== null) ? messageOf(error) : undefined,
+      textOf: (result) => String(result === true),
+    };
+    const invoke = (args: Values): boolean => {
+      const result = this.contracts.invoke(fn, args);
+      if (result !== true && invariant !== null) this.errors.set(invariant, result || undefined);
+      return result === true;
     };
     return (...values) => {
       const args = Object.fromEntries(parts.map((part, i) => [part, values[i]]));
-      if (!("step" in args)) return this.contracts.invoke(fn, args);
+      if (!("step" in args)) return invoke(args);
       // `detail` may not be plain data, so it cannot be copied: `part` computes it again.
       const { detail, ...step } = args["step"] as TakenStep<unknown, unknown>;
       this.hasDetail ||= detail !== undefined;
-      return this.contracts.invoke(fn, { step });
+      return invoke({ step });
     };
   }
 

@@ -1,7 +1,8 @@
 /** A user's protocol with every function wrapped in contract checks. */
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
-import { deepFreeze } from "../protocol/plain-data.ts";
+import { type Planned, replayed } from "../engine/plan.ts";
+import { deepFreeze, ProtocolError } from "../protocol/plain-data.ts";
 import type {
   ByzantineMessage,
   ProtocolBounds,
@@ -9,12 +10,18 @@ import type {
   Reaction,
   Sending,
 } from "../protocol/protocol.ts";
-import { kindOf, symmetriesOf } from "../protocol/reference-model.ts";
+import { budgetOf, kindOf, referenceModel, symmetriesOf } from "../protocol/reference-model.ts";
 import { symmetrySets } from "../protocol/symmetry.ts";
 import { encode } from "../search/canonical.ts";
 import { CheckedProperties } from "./checked-properties.ts";
 import { ContractChecks, type Rename, type UserFunction } from "./contract-checks.ts";
-import { BYZANTINE_MESSAGES, REACTION, validateProtocol } from "./validate-protocol.ts";
+import type { AnyViolation } from "./result.ts";
+import {
+  BYZANTINE_MESSAGES,
+  freezeInitialValues,
+  REACTION,
+  validateProtocol,
+} from "./validate-protocol.ts";
 
 interface Local {
   readonly name: string;
@@ -30,6 +37,8 @@ type Result = Reaction<unknown, unknown, unknown> | null;
 
 export interface ContractOptions {
   readonly symmetry?: boolean;
+  /** Whether states count as one that differ only in the order of keys. Default: true. */
+  readonly mergesStates?: boolean;
   /** Called with the name of each function before it runs, and with null after it returns. */
   readonly onCall?: (what: string | null) => void;
 }
@@ -51,20 +60,39 @@ export class CheckedProtocol {
   latest: Local | null = null;
 
   private readonly given: AnyProtocol;
+  private readonly bounds: ProtocolBounds;
   private readonly isFifo: boolean;
 
   /** @throws ProtocolError where `given` or `bounds` are invalid. */
   constructor(given: AnyProtocol, bounds: ProtocolBounds, options: ContractOptions) {
     validateProtocol(given, bounds);
+    freezeInitialValues(given);
+    this.bounds = bounds;
     // The first is the identity.
     const [, ...permutations] = symmetriesOf(given, bounds, options.symmetry ?? true);
     this.isSymmetrySplit =
       options.symmetry !== false && symmetrySets(given.symmetry ?? [], bounds.byzantine).isSplit;
     this.given = given;
     this.isFifo = bounds.network === "fifo";
-    this.contracts = new ContractChecks(given, permutations, options.onCall);
+    this.contracts = new ContractChecks(given, permutations, options.onCall, options.mergesStates);
     this.properties = new CheckedProperties(given, this.contracts);
     this.protocol = { ...given, ...this.functions(), ...this.properties.wrapped() };
+  }
+
+  /** Replays a counterexample of the engine in the reference model. */
+  replay(path: readonly Planned[]): AnyViolation {
+    try {
+      const model = referenceModel(this.protocol, this.bounds, false);
+      const violation = replayed(model, path);
+      this.contracts.throwIfBroken(violation.property);
+      return this.properties.withError(violation);
+    } catch (error) {
+      if (error instanceof ProtocolError) throw error;
+      throw new ProtocolError(
+        "a property was violated, but not in the replay of its steps. Does a function use " +
+          `a clock or a variable outside of its arguments? If not, please report it (${error})`,
+      );
+    }
   }
 
   /** The wrapped functions other than properties. */
@@ -117,8 +145,9 @@ export class CheckedProtocol {
       return;
     }
     counts.steps += 1;
-    this.contracts.keyOrders.note([result.next, result.seen, result.sent?.map((it) => it.message)]);
     this.latest = { name, process: result.next };
+    if (!this.contracts.mergesStates) return;
+    this.contracts.keyOrders.note([result.next, result.seen, result.sent?.map((it) => it.message)]);
   }
 
   private step(): UserFunction<Local & { readonly event: Event }, Result> {
@@ -144,21 +173,23 @@ export class CheckedProtocol {
   }
 
   private checkedInputs(): NonNullable<AnyProtocol["inputs"]> {
-    const { given, contracts } = this;
+    const { given, contracts, bounds } = this;
     const fn: UserFunction<Local, readonly unknown[]> = {
       title: "inputs",
       call: ({ name, process }) => given.inputs?.(name, process) ?? (undefined as never),
       validate(result) {
         if (!Array.isArray(result)) throw new TypeError("expected a list of inputs");
         deepFreeze(result, "its result");
-        const taken = result.map(kindOf).find((kind) => RESERVED.includes(kind));
+        const taken = result
+          .map((it) => budgetOf(bounds, it))
+          .find((kind) => RESERVED.includes(kind));
         if (taken !== undefined) throw new TypeError(`${taken} is a bound: use another name`);
       },
       textOf: (result, rename) => encode(sorted(rename(result), encode)),
     };
     return (name, process) => {
       const inputs = contracts.invoke(fn, { name, process });
-      for (const input of inputs) this.inputs.add(kindOf(input));
+      for (const input of inputs) this.inputs.add(budgetOf(bounds, input));
       return inputs;
     };
   }

@@ -46,7 +46,14 @@ export class CheckedSearch extends ProtocolSearch {
     options: SearchOptions & { readonly maxStates?: number },
     holdsWithDuplication: () => Promise<boolean>,
   ) {
-    super(checked.protocol, bounds, { ...options, reevaluates: true });
+    // A checkpoint stores ids, which depend on the order of the first steps.
+    const isSafetyOnly = options.reduce !== false && options.checkpoint === undefined;
+    super(checked.protocol, bounds, {
+      ...options,
+      reevaluates: true,
+      mayHaveCounters: true,
+      isSafetyOnly,
+    });
     this.checked = checked;
     this.holdsWithDuplication = holdsWithDuplication;
     this.wantsReductions = options.reduce !== false;

@@ -7,11 +7,18 @@
 import { randomIntegers } from "../../lib/tables/random-numbers.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { textOf } from "../protocol/format-counterexample.ts";
-import { copyOf, ProtocolError } from "../protocol/plain-data.ts";
+import {
+  AsymmetryError,
+  copyOf,
+  InexactCopyError,
+  KeyOrderError,
+  NotPlainError,
+  ProtocolError,
+} from "../protocol/plain-data.ts";
 import type { ProtocolEvent } from "../protocol/protocol.ts";
 import { THROWN } from "../protocol/reference-model.ts";
 import { type NamePermutation, renamed } from "../protocol/symmetry.ts";
-import { encode } from "../search/canonical.ts";
+import { isEqual } from "../search/canonical.ts";
 import { completed } from "../search/slices.ts";
 import { KeyOrders } from "./key-orders.ts";
 import { PermutationSampler } from "./permutation-sampler.ts";
@@ -32,6 +39,8 @@ export interface UserFunction<Q extends object, Result> {
   textOf(result: Result, rename: Rename): string;
   /** An exception is a violation that the search reports, and no breach of the contract. */
   readonly mayThrow?: boolean;
+  /** The result that an exception stands for, if any. */
+  resultOfThrow?(error: unknown): Result | undefined;
 }
 
 /** So many calls of each function are repeated, also under several permutations. */
@@ -46,8 +55,9 @@ const MOST_KEPT = 1000;
 /** The first `MANY` are then repeated with so many of the key orders that the search merged. */
 const MOST_ORDERS = 6;
 
-const CHANGES =
-  "it changes what it is given. Make a new object instead, such as { ...process, count: 1 }";
+const CHANGES = "it changes a frozen object, or one that is not among its arguments";
+/** Writing to a frozen object throws one of these, except in sloppy mode. */
+const FROZEN = /read.?only|not extensible|Cannot (delete|redefine) property/i;
 const IMPURE =
   "it is not deterministic. It uses randomness, a clock, or a variable outside of its arguments";
 const ORDER =
@@ -65,6 +75,8 @@ export class ContractChecks {
   /** The caller records here all data that becomes part of a state. */
   readonly keyOrders = new KeyOrders();
   private readonly reorderings: (() => void)[] = [];
+  /** If not, the order of keys cannot hide a state. */
+  readonly mergesStates: boolean;
   private readonly names: readonly string[];
   private readonly permutations: readonly NamePermutation[];
   private readonly rename: <T>(value: T, names: NamePermutation) => T;
@@ -78,12 +90,20 @@ export class ContractChecks {
     protocol: AnyProtocol,
     permutations: readonly NamePermutation[],
     onCall?: (what: string | null) => void,
+    mergesStates = true,
   ) {
-    this.names = Object.keys(protocol.processes);
+    this.mergesStates = mergesStates;
+    this.names = mergesStates ? Object.keys(protocol.processes) : [];
     this.permutations = permutations;
     this.sampler = new PermutationSampler(permutations);
     this.rename = protocol.rename?.bind(protocol) ?? renamed;
     this.onCall = onCall;
+  }
+
+  /** @throws ProtocolError for a breach, or if `violated` stands for a malformed result. */
+  throwIfBroken(violated: string | null): void {
+    const error = this.firstError ?? this.malformed.get(violated ?? "");
+    if (error !== undefined) throw error;
   }
 
   /** Calls `fn`, and checks its contract. */
@@ -104,7 +124,8 @@ export class ContractChecks {
     this.calls.set(fn.title, calls + 1);
     const isDrawn = this.draw(ONE_IN) === 0;
     if (calls < FIRST || isDrawn) this.checkDeterminism(fn, args, result);
-    if (calls < MANY) this.reorderings.push(() => this.checkKeyOrder(fn, args, result));
+    if (calls < MANY && this.mergesStates)
+      this.reorderings.push(() => this.checkKeyOrder(fn, args, result));
     for (const names of this.permutationsFor(args, calls, isDrawn)) {
       this.checkSymmetry(fn, args, result, names);
     }
@@ -155,7 +176,8 @@ export class ContractChecks {
         if (tried.size === tried.add(JSON.stringify(other)).size) continue;
         const text = fn.textOf(result, same);
         const again = resultText(fn, { ...args, [part]: other });
-        if (again !== text) this.fail(fn.title, args, `${ORDER}: ${text}, or ${again}`);
+        if (again !== text)
+          this.fail(fn.title, args, `${ORDER}: ${text}, or ${again}`, KeyOrderError);
       }
     }
   }
@@ -167,10 +189,9 @@ export class ContractChecks {
       return result;
     } catch (error) {
       const why = messageOf(error);
-      // Writing to a frozen object throws one of these, except in sloppy mode.
-      if (/read.only|not extensible|Cannot (delete|redefine)/i.test(why)) {
-        this.fail(fn.title, args, `${CHANGES} (${why})`, error);
-      }
+      this.checkException(fn, args, error);
+      const result = fn.resultOfThrow?.(error);
+      if (result !== undefined) return result;
       if (fn.mayThrow && !(error instanceof ProtocolError)) throw error;
       const mistake = new ProtocolError(`${describe(fn.title, args)}: ${why}`, {
         cause: error,
@@ -180,21 +201,41 @@ export class ContractChecks {
     }
   }
 
+  /** Tests that an exception is the function's own, and not due to its frozen arguments. */
+  private checkException<Q extends object, A>(
+    fn: UserFunction<Q, A>,
+    args: Q,
+    error: unknown,
+  ): void {
+    const why = messageOf(error);
+    if (error instanceof InexactCopyError) this.fail(fn.title, args, why);
+    // A search that begins again on copies would miss what a first call did to an outer variable.
+    if (!throws(() => fn.validate(fn.call(args)))) {
+      this.fail(fn.title, args, `${IMPURE}: only the first call fails (${why})`);
+    }
+    if (error instanceof ProtocolError) return;
+    const copy = copyOf(args, []) as Q;
+    const isOwn = throws(() => fn.validate(fn.call(copy))) && isEqual(copy, args);
+    if (isOwn && !(error instanceof TypeError && FROZEN.test(why))) return;
+    this.fail(fn.title, args, `${CHANGES} (${why})`, NotPlainError, error);
+  }
+
   /** Repeats a call on a mutable copy of the arguments. */
   private checkDeterminism<Q extends object, A>(fn: UserFunction<Q, A>, args: Q, result: A): void {
     const { title } = fn;
     const text = fn.textOf(result, same);
     const copy = copyOf(args, this.names) as Q;
-    const before = encode(copy);
     const again = resultText(fn, copy);
-    if (encode(copy) !== before) this.fail(title, args, CHANGES);
-    const compare = (): void => {
+    if (!isEqual(copy, args)) this.fail(title, args, CHANGES, NotPlainError);
+    const compare = (type = ProtocolError): void => {
       const now = resultText(fn, copyOf(args, []) as Q);
-      if (now !== text) this.fail(title, args, `${IMPURE}: first ${text}, then ${now}`);
+      if (now !== text) this.fail(title, args, `${IMPURE}: first ${text}, then ${now}`, type);
     };
     if (again !== text) {
-      compare();
-      this.fail(title, args, `${ORDER}: ${text}, or ${again}`);
+      // This copy also lacks the sharing within the arguments, which packed copies keep.
+      const isRepeatable = resultText(fn, args) === text;
+      compare(isRepeatable ? NotPlainError : ProtocolError);
+      this.fail(title, args, `${ORDER}: ${text}, or ${again}`, KeyOrderError);
     }
     if (this.kept.length < MOST_KEPT) this.kept.push(compare);
     else if (this.draw(4) === 0) this.kept[this.draw(MOST_KEPT)] = compare;
@@ -216,11 +257,17 @@ export class ContractChecks {
       `protocol.symmetry says that ${moved.join(" and ")} are interchangeable, but then this ` +
       `returns ${found}, not ${expected}. Leave out \`symmetry\`, or neither compare names ` +
       "with < nor sort them";
-    this.fail(fn.title, args, what);
+    this.fail(fn.title, args, what, AsymmetryError);
   }
 
-  private fail(title: string, args: object, what: string, cause?: unknown): never {
-    this.firstError ??= new ProtocolError(`${describe(title, args)}: ${what}`, { cause });
+  private fail(
+    title: string,
+    args: object,
+    what: string,
+    type = ProtocolError,
+    cause?: unknown,
+  ): never {
+    this.firstError ??= new type(`${describe(title, args)}: ${what}`, { cause });
     throw this.firstError;
   }
 }
@@ -229,11 +276,21 @@ function resultText<Q extends object, A>(fn: UserFunction<Q, A>, args: Q): strin
   try {
     return fn.textOf(fn.call(args), same);
   } catch (error) {
-    return `an error (${messageOf(error)})`;
+    const result = fn.resultOfThrow?.(error);
+    return result === undefined ? `an error (${messageOf(error)})` : fn.textOf(result, same);
   }
 }
 
-function messageOf(error: unknown): string {
+function throws(work: () => void): boolean {
+  try {
+    work();
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 

@@ -3,6 +3,8 @@
 import type { ProtocolSearch } from "../engine/protocol-search.ts";
 import { textOf } from "../protocol/format-counterexample.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
+import { referenceModel } from "../protocol/reference-model.ts";
+import { contentOf } from "../protocol/values/packed.ts";
 import type { ProtocolStopReason } from "../search/verdict.ts";
 import type { CheckedProtocol } from "./checked-protocol.ts";
 import type { CheckedSearch, UnboundedGrowth } from "./checked-search.ts";
@@ -28,7 +30,7 @@ export function gapsAndNotesOf(
   const { mostUnsent, reductionNote } = search;
   const { messages = Number.POSITIVE_INFINITY } = bounds;
   const gaps = [
-    ...gapsIn(checked, bounds, search.generated === 1),
+    ...gapsIn(checked, bounds, stoppedBy === null && isStuck(checked, bounds, search)),
     ...(search.trustsCheckpoint
       ? ["the checkpoint is of an earlier release, so its states were not evaluated again"]
       : []),
@@ -54,6 +56,24 @@ export function gapsAndNotesOf(
       ...(stoppedBy === null ? [] : notesOnStop(checked, bounds, search)),
     ],
   };
+}
+
+function isStuck(
+  { protocol }: CheckedProtocol,
+  bounds: ProtocolBounds,
+  search: CheckedSearch,
+): boolean {
+  if (search.generated > 1) return false;
+  // The search may have skipped idle deliveries.
+  const model = referenceModel(protocol, bounds, false);
+  return model.initial.every((visit) => [...model.steps(visit)].length === 0);
+}
+
+/** A budget that no input has used so far, which may be why a search does not end; or null. */
+export function unusedBudgetIn({ inputs }: CheckedProtocol, bounds: ProtocolBounds): string | null {
+  const unused = Object.keys(bounds.inputs ?? {}).filter((kind) => !inputs.has(kind));
+  if (unused.length === 0) return null;
+  return `bounds.inputs limits ${listed(unused)}, but no input so far has that text, kind or type`;
 }
 
 /** Signs of a vacuous check. `isStuck`: no step is possible at all. */
@@ -98,17 +118,19 @@ function noteOnGrowth({ packet: { from, to, message }, isCovered }: UnboundedGro
 /** Why a search may not have ended, and what its count means. */
 function notesOnStop(
   checked: CheckedProtocol,
-  { network, messages }: ProtocolBounds,
+  bounds: ProtocolBounds,
   { isReduced, isClosing }: ProtocolSearch,
 ): readonly string[] {
-  const mayQueue = network === "fifo" && messages === undefined;
+  const mayQueue = bounds.network === "fifo" && bounds.messages === undefined;
   return [
+    unusedBudgetIn(checked, bounds),
     // During the precomputation, the latest local state may be unreachable.
     isClosing ? null : growingIn(checked),
     mayQueue ? "Queues on fifo links may grow for ever: limit bounds.messages" : null,
     isReduced
       ? "The search restarted on the reduced state space, and counts only those states"
       : null,
+    "Random runs go deeper: try --random, or protocolProperty of quorate/testing",
   ].filter((note) => note !== null);
 }
 
@@ -121,7 +143,7 @@ function listed(items: readonly string[]): string {
 export function growingIn({ latest, protocol }: CheckedProtocol): string | null {
   if (latest === null) return null;
   const { name, process } = latest;
-  const found = greatest(process, name);
+  const found = greatest(contentOf(process), name);
   const before = greatest(protocol.processes[name], name);
   if (found.size < MANY || found.size <= 2 * before.size) return null;
   return `${found.where} is ${found.size} by now: if it grows for ever, the search never ends`;

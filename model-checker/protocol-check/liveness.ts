@@ -3,6 +3,7 @@
  * so it is for small bounds.
  */
 
+import { randomIntegers } from "../../lib/tables/random-numbers.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { ARRIVES, LOSS, NONE, WIDTH } from "../engine/layout.ts";
 import { Loop, type Step } from "../engine/loop.ts";
@@ -10,12 +11,21 @@ import { actionsOf, planOf, replayed } from "../engine/plan.ts";
 import { firstRecord, packetsIn, processesIn, type Task, violationIn } from "../engine/task.ts";
 import type { ProtocolState } from "../protocol/evaluate-properties.ts";
 import type { ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
-import { countOf, kindOf, referenceModel } from "../protocol/reference-model.ts";
+import { budgetOf, countOf, referenceModel } from "../protocol/reference-model.ts";
 import { encode } from "../search/canonical.ts";
-import { type FairStep, type Livelock, LivelockSearch } from "../search/livelocks.ts";
+import {
+  type FairStep,
+  type Livelock,
+  LivelockSearch,
+  type LivelockStep,
+} from "../search/livelocks.ts";
 
 /** More states than these take too much memory. */
 const MAX_STATES = 1_000_000;
+
+/** After so many slices, of 256 states each, a search pauses for `probe`. */
+const SLICES_BEFORE_PROBES = 200;
+const PROBES = { count: 100, mostSteps: 100, mostStates: 200 };
 
 /** A lasso: a fair run that never reaches the goal `property`. */
 export interface LivenessViolation {
@@ -67,7 +77,7 @@ type Goal = AnyProtocol["always"][string];
 type Decision = "holds" | "too large" | "cut off" | LivenessViolation;
 
 /** A goal for each process or pair, which may reach it in turn. Null: `goal` is about all. */
-function instancesOf(goal: Goal, names: readonly string[]): readonly Goal[] | null {
+export function instancesOf(goal: Goal, names: readonly string[]): readonly Goal[] | null {
   switch (goal.over) {
     case "process":
       return names.map(
@@ -99,7 +109,7 @@ function instancesOf(goal: Goal, names: readonly string[]): readonly Goal[] | nu
 
 function* decide(property: string, steps: FairSteps, maxStates: number): Generator<void, Decision> {
   const search = new LivelockSearch(steps, maxStates);
-  const livelock = yield* search.inSlicesFrom(steps.first);
+  const livelock = yield* withProbes(search.inSlicesFrom(steps.first), steps);
   if (livelock !== null) return lassoOf(property, steps, livelock);
   if (search.isFull) return "too large";
   if (!steps.isCut) return "holds";
@@ -107,6 +117,44 @@ function* decide(property: string, steps: FairSteps, maxStates: number): Generat
   steps.ignoresCutRuns = false;
   const cut = yield* new LivelockSearch(steps, maxStates).inSlicesFrom(steps.first);
   return cut === null ? "holds" : "cut off";
+}
+
+type LassoSearch = Generator<void, Livelock<Int32Array, Move> | null>;
+
+/** A search finds no lasso until it has the whole graph, which losses can make too large. */
+function* withProbes(search: LassoSearch, steps: FairSteps): LassoSearch {
+  for (let slices = 0; ; slices++) {
+    const slice = search.next();
+    if (slice.done === true) return slice.value;
+    const found = slices === SLICES_BEFORE_PROBES ? yield* probe(steps) : null;
+    if (found !== null) return found;
+    yield;
+  }
+}
+
+/** The shortest lasso among the ends of some random runs, from which few states are reachable. */
+function* probe(steps: FairSteps): LassoSearch {
+  const draw = randomIntegers(1);
+  const lassos: Livelock<Int32Array, Move>[] = [];
+  for (let i = 0; i < PROBES.count; i++) {
+    const stem: LivelockStep<Int32Array, Move>[] = [];
+    let state = steps.first;
+    const met = new Set([steps.encode(state)]);
+    for (let left = draw(PROBES.mostSteps); left > 0; left--) {
+      const fresh = [...steps.steps(state)].filter(
+        ({ next }) => next && !met.has(steps.encode(next)),
+      );
+      const step = fresh[draw(fresh.length)];
+      if (!step?.next) break;
+      state = step.next;
+      met.add(steps.encode(state));
+      stem.push({ action: step.action, state });
+    }
+    const found = new LivelockSearch(steps, PROBES.mostStates).from(state);
+    if (found !== null) lassos.push({ ...found, stem: [...stem, ...found.stem] });
+    yield;
+  }
+  return lassos.sort((a, b) => a.stem.length - b.stem.length)[0] ?? null;
 }
 
 function lassoOf(
@@ -121,7 +169,7 @@ function lassoOf(
     return { ...action, packets };
   });
   const plan = actionsOf(steps.task, path);
-  const model = referenceModel(steps.protocol, steps.bounds, false);
+  const model = referenceModel(steps.protocol, steps.bounds, false, true);
   return {
     property,
     steps: plan.length === 0 ? [] : replayed(model, plan).steps,
@@ -149,7 +197,7 @@ class FairSteps {
   constructor(protocol: AnyProtocol, bounds: ProtocolBounds) {
     this.protocol = protocol;
     this.bounds = bounds;
-    this.task = planOf(protocol, bounds, { symmetry: false });
+    this.task = planOf(protocol, bounds, { symmetry: false, isForLiveness: true });
     this.loop = new Loop(this.task);
     this.first = firstRecord(this.task);
   }
@@ -189,7 +237,8 @@ class FairSteps {
   }
 
   private inputConstraint(name: string, input: unknown): string | null {
-    return countOf(this.bounds.inputs, kindOf(input)) === undefined ? encode([name, input]) : null;
+    const limit = countOf(this.bounds.inputs, budgetOf(this.bounds, input));
+    return limit === undefined ? encode([name, input]) : null;
   }
 
   /** The constraints of the steps that would be enabled without bounds. */

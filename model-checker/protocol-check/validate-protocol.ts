@@ -92,10 +92,6 @@ export function validateProtocol(protocol: AnyProtocol, bounds: ProtocolBounds):
   const { byzantine = [] } = bounds;
   const names = Object.keys(processes);
   if (names.length === 0) throw new ProtocolError("protocol.processes: there is no process");
-  for (const [name, process] of Object.entries(processes)) {
-    deepFreeze(process, `protocol.processes.${name}`);
-  }
-  if (history !== undefined) deepFreeze(history.initial, "protocol.history.initial");
   for (const [part, properties] of Object.entries({ always, sometimes, eventually })) {
     for (const [name, { over, ...rest }] of Object.entries(properties)) {
       const where = `protocol.${part}[${JSON.stringify(name)}]`;
@@ -116,7 +112,6 @@ export function validateProtocol(protocol: AnyProtocol, bounds: ProtocolBounds):
       }
     }
   }
-  deepFreeze(packets, "protocol.packets");
   for (const { from, to } of packets)
     requireNames([...new Set([from, to])], names, "protocol.packets");
   requireNames(symmetry.flat(), names, "protocol.symmetry");
@@ -129,6 +124,15 @@ export function validateProtocol(protocol: AnyProtocol, bounds: ProtocolBounds):
   }
   if (byzantine.length === names.length)
     throw new ProtocolError("bounds.byzantine: no process is honest");
+}
+
+/** @throws NotPlainError unless the initial values of a valid protocol are plain data. */
+export function freezeInitialValues({ processes, history, packets = [] }: AnyProtocol): void {
+  for (const [name, process] of Object.entries(processes)) {
+    deepFreeze(process, `protocol.processes.${name}`);
+  }
+  if (history !== undefined) deepFreeze(history.initial, "protocol.history.initial");
+  deepFreeze(packets, "protocol.packets");
 }
 
 /** @throws ProtocolError where `given` has a name twice, or one that is not among `names`. */

@@ -1,7 +1,24 @@
 /** A counterexample for people: a line for each step, with what it changed. */
+
 import { encode } from "../search/canonical.ts";
 import type { ProtocolState } from "./evaluate-properties.ts";
 import type { Packet, Protocol, ProtocolAction, ProtocolEvent, Sending } from "./protocol.ts";
+import { mapPayload, mapSteps } from "./values/map-values.ts";
+import { packContent } from "./values/pack.ts";
+import {
+  classNameOf,
+  contentOf,
+  ENTRIES,
+  type Fields,
+  fieldsOf,
+  ITEMS,
+  KEYS,
+  LITERAL,
+  LITERAL_PREFIX,
+  SHARED,
+  TYPE,
+} from "./values/packed.ts";
+import { PackedProtocol } from "./values/packed-protocol.ts";
 
 /** Steps of a protocol, each with the state after it. */
 export type ProtocolSteps<Process, Message, Input, History> = readonly {
@@ -21,10 +38,19 @@ export function formatCounterexample<P, M, I, F, H, V>(
   steps: ProtocolSteps<P, M, I, H>,
   again?: number,
 ): readonly string[] {
+  const packed = new PackedProtocol(protocol);
+  return stepLines(packed.protocol, mapSteps(steps, packed.pack), again);
+}
+
+function stepLines<P, M, I, F, H, V>(
+  protocol: Protocol<P, M, I, F, H, V>,
+  steps: ProtocolSteps<P, M, I, H>,
+  again: number | undefined,
+): readonly string[] {
   /** How often each message may still arrive for the first time. */
   const copies = new Map<string, number>();
   const count = (packet: Packet<M>, change: number): number => {
-    const text = encode([packet.from, packet.to, packet.message]);
+    const text = encode([packet.from, packet.to, contentOf(packet.message)]);
     const left = (copies.get(text) ?? 0) + change;
     copies.set(text, Math.max(left, 0));
     return left;
@@ -37,7 +63,7 @@ export function formatCounterexample<P, M, I, F, H, V>(
     const sent = sentBy(protocol, name, before, action);
     for (const sending of sent) count({ from: name, ...sending }, 1);
     const parts = [changes(before, state.processes[name]), sendings(sent)].filter(Boolean);
-    return [describeAction(action, isAgain), parts.join("; ")] as const;
+    return [actionText(action, isAgain), parts.join("; ")] as const;
   });
   const width = Math.min(WIDEST_ACTION, Math.max(...rows.map(([action]) => action.length)));
   const digits = String(rows.length).length;
@@ -52,6 +78,11 @@ export function formatCounterexample<P, M, I, F, H, V>(
 
 /** An action in a line; `isAgain`: this message arrived before, and was not sent again. */
 export function describeAction<M, I>(action: ProtocolAction<M, I>, isAgain = false): string {
+  return actionText(mapPayload(action, packContent), isAgain);
+}
+
+/** `describeAction` for a packed action. */
+export function actionText<M, I>(action: ProtocolAction<M, I>, isAgain = false): string {
   if (action.kind === "crash") return `${action.name} crashes and restarts`;
   if (action.kind === "input") return `${action.name}: ${textOf(action.input)}`;
   const { kind, from, to, message } = action;
@@ -79,6 +110,8 @@ function sentBy<P, M, I, F, H, V>(
       ? { kind: "input", input: action.input }
       : { kind: "message", message: action.message, from: action.from };
   try {
+    // An input may refer to a part of its process, which only this call reveals.
+    if (action.kind === "input") protocol.inputs?.(name, before);
     return protocol.step(name, before, event)?.sent ?? [];
   } catch {
     return [];
@@ -99,13 +132,14 @@ function sendings<M>(sent: readonly Sending<M>[]): string {
 }
 
 function kindOf(message: unknown): unknown {
-  return isRecord(message) ? (message["kind"] ?? message) : message;
+  return isRecord(message) ? (message["kind"] ?? message["type"] ?? message) : message;
 }
 
 /** The fields that differ, or the whole process where it has none. */
-function changes(before: unknown, after: unknown): string {
-  if (!isRecord(before) || !isRecord(after)) {
-    return encode(before) === encode(after) ? "" : textOf(after);
+function changes(old: unknown, now: unknown): string {
+  const [before, after] = [fieldsOf(old), fieldsOf(now)];
+  if (before === null || after === null || (old as Fields)[TYPE] !== (now as Fields)[TYPE]) {
+    return encode(contentOf(old)) === encode(contentOf(now)) ? "" : textOf(now);
   }
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
   const changed = names.filter((name) => encode(before[name]) !== encode(after[name]));
@@ -116,12 +150,26 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Plain data without the quotes of JSON. A record that has a `kind` begins with it. */
+/** A packed value without the quotes of JSON. A record that has a `kind` begins with it. */
 export function textOf(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(textOf).join(", ")}]`;
   if (!isRecord(value)) return String(value ?? "none");
-  const { kind, ...rest } = value;
+  if (SHARED in value) return textOf(value[SHARED]);
+  if (LITERAL in value) return String(value[LITERAL]).slice(LITERAL_PREFIX.length);
+  if (TYPE in value) return instanceText(value);
+  const { kind, [KEYS]: _, ...rest } = value;
   const fields = Object.entries(rest).map(([name, field]) => `${name}: ${textOf(field)}`);
   const text = fields.length === 0 && kind !== undefined ? "" : `{${fields.join(", ")}}`;
   return kind === undefined ? text : `${textOf(kind)} ${text}`.trimEnd();
+}
+
+/** Such as `Set {a, b}`, `Map {a => 1}` or `Lease {holder: a}`. */
+function instanceText(packed: Fields): string {
+  const { [TYPE]: _, [ITEMS]: items = [], [ENTRIES]: entries = [], ...fields } = contentOf(packed);
+  const parts = [
+    ...(items as readonly unknown[]).map(textOf),
+    ...(entries as readonly unknown[][]).map((entry) => entry.map(textOf).join(" => ")),
+    ...Object.entries(fields).map(([name, field]) => `${name}: ${textOf(field)}`),
+  ];
+  return `${classNameOf(packed)} {${parts.join(", ")}}`;
 }

@@ -5,37 +5,53 @@ export class ProtocolError extends Error {
   override readonly name = "ProtocolError";
 }
 
+/** The protocol is not pure functions over plain data, so its functions need copies. */
+export class NotPlainError extends ProtocolError {}
+/** A function depends on the order of an object's keys. */
+export class KeyOrderError extends ProtocolError {}
+/** A function tells interchangeable processes apart. */
+export class AsymmetryError extends ProtocolError {}
+/** A function tells a copy from its original. */
+export class InexactCopyError extends ProtocolError {}
+
+export function isCausedBy(error: unknown, type: typeof ProtocolError): boolean {
+  return error instanceof Error && [error, error.cause].some((it) => it instanceof type);
+}
+
 const EXPECTED = "use objects, lists, texts, numbers, true, false and null";
 const settled = new WeakSet<object>();
 
 /**
  * Freezes `value` with all that is in it, so that a change in place throws.
- * @throws ProtocolError if a field is no plain data. It names the first one, as a part of `where`.
+ * @throws NotPlainError if a field is no plain data. It names the first one, as a part of `where`.
  */
 export function deepFreeze(value: unknown, where: string, above: readonly object[] = []): void {
   if (typeof value === "string" || typeof value === "boolean" || value === null) return;
   if (typeof value === "number") {
     if (Number.isFinite(value)) return;
-    throw new ProtocolError(`${where} is ${value}: a search can tell no states apart by it`);
+    throw new NotPlainError(`${where} is ${value}: a search can tell no states apart by it`);
   }
   if (value === undefined) {
-    throw new ProtocolError(`${where} is undefined: leave the field out, or write null`);
+    throw new NotPlainError(`${where} is undefined: return a value`);
   }
   if (typeof value !== "object")
-    throw new ProtocolError(`${where} is a ${typeof value}: ${EXPECTED}`);
+    throw new NotPlainError(`${where} is a ${typeof value}: ${EXPECTED}`);
   if (settled.has(value)) return;
-  if (above.includes(value)) throw new ProtocolError(`${where} contains itself: ${EXPECTED}`);
+  if (above.includes(value)) throw new NotPlainError(`${where} contains itself: ${EXPECTED}`);
   const isList = Array.isArray(value);
   if (!isList && Object.getPrototypeOf(value) !== Object.prototype) {
     const { name = "object without a prototype" } = value.constructor ?? {};
-    throw new ProtocolError(`${where} is a ${name}: ${EXPECTED}`);
+    throw new NotPlainError(`${where} is a ${name}: ${EXPECTED}`);
   }
   const names = Object.keys(value);
   if (Reflect.ownKeys(value).length !== names.length + (isList ? 1 : 0)) {
-    throw new ProtocolError(`${where} has hidden fields: ${EXPECTED}`);
+    throw new NotPlainError(`${where} has hidden fields: ${EXPECTED}`);
+  }
+  if (isList && Object.getPrototypeOf(value) !== Array.prototype) {
+    throw new NotPlainError(`${where} is a ${value.constructor.name}: ${EXPECTED}`);
   }
   if (isList && names.length !== value.length)
-    throw new ProtocolError(`${where} is a list with gaps`);
+    throw new NotPlainError(`${where} is a list with gaps`);
   const inside = [...above, value];
   for (const name of names) {
     const path = isList ? `${where}[${name}]` : `${where}.${name}`;

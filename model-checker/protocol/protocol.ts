@@ -1,5 +1,5 @@
 /**
- * A distributed protocol as pure functions over plain data. The network, crashes and Byzantine
+ * A distributed protocol as deterministic functions. The network, crashes and Byzantine
  * processes are not part of it: `ProtocolBounds` chooses them.
  */
 
@@ -51,7 +51,8 @@ export interface TakenStep<Process, Message, Input = string, Fact = never>
 
 /**
  * A predicate on states or steps. Choose the narrowest `over`: the engine evaluates it once for
- * each distinct argument, and merges local states that no property distinguishes.
+ * each distinct argument, and merges local states that no property distinguishes. A failed
+ * assertion in `holds` counts as false.
  */
 export type Property<
   Process,
@@ -86,8 +87,8 @@ export type Properties<Process, Message, Input, Fact, History, View> = Readonly<
 >;
 
 /**
- * A protocol. All values are plain data: objects, arrays, strings, numbers, booleans, null. Every
- * function is pure: its result depends on its arguments alone.
+ * A protocol. Values may hold plain data, Sets, Maps, class instances, bigints, Dates and bytes.
+ * A function may change its arguments, but its result must depend on them alone.
  */
 export interface Protocol<
   Process,
@@ -184,7 +185,10 @@ export interface ProtocolBounds {
    * a multiset. It keeps retries finite, and hides each run in which both copies arrive.
    */
   readonly mergeEqual?: boolean;
-  /** Whether messages may be lost. By default they may, but on `fifo` links they are not. */
+  /**
+   * Whether messages may be lost. By default they may, but on `fifo` links they are not. If false,
+   * `eventually` assumes that every message arrives.
+   */
   readonly loss?: boolean;
   /** Messages in flight at most: a step that would exceed them does not happen. */
   readonly messages?: number;
@@ -192,7 +196,10 @@ export interface ProtocolBounds {
   readonly duplications?: number;
   /** Crashes in all, each with its restart. None unless given. */
   readonly crashes?: number;
-  /** How often an input may happen in all, by its text or its `kind`. Others: without limit. */
+  /**
+   * How often an input may happen in all, by its text, or else by its `kind`, `type`, `_tag` or
+   * class. Others: without limit.
+   */
   readonly inputs?: Readonly<Record<string, number>>;
   /** The Byzantine processes: any of their `byzantineMessages` may arrive at any time. */
   readonly byzantine?: readonly string[];

@@ -2,6 +2,7 @@
  * The reference semantics of `Protocol` and `ProtocolBounds`: explicit states, no caches and no
  * reductions. It is the oracle that the engine must agree with.
  */
+
 import { encode, textOf } from "../search/canonical.ts";
 import type { Model } from "../search/reference-search.ts";
 import { normalizeBounds, normalizeProtocol } from "./deprecated-spellings.ts";
@@ -17,14 +18,25 @@ import type {
   TakenStep,
 } from "./protocol.ts";
 import { type NamePermutation, namePermutations, textAfter } from "./symmetry.ts";
+import { classNameOf, contentOf, isObject } from "./values/packed.ts";
 
 /** The prefix of the violation for a `step` that throws. The error's message follows. */
 export const THROWN = "a step throws: ";
 
-/** The text that `bounds.inputs` knows an input by. */
-export function kindOf(input: unknown): string {
-  const kind = typeof input === "object" && input !== null && "kind" in input ? input.kind : input;
+/** What an input, a message or a fact is called: by its discriminant, its class, or its text. */
+export function kindOf(value: unknown): string {
+  const kind = isObject(value)
+    ? (value["kind"] ?? value["type"] ?? value["_tag"] ?? classNameOf(value) ?? value)
+    : value;
   return typeof kind === "string" ? kind : encode(kind);
+}
+
+/** The key that `bounds.inputs` knows an input by. One without a `kind` may be named in full. */
+export function budgetOf({ inputs }: ProtocolBounds, input: unknown): string {
+  if (!isObject(input) || "kind" in input) return kindOf(input);
+  const content = contentOf(input);
+  const [text, kind] = [encode(content), kindOf(content)];
+  return countOf(inputs, text) === undefined && countOf(inputs, kind) !== undefined ? kind : text;
 }
 
 /** A crash and its restart, as properties over steps see it. */
@@ -33,11 +45,15 @@ export function crashStep<P, M, I, F>(name: string, before: P, next: P): TakenSt
   return { name, before, event, next, sent: [], seen: [], isCrash: true };
 }
 
-/** All behaviours of `protocol`; with `symmetry`, up to permutations within its symmetry sets. */
+/**
+ * All behaviours of a protocol over plain data; with `symmetry`, up to permutations within its
+ * symmetry sets. For `isForLiveness`, see `hasLossSteps`.
+ */
 export function referenceModel<P, M, I, F, H, V>(
   givenProtocol: Protocol<P, M, I, F, H, V>,
   givenBounds: ProtocolBounds,
   symmetry = true,
+  isForLiveness = false,
 ): Model<Visit<P, M, H>, ProtocolAction<M, I>> {
   const [protocol, bounds] = [normalizeProtocol(givenProtocol), normalizeBounds(givenBounds)];
   const { byzantine = [], network = "unordered-non-duplicating" } = bounds;
@@ -50,6 +66,7 @@ export function referenceModel<P, M, I, F, H, V>(
     bounds,
     network,
     honest,
+    mayLose: hasLossSteps(bounds, isForLiveness),
     ...byzantineMessagesOf(protocol, bounds, honest),
   };
   const beginning = initialStateOf(protocol, bounds);
@@ -121,7 +138,15 @@ export function symmetriesOf<P, M, I, F, H, V>(
 
 /** Whether messages may be lost. */
 export function losesMessages({ network, loss }: ProtocolBounds): boolean {
-  return network === "fifo" ? loss === true : network !== "unordered-duplicating" && loss !== false;
+  return network === "fifo" ? loss === true : loss !== false;
+}
+
+/**
+ * Whether a loss is a step. A duplicating network keeps every message, and to an invariant a lost
+ * one just never arrives. But fairness would make it arrive, so liveness needs the step.
+ */
+export function hasLossSteps(bounds: ProtocolBounds, isForLiveness: boolean): boolean {
+  return losesMessages(bounds) && (isForLiveness || bounds.network !== "unordered-duplicating");
 }
 
 /** Whether equal messages in flight count as one. A duplicating network cannot distinguish them. */
@@ -143,6 +168,7 @@ interface Context<P, M, I, F, H, V> {
   readonly bounds: ProtocolBounds;
   readonly network: NonNullable<ProtocolBounds["network"]>;
   readonly honest: readonly string[];
+  readonly mayLose: boolean;
   readonly byzantineMessages: readonly {
     readonly packet: Packet<M>;
     readonly quotes: readonly string[];
@@ -188,7 +214,7 @@ function* networkSteps<P, M, I, F, H, V>(
     const rest = { ...state, packets: state.packets.toSpliced(state.packets.indexOf(packet), 1) };
     const left = network === "unordered-duplicating" ? state : rest;
     yield [{ kind: "deliver", ...packet }, take(context, left, to, event)];
-    if (losesMessages(bounds)) {
+    if (context.mayLose) {
       yield [{ kind: "lose", ...packet }, evaluateProperties(protocol, honest, rest, null)];
     }
     const again = spend(state, "duplications", bounds.duplications ?? 0);
@@ -221,7 +247,8 @@ function* processSteps<P, M, I, F, H, V>(
   for (const name of honest) {
     const process = state.processes[name] as P;
     for (const input of protocol.inputs?.(name, process) ?? []) {
-      const charged = spend(state, kindOf(input), countOf(bounds.inputs, kindOf(input)));
+      const budget = budgetOf(bounds, input);
+      const charged = spend(state, budget, countOf(bounds.inputs, budget));
       yield [
         { kind: "input", name, input },
         take(context, charged, name, { kind: "input", input }),
@@ -310,7 +337,7 @@ export function signed({
   readonly from: string;
   readonly message: unknown;
 }): string {
-  return encode([from, message]);
+  return encode([from, contentOf(message)]);
 }
 
 /** Packets as the network holds them: a list on `fifo` links, else a sorted multiset or set. */

@@ -19,6 +19,8 @@ export interface CertificateBox {
 export interface Certificate {
   readonly format: "quorate-certificate";
   readonly version: 1;
+  /** How Sets, classes and the like are written. Absent for a protocol over plain data. */
+  readonly representation?: "packed" | "ordered";
   /** Each as pairs of a name and its image. */
   readonly permutations: readonly (readonly (readonly [string, string])[])[];
   /** The box that holds the initial state, and under which permutation. */

@@ -10,7 +10,7 @@
  * permutation other than the identity also rests on the protocol's declared symmetry.
  */
 import type { Packet, Protocol, ProtocolBounds, ProtocolEvent } from "../protocol/protocol.ts";
-import { countOf, crashStep, kindOf, signed, symmetriesOf } from "../protocol/reference-model.ts";
+import { budgetOf, countOf, crashStep, signed, symmetriesOf } from "../protocol/reference-model.ts";
 import { renamed } from "../protocol/symmetry.ts";
 import { encode, isEqual } from "../search/canonical.ts";
 import { Interned } from "../search/interned.ts";
@@ -186,8 +186,13 @@ class Verifier {
     const [name, before] = [at(this.names, i), this.values.values[state]];
     const { protocol, bounds } = this;
     const steps = (protocol.inputs?.(name, before) ?? []).flatMap((input) => {
-      const isLimited = countOf(bounds.inputs, kindOf(input)) !== undefined;
-      return this.take(name, before, { kind: "input", input }, isLimited ? kindOf(input) : null);
+      const isLimited = countOf(bounds.inputs, budgetOf(this.bounds, input)) !== undefined;
+      return this.take(
+        name,
+        before,
+        { kind: "input", input },
+        isLimited ? budgetOf(this.bounds, input) : null,
+      );
     });
     if ((bounds.crashes ?? 0) === 0) return steps;
     const next = protocol.restart?.(name, before) ?? protocol.processes[name];

@@ -64,7 +64,10 @@ describe("Paxos", () => {
         },
       },
     };
-    expect((await checkProtocol(waiting, paxos.bounds)).verdict).toBe("exhausted");
+    const lossless = await checkProtocol(waiting, { ...paxos.bounds, loss: false });
+    expect(lossless).toMatchObject({ verdict: "exhausted", gaps: [] });
+    // With losses the state graph is too large to keep, so a probe has to find this.
+    expect((await checkProtocol(waiting, paxos.bounds)).verdict).toBe("violated");
     const alone = { ...waiting, processes: paxos.paxos(["x"]).processes };
     const { violation } = await checkProtocol(alone, { network: "unordered-non-duplicating" });
     expect(violation?.property).toBe("a value is chosen");

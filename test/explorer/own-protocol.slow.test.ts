@@ -9,10 +9,8 @@ import { writeProject } from "../tools/typescript-project.ts";
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 
-it.skipIf(!hasChromium)("the page checks a protocol of a TypeScript project", async () => {
-  // This entry needs Node, so the page gets the part of it that concerns protocols.
-  const more = `export { toAll } from ${JSON.stringify(pathOf("model-checker/index.ts"))};`;
-  const protocol = writeProject(file("project"), "module", more);
+/** The page of a file, after a click on its check. */
+async function checkedPage(protocol: string) {
   const words = [pathOf("cli/main.ts"), "explore", "--no-open", protocol];
   const server = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });
   onTestFinished(() => void server.kill());
@@ -23,6 +21,24 @@ it.skipIf(!hasChromium)("the page checks a protocol of a TypeScript project", as
   page.setDefaultTimeout(PAGE_TIMEOUT_MS);
   await page.goto(/http:\S+/.exec(String(line))?.[0] ?? "");
   await page.getByRole("button", { name: "Check every interleaving" }).click();
+  return page;
+}
+
+it.skipIf(!hasChromium)("the page shows Sets and Maps, and plays a lost message", async () => {
+  const source = `import { outbox, bounds as two } from ${JSON.stringify(pathOf("examples/protocols/outbox.ts"))};
+    export const protocol = outbox({ sendsOnce: true });
+    export const bounds = { ...two, inputs: { place: 1 } };`;
+  const page = await checkedPage(file("once.mjs", source));
+  expect(await page.getByLabel("Steps", { exact: true }).textContent()).toContain(
+    "lost on the way",
+  );
+  expect(await page.getByLabel("billing").textContent()).toContain("handledSet {}chargesMap {}");
+});
+
+it.skipIf(!hasChromium)("the page checks a protocol of a TypeScript project", async () => {
+  // This entry needs Node, so the page gets the part of it that concerns protocols.
+  const more = `export { toAll } from ${JSON.stringify(pathOf("model-checker/index.ts"))};`;
+  const page = await checkedPage(writeProject(file("project"), "module", more));
   expect(await page.getByText(/Every property|failed/).textContent()).toMatch(
     /^Every property holds in all 3/,
   );

@@ -56,7 +56,7 @@ export const GROUPS: readonly Group[] = [
     "model-checker/ cli/check/ mutants/ linearizability/ examples/protocols bench/spin",
     CHECKERS,
     `cli/check/ cli/verify/ cli/prove/theorem.ts explorer/ examples/adapters/ examples/protocols/
-    compat/ bench/measure.ts bench/spin.ts bench/two-phase-commit docs/scopes.md
+    compat/ bench/protocols/ bench/measure.ts bench/spin.ts bench/two-phase-commit docs/scopes.md
     model-checker/raft/conformance/README.md model-checker/unbounded/README.md
     test/cli/verify/reports.ts test/kernel/build.ts test/scripts/ test/tools/compile-loop.ts
     test/tools/evidence.ts test/tools/protocols.ts test/tools/script.ts

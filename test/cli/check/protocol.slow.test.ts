@@ -37,6 +37,28 @@ describe("quorate check FILE.ts", () => {
     expect(code).toBe(0);
   });
 
+  it("makes random runs, and names what they did not evaluate", async () => {
+    const { code, stdout } = await quorate([
+      "check",
+      example("outbox"),
+      "--random",
+      "--runs",
+      "20",
+    ]);
+    expect(stdout).toMatch(/^Tested: .* 20 random runs.*Not evaluated: "every order is charged"/s);
+    expect(code).toBe(0);
+  });
+
+  it("saves a counterexample with bigints, and replays it", async () => {
+    const text = counter(4).replace("a: 0", "a: 0n").replace("n + 1", "n + 1n");
+    const [broken, trace] = [file("big.mjs", text), file("trace.json")];
+    const found = await quorateJson(["check", broken, "--random", "--trace", trace]);
+    expect(found).toMatchObject({ code: 1, verdict: "violated" });
+    expect(await reportOf(["check", broken, "--replay", trace])).toMatch(/a: 3n.*exit code 1/s);
+    const fixed = file("fixed.mjs", text.replace("n + 1n", "1n"));
+    expect(await reportOf(["check", fixed, "--replay", trace])).toMatch(/^Replayed.*exit code 0/s);
+  });
+
   it("ends with 3 at a limit", async () => {
     const result = await quorateJson(["check", PBFT, "--max-states", "10"]);
     expect(result).toMatchObject({ code: 3, stoppedBy: "states" });
@@ -51,13 +73,12 @@ describe("quorate check FILE.ts", () => {
     const table = await refusalTable(
       ["check"],
       [
-        [file("map.mjs", counter(1).replace("a: 0", "a: new Map()"))],
+        [file("map.mjs", counter(1).replace("a: 0", "a: new WeakMap()"))],
         [file("throws.mjs", counter(1).replace('["add"]', "nothing"))],
         [file("misspelt.mjs", "export const protocl = {};")],
         [file("no-step.mjs", "export const protocol = { processes: {} };")],
         [file("stray.mjs", `${counter(1)} export const bound = {};`)],
         [file("syntax.mjs", "export const = 1;")],
-        [file("mutates.mjs", counter(1).replace("a: 0", "a: []").replace("n < 1", "n.push(1)"))],
         [file("loops.mjs", counter(1).replace("n < 1", "loop()")), "--max-seconds", "1"],
       ],
     );

@@ -25,7 +25,7 @@ const current: Counting = { ...counting, symmetry: sets, byzantineMessages: forg
 const deprecated: Counting = { ...counting, alike: sets, lies: forged };
 
 async function countsOf(protocol: Counting, bounds: ProtocolBounds): Promise<readonly number[]> {
-  const { distinct } = await checkProtocol(protocol, bounds);
+  const { distinct } = await checkProtocol(protocol, bounds, { reduce: false });
   return [distinct, explore(referenceModel(protocol, bounds)).distinct];
 }
 

@@ -18,7 +18,7 @@ const MAX_STATES = 1500;
 const switches = fc.record({
   symmetry: fc.boolean(),
   exact: fc.boolean(),
-  reduce: fc.constantFrom(false, "at once" as const),
+  reduce: fc.constantFrom(false, true, "at once" as const),
 });
 
 test("every combination of switches agrees with the oracle", async () => {

@@ -19,7 +19,7 @@ test("`eventually` is decided as in the reference model", async () => {
     fc.asyncProperty(randomProtocol, fc.nat(2), async ({ protocol, bounds }, mode) => {
       const rule = { over: "process", holds: (it: { mode: number }) => it.mode === mode } as const;
       const asked = { ...protocol, always: { rule }, sometimes: {} } as unknown as AnyProtocol;
-      const model = referenceModel(asked, bounds, false);
+      const model = referenceModel(asked, bounds, false, true);
       if (explore({ ...model, violation: () => null }, MAX_STATES).verdict === "limit") return;
       const isLimited = (input: string): boolean => input in (bounds.inputs ?? {});
       const search = new LivelockSearch({

@@ -62,7 +62,12 @@ describe("is refused, and says where", () => {
       "protocol.always.x.over: e",
     ],
     ["no process", { processes: {} }, {}, "there is no process"],
-    ["a Map", { processes: { a: { n: new Map() } } }, {}, "protocol.processes.a.n is a Map"],
+    [
+      "a WeakMap",
+      { processes: { a: { n: new WeakMap() } } },
+      {},
+      "protocol.processes.a.n is a WeakMap",
+    ],
   ])("%s", async (_, parts, bounds, message) => {
     await expect(checkProtocol(wrong(parts), bounds)).rejects.toThrow(message);
   });
@@ -87,9 +92,7 @@ describe("is refused, and says where", () => {
 describe("a step that is not pure is refused", () => {
   let calls = 0;
   let last = 0;
-  const { step } = right;
   it.each<[string, (name: string, process: { n: number }) => unknown, string]>([
-    ["changes the process", (_, process) => ({ next: process, n: process.n++ }), "changes what it"],
     [
       "uses Math.random",
       ({ length }) => ({ next: { n: length * Math.random() } }),
@@ -107,22 +110,11 @@ describe("a step that is not pure is refused", () => {
     ],
   ])("%s", async (_, answer, message) => {
     const impure = wrong({
-      step: (name: string, process: { n: number }, event: Parameters<typeof step>[2]) =>
+      step: (name: string, process: { n: number }, event: Parameters<Counting["step"]>[2]) =>
         event.kind === "input" ? answer(name, process) : { next: process },
       always: { anything: { over: "process", holds: () => true } },
     });
     await expect(checkProtocol(impure)).rejects.toThrow(message);
-  });
-
-  it("depends on who voted first", async () => {
-    const voting = wrong({
-      step: (name: string, process: Counter, event: Parameters<typeof step>[2]) => {
-        if (event.kind === "input") return step(name, process, event);
-        const votes = { ...process.votes, [event.from]: true };
-        return { next: { n: process.n, votes, first: Object.keys(votes)[0] } };
-      },
-    });
-    await expect(checkProtocol(voting)).rejects.toThrow("Sort what Object.keys gives");
   });
 });
 

@@ -22,7 +22,7 @@ const counter: Protocol<number, string> = {
 };
 const changed = (parts: object): typeof counter => ({ ...counter, ...parts });
 
-test("the order of keys may differ between runs, but no function may depend on it", async () => {
+test("the order of keys may differ between runs, and counts if a function depends on it", async () => {
   type Replica = { pending: Record<string, true>; first: string | null };
   const replicas = (order: (keys: string[]) => string[]): Protocol<Replica, string> => ({
     processes: { a: { pending: {}, first: null } },
@@ -34,7 +34,7 @@ test("the order of keys may differ between runs, but no function may depend on i
         : { next: { ...it, first: order(Object.keys(it.pending))[0] ?? null } },
     always: { "x is first": { over: "process", holds: ({ first }) => first !== "y" } },
   });
-  await expect(checkProtocol(replicas((keys) => keys))).rejects.toThrow("order in which keys");
+  expect((await checkProtocol(replicas((keys) => keys))).violation?.steps).toHaveLength(3);
   expect(await checkProtocol(replicas((keys) => keys.sort()))).toMatchObject(VERIFIED);
 });
 
@@ -59,7 +59,7 @@ test.each<[object, string]>([
     "null is also history.initial",
   ],
   [{ always: new Map() }, "protocol.always: expected a plain object, found a Map"],
-  [{ step: () => ({ next: { leader: undefined } }) }, "next.leader is undefined"],
+  [{ step: () => ({ next: { leader: Symbol() } }) }, "next.leader is a symbol"],
   [
     {
       processes: { ...Array(33).fill(2) },

@@ -1,0 +1,147 @@
+/** Takes the steps of a saved counterexample again, in the reference model. */
+import { assertKnownOptions } from "../../state-machine/known-options.ts";
+import type { AnyProtocol } from "../engine/auxiliary-state.ts";
+import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
+import { evaluateProperties, type Visit } from "../protocol/evaluate-properties.ts";
+import { actionText } from "../protocol/format-counterexample.ts";
+import { ProtocolError } from "../protocol/plain-data.ts";
+import type { Protocol, ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
+import { budgetOf, countOf, referenceModel, THROWN } from "../protocol/reference-model.ts";
+import { mapSteps } from "../protocol/values/map-values.ts";
+import { contentOf } from "../protocol/values/packed.ts";
+import { PackedProtocol } from "../protocol/values/packed-protocol.ts";
+import { encode, isEqual } from "../search/canonical.ts";
+import { LivelockSearch } from "../search/livelocks.ts";
+import type { Model } from "../search/reference-search.ts";
+import { CheckedProtocol } from "./checked-protocol.ts";
+import { instancesOf } from "./liveness.ts";
+import { withoutSymmetry } from "./representations.ts";
+import type { AnyViolation } from "./result.ts";
+import { type ProtocolTrace, parseProtocolTrace } from "./trace-file.ts";
+import { validateProtocol } from "./validate-protocol.ts";
+import { ProtocolViolation } from "./violation.ts";
+
+type Action = ProtocolAction<unknown, unknown>;
+type AnyVisit = Visit<unknown, unknown, unknown>;
+type AnyModel = Model<AnyVisit, Action>;
+
+export interface ReplayResult {
+  readonly bounds: ProtocolBounds;
+  readonly violation: AnyViolation | null;
+  /** How many steps were taken. */
+  readonly taken: number;
+  /** The next step in words, if it cannot happen. */
+  readonly impossible: string | null;
+}
+
+/**
+ * A regression test: takes the steps of a saved counterexample within its saved bounds, without a
+ * search. If your fix rules one of these steps out, give its number as `impossibleStep`.
+ * @param trace The text that `quorate check FILE.ts --trace` or `traceText()` has saved.
+ * @throws ProtocolViolation if a property is still violated.
+ * @throws Error if any other step cannot happen, because the trace then tests nothing.
+ * @example
+ * replayProtocol(protocol, readFileSync("charged-twice.json", "utf8"));
+ */
+export function replayProtocol<P, M, I, F, H, V>(
+  protocol: Protocol<P, M, I, F, H, V>,
+  trace: string,
+  options: { readonly impossibleStep?: number } = {},
+): void {
+  assertKnownOptions("options", options, { impossibleStep: true });
+  const given = protocol as unknown as AnyProtocol;
+  const { bounds, violation, taken, impossible } = replayTrace(given, trace);
+  if (violation !== null) throw new ProtocolViolation(given, bounds, violation);
+  if (options.impossibleStep === (impossible === null ? undefined : taken + 1)) return;
+  if (impossible === null) throw new Error("Every step can happen: leave out impossibleStep");
+  throw new Error(
+    `Step ${taken + 1} of the trace cannot happen: ${impossible}\n` +
+      `If your fix rules it out, pass { impossibleStep: ${taken + 1} }. Else save a new trace.`,
+  );
+}
+
+/** @throws ProtocolError if the protocol is invalid, or `text` is no trace of its properties. */
+export function replayTrace(
+  given: AnyProtocol,
+  text: string,
+  onCall: (what: string | null) => void = () => {},
+): ReplayResult {
+  const trace = parseProtocolTrace(text);
+  const { property, again } = trace;
+  const [normal, bounds] = [normalizeProtocol(given), normalizeBounds(trace.bounds)];
+  validateProtocol(normal, bounds);
+  const properties = (again === undefined ? normal.always : normal.eventually) ?? {};
+  if (!Object.hasOwn(properties, property) && !property.startsWith(THROWN)) {
+    throw new ProtocolError(`the trace violates "${property}", but there is no such property`);
+  }
+  const packed = new PackedProtocol(normal);
+  const options = { onCall, mergesStates: false };
+  const checked = new CheckedProtocol(withoutSymmetry(packed.protocol), bounds, options);
+  const model = referenceModel(checked.protocol, bounds, false, again !== undefined);
+  const { visits, steps } = follow(model, trace.actions);
+  const { violated } = visits.at(-1) as AnyVisit;
+  checked.contracts.throwIfBroken(violated);
+  const next = trace.actions[steps.length];
+  const result = { bounds, violation: null, taken: steps.length, impossible: null };
+  const run = { steps: mapSteps(steps, packed.unpack) };
+  if (violated !== null) {
+    return { ...result, violation: checked.properties.withError({ property: violated, ...run }) };
+  }
+  if (next !== undefined) return { ...result, impossible: actionText(next) };
+  if (again === undefined) return result;
+  const isEndless = missesGoal(checked.protocol, trace, model, visits.slice(again));
+  return isEndless ? { ...result, violation: { property, ...run, again } } : result;
+}
+
+/** Up to a violation, or to an action that cannot happen. */
+function follow(
+  model: AnyModel,
+  actions: readonly Action[],
+): { readonly visits: readonly AnyVisit[]; readonly steps: AnyViolation["steps"] } {
+  const visits = [...model.initial];
+  const steps: AnyViolation["steps"][number][] = [];
+  for (const [i, wanted] of actions.entries()) {
+    const visit = visits[i];
+    if (visit?.violated !== null) break;
+    for (const [action, next] of model.steps(visit)) {
+      if (!isEqual(contentOf(action), wanted)) continue;
+      visits.push(next);
+      steps.push({ action, state: next.state });
+      break;
+    }
+  }
+  return { visits, steps };
+}
+
+/** Whether a fair run can stay among the states of `cycle`, and never reach the goal. */
+function missesGoal(
+  protocol: AnyProtocol,
+  { property, bounds }: ProtocolTrace,
+  model: AnyModel,
+  cycle: readonly AnyVisit[],
+): boolean {
+  const start = cycle[0] as AnyVisit;
+  const names = Object.keys(start.state.processes);
+  const rule = protocol.eventually?.[property] as AnyProtocol["always"][string];
+  const textOf = model.encode as (visit: AnyVisit) => string;
+  const inside = new Set(cycle.map(textOf));
+  const isFair = (action: Action): boolean =>
+    action.kind === "input"
+      ? countOf(bounds.inputs, budgetOf(bounds, action.input)) === undefined
+      : action.kind === "deliver";
+  return (instancesOf(rule, names) ?? [rule]).some((goal) => {
+    const withGoal = { ...protocol, always: { goal }, sometimes: {} };
+    const search = new LivelockSearch<AnyVisit, Action>({
+      isRecurrent: true,
+      encode: textOf,
+      isReached: ({ state }) => evaluateProperties(withGoal, names, state, null).violated === null,
+      steps: (visit) =>
+        [...model.steps(visit)].map(([action, next]) => ({
+          action,
+          constraint: isFair(action) ? encode(action) : null,
+          next: inside.has(textOf(next)) ? next : null,
+        })),
+    });
+    return search.from(start) !== null;
+  });
+}

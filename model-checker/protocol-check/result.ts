@@ -1,0 +1,45 @@
+/** What a check of a protocol returns. */
+import type { ProtocolState } from "../protocol/evaluate-properties.ts";
+import type { ProtocolAction } from "../protocol/protocol.ts";
+import type { ProtocolStopReason, Verdict } from "../search/verdict.ts";
+
+/** The outcome of a check. */
+export interface ProtocolResult<Process, Message, Input = string, History = null> {
+  /** `exhausted`: every state within the bounds was visited, and every property holds. */
+  readonly verdict: Verdict;
+  /** Why not everything was visited, where the verdict is `limit`. */
+  readonly stoppedBy: ProtocolStopReason | null;
+  /** Whether the search left out states that `reduce: false` would visit and count. */
+  readonly isReduced: boolean;
+  readonly distinct: number;
+  readonly generated: number;
+  /** In steps from the initial state. */
+  readonly depth: number;
+  /** The names of `sometimes` that were true nowhere. */
+  readonly unreached: readonly string[];
+  /** Why the verdict is vacuous or incomplete, such as a property that was never evaluated. */
+  readonly gaps: readonly string[];
+  /** What else was left out, in sentences. */
+  readonly notes: readonly string[];
+  readonly seconds: number;
+  /** States that may have been missed because two shared a fingerprint; 0 in exact mode. */
+  readonly expectedCollisions: number;
+  /** The violated property, and a shortest counterexample. */
+  readonly violation: {
+    readonly property: string;
+    readonly steps: readonly {
+      readonly action: ProtocolAction<Message, Input>;
+      readonly state: ProtocolState<Process, Message, History>;
+    }[];
+    /**
+     * For `eventually`: the index at which the cycle of the lasso begins. If it equals the number
+     * of steps, the run ends there.
+     */
+    readonly again?: number;
+    /** The message of the exception, if the property threw one. */
+    readonly error?: string;
+  } | null;
+}
+
+export type AnyResult = ProtocolResult<unknown, unknown, unknown, unknown>;
+export type AnyViolation = NonNullable<AnyResult["violation"]>;

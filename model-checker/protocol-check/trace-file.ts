@@ -1,0 +1,43 @@
+/** A counterexample as JSON. It holds no states, so it still applies after a fix. */
+import { ProtocolError } from "../protocol/plain-data.ts";
+import type { ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
+import { mapPayload } from "../protocol/values/map-values.ts";
+import { packContent } from "../protocol/values/pack.ts";
+import { isObject } from "../protocol/values/packed.ts";
+import type { AnyViolation } from "./result.ts";
+
+const FORMAT = "quorate-protocol-trace";
+const KINDS: readonly unknown[] = ["input", "crash", "deliver", "duplicate", "lose", "lie"];
+
+export interface ProtocolTrace {
+  readonly property: string;
+  readonly bounds: ProtocolBounds;
+  /** With packed messages and inputs. */
+  readonly actions: readonly ProtocolAction<unknown, unknown>[];
+  /** For `eventually`: the index at which the cycle begins. */
+  readonly again?: number;
+}
+
+export function formatProtocolTrace(
+  bounds: ProtocolBounds,
+  { property, steps, again }: AnyViolation,
+): string {
+  const actions = steps.map(({ action }) => mapPayload(action, packContent));
+  const trace = { format: FORMAT, version: 1, property, bounds, again, actions };
+  return `${JSON.stringify(trace, null, 2)}\n`;
+}
+
+/** The caller validates the bounds. @throws ProtocolError if `text` is no trace. */
+export function parseProtocolTrace(text: string): ProtocolTrace {
+  try {
+    const { format, version, ...trace } = JSON.parse(text);
+    if (format !== FORMAT || version !== 1) throw new Error(`expected ${FORMAT}, version 1`);
+    const { property, actions, again = 0 } = trace;
+    const isAction = (it: unknown): boolean => isObject(it) && KINDS.includes(it["kind"]);
+    const isWhole = typeof property === "string" && actions.every(isAction);
+    if (isWhole && Number.isInteger(again) && again >= 0 && again <= actions.length) return trace;
+    throw new Error("it is damaged");
+  } catch (error) {
+    throw new ProtocolError(`this is not the text of a saved trace: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,59 @@
+/** A counterexample as a report, and as the error of a test. */
+import type { AnyProtocol } from "../engine/auxiliary-state.ts";
+import { boundsText, counted } from "../protocol/format-bounds.ts";
+import { formatCounterexample, textOf } from "../protocol/format-counterexample.ts";
+import type { ProtocolBounds } from "../protocol/protocol.ts";
+import { packContent } from "../protocol/values/pack.ts";
+import type { AnyViolation } from "./result.ts";
+import { formatProtocolTrace } from "./trace-file.ts";
+
+export function violatedText({ property, steps, again }: AnyViolation): string {
+  const kind = again === undefined ? "" : " (liveness)";
+  return `Violated: ${property}${kind}, by ${counted(steps.length, "step")}`;
+}
+
+/** The steps, and then the state in which they end. */
+export function violationLines(
+  protocol: AnyProtocol,
+  { steps, again, error }: AnyViolation,
+): readonly string[] {
+  const initial = { processes: protocol.processes, history: protocol.history?.initial ?? null };
+  const { processes, history } = steps.at(-1)?.state ?? initial;
+  const parts = [...Object.entries(processes), ...(history === null ? [] : [["history", history]])];
+  return [
+    ...formatCounterexample(protocol, steps, again),
+    ...(error === undefined ? [] : `The property throws: ${error}`.trimEnd().split("\n")),
+    "",
+    "The state at the end:",
+    ...parts.map(([name, value]) => `  ${name}: ${textOf(packContent(value))}`),
+  ];
+}
+
+/**
+ * A protocol violates a property. The message has the counterexample.
+ * @example
+ * await assertProtocol(protocol, bounds).catch((error) => {
+ *   if (error instanceof ProtocolViolation) writeFileSync("bug.json", error.traceText());
+ *   throw error;
+ * });
+ */
+export class ProtocolViolation extends Error {
+  override readonly name = "ProtocolViolation";
+  /** The name of the violated property. */
+  readonly property: string;
+  readonly #trace: string;
+
+  /** @hidden Only the checker makes one. */
+  constructor(protocol: AnyProtocol, bounds: ProtocolBounds, violation: AnyViolation) {
+    const lines = [boundsText(bounds), "", ...violationLines(protocol, violation)];
+    const body = lines.map((line) => `  ${line}`.trimEnd()).join("\n");
+    super(`${violatedText(violation)}, within these bounds:\n${body}`);
+    this.property = violation.property;
+    this.#trace = formatProtocolTrace(bounds, violation);
+  }
+
+  /** The text of a trace file, for `replayProtocol` and `quorate check FILE.ts --replay`. */
+  traceText(): string {
+    return this.#trace;
+  }
+}

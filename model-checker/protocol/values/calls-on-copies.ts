@@ -1,0 +1,128 @@
+/** Calls a user's function on fresh copies, and tests that they are as good as the originals. */
+import { isEqual } from "../../search/canonical.ts";
+import { InexactCopyError, ProtocolError } from "../plain-data.ts";
+import { type Codec, isIdentical, objectsIn, pack } from "./pack.ts";
+import { contentOf } from "./packed.ts";
+import { type Substitute, Unpacker } from "./unpack.ts";
+
+/** What a call needs to unpack its arguments, and to pack its result. */
+export interface Copies {
+  unpack(packed: unknown): unknown;
+  pack(value: unknown, where: string): unknown;
+}
+
+/** So many calls of each function are repeated on the originals. Later calls are sampled. */
+const FIRST = 2000;
+const ONE_IN = 16;
+
+type Outcome<T> = { readonly result: T } | { readonly error: unknown };
+
+interface Call<T> {
+  readonly outcome: Outcome<T>;
+  readonly unpacker: Unpacker;
+  /** The packed arguments. */
+  readonly args: readonly unknown[];
+}
+
+/** The calls of one function. */
+export class CallsOnCopies {
+  private readonly codec: Codec;
+  private readonly keepsKeyOrder: boolean;
+  private count = 0;
+
+  constructor(codec: Codec, keepsKeyOrder: boolean) {
+    this.codec = codec;
+    this.keepsKeyOrder = keepsKeyOrder;
+  }
+
+  /** The packed result of `work`. @throws what it throws, or ProtocolError. */
+  call<T>(work: (copies: Copies) => T): T {
+    const call = this.attempt(work);
+    const { outcome, unpacker } = call;
+    if ("error" in outcome && outcome.error instanceof ProtocolError) throw outcome.error;
+    const changed = unpacker.common.find((copy) => this.hasChanged(copy, unpacker));
+    if (changed !== undefined) {
+      throw new ProtocolError(
+        `it changes ${this.pathTo(unpacker.sources.get(changed), call)}, which is one object in ` +
+          "two places: another process or `restart` has it too. Create one for each, or make it " +
+          "a process of its own",
+      );
+    }
+    if (this.count < FIRST || this.count % ONE_IN === 0) this.compareWithOriginals(work, call);
+    else this.count += 1;
+    if ("error" in outcome) throw outcome.error;
+    return outcome.result;
+  }
+
+  private attempt<T>(work: (copies: Copies) => T, substitute?: Substitute): Call<T> {
+    const { codec, keepsKeyOrder } = this;
+    const unpacker = new Unpacker(codec, substitute);
+    const options = { keepsKeyOrder, sources: unpacker.sources };
+    const args: unknown[] = [];
+    const copies: Copies = {
+      unpack(packed) {
+        args.push(packed);
+        return unpacker.unpack(packed);
+      },
+      pack: (value, where) => pack(codec, value, where, options),
+    };
+    try {
+      return { outcome: { result: work(copies) }, unpacker, args };
+    } catch (error) {
+      return { outcome: { error }, unpacker, args };
+    }
+  }
+
+  private hasChanged(copy: object, { sources }: Unpacker): boolean {
+    const { codec, keepsKeyOrder } = this;
+    const before = sources.get(copy);
+    try {
+      const now = pack(codec, copy, "", { keepsKeyOrder, sources });
+      if (now === before) return false;
+      // Contract checks reorder packed keys, so `before` too must be as `pack` writes it.
+      const fresh = pack(codec, new Unpacker(codec).unpack(before), "");
+      return !isIdentical(contentOf(now), contentOf(fresh));
+    } catch {
+      return true;
+    }
+  }
+
+  /**
+   * `state.phase === IDLE` is false of a copy, and a WeakMap knows no copy. So the call is repeated
+   * with the user's own objects in the place of those copies that it left unchanged.
+   */
+  private compareWithOriginals<T>(work: (copies: Copies) => T, call: Call<T>): void {
+    const { originals } = this.codec;
+    const copies = [...call.unpacker.sources].filter(([, packed]) => originals.has(packed));
+    if (copies.length === 0) return;
+    this.count += 1;
+    const kept = new Set(copies.map(([, packed]) => packed));
+    for (const [copy, packed] of copies) {
+      if (this.hasChanged(copy, call.unpacker)) kept.delete(packed);
+    }
+    const differs = (substitute: Substitute): boolean =>
+      !isEqual(summaryOf(this.attempt(work, substitute)), summaryOf(call));
+    const differsWith = (some: ReadonlySet<object>): boolean =>
+      differs((copy, packed) => (some.has(packed) && originals.get(packed)) || copy);
+    if (kept.size === 0 || !differsWith(kept)) return;
+    // A frozen original rejects even a write that changes nothing. That is no fault of the copy.
+    const isFrozen = (it: object): boolean => kept.has(it) && Object.isFrozen(originals.get(it));
+    if (differs((copy, packed) => (isFrozen(packed) ? Object.freeze(copy) : copy))) return;
+    const culprit = [...kept].find((packed) => differsWith(new Set([packed])));
+    throw new InexactCopyError(
+      `it is not deterministic on a copy of ${this.pathTo(culprit, call)}. Compare objects by a ` +
+        "field and not with ===, and keep no data in a WeakMap or an outer variable",
+    );
+  }
+
+  private pathTo(packed: object | undefined, { args }: Call<unknown>): string {
+    const unpacker = new Unpacker(this.codec);
+    const paths = args.flatMap((it) => [...objectsIn(this.codec, unpacker.unpack(it), "")]);
+    const path = paths.find(([copy]) => packed && unpacker.sources.get(copy) === packed)?.[1];
+    return path ? `the field ${path.replace(/^\./, "")}` : "its argument";
+  }
+}
+
+function summaryOf({ outcome }: Call<unknown>): unknown {
+  return "error" in outcome ? "it throws" : [contentOf(outcome.result)];
+}

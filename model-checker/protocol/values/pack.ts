@@ -1,0 +1,225 @@
+/** Turns a value into its packed form, or says which part of it cannot be copied. */
+import { ProtocolError } from "../plain-data.ts";
+import { Classes } from "./classes.ts";
+import {
+  contentOf,
+  ENTRIES,
+  type Fields,
+  GAP,
+  IS_COMMON,
+  ITEMS,
+  isObject,
+  KEYS,
+  LITERAL,
+  LITERAL_PREFIX,
+  MARKERS,
+  PLACES,
+  SHARED,
+  setField,
+  TYPE,
+} from "./packed.ts";
+
+/** What all values of one protocol have in common. */
+export class Codec {
+  readonly classes = new Classes();
+  /** The objects that belong to no single process, and their copies. */
+  readonly common = new WeakSet<object>();
+  /** By packed object: the user's object that it was made of, unless that contains a copy. */
+  readonly originals = new WeakMap<object, object>();
+}
+
+export interface PackOptions {
+  /** Whether objects that differ in the order of their keys are different values. */
+  readonly keepsKeyOrder?: boolean;
+  /** The copies that the value may contain, each with its packed form. */
+  readonly sources?: ReadonlyMap<object, object>;
+}
+
+/** A path from the root of a value. */
+interface Place {
+  readonly parent: Place | null;
+  readonly key: string | number;
+  readonly value: unknown;
+}
+
+/** @throws ProtocolError that names the part which cannot be copied, as a part of `where`. */
+export function pack(
+  codec: Codec,
+  value: unknown,
+  where: string,
+  options: PackOptions = {},
+): unknown {
+  const packer = new Packer(codec, options);
+  const packed = packer.pack(value, null, where);
+  // Only a second pass knows all places of an object when it first meets it.
+  return packer.hasRepeats ? new Packer(codec, options, packer).pack(value, null, where) : packed;
+}
+
+/** The content of a value, to show or to save. */
+export function packContent(value: unknown): unknown {
+  return contentOf(pack(new Codec(), value, "a value"));
+}
+
+/** Every object in `value`, with a path to it. */
+export function objectsIn(
+  codec: Codec,
+  value: unknown,
+  where: string,
+): ReadonlyMap<object, string> {
+  const packer = new Packer(codec, {});
+  packer.pack(value, null, where);
+  return new Map([...packer.places].map(([object, [place]]) => [object, pathOf(place as Place)]));
+}
+
+class Packer {
+  readonly places = new Map<object, Place[]>();
+  hasRepeats = false;
+  private readonly codec: Codec;
+  private readonly options: PackOptions;
+  private readonly firstPass: Packer | undefined;
+  private readonly views: Place[] = [];
+  private copiesMet = 0;
+
+  constructor(codec: Codec, options: PackOptions, firstPass?: Packer) {
+    this.codec = codec;
+    this.options = options;
+    this.firstPass = firstPass;
+  }
+
+  pack(value: unknown, parent: Place | null, key: string | number): unknown {
+    if (typeof value === "string" || typeof value === "boolean" || value === null) return value;
+    if (Number.isFinite(value)) return value;
+    const place = { parent, key, value };
+    if (!isObject(value)) return literalAt(place);
+    this.note(value, place);
+    const packed = this.packObject(value, place);
+    const places = this.firstPass?.places.get(value) ?? [];
+    const isCommon = this.codec.common.has(value);
+    if (places.length < 2 && !isCommon) return packed;
+    return {
+      [SHARED]: packed,
+      ...(places.length > 1 && { [PLACES]: treeOf(places) }),
+      ...(isCommon && { [IS_COMMON]: true }),
+    };
+  }
+
+  private note(value: object, place: Place): void {
+    const known = this.places.get(value);
+    if (known === undefined) {
+      this.places.set(value, [place]);
+      if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) this.noteBytes(place);
+      return;
+    }
+    for (let above = place.parent; above !== null; above = above.parent) {
+      if (above.value !== value) continue;
+      refuse(place, `is ${pathOf(above)}, which contains itself: refer to it by a name or an id`);
+    }
+    known.push(place);
+    this.hasRepeats = true;
+  }
+
+  private noteBytes(place: Place): void {
+    const other = this.views.find((it) => overlap(it.value as Bytes, place.value as Bytes));
+    if (other !== undefined) {
+      refuse(place, `shares its bytes with ${pathOf(other)}: copy them with Uint8Array.from`);
+    }
+    this.views.push(place);
+  }
+
+  /** A copy that has not changed gets its old packed form, so that states share their parts. */
+  private packObject(value: Fields, place: Place): object {
+    const copiesBefore = this.copiesMet;
+    const packed = this.packParts(value, place);
+    const source = this.options.sources?.get(value);
+    if (source !== undefined) {
+      this.copiesMet += 1;
+      return isIdentical(packed, source) ? source : packed;
+    }
+    if (this.copiesMet === copiesBefore) this.codec.originals.set(packed, value);
+    return packed;
+  }
+
+  private packParts(value: Fields, place: Place): object {
+    const prototype = Object.getPrototypeOf(value);
+    if (prototype === Object.prototype) return this.withFields({}, Reflect.ownKeys(value), place);
+    const { tag, builtIn, refusal } = this.codec.classes.of(prototype);
+    if (refusal !== null) refuse(place, refusal);
+    const keys = Reflect.ownKeys(value).filter((key) => !builtIn?.ownKeys?.test(String(key)));
+    if (builtIn === undefined) return this.withFields({ [TYPE]: tag }, keys, place);
+    const given = builtIn.itemsOf(value as never);
+    const items: unknown[] = [];
+    for (let i = 0; i < given.length; i++) {
+      items.push(i in given ? this.pack(given[i], place, i) : { [LITERAL]: GAP });
+    }
+    if (prototype === Array.prototype && keys.length === 0) return items;
+    const collection = { [TYPE]: tag, [value instanceof Map ? ENTRIES : ITEMS]: items };
+    return this.withFields(collection, keys, place);
+  }
+
+  private withFields(packed: object, keys: readonly (string | symbol)[], place: Place): object {
+    for (const key of keys) {
+      const field = Object.getOwnPropertyDescriptor(place.value, key) as PropertyDescriptor;
+      if (typeof key === "symbol" || !field.enumerable) {
+        refuse(place, `has hidden fields, such as ${String(key)}: make them ordinary fields`);
+      }
+      if (MARKERS.has(key)) refuse(place, `has a field ${key}: give it another name`);
+      if (!("value" in field)) {
+        refuse(place, `has its own getter ${key}, which is a closure: declare it in a class`);
+      }
+      setField(packed, key, this.pack(field.value, place, key));
+    }
+    if (this.options.keepsKeyOrder && keys.length > 1) setField(packed, KEYS, keys);
+    return packed;
+  }
+}
+
+function literalAt(place: Place): Fields {
+  const { value } = place;
+  if (typeof value === "function") {
+    const advice = "make it a method of a class, or pass it as an argument";
+    refuse(place, `is a function, whose closure cannot be copied: ${advice}`);
+  }
+  if (typeof value === "symbol") refuse(place, "is a symbol, which cannot be copied: use a string");
+  return { [LITERAL]: `${LITERAL_PREFIX}${value}${typeof value === "bigint" ? "n" : ""}` };
+}
+
+type Bytes = ArrayBuffer | ArrayBufferView;
+
+function overlap(one: Bytes, other: Bytes): boolean {
+  const viewOf = (it: Bytes): ArrayBufferView => (ArrayBuffer.isView(it) ? it : new DataView(it));
+  const [a, b] = [viewOf(one), viewOf(other)];
+  const end = Math.min(a.byteOffset + a.byteLength, b.byteOffset + b.byteLength);
+  return a.buffer === b.buffer && Math.max(a.byteOffset, b.byteOffset) < end;
+}
+
+/** Whether two packed values are equal, also in the order of their keys. */
+export function isIdentical(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  if (!isObject(a) || !isObject(b) || Array.isArray(a) !== Array.isArray(b)) return false;
+  const [keys, others] = [Object.keys(a), Object.keys(b)];
+  if (keys.length !== others.length) return false;
+  return keys.every((key, i) => key === others[i] && isIdentical(a[key], b[key]));
+}
+
+/** Unlike a list or a serial number, a tree stays canonical when keys are renamed or reordered. */
+function treeOf(places: readonly Place[]): Fields {
+  const root = {};
+  const branchAt = ({ parent, key }: Place): Fields => {
+    if (parent === null) return root;
+    const above = branchAt(parent);
+    const name = typeof key === "number" ? `[${key}]` : key;
+    if (!Object.hasOwn(above, name)) setField(above, name, {});
+    return above[name] as Fields;
+  };
+  for (const place of places) branchAt(place);
+  return root;
+}
+
+function pathOf({ parent, key }: Place): string {
+  if (parent === null) return String(key);
+  return pathOf(parent) + (typeof key === "number" ? `[${key}]` : `.${key}`);
+}
+
+function refuse(place: Place, why: string): never {
+  throw new ProtocolError(`${pathOf(place)} ${why}`);
+}

@@ -1,0 +1,98 @@
+/** Makes fresh values from their packed form. */
+import { encode } from "../../search/canonical.ts";
+import type { Codec } from "./pack.ts";
+import {
+  ENTRIES,
+  type Fields,
+  GAP,
+  IS_COMMON,
+  ITEMS,
+  isObject,
+  KEYS,
+  LITERAL,
+  LITERAL_PREFIX,
+  MARKERS,
+  PLACES,
+  SHARED,
+  setField,
+  TYPE,
+} from "./packed.ts";
+
+/** Chooses the object that stands for a packed one, given its fresh copy. */
+export type Substitute = (copy: object, packed: object) => object;
+
+/** Unpacks the arguments of one call, and remembers where each object came from. */
+export class Unpacker {
+  /** Each object that was made, with its packed form. */
+  readonly sources = new Map<object, object>();
+  /** Those that belong to no single process. */
+  readonly common: object[] = [];
+  private readonly codec: Codec;
+  private readonly substitute: Substitute | undefined;
+  /** The shared objects of the current value, by their places. */
+  private shared: Map<string, unknown> | null = null;
+
+  constructor(codec: Codec, substitute?: Substitute) {
+    this.codec = codec;
+    this.substitute = substitute;
+  }
+
+  /** `packed` must be one result of `pack`: places are relative to it. */
+  readonly unpack = (packed: unknown): unknown => {
+    this.shared = null;
+    return this.valueOf(packed);
+  };
+
+  private valueOf(packed: unknown): unknown {
+    if (!isObject(packed)) return packed;
+    if (LITERAL in packed) return literalOf(packed[LITERAL] as string);
+    if (SHARED in packed) return this.sharedOf(packed);
+    const copy = Array.isArray(packed) ? this.listOf(packed) : this.objectOf(packed);
+    const value = this.substitute?.(copy, packed) ?? copy;
+    this.sources.set(value, packed);
+    return value;
+  }
+
+  private sharedOf(packed: Fields): unknown {
+    const places = encode(packed[PLACES]);
+    this.shared ??= new Map();
+    const value = (this.shared.get(places) ?? this.valueOf(packed[SHARED])) as object;
+    if (PLACES in packed) this.shared.set(places, value);
+    if (IS_COMMON in packed) {
+      this.codec.common.add(value);
+      this.common.push(value);
+    }
+    return value;
+  }
+
+  private listOf(items: readonly unknown[]): unknown[] {
+    const list: unknown[] = [];
+    for (const item of items) {
+      if (isObject(item) && item[LITERAL] === GAP) list.length += 1;
+      else list.push(this.valueOf(item));
+    }
+    return list;
+  }
+
+  private objectOf(packed: Fields): object {
+    const object = TYPE in packed ? this.instanceOf(packed) : {};
+    for (const key of (packed[KEYS] as readonly string[] | undefined) ?? Object.keys(packed)) {
+      if (!MARKERS.has(key)) setField(object, key, this.valueOf(packed[key]));
+    }
+    return object;
+  }
+
+  /** No constructor of the user's runs. */
+  private instanceOf(packed: Fields): object {
+    const { prototype, builtIn } = this.codec.classes.tagged(packed[TYPE] as string);
+    if (builtIn === undefined) return Object.create(prototype);
+    const items = this.listOf((packed[ITEMS] ?? packed[ENTRIES]) as readonly unknown[]);
+    return Object.setPrototypeOf(builtIn.create(items as never), prototype);
+  }
+}
+
+function literalOf(literal: string): unknown {
+  const text = literal.slice(LITERAL_PREFIX.length);
+  if (text === "undefined") return undefined;
+  return text.endsWith("n") ? BigInt(text.slice(0, -1)) : Number(text);
+}

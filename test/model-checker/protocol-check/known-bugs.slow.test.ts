@@ -1,0 +1,37 @@
+/** Protocols with published bugs, with the default options. */
+import { expect, test } from "vitest";
+import { abd } from "../../../bench/protocols/abd.ts";
+import { lease } from "../../../bench/protocols/lease.ts";
+import { OR_SET_BOUNDS, orSet } from "../../../bench/protocols/or-set.ts";
+import { VIEWSTAMPED_BOUNDS, viewstamped } from "../../../bench/protocols/viewstamped.ts";
+import { assertProtocol, checkProtocol } from "../../../model-checker/index.ts";
+import { checkRandomly } from "../../../model-checker/protocol-check/random-check.ts";
+
+test("the bug of Viewstamped Replication is found, and its counters are not followed far", async () => {
+  let highest = 0;
+  const step: typeof viewstamped.step = (name, replica, event) => {
+    highest = Math.max(highest, replica.view, replica.nonce, replica.log.length);
+    return viewstamped.step(name, replica, event);
+  };
+  const options = { threads: 1, maxStates: 6_000_000 };
+  const { violation } = await checkProtocol({ ...viewstamped, step }, VIEWSTAMPED_BOUNDS, options);
+  expect(violation?.steps).toHaveLength(20);
+  expect(highest).toBeLessThan(100);
+});
+
+test("a class with two Sets converges only with tombstones", async () => {
+  await expect(assertProtocol(orSet(false), OR_SET_BOUNDS)).rejects.toThrow("Violated: replicas");
+  await assertProtocol(orSet(true), OR_SET_BOUNDS);
+});
+
+test("a lease loses no update only with fencing tokens", async () => {
+  const bounds = { inputs: { acquire: 3 } };
+  await expect(assertProtocol(lease(2, false), bounds)).rejects.toThrow("Violated: no update");
+  await assertProtocol(lease(2, true), bounds);
+});
+
+test("random runs find the bug of ABD on five servers, and shrink it", async () => {
+  const { violation } = await checkRandomly(abd(5), {}, { seed: 1, runs: 100_000, steps: 200 });
+  expect(violation?.property).toBe("linearizable");
+  expect(violation?.steps.length).toBeLessThan(40);
+});

@@ -1,0 +1,244 @@
+/** Sets, classes and changes in place: each is copied exactly, or refused with its path. */
+import assert from "node:assert";
+import { describe, expect, test } from "vitest";
+import {
+  assertProtocol,
+  checkProtocol,
+  checkProtocolUnbounded,
+  type Protocol,
+  verifyProtocolCertificate,
+} from "../../../model-checker/index.ts";
+
+/** One process, whose input changes it in place. */
+function changing<S>(
+  initial: S,
+  change: (state: S) => unknown,
+  holds: (state: S) => boolean = () => true,
+): Protocol<S, unknown> {
+  return {
+    processes: { a: initial },
+    inputs: () => ["go"],
+    step(_name, next) {
+      change(next);
+      return { next };
+    },
+    always: { fine: { over: "process", holds } },
+  };
+}
+
+const THRICE = { inputs: { go: 3 } };
+
+class Counter {
+  n = 0;
+}
+class Tally extends Map<string, number> {
+  total = 1;
+}
+class Secret {
+  #n = 0;
+  add(): number {
+    return ++this.#n;
+  }
+}
+
+test.each<[string, unknown]>([
+  ["Set {2, 1}", new Set([2, 1])],
+  ["Map {x => [1]}", new Map([["x", [1]]])],
+  ["Counter {n: 0}", new Counter()],
+  ["Tally {x => 1, total: 1}", new Tally([["x", 1]])],
+  ["18446744073709551617n", 2n ** 64n + 1n],
+  ["Buffer {104, 105}", Buffer.from("hi")],
+  ["Uint8Array {7}", Uint8Array.of(7)],
+  ["Date {5}", new Date(5)],
+  ["RangeError {no}", new RangeError("no")],
+  ["undefined", undefined],
+  ["-Infinity", -Infinity],
+  ["[empty, 1]", Object.assign([], { 1: 1 })],
+  ["Object {x: [1]}", Object.groupBy([1], () => "x")],
+])("%s passes through a message, a state and the history into the trace", async (text, value) => {
+  const protocol: Protocol<unknown[], unknown[], string, unknown, unknown[]> = {
+    processes: { a: [], b: [] },
+    inputs: (name) => (name === "a" ? ["go"] : []),
+    step: (_name, next, event) =>
+      event.kind === "input"
+        ? { next, sent: [{ to: "b", message: [value] }] }
+        : { next: event.message, seen: event.message },
+    history: { initial: [], after: (all, fact) => [...all, fact] },
+    always: { empty: { over: "history", holds: (all) => all.length === 0 } },
+  };
+  const { state } = (await checkProtocol(protocol, THRICE)).violation?.steps.at(-1) ?? {};
+  expect([state?.processes["b"], state?.history]).toStrictEqual([[value], [value]]);
+  await expect(assertProtocol(protocol, THRICE)).rejects.toThrow(
+    `The state at the end:\n    a: []\n    b: [${text}]\n    history: [${text}]`,
+  );
+});
+
+describe("the violation is found", () => {
+  const stepsOf = async <S, I>(protocol: Protocol<S, unknown, I>) =>
+    (await checkProtocol(protocol, THRICE)).violation?.steps.length;
+
+  test("if step catches the errors of its own writes", async () => {
+    const add = (it: Counter): unknown => {
+      try {
+        return it.n++;
+      } catch {
+        return null;
+      }
+    };
+    expect(await stepsOf(changing({ n: 0 }, add, ({ n }) => n < 2))).toBe(2);
+  });
+
+  test("if states differ only in the order of a Set", async () => {
+    const rotate = (set: Set<number>) => set.delete(1) && set.add(1);
+    expect(await stepsOf(changing(new Set([1, 2]), rotate, ([first]) => first === 1))).toBe(1);
+  });
+
+  test("if states differ only in whether two fields are one object", async () => {
+    const protocol = changing(
+      { x: { n: 0 }, y: { n: 0 } },
+      (it) => it.x.n++,
+      ({ y }) => y.n === 0,
+    );
+    const step: typeof protocol.step = (name, it, event) =>
+      "input" in event && event.input === "link" && it.x.n === 0
+        ? { next: { x: it.x, y: it.x } }
+        : protocol.step(name, it, event);
+    expect(
+      await stepsOf({ ...protocol, step, inputs: (_, { x }) => (x.n === 0 ? ["go", "link"] : []) }),
+    ).toBe(2);
+  });
+
+  test("if states differ only in two classes of one name", async () => {
+    const Other = class Counter {
+      n = 0;
+    };
+    const swap = (list: Counter[]) => list.fill(new Other());
+    expect(await stepsOf(changing([new Counter()], swap, ([it]) => it instanceof Counter))).toBe(1);
+  });
+
+  test("if step changes its process through the input", async () => {
+    const protocol: Protocol<Counter[], unknown, { type: "go"; job: Counter }> = {
+      processes: { a: [new Counter()] },
+      inputs: (_name, jobs) => jobs.map((job) => ({ type: "go", job })),
+      step(_name, next, event) {
+        if (event.kind === "input") event.input.job.n++;
+        return { next };
+      },
+      always: { fine: { over: "process", holds: ([job]) => job?.n !== 2 } },
+    };
+    expect(await stepsOf(protocol)).toBe(2);
+  });
+
+  test("if a property changes its argument", async () => {
+    const protocol = changing<number[]>(
+      [],
+      (it) => it.push(1),
+      (it) => it.splice(0).length < 2,
+    );
+    expect(await stepsOf(protocol)).toBe(2);
+  });
+
+  test("if an assertion fails in a property", async () => {
+    const holds = ({ n }: Counter): boolean => {
+      assert(n < 3, `${n} is too large`);
+      return true;
+    };
+    const protocol = changing({ n: 0 }, (it) => it.n++, holds);
+    await expect(assertProtocol(protocol)).rejects.toThrow(/by 3 steps.*throws: 3 is too large/s);
+  });
+});
+
+describe("what cannot be copied is refused", () => {
+  const cycle: unknown[] = [];
+  cycle.push(cycle);
+  const bytes = Uint8Array.of(1, 2);
+
+  test.each<[string, unknown]>([
+    [" is a Secret with #private members", new Secret()],
+    [" is a Child with #private members", new (class Child extends Secret {})()],
+    [" is a function", () => 1],
+    [" is a symbol", Symbol()],
+    [" is a WeakMap", new WeakMap()],
+    [" is a Promise", Promise.resolve()],
+    [" is an iterator", [1].values()],
+    [" has hidden fields", { [Symbol()]: 1 }],
+    ["[0] is next.x, which contains itself", cycle],
+    ["[1] shares its bytes with next.x[0]", [bytes, bytes.subarray(1)]],
+  ])("next.x%s", async (message, x) => {
+    const protocol = changing({}, (it) => Object.assign(it, { x }));
+    await expect(checkProtocol(protocol)).rejects.toThrow(`next.x${message}`);
+  });
+
+  test("an object that a second process or restart has too, but only if it changes", async () => {
+    const disk = new Counter();
+    const writing = changing({ disk, n: 0 }, (it) => it.disk.n++);
+    const reading = changing({ disk, n: 0 }, (it) => it.n++);
+    const processes = { a: { disk, n: 0 }, b: { disk, n: 0 } };
+    for (const sharing of [{ processes }, { restart: () => ({ disk, n: 0 }) }]) {
+      await expect(checkProtocol({ ...writing, ...sharing }, THRICE)).rejects.toThrow(
+        "it changes the field disk, which is one object in two places",
+      );
+      await assertProtocol({ ...reading, ...sharing }, THRICE);
+    }
+    expect(disk.n).toBe(0);
+  });
+
+  test("a constant that is compared with ===", async () => {
+    const IDLE = { name: "idle" };
+    const protocol = changing({ phase: IDLE, n: 0 }, (it) => it.phase === IDLE && it.n++);
+    await expect(checkProtocol(protocol, THRICE)).rejects.toThrow("on a copy of");
+  });
+
+  test("a variable outside that only the first call changes", async () => {
+    const tickets = [1];
+    const protocol = changing({ n: 0 }, (it) => tickets.pop() && it.n++);
+    await expect(checkProtocol(protocol, THRICE)).rejects.toThrow("not deterministic");
+  });
+});
+
+test("a Set that lists the names in a fixed order turns symmetry off", async () => {
+  const protocol = changing(new Set<string>(), (it) => it.add("a").add("b"));
+  const processes = { a: new Set<string>(), b: new Set<string>() };
+  const { notes, distinct } = await assertProtocol({
+    ...protocol,
+    processes,
+    symmetry: [["a", "b"]],
+  });
+  expect([distinct, notes.join()]).toEqual([4, expect.stringContaining("Symmetry is off")]);
+});
+
+test("a certificate with classes is accepted from JSON, but not for a broken protocol", async () => {
+  const upTo = (most: number) =>
+    changing(
+      new Set<Counter>(),
+      (it) => it.add(new Counter()),
+      (it) => it.size <= most,
+    );
+  const { certificate } = await checkProtocolUnbounded(upTo(3), THRICE);
+  const saved = JSON.parse(JSON.stringify(certificate));
+  expect((await verifyProtocolCertificate(upTo(3), THRICE, saved)).verdict).toBe("accepted");
+  expect((await verifyProtocolCertificate(upTo(2), THRICE, saved)).verdict).toBe("rejected");
+});
+
+describe("a budget", () => {
+  const counting = (input: object): Protocol<number, never, object> => ({
+    processes: { a: 0 },
+    inputs: () => [input],
+    step: (_name, n) => ({ next: Math.min(n + 1, 50) }),
+    always: { natural: { over: "process", holds: (n) => n >= 0 } },
+  });
+
+  test.each([
+    ["go", { type: "go" }],
+    ["go", { _tag: "go" }],
+    ["Counter", new Counter()],
+    ['{"type":"go"}', { type: "go" }],
+  ])("for %s limits %j", async (key, input) => {
+    expect((await assertProtocol(counting(input), { inputs: { [key]: 2 } })).distinct).toBe(3);
+  });
+
+  test("that fits no input is named at a limit, where random runs are suggested too", async () => {
+    const check = assertProtocol(counting({ op: "go" }), THRICE, { maxStates: 10 });
+    await expect(check).rejects.toThrow(/did not finish.*limits go, but no input.*--random/s);
+  });
+});
