@@ -2,8 +2,8 @@
 
 const READABLE = /^(Object|Set|Map|Date|ArrayBuffer|\w*Array|\w*Error)$/;
 const NATIVE = /\{\s*\[native code\]\s*\}$/;
-/** As it is written, and as esbuild and tsc compile it for older targets. */
-const PRIVATE_MEMBER = /\.#[\p{L}_$]|__private(?:Add|Get)|__classPrivateField/u;
+/** As it is written, as esbuild and tsc compile it for older targets, and as a WeakMap. */
+const PRIVATE_MEMBER = /\.#[\p{L}_$]|__private(?:Add|Get)|__classPrivateField|\.get\(this\)/u;
 
 const opaque = new WeakMap<object, boolean>();
 

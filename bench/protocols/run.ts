@@ -1,6 +1,7 @@
 /**
  * `node bench/protocols/run.ts FOLDER`: CPU time and peak memory of checks of protocols, beside those
- * of another checkout and of `--no-reduce`. Build both checkouts first. Each figure is one run.
+ * of another checkout and of `--no-reduce`. Build both checkouts first. Each figure is one run,
+ * so use a quiet machine.
  */
 import { execFileSync } from "node:child_process";
 import { cpus } from "node:os";

@@ -116,6 +116,11 @@ export class CheckedProtocol {
       step: (name, process, event) => {
         const result = contracts.invoke(step, { name, process, event });
         this.note(name, event, result);
+        contracts.clonedSharing.note(
+          process,
+          result?.next,
+          (equal) => contracts.checkSharing(step, { name, process: equal, event }, result)?.next,
+        );
         return result;
       },
       ...(inputs && { inputs: this.checkedInputs() }),
@@ -158,6 +163,11 @@ export class CheckedProtocol {
       call: ({ name, process, event }) => given.step(name, process, event),
       validate(result) {
         if (result === null) return;
+        if (result === undefined) {
+          throw new ProtocolError(
+            "it returns nothing: return { next }, also after a change in place",
+          );
+        }
         REACTION(result, "its result");
         deepFreeze(result.next, "next");
         deepFreeze(result.seen ?? [], "seen");

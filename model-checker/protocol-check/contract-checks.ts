@@ -20,6 +20,7 @@ import { THROWN } from "../protocol/reference-model.ts";
 import { type NamePermutation, renamed } from "../protocol/symmetry.ts";
 import { isEqual } from "../search/canonical.ts";
 import { completed } from "../search/slices.ts";
+import { ClonedSharing } from "./cloned-sharing.ts";
 import { KeyOrders } from "./key-orders.ts";
 import { PermutationSampler } from "./permutation-sampler.ts";
 
@@ -74,6 +75,7 @@ export class ContractChecks {
   readonly malformed = new Map<string, ProtocolError>();
   /** The caller records here all data that becomes part of a state. */
   readonly keyOrders = new KeyOrders();
+  readonly clonedSharing = new ClonedSharing();
   private readonly reorderings: (() => void)[] = [];
   /** If not, the order of keys cannot hide a state. */
   readonly mergesStates: boolean;
@@ -164,6 +166,13 @@ export class ContractChecks {
     const { length } = this.kept;
     for (let i = 0; i < 2 * MOST_KEPT && length > 0; i++) yield this.kept[this.draw(length)]?.();
     if (this.keyOrders.most > 1) for (const check of this.reorderings) yield check();
+    yield* this.clonedSharing.repetitions();
+  }
+
+  /** Repeats a call with equal arguments that share other parts, and returns the new result. */
+  checkSharing<Q extends object, A>(fn: UserFunction<Q, A>, args: Q, result: A): A {
+    if (resultText(fn, args) === fn.textOf(result, same)) return fn.call(args);
+    return this.fail(fn.title, args, IMPURE, NotPlainError);
   }
 
   /** Repeats a call with the keys of one argument in other orders. */

@@ -34,6 +34,7 @@ export function kindOf(value: unknown): string {
 /** The key that `bounds.inputs` knows an input by. One without a `kind` may be named in full. */
 export function budgetOf({ inputs }: ProtocolBounds, input: unknown): string {
   if (!isObject(input) || "kind" in input) return kindOf(input);
+  if (inputs === undefined) return encode(input);
   const content = contentOf(input);
   const [text, kind] = [encode(content), kindOf(content)];
   return countOf(inputs, text) === undefined && countOf(inputs, kind) !== undefined ? kind : text;

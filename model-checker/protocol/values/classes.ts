@@ -65,8 +65,8 @@ const BUILT_INS: Readonly<Record<string, BuiltIn>> = {
 };
 
 const COMMENT_OR_STRING = /\/\*[\s\S]*?\*\/|\/\/.*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'/g;
-/** As it is written, and as esbuild and tsc compile it for older targets. */
-const PRIVATE_MEMBER = /\.#[\p{L}_$]|__private(?:Add|Get)|__classPrivateField/u;
+/** As it is written, as esbuild and tsc compile it for older targets, and as a WeakMap. */
+const PRIVATE_MEMBER = /\.#[\p{L}_$]|__private(?:Add|Get)|__classPrivateField|\.get\(this\)/u;
 const NATIVE = /\{\s*\[native code\]\s*\}$/;
 
 /** The classes that were met, by prototype and by tag. */

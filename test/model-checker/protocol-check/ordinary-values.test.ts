@@ -108,6 +108,23 @@ describe("the violation is found", () => {
     ).toBe(2);
   });
 
+  test("if step changes a structuredClone, in which two fields may be one object", async () => {
+    const initial = { x: { n: 0 }, y: { n: 0 }, isArmed: false };
+    const protocol: Protocol<typeof initial, unknown> = {
+      processes: { a: initial },
+      inputs: (_name, { isArmed }) => (isArmed ? ["go"] : ["arm", "link"]),
+      step(_name, before, event) {
+        const next = structuredClone(before);
+        if (next.isArmed) next.x.n++;
+        else if ("input" in event && event.input === "link") next.y = next.x;
+        else next.isArmed = true;
+        return { next };
+      },
+      always: { fine: { over: "process", holds: ({ y }) => y.n === 0 } },
+    };
+    expect(await stepsOf(protocol)).toBe(3);
+  });
+
   test("if states differ only in two classes of one name", async () => {
     const Other = class Counter {
       n = 0;
@@ -152,10 +169,17 @@ describe("what cannot be copied is refused", () => {
   const cycle: unknown[] = [];
   cycle.push(cycle);
   const bytes = Uint8Array.of(1, 2);
+  const counts = new WeakMap<object, number>();
+  class Hidden {
+    get n(): number {
+      return counts.get(this) ?? 0;
+    }
+  }
 
   test.each<[string, unknown]>([
     [" is a Secret with #private members", new Secret()],
     [" is a Child with #private members", new (class Child extends Secret {})()],
+    [" is a Hidden with #private members", new Hidden()],
     [" is a function", () => 1],
     [" is a symbol", Symbol()],
     [" is a WeakMap", new WeakMap()],
