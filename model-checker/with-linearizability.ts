@@ -37,9 +37,10 @@ interface History {
  * take effect at any later time, or never. The check is incomplete if no call is ever answered.
  * @throws ProtocolError if the protocol has a `history` of its own.
  * @example
+ * // `store` is a Protocol<Process, Message, Input, ClientFact<RegisterInput, Data>>.
  * // In `step`: return { next, sent, seen: [{ call: { kind: "write", value: 1 } }] };
  * // And later: return { next, seen: [{ answer: null }] };
- * export const protocol = withLinearizability(register, { processes, inputs, step, always: {} });
+ * export const protocol = withLinearizability(register, store);
  */
 export function withLinearizability<State, Input, Output, P, M, I = string, V = P>(
   model: Model<State, Input, Output>,
