@@ -156,6 +156,7 @@ export function* bringBack(site: Site, computer: Computer, chance: Chance, leave
   const before = namesIn(log.membersAt(log.lastIndex));
   computer.isReturning = true;
   site.blame(computer, { kind: computer.mistake?.kind ?? "disk", noticedAt: stage.now });
+  site.mistakes.set("disk", stage.now);
   const isGone = (): boolean => !isMember(site.members, id);
   if (leaves) yield* call(site, "removeMember", id, (it, how) => it.removeMember(id, how), isGone);
   stage.trace(`${id} gets an empty disk, and keeps its name`, "names that return");

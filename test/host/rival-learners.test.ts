@@ -17,10 +17,10 @@ function firstDisk(id: string): Durable {
   return { ...base, entries: [noOp(1), noOp(2)] };
 }
 
-function electsALeader(preVote: boolean, slowMs: number): boolean {
+function electsALeader(preVote: boolean, slowMs: number, timeouts = {}): boolean {
   const cluster = new Cluster({
     options: { preVote },
-    timeouts: { a: 400, b: 400, x: 400, y: 400 },
+    timeouts: { a: 400, b: 400, x: 400, y: 400, ...timeouts },
     firstDisk,
     delayMs: (from, to) => (["xa", "yb"].includes(from + to) ? slowMs : 2),
   });
@@ -31,4 +31,8 @@ function electsALeader(preVote: boolean, slowMs: number): boolean {
 it.each([true, false])("two learners near different voters elect one (PreVote: %s)", (preVote) => {
   const delays = Array.from({ length: 61 }, (_, k) => 60 + 2 * k);
   expect(delays.filter((ms) => !electsALeader(preVote, ms))).toEqual([]);
+});
+
+it("a learner outruns a voter with a shorter timeout and no PreVote", () => {
+  expect(electsALeader(false, 2, { a: 1e6, b: 160, x: 800, y: 800 })).toBe(true);
 });

@@ -110,10 +110,6 @@ function hasLearnerLed(seed: number, ...kinds: IncidentKind[]): boolean {
   return /reaches only (n[4-6])\n\1 leads/.test(story.join("\n"));
 }
 
-it("a learner that must lead outruns a voter with a shorter timeout and no PreVote", () => {
-  expect(hasLearnerLed(10_012)).toBe(true);
-});
-
 it("a learner that must lead is elected over slow links", () => {
   expect(seeds(40).some((seed) => hasLearnerLed(seed, "slow-links"))).toBe(true);
 });
