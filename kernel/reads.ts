@@ -65,7 +65,19 @@ export function handleReadIndexRequest(t: Transition, message: ReadIndexRequest)
   if (isPending(leader.reads, name)) return ignore(t, "repeated-read", message.read);
   // The follower will ask again.
   if (hasTooMany(t, leader.reads, name)) return ignore(t, "too-many-reads", message.from);
-  acceptRead(t, leader.reads, name);
+  if (!confirmsItself(t, message)) return acceptRead(t, leader.reads, name);
+  // The follower must apply up to the index, so it needs to hear of that commit.
+  sendHeartbeats(t, message.from);
+  answer(t, name, t.state.commitIndex);
+}
+
+/**
+ * A request shows what a response to a heartbeat would: its sender was still in this term after the
+ * read was asked. A late or repeated request shows that too, but only for the read that it names.
+ */
+function confirmsItself({ config, state }: Transition, { from }: ReadIndexRequest): boolean {
+  if (config.pairReads !== true) return false;
+  return hasCommittedInTerm(state) && isQuorumOf(state, [config.id, from]);
 }
 
 function acceptRead(t: Transition, reads: LeaderReads, name: ReadName): void {

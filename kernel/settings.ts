@@ -45,6 +45,7 @@ const RANGES: Readonly<Record<keyof KernelConfig, Range>> = {
   // The first release had no such limit.
   maxPendingReads: optional(limit(1)),
   leaseReads: SWITCH,
+  pairReads: optional(SWITCH),
   minimumElectionTimeout: optional([
     "a whole number from 1",
     (value) => Number.isSafeInteger(value) && (value as number) >= 1,

@@ -104,8 +104,11 @@ export const readsInvariants: readonly Always[] = [
       const isInRound = (name: ReadName): boolean =>
         round?.reads.some((other) => isSame(other, name)) === true;
       const mayBeLeased = readsOf(before)?.lease === true || readsOf(after)?.lease === true;
+      const asked = config.pairReads ? askedIn(step) : null;
       return answeredBy(step).every((name) => {
-        const members = [config.id, ...(isInRound(name) ? confirming(step) : [])];
+        // A follower confirms its own read by asking for it.
+        const asker = asked !== null && isSame(asked, name) ? [name.origin] : [];
+        const members = [...new Set([config.id, ...(isInRound(name) ? confirming(step) : asker)])];
         return (
           (!isInRound(name) && mayBeLeased) ||
           isQuorum(configurationOf(after), members) ||

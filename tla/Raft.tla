@@ -23,7 +23,8 @@ CONSTANTS
                           \*   "inquiry": whether a learner is still a member, without PreVote,
                           \*   "promise": of followers, for a lease; older leaders ask for none;
                           \*   "longer": for a promise that may be longer than the stored one;
-                          \*   "overtake": heartbeat responses pass writes that only append}
+                          \*   "overtake": heartbeat responses pass writes that only append;
+                          \*   "pair": a follower's request for a read counts for its quorum}
     Query,                \* the names of reads that clients may ask for, each once
     PreVoteEnabled,       \* ask whether an election could be won first [9.6]
     LeaseReads,           \* leaders answer reads by their clock where CheckQuorum is on
@@ -35,7 +36,7 @@ CONSTANTS
 ASSUME Nil \notin Server
 ASSUME (Voters \cup OutgoingVoters \cup Learners) \subseteq Server
 ASSUME Requests \subseteq {"snapshot", "transfer", "batch", "inquiry", "promise", "longer",
-                           "overtake"}
+                           "overtake", "pair"}
 ASSUME LeaseReads \in BOOLEAN /\ ClocksBounded \in BOOLEAN
 ASSUME PreVoteEnabled \in BOOLEAN /\ CheckQuorumEnabled \in BOOLEAN
 
@@ -700,6 +701,17 @@ TakeRead(s, name, xreads) ==
         /\ TakeReads(s, x, xreads)
         /\ PersistAndSend(s, {}, ReadResponses(s, x))
 
+(* A follower was in the leader's term when it forwarded its read. If the two are a quorum, that
+   read needs no round. Kernel: confirmsItself. *)
+ConfirmsItself(s, name) ==
+    /\ "pair" \in Requests
+    /\ CommittedInTerm(s) /\ IsQuorum(ConfigurationOf(log[s]), {s, name.origin})
+
+AnswerAtOnce(s, name) ==
+    /\ name \notin Unanswered(reading[s])
+    /\ SendEarly([kind |-> "read-index-response", from |-> s, to |-> name.origin,
+                  term |-> currentTerm[s], read |-> name.read, index |-> commitIndex[s]])
+
 (* A read is asked for, under a new name. *)
 IsNew(q) == \A other \in reads : other.read # q
 Asked(q) == reads \cup {[read |-> q, floor |-> Len(committed), outcome |-> "pending"]}
@@ -1127,7 +1139,9 @@ HandleReadIndexRequest ==
       /\ \/ AdoptTerm(s, m.term)
          \/ /\ m.term = currentTerm[s]
             /\ role[s] = "leader"
-            /\ TakeRead(s, [origin |-> m.from, read |-> m.read], reads)
+            /\ LET name == [origin |-> m.from, read |-> m.read]
+               IN  IF ConfirmsItself(s, name) THEN AnswerAtOnce(s, name)
+                   ELSE TakeRead(s, name, reads)
 
 (* A follower learns from which index on it may answer a read [6.4]. Kernel:
    handleReadIndexResponse. *)

@@ -79,7 +79,8 @@ CoversUpTo(t, i) ==
 (* A state machine at i has everything that was committed when the read was asked. *)
 Covers(i) == Len(committedThen) <= i
 
-(* 1. A server that answers in term t, after the read was asked, was not beyond t then. *)
+(* 1. A server that answers in term t, after the read was asked, was not beyond t then. Nor was
+   one that forwards this read in term t. *)
 AnswersShowTheTermThen == \A s \in Server : termsThen[s] <= Memory(s).term
 
 (* 2. If a quorum of the configuration now in force was not, no later leader had committed. *)

@@ -43,6 +43,7 @@ const ABOUT: Readonly<Record<keyof Bounds, string>> = {
   window: "AppendEntries in flight to one follower",
   batch: "Entries in one AppendEntries",
   commands: "Commands in one proposal: more than one are a batch",
+  pairReads: "A leader answers a follower's read at once if the two are a quorum",
   settings: "mixed: a server may restart without leases and CheckQuorum, with shorter timeouts",
 };
 
@@ -59,7 +60,7 @@ function boundFlag(name: keyof Bounds): Flag.Flag<Option.Option<Bounds[keyof Bou
       if (value === null) return Effect.fail(invalid(label, text, boundRange(name)));
       return Effect.succeed(value);
     }),
-    Flag.withMetavar(isChoice ? boundRange(name).replace(" or ", "|") : isList ? "LIST" : "N"),
+    Flag.withMetavar(isChoice ? boundRange(name).replaceAll(" or ", "|") : isList ? "LIST" : "N"),
     Flag.withDescription(ABOUT[name]),
     Flag.optional,
   );

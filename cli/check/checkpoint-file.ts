@@ -30,6 +30,7 @@ const MAGIC = "quorate search 2\n";
 const MAGIC_1 = "quorate search 1\n";
 const IMPLIED_IN_1: SearchParameters = {
   "--commands": "1",
+  "--pair-reads": "false",
   "--settings": "same",
   "--properties": "all",
   witnesses: "none",

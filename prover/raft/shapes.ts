@@ -163,6 +163,7 @@ const settings: Fields<KernelConfig> = {
   // A host of the first release does not know it, and `recover` allows that.
   maxPendingReads: omissible(limit),
   leaseReads: boolean,
+  pairReads: omissible(boolean),
   minimumElectionTimeout: omissible(integer),
 };
 

@@ -111,7 +111,11 @@ export type WithStoredMachine<O, R, V> = Omit<O, "stateMachine" | "digest"> & {
 };
 
 /** Lone commands fill a narrow window during one fsync. `maxCharsInFlight` bounds the memory. */
-export const kernelDefaults: Partial<KernelConfig> = { maxInFlight: 64, maxEntriesPerMessage: 512 };
+export const kernelDefaults: Partial<KernelConfig> = {
+  maxInFlight: 64,
+  maxEntriesPerMessage: 512,
+  pairReads: true,
+};
 export const snapshotDefaults: SnapshotPolicy = {
   every: 50_000,
   trailing: 5_000,

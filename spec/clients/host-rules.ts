@@ -234,7 +234,7 @@ export function recoverRules(
 
 const LIMITS = ["maxEntriesPerMessage", "maxCharsPerMessage", "maxInFlight", "maxCharsInFlight"];
 const OF_REQUESTS = ["maxCommandChars", "maxUncommittedChars", "maxPendingReads"];
-const KEPT = ["id", "preVote", "checkQuorum", "leaseReads", ...LIMITS, ...OF_REQUESTS];
+const KEPT = ["id", "preVote", "checkQuorum", "leaseReads", "pairReads", ...LIMITS, ...OF_REQUESTS];
 const TIMES = ["electionTimeout", "heartbeatInterval", "leaseDuration"] as const;
 
 /** `hostSettings` gave `made` for these arguments. */

@@ -89,8 +89,11 @@ export function isTrueOfReads(watch: Watch, m: Message): boolean {
         areEarly(watch, m.to, m.context) ||
         (hasBegun(watch) && watch.moment.termOnDisk(m.from) <= m.term)
       );
-    case "read-index-request":
-      return watch.wasAsked({ origin: m.from, read: m.read });
+    case "read-index-request": {
+      const name = { origin: m.from, read: m.read };
+      const showsItsTerm = !sameRead(name, watch.read) || watch.moment.termOnDisk(m.from) <= m.term;
+      return watch.wasAsked(name) && showsItsTerm;
+    }
     case "read-index-response": {
       const name = { origin: m.to, read: m.read };
       return watch.wasAsked(name) && isFresh(watch, name, m.index);

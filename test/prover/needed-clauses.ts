@@ -64,6 +64,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "forwardedReadsWereAsked",
     "responseRepeatsTheContext",
     "forwardsOnlyItsReads",
+    "forwardsInItsTerm",
     "readIndexIsConfirmed",
     "readIsConfirmed",
   ],

@@ -86,8 +86,8 @@ export class StepCheck implements Observer {
   }
 
   /** The settings that the specification depends on, as a key. */
-  static settingsOf({ preVote, checkQuorum, leaseReads }: KernelConfig) {
-    return JSON.stringify([preVote, checkQuorum, leaseReads]);
+  static settingsOf({ preVote, checkQuorum, leaseReads, pairReads = false }: KernelConfig) {
+    return JSON.stringify([preVote, checkQuorum, leaseReads, pairReads]);
   }
 
   get tally(): StepCounts {

@@ -111,6 +111,7 @@ function boundsOf(
     preVote: config.preVote,
     checkQuorum: config.checkQuorum,
     leaseReads: config.leaseReads,
+    pairReads: config.pairReads ?? false,
     uncommitted: config.maxUncommittedChars,
     chars: config.maxCharsPerMessage,
     pending: config.maxPendingReads,

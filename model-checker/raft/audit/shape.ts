@@ -74,6 +74,7 @@ const CONFIG: Readonly<Record<keyof KernelConfig, Check>> = {
   preVote: flag,
   checkQuorum: flag,
   leaseReads: flag,
+  pairReads: (value) => (value === undefined ? null : flag(value)),
   maxEntriesPerMessage: count,
   maxCharsPerMessage: count,
   maxInFlight: count,

@@ -88,7 +88,7 @@ export function conformanceWithin(specification: Specification, bounds: Bounds):
 }
 
 /** The kernel settings that the specification depends on, equal for all servers. */
-export type Settings = Pick<KernelConfig, "preVote" | "checkQuorum" | "leaseReads">;
+export type Settings = Pick<KernelConfig, "preVote" | "checkQuorum" | "leaseReads" | "pairReads">;
 
 /**
  * The conformance check for a cluster of `servers` with the initial configuration `bootstrap`.
@@ -120,7 +120,7 @@ function checkerFor(modules: readonly Module[], constants: ModelConfig): StepChe
 function constantsOf(
   servers: readonly ServerId[],
   bootstrap: Configuration,
-  { preVote, checkQuorum, leaseReads }: Settings,
+  { preVote, checkQuorum, leaseReads, pairReads }: Settings,
   ofHost: readonly string[] = [],
 ): ModelConfig {
   const names = (ids: readonly ServerId[]): ConfigValue => ({
@@ -131,7 +131,7 @@ function constantsOf(
     Server: names(servers),
     Value: { kind: "set", elements: [] },
     Targets: { kind: "set", elements: [] },
-    Requests: names(["inquiry", "promise", "longer", ...ofHost]),
+    Requests: names(["inquiry", "promise", "longer", ...ofHost, ...(pairReads ? ["pair"] : [])]),
     Query: { kind: "set", elements: [] },
     Nil: { kind: "model-value", name: NIL.name },
     Voters: names(bootstrap.voters),

@@ -93,6 +93,8 @@ export interface Bounds {
   readonly batch: number;
   /** Most commands in one proposal: more than one are a `propose-batch`. Absent: 1. */
   readonly commands?: number;
+  /** A leader and one follower confirm that follower's read (`pairReads`). Absent: false. */
+  readonly pairReads?: boolean;
   /**
    * `mixed`: a server may also restart with other settings: without leases and CheckQuorum, and
    * with election timeouts that are shorter than a lease. Absent: `same`.
@@ -133,6 +135,7 @@ export const defaultBounds: Required<Bounds> = {
   window: 1,
   batch: 2,
   commands: 1,
+  pairReads: false,
   settings: "same",
 };
 
@@ -247,6 +250,7 @@ export function kernelConfigOf(bounds: Bounds, id: ServerId): KernelConfig {
     maxCharsPerMessage: bounds.chars,
     maxCharsInFlight: bounds.chars,
     maxPendingReads: bounds.pending,
+    ...(bounds.pairReads && { pairReads: true }),
     ...(bounds.settings === "mixed" && { minimumElectionTimeout: LONG_TIMEOUT }),
   });
 }

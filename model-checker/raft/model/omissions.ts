@@ -6,6 +6,8 @@ const IS_ON: Readonly<Record<string, (bounds: Bounds) => boolean>> = {
   "membership changes": (it) => it.changes.length > 0,
   learners: (it) => it.learners > 0 || it.changes.some((change) => /\+\w/.test(change)),
   reads: (it) => it.reads > 0,
+  // Without reads, the line above says it all.
+  "pair reads": (it) => it.reads === 0 || it.pairReads === true,
   leases: (it) => it.leaseReads && it.checkQuorum,
   "leadership transfers": (it) => it.transfers > 0,
   "campaigns on request": (it) => it.campaigns > 0,

@@ -45,6 +45,7 @@ const SHAPE: readonly (keyof Bounds)[] = [
   "preVote",
   "checkQuorum",
   "leaseReads",
+  "pairReads",
   "clocks",
   "uncommitted",
   "chars",
@@ -155,7 +156,8 @@ export function startAfter(
 /** Why a prefix cannot lead into an exploration within `bounds`, or null. */
 function validateShape(prefix: Prefix, bounds: Bounds): string | null {
   const { bounds: own } = prefix;
-  const name = own === null ? undefined : SHAPE.find((it) => own[it] !== bounds[it]);
+  // An absent switch is off.
+  const name = SHAPE.find((it) => own !== null && (own[it] ?? false) !== (bounds[it] ?? false));
   if (own === null || name === undefined) return null;
   const [theirs, wanted] = [boundText(own[name]), boundText(bounds[name])];
   const label = boundLabel(name);

@@ -93,7 +93,7 @@ const DIGEST = /^[0-9a-f]{12}$/;
 export const boundNames = Object.keys(defaultBounds) as readonly (keyof Bounds)[];
 
 /** Bounds that version 1 does not know. A trace names them only if they are not the default. */
-const LATER_BOUNDS: readonly (keyof Bounds)[] = ["commands", "settings"];
+const LATER_BOUNDS: readonly (keyof Bounds)[] = ["commands", "pairReads", "settings"];
 
 /** The bounds that a trace with these bounds names. */
 export function writtenBounds(bounds: Bounds): readonly (keyof Bounds)[] {

@@ -71,6 +71,38 @@ export const reads: readonly Bug[] = [
     source: "etcd#7331; tikv#6340; redisraft#18",
   },
   {
+    name: "pair-read-of-stale-term",
+    about: "a deposed leader still answers a read that was forwarded in its term",
+    find: `  if (ignoreStaleTerm(t, message)) return;`,
+    replace: `  const isLate = message.term < t.state.currentTerm;
+  if (isLate && message.kind === "read-index-request" && t.config.pairReads) {
+    const reply = { ...message, from: message.to, to: message.from, index: t.state.commitIndex };
+    return sendEarly(t, { ...reply, kind: "read-index-response" });
+  }
+  if (ignoreStaleTerm(t, message)) return;`,
+    harms: "safety",
+    within: "pair reads",
+    breaks: "A Stale Message Changes Nothing",
+  },
+  {
+    name: "pair-read-before-commit-in-term",
+    about: "a leader answers a follower's read at once, before it has committed in its term",
+    find: `hasCommittedInTerm(state) && isQuorumOf`,
+    replace: `isQuorumOf`,
+    harms: "safety",
+    within: "pair reads",
+    breaks: "Reads Wait For A Commit In The Term",
+  },
+  {
+    name: "pair-read-of-new-voters",
+    about: "in joint consensus, leader and follower need only be a majority of the new voters",
+    find: `isQuorumOf(state, [config.id, from])`,
+    replace: `isMajority(configurationOf(state).voters, [config.id, from])`,
+    harms: "safety",
+    within: "pair reads and a promotion",
+    breaks: "Reads Are Confirmed By A Quorum",
+  },
+  {
     name: "any-round-confirms-reads",
     about: "an answer to any round of heartbeats confirms the current reads",
     find: `  if (reads.round === null || !isSameContext(reads.round.context, context)) return;`,

@@ -18,6 +18,7 @@ const members: Bounds = { ...plain, log: 5, messages: 4, batch: 2 };
 const replaced: Bounds = { ...members, servers: 2, joining: 2, changes: ["n3,n4!"] };
 const snapshots: Bounds = { ...plain, heartbeats: true, snapshots: 1, batch: 2 };
 const reads: Bounds = { ...plain, heartbeats: true, reads: 2, batch: 2 };
+const pairReads: Bounds = { ...plain, terms: 1, log: 3, reads: 1, pairReads: true };
 const leases: Bounds = { ...reads, checkQuorum: true, leaseReads: true, messages: 2 };
 const transfers: Bounds = { ...plain, checkQuorum: true, heartbeats: true, transfers: 1, batch: 2 };
 
@@ -268,6 +269,8 @@ const all = {
   "a read of four": { ...plain, servers: 4, terms: 1, log: 1, reads: 1, loss: true },
   "reads of a learner": { ...reads, servers: 2, learners: 1 },
   "reads and one member less": { ...reads, servers: 2, terms: 1, log: 3, changes: ["n1!"] },
+  "pair reads": { ...pairReads, servers: 2, terms: 2, log: 2 },
+  "pair reads and a promotion": { ...pairReads, servers: 2, learners: 1, changes: ["n1,n3!"] },
   leases,
   "leases and a crash": { ...leases, messages: 3, heartbeats: false, crashes: 1 },
   "leases and other settings": {

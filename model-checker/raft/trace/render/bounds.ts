@@ -64,6 +64,7 @@ function extras(bounds: Bounds): readonly string[] {
     transfers > 0 ? count(transfers, "leadership transfer") : "",
     reads > 0 ? `${count(reads, "read")}${bounds.leaseReads ? " under leases" : ""}` : "",
     bounds.leaseReads ? `clocks ${bounds.clocks}` : "",
+    bounds.pairReads ? "pair reads" : "",
     bounds.settings === "mixed" ? "restarts with other settings" : "",
     campaigns > 0 ? `${count(campaigns, "campaign")} on request` : "",
     disconnections > 0 ? count(disconnections, "broken connection") : "",

@@ -50,6 +50,7 @@ const bounds: fc.Arbitrary<Bounds> = fc
     pending: count,
     window: count,
     batch: count,
+    pairReads: fc.boolean(),
     settings: fc.constantFrom("same" as const, "mixed" as const),
     commands: fc.integer({ min: 1, max: 3 }),
   })
