@@ -22,7 +22,7 @@ const FIGURES = new Map<string, object>([
   ),
   // One state for each step of the run, and the first.
   ["MCRaftCoreRun.cfg", { distinct: 24 }],
-  ["MCRaftHostsLease.cfg", { distinct: 13_779, witnesses: [{}, {}, {}, {}] }],
+  ["MCRaftHostsLease.cfg", { distinct: 19_734, witnesses: [{}, {}, {}, {}] }],
 ]);
 
 export function testParts(isNightly: boolean): void {
