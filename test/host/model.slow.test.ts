@@ -30,6 +30,7 @@ it("agrees with the model, and gives each request one true answer", () => {
       "transfer done",
       "transfer other-leader",
       "transfer rejected",
+      "transfer superseded",
       "transfer timed-out",
     ]
   `);

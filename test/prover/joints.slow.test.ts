@@ -89,7 +89,7 @@ describe("the link reads the actions of leases", SLOW, () => {
   it.each([
     ["Follow: its guard", OTHER, "promise[s][now[s]] <= q", "promise[s][now[s]] < q"],
     ["Recover: its guard", RESTART, "promise[s][done[s]] <= atLeast", "1 <= atLeast"],
-    ["sends heartbeat-response", OTHER, "THEN now[s] + 1 ELSE", "THEN now[s] + 2 ELSE"],
+    ["sends heartbeat-response", OTHER, "THEN Settles(s, b, q) ELSE", "THEN now[s] + 1 ELSE"],
     ["heartbeat-response stays true", RESTART, "[l] <= done[s] THEN", "[l] < done[s] THEN"],
     ["a lease rules out later commits", LEADER, "![s] = @ /\\ ~starts]\n", "![s] = @]\n"],
   ])("%s", async (label, title, find, replace) => {
@@ -97,7 +97,7 @@ describe("the link reads the actions of leases", SLOW, () => {
   });
 
   it("and refuses one that hides a guard in a second value", async () => {
-    const find = "UNCHANGED <<promise, bound, successor>>";
+    const find = "UNCHANGED <<promise, bound, settled, successor>>";
     const { refusal } = await withModules(LEADER, READS, find, find.replace("bound", "due, bound"));
     expect(refusal?.reason).toMatch(/in Hold, this next value/);
   });
