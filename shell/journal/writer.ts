@@ -97,7 +97,9 @@ export class JournalWriter {
     if (this.#failure !== null) throw this.#failure;
     if (this.#lines.length === 0) return;
     try {
-      if (this.#file !== null && this.#fileBytes >= this.#maxFileBytes) this.#rotate();
+      const isFull = this.#file !== null && this.#fileBytes >= this.#maxFileBytes;
+      // An audit refuses a file after the seal.
+      if (isFull && !this.#isClosed) this.#rotate();
       this.#write(this.#lines.join(""));
       this.#lines = [];
     } catch (error) {

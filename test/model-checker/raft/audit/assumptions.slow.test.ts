@@ -325,6 +325,16 @@ it.each([
   expect(report.verdict).toBe(verdict);
 });
 
+it("a run that ends on a full file is verified", () =>
+  inDirectory(async (directory) => {
+    const options = { directory, cluster: "test", server: "n1", maxFileBytes: 1 };
+    const [config, disk] = [kernelConfig("n1"), diskOf("n1")];
+    const writer = new JournalWriter(options, null);
+    writer.started(config, disk, recover(config, disk).state);
+    writer.close();
+    expect((await auditOf(directory)).verdict).toBe("verified");
+  }));
+
 it("the command lists each assumption, as text and as JSON", () =>
   inDirectory(async (directory) => {
     write(directory, healthy);
