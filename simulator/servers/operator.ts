@@ -188,8 +188,6 @@ export class Operator {
     const chance = site.stage.chance("returns");
     if (site.options.replicatesAddresses && chance.happens(0.7)) {
       computer.isReturning = true;
-      // A peer may complain of the empty disk before the next look at this server.
-      site.mistakes.set("disk", site.stage.now);
       site.stage.spawn(bringBack(site, computer, chance));
       return true;
     }
