@@ -1,6 +1,6 @@
 /**
- * `node bench/protocols/run.ts FOLDER`: CPU time and peak memory of checks of protocols, beside those
- * of another checkout and of `--no-reduce`. Build both checkouts first. Each figure is one run,
+ * `npm run bench:protocols -- FOLDER`: CPU time and peak memory of checks of protocols, beside
+ * those of another checkout, which must be built, and of `--no-reduce`. Each figure is one run,
  * so use a quiet machine.
  */
 import { execFileSync } from "node:child_process";
@@ -65,7 +65,7 @@ function print(title: string, rows: readonly string[][]): void {
 
 const [folder, ...others] = process.argv.slice(2);
 if (folder === undefined || others.length > 0) {
-  console.error("usage: node bench/protocols/run.ts FOLDER");
+  console.error("usage: npm run bench:protocols -- FOLDER");
   process.exit(2);
 }
 console.log(`Node ${process.version}, ${cpus()[0]?.model ?? "unknown"}`);

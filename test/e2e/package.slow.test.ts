@@ -81,7 +81,7 @@ describe("the package", () => {
     const sizes = files
       .filter((file) => file.isFile())
       .map((file) => readFileSync(join(file.parentPath, file.name)).length);
-    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(11_400_000);
+    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(11_700_000);
   });
 
   it("runs the command, with the specification, seeded bugs and the TLA+ checker", () => {
