@@ -81,14 +81,15 @@ export class Digester<S> implements Digesting<S> {
     }
     const text = new TextHash(() => this.#textOf(state));
     let ms = 0;
-    let longest: Pause = { ms: 0, chars: 0 };
+    let longest: Pause = { ms: 0, chars: 0, cpuMs: 0 };
     const slice = (): void => {
       if (isCancelled()) return;
-      const [began, before] = [performance.now(), text.chars];
+      const [began, before, usage] = [performance.now(), text.chars, process.cpuUsage()];
       const digest = this.#takeSlice(text);
-      const pause = { ms: performance.now() - began, chars: text.chars - before };
+      const cpuMs = process.cpuUsage(usage).user / 1000;
+      const pause = { ms: performance.now() - began, chars: text.chars - before, cpuMs };
       ms += pause.ms;
-      if (isOnePause) longest = { ms, chars: text.chars };
+      if (isOnePause) longest = { ms, chars: text.chars, cpuMs: longest.cpuMs + cpuMs };
       else if (pause.ms > longest.ms) longest = pause;
       const mayGoOn = this.isBinding || longest.ms <= MAX_PAUSE_MS;
       if (digest === undefined && mayGoOn) return void setImmediate(slice);

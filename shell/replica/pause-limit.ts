@@ -14,17 +14,19 @@ const REPEATS = { count: 3, among: 16 };
 export interface Pause {
   readonly ms: number;
   readonly chars: number;
+  /** How much of it the process has run. */
+  readonly cpuMs: number;
 }
 
 export class PauseLimit {
   #wereLong: readonly boolean[] = [];
 
   /** Takes the longest pause of each digest. */
-  isExceededBy({ ms, chars }: Pause): boolean {
+  isExceededBy({ ms, chars, cpuMs }: Pause): boolean {
     const isLong = ms > MAX_PAUSE_MS;
     this.#wereLong = [...this.#wereLong, isLong].slice(-REPEATS.among);
     const isDueToSize = isLong && chars >= 16 * CHUNK;
-    const risksElection = ms > 4 * MAX_PAUSE_MS && chars >= CHUNK;
+    const risksElection = ms > 4 * MAX_PAUSE_MS && cpuMs > MAX_PAUSE_MS && chars >= CHUNK;
     return isDueToSize || risksElection || this.#wereLong.filter(Boolean).length >= REPEATS.count;
   }
 }

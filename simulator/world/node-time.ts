@@ -86,6 +86,7 @@ export function timeAndChance(inside: typeof globalThis): Record<string, unknown
     process: {
       platform: "linux",
       env: {},
+      cpuUsage: () => ({ user: 0, system: 0 }),
       hrtime: Object.assign(() => {}, { bigint: nanoseconds }),
     },
   });

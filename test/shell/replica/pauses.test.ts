@@ -65,6 +65,14 @@ describe("the default consistency check", () => {
     expect(await replica().check(states)).toHaveLength(50);
   });
 
+  it.each([
+    [2, [300, 2]],
+    [300, [300]],
+  ])("tells a stall from a slow digest by its %i ms of CPU time", async (ms, taken) => {
+    vi.spyOn(process, "cpuUsage").mockReturnValue({ user: 1000 * ms, system: 0 });
+    expect(await replica({ chars: CHUNK }).check([[300], [2]])).toEqual(taken);
+  });
+
   it("ends if pauses repeat, but keeps the digests on which an alarm rests", async () => {
     const { check, checkpoints } = replica();
     expect(await check([[60], [1], [60], [1], [60], [1]])).toHaveLength(5);
