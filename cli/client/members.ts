@@ -51,6 +51,7 @@ async function list(context: ClientContext): Promise<Output> {
   const { members } = await clusterStatus(context);
   const { voters, outgoingVoters, learners, addresses } = members;
   const roleOf = (id: string): string => {
+    if (voters.includes(id) && learners.includes(id)) return "learner (returning)";
     if (voters.includes(id)) return outgoingVoters.includes(id) ? "voter (joint)" : "voter";
     if (outgoingVoters.includes(id)) return "leaving voter";
     return learners.includes(id) ? "learner" : "not a member";

@@ -2,6 +2,7 @@
 
 import { removalText } from "../../shell/interfaces/server.ts";
 import { awaitingBootstrapText } from "../../shell/participation/messages.ts";
+import { returningNames } from "../../shell/participation/names.ts";
 import { expiryWarning } from "../../shell/transport/certificates.ts";
 import { bytesText } from "../common/bytes.ts";
 import { EXIT } from "../common/exit-codes.ts";
@@ -36,7 +37,8 @@ function cellsOf(
 ): readonly string[] {
   const { voters, outgoingVoters, learners } = found.members;
   const isVoter = voters.includes(id) || outgoingVoters.includes(id);
-  const votes = isVoter ? "yes" : learners.includes(id) ? "learner" : "no";
+  const isReturning = returningNames(found.members).includes(id);
+  const votes = isVoter && !isReturning ? "yes" : learners.includes(id) ? "learner" : "no";
   if (status === null) {
     const what = url === null ? "address unknown" : SILENT[error?.code ?? ""];
     return [id, what ?? "does not answer", "", "", "", "", "", "", "", votes, url ?? "?"];
@@ -124,7 +126,8 @@ async function statusOf(context: ClientContext): Promise<Output> {
   ]);
   const disagreements = disagreementsOf(found);
   const takePart = servers.every(({ status }) => status && !status.trouble && !status.awaits);
-  const isHealthy = leader !== null && takePart && disagreements.length === 0;
+  const allVote = returningNames(found.members).length === 0;
+  const isHealthy = leader !== null && takePart && allVote && disagreements.length === 0;
   return {
     text: [head, ...painted, ...warnings, ...leadershipOf(found), ...disagreements].join("\n"),
     json: { leader: leaderId, servers, disagreements },

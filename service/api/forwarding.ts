@@ -123,7 +123,7 @@ export function askPeer(
 function outcomeOf(answer: unknown, leader: string): Effect.Effect<AnswerTo<Operation>, Problem> {
   const read = readAnswered(answer);
   if (Result.isFailure(read)) {
-    const detail = `${leader} answered something else: ${read.failure.message}`;
+    const detail = `${nameOf(leader)} answered something else: ${read.failure.message}`;
     return Effect.fail(new Problem({ code: "outcome-unknown", detail }));
   }
   const answered = read.success;
@@ -159,7 +159,7 @@ export function answerForwarded(
       if (leaderId !== id) return refusal("not-leader", `${id} does not lead any more`);
       // Operators can always change a cluster.
       if (needed === "admin") return answered(context, known, read.success);
-      const detail = `too many requests wait at ${id}`;
+      const detail = `too many requests wait at ${nameOf(id)}`;
       if (!waiting.take(peer, 1)) return refusal("overloaded", detail);
       let cost = 1;
       const admit = (): Problem | null => {

@@ -29,9 +29,16 @@ export function replaceAdvice(server: string): string {
   return `replace ${server} by a server with an empty directory; ${RESTORE}`;
 }
 
+function returnCall(id: ServerId): string {
+  const call = `call replaceMember("${id}", "${id}", address) on a member`;
+  return `${call}, or run quorate members replace ${id}`;
+}
+
 /** For a server that may be on an empty directory already. */
 export function returnAdvice(id: ServerId): string {
-  const call = `call replaceMember("${id}", "${id}", address) on a member`;
-  const command = `run quorate members replace ${id}`;
-  return `replace ${id}: while it runs on an empty directory, ${call}, or ${command}; ${RESTORE}`;
+  return `replace ${id}: while it runs on an empty directory, ${returnCall(id)}; ${RESTORE}`;
+}
+
+export function unfinishedReturnText(id: ServerId): string {
+  return `the new directory of ${id} does not vote yet: to finish its return, ${returnCall(id)}`;
 }

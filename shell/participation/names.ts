@@ -39,6 +39,11 @@ export function nextId(name: ServerId, used: Iterable<ServerId>): ServerId {
   return `${name}${ID_MARKER}${numberOf(idsOf(name, used).at(-1) ?? name) + 1}`;
 }
 
+/** The names whose vote still belongs to an earlier directory, while a later one is a learner. */
+export function returningNames({ voters, learners }: Configuration): readonly ServerId[] {
+  return learners.map(nameOf).filter((name) => idsOf(name, voters).length > 0);
+}
+
 export function withNames({ voters, outgoingVoters, learners }: Configuration): Configuration {
   return {
     voters: voters.map(nameOf),

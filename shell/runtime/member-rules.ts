@@ -145,10 +145,12 @@ export function conflictOf<S, R>(
     return `${old} is the only voter: it cannot be removed`;
   }
   if (id === undefined) return null;
+  const isReturn = kind === "replace" && old === undefined;
+  const needsLaterId = isReturn || (isLaterId(id) && !isMember(members, id));
+  const error = needsLaterId ? returnErrorOf(parts, id, members) : null;
+  if (error !== null) return error;
   if (!isMember(members, id)) {
     if (kind === "promote" || kind === "move" || isAdded) return `${id} is not a member`;
-    const error = isLaterId(id) ? returnErrorOf(parts, id, members) : null;
-    if (error !== null) return error;
     const own = driver.route.id;
     if (transport.canonicalAddress && addresses.addressOf(own)?.endsWith(":0"))
       return `${own} has port 0, so ${id} could not reach it: start ${own} with a fixed port`;
@@ -160,7 +162,7 @@ export function conflictOf<S, R>(
   if (isMember(members, id) && isAt(parts, id, address)) return null;
   const present = isMember(members, id) && kind !== "move" && addresses.addressOf(id);
   // The attempt waits for such a server to fall silent.
-  if (present && kind === "replace" && old === undefined) return null;
+  if (present && isReturn) return null;
   if (present) return `${id} is a member already, at ${present}: moveMember changes its address`;
   const other = namesIn(members).find(
     (it) => it !== old && nameOf(it) !== nameOf(id) && isAt(parts, it, address),

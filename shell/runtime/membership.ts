@@ -189,7 +189,10 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
   const change = inputError === null ? withIds(parts, asked, members) : asked;
   const error = inputError ?? conflictOf(parts, change, members);
   if (error !== null) return yield* refused("malformed", driver.route, error);
-  const { kind, id, address, old, learner, force = false, isAdded } = change;
+  const { kind, id, address, old, learner, isAdded } = change;
+  const isReturn = asked.old === asked.id;
+  // A return takes the place of a silent server, so force could only hide that it has failed.
+  const force = change.force === true && !isReturn;
   const { voters, learners } = members;
   const become = (voters: readonly ServerId[], learners: readonly ServerId[]): MemberChange =>
     changeMembers(driver, { voters, learners, force }, parts.electionTimeout, (wanted) =>
@@ -198,7 +201,7 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
   const hasOtherName = (it: ServerId): boolean => nameOf(it) !== asked.id;
   if (id !== undefined && address !== undefined) {
     const isNew = !isMember(members, id);
-    if (!isNew && asked.old === asked.id && !isAt(parts, id, address)) {
+    if (!isNew && isReturn && !isAt(parts, id, address)) {
       const detail = `${id} still runs at ${addresses.addressOf(id)}: stop that server first`;
       return { ...lagOf(parts, id, { reason: "malformed", detail }), isUnchanged: true };
     }
@@ -222,7 +225,7 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
     learners.filter((it) => stays(it) && it !== voter),
   );
   if (voter === undefined || promoted.length === 0) {
-    const isChecked = id !== undefined && !force && (id === voter || asked.old === asked.id);
+    const isChecked = id !== undefined && !force && (id === voter || isReturn);
     const lag = isChecked ? yield* whyNotServing(parts, id) : null;
     if (lag === null && !namesIn(members).every(stays)) yield* changed;
     return lag;

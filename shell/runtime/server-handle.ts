@@ -79,7 +79,7 @@ export function serverOf<S, R>(
     subscribe: (options) => subscriptions.stream(options),
     changeMembers: (wanted) =>
       Effect.suspend(() =>
-        changeMembers(driver, withIds(wanted, driver.route), electionTimeout, (members) =>
+        changeMembers(driver, withIds(wanted, driver), electionTimeout, (members) =>
           ask((answer) => ({ kind: "propose-configuration", ...members, answer })),
         ),
       ),
@@ -115,11 +115,19 @@ function idsIn({ configuration }: Route, name: ServerId): readonly ServerId[] {
   return idsOf(name, namesIn(configuration));
 }
 
-/** Of two ids with one name, the earlier is the voter. What is no array is rejected later. */
-function withIds({ voters, learners, force = false }: MembersWanted, route: Route): MembersWanted {
-  const ids = (names: readonly ServerId[], at: number): readonly ServerId[] =>
-    Array.isArray(names) ? Array.from(names, (it) => idsIn(route, it).at(at) ?? it) : names;
-  return { voters: ids(voters, 0), learners: ids(learners, -1), force };
+/**
+ * Of two ids with one name, the earlier is the voter. If only one is to stay, it is the one that
+ * answers. What is no array is rejected later.
+ */
+function withIds<S, R>(wanted: MembersWanted, { route, fitness }: Driver<S, R>): MembersWanted {
+  const { voters, learners, force = false } = wanted;
+  if (!Array.isArray(voters) || !Array.isArray(learners)) return wanted;
+  const learnerOf = (name: ServerId): ServerId => idsIn(route, name).at(-1) ?? name;
+  const voterOf = (name: ServerId): ServerId => {
+    const ids = idsIn(route, name);
+    return ids.find((id) => learners.includes(name) || fitness.answers(id)) ?? ids[0] ?? name;
+  };
+  return { voters: Array.from(voters, voterOf), learners: Array.from(learners, learnerOf), force };
 }
 
 const POLL_MS = 10;

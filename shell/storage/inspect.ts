@@ -7,6 +7,7 @@ import type { DatabaseSync } from "node:sqlite";
 import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { exclusionOf } from "../identity/admission.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
+import { nameOf, withNames } from "../participation/names.ts";
 import {
   checkDatabase,
   type DatabaseFormat,
@@ -122,7 +123,7 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   const exclusion = identity
     ? exclusionOf({ id: meta.server, excluded: identity.excluded ?? null, stored: identity })
     : null;
-  if (exclusion !== null) errors.push(`${directory}: ${exclusion.message}`);
+  if (exclusion !== null) errors.push(`${directory}: ${nameOf(exclusion.message)}`);
   const entries = checked(errors, path, log.entries);
   const snapshots = await inspectSnapshots(directory, meta);
   const { snapshot } = meta;
@@ -135,7 +136,8 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
   }
   const { cluster, server, currentTerm, votedFor, lastIndex, lastTerm } = meta;
   return {
-    ...{ cluster, server, currentTerm, votedFor, snapshot },
+    ...{ cluster, server, currentTerm, votedFor: nameOf(votedFor) },
+    snapshot: { ...snapshot, configuration: withNames(snapshot.configuration) },
     ...(clusterId !== undefined && { clusterId }),
     firstIndex: snapshot.lastIndex + 1,
     ...{ lastIndex, lastTerm },

@@ -2,7 +2,7 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, it } from "vitest";
-import { quorateJson, reportOf } from "./run.ts";
+import { quorate, quorateJson, reportOf } from "./run.ts";
 
 const servers: Server[] = [];
 
@@ -117,4 +117,16 @@ it("a server that refuses the token is not called dead", async () => {
     n2: () => ({ "/v1/status": no, "/v1/members": no }),
   });
   expect(await statusAt(n1)).toMatchSnapshot();
+});
+
+it("a server that is half way back is not shown as a healthy voter", async () => {
+  const all = ["n1", "n2"];
+  const returning = (id: string) => (urls: Readonly<Record<string, string>>) => {
+    const answers = saying(id, "n1", all)(urls);
+    return { ...answers, "/v1/members": { ...answers["/v1/members"], learners: ["n2"] } };
+  };
+  const { n1 } = await play({ n1: returning("n1"), n2: returning("n2") });
+  expect(await quorate(["status", ...asking([n1])])).toMatchObject({ code: 1 });
+  expect(await statusAt(n1)).toMatch(/n2 .* learner/);
+  expect(await reportOf(["members", ...asking([n1])])).toMatch(/n2 +learner \(returning\)/);
 });

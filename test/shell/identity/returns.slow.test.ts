@@ -1,6 +1,8 @@
 /** A name returns with an empty directory, and a membership call succeeds only if the server serves. */
 import { readFileSync } from "node:fs";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
+import { successorsOf } from "../../../shell/driver/health.ts";
+import { inspectStorage, LocalCluster } from "../../../shell/index.ts";
 import { quorate } from "../../cli/run.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
@@ -10,6 +12,9 @@ import { Site, THREE } from "./hosts.ts";
 const at = (site: Site, id: string) => site.addresses[id] as string;
 const bringBack = (site: Site, id: string, by = "n1") =>
   site.server(by).replaceMember(id, id, at(site, id));
+
+const lead = (site: Site, id: string) =>
+  site.atLeader(async (it) => it.id === id || it.transfer(id));
 
 async function membersOf(site: Site) {
   await site.server("n1").ready();
@@ -36,7 +41,7 @@ it.each([true, false])(
     expect(await site.serves()).toBe(total);
     expect(await membersOf(site)).toEqual([THREE, []]);
     const works = new Promise((done) => site.server("n2").whileLeader(done));
-    await site.atLeader(async (it) => it.id === "n2" || it.transfer("n2"));
+    await lead(site, "n2");
     await works;
     await site.server("n1").ready();
     expect(site.server("n2").status()).toMatchObject({ id: "n2", leaderId: "n2" });
@@ -46,6 +51,7 @@ it.each([true, false])(
     expect(JSON.stringify([shown, site.log])).not.toContain("~directory");
     await site.stop();
     expect(readFileSync(site.path("n1/peers.json"), "utf8")).toContain('"format":3');
+    expect(await inspectStorage(site.path("n2"))).toMatchObject({ votedFor: "n2" });
     expect(await quorate(["audit", site.path("journals")])).toMatchObject({ code: 0 });
   },
 );
@@ -139,4 +145,54 @@ it("each server moves in turn, and tells the others by itself", async () => {
   await site.stop();
   for (const id of THREE) await site.start([id], settings.get(id));
   expect(await site.serves()).toBeGreaterThan(0);
+});
+
+it("a member that has skipped a removal with a snapshot does not use that id again", async () => {
+  const site = await Site.serving(THREE);
+  await site.stop(["n1"]);
+  site.addresses["n4"] = `127.0.0.1:${await freePort()}`;
+  await site.server("n2").addMember("n4", at(site, "n4"), { learner: true });
+  await site.server("n2").removeMember("n4");
+  await site.serves(["n2", "n3"]);
+  for (const id of ["n2", "n3"]) await site.server(id).takeSnapshot();
+  await site.start(THREE);
+  await site.serves();
+  await lead(site, "n1");
+  const added = site.server("n1").changeMembers({ voters: THREE, learners: ["n4"] });
+  await expect(added).rejects.toThrow("n4 was removed");
+});
+
+it("with force too, a return succeeds only once the server serves", async () => {
+  const site = await Site.serving(THREE);
+  await lead(site, "n1");
+  await site.start(["n3"], { disk: "second" });
+  await site.server("n1").replaceMember("n3", "n3", at(site, "n3"), { force: true });
+  expect(site.server("n3").stale()).toBeGreaterThan(0);
+});
+
+it("half way back, an alarm says so, and changeMembers promotes the new directory", async () => {
+  const site = await Site.serving(THREE);
+  const n1 = site.server("n1");
+  await site.start(["n3"], { disk: "second" });
+  await until(async () => {
+    await n1.addMember("n3", at(site, "n3"), { learner: true });
+    return site.server("n3").stale() > 0;
+  });
+  await lead(site, "n1");
+  await site.serves();
+  expect(successorsOf(n1.status()).map(({ id }) => id)).toEqual(["n2"]);
+  await site.alarmOf("n1", "does not vote yet");
+  await site.atLeader((it) => it.changeMembers({ voters: THREE, learners: [] }));
+  await site.stop(["n2"]);
+  expect(await site.serves(["n1", "n3"])).toBeGreaterThan(0);
+  expect(String(n1.status().alarms)).not.toContain("does not vote yet");
+});
+
+it("a storage and transport with which no name can return say so", async () => {
+  const cluster = new LocalCluster({ ids: THREE, stateMachine: sum });
+  onTestFinished(() => cluster.stop());
+  const [n1] = [await cluster.start("n1"), await cluster.start("n2")];
+  await n1.ready();
+  const replaced = n1.replaceMember("n3", "n3", "here", { waitMs: 2000 });
+  await expect(replaced).rejects.toThrow("use another name");
 });
