@@ -50,11 +50,14 @@ export class AddressBook {
   }
 
   /**
-   * Whether `id` needs an address before it becomes a member. Until the cluster replicates
-   * addresses it does not: programs for earlier releases may call `setPeers` after the change.
+   * Whether `id` needs an address before it becomes a member. Not while the program itself gives
+   * all addresses: one for an earlier release may call `setPeers` after the change.
    */
   lacks(id: ServerId): boolean {
-    const isStrict = this.#replicated.size > 0 && this.#transport.canonicalAddress !== undefined;
+    const reliesOnLog = [...this.#replicated.keys()].some(
+      (it) => !this.#configured.has(nameOf(it)) && !this.#removed.includes(it),
+    );
+    const isStrict = reliesOnLog && this.#transport.canonicalAddress !== undefined;
     return isStrict && this.addressOf(id) === undefined;
   }
 

@@ -145,6 +145,8 @@ it("each server moves in turn, and tells the others by itself", async () => {
   await site.stop();
   for (const id of THREE) await site.start([id], settings.get(id));
   expect(await site.serves()).toBeGreaterThan(0);
+  // Its program may still call `setPeers` only after a change.
+  await site.atLeader((it) => it.changeMembers({ voters: THREE, learners: ["n4"] }));
 });
 
 it("a member that has skipped a removal with a snapshot does not use that id again", async () => {
