@@ -94,7 +94,7 @@ describe("what is asked wrongly of a cluster", () => {
       ["members", "frob"],
       ["members", "promote"],
       ["members", "list", "n1"],
-      ["members", "replace", "n1"],
+      ["members", "replace"],
       ["get", "a", "--ca", "package.json"],
       ["cluster", "--data-dir", "/dev/null/x"],
     ];

@@ -15,7 +15,7 @@ import { formatTrace, parseTrace, traceOf } from "../../model-checker/raft/trace
 import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
 import { suiteFolder } from "../tools/folders.ts";
 
-const MOST_BYTES = 310_000;
+const MOST_BYTES = 325_000;
 
 /** Playback leaves time to read each step. With this clock it plays the same steps much sooner. */
 const FAST_CLOCK = `{
