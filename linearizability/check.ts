@@ -100,7 +100,7 @@ function assertIntervals<Input, Output>(history: History<Input, Output>): void {
  * each at one moment between its invocation and its response, can have happened one after
  * another as the model says (Herlihy and Wing, 1990).
  * @throws RangeError for an operation that ends before it starts, or has no times.
- * @throws TypeError for a value that cannot be compared, or a state that cannot be copied.
+ * @throws TypeError for a value that cannot be compared, or a change that cannot be undone.
  */
 export function checkLinearizability<State, Input, Output>(
   model: Model<State, Input, Output>,

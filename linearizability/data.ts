@@ -1,6 +1,9 @@
 /** Structural equality and hashing of the inputs, outputs and states of models. */
 import { contentOf, isOpaque } from "./instances.ts";
 
+/** Instances that nest deeper may form a cycle. It is safe to count such states as different. */
+const DEEPEST = 200;
+
 /** A JSON value. */
 export type Data =
   | null
@@ -15,15 +18,15 @@ export type Data =
  * @throws TypeError for two objects whose content cannot be read, as with #private fields.
  */
 export function sameData(a: unknown, b: unknown): boolean {
-  return isSame(a, b, false);
+  return isSame(a, b, false, 0);
 }
 
 /** Whether no model can tell them apart: order counts, and an unreadable object equals no other. */
 export function interchangeable(a: unknown, b: unknown): boolean {
-  return isSame(a, b, true);
+  return isSame(a, b, true, 0);
 }
 
-function isSame(a: unknown, b: unknown, isStrict: boolean): boolean {
+function isSame(a: unknown, b: unknown, isStrict: boolean, depth: number): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) {
     return Number.isNaN(a) && Number.isNaN(b);
@@ -31,24 +34,26 @@ function isSame(a: unknown, b: unknown, isStrict: boolean): boolean {
   if (Array.isArray(a)) {
     if (!Array.isArray(b) || a.length !== b.length) return false;
     // Unlike `every`, this also visits the gaps of a sparse array.
-    return a.findIndex((it, at) => !isSame(it, b[at], isStrict)) === -1;
+    return a.findIndex((it, at) => !isSame(it, b[at], isStrict, depth)) === -1;
   }
-  if (!isPlain(a) || !isPlain(b)) return isSameInstance(a, b, isStrict);
+  if (!isPlain(a) || !isPlain(b)) return isSameInstance(a, b, isStrict, depth + 1);
   const names = Object.keys(a);
   if (names.length !== Object.keys(b).length) return false;
-  return names.every((name) => Object.hasOwn(b, name) && isSame(a[name], b[name], isStrict));
+  return names.every((name) => Object.hasOwn(b, name) && isSame(a[name], b[name], isStrict, depth));
 }
 
-function isSameInstance(a: object, b: object, isStrict: boolean): boolean {
+function isSameInstance(a: object, b: object, isStrict: boolean, depth: number): boolean {
+  if (isStrict && depth > DEEPEST) return false;
   const areBytes = !isStrict && a instanceof Uint8Array && b instanceof Uint8Array;
   if (!areBytes && Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
   if (isOpaque(a)) {
     if (isStrict) return false;
     throw new TypeError(`a ${a.constructor.name} hides its content: record it as plain data`);
   }
-  if (!ArrayBuffer.isView(a) && !isSame({ ...a }, { ...b }, isStrict)) return false;
+  if (!ArrayBuffer.isView(a) && !isSame({ ...a }, { ...b }, isStrict, depth)) return false;
   const [items, others] = [contentOf(a), contentOf(b)];
-  if (isStrict || !(a instanceof Set || a instanceof Map)) return isSame(items, others, isStrict);
+  if (isStrict || !(a instanceof Set || a instanceof Map))
+    return isSame(items, others, isStrict, depth);
   for (const item of items) {
     const at = others.findIndex((other) => sameData(item, other));
     if (at === -1) return false;

@@ -10,7 +10,8 @@ export type DeadState = typeof deadState;
 
 /**
  * A sequential specification: what one object does when operations come one after another. `step`
- * may change its state in place. The other functions are pure.
+ * may change its state in place, except for #private fields and closures. The other functions are
+ * pure.
  */
 export interface Model<State, Input, Output> {
   readonly name: string;

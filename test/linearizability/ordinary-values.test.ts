@@ -1,5 +1,6 @@
 /** Values that are no JSON, and models that change their state in place. */
 import { expect, test } from "vitest";
+import { interchangeable } from "../../linearizability/data.ts";
 import {
   checkLinearizability,
   type Data,
@@ -40,10 +41,57 @@ test.each<[string, (n: number) => unknown]>([
   ]);
 });
 
-test("#private fields are refused in values and in states", () => {
+test("#private fields are refused in values, and where a step changes them", () => {
   expect(() => readBack(new Secret(), new Secret())).toThrow("hides its content");
-  const model = { name: "secret", initial: { it: new Secret() }, step: () => [] };
-  expect(() => checkLinearizability(model, [operation(0, 0, 1)])).toThrow("state.it is a Secret");
+  expect(() => counting(new Secret(), (it) => [it, it.add()])).toThrow("changes a #private");
+  const bound = { n: 0, add: (): number => ++bound.n };
+  expect(() => counting(bound, (it) => [it, it.add()])).toThrow("or a closure");
+});
+
+/** The verdicts of a counter on a right history that needs backtracking, and on a wrong one. */
+function counting<S>(initial: S, add: (state: S) => readonly [S, number]): string {
+  const step = (state: S, _: number, output: unknown): S[] => {
+    const [next, n] = add(state);
+    return n === output ? [next] : [];
+  };
+  const historyOf = (first: number) => [operation(0, 0, 5, first), operation(0, 1, 5, 1)];
+  const model = { name: "counter", initial, step };
+  return [2, 1].map((first) => checkLinearizability(model, historyOf(first)).verdict).join();
+}
+
+const RIGHT = "linearizable,violated";
+
+test("a state may hold #private fields and functions that never change", () => {
+  class Count {
+    #n = 0;
+    added(): [Count, number] {
+      const next = new Count();
+      next.#n = this.#n + 1;
+      return [next, next.#n];
+    }
+  }
+  expect(counting(new Count(), (it) => it.added())).toBe(RIGHT);
+  const initial = { n: 0, unit: () => 1 };
+  expect(counting(initial, (it) => [it, ++it.n * it.unit()])).toBe(RIGHT);
+});
+
+test("a state may have a cycle, or be a long chain", () => {
+  class Link {
+    n = 0;
+    next: Link = this;
+  }
+  expect(counting(new Link(), (it) => [it, ++it.next.n])).toBe(RIGHT);
+  expect(interchangeable(new Link(), new Link())).toBe(false);
+  let chain = new Link();
+  for (let i = 0; i < 10_000; i++) chain = Object.assign(new Link(), { next: chain });
+  const model = { name: "chain", initial: chain, step: ({ next }: Link) => [next] };
+  expect(checkLinearizability(model, [operation(0, 0, 1)]).verdict).toBe("linearizable");
+});
+
+test("a pure step may look its state up by identity", () => {
+  const [zero, one, two] = [{ n: 0 }, { n: 1 }, { n: 2 }];
+  const table = new Map().set(zero, one).set(one, two);
+  expect(counting(zero, (it) => [table.get(it), table.get(it).n])).toBe(RIGHT);
 });
 
 test("a model may change its state, and depend on the order of a Set", () => {
