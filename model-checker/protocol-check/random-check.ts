@@ -16,6 +16,9 @@ import type { AnyViolation } from "./result.ts";
 import { validateProtocol } from "./validate-protocol.ts";
 
 export const DEFAULT_STEPS = 200;
+/** The first runs are short: where a counter grows, one long run costs as much as dozens. */
+const MOST_SHORT_RUNS = 200;
+const SHORT_STEPS = 25;
 /** Beyond so many moves and histories the tables begin anew, so that memory stays bounded. */
 const MOST_MEMOISED = 300_000;
 
@@ -113,9 +116,11 @@ export async function checkRandomly(
   const run = new Run(options);
   const check = new RandomCheck(protocol, bounds, options);
   const counts = { distinct: 0, generated: 0, depth: 0, queue: 0 };
+  const shortRuns = Math.min(MOST_SHORT_RUNS, Math.floor(runs / 10));
   function* work(): Generator<void, AnyViolation | null> {
     for (const draw = randomIntegers(seed); counts.distinct < runs; counts.distinct++) {
-      const violation = check.run(draw(2 ** 32), steps);
+      const length = counts.distinct < shortRuns ? Math.min(SHORT_STEPS, steps) : steps;
+      const violation = check.run(draw(2 ** 32), length);
       if (violation !== null) return violation;
       yield;
     }

@@ -35,3 +35,14 @@ test("random runs find the bug of ABD on five servers, and shrink it", async () 
   expect(violation?.property).toBe("linearizable");
   expect(violation?.steps.length).toBeLessThan(40);
 });
+
+test("the first tenth of the random runs is short, and the others have the full length", async () => {
+  const endless = {
+    processes: { a: 0 },
+    inputs: () => ["go"],
+    step: (_name: string, n: unknown) => ({ next: Number(n) + 1 }),
+    always: {},
+  };
+  const { steps } = await checkRandomly(endless, {}, { seed: 1, runs: 20, steps: 100 });
+  expect(steps).toBe(2 * 25 + 18 * 100);
+});
