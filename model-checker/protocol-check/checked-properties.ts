@@ -4,7 +4,7 @@ import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { deepFreeze, ProtocolError } from "../protocol/plain-data.ts";
 import type { Property, TakenStep } from "../protocol/protocol.ts";
 import { meansFalse } from "../protocol/throwing-properties.ts";
-import { encode } from "../search/canonical.ts";
+import { encode, isEqual } from "../search/canonical.ts";
 import { type ContractChecks, messageOf, type UserFunction } from "./contract-checks.ts";
 
 type AnyProperty = Property<unknown, unknown, unknown, unknown, unknown, unknown>;
@@ -112,7 +112,8 @@ export class CheckedProperties {
       return result === true;
     };
     return (...values) => {
-      const args = Object.fromEntries(parts.map((part, i) => [part, values[i]]));
+      const args: Record<string, unknown> = {};
+      for (let i = 0; i < parts.length; i++) args[parts[i] as string] = values[i];
       if (!("step" in args)) return invoke(args);
       // `detail` may not be plain data, so it cannot be copied: `part` computes it again.
       const { detail, ...step } = args["step"] as TakenStep<unknown, unknown>;
@@ -127,6 +128,7 @@ export class CheckedProperties {
   private part(part: string, value: unknown): unknown {
     if (part === "names") return this.names.filter((name) => (value as string[]).includes(name));
     if (part === "processes") {
+      if (isEqual(Object.keys(value as object), this.names)) return { ...(value as Values) };
       const names = this.names.filter((name) => Object.hasOwn(value as object, name));
       return Object.fromEntries(names.map((name) => [name, (value as Values)[name]]));
     }

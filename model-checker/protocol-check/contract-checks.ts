@@ -18,11 +18,13 @@ import {
 import type { ProtocolEvent } from "../protocol/protocol.ts";
 import { THROWN } from "../protocol/reference-model.ts";
 import { type NamePermutation, renamed } from "../protocol/symmetry.ts";
+import { isPacked } from "../protocol/values/packed-protocol.ts";
 import { isEqual } from "../search/canonical.ts";
 import { completed } from "../search/slices.ts";
 import { ClonedSharing } from "./cloned-sharing.ts";
 import { KeyOrders } from "./key-orders.ts";
 import { PermutationSampler } from "./permutation-sampler.ts";
+import { UnfrozenArguments } from "./unfrozen-arguments.ts";
 
 type AnyEvent = ProtocolEvent<unknown, unknown>;
 
@@ -79,6 +81,8 @@ export class ContractChecks {
   private readonly reorderings: (() => void)[] = [];
   /** If not, the order of keys cannot hide a state. */
   readonly mergesStates: boolean;
+  private readonly unfrozen = new UnfrozenArguments();
+  private readonly isPacked: boolean;
   private readonly names: readonly string[];
   private readonly permutations: readonly NamePermutation[];
   private readonly rename: <T>(value: T, names: NamePermutation) => T;
@@ -95,6 +99,7 @@ export class ContractChecks {
     mergesStates = true,
   ) {
     this.mergesStates = mergesStates;
+    this.isPacked = isPacked(protocol);
     this.names = mergesStates ? Object.keys(protocol.processes) : [];
     this.permutations = permutations;
     this.sampler = new PermutationSampler(permutations);
@@ -125,13 +130,28 @@ export class ContractChecks {
     const calls = this.calls.get(fn.title) ?? 0;
     this.calls.set(fn.title, calls + 1);
     const isDrawn = this.draw(ONE_IN) === 0;
-    if (calls < FIRST || isDrawn) this.checkDeterminism(fn, args, result);
+    if (calls < FIRST || isDrawn || !(this.isPacked || this.isSameUnfrozen(fn, args, result))) {
+      this.checkDeterminism(fn, args, result);
+    }
     if (calls < MANY && this.mergesStates)
       this.reorderings.push(() => this.checkKeyOrder(fn, args, result));
     for (const names of this.permutationsFor(args, calls, isDrawn)) {
       this.checkSymmetry(fn, args, result, names);
     }
     return result;
+  }
+
+  /**
+   * A write to a frozen argument fails unseen in a try/catch, in sloppy mode and in `Reflect.set`.
+   * One such call can hide a violation, so a sample is not enough.
+   */
+  private isSameUnfrozen<Q extends object, A>(fn: UserFunction<Q, A>, args: Q, result: A): boolean {
+    try {
+      const again = fn.call(this.unfrozen.of(args));
+      return isEqual(again, result) || fn.textOf(again, same) === fn.textOf(result, same);
+    } catch {
+      return false;
+    }
   }
 
   /** A search may call a function for only one process of a symmetry set, so try the others. */
@@ -160,6 +180,7 @@ export class ContractChecks {
   }
 
   private *repetitions(): Generator<void, void> {
+    if (this.unfrozen.flush()) this.fail("a function", {}, CHANGES, NotPlainError);
     // In another order: else a variable could take the same values again.
     for (const check of this.kept.toReversed()) yield check();
     // And in a random one, for a variable that one function writes and another reads.

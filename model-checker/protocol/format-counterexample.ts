@@ -4,7 +4,7 @@ import { encode } from "../search/canonical.ts";
 import type { ProtocolState } from "./evaluate-properties.ts";
 import type { Packet, Protocol, ProtocolAction, ProtocolEvent, Sending } from "./protocol.ts";
 import { mapPayload, mapSteps } from "./values/map-values.ts";
-import { packContent } from "./values/pack.ts";
+import { Codec, packContent } from "./values/pack.ts";
 import {
   classNameOf,
   contentOf,
@@ -38,7 +38,7 @@ export function formatCounterexample<P, M, I, F, H, V>(
   steps: ProtocolSteps<P, M, I, H>,
   again?: number,
 ): readonly string[] {
-  const packed = new PackedProtocol(protocol);
+  const packed = new PackedProtocol(protocol, false, new Codec(true));
   return stepLines(packed.protocol, mapSteps(steps, packed.pack), again);
 }
 
@@ -62,7 +62,10 @@ function stepLines<P, M, I, F, H, V>(
     const isAgain = "message" in action && action.kind !== "lie" && count(action, -1) < 0;
     const sent = sentBy(protocol, name, before, action);
     for (const sending of sent) count({ from: name, ...sending }, 1);
-    const parts = [changes(before, state.processes[name]), sendings(sent)].filter(Boolean);
+    const parts = [
+      changes(contentOf(before), contentOf(state.processes[name])),
+      sendings(contentOf(sent)),
+    ].filter(Boolean);
     return [actionText(action, isAgain), parts.join("; ")] as const;
   });
   const width = Math.min(WIDEST_ACTION, Math.max(...rows.map(([action]) => action.length)));
@@ -139,7 +142,7 @@ function kindOf(message: unknown): unknown {
 function changes(old: unknown, now: unknown): string {
   const [before, after] = [fieldsOf(old), fieldsOf(now)];
   if (before === null || after === null || (old as Fields)[TYPE] !== (now as Fields)[TYPE]) {
-    return encode(contentOf(old)) === encode(contentOf(now)) ? "" : textOf(now);
+    return encode(old) === encode(now) ? "" : textOf(now);
   }
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
   const changed = names.filter((name) => encode(before[name]) !== encode(after[name]));

@@ -19,7 +19,21 @@ export function isCausedBy(error: unknown, type: typeof ProtocolError): boolean 
 }
 
 const EXPECTED = "use objects, lists, texts, numbers, true, false and null";
-const settled = new WeakSet<object>();
+
+/** The function of `Object` that has restricted the changes of an object. */
+export type Lock = "freeze" | "seal" | "preventExtensions";
+
+/** The objects that `deepFreeze` has frozen, each with the lock that it had before. */
+const settled = new WeakMap<object, Lock | null>();
+
+/** The lock that the user has put on `value`, if any. */
+export function lockOf(value: object): Lock | null {
+  if (Object.isExtensible(value)) return null;
+  const before = settled.get(value);
+  if (before !== undefined) return before;
+  if (Object.isFrozen(value)) return "freeze";
+  return Object.isSealed(value) ? "seal" : "preventExtensions";
+}
 
 /**
  * Freezes `value` with all that is in it, so that a change in place throws.
@@ -54,10 +68,12 @@ export function deepFreeze(value: unknown, where: string, above: readonly object
     throw new NotPlainError(`${where} is a list with gaps`);
   const inside = [...above, value];
   for (const name of names) {
-    const path = isList ? `${where}[${name}]` : `${where}.${name}`;
-    deepFreeze((value as Readonly<Record<string, unknown>>)[name], path, inside);
+    const field = (value as Readonly<Record<string, unknown>>)[name];
+    if (typeof field === "string" || Number.isFinite(field)) continue;
+    deepFreeze(field, isList ? `${where}[${name}]` : `${where}.${name}`, inside);
   }
-  settled.add(Object.freeze(value));
+  settled.set(value, lockOf(value));
+  Object.freeze(value);
 }
 
 /**
@@ -66,8 +82,18 @@ export function deepFreeze(value: unknown, where: string, above: readonly object
  */
 export function copyOf(value: unknown, names: readonly string[]): unknown {
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map((item) => copyOf(item, names));
-  const fields = Object.entries(value).map(([name, it]) => [name, copyOf(it, names)] as const);
-  const isSet = fields.every(([name]) => names.includes(name));
-  return Object.fromEntries(isSet ? fields.reverse() : fields);
+  if (Array.isArray(value)) {
+    // `map` is slow on a frozen array.
+    const items: unknown[] = [];
+    for (let i = 0; i < value.length; i++) items.push(copyOf(value[i], names));
+    return items;
+  }
+  const isSet = names.length > 0 && Object.keys(value).every((name) => names.includes(name));
+  const copy: Record<string, unknown> = isSet
+    ? Object.fromEntries(Object.entries(value).reverse())
+    : { ...value };
+  for (const name in copy) {
+    if (typeof copy[name] === "object") copy[name] = copyOf(copy[name], names);
+  }
+  return copy;
 }

@@ -1,8 +1,8 @@
 /** Calls a user's function on fresh copies, and tests that they are as good as the originals. */
 import { isEqual } from "../../search/canonical.ts";
-import { InexactCopyError, ProtocolError } from "../plain-data.ts";
+import { InexactCopyError, lockOf, ProtocolError } from "../plain-data.ts";
 import { type Codec, isIdentical, objectsIn, pack } from "./pack.ts";
-import { contentOf } from "./packed.ts";
+import { contentOf, type Fields, SHARED } from "./packed.ts";
 import { type Substitute, Unpacker } from "./unpack.ts";
 
 /** What a call needs to unpack its arguments, and to pack its result. */
@@ -14,6 +14,11 @@ export interface Copies {
 /** So many calls of each function are repeated on the originals. Later calls are sampled. */
 const FIRST = 2000;
 const ONE_IN = 16;
+
+const COMMON_BYTES = "whose bytes another view or process has too: copy them with Uint8Array.from";
+const COMMON_OBJECT =
+  "which is one object in two places: another process or `restart` has it too. Create one for " +
+  "each, or make it a process of its own";
 
 type Outcome<T> = { readonly result: T } | { readonly error: unknown };
 
@@ -42,12 +47,11 @@ export class CallsOnCopies {
     if ("error" in outcome && outcome.error instanceof ProtocolError) throw outcome.error;
     const changed = unpacker.common.find((copy) => this.hasChanged(copy, unpacker));
     if (changed !== undefined) {
-      throw new ProtocolError(
-        `it changes ${this.pathTo(unpacker.sources.get(changed), call)}, which is one object in ` +
-          "two places: another process or `restart` has it too. Create one for each, or make it " +
-          "a process of its own",
-      );
+      const path = this.pathTo(unpacker.sources.get(changed), call);
+      const isBytes = ArrayBuffer.isView(changed) || changed instanceof ArrayBuffer;
+      throw new ProtocolError(`it changes ${path}, ${isBytes ? COMMON_BYTES : COMMON_OBJECT}`);
     }
+    this.refuseChangedConstants(call);
     if (this.count < FIRST || this.count % ONE_IN === 0) this.compareWithOriginals(work, call);
     else this.count += 1;
     if ("error" in outcome) throw outcome.error;
@@ -58,13 +62,14 @@ export class CallsOnCopies {
     const { codec, keepsKeyOrder } = this;
     const unpacker = new Unpacker(codec, substitute);
     const options = { keepsKeyOrder, sources: unpacker.sources };
+    const ofStep = substitute === undefined ? { ...options, step: Symbol() } : options;
     const args: unknown[] = [];
     const copies: Copies = {
       unpack(packed) {
         args.push(packed);
         return unpacker.unpack(packed);
       },
-      pack: (value, where) => pack(codec, value, where, options),
+      pack: (value, where) => pack(codec, value, where, where === "next" ? ofStep : options),
     };
     try {
       return { outcome: { result: work(copies) }, unpacker, args };
@@ -73,12 +78,25 @@ export class CallsOnCopies {
     }
   }
 
+  /** After `state.queue = EMPTY`, a real `state.queue.push` changes `EMPTY` for later steps. */
+  private refuseChangedConstants(call: Call<unknown>): void {
+    const { originals, constants } = this.codec;
+    for (const [copy, packed] of call.unpacker.sources) {
+      if (!constants.has(originals.get(packed) as object)) continue;
+      if (!this.hasChanged(copy, call.unpacker)) continue;
+      throw new ProtocolError(
+        `it changes ${this.pathTo(packed, call)}, which an earlier step took from an outer ` +
+          "variable: let that step create a new object",
+      );
+    }
+  }
+
   private hasChanged(copy: object, { sources }: Unpacker): boolean {
     const { codec, keepsKeyOrder } = this;
     const before = sources.get(copy);
     try {
       const now = pack(codec, copy, "", { keepsKeyOrder, sources });
-      if (now === before) return false;
+      if (now === before || (now as Fields)[SHARED] === before) return false;
       // Contract checks reorder packed keys, so `before` too must be as `pack` writes it.
       const fresh = pack(codec, new Unpacker(codec).unpack(before), "");
       return !isIdentical(contentOf(now), contentOf(fresh));
@@ -94,11 +112,13 @@ export class CallsOnCopies {
   private compareWithOriginals<T>(work: (copies: Copies) => T, call: Call<T>): void {
     const { originals } = this.codec;
     const copies = [...call.unpacker.sources].filter(([, packed]) => originals.has(packed));
-    if (copies.length === 0) return;
+    // A call that freezes its copies must not freeze the originals.
+    if (copies.length === 0 || call.unpacker.hasNewLocks) return;
     this.count += 1;
     const kept = new Set(copies.map(([, packed]) => packed));
     for (const [copy, packed] of copies) {
-      if (this.hasChanged(copy, call.unpacker)) kept.delete(packed);
+      const isLockedAlike = lockOf(copy) === lockOf(originals.get(packed) as object);
+      if (!isLockedAlike || this.hasChanged(copy, call.unpacker)) kept.delete(packed);
     }
     const differs = (substitute: Substitute): boolean =>
       !isEqual(summaryOf(this.attempt(work, substitute)), summaryOf(call));

@@ -1,5 +1,5 @@
 /** Turns a value into its packed form, or says which part of it cannot be copied. */
-import { ProtocolError } from "../plain-data.ts";
+import { lockOf, ProtocolError } from "../plain-data.ts";
 import { Classes } from "./classes.ts";
 import {
   contentOf,
@@ -12,12 +12,17 @@ import {
   KEYS,
   LITERAL,
   LITERAL_PREFIX,
+  LOCK,
+  LOCK_PREFIX,
   MARKERS,
   PLACES,
   SHARED,
   setField,
   TYPE,
 } from "./packed.ts";
+
+/** Undefined in a browser. */
+const types = globalThis.process?.getBuiltinModule?.("node:util").types;
 
 /** What all values of one protocol have in common. */
 export class Codec {
@@ -26,6 +31,16 @@ export class Codec {
   readonly common = new WeakSet<object>();
   /** By packed object: the user's object that it was made of, unless that contains a copy. */
   readonly originals = new WeakMap<object, object>();
+  /** The objects that two steps put into a state, and that therefore neither of them created. */
+  readonly constants = new WeakSet<object>();
+  /** By object: the first step that put it into a state. */
+  readonly firstSteps = new WeakMap<object, symbol>();
+  /** If values are only shown, a getter or a Proxy may stand for what it returns. */
+  readonly isForShow: boolean;
+
+  constructor(isForShow = false) {
+    this.isForShow = isForShow;
+  }
 }
 
 export interface PackOptions {
@@ -33,6 +48,8 @@ export interface PackOptions {
   readonly keepsKeyOrder?: boolean;
   /** The copies that the value may contain, each with its packed form. */
   readonly sources?: ReadonlyMap<object, object>;
+  /** The call of `step` whose next state the value is. */
+  readonly step?: symbol;
 }
 
 /** A path from the root of a value. */
@@ -57,7 +74,7 @@ export function pack(
 
 /** The content of a value, to show or to save. */
 export function packContent(value: unknown): unknown {
-  return contentOf(pack(new Codec(), value, "a value"));
+  return contentOf(pack(new Codec(true), value, "a value"));
 }
 
 /** Every object in `value`, with a path to it. */
@@ -77,7 +94,9 @@ class Packer {
   private readonly codec: Codec;
   private readonly options: PackOptions;
   private readonly firstPass: Packer | undefined;
-  private readonly views: Place[] = [];
+  private readonly views: Bytes[] = [];
+  /** Their copies do not share bytes, so they are exact only until one changes. */
+  private readonly overlapping = new Set<object>();
   private copiesMet = 0;
 
   constructor(codec: Codec, options: PackOptions, firstPass?: Packer) {
@@ -94,20 +113,28 @@ class Packer {
     this.note(value, place);
     const packed = this.packObject(value, place);
     const places = this.firstPass?.places.get(value) ?? [];
-    const isCommon = this.codec.common.has(value);
-    if (places.length < 2 && !isCommon) return packed;
+    const isCommon = this.isCommon(value);
+    const lock = lockOf(value);
+    if (places.length < 2 && !isCommon && lock === null) return packed;
     return {
       [SHARED]: packed,
       ...(places.length > 1 && { [PLACES]: treeOf(places) }),
       ...(isCommon && { [IS_COMMON]: true }),
+      ...(lock !== null && { [LOCK]: LOCK_PREFIX + lock }),
     };
+  }
+
+  private isCommon(value: object): boolean {
+    const { common } = this.codec;
+    if (common.has(value) || this.firstPass?.overlapping.has(value)) return true;
+    return ArrayBuffer.isView(value) && common.has(value.buffer);
   }
 
   private note(value: object, place: Place): void {
     const known = this.places.get(value);
     if (known === undefined) {
       this.places.set(value, [place]);
-      if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) this.noteBytes(place);
+      if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) this.noteBytes(value);
       return;
     }
     for (let above = place.parent; above !== null; above = above.parent) {
@@ -118,25 +145,37 @@ class Packer {
     this.hasRepeats = true;
   }
 
-  private noteBytes(place: Place): void {
-    const other = this.views.find((it) => overlap(it.value as Bytes, place.value as Bytes));
-    if (other !== undefined) {
-      refuse(place, `shares its bytes with ${pathOf(other)}: copy them with Uint8Array.from`);
+  private noteBytes(bytes: Bytes): void {
+    for (const other of this.views.filter((it) => overlap(it, bytes))) {
+      this.overlapping.add(other).add(bytes);
+      this.hasRepeats = true;
     }
-    this.views.push(place);
+    this.views.push(bytes);
   }
 
   /** A copy that has not changed gets its old packed form, so that states share their parts. */
   private packObject(value: Fields, place: Place): object {
     const copiesBefore = this.copiesMet;
-    const packed = this.packParts(value, place);
     const source = this.options.sources?.get(value);
+    if (source === undefined && !this.codec.isForShow && types?.isProxy(value)) {
+      refuse(place, "is a Proxy, whose traps cannot be copied: use a class with methods");
+    }
+    const packed = this.packParts(value, place);
     if (source !== undefined) {
       this.copiesMet += 1;
       return isIdentical(packed, source) ? source : packed;
     }
     if (this.copiesMet === copiesBefore) this.codec.originals.set(packed, value);
+    this.noteIfConstant(value);
     return packed;
+  }
+
+  private noteIfConstant(value: object): void {
+    const { step } = this.options;
+    const { firstSteps, constants } = this.codec;
+    if (step === undefined) return;
+    if (!firstSteps.has(value)) firstSteps.set(value, step);
+    else if (firstSteps.get(value) !== step) constants.add(value);
   }
 
   private packParts(value: Fields, place: Place): object {
@@ -163,10 +202,13 @@ class Packer {
         refuse(place, `has hidden fields, such as ${String(key)}: make them ordinary fields`);
       }
       if (MARKERS.has(key)) refuse(place, `has a field ${key}: give it another name`);
-      if (!("value" in field)) {
+      if (!("value" in field) && !this.codec.isForShow) {
         refuse(place, `has its own getter ${key}, which is a closure: declare it in a class`);
       }
-      setField(packed, key, this.pack(field.value, place, key));
+      if (field.writable === false && !Object.isFrozen(place.value)) {
+        refuse(place, `has a read-only field ${key}: freeze the whole object, or none of it`);
+      }
+      setField(packed, key, this.pack((place.value as Fields)[key], place, key));
     }
     if (this.options.keepsKeyOrder && keys.length > 1) setField(packed, KEYS, keys);
     return packed;

@@ -17,17 +17,25 @@ type AnyProperty = Any["always"][string];
 type AnyReaction = Reaction<unknown, unknown, unknown>;
 type AnyStep = TakenStep<unknown, unknown, unknown, unknown>;
 
+const packedSteps = new WeakSet<Any["step"]>();
+
+/** Whether the user's functions behind `protocol` get copies. */
+export function isPacked(protocol: Any): boolean {
+  return packedSteps.has(protocol.step);
+}
+
 /** Malformed results pass through as they are, for the contract checks to report. */
 export class PackedProtocol {
   readonly protocol: Any;
-  readonly codec = new Codec();
+  readonly codec: Codec;
   private readonly given: Any;
   private readonly keepsKeyOrder: boolean;
   /** Whether an input has referred to an object of its process. */
   private hasLinkedInputs = false;
 
   /** @throws ProtocolError if an initial value cannot be copied. */
-  constructor(given: Any, keepsKeyOrder = false) {
+  constructor(given: Any, keepsKeyOrder = false, codec = new Codec()) {
+    this.codec = codec;
     this.given = given;
     this.keepsKeyOrder = keepsKeyOrder;
     markCommonObjects(this.codec, given);
@@ -44,6 +52,7 @@ export class PackedProtocol {
       ...(symmetry && { symmetry }),
       ...(symmetry && given.rename && { rename: (value, names) => this.renamed(value, names) }),
     };
+    packedSteps.add(this.protocol.step);
   }
 
   readonly pack = (value: unknown, where = "a value"): unknown =>

@@ -14,18 +14,21 @@ export const ENTRIES = "<entries>";
 export const LITERAL = "<literal>";
 /** The order of an object's fields, where that is a part of the state. */
 export const KEYS = "<keys>";
-/** An object that others refer to. It stands with `PLACES`, `IS_COMMON` or both. */
+/** An object with more than its content: it stands with `PLACES`, `IS_COMMON` or `LOCK`. */
 export const SHARED = "<shared>";
 /** All paths to it within one value, as a tree of keys. */
 export const PLACES = "<places>";
-/** Another process has it too, or it outlives a restart. */
+/** Another process has it too, it outlives a restart, or another view has its bytes. */
 export const IS_COMMON = "<common>";
+/** The user has frozen or sealed it, or prevented extensions. */
+export const LOCK = "<lock>";
 
 export const MARKERS: ReadonlySet<string> = new Set([TYPE, ITEMS, ENTRIES, LITERAL, KEYS, SHARED]);
 
 /** Prefixes keep these texts apart from the names of processes. */
 export const TYPE_PREFIX = "new ";
 export const LITERAL_PREFIX = "= ";
+export const LOCK_PREFIX = "Object.";
 export const GAP = `${LITERAL_PREFIX}empty`;
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -34,7 +37,7 @@ export function isObject(value: unknown): value is Fields {
   return typeof value === "object" && value !== null;
 }
 
-/** A packed value without its sharing and its order of keys: what a reader wants to see. */
+/** A packed value without its sharing, locks and order of keys: what a reader wants to see. */
 export function contentOf<T>(packed: T): T {
   if (!isObject(packed)) return packed;
   if (Array.isArray(packed)) return packed.map(contentOf) as T;

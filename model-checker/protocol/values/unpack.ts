@@ -1,5 +1,6 @@
 /** Makes fresh values from their packed form. */
 import { encode } from "../../search/canonical.ts";
+import { type Lock, lockOf } from "../plain-data.ts";
 import type { Codec } from "./pack.ts";
 import {
   ENTRIES,
@@ -11,6 +12,8 @@ import {
   KEYS,
   LITERAL,
   LITERAL_PREFIX,
+  LOCK,
+  LOCK_PREFIX,
   MARKERS,
   PLACES,
   SHARED,
@@ -27,6 +30,7 @@ export class Unpacker {
   readonly sources = new Map<object, object>();
   /** Those that belong to no single process. */
   readonly common: object[] = [];
+  private readonly locks = new Map<object, Lock | null>();
   private readonly codec: Codec;
   private readonly substitute: Substitute | undefined;
   /** The shared objects of the current value, by their places. */
@@ -43,11 +47,20 @@ export class Unpacker {
     return this.valueOf(packed);
   };
 
-  private valueOf(packed: unknown): unknown {
+  /** Whether a copy was frozen or sealed after it was made. */
+  get hasNewLocks(): boolean {
+    return [...this.sources.keys()].some((it) => lockOf(it) !== (this.locks.get(it) ?? null));
+  }
+
+  private valueOf(packed: unknown, lock?: Lock): unknown {
     if (!isObject(packed)) return packed;
     if (LITERAL in packed) return literalOf(packed[LITERAL] as string);
     if (SHARED in packed) return this.sharedOf(packed);
     const copy = Array.isArray(packed) ? this.listOf(packed) : this.objectOf(packed);
+    if (lock !== undefined) {
+      (Object[lock] as (it: object) => object)(copy);
+      this.locks.set(copy, lockOf(copy));
+    }
     const value = this.substitute?.(copy, packed) ?? copy;
     this.sources.set(value, packed);
     return value;
@@ -56,10 +69,15 @@ export class Unpacker {
   private sharedOf(packed: Fields): unknown {
     const places = encode(packed[PLACES]);
     this.shared ??= new Map();
-    const value = (this.shared.get(places) ?? this.valueOf(packed[SHARED])) as object;
+    const lock = (packed[LOCK] as string | undefined)?.slice(LOCK_PREFIX.length) as
+      | Lock
+      | undefined;
+    const value = (this.shared.get(places) ?? this.valueOf(packed[SHARED], lock)) as object;
     if (PLACES in packed) this.shared.set(places, value);
     if (IS_COMMON in packed) {
-      this.codec.common.add(value);
+      // The mark of a buffer also covers later views of it. An original must not get a new mark.
+      const marked = ArrayBuffer.isView(value) ? value.buffer : value;
+      if (this.substitute === undefined) this.codec.common.add(marked);
       this.common.push(value);
     }
     return value;

@@ -88,6 +88,43 @@ describe("the violation is found", () => {
     expect(await stepsOf(changing({ n: 0 }, add, ({ n }) => n < 2))).toBe(2);
   });
 
+  test.each<[string, (it: object) => unknown, string]>([
+    ["freeze", Object.freeze, "false,false,false"],
+    ["seal", Object.seal, "false,true,false"],
+    ["preventExtensions", Object.preventExtensions, "false,true,true"],
+  ])("if writes fail after Object.%s", async (_, lock, outcomes) => {
+    for (const part of [{ 0: 0 }, [0], Object.assign(new Counter(), { 0: 0 })]) {
+      const protocol = changing(
+        { part, n: 0, outcomes: "" },
+        (it) => {
+          if (it.n++ === 0) return lock(it.part);
+          const writes = [Reflect.set(it.part, 1, 1), Reflect.set(it.part, 0, 1)];
+          it.outcomes = [...writes, Reflect.deleteProperty(it.part, 0)].join();
+          return null;
+        },
+        (it) => it.outcomes !== outcomes,
+      );
+      expect(await stepsOf(protocol)).toBe(2);
+    }
+  });
+
+  test("if a quote has the content of a message, but not its sharing or its lock", async () => {
+    const ids = [1];
+    const quotes = [{ from: "a", message: [[1], [1]] }];
+    for (const message of [[ids, ids], Object.freeze([[1], [1]])]) {
+      const protocol: Protocol<bigint, unknown> = {
+        processes: { a: 0n, liar: 0n },
+        inputs: () => ["go"],
+        step: (_name, next, { kind }) =>
+          kind === "input" ? { next, sent: [{ to: "liar", message }] } : { next: 1n },
+        byzantineMessages: () => [{ to: "a", message: "proof", quotes }],
+        always: { fine: { over: "process", holds: (n) => n === 0n } },
+      };
+      const bounds = { ...THRICE, network: "unordered-duplicating", byzantine: ["liar"] } as const;
+      expect((await checkProtocol(protocol, bounds)).violation?.steps).toHaveLength(2);
+    }
+  });
+
   test("if states differ only in the order of a Set", async () => {
     const rotate = (set: Set<number>) => set.delete(1) && set.add(1);
     expect(await stepsOf(changing(new Set([1, 2]), rotate, ([first]) => first === 1))).toBe(1);
@@ -168,7 +205,6 @@ describe("the violation is found", () => {
 describe("what cannot be copied is refused", () => {
   const cycle: unknown[] = [];
   cycle.push(cycle);
-  const bytes = Uint8Array.of(1, 2);
   const counts = new WeakMap<object, number>();
   class Hidden {
     get n(): number {
@@ -187,7 +223,8 @@ describe("what cannot be copied is refused", () => {
     [" is an iterator", [1].values()],
     [" has hidden fields", { [Symbol()]: 1 }],
     ["[0] is next.x, which contains itself", cycle],
-    ["[1] shares its bytes with next.x[0]", [bytes, bytes.subarray(1)]],
+    [" has a read-only field n", Object.defineProperty(new Counter(), "n", { writable: false })],
+    [" is a Proxy", new Proxy(new Counter(), {})],
   ])("next.x%s", async (message, x) => {
     const protocol = changing({}, (it) => Object.assign(it, { x }));
     await expect(checkProtocol(protocol)).rejects.toThrow(`next.x${message}`);
@@ -207,6 +244,30 @@ describe("what cannot be copied is refused", () => {
     expect(disk.n).toBe(0);
   });
 
+  test("bytes that two views share, but only if they change", async () => {
+    const all = Uint8Array.of(1, 2, 3, 4);
+    const viewing = (writesAt: number) =>
+      changing({ all, rest: all.subarray(1) }, (it) => {
+        if (it.rest.length === writesAt) it.rest.fill(0);
+        it.rest = it.rest.subarray(1);
+      });
+    expect((await assertProtocol(viewing(-1), THRICE)).distinct).toBe(4);
+    await expect(checkProtocol(viewing(2), THRICE)).rejects.toThrow("field rest, whose bytes");
+  });
+
+  test("a write to a frozen object", async () => {
+    const protocol = changing<{ it: Counter }>({ it: Object.freeze({ n: 0 }) }, ({ it }) => it.n++);
+    await expect(checkProtocol(protocol, THRICE)).rejects.toThrow("it changes a frozen object");
+  });
+
+  test("a constant that one step stores and another changes", async () => {
+    const EMPTY: number[] = [];
+    const protocol = changing({ queue: [1] }, (it) =>
+      it.queue.length === 0 ? it.queue.push(1) : Object.assign(it, { queue: EMPTY }),
+    );
+    await expect(checkProtocol(protocol, THRICE)).rejects.toThrow("queue, which an earlier step");
+  });
+
   test("a constant that is compared with ===", async () => {
     const IDLE = { name: "idle" };
     const protocol = changing({ phase: IDLE, n: 0 }, (it) => it.phase === IDLE && it.n++);
@@ -218,6 +279,22 @@ describe("what cannot be copied is refused", () => {
     const protocol = changing({ n: 0 }, (it) => tickets.pop() && it.n++);
     await expect(checkProtocol(protocol, THRICE)).rejects.toThrow("not deterministic");
   });
+});
+
+test("the trace of a pure protocol shows the values of its getters", async () => {
+  const stateOf = (n: number) => ({
+    n,
+    get isFull(): boolean {
+      return n > 1;
+    },
+  });
+  const protocol: Protocol<ReturnType<typeof stateOf>, never> = {
+    processes: { a: stateOf(0) },
+    inputs: () => ["go"],
+    step: (_name, { n }) => ({ next: stateOf(n + 1) }),
+    always: { fine: { over: "process", holds: ({ isFull }) => !isFull } },
+  };
+  await expect(assertProtocol(protocol, THRICE)).rejects.toThrow("a: {n: 2, isFull: true}");
 });
 
 test("a Set that lists the names in a fixed order turns symmetry off", async () => {
