@@ -152,7 +152,10 @@ export class CheckedProtocol {
     counts.steps += 1;
     this.latest = { name, process: result.next };
     if (!this.contracts.mergesStates) return;
-    this.contracts.keyOrders.note([result.next, result.seen, result.sent?.map((it) => it.message)]);
+    const { keyOrders } = this.contracts;
+    keyOrders.note(result.next);
+    keyOrders.note(result.seen);
+    for (const { message } of result.sent ?? []) keyOrders.note(message);
   }
 
   private step(): UserFunction<Local & { readonly event: Event }, Result> {
@@ -170,7 +173,7 @@ export class CheckedProtocol {
         }
         REACTION(result, "its result");
         deepFreeze(result.next, "next");
-        deepFreeze(result.seen ?? [], "seen");
+        if (result.seen) deepFreeze(result.seen, "seen");
         for (const { to, message } of result.sent ?? []) {
           if (!Object.hasOwn(given.processes, to)) {
             throw new TypeError(`a message to ${to}, which is no process`);

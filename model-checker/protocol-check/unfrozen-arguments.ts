@@ -11,12 +11,13 @@ export class UnfrozenArguments {
   private readonly copies = new Map<object, unknown>();
   private hasChanged = false;
 
-  of<Q extends object>(args: Q, isEnvelope = false): Q {
-    const copy = { ...args } as Record<string, unknown>;
-    for (const name in copy) {
-      const part = copy[name];
-      if (!isObject(part)) continue;
-      copy[name] = !isEnvelope && ENVELOPES.has(name) ? this.of(part, true) : this.kept(part);
+  of<Q extends object>(args: Q): Q {
+    const copy: Record<string, unknown> = {};
+    for (const name in args) {
+      const part = args[name];
+      if (!isObject(part)) copy[name] = part;
+      else
+        copy[name] = ENVELOPES.has(name) && !Array.isArray(part) ? this.of(part) : this.kept(part);
     }
     return copy as Q;
   }

@@ -1,4 +1,5 @@
 /** Validates and freezes a user's plain data. Each object is inspected once. */
+import { type Fields, setField } from "./values/packed.ts";
 
 /** A mistake in a protocol or its bounds: the message says where, and what to do. */
 export class ProtocolError extends Error {
@@ -68,7 +69,7 @@ export function deepFreeze(value: unknown, where: string, above: readonly object
     throw new NotPlainError(`${where} is a list with gaps`);
   const inside = [...above, value];
   for (const name of names) {
-    const field = (value as Readonly<Record<string, unknown>>)[name];
+    const field = (value as Fields)[name];
     if (typeof field === "string" || Number.isFinite(field)) continue;
     deepFreeze(field, isList ? `${where}[${name}]` : `${where}.${name}`, inside);
   }
@@ -88,12 +89,13 @@ export function copyOf(value: unknown, names: readonly string[]): unknown {
     for (let i = 0; i < value.length; i++) items.push(copyOf(value[i], names));
     return items;
   }
-  const isSet = names.length > 0 && Object.keys(value).every((name) => names.includes(name));
-  const copy: Record<string, unknown> = isSet
-    ? Object.fromEntries(Object.entries(value).reverse())
-    : { ...value };
-  for (const name in copy) {
-    if (typeof copy[name] === "object") copy[name] = copyOf(copy[name], names);
+  const keys = Object.keys(value);
+  if (keys.every((key) => names.includes(key))) keys.reverse();
+  const copy: Record<string, unknown> = {};
+  for (const key of keys) {
+    const field = copyOf((value as Fields)[key], names);
+    if (key === "__proto__") setField(copy, key, field);
+    else copy[key] = field;
   }
   return copy;
 }
