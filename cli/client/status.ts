@@ -6,6 +6,7 @@ import { returningNames } from "../../shell/participation/names.ts";
 import { expiryWarning } from "../../shell/transport/certificates.ts";
 import { bytesText } from "../common/bytes.ts";
 import { EXIT } from "../common/exit-codes.ts";
+import { withCommands } from "../common/member-text.ts";
 import { tableLines } from "../common/table.ts";
 import { type ClientContext, clientCommand, type Output } from "./client-command.ts";
 import { type ClusterStatus, clusterStatus, type ServerStatus } from "./cluster-status.ts";
@@ -72,14 +73,14 @@ function warningsOf(
   if (status.removedAt !== null) {
     return [`${id} ${removalText(status)}`];
   }
-  if (status.trouble !== undefined) return [`${id} takes no part: ${status.trouble}`];
+  if (status.trouble !== undefined) return [`${id} takes no part: ${withCommands(status.trouble)}`];
   if (status.awaits !== undefined) return [awaitingBootstrapText(id, status.awaits)];
   if ([...voters, ...outgoingVoters, ...learners].includes(id)) return [];
   return [`${id} is not a member: add it with quorate members add, or stop it`];
 }
 
 function alarmsOf({ id, status }: ServerStatus): readonly string[] {
-  return (status?.alarms ?? []).map((alarm) => `${id} raises an alarm: ${alarm}`);
+  return (status?.alarms ?? []).map((alarm) => `${id} raises an alarm: ${withCommands(alarm)}`);
 }
 
 function expiryOf({ id, status }: ServerStatus): readonly string[] {

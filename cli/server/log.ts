@@ -1,5 +1,6 @@
 /** The log of a server: one line an event, for people or for programs. */
 import type { LogFields, Logger, LogLevel } from "../../shell/interfaces/log.ts";
+import { withCommands } from "../common/member-text.ts";
 import { writeLog } from "../common/process-exit.ts";
 
 /** The forms of a log. */
@@ -16,7 +17,8 @@ export function lineLogger(
   format: LogFormat,
   write: (line: string) => void = (line) => writeLog(process.stderr, line),
 ): Logger {
-  const at = (level: LogLevel) => (message: string, fields: object) => {
+  const at = (level: LogLevel) => (text: string, fields: object) => {
+    const message = withCommands(text);
     const time = new Date().toISOString();
     const line =
       format === "json"

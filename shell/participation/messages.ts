@@ -30,8 +30,7 @@ export function replaceAdvice(server: string): string {
 }
 
 function returnCall(id: ServerId): string {
-  const call = `call replaceMember("${id}", "${id}", address) on a member`;
-  return `${call}, or run quorate members replace ${id}`;
+  return `call replaceMember("${id}", "${id}", address) on a member`;
 }
 
 /** For a server that may be on an empty directory already. */
