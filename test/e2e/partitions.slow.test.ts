@@ -31,12 +31,12 @@ async function survives(prefix: readonly string[], network: string): Promise<voi
   const [program = "", ...words] = [...prefix, process.execPath, SCENARIO, network, folder];
   const child = spawn(program, words, { env, stdio: ["ignore", "pipe", "pipe"] });
   onTestFinished(() => void child.kill("SIGKILL"));
-  // Shown where the test fails.
+  let output = "";
   for (const stream of [child.stdout, child.stderr]) {
-    stream.on("data", (piece: Buffer) => console.log(piece.toString().trimEnd()));
+    stream.on("data", (piece: Buffer) => (output += piece));
   }
   const [code] = await once(child, "close");
-  expect(code).toBe(0);
+  expect(code, output).toBe(0);
   const journals = IDS.map((id) => join(folder, "journals", id));
   const clients = ["--history", join(folder, "history.jsonl"), "--model", "key-value"];
   const audit = await quorate(["audit", ...journals, ...clients]);

@@ -8,6 +8,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
+import { kernelDefaults } from "../../../shell/runtime/make-server.ts";
 import { Load, leaderOf, request } from "../load.ts";
 import { Namespaces } from "./namespaces.ts";
 import { IDS, type Link, type Network } from "./network.ts";
@@ -164,8 +165,10 @@ class Scenario {
     say(`${leader} leads, and ${behind} is cut off`);
     this.#set([...sentBy(behind), ...sentTo(behind)], "silent");
     const { lastIndex } = await this.#status(behind);
-    // More than one piece of a snapshot.
-    for (let at = 0; at < 20; at++) await this.#puts(`large.${at}`, "x".repeat(20_000));
+    // More than one piece of a snapshot. And more messages than the leader may have in flight,
+    // because TCP delivers those when the link returns.
+    const puts = 2 * (kernelDefaults.maxInFlight as number);
+    for (let at = 0; at < puts; at++) await this.#puts(`large.${at}`, "x".repeat(4_000));
     for (const id of IDS.filter((it) => it !== behind)) {
       const url = `${this.#url(id)}/v1/snapshot`;
       const reply = await request("POST", url, {}, TOKEN);
