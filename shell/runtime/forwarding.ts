@@ -6,7 +6,7 @@
 import { deserialize, serialize } from "node:v8";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import type * as Fiber from "effect/Fiber";
+import * as Fiber from "effect/Fiber";
 import { identity } from "effect/Function";
 import * as Option from "effect/Option";
 import * as Schema from "effect/Schema";
@@ -249,22 +249,36 @@ export class RoutePoll {
 
   /** Gives `check` the route at each tick, until its result is not null. */
   until<A>(route: Effect.Effect<Route>, check: (now: Route) => A | null): Effect.Effect<A> {
+    return Effect.flip(this.unless(route, check, Effect.never));
+  }
+
+  /** `effect`, unless `check` gives an error first. `Effect.race` would cost a second fiber. */
+  unless<A, E, F>(
+    route: Effect.Effect<Route>,
+    check: (now: Route) => F | null,
+    effect: Effect.Effect<A, E>,
+  ): Effect.Effect<A, E | F> {
     return Effect.withFiber(({ context }) =>
-      Effect.callback<A>((resume) => {
-        const poll = this.#polls.get(route) ?? this.#begin(route, Effect.runForkWith(context));
-        const leave = (): void => {
-          if (!poll.waiters.delete(waiter) || poll.waiters.size > 0) return;
-          this.#polls.delete(route);
-          poll.fiber.interruptUnsafe();
-        };
+      Effect.callback<A, E | F>((resume) => {
+        const fork = Effect.runForkWith(context);
+        const fiber = fork(effect);
+        const interrupt = Fiber.interrupt(fiber);
+        const poll = this.#polls.get(route) ?? this.#begin(route, fork);
         const waiter: Waiter = (now) => {
-          const result = Exit.map(now, check);
-          if (Exit.isSuccess(result) && result.value === null) return;
-          leave();
-          resume(result as Exit.Exit<A>);
+          const error = Exit.map(now, check);
+          if (Exit.isSuccess(error) && error.value === null) return;
+          resume(Effect.andThen(interrupt, Effect.flip(error as Exit.Exit<F>)));
         };
         poll.waiters.add(waiter);
-        return Effect.sync(leave);
+        fiber.addObserver((exit) => {
+          poll.waiters.delete(waiter);
+          if (poll.waiters.size === 0) {
+            this.#polls.delete(route);
+            poll.fiber.interruptUnsafe();
+          }
+          resume(exit);
+        });
+        return interrupt;
       }),
     );
   }
@@ -308,13 +322,14 @@ export function askLeader(
   leaderId: ServerId,
   request: unknown,
 ): Effect.Effect<unknown, TransportError | OutcomeUnknown> {
-  const asked = Effect.mapError(peers.ask(leaderId, request), (error) =>
-    error instanceof NotServed ? new Unanswered({ message: error.message }) : error,
+  const asked = Effect.suspend(() =>
+    poll.unless(route, lossOf(leaderId), peers.ask(leaderId, request)),
   );
-  const lost = Effect.suspend(() => whenLost(route, leaderId));
-  return Effect.tapError(Effect.raceFirst(asked, lost), (error) =>
-    error instanceof Dismissed ? whenReplaced(route, leaderId) : Effect.void,
-  );
+  return Effect.catch(asked, (error) => {
+    if (error instanceof NotServed) return Effect.fail(new Unanswered({ message: error.message }));
+    const wait = error instanceof Dismissed ? whenReplaced(route, leaderId) : Effect.void;
+    return Effect.andThen(wait, Effect.fail<TransportError | OutcomeUnknown>(error));
+  });
 }
 
 /** A busy follower may learn that its leader stops before it learns of the next. */
@@ -326,14 +341,13 @@ function whenReplaced(route: Effect.Effect<Route>, asked: ServerId): Effect.Effe
   });
 }
 
-function whenLost(
-  route: Effect.Effect<Route>,
-  asked: ServerId,
-): Effect.Effect<never, OutcomeUnknown> {
+/** The check, for each tick of the poll, whether the leader `asked` can no longer answer. */
+function lossOf(asked: ServerId): (now: Route) => OutcomeUnknown | null {
   let replacedMs = 0;
   let leaderlessMs = 0;
-  const lost = poll.until(route, ({ leaderId, role, silentLeader }) => {
-    if (role === "stopped") return `the server stopped before ${nameOf(asked)} answered`;
+  return ({ leaderId, role, silentLeader }) => {
+    if (role === "stopped")
+      return new OutcomeUnknown({ message: `the server stopped before ${nameOf(asked)} answered` });
     if (leaderId === asked) {
       replacedMs = 0;
       leaderlessMs = 0;
@@ -341,9 +355,9 @@ function whenLost(
     else replacedMs += POLL_MS;
     const mayAnswer = replacedMs < GRACE_MS && leaderlessMs < LEADERLESS_MS;
     if (mayAnswer && silentLeader !== asked) return null;
-    return `the leader ${nameOf(asked)} was lost before it answered`;
-  });
-  return Effect.flatMap(lost, (message) => Effect.fail(new OutcomeUnknown({ message })));
+    const message = `the leader ${nameOf(asked)} was lost before it answered`;
+    return new OutcomeUnknown({ message });
+  };
 }
 
 const HANDOVER_POLL_MS = 10;

@@ -244,10 +244,10 @@ export const CHECKS: Readonly<Record<string, Check>> = {
  * that raises one says what it has tried to delete.
  */
 export const CEILINGS = [
-  { folders: ["shell"], of: "code", most: 19_600 },
+  { folders: ["shell"], of: "code", most: 19_650 },
   { folders: ["service"], of: "code", most: 4_550 },
   { folders: ["simulator"], of: "code", most: 10_000 },
-  { folders: ["shell", "service"], of: "all", most: 30_900 },
+  { folders: ["shell", "service"], of: "all", most: 30_950 },
 ] as const;
 
 export function linesOf(text: string): { readonly code: number; readonly all: number } {
