@@ -1,7 +1,10 @@
 /** Operational endpoints: health and readiness probes, metrics, and the API description. */
 import * as Effect from "effect/Effect";
+import type { Route } from "../../shell/interfaces/internals.ts";
 import type { RunningServer } from "../../shell/interfaces/server.ts";
 import { metricsOf } from "../../shell/metrics/server-metrics.ts";
+import { unfinishedReturnText } from "../../shell/participation/messages.ts";
+import { nameOf, returningNames } from "../../shell/participation/names.ts";
 import { PROTOCOL_VERSION } from "../../shell/transport/frames.ts";
 import { VERSION } from "../../shell/version.ts";
 import { clusterPage } from "./cluster-page.ts";
@@ -24,7 +27,7 @@ export const systemHandlers: Handlers<typeof operations.system> = {
       const leaderless = status.leaderId === null ? "no leader is known" : null;
       const detail = context.server.inner.whyNot("ready")?.message ?? leaderless;
       if (detail !== null) return Effect.fail(new Problem({ code: "not-ready", detail }));
-      return Effect.as(context.upToDate, done);
+      return Effect.andThen(context.upToDate, Effect.flatMap(context.server.inner.route, isBack));
     }),
   version: () => Effect.succeed({ version: VERSION, protocol: PROTOCOL_VERSION }),
   metrics: (context) => {
@@ -38,6 +41,14 @@ export const systemHandlers: Handlers<typeof operations.system> = {
   openapi: () => Effect.sync(openApi),
   docs: () => Effect.sync(documentPage),
 };
+
+/** Or an orchestrator would take the next voter away, and with it the majority. */
+function isBack({ id, configuration }: Route): Answer<typeof done> {
+  const isHalfWay =
+    configuration.learners.includes(id) && returningNames(configuration).includes(nameOf(id));
+  if (!isHalfWay) return Effect.succeed(done);
+  return Effect.fail(new Problem({ code: "not-ready", detail: unfinishedReturnText(nameOf(id)) }));
+}
 
 function health({ server, stopped }: ApiContext): Answer<typeof done> {
   return Effect.suspend(() => {
