@@ -1,7 +1,7 @@
 /** Which membership calls make sense, and which ids the names in a call stand for. */
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
 import type { Driver } from "../driver/driver.ts";
-import { expectedName, isName, namesIn } from "../driver/request-batcher.ts";
+import { expectedName, isName, memberIds } from "../driver/request-batcher.ts";
 import type { AddressBook } from "../identity/address-book.ts";
 import type { MemberOptions } from "../interfaces/server.ts";
 import type { Transport } from "../interfaces/services.ts";
@@ -88,7 +88,7 @@ export function withIds<S, R>(
 ): Change {
   const { admission, fitness, requests } = parts.driver;
   const { kind, id: name, address = "", isAdded } = change;
-  const all = namesIn(members);
+  const all = memberIds(members);
   const old = change.old && (idsOf(change.old, all)[0] ?? change.old);
   if (name === undefined) return { ...change, old };
   const ids = idsOf(name, all);
@@ -117,7 +117,7 @@ function returnErrorOf<S, R>(
   const { admission, route } = driver;
   if (admission === undefined || admission.refusesLaterIds(route.id))
     return `${id} was a member before: with this storage and transport, use another name`;
-  const earlier = namesIn(members).filter(
+  const earlier = memberIds(members).filter(
     (it) => nameOf(it) !== nameOf(id) && admission.refusesLaterIds(it),
   );
   if (earlier.length === 0 && admission.clusterId !== undefined) return null;
@@ -164,7 +164,7 @@ export function conflictOf<S, R>(
   // The attempt waits for such a server to fall silent.
   if (present && isReturn) return null;
   if (present) return `${id} is a member already, at ${present}: moveMember changes its address`;
-  const other = namesIn(members).find(
+  const other = memberIds(members).find(
     (it) => it !== old && nameOf(it) !== nameOf(id) && isAt(parts, it, address),
   );
   const isTaken = other !== undefined && transport.canonicalAddress && !mayShareAddress;

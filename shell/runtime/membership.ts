@@ -8,7 +8,7 @@ import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
 import { afterAttempt } from "../../state-machine/retry-rule.ts";
-import { namesIn } from "../driver/request-batcher.ts";
+import { memberIds } from "../driver/request-batcher.ts";
 import { refused } from "../driver/requests.ts";
 import { type IdentityRecord, recordCommand, recordOf } from "../identity/record.ts";
 import { FifoSemaphore } from "../interfaces/fifo-semaphore.ts";
@@ -16,6 +16,7 @@ import {
   type MemberChange,
   type MemberOptions,
   type Membership,
+  type MembersWanted,
   NotLeader,
   OutcomeUnknown,
   type Refused,
@@ -114,7 +115,7 @@ const repeated = Effect.fnUntraced(function* <S, R>(
       ? performance.now() - since >= ms
       : performance.now() - startedAt >= waitMs;
   let [answeredAt, progressAt, silentAt] = [startedAt, startedAt, Infinity];
-  let [position, isAdded, isInDoubt] = [0, false, false];
+  let [position, goal, isAdded, isInDoubt] = [0, Infinity, false, false];
   for (; ; yield* Effect.sleep(RETRY_MS)) {
     const result = yield* Effect.result(attempt({ ...change, isAdded }));
     let error: RequestError;
@@ -122,7 +123,10 @@ const repeated = Effect.fnUntraced(function* <S, R>(
       const lag = result.success;
       if (lag === null) return;
       answeredAt = performance.now();
-      const reached = lag.isUnchanged ? 0 : lag.matchIndex + (lag.appliedIndex ?? 0);
+      // Later entries do not help a learner that has caught up and still cannot serve.
+      if (flawIn(lag) && !lag.isUnchanged) goal = Math.min(goal, lag.lastIndex);
+      const indexes = lag.isUnchanged ? [] : [lag.matchIndex, lag.appliedIndex ?? 0];
+      const reached = indexes.reduce((sum, index) => sum + Math.min(index, goal), 0);
       if (reached > position || lag.takesSnapshot) progressAt = answeredAt;
       position = Math.max(position, reached);
       isAdded ||= change.kind !== "promote" && !lag.isUnchanged;
@@ -167,9 +171,13 @@ function isOwnRemoval({ id, old, learner }: Change, own: Status): boolean {
   );
 }
 
+function flawIn({ reason, detail }: Lag): string | undefined {
+  return reason === "not-caught-up" ? detail : undefined;
+}
+
 function lagText({ id, address, old }: Change, lag: Lag): string {
   const has = `has ${lag.matchIndex} of ${lag.lastIndex} entries so far`;
-  const unfit = lag.reason === "not-caught-up" ? lag.detail : undefined;
+  const unfit = flawIn(lag);
   const voter = old && old !== id ? `, and ${old} a voter` : "";
   const stays = `it stays a learner, which is sent the log${voter}`;
   const look = `see that ${id} runs, is reached at ${address} and reaches the others`;
@@ -183,51 +191,66 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
   parts: MembershipParts<S, R>,
   asked: Change,
 ): Effect.fn.Return<Lag | null, RequestError> {
-  const { driver, ask, addresses } = parts;
+  const { driver, addresses } = parts;
   const members = yield* committedMembers(parts);
   const inputError = inputErrorOf(parts, asked);
-  const change = inputError === null ? withIds(parts, asked, members) : asked;
-  const error = inputError ?? conflictOf(parts, change, members);
+  const named = inputError === null ? withIds(parts, asked, members) : asked;
+  const error = inputError ?? conflictOf(parts, named, members);
   if (error !== null) return yield* refused("malformed", driver.route, error);
-  const { kind, id, address, old, learner, isAdded } = change;
   const isReturn = asked.old === asked.id;
   // A return takes the place of a silent server, so force could only hide that it has failed.
-  const force = change.force === true && !isReturn;
-  const { voters, learners } = members;
-  const become = (voters: readonly ServerId[], learners: readonly ServerId[]): MemberChange =>
-    changeMembers(driver, { voters, learners, force }, parts.electionTimeout, (wanted) =>
-      ask((answer) => ({ kind: "propose-configuration", ...wanted, basedOn: members, answer })),
-    );
-  const hasOtherName = (it: ServerId): boolean => nameOf(it) !== asked.id;
-  if (id !== undefined && address !== undefined) {
-    const isNew = !isMember(members, id);
-    if (!isNew && isReturn && !isAt(parts, id, address)) {
-      const detail = `${id} still runs at ${addresses.addressOf(id)}: stop that server first`;
-      return { ...lagOf(parts, id, { reason: "malformed", detail }), isUnchanged: true };
-    }
-    const isKnown = isAdded || addresses.replicated(id) === address;
-    if (!isKnown) yield* replicate(parts, members, id, address);
-    if (isNew) {
-      const added = become(voters, [...learners.filter(hasOtherName), id]);
-      yield* isKnown ? added : Effect.mapError(added, inDoubt(`the address of ${id} was stored`));
-      if (learner && old === undefined) return null;
-      const rest = attemptAt(parts, { ...asked, isAdded: true });
-      return yield* Effect.mapError(rest, inDoubt(`${id} was added as a learner`));
-    }
+  const change = { ...named, force: named.force === true && !isReturn };
+  const { id, address, old, learner, isAdded, force } = change;
+  const finished = finish(parts, members, change, isReturn);
+  if (id === undefined || address === undefined) return yield* finished;
+  const isNew = !isMember(members, id);
+  if (!isNew && isReturn && !isAt(parts, id, address)) {
+    const detail = `${id} still runs at ${addresses.addressOf(id)}: stop that server first`;
+    return { ...lagOf(parts, id, { reason: "malformed", detail }), isUnchanged: true };
   }
+  const isKnown = isAdded || addresses.replicated(id) === address;
+  if (!isKnown) yield* replicate(parts, members, id, address);
+  if (!isNew) return yield* finished;
+  const learners = [...members.learners.filter((it) => nameOf(it) !== asked.id), id];
+  const added = become(parts, members, { voters: members.voters, learners, force });
+  yield* isKnown ? added : Effect.mapError(added, inDoubt(`the address of ${id} was stored`));
+  if (learner && old === undefined) return null;
+  const rest = attemptAt(parts, { ...asked, isAdded: true });
+  return yield* Effect.mapError(rest, inDoubt(`${id} was added as a learner`));
+});
+
+function become<S, R>(
+  { driver, ask, electionTimeout }: MembershipParts<S, R>,
+  basedOn: Configuration,
+  wanted: MembersWanted,
+): MemberChange {
+  return changeMembers(driver, wanted, electionTimeout, (members) =>
+    ask((answer) => ({ kind: "propose-configuration", ...members, basedOn, answer })),
+  );
+}
+
+/** Once `id` is a member: promotes it, and removes `old`. */
+const finish = Effect.fnUntraced(function* <S, R>(
+  parts: MembershipParts<S, R>,
+  members: Configuration,
+  { kind, id, old, learner, force = false }: Change,
+  isReturn: boolean,
+): Effect.fn.Return<Lag | null, RequestError> {
+  const { voters, learners } = members;
   const voter = kind === "move" || learner ? undefined : id;
   // A voter takes the place of the other directory of its name.
   const stays = (it: ServerId): boolean =>
-    nameOf(it) !== nameOf(old ?? null) && (voter === undefined || it === voter || hasOtherName(it));
+    nameOf(it) !== nameOf(old ?? null) && (it === voter || nameOf(it) !== nameOf(voter ?? null));
   const promoted = learners.filter((it) => it === voter);
-  const changed = become(
-    [...voters.filter(stays), ...promoted],
-    learners.filter((it) => stays(it) && it !== voter),
-  );
+  const changed = become(parts, members, {
+    voters: [...voters.filter(stays), ...promoted],
+    learners: learners.filter((it) => stays(it) && it !== voter),
+    force,
+  });
   if (voter === undefined || promoted.length === 0) {
     const isChecked = id !== undefined && !force && (id === voter || isReturn);
     const lag = isChecked ? yield* whyNotServing(parts, id) : null;
-    if (lag === null && !namesIn(members).every(stays)) yield* changed;
+    if (lag === null && !memberIds(members).every(stays)) yield* changed;
     return lag;
   }
   return yield* Effect.catch(Effect.as(changed, null), (error) => {
@@ -298,7 +321,7 @@ function replicate<S, R>(
   if (driver.mayMisreadRecords) {
     return refused("not-ready", driver.route, "all members must run release 0.2.0 or a later one");
   }
-  const configured = namesIn(members)
+  const configured = memberIds(members)
     .filter((it) => book.replicated(it) === undefined)
     .map((it) => [it, book.addressOf(it) ?? ""] as const)
     .filter(([, list]) => list.split(",").every((it) => canonical(transport, it) !== null));

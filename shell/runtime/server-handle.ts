@@ -2,7 +2,7 @@ import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { Driver } from "../driver/driver.ts";
-import { namesIn } from "../driver/request-batcher.ts";
+import { memberIds } from "../driver/request-batcher.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
 import type { Subscriptions } from "../driver/subscriptions.ts";
 import {
@@ -79,7 +79,7 @@ export function serverOf<S, R>(
     subscribe: (options) => subscriptions.stream(options),
     changeMembers: (wanted) =>
       Effect.suspend(() =>
-        changeMembers(driver, withIds(wanted, driver), electionTimeout, (members) =>
+        changeMembers(driver, idsWanted(wanted, driver), electionTimeout, (members) =>
           ask((answer) => ({ kind: "propose-configuration", ...members, answer })),
         ),
       ),
@@ -112,14 +112,14 @@ function statusWithNames(status: Status): Status {
 }
 
 function idsIn({ configuration }: Route, name: ServerId): readonly ServerId[] {
-  return idsOf(name, namesIn(configuration));
+  return idsOf(name, memberIds(configuration));
 }
 
 /**
  * Of two ids with one name, the earlier is the voter. If only one is to stay, it is the one that
  * answers. What is no array is rejected later.
  */
-function withIds<S, R>(wanted: MembersWanted, { route, fitness }: Driver<S, R>): MembersWanted {
+function idsWanted<S, R>(wanted: MembersWanted, { route, fitness }: Driver<S, R>): MembersWanted {
   const { voters, learners, force = false } = wanted;
   if (!Array.isArray(voters) || !Array.isArray(learners)) return wanted;
   const learnerOf = (name: ServerId): ServerId => idsIn(route, name).at(-1) ?? name;

@@ -1,7 +1,7 @@
 /** The operator's procedures that change the members. Each goes on until it is committed. */
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import type { Chance } from "../../lib/tables/chance.ts";
-import { namesIn } from "../../shell/driver/request-batcher.ts";
+import { memberIds } from "../../shell/driver/request-batcher.ts";
 import type { CallOptions, MembersWanted } from "../../shell/index.ts";
 import { idsOf, nameOf } from "../../shell/participation/names.ts";
 import { changeMembers, takeSnapshot } from "./calls.ts";
@@ -153,7 +153,7 @@ export function* bringBack(site: Site, computer: Computer, chance: Chance, leave
   const { stage, log } = site;
   const { id, volume: old } = computer;
   const learner = site.members.learners.includes(id);
-  const before = namesIn(log.membersAt(log.lastIndex));
+  const before = memberIds(log.membersAt(log.lastIndex));
   computer.isReturning = true;
   site.blame(computer, { kind: computer.mistake?.kind ?? "disk", noticedAt: stage.now });
   site.mistakes.set("disk", stage.now);
@@ -167,7 +167,7 @@ export function* bringBack(site: Site, computer: Computer, chance: Chance, leave
   const work = (it: Server, options: CallOptions) =>
     it.replaceMember(id, id, site.addressOf(id), { ...options, learner });
   const isDone = (): boolean => {
-    const ids = idsOf(id, namesIn(log.membersAt(log.lastIndex)));
+    const ids = idsOf(id, memberIds(log.membersAt(log.lastIndex)));
     return ids.length === 1 && !before.includes(ids[0] as ServerId);
   };
   const crash = function* (): Script {
