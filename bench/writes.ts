@@ -13,7 +13,8 @@
  *   --rounds N      4 unless given
  *   --starts N      repeats all with new processes; 1 unless given. Two clusters of the same code
  *                   can differ by a tenth for as long as they run, so a small gap needs several
- *   --seconds N     of one round; 2 unless given
+ *   --seconds N     of one round; 2 unless given. Where the machine's speed wavers, many rounds of
+ *                   0.25 give steadier ratios. wrk rounds it up to whole seconds
  *   --warm-up N     writes at each load before the rounds; 20,000 unless given. V8 goes on
  *                   compiling for about 15,000 lone writes, which take a third longer until then
  *
@@ -399,7 +400,7 @@ const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
 if (
   positionals.length !== 1 ||
   parts.length === 0 ||
-  ![rounds, starts, seconds, warmUpWrites, rate].every(isCount) ||
+  ![rounds, starts, Math.ceil(seconds), warmUpWrites, rate].every(isCount) ||
   !Object.values(delays).every((it) => Number.isFinite(it) && it >= 0)
 ) {
   const flags =

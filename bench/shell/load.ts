@@ -71,7 +71,7 @@ export async function runLoad(
 ): Promise<Point> {
   const script = join(place, "load.lua");
   writeFileSync(script, luaScript(template, run.keys));
-  const counts = ["-t", "1", "-c", String(run.inFlight), "-d", `${run.seconds}s`];
+  const counts = ["-t", "1", "-c", String(run.inFlight), "-d", `${Math.ceil(run.seconds)}s`];
   const child = start("wrk", [...counts, "--timeout", "10s", "-s", script, url], {
     stdio: ["ignore", "pipe", "inherit"],
   });
