@@ -79,7 +79,13 @@ function openFunction(e: Constructor, scope: Scope, c: Context): ActionBody {
     spread(all, argument, frame);
   };
   const body: ActionBody = { routine, after: routine.allocate(), changes: [], enter, act: null };
-  body.act = compileBody(e.value, { ...inside, ...opening(c, meaning, body) }, body);
+  const functions = [...(c.functions ?? []), e];
+  const finish = (): CompiledAction =>
+    compileBody(e.value, { ...inside, ...opening(c, meaning, body), functions }, body);
+  // Each ENABLED of another instance opens it anew, so only its arguments end such a recursion.
+  const isReopened = e.self !== undefined && functions.filter((it) => it === e).length > 2;
+  if (isReopened) body.finish = finish;
+  else body.act = finish();
   return body;
 }
 
@@ -150,6 +156,7 @@ function call(
   // A frame of the routine around the body's own.
   const hops = c.routine.depth - routine.depth + 1;
   return (frame) => {
+    body.act ??= body.finish?.() ?? null;
     const inner = routine.frame(frameAt(frame, hops));
     enter(inner, given, frame);
     inner[after] = () => then(frame);

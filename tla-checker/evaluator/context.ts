@@ -47,6 +47,8 @@ export interface Context {
   readonly probe?: Probe;
   /** The bodies of functions and RECURSIVE operators that this stands in, as actions. */
   readonly opened?: ReadonlyMap<object, ActionBody>;
+  /** The constructors of all such functions, also those outside an ENABLED. */
+  readonly functions?: readonly Expression[];
 }
 
 /** A body that is compiled, or being compiled: its own applications inside it come back to it. */
@@ -59,6 +61,8 @@ export interface ActionBody {
   /** Fills the slots of a new frame: `from` is the frame that the arguments are evaluated in. */
   readonly enter: (inner: Frame, given: readonly Evaluate[], from: Frame) => void;
   act: CompiledAction | null;
+  /** Compiles `act`, where that waits for the first call. */
+  finish?: () => CompiledAction;
 }
 
 export function compile(e: Expression, c: Context): Evaluate {
