@@ -102,7 +102,12 @@ export const directoryFaults: readonly Fault[] = [
       // What it says of this damage is no false alarm.
       if (outcome.kind === "refused") server.hasOwnData = false;
       const heal = async (): Promise<void> => {
-        if (outcome.kind === "refused" || isMachine) await cluster.replace(server);
+        if (outcome.kind === "well" && !isMachine) return;
+        // Alarms that name it are excused from now on, so such a name must not return.
+        if (isMachine || !cluster.mayNamesReturn) return void (await cluster.replace(server));
+        await server.kill();
+        rmSync(server.disk.data, { recursive: true });
+        await cluster.bringBack(server);
       };
       const end = outcome.kind === "well" ? "changes nothing" : `refused: ${outcome.why}`;
       return { what: `${server.id}: ${done}: ${end}`, heal };
@@ -116,7 +121,7 @@ export const directoryFaults: readonly Fault[] = [
       await server.kill();
       rmSync(server.disk.data, { recursive: true });
       const why = await isRefused(cluster, server, "an empty directory under its old name");
-      const keepsName = random.below(3) > 0 && !cluster.servers.some((it) => it.runsEarlier);
+      const keepsName = random.below(3) > 0 && cluster.mayNamesReturn;
       return {
         what: `${server.id}, ${keepsName ? "which returns" : "for good"}: ${why}`,
         heal: async () => void (await cluster[keepsName ? "bringBack" : "replace"](server)),
