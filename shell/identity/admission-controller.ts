@@ -31,6 +31,7 @@ import { removalText } from "../interfaces/server.ts";
 import type { IdentityStore, PeerAdmission } from "../interfaces/services.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import { awaitingBootstrapText, unjoined } from "../participation/messages.ts";
+import { numberOf } from "../participation/names.ts";
 import { type Fact, factOf } from "../participation/participation.ts";
 import {
   afterContradiction,
@@ -268,8 +269,11 @@ export class AdmissionController implements PeerAdmission {
     const before = { ...this.#self, data: this.#host.own() };
     const hasTwin = this.#encounters.hasTwin(id, presented);
     const { next, refusal } = meet(before, { ...presented, id, hasWelcomed, mayBeLate, hasTwin });
-    // A connection from before this server got its id is no cause for alarm.
-    if (before.blank === null && receiverOf(before, presented) !== before.id) return refusal;
+    // A connection from before this server got its id is no cause for alarm. Nor is one for a later
+    // id, from a peer that talks to this one too: the name may be half way back.
+    const receiver = receiverOf(before, presented);
+    const isReplaced = numberOf(receiver) > numberOf(before.id) && !this.#encounters.hasMet(id);
+    if (before.blank === null && receiver !== before.id && !isReplaced) return refusal;
     // A learner that is not bound yet is about to take `id`.
     const isTaken = refusal !== null || isVoter(before.configuration, id);
     this.#encounters.noteVacancy(id, isTaken && presented.identity?.awaitsId === true);

@@ -115,8 +115,9 @@ export function meet(self: Admission, peer: Peer): Meeting {
   const id = receiverOf(self, peer);
   if (id === self.id) return meetAsItself(self, peer);
   if (self.blank === null || nameOf(id) !== self.id) {
-    const reason = `${peer.id} expects another data directory of ${self.id}`;
-    return { next: self, refusal: { reason, isFinal: false } };
+    const what = `${peer.id} expects another data directory of ${self.id}`;
+    const message = `${what}: start it with that one; if it is lost, ${returnAdvice(self.id)}`;
+    return { next: self, refusal: refusalOf({ code: "wrong-directory", message }) };
   }
   // A blank server takes a later id of its name, exactly if a newcomer with that id would join.
   const blank = { bootstrapMembers: [], bootstrapHash: "", met: {}, isTooLate: true };

@@ -2,6 +2,7 @@
 import type { LogIndex, ServerId } from "../../kernel/index.ts";
 import type { Credentials, DataIdentity, PeerRefusal } from "../interfaces/identity.ts";
 import type { Diagnosis } from "../participation/codes.ts";
+import { idsOf, nameOf } from "../participation/names.ts";
 import { isPastOf } from "./lineage.ts";
 
 export interface Admitted {
@@ -109,8 +110,18 @@ export class Encounters {
     return this.#admitted.get(id) === "earlier";
   }
 
-  /** Why `id` is refused, unless it has lost data: then this server is not in doubt. */
-  disputeWith(id: ServerId): Diagnosis | undefined {
+  hasMet(id: ServerId): boolean {
+    return this.#admitted.has(id) || this.#refused.has(id);
+  }
+
+  /** Why `member` is refused, unless it has lost data: then this server is not in doubt. */
+  disputeWith(member: ServerId): Diagnosis | undefined {
+    if (this.#refused.size === 0) return undefined;
+    // A foreign or old directory does not know the ids of names that have returned.
+    const latest = idsOf(nameOf(member), [...this.#refused.keys(), ...this.#admitted.keys()]).at(
+      -1,
+    );
+    const id = this.hasMet(member) ? member : (latest ?? member);
     const refused = this.#refused.get(id);
     if (refused?.isFinal !== false || this.#admitted.has(id)) return undefined;
     return { message: refused.reason, code: refused.code };

@@ -198,3 +198,24 @@ it("a storage and transport with which no name can return say so", async () => {
   const replaced = n1.replaceMember("n3", "n3", "here", { waitMs: 2000 });
   await expect(replaced).rejects.toThrow("use another name");
 });
+
+it.each([
+  ["foreign", ["n2"]],
+  ["foreign", THREE],
+  ["n1", THREE],
+])("a server on the disk %s says that it is wrong, once %j have returned", async (disk, ids) => {
+  const site = await Site.serving(THREE);
+  const foreign = await Site.serving(THREE);
+  await foreign.stop();
+  foreign.copy("n1", site.path("foreign"));
+  for (const id of ids) {
+    await site.start([id], { disk: `second-${id}` });
+    await bringBack(site, id, id === "n1" ? "n2" : "n1");
+  }
+  await site.serves();
+  await site.start(["n1"], { disk });
+  expect(await site.troubleOf("n1")).toContain("[wrong-directory]");
+  await site.serves(["n2", "n3"]);
+  await site.start(["n1"], { disk: ids === THREE ? "second-n1" : "n1" });
+  expect(await site.serves()).toBeGreaterThan(0);
+});
