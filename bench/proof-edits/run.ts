@@ -35,7 +35,8 @@ export function decide(edit: ProofEdit): { verdict: string; summary: string } {
   const args = [join(ROOT, "cli/main.ts"), "prove", "--json", "--quiet", "--workers", "1"];
   for (const it of FOLDERS) args.push(`--${it}`, join(copy, it));
   for (const it of cases) args.push("--case", it);
-  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  const options = { encoding: "utf8", maxBuffer: Infinity } as const;
+  const { stdout, stderr } = spawnSync(process.execPath, args, options);
   const proof = JSON.parse(stdout || "{}");
   if (proof.verdict === undefined) throw new Error(`${name}: no verdict: ${stdout}${stderr}`);
   return proof;

@@ -51,14 +51,17 @@ export async function proveLemma(prover: Prover, title: string, lemma: Lemma): P
   const task = { prover, lemma, replay: await replayOf(lemma, prover.sources) };
   if (open.length === 0) return { ...result, ...judgeWitnesses(task) };
   const most = SEARCH_ATTEMPTS * prover.steps;
-  const budget = { left: most };
-  const refutation = refute(task, budget);
+  const [budget, second] = [{ left: most }, { left: most }];
+  // The other clauses may use up a budget. A loop's invariant is named after its clause.
+  const words = open.flatMap(({ label }) => label.match(/\b[a-z]+[A-Z]\w*/g) ?? []);
+  const isNamesake = (label: string): boolean => words.some((it) => label.endsWith(` ${it}`));
+  const refutation = refute(task, budget, () => true) ?? refute(task, second, isNamesake);
   return {
     ...result,
     verdict: refutation === null ? "unknown" : "refuted",
     open: open.map(({ label }) => label),
     refutation,
-    lostSteps: spent.lostSteps + most - budget.left,
+    lostSteps: spent.lostSteps + 2 * most - budget.left - second.left,
   };
 }
 
@@ -120,13 +123,18 @@ function callOf(lemma: Lemma, args: PlainArguments): Refutation["call"] {
   return { name: "lemma", lemma: nameOf(lemma.proves), args };
 }
 
-function refute(task: Task, budget: Budget): Refutation | null {
+function refute(
+  task: Task,
+  budget: Budget,
+  isTried: (label: string) => boolean,
+): Refutation | null {
   const { prover, lemma, replay } = task;
   for (const size of SIZES) {
     const explored = budget.left > 0 ? unrolled(task, size) : null;
     if (explored === null) continue;
     const { run } = explored;
-    const wishes = run.conditions.map((it) => toBreak(run, it));
+    const wishes = run.conditions.filter((it) => isTried(it.label)).map((it) => toBreak(run, it));
+    if (wishes.length === 0) continue;
     const options = { size, steps: prover.steps / 4, seed: prover.seed, budget };
     const found = findInputs(prover.z3, run, wishes, options, (model): Refutation | null => {
       const args = argumentsIn(task, explored, model);
