@@ -45,12 +45,17 @@ export class Fitness<S, R> {
     if (id === options.config.id || !this.#reports(id)) return null;
     const { health = "sound", confirmed = 0 } = this.#monitor.heard(id)?.report ?? {};
     if (health !== "sound") return `the state machine of ${id} has stopped or diverged`;
-    const hasReturns = otherMembers(configurationOf(state), id).some(isLaterId);
-    if (hasReturns && options.admission?.refusesLaterIds(id))
+    if (this.isTooOld(id))
       return `${id} must run release 0.5.0 or a later one, because a name has returned`;
     const added = state.configurations.find((it) => isMember(it.configuration, id))?.index ?? 0;
     if (confirmed >= added) return null;
     return `${id} has applied ${confirmed} entries, and needs ${added} to serve`;
+  }
+
+  isTooOld(id: ServerId): boolean {
+    const { state, options } = this.#shared;
+    const hasReturns = otherMembers(configurationOf(state), id).some(isLaterId);
+    return hasReturns && options.admission?.refusesLaterIds(id) === true;
   }
 
   /** Why a new voter of `change` cannot serve. Null also if the kernel has a reason of its own. */

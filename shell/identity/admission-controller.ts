@@ -269,11 +269,7 @@ export class AdmissionController implements PeerAdmission {
     const before = { ...this.#self, data: this.#host.own() };
     const hasTwin = this.#encounters.hasTwin(id, presented);
     const { next, refusal } = meet(before, { ...presented, id, hasWelcomed, mayBeLate, hasTwin });
-    // A connection from before this server got its id is no cause for alarm. Nor is one for a later
-    // id, from a peer that talks to this one too: the name may be half way back.
-    const receiver = receiverOf(before, presented);
-    const isReplaced = numberOf(receiver) > numberOf(before.id) && !this.#encounters.hasMet(id);
-    if (before.blank === null && receiver !== before.id && !isReplaced) return refusal;
+    if (this.#isMisdirected(id, presented)) return refusal;
     // A learner that is not bound yet is about to take `id`.
     const isTaken = refusal !== null || isVoter(before.configuration, id);
     this.#encounters.noteVacancy(id, isTaken && presented.identity?.awaitsId === true);
@@ -395,6 +391,18 @@ export class AdmissionController implements PeerAdmission {
     const record = { id: known ?? data.run, incarnations: Object.fromEntries(unbound) };
     const isFirstAfterRestore = cluster === undefined && backup !== undefined;
     return isFirstAfterRestore ? { ...record, floor: floorAt(this.#host.wallClock()) } : record;
+  }
+
+  /**
+   * Whether credentials are for another id of this name, and no cause for alarm. The peer may lag
+   * behind a return, or talk to both ids while the name is half way back.
+   */
+  #isMisdirected(peer: ServerId, presented: Credentials): boolean {
+    const { id, blank } = this.#self;
+    const receiver = receiverOf(this.#self, presented);
+    if (blank !== null || receiver === id) return false;
+    const isForeign = (presented.identity?.cluster?.id ?? this.clusterId) !== this.clusterId;
+    return this.#encounters.isSettled(peer) || (numberOf(receiver) < numberOf(id) && !isForeign);
   }
 
   #confirmSnapshot(peer: ServerId, { identity }: Credentials): void {

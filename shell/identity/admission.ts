@@ -117,7 +117,8 @@ export function meet(self: Admission, peer: Peer): Meeting {
   if (self.blank === null || nameOf(id) !== self.id) {
     const what = `${peer.id} expects another data directory of ${self.id}`;
     const message = `${what}: start it with that one; if it is lost, ${returnAdvice(self.id)}`;
-    return { next: self, refusal: refusalOf({ code: "wrong-directory", message }) };
+    const why = detectForeignPeer(self, peer) ?? ({ code: "wrong-directory", message } as const);
+    return { next: self, refusal: refusalOf(why) };
   }
   // A blank server takes a later id of its name, exactly if a newcomer with that id would join.
   const blank = { bootstrapMembers: [], bootstrapHash: "", met: {}, isTooLate: true };

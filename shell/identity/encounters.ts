@@ -110,18 +110,16 @@ export class Encounters {
     return this.#admitted.get(id) === "earlier";
   }
 
-  hasMet(id: ServerId): boolean {
-    return this.#admitted.has(id) || this.#refused.has(id);
+  /** Whether it was admitted, or is known to have lost data. */
+  isSettled(id: ServerId): boolean {
+    return this.#admitted.has(id) || this.#refused.get(id)?.isFinal === true;
   }
 
   /** Why `member` is refused, unless it has lost data: then this server is not in doubt. */
   disputeWith(member: ServerId): Diagnosis | undefined {
-    if (this.#refused.size === 0) return undefined;
     // A foreign or old directory does not know the ids of names that have returned.
-    const latest = idsOf(nameOf(member), [...this.#refused.keys(), ...this.#admitted.keys()]).at(
-      -1,
-    );
-    const id = this.hasMet(member) ? member : (latest ?? member);
+    const met = idsOf(nameOf(member), [...this.#refused.keys(), ...this.#admitted.keys()]);
+    const id = met.includes(member) ? member : (met.at(-1) ?? member);
     const refused = this.#refused.get(id);
     if (refused?.isFinal !== false || this.#admitted.has(id)) return undefined;
     return { message: refused.reason, code: refused.code };

@@ -115,7 +115,7 @@ const repeated = Effect.fnUntraced(function* <S, R>(
       ? performance.now() - since >= ms
       : performance.now() - startedAt >= waitMs;
   let [answeredAt, progressAt, silentAt] = [startedAt, startedAt, Infinity];
-  let [position, goal, isAdded, isInDoubt] = [0, Infinity, false, false];
+  let [position, enough, isAdded, isInDoubt] = [0, Infinity, false, false];
   for (; ; yield* Effect.sleep(RETRY_MS)) {
     const result = yield* Effect.result(attempt({ ...change, isAdded }));
     let error: RequestError;
@@ -123,10 +123,10 @@ const repeated = Effect.fnUntraced(function* <S, R>(
       const lag = result.success;
       if (lag === null) return;
       answeredAt = performance.now();
-      // Later entries do not help a learner that has caught up and still cannot serve.
-      if (flawIn(lag) && !lag.isUnchanged) goal = Math.min(goal, lag.lastIndex);
-      const indexes = lag.isUnchanged ? [] : [lag.matchIndex, lag.appliedIndex ?? 0];
-      const reached = indexes.reduce((sum, index) => sum + Math.min(index, goal), 0);
+      // A learner that has caught up and cannot serve gets no closer by storing more.
+      if (flawIn(lag) && !lag.isUnchanged) enough = Math.min(enough, lag.matchIndex);
+      const stored = Math.min(lag.matchIndex, enough);
+      const reached = lag.isUnchanged ? 0 : stored + (lag.appliedIndex ?? 0);
       if (reached > position || lag.takesSnapshot) progressAt = answeredAt;
       position = Math.max(position, reached);
       isAdded ||= change.kind !== "promote" && !lag.isUnchanged;
@@ -268,7 +268,9 @@ function lagOf<S, R>(
   const peer = peers.find((it) => it.id === id);
   const { matchIndex = 0, appliedIndex = 0, hasDiverged = false } = peer ?? {};
   const takesSnapshot = peer !== undefined && driver.requests.timeouts.takesSnapshot(peer);
-  const progress = { matchIndex, appliedIndex, lastIndex, takesSnapshot, hasDiverged };
+  // No entry that it applies can make up for its release.
+  const applied = driver.fitness.isTooOld(id) ? {} : { appliedIndex };
+  const progress = { matchIndex, ...applied, lastIndex, takesSnapshot, hasDiverged };
   const why = hasDiverged ? driver.fitness.flawOf(id) : null;
   if (why !== null) return { reason: "not-caught-up", detail: nameOf(why), ...progress };
   return { reason, ...(detail && { detail }), ...progress };

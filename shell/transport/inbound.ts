@@ -246,9 +246,10 @@ export class Inbound {
     }
     const { peerCheck, timeouts } = this.settings;
     const own = peerCheck.ownId(id) ?? hello.to;
+    // It is refused below, but may show that this server has the wrong directory.
+    if (own !== hello.to && own !== (hello.identity?.receiver ?? id))
+      peerCheck.greeted(hello.from, hello);
     if (numberOf(own) < numberOf(hello.to)) {
-      // So that its status says so too.
-      if (hello.identity?.receiver === hello.to) peerCheck.greeted(hello.from, hello);
       const advice = "start it with its latest one, or with an empty one";
       const why = `${id} runs on a data directory that was replaced: ${advice}`;
       return { kind: "receiver", why, code: "wrong-directory" };

@@ -1,10 +1,11 @@
 /** A name returns only once no member runs 0.4.0, which could not talk to it. */
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import * as today from "../../shell/index.ts";
 import { owned, sum } from "../shell/embed/servers.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
+import { until } from "../tools/until.ts";
 import { exportSources } from "./clone.ts";
 
 const folder = suiteFolder();
@@ -34,6 +35,17 @@ it("the call names the member to upgrade, and 0.4.0 then refuses the directories
   await (await start(today, "n2")).ready();
   await n1.replaceMember("n3", "n3", members.n3);
   expect(await empty.session().propose("1")).toBe(2);
+
+  // A newcomer of 0.4.0 applies each write, but cannot become a voter. So the call must end.
+  const n4 = await address();
+  const joining = { id: "n4", cluster: "c", members: { ...members, n4 }, machine: sum, logger };
+  owned(await earlier.startServer({ ...joining, join: true, dataDir: join(folder, "n4") }));
+  await n1.addMember("n4", n4, { learner: true });
+  await until(() => n1.status().peers.find(({ id }) => id === "n4")?.appliedIndex);
+  const writes = setInterval(() => n1.propose("0").catch(() => {}), 200);
+  onTestFinished(() => clearInterval(writes));
+  await expect(n1.promoteMember("n4")).rejects.toThrow();
+  expect(n1.status().configuration.learners).toEqual(["n4"]);
   await n1.crash();
   await expect(start(earlier, "n1")).rejects.toThrow("[wrong-release]");
 });

@@ -21,13 +21,10 @@ function addMember(appliedAt: (attempt: number) => number) {
   return Effect.runPromise(members.addMember("n4", "here"));
 }
 
-it("the call waits for a learner that applies its log slowly", async () => {
-  await expect(addMember((attempt) => attempt)).resolves.toBeUndefined();
+it.each([1, 900])("the call waits for a learner that applies %i of 1,000 entries", async (rate) => {
+  await expect(addMember((attempt) => rate * attempt)).resolves.toBeUndefined();
 });
 
-it.each([
-  ["applies nothing", () => 0],
-  ["applies all, but stays unfit", (attempt: number) => 1000 * attempt],
-])("the call gives up on a learner that stores each entry and %s", async (_, appliedAt) => {
-  await expect(addMember(appliedAt)).rejects.toThrow("n4 cannot serve: it stays a learner");
+it("the call gives up on a learner that stores each entry, and gets no further", async () => {
+  await expect(addMember(() => 0)).rejects.toThrow("n4 cannot serve: it stays a learner");
 });

@@ -219,3 +219,20 @@ it.each([
   await site.start(["n1"], { disk: ids === THREE ? "second-n1" : "n1" });
   expect(await site.serves()).toBeGreaterThan(0);
 });
+
+it("a foreign disk whose names have returned casts no doubt on the healthy servers", async () => {
+  const [site, foreign] = [await Site.serving(THREE), await Site.serving(THREE)];
+  for (const id of THREE) {
+    await foreign.start([id], { disk: `second-${id}` });
+    await bringBack(foreign, id, id === "n1" ? "n2" : "n1");
+  }
+  await foreign.serves();
+  await foreign.stop();
+  foreign.copy("second-n2", site.path("foreign"));
+  // Its addresses are this site's, as those of a pod would be.
+  site.edit("foreign", ({ addresses, ...rest }) => rest);
+  await site.start(["n2"], { disk: "foreign" });
+  expect(await site.troubleOf("n2")).toContain("different clusters");
+  expect(await site.alarmOf("n1", "runs as n2")).toContain("different clusters");
+  expect(await site.serves(["n1", "n3"])).toBeGreaterThan(0);
+});
