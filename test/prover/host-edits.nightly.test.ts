@@ -68,7 +68,8 @@ it.each<Edit>([
   [
     "a flush hands out one effect",
     "takes flush",
-    "queueWaitsForAWrite",
+    // It reads the write that `queueWaitsForAWrite` puts at the head of the queue.
+    "host/passing.ts",
     "barrier",
     "count < sizeOf(queue)",
     "count < Math.min(sizeOf(queue), 1)",
@@ -156,7 +157,7 @@ it.each<Edit>([
   [
     "a joint change forgets its commit",
     "takes flush",
-    "changeKnowsItsCommit",
+    "answersAChange",
     "change",
     "change.isCommitted || ",
     "",
