@@ -44,7 +44,7 @@ it("the call names the member to upgrade, and 0.4.0 then refuses the directories
   await until(() => n1.status().peers.find(({ id }) => id === "n4")?.appliedIndex);
   const writes = setInterval(() => n1.propose("0").catch(() => {}), 200);
   onTestFinished(() => clearInterval(writes));
-  await expect(n1.promoteMember("n4")).rejects.toThrow();
+  await expect(n1.promoteMember("n4")).rejects.toThrow("n4 must run release 0.5.0");
   expect(n1.status().configuration.learners).toEqual(["n4"]);
   await n1.crash();
   await expect(start(earlier, "n1")).rejects.toThrow("[wrong-release]");

@@ -4,7 +4,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFailed, onTestFinished } from "vitest";
 import { quorate } from "../cli/run.ts";
 import { newFolder } from "../tools/folders.ts";
 import { UNSHARE } from "./partitions/namespaces.ts";
@@ -35,8 +35,9 @@ async function survives(prefix: readonly string[], network: string): Promise<voi
   for (const stream of [child.stdout, child.stderr]) {
     stream.on("data", (piece: Buffer) => (output += piece));
   }
+  onTestFailed(() => console.error(output));
   const [code] = await once(child, "close");
-  expect(code, output).toBe(0);
+  expect(code).toBe(0);
   const journals = IDS.map((id) => join(folder, "journals", id));
   const clients = ["--history", join(folder, "history.jsonl"), "--model", "key-value"];
   const audit = await quorate(["audit", ...journals, ...clients]);
