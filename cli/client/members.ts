@@ -76,7 +76,7 @@ async function change(
     if (known === undefined)
       throw new UsageError(`replace: ${first} is not a member: expected ID ID=HOST:PORT@URL`);
     await client.members.replace(first, known, { force });
-    return `${first} is a voter, and serves`;
+    return `${first} is back, and serves`;
   }
   const expected = EXPECTED.get(action ?? "");
   if (expected === undefined) {
@@ -104,7 +104,7 @@ async function change(
       return `${first} is no longer a member: stop it`;
     default:
       await members.replace(first, memberOf(second as string), { force });
-      if (memberOf(second as string).id === first) return `${first} is a voter, and serves`;
+      if (memberOf(second as string).id === first) return `${first} is back, and serves`;
       return (
         `${memberOf(second as string).id} is a voter now, ` +
         `and ${first} is no longer a member: stop it`

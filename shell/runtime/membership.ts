@@ -214,7 +214,7 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
   const learners = [...members.learners.filter((it) => nameOf(it) !== asked.id), id];
   const added = become(parts, members, { voters: members.voters, learners, force });
   yield* isKnown ? added : Effect.mapError(added, inDoubt(`the address of ${id} was stored`));
-  if (learner && old === undefined) return null;
+  if (learner && asked.old === undefined) return null;
   const rest = attemptAt(parts, { ...asked, isAdded: true });
   return yield* Effect.mapError(rest, inDoubt(`${id} was added as a learner`));
 });
@@ -233,7 +233,7 @@ function become<S, R>(
 const finish = Effect.fnUntraced(function* <S, R>(
   parts: MembershipParts<S, R>,
   members: Configuration,
-  { kind, id, old, learner, force = false }: Change,
+  { kind, id, old, learner, force = false, isAdded }: Change,
   isReturn: boolean,
 ): Effect.fn.Return<Lag | null, RequestError> {
   const { voters, learners } = members;
@@ -251,7 +251,7 @@ const finish = Effect.fnUntraced(function* <S, R>(
     const isChecked = id !== undefined && !force && (id === voter || isReturn);
     const lag = isChecked ? yield* whyNotServing(parts, id) : null;
     if (lag === null && !memberIds(members).every(stays)) yield* changed;
-    return lag;
+    return lag && { ...lag, isUnchanged: !(isAdded && learner) };
   }
   return yield* Effect.catch(Effect.as(changed, null), (error) => {
     const isLag = error._tag === "Refused" && ["silent", "not-caught-up"].includes(error.reason);
@@ -291,7 +291,7 @@ const whyNotServing = Effect.fnUntraced(function* <S, R>(
   const detail = hasSpoken() ? fitness.flawOf(id) : `${id} is a member, but is silent: ${advice}`;
   if (detail === null) return null;
   const reason = hasSpoken() ? "not-caught-up" : "silent";
-  return { ...lagOf(parts, id, { reason, detail }), isUnchanged: true };
+  return lagOf(parts, id, { reason, detail });
 });
 
 /** No failure is definite after something was `done`. */

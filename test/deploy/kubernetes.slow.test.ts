@@ -53,7 +53,15 @@ it("grows, shrinks, grows, loses each volume and restarts, under writes", {
     expect(await set.passes("livenessProbe", pod)).toBe(true);
     expect(await set.passes("readinessProbe", pod)).toBe(false);
   };
-  const grow = async () => {
+  const loseVolume = async (pod: number) => {
+    await set.stop([pod], "SIGKILL");
+    set.deleteVolume(pod);
+    await set.start([pod]);
+    await until(() => set.pods.get(pod)?.said.join().includes(`members replace quorate-${pod}`));
+    await waits(pod);
+    expect(await members("replace", `quorate-${pod}`)).toBe(`quorate-${pod} is back, and serves\n`);
+  };
+  const grow = async (unlucky?: number) => {
     await set.start(LATER);
     for (const pod of LATER) {
       await waits(pod);
@@ -61,6 +69,11 @@ it("grows, shrinks, grows, loses each volume and restarts, under writes", {
         "add",
         set.here(`quorate-${pod}=quorate-${pod}.quorate-peers:9101@${urlOf(pod)}`),
       );
+      if (pod === unlucky) {
+        await set.untilPass("readinessProbe", [pod]);
+        await loseVolume(pod);
+        expect((await client.members.list()).learners).toEqual([`quorate-${pod}`]);
+      }
       await members("promote", `quorate-${pod}`);
     }
     await set.untilPass("readinessProbe", ALL);
@@ -84,16 +97,9 @@ it("grows, shrinks, grows, loses each volume and restarts, under writes", {
   for (const pod of LATER) await members("remove", `quorate-${pod}`);
   await set.stop(LATER, "SIGTERM");
   for (const pod of LATER) set.deleteVolume(pod);
-  await grow();
+  await grow(LATER[0]);
   for (const pod of ALL) {
-    await set.stop([pod], "SIGKILL");
-    set.deleteVolume(pod);
-    await set.start([pod]);
-    await until(() => set.pods.get(pod)?.said.join().includes(`members replace quorate-${pod}`));
-    await waits(pod);
-    expect(await members("replace", `quorate-${pod}`)).toBe(
-      `quorate-${pod} is a voter, and serves\n`,
-    );
+    await loseVolume(pod);
     await set.untilPass("readinessProbe", ALL);
   }
   await set.stop(ALL, "SIGTERM");

@@ -94,6 +94,24 @@ it.each(["n3", "third"])("half way back, the server gets the disk %s", async (di
   expect(await membersOf(site)).toEqual([THREE, []]);
 });
 
+it("the return of a learner succeeds only once it serves", async () => {
+  const machine = { ...sum, version: 1 };
+  const site = await Site.serving(THREE, { machine });
+  const n1 = site.server("n1");
+  await until(() => n1.status().machineVersion === 1);
+  await site.atLeader((it) => it.changeMembers({ voters: ["n1", "n2"], learners: ["n3"] }));
+  const replace = () => n1.replaceMember("n3", "n3", at(site, "n3"), { learner: true });
+  await site.start(["n3"], { disk: "second", machine: sum });
+  await expect(replace()).rejects.toMatchObject({
+    _tag: "OutcomeUnknown",
+    message: expect.stringContaining("the state machine of n3 has stopped"),
+  });
+  await site.start(["n3"], { disk: "third", machine });
+  await replace();
+  expect(site.server("n3").stale()).toBeGreaterThan(0);
+  expect(await membersOf(site)).toEqual([["n1", "n2"], ["n3"]]);
+});
+
 it("a replaced directory stays out", async () => {
   const site = await Site.serving(THREE);
   await site.start(["n3"], { disk: "second" });
