@@ -150,13 +150,12 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
     const force = yield* forceOf(request);
     const member = yield* memberOf(request);
     const { id, peer } = member;
-    const { voters } = yield* leaderConfiguration(server);
     if (id === old) {
-      const how = { ...ONCE, force, learner: !voters.includes(id), waitMs: request.progressAfter };
-      yield* server.replaceMember(id, id, peer, how);
+      yield* server.replaceMember(id, id, peer, { ...ONCE, force, waitMs: request.progressAfter });
       yield* Effect.mapError(enter(server, member, force), inDoubt(`${id} is back`));
       return done;
     }
+    const { voters } = yield* leaderConfiguration(server);
     if (!voters.includes(old)) return yield* notFound(`${old} is not a voter`);
     yield* enter(server, member, force);
     const options = { ...ONCE, force, waitMs: Math.max(0, giveUpAt - performance.now()) };

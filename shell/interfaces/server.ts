@@ -220,6 +220,7 @@ export interface Membership<A = MemberChange, O = MemberOptions> {
   /**
    * As `addMember`, but the promotion also removes `old`, whose address the server may have. With
    * one name twice, it brings back a member that has lost its disk and runs on an empty directory.
+   * That member stays a voter or a learner, whatever the options say.
    */
   readonly replaceMember: (old: ServerId, id: ServerId, address: string, options?: O) => A;
   /** Replicates another address of a member, before or after it has moved there. */

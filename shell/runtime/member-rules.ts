@@ -94,9 +94,11 @@ export function withIds<S, R>(
   const ids = idsOf(name, all);
   const [first, latest] = [ids[0], ids.at(-1)];
   const used = [...all, ...requests.members.removed, ...(admission?.boundIds ?? [])];
-  if (idsOf(name, used).length === 0) return { ...change, old };
   const isReturn = change.old === name;
-  const kept = { ...change, id: latest ?? name, old: isReturn ? undefined : old };
+  if (idsOf(name, isReturn ? all : used).length === 0) return { ...change, old };
+  // A member returns in its own role. Force could only hide that its new directory has failed.
+  const back = { old: undefined, learner: idsOf(name, members.voters).length === 0, force: false };
+  const kept = { ...change, id: latest ?? name, old, ...(isReturn && back) };
   if (kind === "move" || kind === "promote") return kept;
   const renewed = { ...kept, id: nextId(name, used), isAdded: false };
   if (first === undefined || latest === undefined) return isAdded ? kept : renewed;

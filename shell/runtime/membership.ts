@@ -194,13 +194,11 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
   const { driver, addresses } = parts;
   const members = yield* committedMembers(parts);
   const inputError = inputErrorOf(parts, asked);
-  const named = inputError === null ? withIds(parts, asked, members) : asked;
-  const error = inputError ?? conflictOf(parts, named, members);
+  const change = inputError === null ? withIds(parts, asked, members) : asked;
+  const error = inputError ?? conflictOf(parts, change, members);
   if (error !== null) return yield* refused("malformed", driver.route, error);
   const isReturn = asked.old === asked.id;
-  // A return takes the place of a silent server, so force could only hide that it has failed.
-  const change = { ...named, force: named.force === true && !isReturn };
-  const { id, address, old, learner, isAdded, force } = change;
+  const { kind, id, address, learner, isAdded, force = false } = change;
   const finished = finish(parts, members, change, isReturn);
   if (id === undefined || address === undefined) return yield* finished;
   const isNew = !isMember(members, id);
@@ -214,7 +212,7 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
   const learners = [...members.learners.filter((it) => nameOf(it) !== asked.id), id];
   const added = become(parts, members, { voters: members.voters, learners, force });
   yield* isKnown ? added : Effect.mapError(added, inDoubt(`the address of ${id} was stored`));
-  if (learner && asked.old === undefined) return null;
+  if (learner && kind === "add") return null;
   const rest = attemptAt(parts, { ...asked, isAdded: true });
   return yield* Effect.mapError(rest, inDoubt(`${id} was added as a learner`));
 });

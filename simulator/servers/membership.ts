@@ -165,17 +165,20 @@ export function* bringBack(site: Site, computer: Computer, chance: Chance, leave
   computer.faults.skews = false;
   computer.start();
   const work = (it: Server, options: CallOptions) =>
-    it.replaceMember(id, id, site.addressOf(id), { ...options, learner });
+    leaves
+      ? it.addMember(id, site.addressOf(id), { ...options, learner })
+      : it.replaceMember(id, id, site.addressOf(id), options);
   const isDone = (): boolean => {
     const ids = idsOf(id, memberIds(log.membersAt(log.lastIndex)));
-    return ids.length === 1 && !before.includes(ids[0] as ServerId);
+    const hasItsRole = site.members.learners.includes(id) === learner;
+    return hasItsRole && ids.length === 1 && !before.includes(ids[0] as ServerId);
   };
   const crash = function* (): Script {
     yield chance.below(1000);
     stage.trace(`a server crashes while ${id} returns`, "crashes in a return");
     yield* chance.pick([computer, site.leader ?? computer]).downFor("lost", () => undefined);
   };
-  const calling = call(site, "replaceMember", id, work, isDone);
+  const calling = call(site, leaves ? "addMember" : "replaceMember", id, work, isDone);
   const scripts = [chance.happens(0.3) ? beside(site, computer, emptyVolume(), calling) : calling];
   yield* stage.together(chance.happens(0.5) ? [...scripts, crash()] : scripts);
   if (chance.happens(0.4)) {

@@ -94,13 +94,13 @@ it.each(["n3", "third"])("half way back, the server gets the disk %s", async (di
   expect(await membersOf(site)).toEqual([THREE, []]);
 });
 
-it("the return of a learner succeeds only once it serves", async () => {
+it("a learner returns as a learner, and only once it serves", async () => {
   const machine = { ...sum, version: 1 };
   const site = await Site.serving(THREE, { machine });
   const n1 = site.server("n1");
   await until(() => n1.status().machineVersion === 1);
   await site.atLeader((it) => it.changeMembers({ voters: ["n1", "n2"], learners: ["n3"] }));
-  const replace = () => n1.replaceMember("n3", "n3", at(site, "n3"), { learner: true });
+  const replace = () => bringBack(site, "n3");
   await site.start(["n3"], { disk: "second", machine: sum });
   await expect(replace()).rejects.toMatchObject({
     _tag: "OutcomeUnknown",
@@ -110,6 +110,16 @@ it("the return of a learner succeeds only once it serves", async () => {
   await replace();
   expect(site.server("n3").stale()).toBeGreaterThan(0);
   expect(await membersOf(site)).toEqual([["n1", "n2"], ["n3"]]);
+});
+
+it("a return does not undo a removal", async () => {
+  const site = await Site.serving(THREE);
+  await site.stop(["n3"]);
+  const refused = expect(bringBack(site, "n3")).rejects.toThrow("n3 is not a member");
+  await site.server("n2").removeMember("n3");
+  await site.start(["n3"], { disk: "second" });
+  await refused;
+  expect(await membersOf(site)).toEqual([["n1", "n2"], []]);
 });
 
 it("a replaced directory stays out", async () => {
@@ -182,12 +192,13 @@ it("a member that has skipped a removal with a snapshot does not use that id aga
   await expect(added).rejects.toThrow("n4 was removed");
 });
 
-it("with force too, a return succeeds only once the server serves", async () => {
+it.each(["force", "learner"])("with %s too, a voter returns, and serves", async (option) => {
   const site = await Site.serving(THREE);
   await lead(site, "n1");
   await site.start(["n3"], { disk: "second" });
-  await site.server("n1").replaceMember("n3", "n3", at(site, "n3"), { force: true });
+  await site.server("n1").replaceMember("n3", "n3", at(site, "n3"), { [option]: true });
   expect(site.server("n3").stale()).toBeGreaterThan(0);
+  expect(await membersOf(site)).toEqual([THREE, []]);
 });
 
 it("half way back, an alarm says so, and changeMembers promotes the new directory", async () => {
