@@ -60,6 +60,9 @@ export function* healthy(site: Site): Script {
   yield* commitNote(site);
   yield* succeed(site, "read", members, read);
   yield* site.stage.expect(() => {
+    // Half way back it serves reads, but its vote still belongs to the lost disk.
+    const returning = members().find(({ isReturning }) => isReturning);
+    if (returning) return `${returning.id} does not return`;
     const troubled = members().find(({ run }) => run?.status?.trouble);
     return troubled && `${troubled.id} says: ${troubled.run?.status?.trouble}`;
   });

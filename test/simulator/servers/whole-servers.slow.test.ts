@@ -95,6 +95,17 @@ it("a founder that has a log is not expected to notice other members", () => {
   expect(counts["skipped: other-members"]).toBe(1);
 });
 
+it("the operator takes no second voter away while the first is half way back", () => {
+  const kinds = ["damaged-file", "outage"] as const;
+  const incidents = kinds.map((kind) => ({ kind, at: 750, lasts: 100, pick: 1 }));
+  const plan = planWith(1, [], { orders: [], incidents });
+  const { finding, lines } = runPlan({ machine: counter }, plan);
+  expect(finding).toBeNull();
+  expect(lines.map(({ text }) => text).join("\n")).toMatch(
+    /the members are n1~directory:2, n2, n3\n.*until the others have served/s,
+  );
+});
+
 /** Loses a server during a change. Returns whether the learner had to lead after that. */
 function hasLearnerLed(seed: number, ...kinds: IncidentKind[]): boolean {
   const incidents = [...kinds, "lost-in-change" as const].map((kind) => ({
