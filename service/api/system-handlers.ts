@@ -3,8 +3,7 @@ import * as Effect from "effect/Effect";
 import type { Route } from "../../shell/interfaces/internals.ts";
 import type { RunningServer } from "../../shell/interfaces/server.ts";
 import { metricsOf } from "../../shell/metrics/server-metrics.ts";
-import { unfinishedReturnText } from "../../shell/participation/messages.ts";
-import { nameOf, returningNames } from "../../shell/participation/names.ts";
+import { whyNotBack } from "../../shell/participation/messages.ts";
 import { PROTOCOL_VERSION } from "../../shell/transport/frames.ts";
 import { VERSION } from "../../shell/version.ts";
 import { clusterPage } from "./cluster-page.ts";
@@ -42,12 +41,10 @@ export const systemHandlers: Handlers<typeof operations.system> = {
   docs: () => Effect.sync(documentPage),
 };
 
-/** Or an orchestrator would take the next voter away, and with it the majority. */
 function isBack({ id, configuration }: Route): Answer<typeof done> {
-  const isHalfWay =
-    configuration.learners.includes(id) && returningNames(configuration).includes(nameOf(id));
-  if (!isHalfWay) return Effect.succeed(done);
-  return Effect.fail(new Problem({ code: "not-ready", detail: unfinishedReturnText(nameOf(id)) }));
+  const detail = whyNotBack(id, configuration);
+  if (detail === null) return Effect.succeed(done);
+  return Effect.fail(new Problem({ code: "not-ready", detail }));
 }
 
 function health({ server, stopped }: ApiContext): Answer<typeof done> {

@@ -24,6 +24,7 @@ import {
   type Status,
   type Stopped,
 } from "../interfaces/server.ts";
+import { whyNotBack } from "../participation/messages.ts";
 import type { LeaderWork } from "./while-leader.ts";
 
 /** A method that takes `CallOptions` last. The first form keeps `commands.map(propose)` valid. */
@@ -42,6 +43,7 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   /**
    * Resolves when this server knows a leader and has applied all that was committed before. Rejects
    * with `Stopped` if the server stops before that. After five seconds, it warns for whom it waits.
+   * A voter that returns with an empty directory is ready once it votes again.
    */
   readonly ready: Abortable<[], void>;
   /** Returns the machine's response once the command is committed and applied. */
@@ -217,25 +219,23 @@ const POLL_INTERVAL = "10 millis";
 const PATIENCE_MS = 5000;
 
 /** A read is answered only when all that was committed before is applied. */
-function ready<S, R>(
+const ready = Effect.fnUntraced(function* <S, R>(
   server: InnerServer<S, R>,
   logger: Logger = warningLogger,
-): Effect.Effect<void, Stopped> {
+): Effect.fn.Return<void, Stopped> {
   const log = logFunctionOf(server.id, logger);
-  let warnAt = performance.now() + PATIENCE_MS;
-  const retry = (): Effect.Effect<void, Stopped> => {
-    if (performance.now() >= warnAt) {
-      warnAt = Number.POSITIVE_INFINITY;
-      log("warn", "not-ready", reasonOf(server), { code: server.inner.whyNot("ready")?.code });
-    }
-    return Effect.andThen(Effect.sleep(POLL_INTERVAL), attempt);
-  };
-  const attempt: Effect.Effect<void, Stopped> = server.read.pipe(
-    Effect.asVoid,
-    Effect.catchIf((error) => error._tag !== "Stopped", retry),
-  );
-  return attempt;
-}
+  for (let warnAt = performance.now() + PATIENCE_MS; ; yield* Effect.sleep(POLL_INTERVAL)) {
+    const read = yield* Effect.result(server.read);
+    if (read._tag === "Failure" && read.failure._tag === "Stopped") return yield* read.failure;
+    const { id, configuration } = yield* server.inner.route;
+    const why = whyNotBack(id, configuration);
+    if (read._tag === "Success" && why === null) return;
+    if (performance.now() < warnAt) continue;
+    warnAt = Number.POSITIVE_INFINITY;
+    const text = why === null ? reasonOf(server) : `is not ready: ${why}`;
+    log("warn", "not-ready", text, { code: server.inner.whyNot("ready")?.code });
+  }
+});
 
 function reasonOf<S, R>(server: InnerServer<S, R>): string {
   const { awaits = [], leaderId } = Effect.runSync(server.status);

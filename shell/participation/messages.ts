@@ -1,6 +1,7 @@
 /** The messages that several sources give, and the ways out that they name. */
 import type { Configuration, ServerId } from "../../kernel/index.ts";
 import type { Diagnosis } from "./codes.ts";
+import { nameOf, returningNames } from "./names.ts";
 
 /** For a blank server that waits for the bootstrap members in `awaits`. */
 export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[]): string {
@@ -36,6 +37,15 @@ function returnCall(id: ServerId): string {
 /** For a server that may be on an empty directory already. */
 export function returnAdvice(id: ServerId): string {
   return `replace ${id}: while it runs on an empty directory, ${returnCall(id)}; ${RESTORE}`;
+}
+
+/**
+ * Why a returning server is not ready before it votes; null for any other. An orchestrator would
+ * otherwise take the next voter away, and with it the majority.
+ */
+export function whyNotBack(id: ServerId, members: Configuration): string | null {
+  const isReturning = returningNames(members).includes(nameOf(id));
+  return isReturning && members.learners.includes(id) ? unfinishedReturnText(nameOf(id)) : null;
 }
 
 export function unfinishedReturnText(id: ServerId): string {

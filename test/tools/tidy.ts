@@ -244,8 +244,8 @@ export const CHECKS: Readonly<Record<string, Check>> = {
  * that raises one says what it has tried to delete.
  */
 export const CEILINGS = [
-  { folders: ["shell"], of: "code", most: 19_650 },
-  { folders: ["service"], of: "code", most: 4_550 },
+  { folders: ["shell"], of: "code", most: 19_654 },
+  { folders: ["service"], of: "code", most: 4_546 },
   { folders: ["simulator"], of: "code", most: 10_000 },
   { folders: ["shell", "service"], of: "all", most: 30_950 },
 ] as const;

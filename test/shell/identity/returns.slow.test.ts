@@ -201,7 +201,7 @@ it.each(["force", "learner"])("with %s too, a voter returns, and serves", async 
   expect(await membersOf(site)).toEqual([THREE, []]);
 });
 
-it("half way back, an alarm says so, and changeMembers promotes the new directory", async () => {
+it("half way back, it is not ready, an alarm says why, and changeMembers promotes it", async () => {
   const site = await Site.serving(THREE);
   const n1 = site.server("n1");
   await site.start(["n3"], { disk: "second" });
@@ -209,11 +209,13 @@ it("half way back, an alarm says so, and changeMembers promotes the new director
     await n1.addMember("n3", at(site, "n3"), { learner: true });
     return site.server("n3").stale() > 0;
   });
+  const ready = site.server("n3").ready();
   await lead(site, "n1");
-  await site.serves();
+  await until(() => site.log.some((it) => /is not ready: .* n3 does not vote yet/.test(it)));
   expect(successorsOf(n1.status()).map(({ id }) => id)).toEqual(["n2"]);
   await site.alarmOf("n1", "does not vote yet");
   await site.atLeader((it) => it.changeMembers({ voters: THREE, learners: [] }));
+  await ready;
   await site.stop(["n2"]);
   expect(await site.serves(["n1", "n3"])).toBeGreaterThan(0);
   expect(String(n1.status().alarms)).not.toContain("does not vote yet");
