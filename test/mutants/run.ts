@@ -69,6 +69,9 @@ class TestThread {
     try {
       [answer] = (await once(this.#worker, "message", cancellation)) as [Answer];
     } catch (error) {
+      // An endless loop may fill the heap first. But so might a check, so it counts as no kill.
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === "ERR_WORKER_OUT_OF_MEMORY") cancellation.abort(undecided);
       if (!cancellation.signal.aborted) throw error;
       answer = cancellation.signal.reason;
       // Only its end stops a thread that is in a loop.
