@@ -1,4 +1,5 @@
 /** Mutation testing of the kernel works. */
+import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { allMutations, diffOf, type Mutation, withMutation } from "./mutations.ts";
@@ -43,6 +44,16 @@ describe("the mutant tester", () => {
     const loop = { path: "kernel/heartbeat.ts", start: 0, end: 0, after: "for (;;) {}" };
     const [answer] = await answerTo(loop, { maxSilence: 3 });
     expect(answer?.killedBy?.fault).toBe("It does not end");
+  });
+
+  it("counts a mutant that fills the heap as a survivor, and goes on", () => {
+    const after = "for (const list = []; ; ) list.push(new Array(10_000).fill(0.5));";
+    const mutations = [{ path: "kernel/heartbeat.ts", start: 0, end: 0, after }, wrongMajority];
+    const program = `import("${new URL("./run.ts", import.meta.url)}").then(({ testAll }) =>
+      testAll(${JSON.stringify(mutations)}, { threads: 1, isThorough: false }, ({ answer }) =>
+        console.log(answer.killedBy ? "killed" : "survived")));`;
+    const args = ["--max-old-space-size=300", "--eval", program];
+    expect(`${execFileSync(process.execPath, args)}`).toBe("survived\nkilled\n");
   });
 
   it("gives up a mutant that takes too much work", async () => {
