@@ -214,7 +214,6 @@ function run<A, E>(
   return Effect.runPromise(Effect.raceFirst(request, aborted));
 }
 
-const POLL_INTERVAL = "10 millis";
 /** Servers that are started together find each other sooner. */
 const PATIENCE_MS = 5000;
 
@@ -224,14 +223,15 @@ const ready = Effect.fnUntraced(function* <S, R>(
   logger: Logger = warningLogger,
 ): Effect.fn.Return<void, Stopped> {
   const log = logFunctionOf(server.id, logger);
-  for (let warnAt = performance.now() + PATIENCE_MS; ; yield* Effect.sleep(POLL_INTERVAL)) {
+  const warnAt = performance.now() + PATIENCE_MS;
+  for (let hasWarned = false; ; yield* Effect.sleep(hasWarned ? "200 millis" : "10 millis")) {
     const read = yield* Effect.result(server.read);
     if (read._tag === "Failure" && read.failure._tag === "Stopped") return yield* read.failure;
     const { id, configuration } = yield* server.inner.route;
     const why = whyNotBack(id, configuration);
     if (read._tag === "Success" && why === null) return;
-    if (performance.now() < warnAt) continue;
-    warnAt = Number.POSITIVE_INFINITY;
+    if (hasWarned || performance.now() < warnAt) continue;
+    hasWarned = true;
     const text = why === null ? reasonOf(server) : `is not ready: ${why}`;
     log("warn", "not-ready", text, { code: server.inner.whyNot("ready")?.code });
   }
