@@ -72,9 +72,12 @@ async function change(
 ): Promise<string> {
   const [action, first, second] = words;
   if (action === "replace" && first !== undefined && second === undefined) {
-    const known = (await client.members.list()).addresses.find(({ id }) => id === first);
+    const { voters, learners, addresses } = await client.members.list();
+    if (![...voters, ...learners].includes(first))
+      throw new UsageError(`replace: ${first} is not a member: add it with quorate members add`);
+    const known = addresses.find(({ id }) => id === first);
     if (known === undefined)
-      throw new UsageError(`replace: ${first} is not a member: expected ID ID=HOST:PORT@URL`);
+      throw new UsageError(`replace: ${first} has no address: expected ID ID=HOST:PORT@URL`);
     await client.members.replace(first, known, { force });
     return `${first} is back, and serves`;
   }

@@ -138,7 +138,7 @@ export function conflictOf<S, R>(
   const wasRemoved = (it: ServerId): boolean => driver.requests.members.wasRemoved(it);
   if (old !== undefined && !isMember(members, old)) {
     const isDone = id === undefined || (learner ? learners : voters).includes(id);
-    if (!isDone || !wasRemoved(old)) return `${old} is not a member`;
+    if (!isDone || !wasRemoved(old)) return `${old} is not a member${id === old ? ": add it" : ""}`;
   } else if (old !== undefined && id !== undefined) {
     if (voters.includes(id)) return `${id} is a voter already: remove ${old} instead`;
     if (learners.includes(old) !== learner)

@@ -58,6 +58,7 @@ describe("a cluster from the command line", () => {
     expect(await ask("transfer", other)).toEqual([0, `${other} leads\n`]);
     expect((await ask("members"))[1]).toMatch(/n3 +voter/);
     expect((await ask("members", "promote", "n9"))[0]).toBe(4);
+    expect((await ask("members", "replace", "n9"))[1]).toContain("add it with quorate members add");
     const output = (why: string): string => `quorate transfer: ${why}\n`;
     expect(await ask("transfer", "n9")).toEqual([4, output("n9 is not a member (not-a-voter)")]);
     expect((await ask("transfer", other))[1]).toBe(

@@ -115,7 +115,7 @@ it("a learner returns as a learner, and only once it serves", async () => {
 it("a return does not undo a removal", async () => {
   const site = await Site.serving(THREE);
   await site.stop(["n3"]);
-  const refused = expect(bringBack(site, "n3")).rejects.toThrow("n3 is not a member");
+  const refused = expect(bringBack(site, "n3")).rejects.toThrow("n3 is not a member: add it");
   await site.server("n2").removeMember("n3");
   await site.start(["n3"], { disk: "second" });
   await refused;
@@ -212,6 +212,7 @@ it("half way back, it is not ready, an alarm says why, and changeMembers promote
   const ready = site.server("n3").ready();
   await lead(site, "n1");
   await until(() => site.log.some((it) => /is not ready: .* n3 does not vote yet/.test(it)));
+  await site.serves();
   expect(successorsOf(n1.status()).map(({ id }) => id)).toEqual(["n2"]);
   await site.alarmOf("n1", "does not vote yet");
   await site.atLeader((it) => it.changeMembers({ voters: THREE, learners: [] }));
