@@ -1,7 +1,7 @@
 /** The messages that several sources give, and the ways out that they name. */
 import type { Configuration, ServerId } from "../../kernel/index.ts";
 import type { Diagnosis } from "./codes.ts";
-import { nameOf, returningNames } from "./names.ts";
+import { idsOf, nameOf, numberOf } from "./names.ts";
 
 /** For a blank server that waits for the bootstrap members in `awaits`. */
 export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[]): string {
@@ -40,12 +40,12 @@ export function returnAdvice(id: ServerId): string {
 }
 
 /**
- * Why a returning server is not ready before it votes; null for any other. An orchestrator would
- * otherwise take the next voter away, and with it the majority.
+ * Why a server is not ready while its lost directory counts as a voter; null for any other. An
+ * orchestrator would otherwise take the next voter away, and with it the majority.
  */
 export function whyNotBack(id: ServerId, members: Configuration): string | null {
-  const isReturning = returningNames(members).includes(nameOf(id));
-  return isReturning && members.learners.includes(id) ? unfinishedReturnText(nameOf(id)) : null;
+  const [oldest = id] = idsOf(nameOf(id), [...members.voters, ...members.outgoingVoters]);
+  return numberOf(oldest) < numberOf(id) ? unfinishedReturnText(nameOf(id)) : null;
 }
 
 export function unfinishedReturnText(id: ServerId): string {
