@@ -26,7 +26,7 @@ import {
 } from "../interfaces/server.ts";
 import { ledgerCommand } from "../outcomes/ledger.ts";
 import { tagged } from "../participation/codes.ts";
-import { nameOf, withNames } from "../participation/names.ts";
+import { isLaterId, nameOf, withNames } from "../participation/names.ts";
 import { endingOf } from "./endings.ts";
 import type { LeaderCalls } from "./forwarding.ts";
 import {
@@ -48,7 +48,7 @@ interface Lag extends Pick<Refused, "reason" | "detail"> {
   /** Leaders before release 0.5.0 send none of these. */
   readonly appliedIndex?: number;
   readonly hasDiverged?: boolean;
-  /** The call has not made it a learner. */
+  /** Neither this call nor an unfinished return has made it a learner. */
   readonly isUnchanged?: boolean;
 }
 
@@ -249,7 +249,8 @@ const finish = Effect.fnUntraced(function* <S, R>(
     const isChecked = id !== undefined && !force && (id === voter || isReturn);
     const lag = isChecked ? yield* whyNotServing(parts, id) : null;
     if (lag === null && !memberIds(members).every(stays)) yield* changed;
-    return lag && { ...lag, isUnchanged: !(isAdded && learner) };
+    const isUnderWay = isAdded || (isChecked && isLaterId(id) && parts.driver.fitness.answers(id));
+    return lag && { ...lag, isUnchanged: !(isUnderWay && learner) };
   }
   return yield* Effect.catch(Effect.as(changed, null), (error) => {
     const isLag = error._tag === "Refused" && ["silent", "not-caught-up"].includes(error.reason);
@@ -271,7 +272,7 @@ function lagOf<S, R>(
   const progress = { matchIndex, ...applied, lastIndex, takesSnapshot, hasDiverged };
   const why = hasDiverged ? driver.fitness.flawOf(id) : null;
   if (why !== null) return { reason: "not-caught-up", detail: nameOf(why), ...progress };
-  return { reason, ...(detail && { detail }), ...progress };
+  return { reason, ...(detail && { detail: nameOf(detail) }), ...progress };
 }
 
 /** That it is a member already is not enough: it may have lost its disk a moment ago. */
@@ -288,8 +289,7 @@ const whyNotServing = Effect.fnUntraced(function* <S, R>(
   const advice = "start it, and read its status";
   const detail = hasSpoken() ? fitness.flawOf(id) : `${id} is a member, but is silent: ${advice}`;
   if (detail === null) return null;
-  const reason = hasSpoken() ? "not-caught-up" : "silent";
-  return lagOf(parts, id, { reason, detail });
+  return lagOf(parts, id, { reason: hasSpoken() ? "not-caught-up" : "silent", detail });
 });
 
 /** No failure is definite after something was `done`. */

@@ -3,6 +3,8 @@ import { readFileSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
 import { successorsOf } from "../../../shell/driver/health.ts";
 import { inspectStorage, LocalCluster } from "../../../shell/index.ts";
+import { whyNotBack } from "../../../shell/participation/messages.ts";
+import { nextId } from "../../../shell/participation/names.ts";
 import { quorate } from "../../cli/run.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
@@ -102,10 +104,13 @@ it("a learner returns as a learner, and only once it serves", async () => {
   await site.atLeader((it) => it.changeMembers({ voters: ["n1", "n2"], learners: ["n3"] }));
   const replace = () => bringBack(site, "n3");
   await site.start(["n3"], { disk: "second", machine: sum });
-  await expect(replace()).rejects.toMatchObject({
+  const unfinished = {
     _tag: "OutcomeUnknown",
     message: expect.stringContaining("the state machine of n3 has stopped"),
-  });
+  };
+  await expect(replace()).rejects.toMatchObject(unfinished);
+  // A second call takes up the same return, so it also waits as long as the learner gets further.
+  await expect(replace()).rejects.toMatchObject(unfinished);
   await site.start(["n3"], { disk: "third", machine });
   await replace();
   expect(site.server("n3").stale()).toBeGreaterThan(0);
@@ -220,6 +225,20 @@ it("half way back, it is not ready, an alarm says why, and changeMembers promote
   await site.stop(["n2"]);
   expect(await site.serves(["n1", "n3"])).toBeGreaterThan(0);
   expect(String(n1.status().alarms)).not.toContain("does not vote yet");
+});
+
+it("a returned server is ready only when the cluster can lose another voter", async () => {
+  const id = nextId("n3", THREE);
+  const joint = { voters: ["n1", "n2", id], outgoingVoters: THREE, learners: [] };
+  expect(whyNotBack("n1", joint)).toBeNull();
+  expect(whyNotBack(id, joint)).toContain("does not vote yet");
+  const site = await Site.serving(THREE);
+  await site.start(["n3"], { disk: "second" });
+  const back = bringBack(site, "n3");
+  await site.server("n3").ready();
+  await site.stop(["n2"]);
+  expect(await site.serves(["n1", "n3"])).toBeGreaterThan(0);
+  await back;
 });
 
 it("a storage and transport with which no name can return say so", async () => {
