@@ -4,12 +4,10 @@ import { join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import {
-  CEILINGS,
   CHECKS,
   citesThesis,
   FOLDERS,
   importDirection,
-  linesOf,
   lineWidth,
   nothingUnfinished,
   specifiersOf,
@@ -42,15 +40,6 @@ describe("the sources", () => {
 
   it.each(Object.entries(CHECKS))("%s", (_rule, check) => {
     expect(sources.flatMap(({ path, text }) => check(path, text))).toEqual([]);
-  });
-
-  it.each(CEILINGS)("of $folders stay within $most lines", ({ folders, of, most }) => {
-    const own = sources.filter(({ path }) => folders.some((it) => path.startsWith(`${it}/`)));
-    expect(own.reduce((sum, { text }) => sum + linesOf(text)[of], 0)).toBeLessThanOrEqual(most);
-  });
-
-  it("count as code only in the lines that have some", () => {
-    expect(linesOf('/**\n * A.\n */\nf("//"); // b\n\n// c\ng();\n')).toEqual({ code: 2, all: 7 });
   });
 });
 

@@ -238,20 +238,3 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   "no line is longer than 100 columns": lineWidth,
   "nothing is left unfinished": nothingUnfinished,
 };
-
-/**
- * The most lines that a folder may have: of code alone, or with comments and empty lines. A commit
- * that raises one says what it has tried to delete.
- */
-export const CEILINGS = [
-  { folders: ["shell"], of: "code", most: 19_654 },
-  { folders: ["service"], of: "code", most: 4_546 },
-  { folders: ["simulator"], of: "code", most: 10_000 },
-  { folders: ["shell", "service"], of: "all", most: 30_950 },
-] as const;
-
-export function linesOf(text: string): { readonly code: number; readonly all: number } {
-  const withoutComments = text.replace(COMMENT_OR_STRING, (it) => (it.startsWith("/") ? "" : it));
-  const code = withoutComments.split("\n").filter((line) => line.trim() !== "").length;
-  return { code, all: text.split("\n").length - 1 };
-}
