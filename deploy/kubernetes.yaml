@@ -67,7 +67,7 @@ spec:
                   matchLabels: { app: quorate }
       containers:
         - name: quorate
-          image: registry.example/quorate:0.5.0
+          image: registry.example/quorate:0.6.0
           args:
             - serve
             - --id=$(POD)

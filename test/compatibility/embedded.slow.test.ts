@@ -24,12 +24,14 @@ import {
 } from "./embedded-machines.ts";
 import { unpack } from "./fixtures.ts";
 import {
+  BEFORE_RETURNS,
   BEFORE_SEGMENTS,
   BEFORE_THE_LEDGER,
   BEFORE_VERDICTS,
   RELEASES,
   RELEASES_FOLDER,
 } from "./releases.ts";
+import { jobsOf, startThree } from "./return-fixtures.ts";
 import { LONG_NOTES, startPair, wrappedOptions } from "./session-fixtures.ts";
 import { today } from "./today.ts";
 
@@ -240,4 +242,23 @@ describe.concurrent.each(withSegments)("of release %s", (release) => {
     await using server = await shell.startServer(wrappedOptions(shell, machines, at(".")));
     await server.ready();
   });
+});
+
+const withReturns = RELEASES.filter((it) => !BEFORE_RETURNS.includes(it));
+
+describe.concurrent.each(withReturns)("of release %s", (release) => {
+  testsOn(release, "returned").for(["log", "snapshot"])(
+    "a name whose return is in the %s serves, and can return again",
+    async (name, { at }) => {
+      expect(readFileSync(at(`${name}/n3/peers.json`), "utf8")).toContain("n3~directory:2");
+      await using cluster = await startThree(shell, at(name));
+      for (const server of cluster.all()) {
+        expect(server.status().snapshotIndex > 0).toBe(name === "snapshot");
+        expect(await server.read()).toStrictEqual(jobsOf("before", "after"));
+      }
+      await cluster.replaceN3();
+      await cluster.servers.n3.session().propose("new");
+      expect(await cluster.servers.n3.read()).toStrictEqual(jobsOf("before", "after", "new"));
+    },
+  );
 });

@@ -20,6 +20,7 @@ import {
 import { writeEmbeddedFixtures, writeLaterFixtures } from "./embedded-fixtures.ts";
 import { checkWith, input, STALE_READ } from "./inputs.ts";
 import { recordPeers, shellOf } from "./peer-protocol.ts";
+import { writeReturnFixtures } from "./return-fixtures.ts";
 import { writeSessionFixtures } from "./session-fixtures.ts";
 
 /** The keys in every data directory and backup. Revisions up to 4 are in the snapshot. */
@@ -48,6 +49,7 @@ export const SEARCH = [
 ];
 export const SIMULATE = ["simulate", "--bug=log-not-written"];
 export const REGISTER = ["check", input("register.mjs")];
+export const SMT_CASE = "sessions: a server's table makes room";
 export const LEASE_PROMISE = 1500;
 
 function mapFiles(
@@ -187,6 +189,10 @@ export async function writeFixtures(checkout: Checkout, commands: string[], fold
   await writePlanWithIncidents(checkout, at("incidents.json"));
   if (!existsSync(join(checkout.root, "shell/storage/segment-log.ts"))) return;
   await writeSessionFixtures(checkout, folder);
+  if (!commands.includes("quorate prove --confirm: value")) return;
+  await writeReturnFixtures(checkout, folder);
+  await output(checkout, ["prove", "--case", SMT_CASE, "--smt", at("smt")]);
+  await output(checkout, ["check", input("overwrite.mjs"), "--trace", at("protocol-trace")], 1);
 }
 
 /** Only a failure prints a token, and whole servers have no seeded bug. So this draws a plan. */

@@ -11,6 +11,8 @@ export const BEFORE_THE_LEDGER = ["beb1454", "1d4cac2", "ba2e03a"];
 export const BEFORE_VERDICTS = [...BEFORE_THE_LEDGER, "9b76834"];
 /** The releases without segments, `server.session()` and replicated addresses. */
 export const BEFORE_SEGMENTS = [...BEFORE_VERDICTS, "c3df373"];
+/** The releases without returning names, and without `undefined` in snapshots. */
+export const BEFORE_RETURNS = [...BEFORE_SEGMENTS, "59d6afc"];
 /** The release that the nemesis rolls back to. */
 export const LATEST_RELEASE = RELEASES.at(-1)!;
 

@@ -16,7 +16,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { replayProtocol } from "quorate/model-checker";
 import { describe, expect, it } from "vitest";
+import { casesIn } from "../../cli/prove/smt-folder.ts";
 import { inspectStorage, migrateStorage, readStored } from "../../shell/storage/index.ts";
 import { planOf } from "../../simulator/plan.ts";
 import { fileFolder } from "../tools/folders.ts";
@@ -40,10 +42,12 @@ import {
   REGISTER,
   SEARCH,
   SIMULATE,
+  SMT_CASE,
   searchWithCheckpoint,
   storageAt,
   unpack,
 } from "./fixtures.ts";
+import { input } from "./inputs.ts";
 import { playPeers } from "./peer-protocol.ts";
 import {
   BEFORE_SEGMENTS,
@@ -251,6 +255,16 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
     const { token, plan } = read(at("incidents.json"));
     expect(planOf(token)).toEqual(plan);
   },
+  "trace of a protocol": async (at) => {
+    const { protocol } = await import(input("overwrite.mjs"));
+    const trace = readFileSync(at("protocol-trace"), "utf8");
+    expect(() => replayProtocol(protocol, trace)).toThrow("never goes back");
+  },
+  "SMT folder": async (at) => {
+    // It is evidence about the sources of its release.
+    const { subject, cases } = read(at("smt/index.json"));
+    expect(casesIn(at("smt"), subject, [SMT_CASE])).toMatchObject(cases);
+  },
   "proof hints": async (at) => {
     // The prover saves this hint only if it has read and used it.
     await output(today, ["tla", "prove", at("Counter.tla"), "--save-hints"]);
@@ -258,7 +272,9 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
   },
 };
 
-const SINCE_C3DF373 = ["simulator token with incidents"];
+const SINCE_0E11C4F = ["trace of a protocol", "SMT folder"];
+
+const SINCE_C3DF373 = [...SINCE_0E11C4F, "simulator token with incidents"];
 
 const SINCE_9B76834 = [
   ...SINCE_C3DF373,
@@ -277,7 +293,7 @@ const SINCE_BA2E03A = [
   "lease promise",
 ];
 
-/** The formats that came after a release. */
+/** The formats of which a release has no fixture. */
 const ABSENT: Record<string, string[]> = {
   beb1454: [
     "peers.json",
@@ -290,6 +306,8 @@ const ABSENT: Record<string, string[]> = {
   "1d4cac2": SINCE_BA2E03A,
   ba2e03a: SINCE_9B76834,
   "9b76834": SINCE_C3DF373,
+  c3df373: SINCE_0E11C4F,
+  "59d6afc": SINCE_0E11C4F,
 };
 
 describe.each(RELEASES)("of release %s", (release) => {

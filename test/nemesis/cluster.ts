@@ -47,8 +47,6 @@ export class Cluster extends Fleet {
   /** The highest version of the machine that all members have had at one time. */
   commonVersion = 0;
   readonly #inFlight = new Set<Promise<void>>();
-  /** Since the last restore. Then the earlier release refuses the data directories. */
-  hasNameReturned = false;
   isPaused = false;
   /** Clients begin no more requests. */
   isOver = false;
@@ -250,7 +248,6 @@ export class Cluster extends Fleet {
   /** Loses all data, and starts a cluster of another name from `file`, as an operator does. */
   async restore(file: string): Promise<void> {
     await this.killAll();
-    this.hasNameReturned = false;
     this.generations.push({ name: `${CLUSTER}-${this.generations.length + 1}`, journals: [] });
     // Restored servers admit each other by their snapshots, so one release restores all.
     const program = this.#programOf(this.servers[0] as Server);
@@ -273,17 +270,10 @@ export class Cluster extends Fleet {
     return next;
   }
 
-  /** After a return only a restore leads to the earlier release, and a stored machine has none. */
-  get mayNamesReturn(): boolean {
-    const { earlier, isStored } = this.#programs;
-    return earlier === null || (!isStored && !this.servers.some((it) => it.runsEarlier));
-  }
-
   /** Makes `server` a voter again, on an empty directory. It is restarted to get a journal. */
   async bringBack(server: Server): Promise<void> {
     await server.kill();
     await this.start(server);
-    this.hasNameReturned = true;
     let isBack = false;
     const replace = async () => {
       await this.client.members.replace(server.id, server.place);

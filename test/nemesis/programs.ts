@@ -14,7 +14,6 @@ const EARLY_APPLY = "9b768348";
 export interface Programs {
   readonly today: readonly string[];
   readonly earlier: readonly string[] | null;
-  readonly isStored?: boolean;
 }
 
 export interface Workload {
@@ -42,7 +41,7 @@ export async function programsOf(directory: string, workload: Workload): Promise
     return { today: [await bundleEarlier(directory, EARLY_APPLY, variant, plant)], earlier: null };
   }
   const today = [...flags, await bundle(join(directory, "program"), variant, plant)];
-  if (!earlier) return { today, earlier: null, isStored: stored };
+  if (!earlier) return { today, earlier: null };
   const main = await bundleEarlier(directory, LATEST_RELEASE, variant);
-  return { today, earlier: [...flags, main], isStored: stored };
+  return { today, earlier: [...flags, main] };
 }

@@ -104,7 +104,7 @@ export const directoryFaults: readonly Fault[] = [
       const heal = async (): Promise<void> => {
         if (outcome.kind === "well" && !isMachine) return;
         // Alarms that name it are excused from now on, so such a name must not return.
-        if (isMachine || !cluster.mayNamesReturn) return void (await cluster.replace(server));
+        if (isMachine) return void (await cluster.replace(server));
         await server.kill();
         rmSync(server.disk.data, { recursive: true });
         await cluster.bringBack(server);
@@ -121,7 +121,7 @@ export const directoryFaults: readonly Fault[] = [
       await server.kill();
       rmSync(server.disk.data, { recursive: true });
       const why = await isRefused(cluster, server, "an empty directory under its old name");
-      const keepsName = random.below(3) > 0 && cluster.mayNamesReturn;
+      const keepsName = random.below(3) > 0;
       return {
         what: `${server.id}, ${keepsName ? "which returns" : "for good"}: ${why}`,
         heal: async () => void (await cluster[keepsName ? "bringBack" : "replace"](server)),

@@ -17,7 +17,7 @@ async function remount(cluster: Cluster, server: Server, name: string): Promise<
 }
 
 /** Clients with sessions, which hold their numbers from before a restore. */
-export async function restoreUnderClients(cluster: Cluster): Promise<string> {
+async function restoreUnderClients(cluster: Cluster): Promise<string> {
   const { client: early, load } = cluster;
   const file = join(cluster.directory, "backup");
   const key = (name: string): string => `restore.${load.prefix}${name}`;

@@ -7,7 +7,6 @@ import type { Operator } from "../releases/operator.ts";
 import type { Server } from "../server.ts";
 import { diskFaults } from "./disks.ts";
 import { networkFaults } from "./networks.ts";
-import { restoreUnderClients } from "./operators.ts";
 import { processFaults } from "./processes.ts";
 
 /** The faults that need no server to be well. */
@@ -114,9 +113,6 @@ class Rollout {
   /** For that reason too, all servers first get the same machine. */
   async prepareRollbackOfQuorate(): Promise<void> {
     await this.#finishUpgrade(Math.max(...this.servers.map(({ release }) => release)));
-    if (!this.#cluster.hasNameReturned) return;
-    await restoreUnderClients(this.#cluster);
-    this.steps.push("a restore, because a name has returned");
   }
 
   /** A stopped replica may ask for its old release, and is then upgraded again. */
