@@ -1,6 +1,6 @@
 /**
  * When the default consistency check ends. Nobody has asked for it, so it must not hold up commands
- * again and again. But one slow digest of a small state shows only that the process was stalled.
+ * again and again. But a slow digest that took little CPU time shows only a stall of the process.
  */
 import { CHUNK } from "../interfaces/snapshot-source.ts";
 
@@ -24,7 +24,9 @@ export class PauseLimit {
   /** Takes the longest pause of each digest. */
   isExceededBy({ ms, chars, cpuMs }: Pause): boolean {
     const isLong = ms > MAX_PAUSE_MS;
-    this.#wereLong = [...this.#wereLong, isLong].slice(-REPEATS.among);
+    // A digest is dropped just after the limit, when its CPU time is still a little below that.
+    const hasRun = cpuMs > MAX_PAUSE_MS / 2;
+    this.#wereLong = [...this.#wereLong, isLong && hasRun].slice(-REPEATS.among);
     const isDueToSize = isLong && chars >= 16 * CHUNK;
     const risksElection = ms > 4 * MAX_PAUSE_MS && cpuMs > MAX_PAUSE_MS && chars >= CHUNK;
     return isDueToSize || risksElection || this.#wereLong.filter(Boolean).length >= REPEATS.count;

@@ -9,9 +9,19 @@ import { Digester } from "../../../shell/replica/digester.ts";
 afterEach(() => void vi.restoreAllMocks());
 
 /** A state is the milliseconds that each of its parts takes. */
-function replica({ chars = 1, isImmutable = false, isOwn = false, snapshotBytes = 0 } = {}) {
+function replica({
+  cpuShare = 1,
+  chars = 1,
+  isImmutable = false,
+  isOwn = false,
+  snapshotBytes = 0,
+} = {}) {
   let now = 0;
   vi.spyOn(performance, "now").mockImplementation(() => now);
+  vi.spyOn(process, "cpuUsage").mockImplementation((since) => ({
+    user: 1000 * now * cpuShare - (since?.user ?? 0),
+    system: 0,
+  }));
   function* snapshotParts(state: number[]) {
     for (const ms of state) {
       now += ms;
@@ -65,12 +75,15 @@ describe("the default consistency check", () => {
     expect(await replica().check(states)).toHaveLength(50);
   });
 
+  it("outlasts any number of stalls that take no CPU time", async () => {
+    expect(await replica({ cpuShare: 0.01 }).check(Array(20).fill([80]))).toHaveLength(20);
+  });
+
   it.each([
     [2, [300, 2]],
     [300, [300]],
   ])("tells a stall from a slow digest by its %i ms of CPU time", async (ms, taken) => {
-    vi.spyOn(process, "cpuUsage").mockReturnValue({ user: 1000 * ms, system: 0 });
-    expect(await replica({ chars: CHUNK }).check([[300], [2]])).toEqual(taken);
+    expect(await replica({ chars: CHUNK, cpuShare: ms / 300 }).check([[300], [2]])).toEqual(taken);
   });
 
   it("ends if pauses repeat, but keeps the digests on which an alarm rests", async () => {
