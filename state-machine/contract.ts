@@ -10,7 +10,7 @@ import { sourceLocationOf } from "./source-location.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { NEEDS_BYTES_MACHINE } from "./stored-machine.ts";
 import { textOf } from "./text-of.ts";
-import { findTypeLoss } from "./type-loss.ts";
+import { differencesOf } from "./type-loss.ts";
 import { silenceIfPromise } from "./unhandled-rejection.ts";
 import { versionOf } from "./version.ts";
 
@@ -105,8 +105,8 @@ export function withContractChecks<S, R>(
 
 /** Throws ContractError if `restored` has lost types that `state` had before its snapshot. */
 export function assertSameTypes(state: unknown, restored: unknown): void {
-  const loss = findTypeLoss(state, restored);
-  if (loss === null) return;
+  const loss = differencesOf(state, restored).lostType;
+  if (loss === undefined) return;
   throw new ContractError(`\`restore\` gives another kind of state than \`snapshot\` got: ${loss}`);
 }
 

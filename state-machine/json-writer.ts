@@ -79,6 +79,8 @@ export class JsonWriter {
   }
 
   #whole(value: unknown): string {
+    // `JSON.stringify` writes 0, but `JSON.parse` reads the sign.
+    if (Object.is(value, -0)) return "-0";
     if (validateJson(value, "undefined-parts") === null) return JSON.stringify(value) ?? "null";
     const steps = this.#path.map(({ names, position }) =>
       names === null ? `[${position}]` : `.${names[position]}`,

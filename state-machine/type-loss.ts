@@ -1,54 +1,83 @@
-/** Finds types that a snapshot loses: JSON turns dates into text, and maps into empty objects. */
-
-/** Whether objects with this prototype are plain data, which JSON keeps. */
-function isPlain(prototype: object | null): boolean {
-  return [null, Object.prototype, Array.prototype].includes(prototype as never);
-}
-
-function hasMethods(prototype: object | null): boolean {
-  if (prototype === null || isPlain(prototype)) return false;
-  const names = Object.getOwnPropertyNames(prototype);
-  return names.some((it) => it !== "constructor") || hasMethods(Object.getPrototypeOf(prototype));
-}
-
 /**
- * The first part of `was` that is plain data in `is`, and was more than that, such as `a Date at
- * .until is a string now`, or null. A part that `is` lacks is allowed: it may be a cache.
+ * Compares a state with what `restore` has made of its snapshot. JSON turns dates into text, maps
+ * into empty objects, and one object in two places into two objects.
  */
-export function findTypeLoss(
-  was: unknown,
-  is: unknown,
-  path = "",
-  seen = new Set(),
-): string | null {
-  const place = path === "" ? "" : ` at ${path}`;
-  if (typeof was === "number" && !Number.isFinite(was) && is === null) {
-    return `${was}${place} is null now`;
-  }
-  if (typeof was !== "object" || was === null || is === undefined || is === null) return null;
-  if (seen.has(was)) return null;
-  seen.add(was);
-  const prototype = Object.getPrototypeOf(was);
-  const isData = typeof is !== "object" || isPlain(Object.getPrototypeOf(is));
-  if (isData && hasMethods(prototype)) {
-    const now = typeof is === "object" ? "a plain object" : `a ${typeof is}`;
-    return `a ${prototype.constructor?.name ?? "class"}${place} is ${now} now`;
-  }
-  if (typeof is !== "object") return null;
-  if (was instanceof Map && is instanceof Map) {
-    return firstLoss([...was], ([key, part]) => {
-      return findTypeLoss(part, is.get(key), `${path}.get(${JSON.stringify(key)})`, seen);
-    });
-  }
-  return firstLoss(Object.entries(was), ([name, part]) => {
-    return findTypeLoss(part, (is as Record<string, unknown>)[name], `${path}.${name}`, seen);
-  });
+import {
+  entriesIn,
+  isChangeable,
+  isCollection,
+  isObject,
+  isOfPlainData,
+  type Part,
+  pathOf,
+  typeBeyondJson,
+} from "./state-parts.ts";
+
+/** A part of a state, and the value in the same place of the restored state. */
+interface Pair extends Part {
+  readonly restored: unknown;
 }
 
-function firstLoss<T>(parts: readonly T[], lossAt: (part: T) => string | null): string | null {
-  for (const part of parts) {
-    const loss = lossAt(part);
-    if (loss !== null) return loss;
+/** The first difference of each kind, in words. */
+export interface Differences {
+  /** A part is plain data now, and was more, such as `a Date at .until is a string now`. */
+  lostType?: string | undefined;
+  /** A Map or a Set has come back empty. It may be a cache. */
+  emptied?: string;
+  /** One object has come back as two. */
+  split?: string;
+}
+
+/** A part that `is` lacks makes no difference: it may be a cache. */
+export function differencesOf(was: unknown, is: unknown): Differences {
+  const found: Differences = {};
+  const seen = new Map<object, Pair>();
+  const pairs: Pair[] = [{ value: was, restored: is, owner: null, key: null }];
+  for (const pair of pairs) {
+    const { value, restored } = pair;
+    found.lostType = lostTypeIn(pair);
+    if (found.lostType !== undefined) break;
+    if (!isObject(value) || !isObject(restored) || value === restored) continue;
+    const first = seen.get(value);
+    if (first !== undefined) {
+      if (first.restored !== restored && isChangeable(value))
+        found.split ??= splitText(first, pair);
+      continue;
+    }
+    seen.set(value, pair);
+    if (isCollection(value) && isCollection(restored) && value.size > 0 && restored.size === 0)
+      found.emptied ??= `${typeBeyondJson(value)}${placeOf(pair)} is empty now`;
+    const valueAt = lookupIn(restored);
+    for (const [key, part] of entriesIn(value).entries) {
+      if (isObject(part) || typeBeyondJson(part) !== null)
+        pairs.push({ value: part, restored: valueAt(key), owner: pair, key });
+    }
   }
-  return null;
+  return found;
+}
+
+export function splitText(one: Part, other: Part): string {
+  return `state${pathOf(one)} and state${pathOf(other)} are one object`;
+}
+
+function lookupIn(owner: object): (key: unknown) => unknown {
+  if (owner instanceof Map) return (key) => owner.get(key);
+  const fields = owner instanceof Set ? [...owner] : owner;
+  return (key) => (isObject(key) ? undefined : Reflect.get(fields, key as PropertyKey));
+}
+
+function lostTypeIn(pair: Pair): string | undefined {
+  const { value, restored } = pair;
+  const type = typeBeyondJson(value);
+  if (type === null || restored === undefined) return undefined;
+  const lost = (now: string): string => `${type}${placeOf(pair)} is ${now} now`;
+  if (restored === null) return typeof value === "number" ? lost("null") : undefined;
+  if (!isObject(restored))
+    return typeof restored === typeof value ? undefined : lost(`a ${typeof restored}`);
+  if (!isOfPlainData(Object.getPrototypeOf(restored))) return undefined;
+  return lost(Array.isArray(restored) ? "a list" : "a plain object");
+}
+
+function placeOf(part: Part): string {
+  return part.owner === null ? "" : ` at ${pathOf(part)}`;
 }

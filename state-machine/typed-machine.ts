@@ -93,7 +93,7 @@ export function typedMachine<S, R, I, O extends JsonLike<O>>(
     snapshot: snapshot?.bind(options) ?? whole,
     ...(snapshotParts && { snapshotParts: snapshotParts.bind(options) }),
     ...(afterRestore && { afterRestore: afterRestore.bind(options) }),
-    restore: restore?.bind(options) ?? ((text) => restoreJson(text) as S),
+    restore: restore?.bind(options) ?? (restoreJson as (text: string) => S),
   };
   if (restore !== undefined) convertedFrom.set(machine, options);
   return inheritSource(machine, options);

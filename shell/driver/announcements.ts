@@ -84,7 +84,7 @@ export class Announcements {
     const blocked = `had its event loop blocked for ${Math.round(ms)} ms during a write`;
     const text =
       cause === "disk"
-        ? `waited ${Math.round(ms)} ms for its disk`
+        ? `waited ${Math.round(ms)} ms for its disk, or for Node's thread pool`
         : `${blocked} (by synchronous code or I/O, or a pause of the process)`;
     this.#log("warn", event, text + more, { ms: Math.round(ms) });
   }

@@ -27,6 +27,7 @@ import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
 import type { Digested } from "../replica/checkpoints.ts";
 import type { MonitorHost } from "../replica/monitor.ts";
 import type { RecorderHost } from "../replica/recorder.ts";
+import type { SnapshotTrials } from "../replica/snapshot-trials.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { ServerRequest } from "./requests.ts";
 import type { SnapshotPolicy } from "./snapshot-policy.ts";
@@ -86,6 +87,8 @@ export type SnapshotInput =
       readonly failure: Refused | MachineFailed;
       readonly code?: ErrorCode | undefined;
     }
+  /** The machine cannot restore a peer's snapshot. */
+  | { readonly kind: "snapshot-refused"; readonly snapshot: Snapshot; readonly why: Diagnosis }
   /** A peer's snapshot that the driver expects has not arrived whole. */
   | { readonly kind: "snapshot-dropped"; readonly snapshot: Snapshot };
 
@@ -95,6 +98,8 @@ export interface DriverIo {
   readonly sendSnapshot: (message: InstallSnapshotRequest) => void;
   /** Whether the snapshot for `peer` is still being read, so that its transfer has not begun. */
   readonly isReadingFor?: (peer: ServerId) => boolean;
+  /** Why the last snapshot for a peer did not arrive, or was refused there. */
+  readonly transferFailures?: ReadonlyMap<ServerId, string>;
   readonly write: (write: PersistEffect, isLeader?: boolean) => void;
   /** `parts` are the snapshot's text at this moment, after `preamble`. They are made lazily. */
   readonly saveSnapshot: (
@@ -173,6 +178,8 @@ export interface DriverOptions<S, R> {
   readonly addresses?: AddressBook;
   /** Without it, this server records no outcomes, and is not compared with others. */
   readonly reporting?: Reporting<S>;
+  /** Without it, nothing tests what a snapshot of a machine in memory keeps. */
+  readonly trials?: SnapshotTrials<S>;
   /** Called with the machine's state after entries were applied. */
   readonly onApplied: (state: S) => void;
   readonly onLeader?: OnLeader;

@@ -3,10 +3,12 @@
  * replace all voters by servers that cannot apply the log.
  */
 import {
+  baseIndex,
   configurationOf,
   type Event,
   isMember,
   isVoter,
+  type LogIndex,
   otherMembers,
   type ServerId,
   step,
@@ -50,6 +52,13 @@ export class Fitness<S, R> {
     const added = state.configurations.find((it) => isMember(it.configuration, id))?.index ?? 0;
     if (confirmed >= added) return null;
     return `${id} has applied ${confirmed} entries, and needs ${added} to serve`;
+  }
+
+  /** Why a peer that answers has not got the snapshot that it needs; null if no transfer failed. */
+  snapshotFailureOf(id: ServerId, matchIndex: LogIndex): string | null {
+    const { state, io } = this.#shared;
+    if (matchIndex >= baseIndex(state.log) || !this.answers(id)) return null;
+    return io.transferFailures?.get(id) ?? null;
   }
 
   isTooOld(id: ServerId): boolean {

@@ -11,7 +11,7 @@ import {
   type State,
   termAt,
 } from "../../kernel/index.ts";
-import type { LogFunction } from "../interfaces/log.ts";
+import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import { type RequestError, Stopped } from "../interfaces/server.ts";
 import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
 import type { Boot, DriverIo, SnapshotInput } from "./driver-io.ts";
@@ -51,7 +51,15 @@ interface Caller {
 /** One comes at each heartbeat. An image that is ahead is the last resort: 0.2.0 refuses it. */
 const STUCK_REQUESTS = 10;
 
+/** `ImageHealth` raises the alarms with these codes. */
+const OF_IMAGES: readonly (ErrorCode | undefined)[] = ["low-space", "damaged-data"];
+
 export class Snapshots {
+  /** Why the last snapshot or trial has failed; null if it has not. */
+  #alarm: Diagnosis | null = null;
+  /** The last snapshot of a leader that the machine could not restore. */
+  #refused: Extract<SnapshotInput, { kind: "snapshot-refused" }> | null = null;
+  readonly #throttle = new LogThrottle();
   readonly #host: SnapshotsHost;
   readonly #chars = new LogChars();
   readonly #lastAtStart: LogIndex;
@@ -77,6 +85,24 @@ export class Snapshots {
     this.#durableBase = durable.snapshot;
     this.#lastAtStart = durable.snapshot.lastIndex + durable.entries.length;
     this.#imageBytes = snapshotBytes;
+  }
+
+  get alarms(): readonly Diagnosis[] {
+    const isBehind = this.#host.state().commitIndex < (this.#refused?.snapshot.lastIndex ?? 0);
+    return [this.#alarm, isBehind ? this.#refused?.why : null].flatMap((it) => it ?? []);
+  }
+
+  /** The size of the snapshot at which the log begins; 0 if unknown. */
+  get latestBytes(): number {
+    return this.#imageBytes;
+  }
+
+  /** A snapshot was made only to test it. `failure` is null if it was good. */
+  tried(failure: string | null, now: number): void {
+    const isNews = this.#alarm === null;
+    this.#alarm = failure === null ? null : alarmOf(failure);
+    if (this.#alarm !== null && isNews && this.#throttle.missed("trial", now) !== null)
+      this.#host.log("error", "snapshot", this.#alarm.message, { code: this.#alarm.code });
   }
 
   /** Does what is due. Call it in each batch in which the machine is fit for a snapshot. */
@@ -116,6 +142,9 @@ export class Snapshots {
         return this.#saved(input.snapshot, input.bytes);
       case "snapshot-impossible":
         return this.#impossible(input.failure, input.code);
+      case "snapshot-refused":
+        this.#refused = input;
+        return;
       case "snapshot-dropped":
         return this.arrived(input.snapshot, 0);
     }
@@ -243,6 +272,7 @@ export class Snapshots {
     const isForPeer = this.#pending?.isForPeer ?? false;
     this.#pending = { index: lastIndex, isForPeer, isStored: true, imageBytes: bytes };
     this.#failed = null;
+    this.#alarm = null;
     this.#files = null;
   }
 
@@ -257,6 +287,7 @@ export class Snapshots {
     this.#isImageNeeded = false;
     if (isForPeer) return;
     this.#failed = { index, isTooLarge };
+    if (!OF_IMAGES.includes(code)) this.#alarm = alarmOf(failure.message);
     this.#answerUpTo(index, Effect.fail(failure), baseIndex(this.#host.state().log));
   }
 
@@ -271,6 +302,10 @@ export class Snapshots {
     // An image may have replaced the snapshot at which the log begins.
     if (index > baseIndex(this.#host.state().log)) this.#host.compact(index);
   }
+}
+
+function alarmOf(failure: string): Diagnosis {
+  return { code: "no-snapshot", message: `must keep its whole log: ${failure}` };
 }
 
 /** The characters of the commands in any range of the applied log, from prefix sums. */

@@ -22,7 +22,7 @@ import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import { emptyLedger } from "../outcomes/ledger.ts";
 import { settingsOf } from "../outcomes/replica-state.ts";
-import { isInitial } from "../outcomes/state-copies.ts";
+import { isInitial, snapshotCheckOf } from "../outcomes/state-copies.ts";
 import { tagged, tagOfMessage } from "../participation/codes.ts";
 import { type Replayed, replay, replayLog } from "../replica/replay.ts";
 import { preambleOf, restored, splitPreamble } from "../replica/snapshot-contents.ts";
@@ -56,6 +56,7 @@ export interface BackupSummary {
   readonly warnings?: readonly string[];
 }
 
+const NO_SNAPSHOT = "the machine gives no snapshot that it can restore";
 const ITS_MACHINE = advise("wrong-machine", "give the machine that the cluster runs");
 
 function overText<S, R>(machine: object): StateMachine<S, R> | StoredMachine<R, S> {
@@ -91,8 +92,7 @@ async function save<S, R>(
   { state, ledger: { version }, snapshot }: Pick<Replayed<S>, "state" | "ledger" | "snapshot">,
   { pin, checkedBytes }: { readonly pin: Pin; readonly checkedBytes: number },
 ): Promise<Omit<BackupSummary, "failedCommands">> {
-  const calling = <A>(work: () => A): A =>
-    withMachine(file, "the machine gives no snapshot that it can restore", work);
+  const calling = <A>(work: () => A): A => withMachine(file, NO_SNAPSHOT, work);
   const parts = calling(() => pin(snapshotParts(machine, state)));
   const encoder = new SnapshotEncoder(parts, preambleOf({ ...emptyLedger, version }));
   const chunks = encoder.chunks();
@@ -148,7 +148,11 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
   if (own !== undefined) return Effect.runPromise(own.whileRead(begin));
   // Nothing holds back the commands of a server that a program has wrapped.
   await server.read();
-  return begin((parts) => (!isStoredMachine(machine) && machine.isImmutable ? parts : [...parts]));
+  return begin((parts) => {
+    if (isStoredMachine(machine)) return parts;
+    snapshotCheckOf(machine).approve(server.stale());
+    return machine.isImmutable ? parts : [...parts];
+  });
 }
 
 /**
@@ -203,6 +207,7 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   if (data === null && commands > 0 && failures.length === commands) {
     fail(dataDir, `every command of its log fails: ${failures[0]?.message}`, ITS_MACHINE);
   }
+  withMachine(file, NO_SNAPSHOT, () => snapshotCheckOf(machine).approveWhole(replayed.state));
   const mismatch = isMisread
     ? "the machine makes another snapshot of the stored one"
     : logMismatch(machine, data, replayed);

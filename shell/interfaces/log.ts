@@ -35,11 +35,11 @@ export type LogFunction = (
 /** The maximum length of a line, which may quote untrusted input. */
 const MAX_TEXT = 2000;
 
-/** Without a logger, only errors and the warnings of certificates appear, as process warnings. */
+/** Without a logger, only errors and a few warnings appear, as process warnings. */
 export const processLogger: Logger = {
   info: () => {},
   warn: (text, fields) =>
-    fields.event.startsWith("certificate-") && processLogger.error(text, fields),
+    /^(?:certificate-|shared-object)/.test(fields.event) && processLogger.error(text, fields),
   error: (text) => process.emitWarning(text, "QuorateWarning"),
 };
 

@@ -1,6 +1,7 @@
 /** The metrics of a server: its status, its counters, and those of its transport. */
 import * as Effect from "effect/Effect";
 import type { Counters, Server, Status } from "../interfaces/server.ts";
+import { tagOfMessage } from "../participation/codes.ts";
 import { VERSION } from "../version.ts";
 import { type Durations, Exposition } from "./exposition.ts";
 
@@ -30,10 +31,12 @@ function addStatus(out: Exposition, status: Status): void {
     out.gauge("quorate_role", role === status.role ? 1 : 0, about, { role });
   }
   const isIn = status.trouble === undefined && status.removedAt === null;
+  const hasNoSnapshot = status.alarms?.some((it) => tagOfMessage(it) === "no-snapshot");
   const gauges: readonly [name: string, value: number, description: string][] = [
     ["has_leader", isIn && status.leaderId !== null ? 1 : 0, "Whether it serves under a leader"],
     ["in_trouble", isIn ? 0 : 1, "Whether it takes no part: its status says why"],
     ["alarms", status.alarms?.length ?? 0, "Faults that need an operator: its status lists them"],
+    ["snapshots_failing", hasNoSnapshot ? 1 : 0, "Whether it has the alarm no-snapshot"],
     ["term", status.term, "The current term"],
     ["commit_index", status.commitIndex, "The last entry known to be committed"],
     ["applied_index", status.appliedIndex, "The last entry applied to the state machine"],

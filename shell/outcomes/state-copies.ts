@@ -5,6 +5,7 @@
 
 import { inspect, isDeepStrictEqual } from "node:util";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { SnapshotCheck } from "../../state-machine/snapshot-check.ts";
 import { convertedFrom, innerMachines } from "../../state-machine/wrapped-initial.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-source.ts";
@@ -149,6 +150,21 @@ export function restoreAhead<S, R, A>(machine: StateMachine<S, R>, restore: () =
     const fields = savedFields(machine);
     return () => (fields?.isIntact() === false ? restore() : result);
   });
+}
+
+/** A check that may call `restore` while the machine is in use. */
+export function snapshotCheckOf<S, R>(machine: StateMachine<S, R>): SnapshotCheck<S> {
+  return new SnapshotCheck(machine, (work) => keepingFields(machine, work));
+}
+
+/** Whether a copy by `snapshot` and `restore` would have all the data of `state`. */
+export function isLossless<S, R>(machine: StateMachine<S, R>, state: S): boolean {
+  try {
+    snapshotCheckOf(machine).approve(state);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function savedFields<S, R>(machine: StateMachine<S, R>): SavedState<S> | null {

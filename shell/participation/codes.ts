@@ -15,6 +15,7 @@ export const WAYS_OUT = {
   "disk-error": ["mend-disk"],
   "disk-hangs": ["wait", "mend-disk"],
   "low-space": ["make-room"],
+  "no-snapshot": ["take-snapshot"],
   "not-a-member": ["add-member", "own-directory"],
   "old-copy": ["stop-copy", "own-directory", "replace"],
   "refused-peer": ["stop-copy", "ask-peer"],

@@ -54,6 +54,8 @@ export type WayOut =
   /** Follow the message of the peer that this one names. */
   | "ask-peer"
   | "right-code"
+  /** Once the cause of the failed snapshot is gone. */
+  | "take-snapshot"
   /** Run the later release, on the server that lacks it. */
   | "upgrade"
   /** Then start the server again. */

@@ -66,6 +66,7 @@ export function driverIoOf<S, R>(
   const { driver, offer, fork, run, whenStored, fail } = runtime;
   const logRarely = throttled(log);
   const reads = new PeerReads();
+  const transferFailures = new Map<ServerId, string>();
   const sendWhole = (message: InstallSnapshotRequest): Effect.Effect<void, TransportError | null> =>
     reads.track(message.to, storage.readSnapshot(message.snapshot)).pipe(
       // An older snapshot may be deleted by now. The one that the log begins at must be good.
@@ -86,6 +87,7 @@ export function driverIoOf<S, R>(
       const read = Effect.catch(storage.readSnapshot(copyOf(snapshot)), Effect.succeed);
       whenStored(read, (result) => ({ kind: "snapshot-read", snapshot, result }));
     },
+    transferFailures,
     isReadingFor: (peer) => reads.has(peer),
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => transport.send(needNoCopies.has(transport.send) ? message : copyOf(message)),
@@ -111,9 +113,11 @@ export function driverIoOf<S, R>(
       const ended = (error: TransportError | null | "sent"): void => {
         const [{ to }, { lastIndex }] = [message, message.snapshot];
         if (error === "sent") {
+          transferFailures.delete(to);
           const text = `sent ${to} a snapshot up to entry ${lastIndex}`;
           log("info", "snapshot", text, { action: "sent", to, lastIndex });
         } else if (error !== null) {
+          transferFailures.set(to, error.message);
           // The kernel retries a failed transfer for ever, so each reason is logged once a minute.
           const kind = `${to} ${error.message.replace(/\d+/g, "")}`;
           const text = `will try again after a failure: ${error.message}`;
@@ -152,6 +156,8 @@ export function receiverOf<S, R>(
     const what = `cannot restore the snapshot of ${from} up to entry ${snapshot.lastIndex}`;
     const text = `${what}, and cannot catch up without it: ${message}`;
     logRarely(from, "error", "snapshot", text, { from, lastIndex: snapshot.lastIndex, code });
+    if (code === "wrong-machine")
+      inbox.offer({ kind: "snapshot-refused", snapshot, why: { message: text, code } });
     return new TransportError({ message, code });
   };
   const admitted = Effect.fnUntraced(function* (message: InstallSnapshotRequest) {

@@ -47,6 +47,7 @@ import { isLaterId, RESERVED_TEXT } from "../participation/names.ts";
 import type { Digested, Digesting } from "../replica/checkpoints.ts";
 import { Digester } from "../replica/digester.ts";
 import { rangeDigesting } from "../replica/range-digester.ts";
+import { SnapshotTrials } from "../replica/snapshot-trials.ts";
 import type { StoredReplica } from "../replica/stored-replica.ts";
 import { diagnose } from "../storage/errors.ts";
 import { PeerRequests } from "../transport/requests.ts";
@@ -184,7 +185,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
       ...(peerRegistry && { peerRegistry }),
       ...(admission && { admission }),
       ...(reporting && { reporting }),
-      ...(stored && { disk: stored.disk }),
+      ...(stored ? { disk: stored.disk } : { trials: new SnapshotTrials(machine, log) }),
       ...(stored?.disk.canSkipImage && { snapshots: { ...cheapSnapshots, ...options.snapshots } }),
       subscriptions,
       addresses,

@@ -7,8 +7,10 @@ import { type ErrorCode, tagOfMessage, WAYS_OUT } from "../../shell/participatio
 import { withNames } from "../../shell/participation/names.ts";
 import type { WayOut } from "../../shell/participation/vocabulary.ts";
 import { checkRunning } from "./bounds.ts";
+import { takeSnapshot } from "./calls.ts";
 import type { Computer } from "./computer.ts";
 import { bringBack, replace } from "./membership.ts";
+import { NO_SNAPSHOT } from "./outer-machine.ts";
 import type { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
 import { emptyVolume } from "./volume.ts";
@@ -23,7 +25,7 @@ const OF_FOUNDERS: readonly ErrorCode[] = ["refused-peer", "settings-differ", "w
 const OF_RETURNS: readonly ErrorCode[] = ["wrong-directory", "not-a-member"];
 
 /** Returns false if this way out does not fit what has happened to the server. */
-type Remedy = (computer: Computer) => boolean;
+type Remedy = (computer: Computer, message: string) => boolean;
 
 export function* deploy(computer: Computer, isEarlier: boolean, how: "stop" | "kill"): Script {
   if (computer.isEarlier === isEarlier) return;
@@ -84,7 +86,7 @@ export class Operator {
     if (this.#mayWait(computer, message)) return;
     const code = tagOfMessage(message);
     const ways: readonly WayOut[] = code ? WAYS_OUT[code] : [];
-    if (ways.some((way) => this.#remedies[way]?.(computer))) return;
+    if (ways.some((way) => this.#remedies[way]?.(computer, message))) return;
     const why =
       ways.length > 0 ? "has no cause for this, or its way out does not fit" : "names no way out";
     stage.find("Servers Run", `${computer.id} ${why}: ${message}`);
@@ -117,6 +119,7 @@ export class Operator {
     "same-members": ({ mistake }) => mistake?.kind === "members" && this.#emptyAll(),
     "empty-all": ({ mistake }) => mistake !== null && this.#emptyAll(),
     "right-code": (computer) => this.#runRightCode(computer),
+    "take-snapshot": (computer, message) => this.#takeSnapshot(computer, message),
     replace: (computer) => this.#replace(computer),
   };
 
@@ -144,6 +147,12 @@ export class Operator {
     const { stage } = this.#site;
     stage.trace(`${computer.id} has stopped for its disk, which is mended`, "disks mended");
     stage.spawn(computer.downFor("stop", () => undefined));
+    return true;
+  }
+
+  #takeSnapshot(computer: Computer, message: string): boolean {
+    if (!message.includes(NO_SNAPSHOT) && !computer.drive.hasFailed) return false;
+    if (!computer.faults.givesNoSnapshot) this.#site.stage.spawn(takeSnapshot(computer));
     return true;
   }
 

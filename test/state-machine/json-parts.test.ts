@@ -38,7 +38,7 @@ it("undefined fields are listed breadth first, each with all its owners", () => 
 });
 
 it("what JSON would change is refused with its place, and so is a cycle", () => {
-  for (const bad of [-0, Number.NaN, new Map(), new Date(), Array(1), String, Object.create(null)])
+  for (const bad of [Number.NaN, new Map(), new Date(), Array(1), String, Object.create(null)])
     expect(() => partsOf({ list: [0, { bad }] })).toThrow("JSON: at .list[1].bad");
   const cycle: unknown[] = [];
   cycle.push(cycle);

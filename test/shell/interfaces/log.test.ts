@@ -71,7 +71,7 @@ it("a disk that stays slow is logged once a minute", () => {
   for (const now of [0, 1000, 59_000, 61_000])
     announcements.slowWrite({ cause: "disk", ms: 900.4 }, now);
   expect(output().map((line) => line.slice(25))).toEqual([
-    "warn  n1 waited 900 ms for its disk\n",
-    "warn  n1 waited 900 ms for its disk, and 2 times since the last warning\n",
+    "warn  n1 waited 900 ms for its disk, or for Node's thread pool\n",
+    "warn  n1 waited 900 ms for its disk, or for Node's thread pool, and 2 times since the last warning\n",
   ]);
 });
