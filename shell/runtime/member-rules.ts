@@ -140,7 +140,8 @@ export function conflictOf<S, R>(
     const isDone = id === undefined || (learner ? learners : voters).includes(id);
     if (!isDone || !wasRemoved(old)) return `${old} is not a member${id === old ? ": add it" : ""}`;
   } else if (old !== undefined && id !== undefined) {
-    if (voters.includes(id)) return `${id} is a voter already: remove ${old} instead`;
+    if (voters.includes(id))
+      return `${id} is a voter already, so it cannot take the place of ${old}`;
     if (learners.includes(old) !== learner)
       return `${old} is a ${learner ? "voter" : "learner"}: give the option learner: ${!learner}`;
   } else if (voters.length === 1 && voters[0] === old) {

@@ -1,13 +1,12 @@
 /**
  * The membership calls (thesis §4). The server that is called repeats an attempt at the leader.
  * Each attempt does what is still to do, judged by the committed members alone: so no leader
- * remembers a call, and any can go on with it.
+ * remembers a call, and any can go on with it. `member-call.ts` decides when to stop.
  */
 
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
-import { afterAttempt } from "../../state-machine/retry-rule.ts";
 import { memberIds } from "../driver/request-batcher.ts";
 import { refused } from "../driver/requests.ts";
 import { type IdentityRecord, recordCommand, recordOf } from "../identity/record.ts";
@@ -19,16 +18,12 @@ import {
   type MembersWanted,
   NotLeader,
   OutcomeUnknown,
-  type Refused,
   type RequestError,
-  removalText,
-  type Status,
 } from "../interfaces/server.ts";
 import { ledgerCommand } from "../outcomes/ledger.ts";
-import { tagged } from "../participation/codes.ts";
-import { isLaterId, nameOf, withNames } from "../participation/names.ts";
-import { endingOf } from "./endings.ts";
+import { isLaterId, nameOf } from "../participation/names.ts";
 import type { LeaderCalls } from "./forwarding.ts";
+import { type Attempt, callStateAt, decide, type Lag } from "./member-call.ts";
 import {
   type Change,
   canonical,
@@ -39,18 +34,6 @@ import {
   withIds,
 } from "./member-rules.ts";
 import { changeMembers } from "./server-handle.ts";
-
-/** Why a server does not serve as a voter yet, and how far it is. */
-interface Lag extends Pick<Refused, "reason" | "detail"> {
-  readonly matchIndex: number;
-  readonly lastIndex: number;
-  readonly takesSnapshot: boolean;
-  /** Leaders before release 0.5.0 send none of these. */
-  readonly appliedIndex?: number;
-  readonly hasDiverged?: boolean;
-  /** Neither this call nor an unfinished return has made it a learner. */
-  readonly isUnchanged?: boolean;
-}
 
 export function membershipOf<S, R>(parts: MembershipParts<S, R>, calls: LeaderCalls): Membership {
   const { driver, addresses } = parts;
@@ -108,83 +91,19 @@ const repeated = Effect.fnUntraced(function* <S, R>(
   attempt: (change: Change) => Effect.Effect<Lag | null, RequestError>,
   waitMs: number | undefined,
 ): Effect.fn.Return<void, RequestError> {
-  const patienceMs = Math.max(10_000, 20 * electionTimeout);
-  const startedAt = performance.now();
-  const isOver = (since: number, ms: number): boolean =>
-    waitMs === undefined
-      ? performance.now() - since >= ms
-      : performance.now() - startedAt >= waitMs;
-  let [answeredAt, progressAt, silentAt] = [startedAt, startedAt, Infinity];
-  let [position, enough, isAdded, isInDoubt] = [0, Infinity, false, false];
-  for (; ; yield* Effect.sleep(RETRY_MS)) {
-    const result = yield* Effect.result(attempt({ ...change, isAdded }));
-    let error: RequestError;
-    if (result._tag === "Success") {
-      const lag = result.success;
-      if (lag === null) return;
-      answeredAt = performance.now();
-      // A learner that has caught up and cannot serve gets no closer by storing more.
-      if (flawIn(lag) && !lag.isUnchanged) enough = Math.min(enough, lag.matchIndex);
-      const stored = Math.min(lag.matchIndex, enough);
-      const reached = lag.isUnchanged ? 0 : stored + (lag.appliedIndex ?? 0);
-      if (reached > position || lag.takesSnapshot) progressAt = answeredAt;
-      position = Math.max(position, reached);
-      isAdded ||= change.kind !== "promote" && !lag.isUnchanged;
-      if (!lag.hasDiverged && !isOver(progressAt, 3 * patienceMs)) continue;
-      if (isAdded && !lag.isUnchanged)
-        return yield* new OutcomeUnknown({ message: lagText(change, lag) });
-      error = yield* Effect.flip(refused(lag.reason, driver.route, lag.detail));
-    } else {
-      error = result.failure;
-      const { status } = driver;
-      if (isOwnRemoval(change, status)) return;
-      const isRemoved = status.removedAt !== null;
-      if (error._tag === "NotLeader" && isRemoved) {
-        const detail = `${status.id} ${removalText(status)}`;
-        error = yield* Effect.flip(refused("malformed", status, detail));
-      }
-      const reason = error._tag === "Refused" ? error.reason : null;
-      // A new leader may not have heard all its peers yet.
-      if (reason === "silent") silentAt = Math.min(silentAt, performance.now());
-      const isNewSilence = reason === "silent" && performance.now() < silentAt + electionTimeout;
-      const hasTime = !isOver(answeredAt, patienceMs);
-      const call = { isInDoubt, isIdempotent: true, hasTime, isRemoved };
-      const next = afterAttempt(call, isNewSilence ? "passing" : endingOf(error));
-      isInDoubt = next.isInDoubt;
-      if (next.action === "retry") continue;
-    }
-    if (!isAdded && !isInDoubt) return yield* error;
-    const what = isAdded ? `${change.id} was added as a learner` : "the change may have begun";
-    const advice = "see the members in the status, and repeat the call at one of them";
-    const message = `${what}, then: ${error.message}; ${advice}`;
-    const code = "code" in error ? error.code : undefined;
-    return yield* new OutcomeUnknown(tagged({ message, code }));
+  const deadline = waitMs === undefined ? undefined : performance.now() + waitMs;
+  const call = { change, electionTimeout, deadline };
+  for (let state = callStateAt(performance.now()); ; yield* Effect.sleep(RETRY_MS)) {
+    const outcome = yield* Effect.match(attempt({ ...change, isAdded: state.stage === "added" }), {
+      onSuccess: (lag): Attempt => (lag === null ? { kind: "done" } : { kind: "lagging", lag }),
+      onFailure: (error): Attempt => ({ kind: "failed", error }),
+    });
+    const decision = decide(call, state, outcome, driver.status, performance.now());
+    if (decision.kind === "succeed") return;
+    if (decision.kind === "fail") return yield* decision.error;
+    state = decision.state;
   }
 });
-
-/** No leader answers a server that it has removed. */
-function isOwnRemoval({ id, old, learner }: Change, own: Status): boolean {
-  if (old !== nameOf(own.id) || id === old || own.removedAt === null || own.lastIndex === 0)
-    return false;
-  return (
-    id === undefined || withNames(own.configuration)[learner ? "learners" : "voters"].includes(id)
-  );
-}
-
-function flawIn({ reason, detail }: Lag): string | undefined {
-  return reason === "not-caught-up" ? detail : undefined;
-}
-
-function lagText({ id, address, old }: Change, lag: Lag): string {
-  const has = `has ${lag.matchIndex} of ${lag.lastIndex} entries so far`;
-  const unfit = flawIn(lag);
-  const voter = old && old !== id ? `, and ${old} a voter` : "";
-  const stays = `it stays a learner, which is sent the log${voter}`;
-  const look = `see that ${id} runs, is reached at ${address} and reaches the others`;
-  const advice = `${unfit ? `see the status of ${id}` : look}, then ask again or remove it`;
-  const why = unfit ?? `it ${has} and did not catch up in time`;
-  return `${id} was added as a learner, then: ${why}: ${stays}; ${advice}`;
-}
 
 /** One attempt at the leader. Null: all is done. A definite error has changed nothing. */
 const attemptAt = Effect.fnUntraced(function* <S, R>(
@@ -203,7 +122,8 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
   if (id === undefined || address === undefined) return yield* finished;
   const isNew = !isMember(members, id);
   if (!isNew && isReturn && !isAt(parts, id, address)) {
-    const detail = `${id} still runs at ${addresses.addressOf(id)}: stop that server first`;
+    const advice = "it needs no replacement. To move it, restart it with the new address";
+    const detail = `${id} still runs at ${addresses.addressOf(id)}: ${advice}`;
     return { ...lagOf(parts, id, { reason: "malformed", detail }), isUnchanged: true };
   }
   const isKnown = isAdded || addresses.replicated(id) === address;
@@ -270,7 +190,9 @@ function lagOf<S, R>(
   // No entry that it applies can make up for its release.
   const applied = driver.fitness.isTooOld(id) ? {} : { appliedIndex };
   const progress = { matchIndex, ...applied, lastIndex, takesSnapshot, hasDiverged };
-  const why = hasDiverged ? driver.fitness.flawOf(id) : null;
+  const why = hasDiverged
+    ? driver.fitness.flawOf(id)
+    : driver.fitness.snapshotFailureOf(id, matchIndex);
   if (why !== null) return { reason: "not-caught-up", detail: nameOf(why), ...progress };
   return { reason, ...(detail && { detail: nameOf(detail) }), ...progress };
 }

@@ -143,7 +143,7 @@ it("a second process takes a name only once the first is silent", async () => {
   await other.start(["n3"], { join: true });
   const replace = (options = {}) =>
     site.server("n1").replaceMember("n3", "n3", at(other, "n3"), options);
-  await expect(replace({ waitMs: 0 })).rejects.toThrow("stop that server first");
+  await expect(replace({ waitMs: 0 })).rejects.toThrow("it needs no replacement");
   await site.stop(["n3"]);
   await replace();
   expect(await other.server("n3").session().propose("0")).toBeGreaterThan(0);

@@ -1,0 +1,174 @@
+/** Ordinary programs on real servers: no snapshot drops their data in silence. */
+import { execFileSync } from "node:child_process";
+import { closeSync, existsSync, openSync, rmSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { join } from "node:path";
+import * as devalue from "devalue";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { z } from "zod";
+import { backupDirectory, backupServer, startServer } from "../../../shell/index.ts";
+import { freeMembers } from "../../compatibility/embedded-fixtures.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { until } from "../../tools/until.ts";
+import { owned } from "./servers.ts";
+
+const json = { snapshot: JSON.stringify, restore: JSON.parse };
+const rich = { snapshot: devalue.stringify, restore: devalue.parse };
+
+/** A machine whose commands change `initial` in place. */
+function changing<S>(initial: S, change: (state: S, name: string) => unknown, more = {}) {
+  const apply = (state: S, name: string) => {
+    change(state, name);
+    return { state, response: null };
+  };
+  return { command: z.string(), initial, apply, ...more };
+}
+
+const locks = (more: object) =>
+  changing({ locks: new Map() }, (it, name) => it.locks.set(name, new Date(name.length)), more);
+
+function site(members: Record<string, string> = { n1: "127.0.0.1:0" }) {
+  const folder = newFolder();
+  const said: string[] = [];
+  const note = (text: string) => said.push(text);
+  const logger = { info() {}, warn: note, error: note };
+  const start = async <S>(machine: ReturnType<typeof changing<S>>, id = "n1", more = {}) => {
+    const options = { id, cluster: "c", members, dataDir: join(folder, id), machine, logger };
+    return owned(await startServer({ ...options, ...more }));
+  };
+  return { folder, said, start };
+}
+
+it("a Map under JSON.stringify keeps its log, gets no backup, and is whole once mended", async () => {
+  const { folder, said, start } = site();
+  const [file, loss] = [join(folder, "backup"), "a Map at .locks is a plain object now"];
+  const machine = locks(json);
+  const server = await start(machine, "n1", { snapshots: { every: 2, trailing: 1 } });
+  expect(said).toContainEqual(expect.stringContaining(loss));
+  for (let n = 0; n < 20; n++) await server.session().propose(`lock ${n}`);
+  await expect(server.takeSnapshot()).rejects.toThrow(loss);
+  for (const it of [server, { ...server, read: () => server.read() }])
+    await expect(backupServer(file, it, { cluster: "c", machine })).rejects.toThrow(loss);
+  const alarms = [expect.stringMatching(/\.locks.*\[no-snapshot\]$/)];
+  expect(server.status()).toMatchObject({ snapshotIndex: 0, alarms });
+  expect(server.metrics()).toMatch(/^quorate_snapshots_failing 1$/m);
+  await server.stop();
+  const stopped = { dataDir: join(folder, "n1"), machine: locks(json) };
+  await expect(backupDirectory(file, stopped)).rejects.toThrow(loss);
+  expect(existsSync(file)).toBe(false);
+
+  for (const codec of [json, rich, rich]) {
+    const again = await start(locks(codec));
+    await again.ready();
+    expect((await again.read()).locks.size).toBe(20);
+    expect(again.status().alarms).toEqual(codec === json ? alarms : undefined);
+    if (codec === rich) await again.takeSnapshot();
+    await again.stop();
+  }
+});
+
+it.each([{}, json])("the alarm comes with the first Date, and goes with it", async (codec) => {
+  const due = (it: { due: unknown }, name: string) => {
+    it.due = name === "date" ? new Date(0) : name;
+  };
+  const server = await site().start(changing({ due: null }, due, codec));
+  for (let n = 0; n < 70; n++) await server.session().propose(`${n}`);
+  expect(server.status().alarms).toBeUndefined();
+  await server.propose("date");
+  await until(() => server.status().alarms?.[0]?.includes("at .due"));
+  await server.propose("text");
+  await until(() => server.status().alarms === undefined);
+});
+
+it("a large state raises the alarm at its snapshot, until one succeeds", async () => {
+  const last = (it: number[], name: string) => it.splice(-1, 1, Number(name));
+  const server = await site().start(changing(Array(50_000).fill(0), last));
+  await server.session().propose("NaN");
+  await expect(server.takeSnapshot()).rejects.toThrow("NaN");
+  expect(server.status().alarms).toEqual([expect.stringContaining("at [49999]: NaN")]);
+  await server.propose("1");
+  await server.takeSnapshot();
+  expect(server.status().alarms).toBeUndefined();
+});
+
+it("a job in two places gets one warning, also without a logger, and its snapshot", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const initial = { byId: {} as Record<string, object>, pending: [] as object[] };
+  const queue = changing(initial, ({ byId, pending }, id) => {
+    byId[id] = { id };
+    pending.push(byId[id]);
+  });
+  const server = await site().start(queue, "n1", { logger: undefined });
+  await server.session().propose("a");
+  await until(() => warn.mock.calls.length > 0);
+  await server.propose("b");
+  await server.takeSnapshot();
+  const paths = expect.stringContaining("state.byId.a and state.pending[0] are one object");
+  expect(warn.mock.calls).toEqual([[paths, "QuorateWarning"]]);
+  expect(server.status().alarms).toBeUndefined();
+});
+
+it("minus zero survives a default snapshot", async () => {
+  const { start } = site();
+  const ledger = () => changing([] as number[], (it, cents) => it.push(-cents));
+  const server = await start(ledger());
+  await server.session().propose("0");
+  await server.takeSnapshot();
+  await server.stop();
+  expect((await start(ledger())).stale()).toEqual([-0]);
+});
+
+it("devalue raises no alarm between a restored replica and the others", async () => {
+  const { start, said } = site(await freeMembers());
+  const [n1, n2, old] = await Promise.all(["n1", "n2", "n3"].map((id) => start(locks(rich), id)));
+  for (const name of ["b", "a", "__proto__", "\ud800"]) await old!.session().propose(name);
+  await old!.read();
+  await old!.takeSnapshot();
+  await old!.stop();
+  const n3 = await start(locks(rich), "n3");
+  const compare = async () => {
+    await n3.session().propose("b");
+    return Number(/^quorate_digests_total (\d+)/m.exec(n3.metrics())?.[1]);
+  };
+  await until(async () => (await compare()) >= 3);
+  expect([n1, n2, n3].flatMap((it) => it!.status().alarms ?? [])).toEqual([]);
+  expect(said.filter((it) => /differ|snapshot|compare/.test(it))).toEqual([]);
+  // The comparison is running: it finds a real difference.
+  n3.stale().locks.delete("a");
+  await until(async () => (await compare()) && n3.status().alarms?.[0]?.includes("states-differ"));
+});
+
+it("a write that waits for the thread pool names it", async () => {
+  const { folder, start } = site();
+  const server = await start(locks(rich), "n1", { timing: { electionTimeout: 300 } });
+  await server.session().propose("a");
+  const pipe = join(folder, "pipe");
+  execFileSync("mkfifo", [pipe]);
+  const length = Number(process.env["UV_THREADPOOL_SIZE"] ?? 4);
+  const waiting = Array.from({ length }, () => open(pipe));
+  const failure = await server.propose("b").catch(String);
+  const writer = openSync(pipe, "r+");
+  for (const file of await Promise.all(waiting)) await file.close();
+  closeSync(writer);
+  expect(failure).toContain("thread pool");
+});
+
+it("a server that returns with an old build says so, and so does the call", async () => {
+  const members = await freeMembers();
+  const { folder, start } = site(members);
+  const build = (version: number, id: string) => start(locks({ ...rich, version }), id);
+  const [n1, n2, n3] = [await build(2, "n1"), await build(2, "n2"), await build(2, "n3")];
+  await until(() => [n1, n3].every((it) => it.status().machineVersion === 2));
+  for (const server of [n1, n3]) await server.takeSnapshot();
+  await n2.stop();
+  rmSync(join(folder, "n2"), { recursive: true });
+  const wrong = await build(1, "n2");
+  const replace = () => n1.replaceMember("n2", "n2", members.n2, { waitMs: 300 }).catch(String);
+  await until(async () => /version 2 .*status of n2, then ask again$/.test(`${await replace()}`));
+  expect(wrong.status().alarms).toContainEqual(expect.stringMatching(/version 2.*wrong-machine/));
+  await wrong.stop();
+  const right = await build(2, "n2");
+  await n1.replaceMember("n2", "n2", members.n2);
+  expect(right.status().alarms).toBeUndefined();
+});
