@@ -3,6 +3,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 
+/** The version of z3-solver with which CI runs the whole proof. */
+export const TESTED_Z3 = "5.2.0";
+
 /** The solver cannot be started: the message says what to do. */
 export class SolverMissing extends Error {
   override readonly name = "SolverMissing";

@@ -61,3 +61,25 @@ export function findInputs<T>(
     search.close();
   }
 }
+
+/** The share of the steps for each search of a witness. Each has a seed of its own. */
+const WITNESS_SHARES = [1 / 4, 1 / 4, 1 / 4, 1 / 4, 1, 1, 1, 1];
+
+/**
+ * Inputs that a verdict needs. One search may go astray, or find only inputs that `read` rejects,
+ * and which seeds do that changes with the version of Z3.
+ */
+export function findWitness<T>(
+  z3: Z3Package,
+  run: Execution,
+  wish: Wish,
+  { size, steps, seed }: Omit<SearchOptions, "budget">,
+  read: (model: Model) => T | null,
+): T | null {
+  for (const [round, share] of WITNESS_SHARES.entries()) {
+    const options = { size, steps: share * steps, seed: seed + round };
+    const found = findInputs(z3, run, [wish], options, read);
+    if (found !== null) return found;
+  }
+  return null;
+}

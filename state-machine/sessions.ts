@@ -87,10 +87,10 @@ export function withSessions<S, R extends JsonLike<R>>(
       if (command.kind === "open") return open(state, maxSessions);
       return applyOnce(machine, state, command, index, version);
     },
-    afterRestore: (state, floor) => {
+    afterRestore: (state, floor, index) => {
       const opened = continuedAbove(state.opened, floor);
       const inner = machine.afterRestore
-        ? machine.afterRestore(state.machine, floor)
+        ? machine.afterRestore(state.machine, floor, index)
         : state.machine;
       return { machine: inner, opened, skipped: opened, table: emptySessionTable };
     },

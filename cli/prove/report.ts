@@ -1,6 +1,7 @@
 /** The outcome of `quorate prove`, as data and in words. */
 
 import { counted, wrapped } from "../../lib/text/format.ts";
+import { TESTED_Z3 } from "../../lib/z3.ts";
 import { CONCLUSIONS } from "../../prover/argument/formulas.ts";
 import { Graph } from "../../prover/argument/graph.ts";
 import { CHAIN, type LinkName } from "../../prover/cluster/chain.ts";
@@ -136,6 +137,7 @@ export function proofData(proof: Proof): object {
     isWhole: selected === all,
     ...rest,
     solver: last?.solver ?? null,
+    testedSolver: `z3-solver@${TESTED_Z3}`,
     conditions: conditionsOf(results),
     links: linksOf(proof),
     theorem: hasTheorem(proof) ? THEOREM : null,
@@ -188,6 +190,7 @@ export function proofLines(proof: Proof, paint: Paint): readonly string[] {
   const advice = [
     adviceFor(having(proof, "unknown")[0]?.link),
     "To try harder: --steps N or --seed N. See prover/README.md.",
+    `Versions of Z3 search differently. The tested one: npm install z3-solver@${TESTED_Z3}`,
     "",
   ];
   const links = linksOf(proof).map(({ claim, cases, proved, conditions }) => {

@@ -165,6 +165,9 @@ export const TRUSTED: readonly string[] = [
     "theorem as its English text.",
   "Three arguments are on paper, in the READMEs of the first three folders: the inductions that " +
     "join the conditions, the step to linearizability, and the step from ranks to progress.",
+  "That code and those arguments rely on definitions in spec/contract/, spec/duties/ and tla/, " +
+    "such as what a disk holds and when a lease is due. prover/README.md lists them, and the " +
+    "prover refuses any other text of them.",
   "The provers' models of JavaScript and TLA+ are right. So are Z3, Node, the TypeScript " +
     "compiler, and the parsers: acorn, and tree-sitter with its grammar of TLA+.",
   "kernel/vector.ts behaves as a sequence, and its calls return. It is modelled and tested, " +

@@ -29,7 +29,7 @@ import { LINK_CASES } from "./cases.ts";
 import { TOPICS } from "./hints.ts";
 import { Link, type LinkCase } from "./link.ts";
 import { type ModuleName, type Modules, readModule } from "./modules.ts";
-import { changedSource } from "./pinned.ts";
+import { changedSource, type PINNED } from "./pinned.ts";
 
 export interface ChainProver extends Prover {
   /** The folder with the modules of TLA+. */
@@ -38,6 +38,8 @@ export interface ChainProver extends Prover {
   readonly modules: () => Promise<Modules>;
   /** A Z3 of its own, because options are global in Z3. Nothing here closes it. */
   readonly solver: () => Promise<Solver>;
+  /** For tests, which show that a condition fails if a pinned text is weakened. */
+  readonly pins?: typeof PINNED;
 }
 
 export type LinkName =
@@ -76,8 +78,8 @@ export function exploreLink(
 }
 
 /** The refusal of a case, if a trusted text has changed. */
-function unpinned({ sources }: Prover, title: string): CaseResult | null {
-  const refusal = changedSource(sources);
+function unpinned({ sources, pins }: ChainProver, title: string): CaseResult | null {
+  const refusal = changedSource(sources, pins);
   return refusal && { ...emptyResult(title), verdict: "refused", refusal };
 }
 
@@ -164,7 +166,12 @@ function caseOf(
       refusal: { place, reason: error.reason },
     };
   };
-  return { title, link, argue, decide: (prover) => decide(prover, title).catch(ofModules) };
+  return {
+    title,
+    link,
+    argue,
+    decide: async (prover) => unpinned(prover, title) ?? decide(prover, title).catch(ofModules),
+  };
 }
 
 function lemmaCases(link: LinkName, lemmas: readonly Lemma[]): readonly ChainCase[] {
@@ -172,7 +179,7 @@ function lemmaCases(link: LinkName, lemmas: readonly Lemma[]): readonly ChainCas
     ...caseOf(
       link,
       `${link}: ${it.title}`,
-      async (prover, title) => unpinned(prover, title) ?? proveLemma(prover, title, it),
+      (prover, title) => proveLemma(prover, title, it),
       async ({ sources }, run = new Execution()) => new LemmaRun(sources, it, run).argument.lines,
     ),
     family: it.family,
@@ -198,7 +205,7 @@ export const CHAIN: readonly ChainCase[] = [
     caseOf(
       "link",
       `link: ${it.title}`,
-      async (prover, title) => unpinned(prover, title) ?? decideLink(prover, title, it),
+      (prover, title) => decideLink(prover, title, it),
       async (texts, run = new Execution()) => exploreLink(texts, await texts.modules(), it, run),
     ),
   ),

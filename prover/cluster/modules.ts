@@ -9,6 +9,7 @@ import type { Definition, Scope } from "../../tla-checker/scopes/scope.ts";
 import { type Expression, TlaError } from "../../tla-checker/syntax/tree.ts";
 import type { Line } from "../argument/argument.ts";
 import { type Ground, type Name, proved } from "../argument/grounds.ts";
+import { PINNED_DEFINITIONS, type PinnedDefinitions } from "./pinned.ts";
 import { QUORUMS } from "./quorums.ts";
 import { namesOf } from "./tla-reader.ts";
 
@@ -21,26 +22,7 @@ export const MODULES = [
 
 export type ModuleName = (typeof MODULES)[number]["name"];
 
-/**
- * No condition shows these sentences: they are read from the text. So each is pinned to a digest of
- * that text, with all that it refers to. Whoever changes it must read the sentence again.
- */
-const READ_BY_EYE: Readonly<Record<string, readonly [digest: string, says: string]>> = {
-  ASSUME: [
-    "9af10add1befce05",
-    "they hold of the constants in states.ts, by the cases of counting.ts",
-  ],
-  LeaseInit: ["64bb104c01df75da", "it only gives each variable a value, so there is a first state"],
-  LeaseNext: [
-    "78a96c5488049781",
-    "it allows Ask, Hold and each step of HostNext, for all arguments of their types. Step goes " +
-      "with Follow, Crash with Recover, and no other changes what the link reads of leases",
-  ],
-  WasLatest: ["1298bbb263a3397e", "it depends only on readVars"],
-  CoversUpTo: ["80076bb084741388", "it depends only on readVars"],
-};
-
-/** The actions that the link takes. It reads their text, so a digest has only their names. */
+/** The actions that the link takes. It reads their text, so other digests have only their names. */
 const ACTIONS = "Step Elect Submit Change Commit Crash EndWrite Follow Hold Recover".split(" ");
 
 export async function readModule(folder: string, name: ModuleName): Promise<ModuleProof> {
@@ -75,14 +57,14 @@ export class Modules {
   readonly #proofs: readonly ModuleProof[];
   readonly #proved: ReadonlySet<string>;
 
-  static async read(folder: string): Promise<Modules> {
+  static async read(folder: string, pins = PINNED_DEFINITIONS): Promise<Modules> {
     const proofs: ModuleProof[] = [];
     for (const { name } of MODULES) proofs.push(await readModule(folder, name));
-    return new Modules(proofs);
+    return new Modules(proofs, pins);
   }
 
   /** @throws TlaError for a joint that does not hold. */
-  private constructor(proofs: readonly ModuleProof[]) {
+  private constructor(proofs: readonly ModuleProof[], pins: PinnedDefinitions) {
     const { linked, modules } = proofs.at(-1) as ModuleProof;
     this.scope = linked.scope;
     // Without these a name means the same in every module.
@@ -93,11 +75,12 @@ export class Modules {
     this.#proofs = proofs;
     this.#proved = new Set(proofs.flatMap(namesProvedBy));
     const assumptions = linked.linker.assumptions.map(({ body }) => body);
-    for (const [name, [digest, says]] of Object.entries(READ_BY_EYE)) {
+    for (const [name, [digest, says]] of Object.entries(pins)) {
       const texts = name === "ASSUME" ? assumptions : [this.definitionOf(name).body];
-      const found = this.#digestOf(texts);
+      const parameters = name === "ASSUME" ? [] : this.definitionOf(name).parameters;
+      const found = this.#digestOf([...parameters, ...texts]);
       if (found === digest) continue;
-      const advice = `if it still holds that ${says}, pin ${found} in prover/cluster/modules.ts`;
+      const advice = `if it still holds that ${says}, pin ${found} in prover/cluster/pinned.ts`;
       throw new TlaError(`${name} has changed: ${advice}`, texts[0]?.at ?? null);
     }
   }
@@ -166,7 +149,7 @@ export class Modules {
     return action.arguments.every(isOwnName) && body.kind === "or" ? body.operands : undefined;
   }
 
-  #digestOf(texts: readonly Expression[]): string {
+  #digestOf(texts: readonly object[]): string {
     const opened = (key: string, value: Expression): unknown => {
       const isName = value?.kind === "apply" && !ACTIONS.includes(value.name);
       const meaning = isName ? this.scope.lookup(value.name) : undefined;

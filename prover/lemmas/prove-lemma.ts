@@ -1,7 +1,7 @@
 /** Decides one lemma: proves it, or finds arguments on which Node breaks one of its goals. */
 import { nameOf } from "../argument/formulas.ts";
 import { discharge } from "../discharge.ts";
-import { findInputs, toBreak } from "../inputs.ts";
+import { findInputs, findWitness, toBreak } from "../inputs.ts";
 import {
   type CaseResult,
   emptyResult,
@@ -98,7 +98,7 @@ function judgeWitnesses(task: Task): Judgement {
       facts: run.facts.length,
     };
     const options = { ...prover, size: WITNESS_SIZE };
-    const witness = findInputs(prover.z3, run, [wish], options, (model): Refutation | null => {
+    const witness = findWitness(prover.z3, run, wish, options, (model): Refutation | null => {
       const args = argumentsIn(task, explored, model);
       const trial = replay(args);
       if (trial === null || trial.unmet.length > 0) return null;

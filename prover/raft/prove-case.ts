@@ -3,7 +3,7 @@ import type { Z3Package } from "../../lib/z3.ts";
 import { type ContractCall, type ContractKernel, judgeCall } from "../../spec/calls.ts";
 import type { Line } from "../argument/argument.ts";
 import { discharge } from "../discharge.ts";
-import { findInputs, toBreak } from "../inputs.ts";
+import { findInputs, findWitness, toBreak } from "../inputs.ts";
 import type { Sources } from "../interpreter/syntax.ts";
 import type { Budget, Model } from "../smt/search.ts";
 import { forgetTerms, InexactNumber, TooLarge, TRUE, withTermLimit } from "../smt/terms.ts";
@@ -157,7 +157,7 @@ export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
 function witnessOf(prover: Prover, kernel: ContractKernel, explored: Explored): Refutation | null {
   const { run, assumptions, callIn } = explored;
   const wish = { term: TRUE, facts: assumptions };
-  return findInputs(prover.z3, run, [wish], { ...prover, size: 2 }, (model) => {
+  return findWitness(prover.z3, run, wish, { ...prover, size: 2 }, (model) => {
     const call = callIn(model);
     const { unmet, ...judged } = judgeCall(kernel, call);
     return unmet.length === 0 ? { call, ...judged } : null;

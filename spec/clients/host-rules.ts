@@ -4,6 +4,7 @@ import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/i
 import { onlyAppends, passesAppends, summaryOf } from "../cluster/overtaking.ts";
 import { all, at, sameNames, some } from "../contract/logic.ts";
 import { isWriteOf } from "../contract/rules.ts";
+import { eachSetting } from "../contract/storage.ts";
 import { type Clauses, each, last } from "../contract/terms.ts";
 import { areInRange } from "../contract/well-formed.ts";
 import {
@@ -232,18 +233,16 @@ export function recoverRules(
   };
 }
 
-const LIMITS = ["maxEntriesPerMessage", "maxCharsPerMessage", "maxInFlight", "maxCharsInFlight"];
-const OF_REQUESTS = ["maxCommandChars", "maxUncommittedChars", "maxPendingReads"];
-const KEPT = ["id", "preVote", "checkQuorum", "leaseReads", "pairReads", ...LIMITS, ...OF_REQUESTS];
 const TIMES = ["electionTimeout", "heartbeatInterval", "leaseDuration"] as const;
 
 /** `hostSettings` gave `made` for these arguments. */
 export function settingsRules(asked: HostSettings, made: HostSettings): Clauses {
   const { config, timing } = made;
-  const isKept = (key: string): boolean => config[key as "id"] === asked.config[key as "id"];
+  const isKept = (key: keyof KernelConfig): boolean =>
+    config[key] === asked.config[key] || (key === "minimumElectionTimeout" && config.leaseReads);
   return {
     runsTheKernel: isSame(made.step, asked.step) && isSame(made.recover, asked.recover),
-    keepsItsSettings: made.run === asked.run && KEPT.every(isKept),
+    keepsItsSettings: made.run === asked.run && isKept("id") && eachSetting(isKept),
     staysInRange: !areInRange(asked.config.id, asked.config) || areInRange(config.id, config),
     keepsItsTiming: TIMES.every((key) => timing[key] === asked.timing[key]),
     asksForItsTimeout:

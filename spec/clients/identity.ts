@@ -5,6 +5,11 @@ export function isSame(a: unknown, b: unknown): boolean {
   return a === b;
 }
 
+/** For the prover, only a `null` that the code itself has put there. */
+export function isNull(value: unknown): boolean {
+  return value === null;
+}
+
 /** In a list of different objects. -1 if it is none of them. */
 export function positionOf(list: readonly object[], object: object): number {
   return list.indexOf(object);

@@ -11,24 +11,27 @@ export interface PlainTable extends Sealed<Session> {
   readonly newest: number;
 }
 
-function tableOf(sessions: readonly Session[]): PlainTable {
+/** No client stands twice, so `size` is the length. The solver cannot count after a `filter`. */
+function tableOf(sessions: readonly Session[], size: number): PlainTable {
   const oldest = sessions.at(0)?.client ?? 0;
   const newest = sessions.at(-1)?.client ?? 0;
-  return sealed({ size: sessions.length, oldest, newest }, sessions);
+  return sealed({ size, oldest, newest }, sessions);
 }
 
-export const emptySessionTable: PlainTable = tableOf([]);
+export const emptySessionTable: PlainTable = tableOf([], 0);
 
 export function sessionOf(table: PlainTable, client: number): Session | undefined {
   return contentOf(table).find((it) => it.client === client);
 }
 
 export function withoutSession(table: PlainTable, client: number): PlainTable {
-  return tableOf(contentOf(table).filter((it) => it.client !== client));
+  const others = contentOf(table).filter((it) => it.client !== client);
+  return tableOf(others, sessionOf(table, client) === undefined ? table.size : table.size - 1);
 }
 
 export function useSession(table: PlainTable, { client, sequence, response }: Session): PlainTable {
-  return tableOf([...contentOf(withoutSession(table, client)), { client, sequence, response }]);
+  const others = withoutSession(table, client);
+  return tableOf([...contentOf(others), { client, sequence, response }], others.size + 1);
 }
 
 export function sessionsByUse(): never {

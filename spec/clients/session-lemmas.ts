@@ -15,6 +15,7 @@ import {
   type Declared,
   declaresTheSame,
   hasNotRun,
+  isRestorable,
   isWatched,
   type PlainSessions,
   passesItOn,
@@ -23,6 +24,7 @@ import {
   restoresItsMachine,
   type SessionStep,
   sessionInvariant,
+  staysRestorable,
   type WatchedCommand,
 } from "./session-rules.ts";
 import { given, reach, show, showAtThrow } from "./words.ts";
@@ -69,6 +71,7 @@ export function begins(setup: Setup, watched: WatchedCommand): PlainSessions {
   const sessions = around(setup, {});
   show(declaresTheSame, setup.declared, sessions);
   show(sessionInvariant, sessions.initial, watched);
+  show(isRestorable, setup.options.maxSessions, sessions.initial);
   return sessions.initial;
 }
 
@@ -103,6 +106,7 @@ export function applies(
   const step = { maxSessions: setup.options.maxSessions, s, command, n, response, calls, inner };
   show(atMostOnce, step, watched);
   show(sessionInvariant, n, watched);
+  show(staysRestorable, setup.options.maxSessions, s, n);
   reach(situations, step, watched);
   return n;
 }
@@ -141,13 +145,15 @@ export function restores(
 ): PlainSessions {
   given(sessionInvariant, s, watched);
   let calls = 0;
-  const observed: Inner["afterRestore"] = (state, told) => {
-    show(restoresItsMachine, s, floor, state, told, calls);
+  const observed: Inner["afterRestore"] = (state, toldFloor, toldIndex) => {
+    const made = { state, floor: toldFloor, index: toldIndex };
+    show(restoresItsMachine, { state: s.machine, floor, index }, made, calls);
     calls += 1;
     return result;
   };
   const n = around(setup, { afterRestore: observed }).afterRestore(s, floor, index);
   show(restoreRules, s, floor, setup.hasAfterRestore ? result : s.machine, n);
   show(sessionInvariant, n, watched);
+  show(staysRestorable, setup.options.maxSessions, s, n);
   return n;
 }

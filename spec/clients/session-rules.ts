@@ -3,7 +3,7 @@ import type { SessionCommand } from "../../state-machine/session-command.ts";
 import type { SessionResponse } from "../../state-machine/sessions.ts";
 import { at, some } from "../contract/logic.ts";
 import { type Clauses, each } from "../contract/terms.ts";
-import { contentOf, isSame } from "./identity.ts";
+import { contentOf, isNull, isSame } from "./identity.ts";
 import type { PlainTable } from "./plain-table.ts";
 
 export interface PlainSessions {
@@ -168,15 +168,57 @@ export function restoreRules(
   };
 }
 
+/** The arguments of an `afterRestore`. */
+interface Restoration {
+  readonly state: unknown;
+  readonly floor: number;
+  readonly index: number | undefined;
+}
+
 /** For each call of the `afterRestore` of the machine inside. */
 export function restoresItsMachine(
-  s: PlainSessions,
-  floor: number,
-  state: unknown,
-  given: number,
+  asked: Restoration,
+  made: Restoration,
   earlierCalls: number,
 ): boolean {
-  return isSame(state, s.machine) && given === floor && earlierCalls === 0;
+  const hasItsNumbers = made.floor === asked.floor && made.index === asked.index;
+  return isSame(made.state, asked.state) && hasItsNumbers && earlierCalls === 0;
+}
+
+/** What `readSessions` demands of the state in a snapshot. A test compares the two. */
+export function isRestorable(maxSessions: number, state: PlainSessions): boolean {
+  return hasItsSize(maxSessions, state) && hasValidSessions(state) && knowsItsOldest(state.table);
+}
+
+function hasItsSize(maxSessions: number, { opened, skipped = 0, table }: PlainSessions): boolean {
+  return (
+    skipped >= 0 && opened >= skipped && table.size === Math.min(opened - skipped, maxSessions)
+  );
+}
+
+function hasValidSessions({ opened, skipped = 0, table }: PlainSessions): boolean {
+  return each(
+    contentOf(table),
+    ({ client, sequence, response }) =>
+      skipped < client &&
+      client <= opened &&
+      (sequence > 0 || (sequence === 0 && isNull(response))),
+  );
+}
+
+function knowsItsOldest(table: PlainTable): boolean {
+  const sessions = contentOf(table);
+  return table.size === 0 || (sessions.length > 0 && table.oldest === at(sessions, 0).client);
+}
+
+/** No other goal may assume `isRestorable`, because `storedSessions` passes a part of a table. */
+export function staysRestorable(maxSessions: number, s: PlainSessions, n: PlainSessions): Clauses {
+  const was = isRestorable(maxSessions, s);
+  return {
+    keepsItsSize: !was || hasItsSize(maxSessions, n),
+    keepsValidSessions: !was || hasValidSessions(n),
+    keepsItsOldest: !was || knowsItsOldest(n.table),
+  };
 }
 
 /** For each call of its `check`. */

@@ -89,6 +89,26 @@ export function reported(
   };
 }
 
+/** Its type makes `tsc` demand each setting. */
+const SETTINGS: Readonly<Record<Exclude<keyof KernelConfig, "id">, true>> = {
+  preVote: true,
+  checkQuorum: true,
+  leaseReads: true,
+  pairReads: true,
+  minimumElectionTimeout: true,
+  maxEntriesPerMessage: true,
+  maxCharsPerMessage: true,
+  maxInFlight: true,
+  maxCharsInFlight: true,
+  maxCommandChars: true,
+  maxUncommittedChars: true,
+  maxPendingReads: true,
+};
+
+export function eachSetting(holds: (name: keyof KernelConfig) => boolean): boolean {
+  return Object.keys(SETTINGS).every((name) => holds(name as keyof KernelConfig));
+}
+
 /** `kernelConfig(id, options)` gave `config`. `mayRefuseOptions` says when it may throw. */
 export function configured(
   id: ServerId,
@@ -102,6 +122,10 @@ export function configured(
     keepsItsName: config.id === id,
     // §6.4.1. The theorem does not need it: it assumes more of clocks where leases are on.
     leasesAreAskedFor: !config.leaseReads || options?.leaseReads === true,
+    // §6.4.1. The theorem does not need it: it assumes that the kernel has the host's settings.
+    keepsEachSetting: eachSetting(
+      (it) => options?.[it] === undefined || config[it] === options[it],
+    ),
   };
 }
 

@@ -7,6 +7,7 @@ import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
 import { CHAIN, type ChainCase, type ChainProver } from "../../prover/cluster/chain.ts";
 import { Modules } from "../../prover/cluster/modules.ts";
+import type { PinnedDefinitions } from "../../prover/cluster/pinned.ts";
 import { discharge } from "../../prover/discharge.ts";
 import { nodesOf, parseModule, type Sources } from "../../prover/interpreter/syntax.ts";
 import { CASES } from "../../prover/raft/cases.ts";
@@ -42,11 +43,13 @@ export function caseNamed(title: string): ChainCase {
   return found;
 }
 
-/** Whether a case is proved for these sources. It looks for no refutation. */
+/** Whether a case is proved for these sources, if they were pinned. It looks for no refutation. */
 export async function isProved(title: string, sources: Sources, steps = prover.steps) {
   const ofKernel = CASES.find((it) => it.title === title);
   if (ofKernel === undefined)
-    return (await caseNamed(title).decide({ ...prover, sources, steps })).verdict === "proved";
+    return (
+      (await caseNamed(title).decide({ ...prover, sources, steps, pins: {} })).verdict === "proved"
+    );
   const { run } = explore(sources, ofKernel, new Execution());
   return (
     discharge(z3, run, { title, topics: TOPICS, steps, seed: 0, mostOpen: 1 }).open.length === 0
@@ -78,7 +81,13 @@ export function withoutClause(clause: string, from: Sources = real): Sources {
 }
 
 /** Decides a case with a copy of the modules, in which one file is edited. */
-export async function withModules(title: string, file: string, find: string, replace: string) {
+export async function withModules(
+  title: string,
+  file: string,
+  find: string,
+  replace: string,
+  pins?: PinnedDefinitions,
+) {
   const folder = mkdtempSync(join(tmpdir(), "quorate-modules-"));
   try {
     cpSync(TLA, folder, { recursive: true });
@@ -87,7 +96,7 @@ export async function withModules(title: string, file: string, find: string, rep
     return await caseNamed(title).decide({
       ...prover,
       folder,
-      modules: () => Modules.read(folder),
+      modules: () => Modules.read(folder, pins),
     });
   } finally {
     rmSync(folder, { recursive: true });

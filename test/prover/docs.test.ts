@@ -12,6 +12,7 @@ import {
   TRUSTED as TRUSTED_ITEMS,
 } from "../../cli/prove/theorem.ts";
 import { CHAIN } from "../../prover/cluster/chain.ts";
+import { PINNED, PINNED_DEFINITIONS } from "../../prover/cluster/pinned.ts";
 import { rowsUnder } from "../tools/pages.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -86,6 +87,13 @@ it("their sum has all of the prover, and stands on the pages and in the README",
     [TRUSTED, "docs/evidence.md", "README.md"].filter((it) => !read(it).includes(sum)),
     sum,
   ).toEqual([]);
+});
+
+it("the table of what is trusted lists each pinned text", () => {
+  const files = sizedRows.flatMap(([what]) => filesNamedBy(what));
+  expect(Object.keys(PINNED).filter((it) => !files.includes(it))).toEqual([]);
+  const table = rowsUnder(read(TRUSTED), "Trusted").join();
+  expect(Object.keys(PINNED_DEFINITIONS).filter((it) => !table.includes(`\`${it}\``))).toEqual([]);
 });
 
 it("the ledger of the clients has each clause of their contracts, and no other", () => {

@@ -93,12 +93,18 @@ describe("the link reads the actions of leases", SLOW, () => {
     ["heartbeat-response stays true", RESTART, "[l] <= done[s] THEN", "[l] < done[s] THEN"],
     ["a lease rules out later commits", LEADER, "![s] = @ /\\ ~starts]\n", "![s] = @]\n"],
   ])("%s", async (label, title, find, replace) => {
-    expect((await withModules(title, READS, find, replace)).open).toEqual([label]);
+    expect((await withModules(title, READS, find, replace, {})).open).toEqual([label]);
   });
 
   it("and refuses one that hides a guard in a second value", async () => {
     const find = "UNCHANGED <<promise, bound, settled, successor>>";
-    const { refusal } = await withModules(LEADER, READS, find, find.replace("bound", "due, bound"));
+    const { refusal } = await withModules(
+      LEADER,
+      READS,
+      find,
+      find.replace("bound", "due, bound"),
+      {},
+    );
     expect(refusal?.reason).toMatch(/in Hold, this next value/);
   });
 });

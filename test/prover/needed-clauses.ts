@@ -128,6 +128,7 @@ export const OTHERWISE_NEEDED = [
   "givesUsableSettings",
   "namesItsTransfer",
   "keepsItsName",
+  "keepsEachSetting",
   "leasesAreAskedFor",
   "joinsWithoutVoters",
 ];

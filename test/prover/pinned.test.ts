@@ -1,11 +1,39 @@
-import { globSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { posix } from "node:path";
 import { expect, it } from "vitest";
-import { changedSource } from "../../prover/cluster/pinned.ts";
-import { ROOT } from "../tools/outcome.ts";
+import { TESTED_Z3 } from "../../lib/z3.ts";
+import manifest from "../../package.json" with { type: "json" };
+import { changedSource, PINNED } from "../../prover/cluster/pinned.ts";
+import { parseModule } from "../../prover/interpreter/syntax.ts";
+import { sourcesOf } from "../../prover/raft/sources.ts";
+
+const sources = sourcesOf();
+const unpinned = (files: Iterable<string>) => [...files].filter((it) => !(it in PINNED)).sort();
 
 it("each trusted source is as pinned, so that the proof does not refuse this tree", () => {
-  const files = globSync("{spec,kernel,host,state-machine}/**/*.ts", { cwd: ROOT });
-  const sources = new Map(files.map((it) => [it, readFileSync(join(ROOT, it), "utf8")]));
   expect(changedSource(sources)).toBeNull();
+});
+
+it("all that the proof reads of spec/ is pinned, except for hints", () => {
+  expect(unpinned(sources.keys()).filter((it) => it.startsWith("spec/"))).toEqual([
+    "spec/clients/invariants/core.ts",
+    "spec/clients/invariants/loops.ts",
+    "spec/duties/hints.ts",
+  ]);
+});
+
+it("the trusted code of sessions imports only pinned or proved code", () => {
+  const trusted = Object.keys(PINNED).filter((it) => /^state-machine\/(?!index)/.test(it));
+  const imported = trusted.flatMap((file) =>
+    parseModule(file, sources.get(file)!).body.flatMap((it) =>
+      "source" in it && it.source ? posix.join(file, "..", `${it.source.value}`) : [],
+    ),
+  );
+  expect(unpinned(new Set(imported))).toEqual([
+    "state-machine/continued-above.ts",
+    "state-machine/sessions.ts",
+  ]);
+});
+
+it("an Unknown names the version of z3-solver that CI installs", () => {
+  expect(TESTED_Z3).toBe(manifest.devDependencies["z3-solver"]);
 });

@@ -72,6 +72,7 @@ it("refuses a construct outside the subset, with its place", async () => {
 it("says Unknown if the solver has too few steps, at a limit of time, and after Ctrl-C", async () => {
   const few = await prove("--case", "recover", "--steps", "9");
   expect(few).toMatchObject({ code: 3, stdout: expect.stringContaining("Neither proved nor") });
+  expect(few.stdout).toMatch(/The tested one: npm install z3-solver@\d/);
   const late = await prove("--max-seconds", "0.1", "--quiet");
   expect(late).toMatchObject({
     code: 3,

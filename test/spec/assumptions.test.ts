@@ -1,8 +1,23 @@
 import { expect, it } from "vitest";
-import { ALL_ASSUMPTIONS, NOT_PROVED_OF_CODE } from "../../spec/assumptions.ts";
+import { defaultTiming } from "../../host/index.ts";
+import {
+  ALL_ASSUMPTIONS,
+  ASSUMPTIONS_WITH_HOST,
+  NOT_PROVED_OF_CODE,
+} from "../../spec/assumptions.ts";
 
 const assumed = Object.entries(ALL_ASSUMPTIONS).filter(([name]) => !(name in NOT_PROVED_OF_CODE));
 
 it.each(assumed)("the assumption %s says what would break it", (_, text) => {
   expect(text).toMatch(/\bbreaks? /);
+});
+
+it("a program on host/ must apply in order, which host/ cannot enforce", () => {
+  expect(ASSUMPTIONS_WITH_HOST.actions).toMatch(/each `apply`.* once and in order/);
+});
+
+it("the assumptions quote the real default times", () => {
+  const { electionTimeout, leaseDuration } = defaultTiming;
+  expect(ALL_ASSUMPTIONS.drift).toContain(`are ${electionTimeout} ms and ${leaseDuration} ms`);
+  expect(ALL_ASSUMPTIONS.timeouts).toContain(`default timeout of ${electionTimeout} ms`);
 });

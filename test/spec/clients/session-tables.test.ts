@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import * as plain from "../../../spec/clients/plain-table.ts";
-import { atMostOnce, sessionInvariant } from "../../../spec/clients/session-rules.ts";
+import { atMostOnce, isRestorable, sessionInvariant } from "../../../spec/clients/session-rules.ts";
 import { falseIn } from "../../../spec/contract/evaluate.ts";
 import {
   type Json,
@@ -38,6 +38,7 @@ it("the table of sessions is a list in the order of use", () => {
     table = uses ? real.useSession(table, session) : real.withoutSession(table, session.client);
     model = uses ? plain.useSession(model, session) : plain.withoutSession(model, session.client);
     expect(asPlain(table)).toEqual(model);
+    expect(model.size).toBe(model.content.length);
     const client = pick(NUMBERS);
     expect(real.sessionOf(table, client)?.response).toBe(plain.sessionOf(model, client)?.response);
   }
@@ -90,4 +91,35 @@ it("sessions on the real table keep the contract, also through snapshots", () =>
     }
   }
   expect([...seen].sort()).toEqual(["0 calls", "1 calls", "expired", "stale", "unknown-session"]);
+});
+
+const counter = {
+  initial: 0,
+  apply: (state: number) => ({ state, response: null }),
+  snapshot: String,
+  restore: Number,
+};
+
+it("restore accepts exactly the states that the proof calls restorable", () => {
+  const machine = withSessions(counter, { maxSessions: 2 });
+  const sizes = new Set<number>();
+  for (let round = 0; round < 1500; round++) {
+    const table = Array.from({ length: pick([0, 1, 2, 2, 3]) }, () => ({
+      client: pick([1, 2, 3]),
+      sequence: pick([-1, 0, 1, 2]),
+      response: pick([null, 1]),
+    })).reduce(real.useSession, real.emptySessionTable);
+    const skipped = pick([{}, {}, { skipped: -1 }, { skipped: 1 }]);
+    const state = { machine: 0, opened: pick([-1, 0, 1, 2, 3]), ...skipped, table };
+    const restore = () => machine.restore(machine.snapshot(state));
+    if (isRestorable(2, { ...state, table: asPlain(table) })) sizes.add(restore().table.size);
+    else expect(restore).toThrow("snapshot of sessions");
+  }
+  expect([...sizes].sort()).toEqual([0, 1, 2]);
+});
+
+it("the machine inside gets the floor and the index of a restore", () => {
+  const afterRestore = (_: number, floor: number, index = 0) => floor + index;
+  const machine = withSessions({ ...counter, afterRestore }, { maxSessions: 2 });
+  expect(machine.afterRestore?.(machine.initial, 1000, 42).machine).toBe(1042);
 });
