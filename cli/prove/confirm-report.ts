@@ -4,29 +4,32 @@ import type { Conclusion } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { paintVerdict } from "../common/judge.ts";
 import { duration, grouped } from "../common/progress.ts";
-import { type Confirmation, inWords, type NamedCondition } from "./confirm.ts";
-
-/** The conditions have quantifiers, so no solver can be asked to decide them all. */
-export const LEAST_PERCENT = 99;
+import { type Confirmation, inWords, type NamedCondition, type Tally } from "./confirm.ts";
 
 const EXIT_CODES = { confirmed: EXIT.ok, refuted: EXIT.violated, unknown: EXIT.limit } as const;
 
 type Judgement = readonly [verdict: keyof typeof EXIT_CODES, summary: string];
 
+const shareOf = (it: Tally): string => `${grouped(it.confirmed)} of ${grouped(it.conditions)}`;
+
+/** A solver seldom says `sat` of a false condition with quantifiers, so none may stay undecided. */
 function judge(result: Confirmation, isWhole: boolean): Judgement {
   const { conditions, confirmed, undecided, satisfiable } = result;
   const [first] = satisfiable;
   if (first !== undefined) return ["refuted", `Refuted: the solver says sat of ${inWords(first)}.`];
   if (confirmed === 0) return ["unknown", "Unknown: no condition is confirmed."];
-  const percent = Math.floor((10_000 * confirmed) / conditions) / 100;
-  const share = `${grouped(confirmed)} of ${grouped(conditions)} conditions (${percent} %)`;
+  const [safety, progress] = [result.safety, result.progress].map(shareOf);
+  const shares = `${safety} conditions of safety, and ${progress} of progress`;
   if (confirmed + undecided.length < conditions)
-    return ["unknown", `Unknown: stopped after confirming ${share}.`];
-  if (percent < LEAST_PERCENT)
-    return ["unknown", `Unknown: only ${share} are confirmed, and ${LEAST_PERCENT} % must be.`];
-  const claim = isWhole ? `Confirmed: ${share}` : `Confirmed in part: ${share} of these cases`;
-  const rest = ` Only Z3 has proved ${counted(undecided.length, "condition")}.`;
-  return ["confirmed", `${claim}.${undecided.length > 0 ? rest : ""}`];
+    return ["unknown", `Unknown: stopped after confirming ${shares}.`];
+  if (confirmed < conditions) {
+    const rest = `Only Z3 has proved ${counted(undecided.length, "condition")}`;
+    return ["unknown", `Unknown: the solver confirms ${shares}. ${rest}.`];
+  }
+  return [
+    "confirmed",
+    isWhole ? `Confirmed: ${shares}.` : `Confirmed in part: in these cases, ${shares}.`,
+  ];
 }
 
 function listed(heading: string, all: readonly NamedCondition[]): readonly string[] {
@@ -43,7 +46,12 @@ export function conclusionOf(result: Confirmation, isWhole: boolean): Conclusion
     data: () => ({ verdict, summary, isWhole, ...result }),
     verdict: summary,
     lines: (paint) => [
-      ...listed("Undecided (try --solver-seconds, or a further --solver):", result.undecided),
+      ...["safety", "progress"].flatMap((concern) =>
+        listed(
+          `Undecided, of ${concern} (try --solver or --solver-seconds):`,
+          result.undecided.filter((it) => it.concern === concern),
+        ),
+      ),
       ...listed("Satisfiable, although Z3 has proved them:", result.satisfiable),
       `Solvers: ${solvers.join(", then ")}`,
       `Time: ${duration(seconds)}, with up to ${solverSeconds} s for a query`,

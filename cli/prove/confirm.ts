@@ -3,18 +3,25 @@ import { setMaxListeners } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type Concern, concernOf } from "../../prover/argument/concerns.ts";
 import type { Answer } from "../../prover/smt/session.ts";
 import type { ProgressHandle } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { duration, grouped } from "../common/progress.ts";
 import { type Asking, ask, askAll, probe } from "./second-solver.ts";
 import { fileOf, type Listed, scriptOf } from "./smt-folder.ts";
-import { conditionsIn } from "./smt-queries.ts";
+import { conditionsIn, labelsIn } from "./smt-queries.ts";
 
-export const INCREMENTAL = "cvc5 --incremental --tlimit-per=1000";
-/** The first keeps to the patterns of our quantifiers, as Z3 does. The second looks beyond them. */
-export const SOLVERS: readonly string[] = ["cvc5 --user-pat=strict --no-cbqi", "cvc5 --enum-inst"];
-export const SOLVER_SECONDS = 5;
+/** It keeps to the patterns of our quantifiers, as Z3 does. */
+const STRICT = "cvc5 --user-pat=strict --no-cbqi";
+
+/** These limits count steps, so that a busy machine confirms the same conditions. */
+export const INCREMENTAL = `${STRICT} --term-db-mode=relevant --incremental --rlimit-per=100000`;
+export const SOLVERS: readonly string[] = [
+  `${STRICT} --term-db-mode=relevant --rlimit-per=500000`,
+  "cvc5 --enum-inst --rlimit-per=500000",
+];
+export const SOLVER_SECONDS = 120;
 
 export interface ConfirmRun {
   readonly folder: string;
@@ -32,14 +39,18 @@ export interface NamedCondition {
   /** Its position in the script of its case, from 1. */
   readonly number: number;
   readonly label: string;
+  readonly concern: Concern;
 }
 
-export interface Confirmation {
-  readonly solvers: readonly string[];
-  readonly solverSeconds: number;
+export interface Tally {
   /** All of the selected cases, also those that a stopped run has not reached. */
   readonly conditions: number;
   readonly confirmed: number;
+}
+
+export interface Confirmation extends Tally, Readonly<Record<Concern, Tally>> {
+  readonly solvers: readonly string[];
+  readonly solverSeconds: number;
   readonly undecided: readonly NamedCondition[];
   readonly satisfiable: readonly NamedCondition[];
   readonly seconds: number;
@@ -63,7 +74,7 @@ async function* decide(
   let number = 0;
   for (const { label, queries } of conditionsIn(script)) {
     if (queries.length === 0) continue;
-    const condition = { title, number: ++number, label };
+    const condition = { title, number: ++number, label, concern: concernOf(title, label) };
     let worst: Answer = "unsat";
     for (const query of queries) {
       let answer = early?.shift() ?? "unknown";
@@ -84,6 +95,9 @@ export async function confirm(run: ConfirmRun, progress: ProgressHandle): Promis
   const { incremental, solverSeconds } = run;
   const solvers = incremental === undefined ? run.solvers : [incremental, ...run.solvers];
   const conditions = run.cases.reduce((sum, it) => sum + it.conditions, 0);
+  const concerns = run.cases.flatMap((it) =>
+    labelsIn(scriptOf(run.folder, it)).map((label) => concernOf(it.title, label)),
+  );
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
   const failure = new AbortController();
@@ -113,11 +127,17 @@ export async function confirm(run: ConfirmRun, progress: ProgressHandle): Promis
     failure.abort();
     rmSync(scratch, { recursive: true, force: true });
   }
+  const tallyOf = (concern: Concern): Tally => ({
+    conditions: concerns.filter((it) => it === concern).length,
+    confirmed: found.unsat.filter((it) => it.concern === concern).length,
+  });
   return {
     solvers,
     solverSeconds,
     conditions,
     confirmed: found.unsat.length,
+    safety: tallyOf("safety"),
+    progress: tallyOf("progress"),
     undecided: found.unknown,
     satisfiable: found.sat,
     seconds: seconds(),

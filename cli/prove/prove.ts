@@ -4,7 +4,6 @@ import { countFlag, limitFlag, outputFlags, switchFlag, textFlag } from "../comm
 import { concluding, work } from "../common/handler.ts";
 import { grouped } from "../common/progress.ts";
 import { SOLVER_SECONDS } from "./confirm.ts";
-import { LEAST_PERCENT } from "./confirm-report.ts";
 import { runProve, STEPS } from "./run-prove.ts";
 import { answerCases } from "./worker.ts";
 
@@ -58,8 +57,8 @@ spec/duties/, by which the ranks of progress fall. It needs the package z3-solve
   Unknown   a condition is neither proved nor refuted
   Refused   the source has a construct outside the subset: see prover/README.md
 
-So that you need not trust Z3, --confirm gives the conditions to a solver of your own. It fails if
-that refutes one or confirms less than ${LEAST_PERCENT} %, and it names each that stays undecided.`;
+So that you need not trust Z3, --confirm gives the conditions to a solver of your own. It fails
+unless that confirms every one. It names those that stay undecided, for safety and for progress.`;
 
 export const command = Command.make("prove", parameters, (input) =>
   input.worker

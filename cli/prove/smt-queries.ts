@@ -64,3 +64,8 @@ export function* conditionsIn(script: string): Generator<ExportedCondition> {
   }
   if (condition !== undefined) yield condition;
 }
+
+/** The labels of `conditionsIn`, without the work of cutting. */
+export function labelsIn(script: string): readonly string[] {
+  return [...script.matchAll(/^; (".*")$/gm)].map(([, label = ""]) => JSON.parse(label));
+}

@@ -3,9 +3,21 @@ import { spawnSync } from "node:child_process";
 import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { bugGiven } from "../../cli/check/seeded-bugs.ts";
 import { sha256 } from "../../cli/common/package-files.ts";
+import { confirm, INCREMENTAL, SOLVER_SECONDS, SOLVERS } from "../../cli/prove/confirm.ts";
+import { conclusionOf } from "../../cli/prove/confirm-report.ts";
 import { fileOf } from "../../cli/prove/smt-folder.ts";
 import { conditionsIn } from "../../cli/prove/smt-queries.ts";
+import { withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
+import { isPremise } from "../../prover/argument/argument.ts";
+import { concernOf } from "../../prover/argument/concerns.ts";
+import { Graph } from "../../prover/argument/graph.ts";
+import { CHAIN } from "../../prover/cluster/chain.ts";
+import { problemOf } from "../../prover/discharge.ts";
+import { kernelOf } from "../../prover/raft/sources.ts";
+import { TRUE } from "../../prover/smt/terms.ts";
+import { Execution } from "../../prover/symbolic/execution.ts";
 import type { Solver } from "../../tla-checker/proof/solver.ts";
 import { file, quorate, quorateJson, refusalOf } from "../cli/run.ts";
 import { newFolder, suiteFolder } from "../tools/folders.ts";
@@ -141,4 +153,62 @@ it("a run that proves nothing leaves no earlier case in the index", async () => 
   const folder = copy();
   expect((await quorate(["prove", "--case", CASE, "--steps", "1", "--smt", folder])).code).toBe(3);
   expect(await refusalOf(confirming(folder))).toContain("lists no proof");
+});
+
+/** Confirms a script as if Z3 had proved it. */
+function confirmScript(
+  script: string,
+  conditions: number,
+  incremental = INCREMENTAL,
+  solvers = SOLVERS,
+) {
+  const folder = newFolder();
+  writeFileSync(join(folder, fileOf("case")), script);
+  const cases = [{ title: "case", conditions, sha256: sha256(script) }];
+  return confirm(
+    { folder, cases, incremental, solvers, solverSeconds: SOLVER_SECONDS, workers: 1 },
+    { signal: new AbortController().signal, show() {}, tell() {} },
+  );
+}
+
+it.each([
+  ["rules oneVotePerTerm", "999 of 1,000 conditions of safety, and 0 of 0 of progress"],
+  ["voterDuties bestLogGetsVote", "999 of 999 conditions of safety, and 0 of 1 of progress"],
+])("one undecided %s among a thousand costs the verdict", async (label, shares) => {
+  const script = `${'; "true"\n(check-sat)\n'.repeat(999)}; "${label}"\n(check-sat)\n`;
+  const [, command] = solver(`${"echo unsat;".repeat(999)} echo unknown`);
+  const { exitCode, verdict } = conclusionOf(await confirmScript(script, 1000, command, []), true);
+  expect([exitCode, verdict]).toEqual([3, expect.stringContaining(shares)]);
+});
+
+it.skipIf(!hasCvc5).each([
+  ["vote-twice", "request-vote-request to follower"],
+  ["vote-for-outdated-log", "request-vote-request to follower"],
+  ["count-old-votes", "request-vote-response to candidate"],
+  ["pre-vote-clears-vote", "election-timeout to follower"],
+])("the false condition of %s is never confirmed", { timeout: 900_000 }, async (bug, title) => {
+  const sources = withBug(prover.sources, bugGiven(bug));
+  const faulty = { ...prover, sources, load: () => kernelOf(sources, bug) };
+  const [clause] = (await caseNamed(title).decide(faulty)).refutation?.broken ?? [];
+  const run = new Execution();
+  await caseNamed(title).argue(faulty, run);
+  const scripts = run.conditions
+    .filter(({ label }) => label.endsWith(` ${clause}`))
+    .map(
+      (it) => `(set-logic ALL)\n; "${it.label}"\n${problemOf(run, it, () => TRUE)}(check-sat)\n`,
+    );
+  const result = await confirmScript(scripts.join("(reset)"), scripts.length);
+  expect(result.safety.confirmed).toBeLessThan(result.safety.conditions);
+  expect(conclusionOf(result, true).exitCode).not.toBe(0);
+});
+
+it("safety rests on no goal that counts for progress", { timeout: 900_000 }, async () => {
+  const cases = [];
+  for (const { title, link, argue } of CHAIN) {
+    if (link === "progress") continue;
+    const all = await argue(prover);
+    const lines = all.filter((it) => isPremise(it) || concernOf(title, it.name) === "safety");
+    cases.push({ title, lines });
+  }
+  expect(new Graph(cases).faults([])).toEqual([]);
 });

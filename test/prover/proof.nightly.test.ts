@@ -1,4 +1,4 @@
-/** The proof holds under a further seed, and a second solver confirms the conditions of that run. */
+/** The proof holds under a further seed, and a second solver confirms its conditions. */
 
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
@@ -15,23 +15,14 @@ async function prove(...args: string[]) {
   return { code, ...JSON.parse(stdout) };
 }
 
-let run: ReturnType<typeof prove> | undefined;
-
-/** Both tests need the whole proof, which runs once. */
-function wholeProof() {
-  run ??= prove("--seed", "1", "--steps", `${Math.floor(STEPS / 3)}`, "--smt", fileFolder());
-  return run;
-}
-
 it("the proof holds under another seed, with a third of the steps", HOURS, async () => {
-  const { code, summary } = await wholeProof();
+  const { code, summary } = await prove("--seed", "1", "--steps", `${Math.floor(STEPS / 3)}`);
   expect([code, summary]).toEqual([0, expect.stringMatching(/^Proved: /)]);
 });
 
-it.skipIf(!hasCvc5)("cvc5 confirms 99 % of its conditions, and refutes none", HOURS, async () => {
-  const { conditions } = await wholeProof();
+// Another seed may export a condition with other facts, so this is the run that users make.
+it.skipIf(!hasCvc5)("cvc5 confirms every condition", HOURS, async () => {
+  const { conditions } = await prove("--smt", fileFolder());
   const result = await prove("--confirm", fileFolder());
-  console.log(result.summary);
-  expect(result).toMatchObject({ code: 0, isWhole: true, conditions, satisfiable: [] });
-  expect(result.confirmed / conditions).toBeGreaterThanOrEqual(0.99);
+  expect(result).toMatchObject({ code: 0, isWhole: true, confirmed: conditions, undecided: [] });
 });
