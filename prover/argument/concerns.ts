@@ -14,7 +14,7 @@ const NAMES = [...OF_KERNEL, ...OF_HOST].map((it) => nameOf(it).name);
 const OF_PROGRESS = new RegExp(`^(${NAMES.join("|")})( \\w+| is defined)?$`);
 
 /**
- * `label` is that of a condition, or the name of a goal. Every invariant and hint counts for safety,
+ * `label` is that of a condition, or the name of a goal. Each invariant and hint counts for safety,
  * even one that was written for progress: the conditions of safety have it among their facts.
  */
 export function concernOf(title: string, label: string): Concern {
