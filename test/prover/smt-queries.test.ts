@@ -37,8 +37,8 @@ it("no two cases share a file", () => {
 });
 
 it.each([
-  [1000, 990, 10, 0, 0],
-  [1000, 989, 11, 0, 3],
+  [1000, 1000, 0, 0, 0],
+  [1000, 999, 1, 0, 3],
   [1000, 999, 0, 1, 1],
   [1000, 999, 0, 0, 3],
   [0, 0, 0, 0, 3],
@@ -47,7 +47,8 @@ it.each([
   (conditions, confirmed, open, sat, code) => {
     const named = (count: number) => Array(count).fill({ title: "a", number: 1, label: "b" });
     const found = { conditions, confirmed, undecided: named(open), satisfiable: named(sat) };
-    const result = { ...found, solvers: [], solverSeconds: 1, seconds: 1 };
+    const tallies = { safety: found, progress: { conditions: 0, confirmed: 0 } };
+    const result = { ...found, ...tallies, solvers: [], solverSeconds: 1, seconds: 1 };
     expect(conclusionOf(result, true).exitCode).toBe(code);
   },
 );
