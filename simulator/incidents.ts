@@ -37,6 +37,7 @@ const DRILLS = {
   "lost-disk": "servers start on empty disks; their own may be lost for good",
   "returning-name": "servers get empty disks, and are brought back under their names",
   "old-copy": "a server starts on an old copy of its disk",
+  "replaced-copies": "all names return, and then a majority starts on copies of its earlier disks",
   "stray-copy": "copies of all disks run elsewhere, and then one of them dials the real servers",
   "foreign-disk": "a server starts on the disk of another server or cluster",
   "damaged-file": "a file of a stopped server is changed or cut short",
@@ -47,6 +48,7 @@ const DRILLS = {
   "lost-in-change": "a server is lost for good while the members change",
   "cold-start": "all servers lose their power, and start from what is durable",
   "lost-majority": "a new cluster is restored from the directory of one server",
+  "late-restore": "after a restore, members start late or empty, and one may lose its disk",
 } as const;
 
 /** The kinds of incidents, with their descriptions. `simulate` takes them as `faults`. */
@@ -65,6 +67,7 @@ export const LEAST_SERVERS: Readonly<Partial<Record<IncidentKind, number>>> = {
   "stray-copy": 2,
   "foreign-disk": 2,
   "returning-name": 3,
+  "replaced-copies": 3,
   "wiped-founder": 3,
   "damaged-file": 3,
   "wrong-state": 3,

@@ -41,6 +41,7 @@ import {
   exclusionOf,
   introduction,
   meet,
+  mustBeDurable,
   needsThisRelease,
   receiverOf,
   type Start,
@@ -76,18 +77,6 @@ export interface AdmissionHost {
   readonly exclude: (why: Diagnosis) => void;
 }
 
-/** Peers hear of these before any message that depends on them, and only once they are durable. */
-const DURABLE = [
-  "cluster",
-  "addresses",
-  "backup",
-  "promised",
-  "excluded",
-  "accusers",
-  "contradictions",
-  "configuredFrom",
-] as const;
-
 function refusalText(peer: ServerId, why: string): string {
   return `refuses a server that runs as ${peer}: ${why}`;
 }
@@ -106,6 +95,9 @@ export class AdmissionController implements PeerAdmission {
   #loggedAwaits = "";
   /** The index of the last committed configuration. */
   #configuredAt: LogIndex = 0;
+  #configurations: State["configurations"] | null = null;
+  /** `removedAt` of a replaced directory, which admits no peer. */
+  #replacedAt: LogIndex | undefined;
   /** Whether the transport asks again about its open connections. */
   #isAsked = false;
   #unconfirmed: UnconfirmedSnapshot | null = null;
@@ -208,11 +200,12 @@ export class AdmissionController implements PeerAdmission {
     this.#transition({ ...this.#self, stored: { ...this.#self.stored, addresses } });
   }
 
-  /** Whom a blank bootstrap member waits for; undefined for any other server. */
+  /** Whom a blank initial member waits for; undefined for any other server. */
   get awaits(): readonly ServerId[] | undefined {
     const { id, blank } = this.#self;
-    if (awaitsId(this.#self)) return undefined;
-    return blank?.bootstrapMembers.length ? awaitedMembers(id, blank) : undefined;
+    if (blank === null || awaitsId(this.#self)) return undefined;
+    const awaited = awaitedMembers(id, blank);
+    return awaited.length > 0 || blank.bootstrapMembers.length > 0 ? awaited : undefined;
   }
 
   get alarms(): readonly Diagnosis[] {
@@ -246,7 +239,9 @@ export class AdmissionController implements PeerAdmission {
     const removal = isGone && { removedAt: this.#configuredAt };
     const addresses = this.addresses.filter(({ id }) => !this.#host.isRemoved(id));
     const book = whole.isMember && addresses.length > 0 && { addresses };
-    const identity = { ...(isHandshake ? whole : { ...later, ...book }), ...removal };
+    const { mustHear, ...short } = whole;
+    const first = mustHear ? { ...short, isPartial: true } : short;
+    const identity = { ...(isHandshake ? first : { ...later, ...book }), ...removal };
     const data = { ...this.#host.own(), ...(this.#host.takesLaterIds && { takesLaterIds: true }) };
     const { cluster } = identity;
     if (cluster === undefined) return { data, identity };
@@ -269,7 +264,8 @@ export class AdmissionController implements PeerAdmission {
     const before = { ...this.#self, data: this.#host.own() };
     const hasTwin = this.#encounters.hasTwin(id, presented);
     const { next, refusal } = meet(before, { ...presented, id, hasWelcomed, mayBeLate, hasTwin });
-    if (this.#isMisdirected(id, presented)) return refusal;
+    if (next.excluded === before.excluded && this.#isMisdirected(id, presented)) return refusal;
+    this.#noteRemoval(next, presented);
     // A learner that is not bound yet is about to take `id`.
     const isTaken = refusal !== null || isVoter(before.configuration, id);
     this.#encounters.noteVacancy(id, isTaken && presented.identity?.awaitsId === true);
@@ -317,7 +313,7 @@ export class AdmissionController implements PeerAdmission {
   /** Called after each step of the kernel. */
   stepped(state: State): void {
     if (state.currentTerm > 0 && !this.#self.hasTerm) this.#self = { ...this.#self, hasTerm: true };
-    this.#configuredAt = configurationAt(state.configurations, state.commitIndex).index;
+    this.#noteMembers(state);
     this.configured(configurationOf(state));
     if (this.#unconfirmed === null) return;
     this.#unconfirmed.stepped(state);
@@ -328,7 +324,8 @@ export class AdmissionController implements PeerAdmission {
   /** Since which entry this server is no member, says a peer that has applied its removal. */
   get removedAt(): LogIndex | undefined {
     const members = otherMembers(this.#self.configuration, this.#self.id);
-    return members.map((id) => this.#encounters.present(id)?.removedAt).find(Boolean);
+    const told = members.map((id) => this.#encounters.present(id)?.removedAt).find(Boolean);
+    return told ?? this.#replacedAt;
   }
 
   configured(configuration: Configuration): void {
@@ -405,6 +402,28 @@ export class AdmissionController implements PeerAdmission {
     return this.#encounters.isSettled(peer) || (numberOf(receiver) < numberOf(id) && !isForeign);
   }
 
+  #noteMembers({ configurations, commitIndex, log }: State): void {
+    const { index } = configurationAt(configurations, commitIndex);
+    if (index === this.#configuredAt && configurations === this.#configurations) return;
+    this.#configuredAt = index;
+    this.#configurations = configurations;
+    // A restart forgets the commit index, but not who was removed.
+    const liveIds = configurations
+      .filter((it) => it.index >= index)
+      .flatMap((it) => otherMembers(it.configuration, this.#self.id))
+      .filter((id) => !this.#host.isRemoved(id));
+    const { voters, outgoingVoters } = configurationAt(
+      configurations,
+      baseIndex(log),
+    ).configuration;
+    this.#self = { ...this.#self, liveIds, snapshotVoters: [...voters, ...outgoingVoters] };
+  }
+
+  #noteRemoval({ stored }: Admission, { identity }: Credentials): void {
+    if (stored.excluded === undefined || stored.accusers) this.#replacedAt = undefined;
+    else if (identity?.cluster?.id === this.clusterId) this.#replacedAt ??= identity?.removedAt;
+  }
+
   #confirmSnapshot(peer: ServerId, { identity }: Credentials): void {
     // A handshake has no `votersHash`.
     if (this.#unconfirmed === null || identity === undefined || identity.isPartial) return;
@@ -426,9 +445,7 @@ export class AdmissionController implements PeerAdmission {
     const { address: ownAddress } = this.#host;
     const isFirst = ownAddress && given.blank === null && given.stored.ownAddress === undefined;
     const next = isFirst ? { ...given, stored: { ...given.stored, ownAddress } } : given;
-    const hasChanged =
-      DURABLE.some((field) => next.stored[field] !== before.stored[field]) ||
-      (next.blank === null) !== (before.blank === null);
+    const hasChanged = mustBeDurable(before, next);
     if (next.stored !== before.stored) this.#host.store.write(next.stored, hasChanged);
     // Peers hear of this server before its kernel starts anew, and must not hear of void voters.
     const isJustAdded = next.stored.isAdded && !before.stored.isAdded;
@@ -479,7 +496,7 @@ export class AdmissionController implements PeerAdmission {
   #lateness(): Diagnosis | null {
     const { id, blank } = this.#self;
     if (awaitsId(this.#self)) return exclusionOf(this.#self);
-    if (!blank?.isTooLate) return null;
+    if (!blank?.isTooLate || this.awaits) return null;
     return { code: "not-a-member", message: `${id} ${removalText({ lastIndex: 0 })}` };
   }
 

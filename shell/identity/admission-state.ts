@@ -23,6 +23,10 @@ export interface Admission {
   readonly bootstrapHash: string;
   /** The latest configuration of its kernel. */
   readonly configuration: Configuration;
+  /** The voters of its snapshot. A server that has just joined has none. */
+  readonly snapshotVoters: readonly ServerId[];
+  /** Its members, and those whose removal it does not know to be committed. */
+  readonly liveIds: readonly ServerId[];
   /** Its kernel has a term, which may not be durable yet. */
   readonly hasTerm: boolean;
   /** The data of each peer that has said in this run that this server lacks writes. */
@@ -31,7 +35,7 @@ export interface Admission {
   readonly disowned: Readonly<Record<ServerId, string>>;
   /** The runs of accusers that turned out to be stray copies. */
   readonly strays: readonly string[];
-  /** The peers that know this server's data and have no objection, while it is excluded. */
+  /** The peers that know this server's data and had no objection while it was excluded. */
   readonly vouchers: readonly ServerId[];
   /** How many of this server's writes each peer has seen, if that is above `stored.witnessed`. */
   readonly witnesses: Readonly<Record<ServerId, number>>;

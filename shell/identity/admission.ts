@@ -19,12 +19,14 @@ import {
 } from "../interfaces/identity.ts";
 import { type Diagnosis, within } from "../participation/codes.ts";
 import { RESTORE, replaceAdvice, returnAdvice } from "../participation/messages.ts";
-import { isLaterId, nameOf } from "../participation/names.ts";
+import { idsOf, isLaterId, nameOf, numberOf } from "../participation/names.ts";
 import { type Admission, awaitsId, hasNothingToLose, type Peer } from "./admission-state.ts";
 import { afterBootstrapStep } from "./bootstrap.ts";
+import { directoryOf, isUnknownVoter, votersToHear } from "./invitation.ts";
 import { haveForked, lastWritingRun, missingWrites } from "./lineage.ts";
 import {
   accusationOf,
+  afterReplacement,
   afterTestimony,
   afterWitnessing,
   noteCloneOfSelf,
@@ -35,6 +37,18 @@ import { afterRebinding, mayBeRebound } from "./rebinding.ts";
 
 /** The most marks of other members that a handshake has room for. */
 const MAX_MARKS = 6;
+
+/** Peers hear of these before any message that depends on them, and only once they are durable. */
+const DURABLE = [
+  "cluster",
+  "addresses",
+  "backup",
+  "promised",
+  "excluded",
+  "accusers",
+  "contradictions",
+  "configuredFrom",
+] as const;
 
 export interface Start extends Pick<Admission, "id" | "data" | "stored" | "isRecordHarmless"> {
   /** The voters with which its directory was made, sorted, if it is one of them; else none. */
@@ -55,6 +69,8 @@ export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: 
     blank: null,
     excluded: stored.excluded ?? null,
     configuration: noConfiguration,
+    snapshotVoters: bootstrapMembers,
+    liveIds: [],
     hasTerm: false,
     accusers: stored.accusers ?? {},
     disowned: {},
@@ -83,6 +99,8 @@ export function introduction(
   const accuser = valueFor(self.accusers, peer)?.run;
   const disowns = valueFor(self.disowned, peer);
   const marks = marksOfOthers(self, peer).flatMap((mark) => lastWritingRun(mark) ?? []);
+  const isSuccessor = isLaterId(peer) && idsOf(nameOf(peer), self.liveIds)[0] === peer;
+  const mayHaveVoted = role !== null && isUnknownVoter(self, peer);
   return {
     ...(cluster && { cluster }),
     ...(backup !== undefined && { backup }),
@@ -94,6 +112,8 @@ export function introduction(
     ...(self.blank && { founding: self.blank.bootstrapHash }),
     ...(awaitsId(self) && { awaitsId: true }),
     ...(isLaterId(peer) && { receiver: peer }),
+    ...(isSuccessor && { isSuccessor }),
+    ...(mayHaveVoted && { mustHear: votersToHear(self, peer) }),
     ...(seen && { seen }),
     isMember: role !== null,
     isVoter: role === "voter",
@@ -114,17 +134,26 @@ export function receiverOf({ id }: Admission, { identity }: Credentials): Server
 export function meet(self: Admission, peer: Peer): Meeting {
   const id = receiverOf(self, peer);
   if (id === self.id) return meetAsItself(self, peer);
-  if (self.blank === null || nameOf(id) !== self.id) {
-    const what = `${peer.id} expects another data directory of ${self.id}`;
-    const message = `${what}: start it with that one; if it is lost, ${returnAdvice(self.id)}`;
-    const why = detectForeignPeer(self, peer) ?? ({ code: "wrong-directory", message } as const);
-    return { next: self, refusal: refusalOf(why) };
-  }
+  if (self.blank === null || nameOf(id) !== self.id) return meetAsAnother(self, peer, id);
   // A blank server takes a later id of its name, exactly if a newcomer with that id would join.
   const blank = { bootstrapMembers: [], bootstrapHash: "", met: {}, isTooLate: true };
   const { next, refusal } = meetAsItself({ ...self, id, blank, excluded: null }, peer);
   if (next.blank === null) return { next: { ...next, stored: { ...next.stored, id } }, refusal };
   return { next: { ...self, excluded: self.excluded ?? nameOf(next.excluded) }, refusal };
+}
+
+/** The peer expects the directory `id`, which this server does not have. */
+function meetAsAnother(self: Admission, peer: Peer, id: ServerId): Meeting {
+  const foreign = detectForeignPeer(self, peer);
+  if (foreign !== null) return { next: self, refusal: refusalOf(foreign) };
+  const what = `${peer.id} expects another data directory of ${self.id}`;
+  const stray = `if ${peer.id} is a stray copy, stop it and start all real voters`;
+  const own = `start ${self.id} with that directory; if it is lost, ${returnAdvice(self.id)}`;
+  const message = `${what}: ${stray}; otherwise ${own}`;
+  const isLater = nameOf(id) === nameOf(self.id) && numberOf(id) > numberOf(self.id);
+  const isReplaced = isLater && peer.identity?.isSuccessor && isCredible(self, peer);
+  const next = isReplaced ? afterReplacement(self, nameOf(message)) : self;
+  return { next, refusal: refusalOf({ code: "wrong-directory", message }) };
 }
 
 function meetAsItself(before: Admission, peer: Peer): Meeting {
@@ -139,8 +168,21 @@ function meetAsItself(before: Admission, peer: Peer): Meeting {
   const lost = detectLoss(self, peer);
   if (lost !== null) return { next: self, refusal: refusalOf(lost, true) };
   if (peer.data === undefined || self.blank !== null) return { next: self, refusal: null };
-  const marked = { ...self, stored: withMark(self.stored, peer.id, peer.data) };
-  return { next: afterWitnessing(marked, peer), refusal: null };
+  // Its first vote may arrive before the credentials that show its first write.
+  const isFirst = peer.identity?.founding === undefined && isUnknownVoter(self, peer.id);
+  const stored = isFirst
+    ? { ...self.stored, peers: { ...self.stored.peers, [peer.id]: peer.data } }
+    : withMark(self.stored, peer.id, peer.data);
+  return { next: afterWitnessing({ ...self, stored }, peer), refusal: null };
+}
+
+/** Whether `next.stored` must be durable before the server goes on. Higher marks can wait. */
+export function mustBeDurable(before: Admission, next: Admission): boolean {
+  return (
+    DURABLE.some((field) => next.stored[field] !== before.stored[field]) ||
+    (next.blank === null) !== (before.blank === null) ||
+    Object.keys(next.stored.peers).some((id) => isUnknownVoter(before, id))
+  );
 }
 
 function refusalOf({ message, code }: Diagnosis, isFinal = false): PeerRefusal {
@@ -166,7 +208,8 @@ export function afterContradiction(
 export function contradictionOf({ id, stored }: Admission, peer: ServerId): Diagnosis | null {
   const why = valueFor(stored.contradictions, peer);
   if (why === undefined) return null;
-  const stray = `if ${peer} is a stray copy, stop it and replace ${peer}`;
+  const safely = `by a server with a new name, and keep the real ${peer} running until then`;
+  const stray = `if ${peer} is a stray copy, stop it and replace ${peer} ${safely}`;
   const message = `${why}: ${stray}; if a majority follows it, ${replaceAdvice(id)}`;
   return { code: "conflicting-logs", message };
 }
@@ -191,7 +234,7 @@ export function detectDataLoss(
   data: DataIdentity,
 ): Diagnosis | null {
   const mark = valueFor(known.peers, id);
-  const incarnation = valueFor(known.cluster?.incarnations, id) ?? mark?.directory;
+  const incarnation = directoryOf(known, id);
   if (incarnation !== undefined && incarnation !== data.directory) return otherDirectory(id);
   // Within one run, a peer's credentials may be reordered.
   const missing = mark?.run === data.run ? 0 : missingWrites(mark, data);
@@ -222,12 +265,17 @@ export function needsThisRelease({ stored, isRecordHarmless }: Admission): boole
   return stored.backup !== undefined || (stored.cluster?.isLogged === true && !isRecordHarmless);
 }
 
-/** What the peer's word about this server changes. The word of a known stray changes nothing. */
+/** The word of a known stray, or of a peer that has lost data, changes nothing. */
+function isCredible(self: Admission, peer: Peer): boolean {
+  if (detectStray(self, peer) !== null) return false;
+  return peer.data === undefined || detectDataLoss(self.stored, peer.id, peer.data) === null;
+}
+
+/** What the peer's word about this server changes. */
 function afterHearing(self: Admission, peer: Peer): Admission {
   const { id, data, stored } = self;
   if (self.excluded !== null && stored.excluded === undefined) return self;
-  if (detectStray(self, peer) !== null) return self;
-  if (peer.data !== undefined && detectDataLoss(stored, peer.id, peer.data) !== null) return self;
+  if (!isCredible(self, peer)) return self;
   const mismatch = detectOwnMismatch(self, peer);
   if (mismatch === null) {
     return detectForeignPeer(self, peer) === null ? afterTestimony(self, peer) : self;
@@ -334,7 +382,8 @@ function detectForeignPeer(self: Admission, peer: Peer): Diagnosis | null {
   const isOther = own && other ? own.id !== other.id : incarnation !== self.data.directory;
   if (!isOther) return null;
   const ids = `${other?.id} and ${own?.id ?? "one without an id"}`;
-  const advice = `start each with its own data directory; if that is lost, ${replaceAdvice("it")}`;
+  const mount = "start the one that is not of your cluster with its own data directory";
+  const advice = `${mount}; if that is lost, ${replaceAdvice("only that one")}`;
   const message = `${peer.id} and ${id} have the data of different clusters, ${ids}: ${advice}`;
   return { code: "wrong-directory", message };
 }

@@ -9,6 +9,7 @@
  *
  * A server that is no bootstrap member joins the cluster of the first peer that has it as a member.
  * So does a bootstrap member that finds a running cluster, which has never known it.
+ * In the place of a restored voter, it must hear the other voters first: see `invitation.ts`.
  */
 import type { ServerId } from "../../kernel/index.ts";
 import {
@@ -19,6 +20,7 @@ import {
   valueFor,
 } from "../interfaces/identity.ts";
 import { nameOf } from "../participation/names.ts";
+import { type Invitation, invitationAfter, unheardVoters } from "./invitation.ts";
 
 /** The volatile bootstrap state of a blank server. */
 export interface Blank {
@@ -30,6 +32,7 @@ export interface Blank {
    * It was to be a bootstrap member, but another bootstrap member belongs to a cluster without it.
    */
   readonly isTooLate?: boolean;
+  readonly invitation?: Invitation;
 }
 
 /** Another bootstrap member, as it was last met. */
@@ -93,8 +96,9 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
 
 export function awaitedMembers(
   id: ServerId,
-  { bootstrapMembers, met }: Blank,
+  { bootstrapMembers, met, invitation }: Blank,
 ): readonly ServerId[] {
+  if (invitation !== undefined) return unheardVoters(invitation).map(nameOf);
   const others = bootstrapMembers.filter((other) => other !== id);
   const missing = others.filter((other) => {
     const member = valueFor(met, other);
@@ -185,12 +189,16 @@ function decided({ id, data, stored, blank }: Server): Outcome {
   return { stored: { peers: stored.peers, cluster }, blank: null };
 }
 
-function joined({ stored, blank }: Server, { identity, hasWelcomed }: Peer): Outcome {
+function joined({ stored, blank }: Server, peer: Peer): Outcome {
+  const { identity, hasWelcomed } = peer;
   // An earlier release connects only to servers whose addresses it was given.
   const own = { peers: stored.peers, ...(blank.isTooLate && { isAdded: true }) };
   if (identity === undefined) return hasWelcomed ? { stored, blank } : { stored: own, blank: null };
   const { cluster, backup, founding: peerHash, isMember, isPartial } = identity;
-  if (peerHash !== undefined || !isMember || isPartial) return { stored, blank };
+  const invitation = invitationAfter(blank.invitation, peer);
+  const waiting = { stored, blank: { ...blank, ...(invitation && { invitation }) } };
+  if (peerHash !== undefined || !isMember || isPartial) return waiting;
+  if (invitation && unheardVoters(invitation).length > 0) return waiting;
   const origin = { ...(cluster && { cluster }), ...(backup !== undefined && { backup }) };
   return { stored: { ...own, ...origin }, blank: null };
 }

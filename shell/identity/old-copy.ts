@@ -49,6 +49,18 @@ export function afterTestimony(self: Admission, peer: Peer): Admission {
   return { ...next, excluded: why, stored: { ...stored, excluded: why, accusers } };
 }
 
+/**
+ * The transition on a peer's word that a later directory has replaced this one. That peer may never
+ * have met this directory, so it cannot tell an old copy from the original. Neither is needed any
+ * more. But the peer may be a stray, so a server goes on if its cluster has accepted this run.
+ */
+export function afterReplacement(self: Admission, why: string): Admission {
+  const { stored, data } = self;
+  const isWitnessed = (stored.witnessed ?? 0) > data.found;
+  if (self.excluded !== null || isWitnessed || haveAllVouched(self)) return self;
+  return { ...self, excluded: why, stored: { ...stored, excluded: why } };
+}
+
 /** Notes that a run which this server never had has accused `peer` under this server's name. */
 export function noteCloneOfSelf(self: Admission, { id, identity }: Peer): Admission {
   const run = identity?.accuser;
@@ -109,20 +121,24 @@ function dropAccusersThatAreClones(self: Admission, peer: Peer, data: DataIdenti
   return isLast ? readmitted(next) : { ...next, stored: { ...self.stored, accusers } };
 }
 
-/** An exclusion that names no accuser, as those of `ba2e03a`, ends when all other voters vouch. */
+/** An exclusion that names no accuser ends when all other voters vouch. */
 function afterVouching(self: Admission, peer: Peer): Admission {
   const { id, data, stored, configuration } = self;
   if (stored.excluded === undefined || stored.accusers || hasNothingToLose(self)) return self;
-  const { cluster, seen } = peer.identity ?? {};
+  const { cluster, seen, isMember } = peer.identity ?? {};
   const known = valueFor(cluster?.incarnations, id) ?? seen?.directory;
-  if (known !== data.directory) return self;
+  if (known !== data.directory || !isMember) return self;
   const vouchers = [...new Set([...self.vouchers, peer.id])].toSorted();
+  const next = { ...self, vouchers };
+  return haveAllVouched(next) && isVoter(configuration, peer.id) ? readmitted(next) : next;
+}
+
+function haveAllVouched({ id, configuration, vouchers }: Admission): boolean {
   const voters = otherMembers(configuration, id).filter((it) => isVoter(configuration, it));
-  const haveAll = voters.length > 0 && voters.every((it) => vouchers.includes(it));
-  return haveAll && isVoter(configuration, peer.id) ? readmitted(self) : { ...self, vouchers };
+  return voters.every((it) => vouchers.includes(it));
 }
 
 function readmitted(self: Admission): Admission {
   const { excluded, accusers, ...stored } = self.stored;
-  return { ...self, stored, excluded: null, vouchers: [] };
+  return { ...self, stored, excluded: null };
 }

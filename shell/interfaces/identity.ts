@@ -87,9 +87,16 @@ export interface Introduction
   readonly founding?: string;
   /** The id that it takes the receiver to have, unless that is the receiver's name. */
   readonly receiver?: ServerId;
+  /** With `receiver`: the removal of all earlier ids of that name is committed. */
+  readonly isSuccessor?: boolean;
+  /**
+   * It was restored, and cannot know whether the receiver's id has voted. A blank receiver must hear
+   * these voters before it joins, each with this directory, or with any if that is "".
+   */
+  readonly mustHear?: Readonly<Record<ServerId, string>>;
   /** It is blank, and knows that its name had another directory. It waits for a new id. */
   readonly awaitsId?: boolean;
-  /** `cluster` names only the receiver's incarnation, because a handshake is short. */
+  /** A handshake is short: it has no `mustHear`, and only the receiver's incarnation. */
   readonly isPartial?: boolean;
   /** Its high-water mark of the receiver. */
   readonly seen?: DataIdentity;

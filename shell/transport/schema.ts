@@ -54,6 +54,10 @@ const credentials = {
       promised: Schema.optionalKey(Short),
       founding: Schema.optionalKey(Schema.String.check(Schema.isMaxLength(64))),
       receiver: Schema.optionalKey(Name),
+      isSuccessor: Schema.optionalKey(Schema.Boolean),
+      mustHear: Schema.optionalKey(
+        Schema.Record(Name, Schema.String.check(Schema.isMaxLength(64))),
+      ),
       awaitsId: Schema.optionalKey(Schema.Boolean),
       isPartial: Schema.optionalKey(Schema.Boolean),
       seen: Schema.optionalKey(Data),

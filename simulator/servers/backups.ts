@@ -6,6 +6,7 @@ import { sandbox } from "../world/sandbox.ts";
 import { read } from "./calls.ts";
 import type { Computer } from "./computer.ts";
 import { type Attempt, healthy, succeed } from "./health.ts";
+import { startUnevenly } from "./late-restore.ts";
 import { Operator } from "./operator.ts";
 import { type OuterMachine, outerMachine } from "./outer-machine.ts";
 import { Site } from "./site.ts";
@@ -65,10 +66,11 @@ export function* backUpDirectory(computer: Computer): Script<Backup> {
   return collect(computer, file, lastIndex, computer.site.machines.told);
 }
 
-export function* restore(old: Site, { bytes, index }: Backup): Script {
+export function* restore(old: Site, { bytes, index }: Backup, isUneven: boolean): Script {
   const { stage } = old;
   const chance = stage.chance("restore");
-  const founders = chance.pick([["n1"], ["n1", "n2"], ["n1", "n2", "n3"]]);
+  const length = chance.pick(isUneven ? [3, 3, 5] : [1, 2, 3]);
+  const founders = Array.from({ length }, (_, at) => `n${at + 1}`);
   const origin = { index, state: old.machines.expectedAt(index) };
   const site = new Site({ ...old.options, name: "restored", founders, hasUpgrade: false, origin });
   const members = Object.fromEntries(site.addresses(founders));
@@ -81,6 +83,7 @@ export function* restore(old: Site, { bytes, index }: Backup): Script {
     computer.end("lost");
   }
   stage.spawn(new Operator(site).rounds());
+  if (isUneven) yield* startUnevenly(site, chance);
   yield* healthy(site);
   const inspect: Attempt = (run, done) =>
     read(run, (outcome) => {

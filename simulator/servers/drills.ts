@@ -5,7 +5,7 @@ import type { DrillKind } from "../incidents.ts";
 import { File } from "../world/disk.ts";
 import type { Computer } from "./computer.ts";
 import { type FaultContext, skip, untilBack } from "./faults.ts";
-import { commitNote, healthy } from "./health.ts";
+import { commitNote, healthy, untilMended } from "./health.ts";
 import { bringBack } from "./membership.ts";
 import { amongFaults, backlog, catchUp, isSpare, loseInChanges, outage } from "./outages.ts";
 import { Site } from "./site.ts";
@@ -35,17 +35,10 @@ function mount(fault: FaultContext, computer: Computer, volume: Volume, isOwnLos
   computer.start();
 }
 
-function* untilMended({ stage, site }: FaultContext): Script {
-  yield* stage.expect(() => {
-    const wrong = site.computers.find(({ mistake }) => mistake !== null);
-    return wrong && `${wrong.id} does not say what is wrong with its ${wrong.mistake?.kind}`;
-  });
-}
-
 function* startOn(fault: FaultContext, volume: Volume): Script {
   mount(fault, fault.target, volume, isSpare(fault) && fault.chance.happens(0.5));
   yield* amongFaults(fault);
-  yield* untilMended(fault);
+  yield* untilMended(fault.site);
 }
 
 function* loseDisks(fault: FaultContext): Script {
@@ -93,6 +86,30 @@ function* returnNames(fault: FaultContext): Script {
   }
 }
 
+/** All names return. Then all voters but one start on copies from before that, one by one. */
+function* putBackReplacedCopies(fault: FaultContext): Script {
+  const { stage, site, chance, lasts } = fault;
+  const voters = site.computers.filter(({ id }) => site.members.voters.includes(id));
+  if (voters.length < 3 || !site.options.replicatesAddresses) return skip(fault);
+  stage.trace("all disks are copied", "copies of replaced disks");
+  const flaw = "a copy of its replaced disk";
+  const copies = new Map(voters.map((it) => [it, copyOfVolume(it.volume, flaw)]));
+  copies.delete(chance.pick(voters));
+  for (const computer of site.computers) {
+    yield* leaveMarks(fault);
+    yield* bringBack(site, computer, chance);
+  }
+  yield* leaveMarks(fault);
+  for (const [computer, copy] of copies) {
+    mount({ ...fault, lasts: Number.POSITIVE_INFINITY }, computer, copy, false);
+    yield* stage.expect(() => !computer.run?.status?.trouble && `${computer.id} does not refuse`);
+  }
+  yield* amongFaults(fault);
+  for (const computer of copies.keys())
+    site.blame(computer, { ...computer.mistake, kind: "disk", noticedAt: stage.now + lasts });
+  yield* untilMended(site);
+}
+
 /** Runs the servers of `elsewhere` until they have written, and stops them. */
 function* rehearse(elsewhere: Site): Script {
   for (const computer of elsewhere.computers) computer.start();
@@ -128,7 +145,7 @@ function* mountForeignDisk(fault: FaultContext): Script {
   if (chance.happens(0.3)) {
     const other = chance.pick(site.computers.filter((it) => it !== target));
     mount(fault, target, copyOfVolume(other.volume, `a copy of the disk of ${other.id}`), false);
-    return yield* untilMended(fault);
+    return yield* untilMended(site);
   }
   stage.trace("another cluster with the same names runs elsewhere");
   const elsewhere = new Site({ ...site.options, founders: site.ids, hasUpgrade: false });
@@ -172,15 +189,16 @@ function* skewState(fault: FaultContext): Script {
     return !hasNoticed && `${target.id} goes on as if it agreed`;
   });
   site.blame(target, { kind: "state", noticedAt: stage.now + lasts });
-  yield* untilMended(fault);
+  yield* untilMended(site);
 }
 
 export const DRILLS: Readonly<
-  Record<Exclude<DrillKind, "lost-majority">, (it: FaultContext) => Script>
+  Record<Exclude<DrillKind, "lost-majority" | "late-restore">, (it: FaultContext) => Script>
 > = {
   "lost-disk": loseDisks,
   "returning-name": returnNames,
   "old-copy": putBackOldCopy,
+  "replaced-copies": putBackReplacedCopies,
   "stray-copy": runStrayCopy,
   "foreign-disk": mountForeignDisk,
   "damaged-file": damageFile,

@@ -70,3 +70,11 @@ export function* healthy(site: Site): Script {
     if (!members().includes(computer)) site.retire(computer);
   }
 }
+
+/** Waits until the operator has mended all mistakes. */
+export function* untilMended(site: Site): Script {
+  yield* site.stage.expect(() => {
+    const wrong = site.computers.find(({ mistake }) => mistake !== null);
+    return wrong && `${wrong.id} does not say what is wrong with its ${wrong.mistake?.kind}`;
+  });
+}

@@ -84,7 +84,7 @@ function* story(site: Site, clients: Clients): Script {
   yield* upgraded(site);
   for (const incident of incidents) {
     const { kind } = incident;
-    if (!isDrill(kind) || kind === "lost-majority") continue;
+    if (!isDrill(kind) || kind === "lost-majority" || kind === "late-restore") continue;
     yield* healthy(site);
     yield* DRILLS[kind](contextOf(site, incident));
   }
@@ -92,7 +92,8 @@ function* story(site: Site, clients: Clients): Script {
   site.ambush = null;
   if (site.usesSession()) yield* sessionsInDoubt(site);
   yield* atRest(site);
-  const lost = incidents.find(({ kind }) => kind === "lost-majority");
+  const late = incidents.find(({ kind }) => kind === "late-restore");
+  const lost = incidents.find(({ kind }) => kind === "lost-majority") ?? late;
   const survivor = lost && site.target(lost.pick);
   const stopped = site.target(stage.chance("end").below(1000));
   if (stopped !== survivor) yield* doChores(site, stopped);
@@ -104,7 +105,7 @@ function* story(site: Site, clients: Clients): Script {
   for (const computer of site.computers) site.retire(computer);
   survivor?.end("lost");
   if (survivor !== undefined) backups.push(yield* backUpDirectory(survivor));
-  for (const backup of backups) yield* restore(site, backup);
+  for (const backup of backups) yield* restore(site, backup, late !== undefined);
 }
 
 /** All that begins at a time of the plan. */

@@ -4,6 +4,7 @@
  * empty disk, and one that loses its disk and may get it back.
  */
 import { expect, it } from "vitest";
+import { noConfiguration } from "../../../kernel/index.ts";
 import { checkProtocol, type Protocol } from "../../../model-checker/index.ts";
 import { afterRecord, introduction, meet, started } from "../../../shell/identity/admission.ts";
 import type { Admission, Peer } from "../../../shell/identity/admission-state.ts";
@@ -15,8 +16,8 @@ const FOUNDERS = ["n1", "n2", "n3"];
 
 interface Server {
   readonly self: Admission;
-  /** The ids of `n3` in its configuration. They differ while a learner catches up. */
-  readonly ids: { readonly voter: string; readonly latest: string };
+  /** The ids of `n3` in its configuration. `outgoing` votes too, until a promotion commits. */
+  readonly ids: Readonly<Record<"outgoing" | "voter" | "latest", string>>;
   /** The directory that it has last admitted as the learner. */
   readonly met: string | null;
   /** The directory whose votes it has counted, for each id. */
@@ -30,7 +31,9 @@ function boot(id: string, { directory, writes, earlier, stored, joins }: Disk, s
   const founders = joins ? [] : FOUNDERS;
   const founding = { bootstrapMembers: founders, bootstrapHash: founders.join() };
   const self = started({ id, data, stored, isAlone: false, isRecordHarmless: false, ...founding });
-  return { self, ids: { voter: "n3", latest: "n3" }, met: null, counted: {}, starts };
+  const configuration = { ...noConfiguration, voters: id === "n3" ? FOUNDERS : [] };
+  const ids = { outgoing: "n3", voter: "n3", latest: "n3" };
+  return { self: { ...self, configuration }, ids, met: null, counted: {}, starts };
 }
 const founder = (id: string, starts = 1) => boot(id, memberDisk("real", id, FOUNDERS), starts);
 const bindingOf = ({ self, ids }: Server) => self.stored.cluster?.incarnations[ids.latest];
@@ -44,6 +47,7 @@ function inputs(process: string, server: Server): string[] {
     `tell n3' ${id}`,
   ]);
   if (process === "n2") return tells.sort();
+  if (ids.outgoing !== ids.voter) return [...tells.sort(), "tell n2 n2", "commit"];
   const next = bindingOf(server) ? ["promote"] : met ? ["bind"] : [];
   return [...tells.sort(), "tell n2 n2", ...next, ...(numberOf(ids.latest) < 3 ? ["renew"] : [])];
 }
@@ -52,6 +56,7 @@ function afterInput(server: Server, input: string): Server {
   const { self, ids, met, starts } = server;
   if (input === "swap") return starts === 1 ? boot("n3", emptyDisk("second"), 2) : founder("n3", 3);
   if (input === "promote") return { ...server, ids: { ...ids, voter: ids.latest } };
+  if (input === "commit") return { ...server, ids: { ...ids, outgoing: ids.voter } };
   if (input === "renew")
     return { ...server, met: null, ids: { ...ids, latest: nextId("n3", [ids.latest]) } };
   const record = { id: "real", incarnations: { [ids.latest]: met as string }, isLogged: true };
@@ -65,7 +70,7 @@ function afterMessage(server: Server, message: Message, code: typeof meet): Serv
   if (refusal !== null || identity?.founding !== undefined || self.id.startsWith("n3")) return next;
   if (id === "n1") return { ...next, ids: message.ids };
   const { directory } = data!;
-  if (id === server.ids.voter) {
+  if (id === server.ids.voter || id === server.ids.outgoing) {
     const all = [...new Set([...(server.counted[id] ?? []), directory])];
     return { ...next, counted: { ...server.counted, [id]: all } };
   }
@@ -84,8 +89,9 @@ function protocolOf(code: typeof meet): Protocol<Server, Message, string> {
       const [input, to, id] = event.input.split(" ") as [string, string, string];
       if (input !== "tell") return { next: sorted(afterInput(server, input)) };
       const { self, ids } = server;
-      const role = id.startsWith("n3") && id !== ids.voter ? "learner" : "voter";
-      const message = { id: self.id, data: self.data, identity: introduction(self, id, role), ids };
+      const role = id === ids.latest && id !== ids.voter ? "learner" : "voter";
+      const identity = introduction({ ...self, liveIds: Object.values(ids) }, id, role);
+      const message = { id: self.id, data: self.data, identity, ids };
       return { next: server, sent: [{ to, message: sorted(message) }] };
     },
     always: {
@@ -107,9 +113,20 @@ function protocolOf(code: typeof meet): Protocol<Server, Message, string> {
         over: "process",
         holds: ({ self }) => FOUNDERS.includes(self.id) || self.stored.id === self.id,
       },
-      "a bound directory is never excluded": {
+      "a replaced directory stays out once it has heard of its successor": {
+        over: "step",
+        holds: ({ event, next: { self } }) => {
+          if (event.kind !== "message" || self.data.directory !== "real/n3") return true;
+          const { identity, ids } = event.message;
+          return identity?.receiver !== ids.outgoing || self.stored.excluded !== undefined;
+        },
+      },
+      // The leader is the first to know of each binding and each commit.
+      "a bound directory is not excluded before its removal is committed": {
         over: "pair",
-        holds: ({ self: one }, { self: other }) =>
+        holds: ({ self: one, ids }, { self: other }) =>
+          one.id !== "n1" ||
+          (other.id !== "n2" && numberOf(other.id) < numberOf(ids.outgoing)) ||
           one.stored.cluster?.incarnations[other.id] !== other.data.directory ||
           other.excluded === null,
       },
@@ -146,6 +163,19 @@ it.each<[string, string, typeof meet]>([
     (self, peer) => {
       const id = peer.identity?.receiver;
       return meet(id && !self.blank ? { ...self, id, stored: { ...self.stored, id } } : self, peer);
+    },
+  ],
+  [
+    "a replaced directory only refuses the peer that says so",
+    "a replaced directory stays out once it has heard of its successor",
+    (self, peer) => meet(self, { ...peer, identity: { ...peer.identity!, isSuccessor: false } }),
+  ],
+  [
+    "a promotion excludes the earlier directory before it is committed",
+    "a bound directory is not excluded before its removal is committed",
+    (self, peer) => {
+      const isSuccessor = peer.identity?.isVoter === true;
+      return meet(self, { ...peer, identity: { ...peer.identity!, isSuccessor } });
     },
   ],
   [

@@ -1,6 +1,7 @@
 /** A name returns with an empty directory, and a membership call succeeds only if the server serves. */
 import { readFileSync } from "node:fs";
 import { expect, it, onTestFinished } from "vitest";
+import type { Message } from "../../../kernel/index.ts";
 import { successorsOf } from "../../../shell/driver/health.ts";
 import { inspectStorage, LocalCluster } from "../../../shell/index.ts";
 import { whyNotBack } from "../../../shell/participation/messages.ts";
@@ -273,10 +274,7 @@ it.each([
 
 it("a foreign disk whose names have returned casts no doubt on the healthy servers", async () => {
   const [site, foreign] = [await Site.serving(THREE), await Site.serving(THREE)];
-  for (const id of THREE) {
-    await foreign.start([id], { disk: `second-${id}` });
-    await bringBack(foreign, id, id === "n1" ? "n2" : "n1");
-  }
+  await bringBackAll(foreign);
   await foreign.serves();
   await foreign.stop();
   foreign.copy("second-n2", site.path("foreign"));
@@ -286,4 +284,72 @@ it("a foreign disk whose names have returned casts no doubt on the healthy serve
   expect(await site.troubleOf("n2")).toContain("different clusters");
   expect(await site.alarmOf("n1", "runs as n2")).toContain("different clusters");
   expect(await site.serves(["n1", "n3"])).toBeGreaterThan(0);
+});
+
+async function bringBackAll(site: Site): Promise<void> {
+  for (const id of THREE) {
+    await site.start([id], { disk: `second-${id}` });
+    await bringBack(site, id, id === "n1" ? "n2" : "n1");
+  }
+}
+
+it("once all names have returned, copies of their earlier disks stay out", async () => {
+  const site = await Site.serving(THREE);
+  for (const id of THREE) site.copy(id, site.path(`old-${id}`));
+  await bringBackAll(site);
+  const total = await site.server("n1").session().propose("1");
+  await site.serves();
+  await site.stop();
+  // Alone, it cannot learn again what is committed.
+  await site.start(["n3"], { disk: "second-n3" });
+  await site.start(["n1"], { disk: "old-n1" });
+  await until(() => site.stored("old-n1").excluded);
+  await site.stop();
+  for (const id of ["n1", "n2"]) await site.start([id], { disk: `old-${id}` });
+  await site.alarmOf("n2", "n1 takes no part");
+  await expect(site.server("n1").read()).rejects.toMatchObject({ code: "wrong-directory" });
+  for (const id of THREE) await site.start([id], { disk: `second-${id}` });
+  expect(await site.serves()).toBe(total);
+});
+
+it("a stray copy whose names have returned keeps a real server out only until all start", async () => {
+  const [site, copy] = [await Site.serving(THREE), await Site.of(THREE)];
+  for (const id of THREE) site.copy(id, copy.path(id));
+  await copy.start(THREE);
+  await copy.serves();
+  await bringBackAll(copy);
+  await copy.stop();
+  copy.edit("second-n3", ({ addresses, ...rest }) => rest);
+  await site.stop(["n2", "n3"]);
+  const members = { ...site.addresses, n3: copy.addresses["n3"]! };
+  await copy.start(["n3"], { disk: "second-n3", members });
+  await site.alarmOf("n1", "expects another data directory");
+  expect(site.stored("n1").excluded).toBeUndefined();
+  await site.start(["n1"]);
+  await until(() => site.stored("n1").excluded);
+  expect(await site.troubleOf("n1")).toContain(
+    "is a stray copy, stop it and start all real voters",
+  );
+  await copy.stop();
+  await site.start(["n2", "n3"]);
+  expect(await site.serves()).toBeGreaterThan(0);
+});
+
+it("an earlier disk is not excluded while the promotion of its successor is not committed", async () => {
+  const loses = (it: Message) =>
+    it.kind === "append-entries-request" &&
+    it.entries.some(
+      ({ payload }) =>
+        payload.kind === "configuration" && payload.configuration.outgoingVoters.length > 0,
+    );
+  const site = await Site.serving(THREE, { loses });
+  await site.start(["n3"], { disk: "second" });
+  void bringBack(site, "n3").catch(() => {});
+  const isJoint = (id: string) => site.server(id).status().configuration.outgoingVoters.length > 0;
+  await until(() => THREE.some(isJoint));
+  await site.stop(["n3"]);
+  site.log.length = 0;
+  await site.start(["n3"]);
+  await until(() => site.log.some((it) => it.includes("a data directory that was replaced")));
+  expect(site.stored("n3").excluded).toBeUndefined();
 });

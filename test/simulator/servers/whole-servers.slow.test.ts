@@ -51,6 +51,8 @@ const SIGNS: Record<IncidentKind, string> = {
   "catch-up": "snapshots installed",
   "cold-start": "power cuts",
   "lost-majority": "restores",
+  "late-restore": "disks lost after a restore",
+  "replaced-copies": "copies of replaced disks",
 };
 
 const seeds = (length: number) => Array.from({ length }, (_, at) => at + 1);
