@@ -250,8 +250,9 @@ export class Inbound {
     if (own !== hello.to && own !== (hello.identity?.receiver ?? id))
       peerCheck.greeted(hello.from, hello);
     if (numberOf(own) < numberOf(hello.to)) {
-      const advice = "start it with its latest one, or with an empty one";
-      const why = `${id} runs on a data directory that was replaced: ${advice}`;
+      // Until its successor is promoted, this directory is a healthy voter.
+      const advice = "if it does not serve, start it with its latest one";
+      const why = `${id} may run on a data directory that was replaced: ${advice}`;
       return { kind: "receiver", why, code: "wrong-directory" };
     }
     if (own !== hello.to) return { kind: "receiver", why: `${id} has a later data directory now` };

@@ -54,7 +54,7 @@ function boot(id: string, directory: string, stored: StoredIdentity): Server {
 const takesPart = ({ self }: Server) => self.blank === null && self.excluded === null;
 
 function recordOf({ id, data, stored }: Admission) {
-  const met = Object.entries({ ...stored.peers, [id]: data });
+  const met = [...Object.entries(stored.peers), [id, data] as const];
   const incarnations = Object.fromEntries(met.map(([name, it]) => [name, it.directory]));
   return { id: "second", incarnations, isLogged: true };
 }

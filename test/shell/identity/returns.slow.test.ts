@@ -319,11 +319,10 @@ it("a stray copy whose names have returned keeps a real server out only until al
   await copy.serves();
   await bringBackAll(copy);
   await copy.stop();
-  copy.edit("second-n3", ({ addresses, ...rest }) => rest);
   await site.stop(["n2", "n3"]);
   const members = { ...site.addresses, n3: copy.addresses["n3"]! };
   await copy.start(["n3"], { disk: "second-n3", members });
-  await site.alarmOf("n1", "expects another data directory");
+  await until(() => site.log.some((it) => it.includes("a data directory that was replaced")));
   expect(site.stored("n1").excluded).toBeUndefined();
   await site.start(["n1"]);
   await until(() => site.stored("n1").excluded);
