@@ -90,7 +90,7 @@ export interface Introduction
   /** With `receiver`: the removal of all earlier ids of that name is committed. */
   readonly isSuccessor?: boolean;
   /**
-   * It was restored, and cannot know whether the receiver's id has voted. A blank receiver must hear
+   * It was restored, and cannot know if the receiver's id has voted. A blank receiver must hear
    * these voters before it joins, each with this directory, or with any if that is "".
    */
   readonly mustHear?: Readonly<Record<ServerId, string>>;

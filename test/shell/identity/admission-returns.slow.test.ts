@@ -31,7 +31,7 @@ function boot(id: string, { directory, writes, earlier, stored, joins }: Disk, s
   const founders = joins ? [] : FOUNDERS;
   const founding = { bootstrapMembers: founders, bootstrapHash: founders.join() };
   const self = started({ id, data, stored, isAlone: false, isRecordHarmless: false, ...founding });
-  const configuration = { ...noConfiguration, voters: id === "n3" ? FOUNDERS : [] };
+  const configuration = { ...noConfiguration, voters: directory === "real/n3" ? FOUNDERS : [] };
   const ids = { outgoing: "n3", voter: "n3", latest: "n3" };
   return { self: { ...self, configuration }, ids, met: null, counted: {}, starts };
 }
@@ -55,7 +55,11 @@ function inputs(process: string, server: Server): string[] {
 function afterInput(server: Server, input: string): Server {
   const { self, ids, met, starts } = server;
   if (input === "swap") return starts === 1 ? boot("n3", emptyDisk("second"), 2) : founder("n3", 3);
-  if (input === "promote") return { ...server, ids: { ...ids, voter: ids.latest } };
+  if (input === "promote") {
+    // Only the first disk comes back, so the removal of a later one commits at once.
+    const outgoing = ids.voter === "n3" ? "n3" : ids.latest;
+    return { ...server, ids: { ...ids, outgoing, voter: ids.latest } };
+  }
   if (input === "commit") return { ...server, ids: { ...ids, outgoing: ids.voter } };
   if (input === "renew")
     return { ...server, met: null, ids: { ...ids, latest: nextId("n3", [ids.latest]) } };
@@ -64,7 +68,11 @@ function afterInput(server: Server, input: string): Server {
 }
 
 function afterMessage(server: Server, message: Message, code: typeof meet): Server {
-  const { next: self, refusal } = code(server.self, message);
+  const { next: met, refusal } = code(server.self, message);
+  // The wording of an exclusion would only multiply the states.
+  const excluded = met.excluded && "excluded";
+  const stored = { ...met.stored, ...(met.stored.excluded && { excluded: "excluded" }) };
+  const self = { ...met, excluded, stored };
   const { id, data, identity } = message;
   const next = { ...server, self };
   if (refusal !== null || identity?.founding !== undefined || self.id.startsWith("n3")) return next;
