@@ -2,11 +2,13 @@
  * The merged status of all servers. A single server may know little: it was restarted alone, was
  * removed, or has not joined yet. So every server that any answer names is asked.
  */
+
 import { Failed, type PromiseClient, Unknown } from "../../service/client/index.ts";
+import { memberIds } from "../../shell/driver/request-batcher.ts";
 import type { ClientContext } from "./client-command.ts";
 
 type Status = Awaited<ReturnType<PromiseClient["status"]>>;
-type Members = Awaited<ReturnType<PromiseClient["members"]["list"]>>;
+export type Members = Awaited<ReturnType<PromiseClient["members"]["list"]>>;
 
 /** A server and its status. */
 export interface ServerStatus {
@@ -77,10 +79,20 @@ async function ask(url: string, client: PromiseClient): Promise<Answer> {
 
 type ServerView = NonNullable<Answer["view"]>;
 
-/** Best-informed first: servers that hear a leader, then those with the longest log. */
+/** A server that is removed, empty or an old copy may name any members, and any leader. */
+export function takesPart({ removedAt, trouble, awaits, configuration }: Status): boolean {
+  return removedAt === null && !trouble && !awaits && configuration.voters.length > 0;
+}
+
+/** A server before release 0.6.0 shows a return only while the name is a voter and a learner. */
+export function returningIn({ returning, voters, learners }: Members): readonly string[] {
+  return returning ?? learners.filter((id) => voters.includes(id));
+}
+
+/** Best-informed first: servers that serve under a leader, then those with the longest log. */
 function byFreshness({ status: a }: ServerView, { status: b }: ServerView): number {
-  const isLed = (it: Status): number => Number(it.leader !== null);
-  const isIn = (it: Status): number => Number(it.removedAt === null);
+  const isLed = (it: Status): number => Number(takesPart(it) && it.leader !== null);
+  const isIn = (it: Status): number => Number(takesPart(it));
   const leads = (it: Status): number => Number(it.role === "leader");
   return (
     isLed(b) - isLed(a) ||
@@ -97,8 +109,7 @@ function merged(answers: readonly Answer[]): ClusterStatus {
   const addresses = new Map(
     known.toReversed().flatMap((it) => it.members.addresses.map((at) => [at.id, at] as const)),
   );
-  const { voters, outgoingVoters, learners } = members;
-  const ids = [...new Set([...voters, ...outgoingVoters, ...learners])];
+  const ids = [...new Set(memberIds(members))];
   const others = known.map(({ status }) => status.id).filter((id) => !ids.includes(id));
   const servers = [...ids, ...new Set(others)].map((id): ServerStatus => {
     const answer = answers.find(({ view }) => view?.status.id === id);
@@ -116,7 +127,7 @@ function merged(answers: readonly Answer[]): ClusterStatus {
     );
     if (view && !isListed) servers.push({ id: view.status.id, url, status: view.status });
   }
-  const leaderId = best.leader?.id ?? null;
+  const leaderId = takesPart(best) ? (best.leader?.id ?? null) : null;
   const leader = servers.find(({ id, status }) => id === leaderId && status?.role === "leader");
   return {
     servers,

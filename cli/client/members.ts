@@ -1,12 +1,15 @@
 /** `quorate members [ACTION]`: prints or changes the members of the cluster. */
 import * as Argument from "effect/cli/Argument";
 import * as Flag from "effect/cli/Flag";
+import { isMember, isVoter } from "../../kernel/index.ts";
+import { Failed, type PromiseClient } from "../../service/client/index.ts";
+import { memberIds } from "../../shell/driver/request-batcher.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { positional } from "../common/flags.ts";
 import { type Member, parseMember } from "../common/member-text.ts";
 import { tableLines } from "../common/table.ts";
 import { type ClientContext, clientCommand, type Output } from "./client-command.ts";
-import { clusterStatus } from "./cluster-status.ts";
+import { clusterStatus, type Members, returningIn } from "./cluster-status.ts";
 
 const ABOUT = `Print the members, or change them
 
@@ -48,21 +51,38 @@ function memberOf(text: string): Member {
 }
 
 async function list(context: ClientContext): Promise<Output> {
-  const { members } = await clusterStatus(context);
+  const { members, leaderId } = await clusterStatus(context);
   const { voters, outgoingVoters, learners, addresses } = members;
   const roleOf = (id: string): string => {
-    if (voters.includes(id) && learners.includes(id)) return "learner (returning)";
+    if (returningIn(members).includes(id)) return "learner (returning)";
     if (voters.includes(id)) return outgoingVoters.includes(id) ? "voter (joint)" : "voter";
     if (outgoingVoters.includes(id)) return "leaving voter";
     return learners.includes(id) ? "learner" : "not a member";
   };
-  const ids = [...new Set([...voters, ...outgoingVoters, ...learners])];
+  const ids = [...new Set(memberIds(members))];
   const rows = ids.map((id) => {
     const address = addresses.find((it) => it.id === id);
     return [id, roleOf(id), address?.peer ?? "?", address?.client ?? "?"];
   });
   const head = ["server", "role", "peers at", "clients at"];
-  return { text: tableLines([head, ...rows]).join("\n"), json: members };
+  return {
+    text: tableLines([head, ...rows]).join("\n"),
+    json: members,
+    ...(leaderId === null && { note: STALE }),
+  };
+}
+
+const STALE = "no server that answers serves under a leader, so the members may be others";
+
+/** The members, according to a server that serves. */
+async function servedMembers(client: PromiseClient): Promise<Members> {
+  const first = await client.members.list();
+  if (!first.isStale) return first;
+  // A read waits for a leader, or says why there is none.
+  await client.list({ limit: 1 });
+  const second = await client.members.list();
+  if (second.isStale) throw new Failed({ code: "not-ready", message: STALE });
+  return second;
 }
 
 async function change(
@@ -72,10 +92,10 @@ async function change(
 ): Promise<string> {
   const [action, first, second] = words;
   if (action === "replace" && first !== undefined && second === undefined) {
-    const { voters, learners, addresses } = await client.members.list();
-    if (![...voters, ...learners].includes(first))
+    const members = await servedMembers(client);
+    if (!isMember(members, first))
       throw new UsageError(`replace: ${first} is not a member: add it with quorate members add`);
-    const known = addresses.find(({ id }) => id === first);
+    const known = members.addresses.find(({ id }) => id === first);
     if (known === undefined)
       throw new UsageError(`replace: ${first} has no address: expected ID ID=HOST:PORT@URL`);
     await client.members.replace(first, known, { force });
@@ -94,9 +114,9 @@ async function change(
   switch (action) {
     case "add": {
       const { id, peer } = memberOf(first);
+      const before = await servedMembers(client);
       await members.add(memberOf(first), { force });
-      const { voters } = await members.list();
-      if (voters.includes(id)) return `${id} stays a voter, and is expected at ${peer} now`;
+      if (isVoter(before, id)) return `${id} stays a voter, and is expected at ${peer} now`;
       return `${id} is a learner now: promote it once it is up to date`;
     }
     case "promote":

@@ -1,15 +1,22 @@
 /** `quorate status`: every server of the cluster, in a table. */
 
+import { isMember, isVoter } from "../../kernel/index.ts";
 import { removalText } from "../../shell/interfaces/server.ts";
 import { awaitingBootstrapText } from "../../shell/participation/messages.ts";
-import { returningNames } from "../../shell/participation/names.ts";
 import { expiryWarning } from "../../shell/transport/certificates.ts";
 import { bytesText } from "../common/bytes.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { withCommands } from "../common/member-text.ts";
 import { tableLines } from "../common/table.ts";
 import { type ClientContext, clientCommand, type Output } from "./client-command.ts";
-import { type ClusterStatus, clusterStatus, type ServerStatus } from "./cluster-status.ts";
+import {
+  type ClusterStatus,
+  clusterStatus,
+  type Members,
+  returningIn,
+  type ServerStatus,
+  takesPart,
+} from "./cluster-status.ts";
 
 const HEAD = [
   "server",
@@ -32,14 +39,18 @@ const SILENT: Readonly<Record<string, string>> = {
   forbidden: "refuses the token",
 };
 
+function votesOf(id: string, members: Members): string {
+  if (members.voters.length === 0) return "?";
+  if (returningIn(members).includes(id)) return "learner";
+  if (isVoter(members, id)) return "yes";
+  return isMember(members, id) ? "learner" : "no";
+}
+
 function cellsOf(
   { id, url, status, fault: error }: ServerStatus,
   found: ClusterStatus,
 ): readonly string[] {
-  const { voters, outgoingVoters, learners } = found.members;
-  const isVoter = voters.includes(id) || outgoingVoters.includes(id);
-  const isReturning = returningNames(found.members).includes(id);
-  const votes = isVoter && !isReturning ? "yes" : learners.includes(id) ? "learner" : "no";
+  const votes = votesOf(id, found.members);
   if (status === null) {
     const what = url === null ? "address unknown" : SILENT[error?.code ?? ""];
     return [id, what ?? "does not answer", "", "", "", "", "", "", "", votes, url ?? "?"];
@@ -66,16 +77,17 @@ function cellsOf(
 /** Warnings about a server, with advice. */
 function warningsOf(
   { id, status, fault: error }: ServerStatus,
-  { members }: ClusterStatus,
+  { members, leader }: ClusterStatus,
 ): readonly string[] {
   if (status === null) return error === undefined ? [] : [`${id}: ${error.message}`];
-  const { voters, outgoingVoters, learners } = members;
   if (status.removedAt !== null) {
     return [`${id} ${removalText(status)}`];
   }
   if (status.trouble !== undefined) return [`${id} takes no part: ${withCommands(status.trouble)}`];
   if (status.awaits !== undefined) return [awaitingBootstrapText(id, status.awaits)];
-  if ([...voters, ...outgoingVoters, ...learners].includes(id)) return [];
+  if (isVoter(members, id) && !takesPart(status)) return [`${id} is a voter, but has no log yet`];
+  // Any other server may not have heard that it was added.
+  if (leader === null || isMember(members, id)) return [];
   return [`${id} is not a member: add it with quorate members add, or stop it`];
 }
 
@@ -127,7 +139,10 @@ async function statusOf(context: ClientContext): Promise<Output> {
   ]);
   const disagreements = disagreementsOf(found);
   const takePart = servers.every(({ status }) => status && !status.trouble && !status.awaits);
-  const allVote = returningNames(found.members).length === 0;
+  const voters = servers.filter(({ id }) => isVoter(found.members, id));
+  const allVote =
+    returningIn(found.members).length === 0 &&
+    voters.every(({ status }) => status && takesPart(status));
   const isHealthy = leader !== null && takePart && allVote && disagreements.length === 0;
   return {
     text: [head, ...painted, ...warnings, ...leadershipOf(found), ...disagreements].join("\n"),

@@ -15,7 +15,7 @@ const parameters = {
 
 function linesOf(it: Inspection): readonly string[] {
   const { snapshot } = it;
-  const { voters, learners } = snapshot.configuration;
+  const { voters, outgoingVoters, learners } = snapshot.configuration;
   const format = it.format === undefined ? "" : `; format ${it.format}`;
   return [
     `server ${it.server} of cluster ${it.cluster}${it.clusterId ? `, id ${it.clusterId}` : ""}`,
@@ -23,6 +23,7 @@ function linesOf(it: Inspection): readonly string[] {
     `  log ${it.firstIndex}-${it.lastIndex}, the last of term ${it.lastTerm}, ${it.logBytes} bytes`,
     `  begins after entry ${snapshot.lastIndex} of term ${snapshot.lastTerm}`,
     `    voters there: ${voters.join(", ") || "none"}; learners: ${learners.join(", ") || "none"}`,
+    ...(outgoingVoters.length > 0 ? [`    outgoing voters: ${outgoingVoters.join(", ")}`] : []),
     ...it.snapshots.map(
       ({ path, bytes, fault: error }) => `  ${path}: ${bytes} bytes, ${error ?? "good"}`,
     ),

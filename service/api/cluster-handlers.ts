@@ -1,8 +1,9 @@
 /** Operations on the cluster itself: its members (thesis §4), leadership, snapshots. */
 import * as Effect from "effect/Effect";
-import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
+import { type Configuration, isMember, isVoter, type ServerId } from "../../kernel/index.ts";
 import { successorOf } from "../../shell/embed/step-down.ts";
 import type { MemberOptions, Refused, RequestError } from "../../shell/interfaces/server.ts";
+import { returningNames } from "../../shell/participation/names.ts";
 import { inDoubt } from "../../shell/runtime/membership.ts";
 import { parseAddress } from "../../shell/transport/options.ts";
 import { VERSION } from "../../shell/version.ts";
@@ -36,7 +37,9 @@ export const clusterHandlers: Handlers<Cluster> = {
       const force = yield* forceOf(request);
       const member = yield* memberOf(request);
       const { id, peer, client } = member;
-      const { voters } = yield* leaderConfiguration(server);
+      const { voters, outgoingVoters } = yield* leaderConfiguration(server);
+      if (outgoingVoters.includes(id) && !voters.includes(id))
+        return yield* new Problem({ code: "change-in-progress", detail: leavingText(id) });
       const listed = (yield* server.stale).addresses.get(id);
       // Unless it moves a voter, the call says that this server serves.
       if (voters.includes(id) && listed?.peer === peer && listed.client === client)
@@ -48,8 +51,7 @@ export const clusterHandlers: Handlers<Cluster> = {
   removeMember: ofMember("removeMember", "member"),
   replaceMember,
   transfer,
-  snapshot: ({ server }) =>
-    Effect.map(server.takeSnapshot, ({ lastIndex, lastTerm }) => ({ lastIndex, lastTerm })),
+  snapshot,
   backup: ({ server, cluster }) =>
     Effect.map(Effect.andThen(server.read, stateAndStatus(server)), ([state, at]) =>
       backupOf(cluster, state, at),
@@ -70,12 +72,30 @@ function status(context: ApiContext): Answer<AnswerTo<Cluster["status"]>> {
 
 /** Until a server has the address book, it lists its configured addresses. */
 function members({ server, knownAddresses }: ApiContext): Answer<AnswerTo<Cluster["members"]>> {
-  return Effect.map(stateAndStatus(server), ([{ addresses: book }, { configuration }]) => {
+  return Effect.gen(function* () {
+    const [{ addresses: book }, { configuration, leaderId }] = yield* stateAndStatus(server);
+    const returning = returningNames((yield* server.inner.route).configuration);
+    const isStale = leaderId === null || server.inner.whyNot("ready") !== null;
     const isNew = configuration.voters.length === 0;
     const addresses = [...new Map([...knownAddresses, ...book])]
       .filter(([id]) => isNew || isMember(configuration, id))
       .map(([id, address]) => ({ id, ...address }));
-    return { ...configuration, addresses };
+    return {
+      ...configuration,
+      addresses,
+      ...(returning.length > 0 && { returning }),
+      ...(isStale && { isStale }),
+    };
+  });
+}
+
+function snapshot({ server }: ApiContext): Answer<AnswerTo<Cluster["snapshot"]>> {
+  return Effect.gen(function* () {
+    const { id, configuration } = yield* server.status;
+    if (configuration.voters.length === 0)
+      return yield* new Problem({ code: "not-ready", detail: `${id} has not joined yet` });
+    const { lastIndex, lastTerm } = yield* server.takeSnapshot;
+    return { lastIndex, lastTerm };
   });
 }
 
@@ -98,6 +118,8 @@ function memberOf({ body }: ApiRequest): Effect.Effect<Member, Problem> {
 /** The present members. Fails if this server is not the leader. */
 const leaderConfiguration = (server: KeyValueServer): Effect.Effect<Configuration, RequestError> =>
   Effect.map(Effect.andThen(server.read, server.status), ({ configuration }) => configuration);
+
+const leavingText = (id: ServerId): string => `${id} is leaving the voters`;
 
 function notFound(detail: string): Effect.Effect<never, Problem> {
   return Effect.fail(new Problem({ code: "not-found", detail }));
@@ -139,7 +161,8 @@ function ofMember(change: "promoteMember" | "removeMember", what: string) {
     const force = yield* forceOf(request);
     const members = yield* leaderConfiguration(server);
     if (!isMember(members, id)) return yield* notFound(`${id} is not a ${what}`);
-    return yield* Effect.as(server[change](id, { ...ONCE, force }), done);
+    const waitMs = change === "promoteMember" ? request.progressAfter : 0;
+    return yield* Effect.as(server[change](id, { ...ONCE, force, waitMs }), done);
   });
 }
 
@@ -155,11 +178,11 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
       yield* Effect.mapError(enter(server, member, force), inDoubt(`${id} is back`));
       return done;
     }
-    const { voters } = yield* leaderConfiguration(server);
-    if (!voters.includes(old)) return yield* notFound(`${old} is not a voter`);
+    const members = yield* leaderConfiguration(server);
+    if (!isVoter(members, old)) return yield* notFound(`${old} is not a voter`);
     yield* enter(server, member, force);
     const options = { ...ONCE, force, waitMs: Math.max(0, giveUpAt - performance.now()) };
-    const replaced = voters.includes(id)
+    const replaced = members.voters.includes(id)
       ? Effect.andThen(server.promoteMember(id, options), server.removeMember(old, options))
       : server.replaceMember(old, id, peer, options);
     return yield* Effect.mapError(
@@ -178,6 +201,8 @@ function transferProblem(
   if (reason === "already-leader")
     return new Problem({ code: reason, detail: `${to} is the leader already` });
   if (reason !== "not-a-voter") return null;
+  if (members.outgoingVoters.includes(to))
+    return new Problem({ code: reason, detail: leavingText(to) });
   const isLearner = members.learners.includes(to);
   const detail = isLearner ? `${to} is a learner, not a voter` : `${to} is not a member`;
   return new Problem({ code: reason, detail });

@@ -47,10 +47,11 @@ function size(bytes) {
 
 function rowOf({ id, url, status }, leader) {
   const row = document.createElement("tr");
-  const { voters, outgoingVoters } = (leader ?? status ?? { configuration: {} }).configuration;
+  const { voters = [], outgoingVoters = [], learners = [] } =
+    (leader ?? status)?.configuration ?? {};
   const lag = leader === null || status === null ? "?"
     : count(Math.max(0, leader.lastIndex - status.appliedIndex));
-  const votes = [...(voters ?? []), ...(outgoingVoters ?? [])].includes(id);
+  const votes = [...voters, ...outgoingVoters].includes(id) && !learners.includes(id);
   const cells = status === null
     ? [["does not answer", "bad"], [""], [""], [""], [""]]
     : [

@@ -13,13 +13,16 @@ import { PAGE_POLICY } from "./cluster-page.ts";
 import { type Connections, endIfUnread, type Turn } from "./connections.ts";
 import { type ApiContext, type ApiRequest, explained } from "./handler.ts";
 import type { LargeWrites } from "./large-writes.ts";
-import { LEADER_HEADER, type Operation, operations } from "./operations.ts";
+import { LEADER_HEADER, LONGEST_WAIT_MS, type Operation, operations } from "./operations.ts";
 import { PROBLEMS, Problem, problemDetails, problemIn, truncated } from "./problem.ts";
 import type { TakeToken } from "./rate-limit.ts";
 import { find, type Match } from "./router.ts";
 
+/** After this share of its timeout an operation reports, so that the answer arrives in time. */
+const PROGRESS_SHARE = 0.9;
+
 /** The timeout of admin operations, which may wait for a learner or a large file. */
-const ADMIN_TIMEOUT = 60_000;
+const ADMIN_TIMEOUT = LONGEST_WAIT_MS / PROGRESS_SHARE;
 
 const PAGE_HEADERS = {
   "content-security-policy": PAGE_POLICY,
@@ -262,8 +265,9 @@ function serve(
   const idempotencyKey = request.headers["idempotency-key"]?.toString();
   const limit = operation.role === "admin" ? ADMIN_TIMEOUT : timeout;
   const wait = waitOf(request) ?? Infinity;
-  // Early enough for the answer to arrive in time.
-  const progressAfter = Math.min(0.9 * limit, wait);
+  // Programs poll this route, so it waits only if they ask for that.
+  const isPoll = wait === Infinity && operation === operations.cluster.promoteMember;
+  const progressAfter = isPoll ? 0 : Math.min(PROGRESS_SHARE * limit, wait);
   const milliseconds = Math.min(limit, wait + GRACE);
   const asked: ApiRequest = {
     params,

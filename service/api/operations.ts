@@ -233,6 +233,9 @@ const keys = {
   },
 } as const satisfies Readonly<Record<string, Operation>>;
 
+/** No server waits longer for a learner, whatever the client prefers. */
+export const LONGEST_WAIT_MS = 54_000;
+
 const cluster = {
   status: {
     method: "GET",
@@ -264,10 +267,16 @@ const cluster = {
     method: "GET",
     path: "/v1/members",
     role: "read",
-    about: "The members of the cluster and their addresses, as far as this server knows.",
-    answer: Schema.Struct({ ...configuration, addresses: Schema.Array(Member) }).annotate({
-      identifier: "Members",
-    }),
+    about:
+      "The members of the cluster and their addresses, as far as this server knows. " +
+      "`isStale` says that it does not serve under a leader. " +
+      "The lost directories of `returning` still have votes.",
+    answer: Schema.Struct({
+      ...configuration,
+      addresses: Schema.Array(Member),
+      returning: optional(Names),
+      isStale: optional(Schema.Boolean),
+    }).annotate({ identifier: "Members" }),
   },
   addMember: {
     method: "POST",
@@ -287,7 +296,9 @@ const cluster = {
     path: "/v1/members/:id/promote",
     role: "admin",
     byLeader: true,
-    about: "Makes a learner a voter, once it has the log. `force=true` does not wait for that.",
+    about:
+      "Makes a learner a voter, if it has the log or `force=true`. With `Prefer: wait=SECONDS` " +
+      "it waits for the learner, a minute at most.",
     query: force,
     answer: Done,
   },

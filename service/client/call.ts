@@ -9,6 +9,7 @@
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as Random from "effect/Random";
+import { LONGEST_WAIT_MS } from "../api/operations.ts";
 import type { Endpoints } from "./endpoints.ts";
 import { type Failover, monotonicMillis, type Sent, type Target } from "./failover.ts";
 import { type Attempt, Failed, type Repeat, Unknown, type Verdict, verdictOf } from "./outcome.ts";
@@ -25,6 +26,8 @@ export interface CallOptions {
   readonly isAdmin: boolean;
   /** Without copies, such a call is not diverted to a server that says it is not ready. */
   readonly needsQuorum: boolean;
+  /** The server waits for a learner, and a second request continues where the first has ended. */
+  readonly isResumable: boolean;
 }
 
 interface Open extends Sent {
@@ -56,6 +59,9 @@ const ANSWERS: ReadonlySet<string> = new Set(["conflict", "not-found"]);
 /** Short pauses, because an election takes only a few hundred milliseconds. */
 const MIN_PAUSE_MS = 10;
 const MAX_PAUSE_MS = 400;
+
+/** Enough for the shortest wait of a server and its answer, and for clocks that drift apart. */
+const MARGIN_MS = 2000;
 
 /**
  * Makes a call, and returns the body of its success. Fails as `Failed` only if no attempt can have
@@ -110,10 +116,18 @@ class Call {
         yield* this.#send(next);
         continue;
       }
-      const verdict = this.#record(next, yield* monotonicMillis);
+      const now = yield* monotonicMillis;
+      const verdict = this.#record(next, now);
       if (verdict.kind === "success") return verdict.body;
-      yield* this.#afterFailure(next.to.url, verdict);
+      if (!this.#resumesAfter(next.to, now)) yield* this.#afterFailure(next.to.url, verdict);
     }
+  }
+
+  /** Whether the server has ended its wait for a learner, while the call has time for another. */
+  #resumesAfter({ at }: Sent, now: number): boolean {
+    const { isResumable, failover } = this.#options;
+    const hasWaited = now - at > LONGEST_WAIT_MS - MARGIN_MS;
+    return isResumable && failover !== null && hasWaited && this.#endsAt - now > MARGIN_MS;
   }
 
   end(): Effect.Effect<void> {

@@ -94,9 +94,11 @@ export interface Client {
   /** The status of the server that answers. */
   readonly status: () => Outcome<AnswerTo<Cluster["status"]>>;
   readonly members: {
+    /** From an endpoint that serves. If none does, the answer has `isStale`. */
     readonly list: () => Outcome<AnswerTo<Cluster["members"]>>;
     /** Adds a learner. */
     readonly add: (member: Member, options?: ChangeOptions) => Outcome<void>;
+    /** Waits for the learner until the deadline, as `replace` does. */
     readonly promote: (id: string, options?: ChangeOptions) => Outcome<void>;
     readonly remove: (id: string, options?: ChangeOptions) => Outcome<void>;
     readonly replace: (id: string, member: Member, options?: ChangeOptions) => Outcome<void>;
@@ -139,7 +141,8 @@ export function clientOver(send: Send, options: ClientOptions): Client {
     const request = { ...outgoingOf(operation, given), ...more };
     const isAdmin = operation.role === "admin";
     const needsQuorum = operation !== (cluster.snapshot as Operation);
-    const how = { send, endpoints, deadline, failover, isAdmin, needsQuorum };
+    const isResumable = RESUMABLE.has(operation);
+    const how = { send, endpoints, deadline, failover, isAdmin, needsQuorum, isResumable };
     return Effect.flatMap(call(how, request, repeat), (body) => answerIn(operation, body));
   };
   const openSession = Effect.suspend(() => ask(keys.openSession, {})).pipe(
@@ -161,7 +164,7 @@ export function clientOver(send: Send, options: ClientOptions): Client {
   const change = <O extends Operation>(operation: O, given: Given<O>): Outcome<void> =>
     Effect.asVoid(ask(operation, given, "harmful"));
   const members: Client["members"] = {
-    list: () => ask(cluster.members, {}),
+    list: () => Effect.flatMap(ask(cluster.members, {}), (it) => currentMembers(it, send, options)),
     add: (body, how) => change(cluster.addMember, { body, query: forceOf(how) }),
     promote: (id, how) => change(cluster.promoteMember, { params: { id }, query: forceOf(how) }),
     remove: (id, how) => change(cluster.removeMember, { params: { id }, query: forceOf(how) }),
@@ -191,6 +194,29 @@ export function clientOver(send: Send, options: ClientOptions): Client {
     snapshot: () => ask(cluster.snapshot, {}),
     backup: () => Effect.map(ask(cluster.backup, {}), (it) => it as string),
   };
+}
+
+const RESUMABLE = new Set<Operation>([
+  cluster.addMember,
+  cluster.promoteMember,
+  cluster.replaceMember,
+]);
+
+type Members = AnswerTo<Cluster["members"]>;
+
+/** `first`, unless its server does not serve and another does. An empty one knows no members. */
+function currentMembers(first: Members, send: Send, options: ClientOptions): Outcome<Members> {
+  // Servers before release 0.6.0 never say `isStale`.
+  if (!first.isStale && first.voters.length > 0) return Effect.succeed(first);
+  const stale = { ...first, isStale: true };
+  const { endpoints, retry = true, deadline = 10_000, attemptTimeout = 3000 } = options;
+  if (!retry) return Effect.succeed(stale);
+  const once = { retry: false, deadline: Math.min(attemptTimeout, deadline / 2) };
+  const answers = endpoints.map((url) => {
+    const { members } = clientOver(send, { ...once, endpoints: [url] });
+    return Effect.filterOrFail(members.list(), (it) => !it.isStale);
+  });
+  return Effect.orElseSucceed(Effect.raceAll(answers), () => stale);
 }
 
 /** Decodes `body` as the answer to `operation`. */

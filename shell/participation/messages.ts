@@ -1,7 +1,7 @@
 /** The messages that several sources give, and the ways out that they name. */
 import type { Configuration, ServerId } from "../../kernel/index.ts";
 import type { Diagnosis } from "./codes.ts";
-import { idsOf, nameOf, numberOf } from "./names.ts";
+import { isReturning, nameOf } from "./names.ts";
 
 /** For a blank server that waits for the bootstrap members in `awaits`. */
 export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[]): string {
@@ -44,8 +44,7 @@ export function returnAdvice(id: ServerId): string {
  * orchestrator would otherwise take the next voter away, and with it the majority.
  */
 export function whyNotBack(id: ServerId, members: Configuration): string | null {
-  const [oldest = id] = idsOf(nameOf(id), [...members.voters, ...members.outgoingVoters]);
-  return numberOf(oldest) < numberOf(id) ? unfinishedReturnText(nameOf(id)) : null;
+  return isReturning(id, members) ? unfinishedReturnText(nameOf(id)) : null;
 }
 
 export function unfinishedReturnText(id: ServerId): string {

@@ -39,9 +39,16 @@ export function nextId(name: ServerId, used: Iterable<ServerId>): ServerId {
   return `${name}${ID_MARKER}${numberOf(idsOf(name, used).at(-1) ?? name) + 1}`;
 }
 
-/** The names whose vote still belongs to an earlier directory, while a later one is a learner. */
-export function returningNames({ voters, learners }: Configuration): readonly ServerId[] {
-  return learners.map(nameOf).filter((name) => idsOf(name, voters).length > 0);
+/** Whether an earlier directory of its name still votes, if only as an outgoing voter. */
+export function isReturning(id: ServerId, { voters, outgoingVoters }: Configuration): boolean {
+  const [oldest = id] = idsOf(nameOf(id), [...voters, ...outgoingVoters]);
+  return numberOf(oldest) < numberOf(id);
+}
+
+/** The names of the members that are returning. `members` must have ids. */
+export function returningNames(members: Configuration): readonly ServerId[] {
+  const ids = [...members.voters, ...members.learners];
+  return ids.filter((id) => isReturning(id, members)).map(nameOf);
 }
 
 export function withNames({ voters, outgoingVoters, learners }: Configuration): Configuration {

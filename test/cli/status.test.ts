@@ -130,3 +130,45 @@ it("a server that is half way back is not shown as a healthy voter", async () =>
   expect(await statusAt(n1)).toMatch(/n2 .* learner/);
   expect(await reportOf(["members", ...asking([n1])])).toMatch(/n2 +learner \(returning\)/);
 });
+
+it("a return is unfinished while the lost directory is an outgoing voter", async () => {
+  const all = ["n1", "n2"];
+  const joint = (id: string) => (urls: Readonly<Record<string, string>>) => {
+    const answers = saying(id, "n1", all)(urls);
+    const members = { ...answers["/v1/members"], outgoingVoters: all, returning: ["n2"] };
+    return { ...answers, "/v1/members": members };
+  };
+  const { n1 } = await play({ n1: joint("n1"), n2: joint("n2") });
+  expect(await quorate(["status", ...asking([n1])])).toMatchObject({ code: 1 });
+});
+
+it("a first endpoint that has lost its disk is unhealthy, and can be replaced", async () => {
+  const all = ["n1", "n2"];
+  const { n1, n2 } = await play({
+    n1: (urls) => ({
+      ...saying("n1", null, [], all)(urls),
+      "/v1/members/n1/replace": { code: "not-leader", detail: "" },
+    }),
+    n2: (urls) => ({ ...saying("n2", "n2", all)(urls), "/v1/members/n1/replace": { done: true } }),
+  });
+  expect(await quorate(["status", ...asking([n1])])).toMatchObject({ code: 1 });
+  expect(await reportOf(["members", "replace", "n1", ...asking([n1, n2])])).toContain("is back");
+});
+
+it("an old copy with a longer log does not name the members", async () => {
+  const { n1, n2 } = await play({
+    n1: saying("n1", "n1", ["n1"], [], { trouble: "an old copy", lastIndex: 9 }),
+    n2: saying("n2", null, ["n2", "n3"], []),
+  });
+  expect(await quorateJson(["members", ...asking([n1, n2])])).toMatchObject({
+    voters: ["n2", "n3"],
+  });
+});
+
+it("only the word of a leader makes status advise to stop a server", async () => {
+  const { n1, n2 } = await play({
+    n1: saying("n1", null, ["n1", "n3"], [], { lastIndex: 9 }),
+    n2: saying("n2", null, ["n1", "n2", "n3"], []),
+  });
+  expect(await statusAt(n1, n2)).not.toContain("stop it");
+});

@@ -3,6 +3,8 @@ import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
 import { LocalNetwork } from "../../../shell/embed/local-cluster.ts";
 import { NotLeader } from "../../../shell/interfaces/server.ts";
+import { withNames } from "../../../shell/participation/names.ts";
+import { until } from "../../tools/until.ts";
 import { committing, type Hosted, host, hostOwn } from "./host.ts";
 
 const hosts: Hosted[] = [];
@@ -60,6 +62,41 @@ it("adds a learner, moves it, and makes it a voter by force", async () => {
   expect(await forced).toEqual(done);
   expect(await ask("POST", "/members/n2/promote")).toEqual(done);
   expect(await members()).toMatchObject({ voters: ["n1", "n2"], learners: [] });
+});
+
+it("a promotion that is asked to wait succeeds when the learner starts late", async () => {
+  const { ask, start, server } = await leader();
+  await ask("POST", "/members", n2);
+  const reads = () => Effect.runSync(server.counters)["reads"] ?? 0;
+  const before = reads();
+  const promoted = ask("POST", "/members/n2/promote", undefined, "wait=50");
+  // Each attempt begins with a read.
+  await until(() => reads() > before + 3);
+  await start("n2");
+  expect(await promoted).toEqual(done);
+});
+
+it("a server that has not joined says that its members are stale, and makes no snapshot", async () => {
+  const { start, members } = await leader();
+  const ask = await start("n2");
+  expect(await ask("GET", "/members")).toMatchObject({ isStale: true });
+  expect(await ask("POST", "/snapshot")).toMatchObject({ code: "not-ready" });
+  expect(await members()).not.toHaveProperty("isStale");
+});
+
+it("an outgoing voter still counts as a voter", async () => {
+  const { server } = committing();
+  const configuration = {
+    voters: ["n1", "n2~directory:2"],
+    outgoingVoters: ["n1", "n2", "n3"],
+    learners: [],
+  };
+  const route = Effect.map(server.status, (it) => ({ ...it, configuration }));
+  const status = Effect.map(route, (it) => ({ ...it, configuration: withNames(configuration) }));
+  const ask = asking(await host({ ...server, status, inner: { ...server.inner, route } }));
+  expect(await ask("GET", "/members")).toMatchObject({ returning: ["n2"] });
+  expect(await ask("POST", "/members", n3)).toMatchObject({ code: "change-in-progress" });
+  expect(await ask("POST", "/members/n3/replace", n2)).toEqual(done);
 });
 
 it("a name that was used before is refused, and gets no address", async () => {

@@ -44,11 +44,11 @@ function scripted(script: Script, options: Partial<ClientOptions> = {}) {
 }
 
 /** How a call ends, with all the time in the world. */
-function outcome<A, E>(effect: Effect.Effect<A, E>): Promise<unknown> {
+function outcome<A, E>(effect: Effect.Effect<A, E>, seconds = 60): Promise<unknown> {
   return Effect.runPromise(
     Effect.gen(function* () {
       const fiber = yield* Effect.forkChild(Effect.flip(effect).pipe(Effect.catch(Effect.succeed)));
-      yield* TestClock.adjust("60 seconds");
+      yield* TestClock.adjust(`${seconds} seconds`);
       return yield* Fiber.join(fiber);
     }).pipe(Effect.provide(TestClock.layer())),
   );
@@ -152,6 +152,32 @@ describe("outcomes", () => {
     await outcome(brief.client.members.promote("n1"));
     expect(brief.sent.map(({ wait }) => wait)).toEqual([1]);
   });
+
+  it("a promotion waits for its whole deadline, although no server waits so long", async () => {
+    const waits: number[] = [];
+    const send: Send = (_, { wait = 0 }) => {
+      waits.push(wait);
+      return Effect.delay(Effect.succeed(problem("silent")), 1000 * Math.min(wait, 54));
+    };
+    const { members } = clientOver(send, { endpoints: [A], deadline: 130_000 });
+    expect(await outcome(members.promote("n2"), 200)).toMatchObject({ code: "silent" });
+    expect(waits).toEqual([123, 72, 20]);
+  });
+
+  it.each([{ voters: [] }, { voters: ["n9"], isStale: true }])(
+    "the members %j count only if no endpoint serves",
+    async (stale) => {
+      const current = { voters: ["n1"], outgoingVoters: [], learners: [], addresses: [] };
+      const listed = (atB: Attempt | null) =>
+        outcome(
+          scripted(({ url }) =>
+            url === A ? ok({ ...current, ...stale }) : atB,
+          ).client.members.list(),
+        );
+      expect(await listed(ok(current))).toEqual(current);
+      expect(await listed(null)).toMatchObject({ ...stale, isStale: true });
+    },
+  );
 
   it("the stored response of a session is definite, whatever came before", async () => {
     const { client } = scripted((_, at) => (at === 0 ? broken : problem("conflict")));
