@@ -6,9 +6,14 @@ const MAX_USED = 0.79;
 /** Somewhat less, so that a search gets on between two collections. */
 const MAX_ALIVE = 0.77;
 
+/** Other runtimes have `node:v8` too, but not its figures. */
+export function isNode(): boolean {
+  return v8 !== undefined && !("bun" in process.versions || "deno" in process.versions);
+}
+
 /** False outside Node. Garbage does not count. */
 export function isHeapNearlyFull(): boolean {
-  if (v8 === undefined || "bun" in process.versions || "deno" in process.versions) return false;
+  if (!isNode()) return false;
   if (usedShare() < MAX_USED) return false;
   collectGarbage();
   return usedShare() > MAX_ALIVE;
@@ -20,13 +25,16 @@ function collectGarbage(): void {
 }
 
 function usedShare(): number {
+  return oldSpaceUsed() / oldSpaceLimit();
+}
+
+export function oldSpaceUsed(): number {
   const old = v8.getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
-  const used = old.reduce((sum, space) => sum + space.space_used_size, 0);
-  return used / oldSpaceLimit();
+  return old.reduce((sum, space) => sum + space.space_used_size, 0);
 }
 
 /** V8's own limit includes the young generation, which is most of a small heap. */
-function oldSpaceLimit(): number {
+export function oldSpaceLimit(): number {
   const flags = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ");
   const megabytes = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
   return Number(megabytes) * 2 ** 20 || v8.getHeapStatistics().heap_size_limit;

@@ -1,5 +1,6 @@
 /** What the service adds to the metrics of its server: requests, files and the process. */
 import { Durations, Exposition } from "../../shell/metrics/exposition.ts";
+import { addResources } from "../../shell/metrics/server-metrics.ts";
 import type { DiskUsage } from "../../shell/storage/inspect.ts";
 
 interface Answered {
@@ -44,22 +45,15 @@ export interface MetricSources {
   readonly expiry: () => number | null;
 }
 
-export function serviceMetrics(context: MetricSources): string {
+export function serviceMetrics(context: MetricSources, ofServer = ""): string {
   const out = new Exposition();
-  const expiry = context.expiry();
-  if (expiry !== null) {
-    const about =
-      "When the first certificate of this server or of its authority expires, in Unix time";
-    out.gauge("quorate_certificate_expiry_timestamp_seconds", expiry / 1000, about);
-  }
-  for (const [part, bytes] of Object.entries(context.disk() ?? {})) {
-    out.gauge("quorate_storage_bytes", bytes, "Bytes of files", { part });
-  }
+  // The server does not know the certificate for clients.
+  addResources(out, context);
   context.http.addTo(out);
   const { rss, heapUsed } = process.memoryUsage();
   out.gauge("process_resident_memory_bytes", rss, "Resident memory");
   out.gauge("quorate_heap_used_bytes", heapUsed, "JavaScript's heap in use");
   const uptime = Math.round(process.uptime());
   out.gauge("quorate_uptime_seconds", uptime, "Seconds since the process started");
-  return out.text;
+  return out.textAfter(ofServer);
 }

@@ -34,7 +34,7 @@ export const systemHandlers: Handlers<typeof operations.system> = {
     const { metrics = metricsOf(context.server) } = context.server as Partial<
       RunningServer<unknown, unknown>
     >;
-    return Effect.map(metrics, (text) => text + serviceMetrics(context));
+    return Effect.map(metrics, (text) => serviceMetrics(context, text));
   },
   page: () => Effect.succeed(clusterPage),
   openapi: () => Effect.sync(openApi),

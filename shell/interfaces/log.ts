@@ -39,7 +39,7 @@ const MAX_TEXT = 2000;
 export const processLogger: Logger = {
   info: () => {},
   warn: (text, fields) =>
-    /^(?:certificate-|shared-object)/.test(fields.event) && processLogger.error(text, fields),
+    /^(?:certificate-|shared-object|heap)/.test(fields.event) && processLogger.error(text, fields),
   error: (text) => process.emitWarning(text, "QuorateWarning"),
 };
 

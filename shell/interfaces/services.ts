@@ -109,6 +109,8 @@ export class Storage extends Context.Service<
   Storage,
   {
     readonly owner?: Owner;
+    /** The bytes of its files, for the metrics; null if they are not known. */
+    readonly diskUsage?: () => { readonly log: number; readonly snapshots: number } | null;
     /** What is durable now. Called once, before anything is written. */
     readonly load: Effect.Effect<Durable, StorageError>;
     /**

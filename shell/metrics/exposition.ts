@@ -65,6 +65,12 @@ export class Exposition {
     return [...this.#lines.values()].flat().join("");
   }
 
+  /** `other` and then this text. No metric may come twice, so those here replace the others. */
+  textAfter(other: string): string {
+    const line = /^(?:# \w+ )?(\w+).*\n/gm;
+    return other.replace(line, (all, name) => (this.#lines.has(name) ? "" : all)) + this.text;
+  }
+
   #linesOf(name: string, type: string, help: string): string[] {
     const lines = this.#lines.get(name) ?? [`# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`];
     this.#lines.set(name, lines);

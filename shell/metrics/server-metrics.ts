@@ -2,14 +2,25 @@
 import * as Effect from "effect/Effect";
 import type { Counters, Server, Status } from "../interfaces/server.ts";
 import { tagOfMessage } from "../participation/codes.ts";
+import type { DiskUsage } from "../storage/inspect.ts";
 import { VERSION } from "../version.ts";
 import { type Durations, Exposition } from "./exposition.ts";
+import type { HeapUse } from "./heap-watch.ts";
+
+/** What a server can run out of. Each gives null if it is not known. */
+export interface Resources {
+  readonly disk?: (() => DiskUsage | null) | undefined;
+  /** When the first certificate expires, in milliseconds. */
+  readonly expiry?: (() => number | null) | undefined;
+  readonly heap?: () => HeapUse | null;
+}
 
 /** The metrics of `server` in the text format of Prometheus. `writes` times its storage. */
 export function metricsOf(
   server: Pick<Server<unknown, unknown>, "status" | "counters">,
   transport: Effect.Effect<Counters> = Effect.succeed({}),
   writes?: Durations,
+  resources: Resources = {},
 ): Effect.Effect<string> {
   return Effect.map(Effect.all([server.status, server.counters, transport]), ([status, ...all]) => {
     const out = new Exposition();
@@ -17,10 +28,27 @@ export function metricsOf(
     out.gauge("quorate_build_info", 1, "1, with the release that runs", labels);
     addStatus(out, status);
     addCounters(out, ...all);
+    addResources(out, resources);
     const about = "Durable writes of terms, votes and entries, from asked for to done";
     if (writes) out.durations("quorate_storage_write_duration_seconds", writes, about);
     return out.text;
   });
+}
+
+export function addResources(out: Exposition, resources: Resources): void {
+  const expiry = resources.expiry?.() ?? null;
+  if (expiry !== null) {
+    const about =
+      "When the first certificate of this server or of its authority expires, in Unix time";
+    out.gauge("quorate_certificate_expiry_timestamp_seconds", expiry / 1000, about);
+  }
+  for (const [part, bytes] of Object.entries(resources.disk?.() ?? {})) {
+    out.gauge("quorate_storage_bytes", bytes, "Bytes of files", { part });
+  }
+  const heap = resources.heap?.();
+  if (!heap) return;
+  out.gauge("quorate_heap_live_bytes", heap.live, "The heap after garbage collection");
+  out.gauge("quorate_heap_limit_bytes", heap.limit, "The heap at which the process aborts");
 }
 
 const ROLES: readonly Status["role"][] = ["follower", "pre-candidate", "candidate", "leader"];

@@ -39,6 +39,7 @@ import {
 } from "../interfaces/services.ts";
 import { checkStart, stagedLoads } from "../interfaces/starting.ts";
 import { type Timing, timingOf, validateTiming, withTiming } from "../interfaces/timers.ts";
+import { watchHeap } from "../metrics/heap-watch.ts";
 import { metricsOf } from "../metrics/server-metrics.ts";
 import { kindOf } from "../outcomes/replica-state.ts";
 import { MAX_HEADER_CHARS } from "../outcomes/sessions.ts";
@@ -246,7 +247,11 @@ const runningServerOf = Effect.fnUntraced(function* <S, R>(
   addresses: AddressBook,
   subscriptions: Subscriptions<S, R>,
   stored: object | undefined,
-): Effect.fn.Return<RunningServer<S, R> & InnerServer<S, R>, never, Transport> {
+): Effect.fn.Return<
+  RunningServer<S, R> & InnerServer<S, R>,
+  never,
+  Storage | Transport | Scope.Scope
+> {
   const transport = yield* Transport;
   const fits = (command: string): boolean => oversizeReason(command, transport) === null;
   const { writes, driver, inbox } = runtime;
@@ -268,11 +273,14 @@ const runningServerOf = Effect.fnUntraced(function* <S, R>(
   const session = new ServerSession({ ...parts, fits }, calls);
   const membership = membershipOf(parts, calls);
   runtime.fork(announceMove(parts, membership));
+  const storage = yield* Storage;
+  const heap = yield* watchHeap(logFunctionOf(options.id, options.logger));
+  const resources = { heap, disk: () => storage.diskUsage?.() ?? null, expiry: status?.expiry };
   return {
     ...server,
     ...membership,
     session: () => session,
-    metrics: metricsOf(server, status?.counters, writes),
+    metrics: metricsOf(server, status?.counters, writes, resources),
   };
 });
 

@@ -10,6 +10,7 @@ import { Storage, StorageError } from "../interfaces/services.ts";
 import { stagedLoads, withStartCheck } from "../interfaces/starting.ts";
 import { checkUnlocked } from "./database.ts";
 import { storageError } from "./errors.ts";
+import { diskUsage } from "./inspect.ts";
 import { snapshotsFolder } from "./snapshot-file.ts";
 import { type StorageOptions, Store } from "./store.ts";
 
@@ -50,6 +51,7 @@ export function openStorage(
   return Effect.map(Effect.acquireRelease(open, close), (store) =>
     withAliases<Storage["Service"]>({
       owner: { cluster: options.cluster, server: options.server },
+      diskUsage: () => diskUsage(options.directory),
       load: loadOf(store),
       write: writeOf(store),
       saveSnapshot: (snapshot, chunks) =>

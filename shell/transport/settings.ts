@@ -199,6 +199,8 @@ export class TransportStatus extends Context.Service<
     readonly counters: Effect.Effect<TransportCounters>;
     /** Where it listens; null if it does not listen yet. */
     readonly address: Effect.Effect<AddressInfo | null>;
+    /** When its certificate or that of its authority expires, in milliseconds; null without TLS. */
+    readonly expiry?: () => number | null;
   }
 >()("quorate/shell/transport/status/TransportStatus") {}
 

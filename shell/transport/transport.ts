@@ -15,7 +15,13 @@ import { type SnapshotSource, sourceOfBytes } from "../interfaces/snapshot-sourc
 import { withStartCheck } from "../interfaces/starting.ts";
 import { tagged } from "../participation/codes.ts";
 import { idsOf } from "../participation/names.ts";
-import { daily, peerRefusalOf, TransportCertificates, warnOfExpiry } from "./certificates.ts";
+import {
+  chainExpiry,
+  daily,
+  peerRefusalOf,
+  TransportCertificates,
+  warnOfExpiry,
+} from "./certificates.ts";
 import { Inbound, MessageFilter, messagesTo } from "./inbound.ts";
 import {
   canonicalAddress,
@@ -106,6 +112,8 @@ class TcpTransport {
       Context.add(TransportStatus, {
         counters: Effect.sync(() => this.counters()),
         address: Effect.sync(() => this.running?.address ?? null),
+        expiry: () =>
+          this.settings.tls && chainExpiry(this.settings.tls.cert, this.settings.tls.ca),
       }),
       Context.add(TransportCertificates, { ready: this.readyCertificates }),
       Context.add(PeerRequests, { ask: this.ask, serve, serveCalls, drain }),

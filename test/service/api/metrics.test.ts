@@ -24,9 +24,9 @@ function scrape(sources: Sources = {}) {
   const { status = follower, counters = {}, writes, http = new HttpMetrics() } = sources;
   const { disk = null, expiry = null } = sources;
   const server = { status: Effect.succeed(status), counters: Effect.succeed(counters) };
-  const text =
-    Effect.runSync(metricsOf(server, undefined, writes)) +
-    serviceMetrics({ http, disk: () => disk, expiry: () => expiry });
+  const resources = { disk: () => disk, expiry: () => 1_900_000_000_000 };
+  const ofServer = Effect.runSync(metricsOf(server, undefined, writes, resources));
+  const text = serviceMetrics({ http, disk: () => disk, expiry: () => expiry }, ofServer);
   const families = readExposition(text);
   /** The values of a metric, by their labels. */
   const values = (name: string) =>

@@ -1,0 +1,67 @@
+/**
+ * A full heap aborts the process, and all replicas fill theirs together. So a server warns early.
+ * It forces no garbage collection, whose pause could cause an election, but looks after V8's own.
+ */
+import v8, { type GCProfiler, type GCProfilerResult } from "node:v8";
+import * as Effect from "effect/Effect";
+import type * as Scope from "effect/Scope";
+import { isNode, oldSpaceLimit, oldSpaceUsed } from "../../lib/tables/heap.ts";
+import { type LogFunction, throttled } from "../interfaces/log.ts";
+
+/** A start needs room for the state and for its snapshot. `deploy/alerts.yaml` has this too. */
+const WARNING_SHARE = 0.5;
+
+/** The profiler slows down each collection, so it runs only above this share of the heap. */
+const PROFILED_SHARE = 0.25;
+
+/** Bytes of V8's old generation. Below `PROFILED_SHARE`, `live` includes garbage. */
+export interface HeapUse {
+  readonly live: number;
+  readonly limit: number;
+}
+
+/** Watches until the scope closes. The use is null in the simulator, and outside Node. */
+export function watchHeap(
+  log: LogFunction,
+): Effect.Effect<() => HeapUse | null, never, Scope.Scope> {
+  if (!isNode()) return Effect.succeed(() => null);
+  const logRarely = throttled(log);
+  const limit = oldSpaceLimit();
+  let live = 0;
+  // An observer alone comes too late: the program has made new garbage by then.
+  let profiler: GCProfiler | null = null;
+  const look = (): void => {
+    const left = profiler && leftByFullCollection(profiler.stop());
+    const used = oldSpaceUsed();
+    profiler = used > PROFILED_SHARE * limit ? new v8.GCProfiler() : null;
+    profiler?.start();
+    live = profiler === null ? used : (left ?? live);
+    if (live > WARNING_SHARE * limit)
+      logRarely("heap", "warn", "heap", warningOf({ live, limit }), { live, limit });
+  };
+  const observer = new PerformanceObserver(look);
+  const start = Effect.sync(() => {
+    observer.observe({ type: "gc" });
+    look();
+    return () => ({ live, limit });
+  });
+  const stop = Effect.sync(() => {
+    observer.disconnect();
+    profiler?.stop();
+  });
+  return Effect.acquireRelease(start, () => stop);
+}
+
+/** Null if there were only minor collections. */
+function leftByFullCollection({ statistics }: GCProfilerResult): number | null {
+  const last = statistics.findLast(({ gcType }) => gcType === "MarkSweepCompact");
+  return last?.afterGC.heapStatistics.usedHeapSize ?? null;
+}
+
+function warningOf({ live, limit }: HeapUse): string {
+  const [used, all] = [live, limit].map((bytes) => Math.round(bytes / 2 ** 20));
+  return (
+    `uses ${used} of its ${all} MiB of heap. A full heap aborts the process, also at each start: ` +
+    "give all servers more memory or a higher --max-old-space-size, or delete data"
+  );
+}
