@@ -12,15 +12,26 @@ groups:
     rules:
       - alert: QuorateServerDown
         expr: up{job="quorate"} == 0
-        for: 1m
+        for: 2m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           description: Start it again. While it is down, the cluster survives one failure less.
 
+      - alert: QuorateMemberMissing
+        # A pod without an address is no target, so it has no `up`.
+        expr: count without (peer) (quorate_peer_lag_entries) > quorate_transport_outbound
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The leader {{ $labels.instance }} does not reach all members"
+          description: quorate status names them. The cluster may survive one failure less.
+
       - alert: QuorateNoLeader
-        # If no server answers, there is nothing to take the maximum of.
-        expr: max(quorate_has_leader) == 0 or absent(quorate_has_leader)
+        # A server that does not answer knows no leader. Pods may have no target at all.
+        expr: >-
+          max by (job, namespace) (quorate_has_leader or 0 * up{job="quorate"}) == 0
+          or absent(quorate_has_leader or up{job="quorate"})
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -29,6 +40,8 @@ groups:
 
       - alert: QuorateInTrouble
         expr: quorate_in_trouble == 1
+        # A removed server runs until you stop it.
+        for: 2m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} takes no part in the cluster"
@@ -68,19 +81,35 @@ groups:
           description: Every write waits for the disks of a majority.
 
       - alert: QuorateStorage
-        # Half of your disk: snapshots are written before old ones are deleted.
-        expr: sum by (instance) (quorate_storage_bytes) > 10e9
+        # Half of your disk, here of 10 GB: snapshots are written before old ones are deleted.
+        expr: sum without (part) (quorate_storage_bytes) > 5e9
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} stores {{ $value | humanize1024 }}B"
           description: A server stops when its disk is full.
+
+      - alert: QuorateHeap
+        # The heap shrinks at each snapshot, so its peak counts.
+        expr: max_over_time(quorate_heap_live_bytes[15m]) / quorate_heap_limit_bytes > 0.5
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} needs {{ $value | humanizePercentage }} of its heap"
+          description: All servers abort together when it is full. Add memory, or delete data.
 
       - alert: QuorateCertificateExpires
         expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: critical }
         annotations:
           summary: "A certificate of {{ $labels.instance }} expires in less than 14 days"
-          description: Make a new one, and send SIGHUP. Without it the server takes no part.
+          description: Make a new one, and restart the server. Without it the server takes no part.
+
+      - alert: QuorateSnapshotsFailing
+        expr: quorate_snapshots_failing == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The snapshots of {{ $labels.instance }} fail, or would lose data"
+          description: Its log can only grow. The alarm in its status says why.
 
       - alert: QuorateSnapshotTooLarge
         expr: quorate_snapshots_too_large_total > 0

@@ -10,7 +10,6 @@
 name: quorate
 
 x-image: &image
-  image: quorate
   build: { context: .., dockerfile: deploy/Dockerfile }
 
 x-cluster: &cluster

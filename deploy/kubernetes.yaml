@@ -57,14 +57,13 @@ spec:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      affinity:
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: { app: quorate }
+      # The pod of a drained node waits for a free one, so that no node gets a majority.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels: { app: quorate }
       containers:
         - name: quorate
           image: registry.example/quorate:0.6.0
@@ -115,7 +114,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
           resources:
-            # All keys and values are in memory, so add room for yours.
+            # All keys and values are in memory: see "Size the memory" in docs/operating.md.
             requests: { cpu: 250m, memory: 512Mi }
           securityContext:
             allowPrivilegeEscalation: false

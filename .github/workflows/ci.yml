@@ -23,5 +23,8 @@ jobs:
       options: --init --privileged
     steps:
       - uses: actions/checkout@v5
+        with:
+          # Earlier releases are built from the history.
+          fetch-depth: 0
       - run: git config --global --add safe.directory '*'
       - run: .ci/run

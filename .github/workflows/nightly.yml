@@ -21,10 +21,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Without its packages, a part skips tests.
+        # Without its packages, a part skips tests. The image starts no service of a package.
         include:
           - part: suite
-            packages: chromium python3-pysyncobj iproute2 wrk spin cvc5
+            packages: chromium python3-pysyncobj iproute2 wrk spin cvc5 prometheus
           - part: coverage
           - part: check-all
           - part: scopes

@@ -16,6 +16,8 @@ import { quorateProcess } from "../cli/run.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
+import { blocksOf } from "../tools/pages.ts";
+import { until } from "../tools/until.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const MAIN = join(ROOT, "cli/main.ts");
@@ -195,4 +197,41 @@ it("the systemd unit starts a server again after an early reload, or a busy port
   const { code, stdout, stderr } = await quorateProcess(["serve", ...place, "--insecure"]);
   expect(stdout + stderr).toContain("EADDRINUSE");
   expect(["0", ...(listed("RestartPreventExitStatus") ?? [])]).not.toContain(`${code}`);
+});
+
+it("the manual's embedded server gives Prometheus every metric that the alerts ask for", async () => {
+  const port = await freePort();
+  const peer = `127.0.0.1:${port + 1000}`;
+  await quorateProcess([
+    "certs",
+    join(folder, "certs"),
+    "--cluster=books",
+    `--members=n1=${peer}@https://localhost:8101`,
+  ]);
+  const blocks = blocksOf(readFileSync(join(ROOT, "docs/operating.md"), "utf8"));
+  const program = (blocks.find((it) => it.text.includes("metrics()"))?.text ?? "")
+    .replace(/members: \{.*\}/, `members: { n1: "${peer}" }`)
+    .replace("0.0.0.0:9101", peer)
+    .replace("listen(9100", `listen(${port}, "127.0.0.1"`)
+    .replace("/var/lib", folder)
+    .replace("certs/", `${folder}/certs/`)
+    .replace("quorate/shell", join(ROOT, "shell/index.ts"));
+  writeFileSync(join(folder, "embedded.mts"), program);
+  const server = new ServerProcess([process.execPath, join(folder, "embedded.mts")]);
+  running.push(server);
+  const scrape = () => fetch(`http://127.0.0.1:${port}/metrics`);
+  await until(() => scrape().catch(() => !server.isRunning));
+  expect(server.isRunning, server.said.join("\n")).toBe(true);
+  const response = await scrape();
+  expect(response.headers.get("content-type")).toBe("text/plain; version=0.0.4");
+  const printed = new Set((await response.text()).match(/^\w+/gm));
+  const asked = new Set(read("alerts.yaml").match(/quorate_\w+/g));
+  // It has no peers.
+  expect([...asked].filter((it) => !printed.has(it))).toEqual(["quorate_peer_lag_entries"]);
+});
+
+it.each(["ci", "nightly"])("the workflow %s has the history of earlier releases", (name) => {
+  const { jobs } = parse(read(`../.github/workflows/${name}.yml`));
+  for (const { steps } of Object.values<{ steps: unknown[] }>(jobs))
+    expect(steps[0]).toMatchObject({ with: { "fetch-depth": 0 } });
 });

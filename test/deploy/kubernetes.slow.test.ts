@@ -1,24 +1,31 @@
 /** The manifest is valid, and its cluster lives through the steps of `docs/kubernetes.md`. */
-import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
 import { StatefulSet as SetModel } from "kubernetes-models/apps/v1/StatefulSet";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1/PodDisruptionBudget";
 import { Service } from "kubernetes-models/v1/Service";
 import { expect, it, onTestFinished } from "vitest";
-import { makePromiseClient } from "../../service/client/index.ts";
+import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
+import { readBackup } from "../../shell/storage/backup.ts";
 import { suiteFolder } from "../tools/folders.ts";
+import { blocksOf } from "../tools/pages.ts";
 import { until } from "../tools/until.ts";
-import { MAIN, OBJECTS, StatefulSet } from "./stateful-set.ts";
+import { objectsIn, shellWithKubectl } from "./kubectl.ts";
+import { StatefulSet } from "./stateful-set.ts";
 
 const GUIDE = readFileSync(join(import.meta.dirname, "../../docs/kubernetes.md"), "utf8");
 const MODELS = { Service, PodDisruptionBudget, StatefulSet: SetModel };
-const FIRST = [0, 1, 2];
-const LATER = [3, 4];
-const ALL = [...FIRST, ...LATER];
-const run = promisify(execFile);
+const OBJECTS = objectsIn(join(import.meta.dirname, "../../deploy/kubernetes.yaml"));
+/** The commands of each section that has some, by its title. */
+const SECTIONS = new Map(
+  GUIDE.split(/^## /m).flatMap((section) => {
+    const commands = blocksOf(section)
+      .filter(({ info }) => info !== "js")
+      .map(({ text }) => text);
+    return commands.length === 0 ? [] : [[section.split("\n")[0], commands.join("")] as const];
+  }),
+);
 const folder = suiteFolder();
 
 it.each(OBJECTS)("the $kind $metadata.name fits the schema of Kubernetes", (object) => {
@@ -29,93 +36,75 @@ it.each(OBJECTS)("the $kind $metadata.name fits the schema of Kubernetes", (obje
   expect(() => new Model(wrong).validate()).toThrow(/selector/);
 });
 
-/** Runs the guide's first commands, and returns the token. */
-async function makeSecret(): Promise<string> {
-  const commands = /```sh\n([^`]*)/.exec(GUIDE)?.[1];
-  const quorate = `quorate() { "${process.execPath}" "${MAIN}" "$@" >/dev/null; }`;
-  const script = `${quorate}\n${commands}printf %s "$TOKEN"`;
-  return (await run("sh", ["-ec", script], { cwd: folder })).stdout;
-}
-
-it("grows, shrinks, grows, loses each volume and restarts, under writes", {
-  timeout: 600_000,
-}, async () => {
-  const token = await makeSecret();
-  const set = await StatefulSet.in(folder, ALL.length);
-  const members = async (...words: string[]) => {
-    const command = [process.execPath, MAIN, "members", ...words, "--deadline", "60"];
-    return (await run("env", [...set.variables(0), `QUORATE_TOKEN=${token}`, ...command])).stdout;
-  };
-  const urlOf = (pod: number) => set.here(`https://quorate-${pod}.quorate-peers:8101`);
-  const ca = readFileSync(set.here("/secret/ca.pem"), "utf8");
-  const client = makePromiseClient({ endpoints: FIRST.map(urlOf), token, ca, deadline: 120_000 });
-  const waits = async (pod: number) => {
-    expect(await set.passes("livenessProbe", pod)).toBe(true);
-    expect(await set.passes("readinessProbe", pod)).toBe(false);
-  };
-  const loseVolume = async (pod: number) => {
-    await set.stop([pod], "SIGKILL");
-    set.deleteVolume(pod);
-    await set.start([pod]);
-    await until(() => set.pods.get(pod)?.said.join().includes(`members replace quorate-${pod}`));
-    await waits(pod);
-    expect(await members("replace", `quorate-${pod}`)).toBe(`quorate-${pod} is back, and serves\n`);
-  };
-  const grow = async (unlucky?: number) => {
-    await set.start(LATER);
-    for (const pod of LATER) {
-      await waits(pod);
-      await members(
-        "add",
-        set.here(`quorate-${pod}=quorate-${pod}.quorate-peers:9101@${urlOf(pod)}`),
-      );
-      if (pod === unlucky) {
-        await set.untilPass("readinessProbe", [pod]);
-        await loseVolume(pod);
-        expect((await client.members.list()).learners).toEqual([`quorate-${pod}`]);
-      }
-      await members("promote", `quorate-${pod}`);
-    }
-    await set.untilPass("readinessProbe", ALL);
+it("every command of the guide succeeds, and no write is lost", { timeout: 600_000 }, async () => {
+  const set = await StatefulSet.in(folder);
+  const run = shellWithKubectl(folder, set);
+  const unread = [...SECTIONS.keys()];
+  const follow = (title: string): Promise<string> => {
+    expect(unread.shift()).toBe(title);
+    return run(SECTIONS.get(title) as string);
   };
 
-  await set.start(FIRST);
-  await set.untilPass("readinessProbe", FIRST);
+  await follow("Start");
+  expect(set.variables(0)).toContain("QUORATE_JOIN=true");
+  const client = makePromiseClient({
+    endpoints: [0, 1, 2].map((pod) => set.here(`https://quorate-${pod}.quorate-peers:8101`, pod)),
+    token: await run('printf %s "$TOKEN"'),
+    ca: readFileSync(join(folder, "secret/ca.pem"), "utf8"),
+    deadline: 120_000,
+  });
+  onTestFinished(() => client.close());
+  const expiry = async () => Date.parse((await client.status()).certificateExpires ?? "");
+  const voters = async () => JSON.parse(await run("in_pod 0 quorate members --json")).voters;
+  const writer = keepWriting(client);
+
+  await follow("Upgrade");
+  const before = await expiry();
+  await follow("Renew the certificates");
+  expect(await expiry()).toBeGreaterThan(before);
+  expect(readdirSync(set.here("/secret", 0))).not.toContain("ca.key");
+  await follow("Grow");
+  await follow("Shrink");
+  expect(await voters()).toHaveLength(3);
+  expect(await follow("Replace a volume")).toContain("quorate-0 is back, and serves");
+  // The removed names return.
+  await run(SECTIONS.get("Grow") as string);
+  expect(await voters()).toHaveLength(5);
+  const revisions = await writer.stop();
+  // A command that counted twice would leave a gap, and a lost one a repeated number.
+  expect(revisions).toEqual(revisions.map((_, at) => at + 1));
+
+  await follow("Back up");
+  const { data } = await readBackup(join(folder, "books.backup"));
+  expect(Buffer.from(data).toString()).toContain(`key-${revisions.length - 1}`);
+
+  await until(() => set.passes("readinessProbe", 2));
+  await Promise.all([0, 1, 3].map((pod) => set.loseVolume(pod)));
+  expect(await set.passes("livenessProbe", 0)).toBe(true);
+  expect(await set.passes("readinessProbe", 0)).toBe(false);
+  await follow("Recover from a lost majority");
+  for (const [at, revision] of revisions.entries())
+    expect(await client.get(`key-${at}`)).toMatchObject({ revision });
+  await run("in_pod 0 quorate put after recovery");
+  expect(unread).toEqual([]);
+  expect(set.log).not.toContain("~directory");
+});
+
+function keepWriting(client: PromiseClient) {
   const revisions: number[] = [];
   let isOver = false;
-  onTestFinished(() => {
-    isOver = true;
-  });
   const writing = (async () => {
     while (!isOver) {
       revisions.push((await client.put(`key-${revisions.length}`, "")).revision);
-      await sleep(100);
+      await sleep(200);
     }
+    return revisions;
   })();
-
-  await grow();
-  for (const pod of LATER) await members("remove", `quorate-${pod}`);
-  await set.stop(LATER, "SIGTERM");
-  for (const pod of LATER) set.deleteVolume(pod);
-  await grow(LATER[0]);
-  for (const pod of ALL) {
-    await loseVolume(pod);
-    await set.untilPass("readinessProbe", ALL);
-  }
-  await set.stop(ALL, "SIGTERM");
-  await set.start(ALL);
-  await set.untilPass("readinessProbe", ALL);
-  const before = revisions.length;
-  await until(() => revisions.length > before);
-  isOver = true;
-  await writing;
-
-  // A command that counted twice would leave a gap, and a lost one a repeated number.
-  expect(revisions).toEqual(revisions.map((_, at) => at + 1));
-  for (const [at, revision] of revisions.entries())
-    expect(await client.get(`key-${at}`)).toMatchObject({ revision });
-  const names = ALL.map((pod) => `quorate-${pod}`);
-  const { voters, learners } = await client.members.list();
-  expect([voters.toSorted(), learners]).toEqual([names, []]);
-  expect([...set.pods.values()].flatMap((it) => it.said).join("\n")).not.toContain("~directory");
-});
+  // `stop` reports a failure.
+  writing.catch(() => {});
+  const stop = () => {
+    isOver = true;
+    return writing;
+  };
+  return { stop };
+}
