@@ -69,6 +69,48 @@ const COMMENT_OR_STRING = /\/\*[\s\S]*?\*\/|\/\/.*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[
 const PRIVATE_MEMBER = /\.#[\p{L}_$]|__private(?:Add|Get)|__classPrivateField|\.get\(this\)/u;
 const NATIVE = /\{\s*\[native code\]\s*\}$/;
 
+/** How Effect 4 and Effect 3 mark the prototypes of their types, which are no classes. */
+const EFFECT_MARK = /^(?:~|Symbol\()effect\/(\w+)/;
+/** Effect computes these hidden fields from the others: of a DateTime, an error, and a hash. */
+const EFFECT_CACHE =
+  /^partsUtc$|^partsAdjusted$|^adjustedEpoch|^Symbol\(effect\/(?:Hash|Data\/Error)/;
+
+/** Such as `Some` or `Duration`. Undefined unless it is such a prototype. */
+function effectNameOf(prototype: object | null): string | undefined {
+  if (prototype === null || Object.hasOwn(prototype, "constructor")) return undefined;
+  const marks = Reflect.ownKeys(prototype).flatMap((it) => EFFECT_MARK.exec(String(it))?.[1] ?? []);
+  if (marks.length === 0) return undefined;
+  const tag: unknown = Object.getOwnPropertyDescriptor(prototype, "_tag")?.value;
+  if (typeof tag === "string") return tag;
+  return marks.find((it) => it !== "Hash" && it !== "Equal") ?? "Object";
+}
+
+/** Whether a copy of an object with this prototype can do without its own field `key`. */
+export function isCache(prototype: object | null, key: string | symbol): boolean {
+  if (!EFFECT_CACHE.test(String(key))) return false;
+  return typeof key === "symbol" || effectNameOf(prototype) !== undefined;
+}
+
+/** A Chunk is a tree that ends in the empty Chunk, which contains itself. Its copy is one leaf. */
+function chunkOf(prototype: object | null): BuiltIn {
+  const empty = Object.create(prototype);
+  Object.assign(empty, {
+    backing: { _tag: "IEmpty" },
+    length: 0,
+    depth: 0,
+    left: empty,
+    right: empty,
+  });
+  return {
+    itemsOf: (chunk: Iterable<unknown>) => [...chunk],
+    create: (array: unknown[]) => ({
+      ...empty,
+      ...(array.length > 0 && { backing: { _tag: "IArray", array }, length: array.length }),
+    }),
+    ownKeys: /^(backing|length|depth|left|right)$/,
+  };
+}
+
 /** The classes that were met, by prototype and by tag. */
 export class Classes {
   private readonly byPrototype = new Map<object | null, ValueClass>();
@@ -77,7 +119,7 @@ export class Classes {
   of(prototype: object | null): ValueClass {
     const known = this.byPrototype.get(prototype);
     if (known !== undefined) return known;
-    const name = prototype?.constructor?.name || "Object";
+    const name = effectNameOf(prototype) ?? (prototype?.constructor?.name || "Object");
     let tag = TYPE_PREFIX + name;
     for (let nth = 2; this.byTag.has(tag); nth++) tag = `${TYPE_PREFIX}${name}#${nth}`;
     const found = { tag, prototype, ...inspect(prototype, name) };
@@ -99,8 +141,12 @@ export class Classes {
 
 function inspect(prototype: object | null, name: string): Pick<ValueClass, "builtIn" | "refusal"> {
   const refused = (refusal: string) => ({ builtIn: undefined, refusal });
+  const ofEffect = effectNameOf(prototype);
+  if (ofEffect === "Chunk") return { builtIn: chunkOf(prototype), refusal: null };
+  if (ofEffect === "Redacted") return refused("is Redacted, which hides its value: keep the value");
   for (let at = prototype; at !== null; at = Object.getPrototypeOf(at)) {
     if (!Object.hasOwn(at, "constructor") || typeof at.constructor !== "function") {
+      if (effectNameOf(at) !== undefined) continue;
       return refused("is an iterator, or inherits from an object: use an array or a class");
     }
     const source = Function.prototype.toString.call(at.constructor);

@@ -1,6 +1,6 @@
 /** Turns a value into its packed form, or says which part of it cannot be copied. */
 import { lockOf, ProtocolError } from "../plain-data.ts";
-import { Classes } from "./classes.ts";
+import { Classes, isCache } from "./classes.ts";
 import {
   contentOf,
   ENTRIES,
@@ -183,7 +183,9 @@ class Packer {
     if (prototype === Object.prototype) return this.withFields({}, Reflect.ownKeys(value), place);
     const { tag, builtIn, refusal } = this.codec.classes.of(prototype);
     if (refusal !== null) refuse(place, refusal);
-    const keys = Reflect.ownKeys(value).filter((key) => !builtIn?.ownKeys?.test(String(key)));
+    const keys = Reflect.ownKeys(value).filter(
+      (key) => !builtIn?.ownKeys?.test(String(key)) && !isCache(prototype, key),
+    );
     if (builtIn === undefined) return this.withFields({ [TYPE]: tag }, keys, place);
     const given = builtIn.itemsOf(value as never);
     const items: unknown[] = [];
