@@ -29,35 +29,30 @@ const BUILT_IN: Readonly<Record<string, readonly string[]>> = {
 let call: { used: string | null } | null = null;
 let isWatching = false;
 
-function record(name: string, trap: object): void {
-  if (call === null || call.used !== null) return;
+/** Runs in the place of the function `name`, which `run` calls. `trap` is the topmost frame. */
+export type Interceptor = (name: string, run: () => unknown, trap: object) => unknown;
+
+const record: Interceptor = (name, run, trap) => {
+  if (call === null || call.used !== null) return run();
   const here: { stack?: string } = {};
   Error.captureStackTrace?.(here, trap as () => void);
   call.used = `${name}${sourceLocationOf(here)}`;
-}
+  return run();
+};
 
-/** A proxy of `target` that records each call. */
-function recording(name: string, target: () => unknown): unknown {
-  const apply: ProxyHandler<() => unknown>["apply"] = (it, self, given) => {
-    record(`${name}()`, apply as object);
-    return Reflect.apply(it, self, given);
-  };
+function intercepted(name: string, target: () => unknown, intercept: Interceptor): unknown {
+  const apply: ProxyHandler<() => unknown>["apply"] = (it, self, given) =>
+    intercept(`${name}()`, () => Reflect.apply(it, self, given), apply as object);
   return new Proxy(target, { apply });
 }
 
-function recordingDate(): DateConstructor {
-  const now = recording("Date.now", Date.now);
-  const construct = (it: DateConstructor, given: [], newTarget: () => void): Date => {
-    if (given.length === 0) record("new Date()", construct);
-    return Reflect.construct(it, given, newTarget);
+function interceptedDate(intercept: Interceptor): DateConstructor {
+  const construct = (it: DateConstructor, given: [], newTarget: () => void): unknown => {
+    const run = (): Date => Reflect.construct(it, given, newTarget);
+    return given.length === 0 ? intercept("new Date()", run, construct) : run();
   };
-  const apply = (it: DateConstructor): string => {
-    record("Date()", apply);
-    return it();
-  };
-  const get = (it: DateConstructor, name: string): unknown =>
-    name === "now" ? now : Reflect.get(it, name);
-  return new Proxy(Date, { apply, construct, get } as ProxyHandler<DateConstructor>);
+  const apply = (it: DateConstructor): unknown => intercept("Date()", it, apply);
+  return new Proxy(Date, { apply, construct } as ProxyHandler<DateConstructor>);
 }
 
 /** The object that `name` is in every program, such as `process.hrtime`. */
@@ -69,47 +64,59 @@ function globalNamed(name: string): Owner | undefined {
 
 type Swap = readonly [owner: object, name: string, value: unknown];
 
-function swaps(): readonly Swap[] {
-  const swapsOf = (name: string, owner: Owner | undefined, names: readonly string[]): Swap[] =>
-    names.flatMap((it) => {
+/**
+ * Intercepts `Date`, and these functions of global objects and of Node's modules. The result undoes
+ * that, except where somebody else has replaced one since.
+ */
+export function interceptGlobals(
+  functions: Readonly<Record<string, readonly string[]>>,
+  intercept: Interceptor,
+): () => void {
+  const swapsOf = ([name, names]: [string, readonly string[]]): Swap[] => {
+    const owner = name.startsWith("node:")
+      ? (globalThis.process?.getBuiltinModule?.(name) as Owner | undefined)
+      : globalNamed(name);
+    return names.flatMap((it) => {
       const target = owner?.[it];
       const label = name === "globalThis" ? it : `${name.replace("node:", "")}.${it}`;
       if (owner === undefined || typeof target !== "function") return [];
-      return [[owner, it, recording(label, target as () => unknown)]];
+      return [[owner, it, intercepted(label, target as () => unknown, intercept)]];
     });
-  const date = recordingDate();
-  return [
+  };
+  const date = interceptedDate(intercept);
+  const swaps: readonly Swap[] = [
     [globalThis, "Date", date],
     // Programs that copy data compare constructors.
     [Date.prototype, "constructor", date],
-    ...Object.entries(GLOBAL).flatMap(([name, names]) => swapsOf(name, globalNamed(name), names)),
-    ...Object.entries(BUILT_IN).flatMap(([name, names]) =>
-      swapsOf(name, globalThis.process?.getBuiltinModule?.(name) as Owner | undefined, names),
-    ),
+    ...Object.entries({ Date: ["now"], ...functions }).flatMap(swapsOf),
   ];
+  const before = swaps.map(([owner, name]) => Object.getOwnPropertyDescriptor(owner, name));
+  for (const [owner, name, value] of swaps) {
+    Object.defineProperty(owner, name, { value, configurable: true, writable: true });
+  }
+  return () => {
+    for (const [at, [owner, name, value]] of swaps.entries()) {
+      const own = before[at];
+      if (Reflect.get(owner, name) !== value) continue;
+      if (own === undefined) Reflect.deleteProperty(owner, name);
+      else Object.defineProperty(owner, name, own);
+    }
+  };
 }
 
 /** Instruments the impure functions while `work` runs, so that `callPure` detects their use. */
 export function withPurityChecks<T>(work: () => T): T {
   if (isWatching) return work();
-  const made = swaps();
-  const before = made.map(([owner, name]) => Object.getOwnPropertyDescriptor(owner, name));
+  const undo = interceptGlobals({ ...GLOBAL, ...BUILT_IN }, record);
   // Programs have imported functions of Node by name: this updates those bindings.
   const syncExports = globalThis.process?.getBuiltinModule?.("node:module")?.syncBuiltinESMExports;
   isWatching = true;
   try {
-    for (const [owner, name, value] of made) {
-      Object.defineProperty(owner, name, { value, configurable: true, writable: true });
-    }
     syncExports?.();
     return work();
   } finally {
     isWatching = false;
-    for (const [at, [owner, name]] of made.entries()) {
-      const own = before[at];
-      if (own === undefined) Reflect.deleteProperty(owner, name);
-      else Object.defineProperty(owner, name, own);
-    }
+    undo();
     syncExports?.();
   }
 }

@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
+import { withWatchedGlobals } from "../../model-checker/protocol-check/hidden-effects.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { importUserModule } from "./user-modules.ts";
 
@@ -16,7 +17,7 @@ export async function loadProtocol(
   file: string,
 ): Promise<{ readonly protocol: AnyProtocol; readonly bounds: ProtocolBounds }> {
   if (!existsSync(file)) throw new UsageError("there is no such file");
-  const module = (await importUserModule(file).catch((error: unknown) => {
+  const module = (await withWatchedGlobals(() => importUserModule(file)).catch((error: unknown) => {
     const isCommon = /import statement outside a module|Unexpected token 'export'/.test(`${error}`);
     const hint = isCommon ? ' (add "type": "module" to package.json)' : "";
     throw new UsageError(`cannot be loaded: ${String(error)}${hint}`);

@@ -22,6 +22,7 @@ import { isPacked } from "../protocol/values/packed-protocol.ts";
 import { isEqual } from "../search/canonical.ts";
 import { completed } from "../search/slices.ts";
 import { ClonedSharing } from "./cloned-sharing.ts";
+import { type HiddenEffects, SKEWS, watching } from "./hidden-effects.ts";
 import { KeyOrders } from "./key-orders.ts";
 import { PermutationSampler } from "./permutation-sampler.ts";
 import { UnfrozenArguments } from "./unfrozen-arguments.ts";
@@ -63,6 +64,12 @@ const CHANGES = "it changes a frozen object, or one that is not among its argume
 const FROZEN = /read.?only|not extensible|Cannot (delete|redefine) property/i;
 const IMPURE =
   "it is not deterministic. It uses randomness, a clock, or a variable outside of its arguments";
+const DEFERS =
+  "which leaves work for later that no state would show. Do that work at once, or keep it in the " +
+  "state and run it as an input. Test async code with fast-check's scheduler";
+const dependsOn = (read: string): string =>
+  `it is not deterministic: it depends on ${read}. ` +
+  "Make a timeout or a random choice an input, or keep a clock in the state";
 const ORDER =
   "its result depends on the order in which keys were added to an object. Sort what " +
   "Object.keys gives";
@@ -126,7 +133,9 @@ export class ContractChecks {
 
   private invokeAndCheck<Q extends object, A>(fn: UserFunction<Q, A>, args: Q): A {
     for (const part of Object.values(args)) Object.freeze(part);
-    const result = this.invokeOnce(fn, args);
+    const effects: HiddenEffects = {};
+    const result = this.invokeOnce(fn, args, effects);
+    if (effects.read !== undefined) this.checkSkews(fn, args, result, effects.read);
     const calls = this.calls.get(fn.title) ?? 0;
     this.calls.set(fn.title, calls + 1);
     const isDrawn = this.draw(ONE_IN) === 0;
@@ -212,12 +221,37 @@ export class ContractChecks {
     }
   }
 
-  private invokeOnce<Q extends object, A>(fn: UserFunction<Q, A>, args: Q): A {
+  /** A call may read a clock for its log, so only another result at another time is a breach. */
+  private checkSkews<Q extends object, A>(
+    fn: UserFunction<Q, A>,
+    args: Q,
+    result: A,
+    read: string,
+  ): void {
+    const text = fn.textOf(result, same);
+    for (const skew of SKEWS) {
+      if (watching({}, () => resultText(fn, args), skew) !== text)
+        this.fail(fn.title, args, dependsOn(read));
+    }
+  }
+
+  private invokeOnce<Q extends object, A>(
+    fn: UserFunction<Q, A>,
+    args: Q,
+    effects: HiddenEffects,
+  ): A {
+    const refuseDeferred = (): void => {
+      if (effects.deferred) this.fail(fn.title, args, `it uses ${effects.deferred}, ${DEFERS}`);
+    };
     try {
-      const result = fn.call(args);
+      const result = watching(effects, () => fn.call(args));
+      refuseDeferred();
       fn.validate(result);
       return result;
     } catch (error) {
+      refuseDeferred();
+      if (error instanceof InexactCopyError && effects.read)
+        this.fail(fn.title, args, `${messageOf(error)}. Or ${dependsOn(effects.read)}`);
       const why = messageOf(error);
       this.checkException(fn, args, error);
       const result = fn.resultOfThrow?.(error);
@@ -245,7 +279,9 @@ export class ContractChecks {
     }
     if (error instanceof ProtocolError) return;
     const copy = copyOf(args, []) as Q;
-    const isOwn = throws(() => fn.validate(fn.call(copy))) && isEqual(copy, args);
+    // On a copy it may get as far as a timer, which must not start.
+    const isOwn =
+      throws(() => fn.validate(watching({}, () => fn.call(copy)))) && isEqual(copy, args);
     if (isOwn && !(error instanceof TypeError && FROZEN.test(why))) return;
     this.fail(fn.title, args, `${CHANGES} (${why})`, NotPlainError, error);
   }
