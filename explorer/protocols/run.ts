@@ -1,5 +1,6 @@
 /** A run of a protocol, and its address: the run encoded as a URL fragment. */
 
+import { normalizeBounds } from "../../model-checker/protocol/deprecated-spellings.ts";
 import type { Visit } from "../../model-checker/protocol/evaluate-properties.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
 import { referenceModel } from "../../model-checker/protocol/reference-model.ts";
@@ -62,9 +63,12 @@ export function optionsAfter({ model }: ProtocolRun, { visit }: Frame): readonly
 
 /** The run of a counterexample. */
 export function replayed(run: ProtocolRun, actions: readonly Action[]): ProtocolRun {
+  const { network } = normalizeBounds(run.entry.bounds);
   const frames = run.frames.slice(0, 1);
   for (const action of actions) {
-    const text = encode(action);
+    // This model keeps each message of a duplicating network, so its deliveries are all alike.
+    const isPlain = action.kind === "duplicate" && network === "unordered-duplicating";
+    const text = encode(isPlain ? { ...action, kind: "deliver" } : action);
     const options = optionsAfter(run, frames.at(-1) as Frame);
     const option = options.find((it) => encode(contentOf(it.action)) === text);
     if (option === undefined) throw new Error(`this cannot happen: ${text}`);

@@ -93,6 +93,7 @@ export class AuxiliaryStates {
 
   /** `change` where it costs a duplication. */
   duplicated(change: number): number {
+    if (this.bounds.duplications === Number.POSITIVE_INFINITY) return change;
     return this.changes.intern({
       ...(this.changes.values[change] as Change),
       budget: DUPLICATIONS,

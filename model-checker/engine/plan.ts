@@ -20,8 +20,6 @@ export interface PlanOptions {
   readonly overApproximates?: boolean;
   /** Skip the losses and idle deliveries that no invariant can see. */
   readonly isSafetyOnly?: boolean;
-  /** Lose messages on a duplicating network, too. */
-  readonly isForLiveness?: boolean;
 }
 
 /** The search plan for `protocol`. */
@@ -35,7 +33,7 @@ export function planOf(protocol: AnyProtocol, bounds: ProtocolBounds, options: P
   const isFifo = network === "fifo";
   const names = Object.keys(protocol.processes).filter((name) => !byzantine.includes(name));
   const group = symmetriesOf(protocol, bounds, symmetry).map((it) => permutationOf(it, names));
-  const mayLose = hasLossSteps(bounds, options.isForLiveness === true);
+  const mayLose = hasLossSteps(bounds, false);
   const isUnbounded = messages === Number.POSITIVE_INFINITY;
   const transitions = new LocalTransitions(protocol, bounds, names, group);
   return {

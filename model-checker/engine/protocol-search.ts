@@ -70,7 +70,6 @@ export interface SearchOptions extends PlanOptions {
 export type Tuning =
   | "overApproximates"
   | "isSafetyOnly"
-  | "isForLiveness"
   | "mayHaveCounters"
   | "reevaluates"
   | "manyStates"

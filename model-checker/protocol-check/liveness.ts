@@ -10,6 +10,7 @@ import { Loop, type Step } from "../engine/loop.ts";
 import { actionsOf, planOf, replayed } from "../engine/plan.ts";
 import { firstRecord, packetsIn, processesIn, type Task, violationIn } from "../engine/task.ts";
 import type { ProtocolState } from "../protocol/evaluate-properties.ts";
+import { usesNetwork, withOptionalDuplicates } from "../protocol/fair-network.ts";
 import type { ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
 import { budgetOf, countOf, referenceModel } from "../protocol/reference-model.ts";
 import { encode } from "../search/canonical.ts";
@@ -48,10 +49,11 @@ export interface LivenessResult {
 
 /** Decides each `eventually` of `protocol`, up to the first violation. */
 export function* checkLiveness(
-  protocol: AnyProtocol,
-  bounds: ProtocolBounds,
+  given: AnyProtocol,
+  givenBounds: ProtocolBounds,
   maxStates = MAX_STATES,
 ): Generator<void, LivenessResult> {
+  const [protocol, bounds] = withOptionalDuplicates(given, givenBounds);
   const names = Object.keys(protocol.processes).filter((it) => !bounds.byzantine?.includes(it));
   const [undecided, cutOff]: [string[], string[]] = [[], []];
   for (const [property, rule] of Object.entries(protocol.eventually ?? {})) {
@@ -193,11 +195,13 @@ class FairSteps {
   private readonly loop: Loop;
   /** By process: the fairness constraints of its inputs. */
   private readonly inputs: (readonly string[] | undefined)[] = [];
+  /** By move. */
+  private readonly usesNetwork: (boolean | undefined)[] = [];
 
   constructor(protocol: AnyProtocol, bounds: ProtocolBounds) {
     this.protocol = protocol;
     this.bounds = bounds;
-    this.task = planOf(protocol, bounds, { symmetry: false, isForLiveness: true });
+    this.task = planOf(protocol, bounds, { symmetry: false });
     this.loop = new Loop(this.task);
     this.first = firstRecord(this.task);
   }
@@ -213,7 +217,7 @@ class FairSteps {
   *steps(record: Int32Array): Iterable<FairStep<Int32Array, Move>> {
     const taken = new Set<string>();
     for (const { slot, removed, next } of this.loop.stepsOf(record)) {
-      const constraint = this.constraintOf(slot, removed);
+      const constraint = this.constraintOf(slot);
       if (constraint !== null) taken.add(constraint);
       yield { action: { slot, removed }, constraint, next };
     }
@@ -226,13 +230,25 @@ class FairSteps {
     }
   }
 
-  /** The fairness constraint of a step. Faults, Byzantine messages and limited inputs have none. */
-  private constraintOf(slot: number, removed: number): string | null {
+  countsAsTaken(record: Int32Array, { slot, removed }: Move): boolean {
+    const { actions, processes } = this.task.transitions;
+    const action = actions[slot];
+    if (!action) return removed !== NONE;
+    const processOf = (name: string): unknown =>
+      [...processesIn(this.task, record)]
+        .map((id) => processes.valueOf(id))
+        .find((it) => it.name === name)?.process;
+    this.usesNetwork[slot] ??= usesNetwork(this.protocol, action, processOf);
+    return this.usesNetwork[slot];
+  }
+
+  /** The constraint that a step meets. Losses, crashes, lies and limited inputs meet none. */
+  private constraintOf(slot: number): string | null {
     if (slot === LOSS) return null;
     const action = this.task.transitions.actions[slot] ?? null;
     if (action?.kind === "input") return this.inputConstraint(action.name, action.input);
-    // A delivery that leaves its packet in flight is a fault, except on a duplicating network.
-    if (action !== null || (removed === NONE && !this.task.rules.isDuplicating)) return null;
+    if (action !== null) return null;
+    // Also if it stays in flight: else fairness would demand that the duplicates end.
     return arrival(this.task.moves.cells[slot * WIDTH + ARRIVES] as number);
   }
 

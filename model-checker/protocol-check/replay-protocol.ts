@@ -3,6 +3,7 @@ import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
 import { evaluateProperties, type Visit } from "../protocol/evaluate-properties.ts";
+import { usesNetwork, withOptionalDuplicates } from "../protocol/fair-network.ts";
 import { actionText } from "../protocol/format-counterexample.ts";
 import { ProtocolError } from "../protocol/plain-data.ts";
 import type { Protocol, ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
@@ -77,7 +78,11 @@ export function replayTrace(
   const packed = new PackedProtocol(normal);
   const options = { onCall, mergesStates: false };
   const checked = new CheckedProtocol(withoutSymmetry(packed.protocol), bounds, options);
-  const model = referenceModel(checked.protocol, bounds, false, again !== undefined);
+  const [protocol, network] =
+    trace.version === 2
+      ? withOptionalDuplicates(checked.protocol, bounds)
+      : [checked.protocol, bounds];
+  const model = referenceModel(protocol, network, false, again !== undefined);
   const { visits, steps } = follow(model, trace.actions);
   const { violated } = visits.at(-1) as AnyVisit;
   checked.contracts.throwIfBroken(violated);
@@ -125,20 +130,26 @@ function missesGoal(
   const rule = protocol.eventually?.[property] as AnyProtocol["always"][string];
   const textOf = model.encode as (visit: AnyVisit) => string;
   const inside = new Set(cycle.map(textOf));
-  const isFair = (action: Action): boolean =>
-    action.kind === "input"
-      ? countOf(bounds.inputs, budgetOf(bounds, action.input)) === undefined
-      : action.kind === "deliver";
+  const constraintOf = (action: Action): string | null => {
+    if (action.kind === "deliver" || action.kind === "duplicate")
+      return encode({ ...action, kind: "deliver" });
+    if (action.kind !== "input") return null;
+    return countOf(bounds.inputs, budgetOf(bounds, action.input)) === undefined
+      ? encode(action)
+      : null;
+  };
   return (instancesOf(rule, names) ?? [rule]).some((goal) => {
     const withGoal = { ...protocol, always: { goal }, sometimes: {} };
     const search = new LivelockSearch<AnyVisit, Action>({
       isRecurrent: true,
       encode: textOf,
+      countsAsTaken: ({ state }, action) =>
+        usesNetwork(protocol, action, (name) => state.processes[name]),
       isReached: ({ state }) => evaluateProperties(withGoal, names, state, null).violated === null,
       steps: (visit) =>
         [...model.steps(visit)].map(([action, next]) => ({
           action,
-          constraint: isFair(action) ? encode(action) : null,
+          constraint: constraintOf(action),
           next: inside.has(textOf(next)) ? next : null,
         })),
     });

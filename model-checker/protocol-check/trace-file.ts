@@ -1,4 +1,5 @@
 /** A counterexample as JSON. It holds no states, so it still applies after a fix. */
+import { normalizeBounds } from "../protocol/deprecated-spellings.ts";
 import { ProtocolError } from "../protocol/plain-data.ts";
 import type { ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
 import { mapPayload } from "../protocol/values/map-values.ts";
@@ -10,6 +11,8 @@ const FORMAT = "quorate-protocol-trace";
 const KINDS: readonly unknown[] = ["input", "crash", "deliver", "duplicate", "lose", "lie"];
 
 export interface ProtocolTrace {
+  /** 2 for a lasso on a duplicating network whose deliveries take their messages away. */
+  readonly version: 1 | 2;
   readonly property: string;
   readonly bounds: ProtocolBounds;
   /** With packed messages and inputs. */
@@ -23,15 +26,18 @@ export function formatProtocolTrace(
   { property, steps, again }: AnyViolation,
 ): string {
   const actions = steps.map(({ action }) => mapPayload(action, packContent));
-  const trace = { format: FORMAT, version: 1, property, bounds, again, actions };
+  const isDuplicating = normalizeBounds(bounds).network === "unordered-duplicating";
+  const version = again !== undefined && isDuplicating ? 2 : 1;
+  const trace = { format: FORMAT, version, property, bounds, again, actions };
   return `${JSON.stringify(trace, null, 2)}\n`;
 }
 
 /** The caller validates the bounds. @throws ProtocolError if `text` is no trace. */
 export function parseProtocolTrace(text: string): ProtocolTrace {
   try {
-    const { format, version, ...trace } = JSON.parse(text);
-    if (format !== FORMAT || version !== 1) throw new Error(`expected ${FORMAT}, version 1`);
+    const { format, ...trace } = JSON.parse(text);
+    if (format !== FORMAT || ![1, 2].includes(trace.version))
+      throw new Error(`expected ${FORMAT}, version 1 or 2`);
     const { property, actions, again = 0 } = trace;
     const isAction = (it: unknown): boolean => isObject(it) && KINDS.includes(it["kind"]);
     const isWhole = typeof property === "string" && actions.every(isAction);

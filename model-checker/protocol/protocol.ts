@@ -140,8 +140,8 @@ export interface Protocol<
   /**
    * Liveness properties, `[]<>P` under strong fairness: a step that is enabled infinitely often is
    * taken, so a message that is resent for ever arrives. Faults, Byzantine messages and limited
-   * inputs need not happen. A goal over processes or pairs is one goal for each. The check keeps
-   * the whole state graph, so use small bounds.
+   * inputs need not happen, and a duplicate is a fault. A goal over processes or pairs is one goal
+   * for each. The check keeps the whole state graph, so use small bounds.
    */
   readonly eventually?: Properties<Process, Message, Input, Fact, History, View>;
 

@@ -70,6 +70,12 @@ export function referenceModel<P, M, I, F, H, V>(
     mayLose: hasLossSteps(bounds, isForLiveness),
     ...byzantineMessagesOf(protocol, bounds, honest),
   };
+  // For liveness, `withOptionalDuplicates` keeps what may be quoted.
+  if (context.quotable.size > 0 && network !== "unordered-duplicating" && !isForLiveness) {
+    throw new ProtocolError(
+      `Byzantine messages with quotes need the network "unordered-duplicating", not "${network}"`,
+    );
+  }
   const beginning = initialStateOf(protocol, bounds);
   const initial = { ...beginning, packets: beginning.packets.filter(isRelevant(context)) };
   return {
@@ -144,7 +150,7 @@ export function losesMessages({ network, loss }: ProtocolBounds): boolean {
 
 /**
  * Whether a loss is a step. A duplicating network keeps every message, and to an invariant a lost
- * one just never arrives. But fairness would make it arrive, so liveness needs the step.
+ * one just never arrives. But a run that misses a goal shows its losses.
  */
 export function hasLossSteps(bounds: ProtocolBounds, isForLiveness: boolean): boolean {
   return losesMessages(bounds) && (isForLiveness || bounds.network !== "unordered-duplicating");
@@ -183,7 +189,7 @@ type Moves<P, M, I, H> = Iterable<readonly [ProtocolAction<M, I>, Visit<P, M, H>
 
 function byzantineMessagesOf<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
-  { byzantine = [], network = "unordered-non-duplicating" }: ProtocolBounds,
+  { byzantine = [] }: ProtocolBounds,
   honest: readonly string[],
 ): Pick<Context<P, M, I, F, H, V>, "byzantineMessages" | "quotable"> {
   const byzantineMessages = byzantine.flatMap((from) =>
@@ -195,11 +201,6 @@ function byzantineMessagesOf<P, M, I, F, H, V>(
       })),
   );
   const quotable = new Set(byzantineMessages.flatMap(({ quotes }) => quotes));
-  if (quotable.size > 0 && network !== "unordered-duplicating") {
-    throw new ProtocolError(
-      `Byzantine messages with quotes need the network "unordered-duplicating", not "${network}"`,
-    );
-  }
   return { byzantineMessages, quotable };
 }
 
@@ -218,7 +219,10 @@ function* networkSteps<P, M, I, F, H, V>(
     if (context.mayLose) {
       yield [{ kind: "lose", ...packet }, evaluateProperties(protocol, honest, rest, null)];
     }
-    const again = spend(state, "duplications", bounds.duplications ?? 0);
+    const { duplications = 0 } = bounds;
+    const again = Number.isFinite(duplications)
+      ? spend(state, "duplications", duplications)
+      : state;
     if (network !== "unordered-duplicating") {
       yield [{ kind: "duplicate", ...packet }, take(context, again, to, event)];
     }

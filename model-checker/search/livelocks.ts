@@ -22,6 +22,8 @@ export interface FairGraph<S, A> {
   isReached(state: S): boolean;
   /** Whether the goal is `[]<>P`. Otherwise it is `<>P`. */
   readonly isRecurrent?: boolean;
+  /** Whether a step from `state` to itself meets its constraint. By default it is ignored. */
+  countsAsTaken?(state: S, action: A): boolean;
   /** One text for equal states, another for each other state. */
   encode(state: S): string;
 }
@@ -78,7 +80,9 @@ export class LivelockSearch<S, A> {
       }
       const state = region.states[at] as S;
       for (const step of this.graph.steps(state)) {
-        region.add(step, this.targetOf(step.next, numbers, region));
+        const target = this.targetOf(step.next, numbers, region);
+        if (target !== at || (step.constraint && this.graph.countsAsTaken?.(state, step.action)))
+          region.add(step, target);
       }
       region.close(this.graph.isRecurrent === true && this.graph.isReached(state));
       if ((at + 1) % SLICE === 0) yield;
@@ -129,9 +133,8 @@ class Region<S, A> {
     return this.first.length - 1;
   }
 
-  /** Adds a step of the current state. Stuttering steps are ignored. */
+  /** Adds a step of the current state. */
   add({ action, constraint }: FairStep<S, A>, target: number): void {
-    if (target === this.current) return;
     const { constraintIds } = this;
     if (!constraintIds.has(constraint)) constraintIds.set(constraint, constraintIds.size);
     this.push(target, constraintIds.get(constraint) as number, action);

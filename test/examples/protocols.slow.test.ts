@@ -64,11 +64,14 @@ describe("Paxos", () => {
         },
       },
     };
-    const lossless = await checkProtocol(waiting, { ...paxos.bounds, loss: false });
+    const lossless = await checkProtocol(waiting, { loss: false });
     expect(lossless).toMatchObject({ verdict: "exhausted", gaps: [] });
     // With losses the state graph is too large to keep, so a probe has to find this.
     expect((await checkProtocol(waiting, paxos.bounds)).verdict).toBe("violated");
     const alone = { ...waiting, processes: paxos.paxos(["x"]).processes };
+    // With duplicates, only the graph of one proposer fits.
+    const duplicated = await checkProtocol(alone, { ...paxos.bounds, loss: false });
+    expect(duplicated).toMatchObject({ verdict: "exhausted", gaps: [] });
     const { violation } = await checkProtocol(alone, { network: "unordered-non-duplicating" });
     expect(violation?.property).toBe("a value is chosen");
     // It waits for ever: nothing more has to happen.

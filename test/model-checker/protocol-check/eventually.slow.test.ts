@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
+import { withOptionalDuplicates } from "../../../model-checker/protocol/fair-network.ts";
 import { referenceModel } from "../../../model-checker/protocol/reference-model.ts";
 import { checkLiveness } from "../../../model-checker/protocol-check/liveness.ts";
 import { encode } from "../../../model-checker/search/canonical.ts";
@@ -19,7 +20,7 @@ test("`eventually` is decided as in the reference model", async () => {
     fc.asyncProperty(randomProtocol, fc.nat(2), async ({ protocol, bounds }, mode) => {
       const rule = { over: "process", holds: (it: { mode: number }) => it.mode === mode } as const;
       const asked = { ...protocol, always: { rule }, sometimes: {} } as unknown as AnyProtocol;
-      const model = referenceModel(asked, bounds, false, true);
+      const model = referenceModel(...withOptionalDuplicates(asked, bounds), false, true);
       if (explore({ ...model, violation: () => null }, MAX_STATES).verdict === "limit") return;
       const isLimited = (input: string): boolean => input in (bounds.inputs ?? {});
       const search = new LivelockSearch({
@@ -39,9 +40,11 @@ test("`eventually` is decided as in the reference model", async () => {
           ]);
           const taken = new Set<string>();
           for (const [action, next] of model.steps(visit)) {
-            const text = encode(action);
+            const text = encode(
+              action.kind === "duplicate" ? { ...action, kind: "deliver" } : action,
+            );
             taken.add(text);
-            yield { action: text, constraint: constraints.has(text) ? text : null, next };
+            yield { action: action.kind, constraint: constraints.has(text) ? text : null, next };
           }
           for (const constraint of constraints)
             if (!taken.has(constraint)) yield { action: "", constraint, next: null };
@@ -50,6 +53,7 @@ test("`eventually` is decided as in the reference model", async () => {
         isReached: ({ state }) =>
           Object.values(state.processes).every((it) => rule.holds(it as never)),
         isRecurrent: true,
+        countsAsTaken: (_visit, kind) => kind === "deliver",
         encode: (visit) => model.encode?.(visit) ?? "",
       });
       const isEndless = search.from(model.initial[0] as (typeof model.initial)[number]) !== null;
