@@ -1,7 +1,7 @@
 /**
  * Simulated clusters as a property of fast-check, which shrinks a failing run.
  *
- *     fc.assert(clusterProperty(machine, { commands: fc.constantFrom("up", "down") }));
+ *     await fc.assert(clusterProperty(machine, { commands: fc.constantFrom("up", "down") }));
  * @module quorate/simulator/fast-check
  */
 import * as fc from "fast-check";
@@ -61,6 +61,9 @@ export interface TypedPropertyOptions<S, R, I, O = I>
   extends Omit<TypedSimulateOptions<S, R, I, O>, "commands" | "seed" | "runs"> {
   readonly commands: fc.Arbitrary<NoInfer<I> | ((now: number) => NoInfer<I>)>;
 }
+
+/** Versions 4 and 5 of fast-check have different names for this type. */
+type ClusterProperty = ReturnType<typeof fc.property<[Plan]>>;
 
 /** Milliseconds in which a run begins its commands and faults, for each command. */
 const PACE = 60;
@@ -129,14 +132,14 @@ function withDeployments(
 export function clusterProperty<S, R>(
   machine: BytesMachine<S, R> | (DatabaseMachine<S> & { readonly command: "bytes" }),
   options: TypedPropertyOptions<S, R, Uint8Array>,
-): fc.IPropertyWithHooks<[Plan]>;
+): ClusterProperty;
 /** The property for a machine with typed commands. */
 export function clusterProperty<S, R, I, O extends JsonLike<O>>(
   machine:
     | TypedMachineOptions<S, R, I, O>
     | (DatabaseMachine<S> & { readonly command: CommandSchema<I, O> }),
   options: TypedPropertyOptions<S, R, I, O>,
-): fc.IPropertyWithHooks<[Plan]>;
+): ClusterProperty;
 /**
  * The property that a cluster with this machine works, whatever goes wrong. It checks the same as
  * `simulate`, and throws the same `SimulationError`.
@@ -144,11 +147,11 @@ export function clusterProperty<S, R, I, O extends JsonLike<O>>(
 export function clusterProperty<S, R>(
   machine: StateMachine<S, R> | DatabaseMachine<S>,
   options: PropertyOptions<S, R>,
-): fc.IPropertyWithHooks<[Plan]>;
+): ClusterProperty;
 export function clusterProperty(
   machine: object,
   given: { readonly commands: fc.Arbitrary<unknown> },
-): fc.IPropertyWithHooks<[Plan]> {
+): ClusterProperty {
   assertKnownOptions("clusterProperty", given, COMMON);
   const { system, textOf } = systemOf(machine, given);
   assertSimulatable(system);
@@ -156,7 +159,7 @@ export function clusterProperty(
   return fc.property(clusterPlans({ ...given, commands } as PlanOptions), (plan) => {
     const run = runPlan(system, plan);
     if (run.finding === null) return;
-    const repeat = "fc.assert(clusterProperty(machine, OPTIONS))";
+    const repeat = "await fc.assert(clusterProperty(machine, OPTIONS))";
     throw new SimulationError(run.finding, run, plan, [], repeat);
   });
 }

@@ -19,6 +19,11 @@ describe("what a page says that its program prints", () => {
   });
 });
 
+it("every recipe of fast-check also works with version 5", () => {
+  const stale = /(?<!await )fc\.assert\(|fc\.check\b|import fc from/;
+  expect(texts.filter(({ text }) => stale.test(text)).map(({ path }) => path)).toEqual([]);
+});
+
 describe("links", () => {
   it.for(texts)("of $path lead somewhere", ({ path }) => {
     expect(deadLinks(path, read)).toEqual([]);

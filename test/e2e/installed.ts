@@ -21,8 +21,8 @@ export function run(cwd: string, program: string, ...args: readonly string[]): s
   }
 }
 
-/** Builds in `copy`, keeps the archives in `folder`, and creates `project`. */
-export function packAndInstall(folder: string, copy: string, project: string): void {
+/** Builds in `copy`, and writes the tarball into `folder`. */
+export function packInto(folder: string, copy: string): void {
   copyTree(ROOT, copy);
   symlinkSync(MODULES, join(copy, "node_modules"));
   // `.ci/run` has just built these sources. Elsewhere `dist/` may be old.
@@ -30,6 +30,11 @@ export function packAndInstall(folder: string, copy: string, project: string): v
     cpSync(join(ROOT, "dist"), join(copy, "dist"), { recursive: true });
   else run(copy, "npm", "run", "build");
   run(copy, "npm", "pack", "--ignore-scripts", "--pack-destination", folder);
+}
+
+/** Builds in `copy`, keeps the archives in `folder`, and creates `project`. */
+export function packAndInstall(folder: string, copy: string, project: string): void {
+  packInto(folder, copy);
   // No registry is asked: the dependencies are packed from this checkout, too.
   const binaries = readdirSync(join(MODULES, "@esbuild")).map((name) => `@esbuild/${name}`);
   for (const name of [...DEPENDENCIES, ...binaries]) {

@@ -1,6 +1,10 @@
 /** What the properties share: runs as flat data, and a check that returns its violation. */
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { randomIntegers } from "../../../../lib/tables/random-numbers.ts";
 import { refuseUnknown, requireCount } from "./options.ts";
+
+/** A synchronous property. Versions 4 and 5 of fast-check have different names for its type. */
+export type PropertyOf<T> = ReturnType<typeof fc.property<[T]>>;
 
 /** One number for the start of a run and one for each move, which resolves it against its state. */
 export function moves(count: number): fc.Arbitrary<readonly number[]> {
@@ -19,7 +23,7 @@ export interface SeededRuns {
 
 /** The first error of the class `Violation` in runs of `property`, or null. Throws others. */
 export function checked<T, V>(
-  property: fc.IProperty<[T]>,
+  property: PropertyOf<T>,
   options: SeededRuns,
   Violation: abstract new (...args: never[]) => V,
 ): V | null {
@@ -27,8 +31,28 @@ export function checked<T, V>(
   refuseUnknown(options, ["runs", "seed"]);
   requireCount("runs", runs);
   if (!Number.isInteger(seed)) throw new RangeError(`seed must be a whole number, not ${seed}`);
-  const { failed, errorInstance } = fc.check(property, { numRuns: runs, seed });
-  if (!failed) return null;
-  if (!(errorInstance instanceof Violation)) throw errorInstance;
-  return errorInstance;
+  const failure = firstFailure(property, options);
+  if (failure === null) return null;
+  if (!(failure.error instanceof Violation)) throw failure.error;
+  return failure.error;
+}
+
+/** Only version 4 has a synchronous runner. Our properties need no shrinking, so a loop does. */
+function firstFailure<T>(
+  property: PropertyOf<T>,
+  { runs, seed }: SeededRuns,
+): { error: unknown } | null {
+  const check: typeof fc.check | undefined = Reflect.get(fc, "check");
+  if (check !== undefined) {
+    const { failed, errorInstance } = check(property, { numRuns: runs, seed });
+    return failed ? { error: errorInstance } : null;
+  }
+  const draw = randomIntegers(seed);
+  const numbers = { next: (): number => draw(2 ** 32) | 0, clone: (): object => numbers };
+  const random = new fc.Random(numbers as never);
+  for (let run = 0; run < runs; run++) {
+    const failure = property.run(property.generate(random, run).value);
+    if (failure !== null) return "error" in failure ? failure : { error: failure };
+  }
+  return null;
 }

@@ -1,12 +1,12 @@
 /** Random schedules as a property of fast-check, and as one call. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Kernel, realKernel } from "../../model/kernel.ts";
 import { type PropertySelection, propertySelections } from "../../model/property-selection.ts";
 import type { Action, World } from "../../model/world.ts";
 import { type Plan, simulate } from "../adversary/adversary.ts";
 import { type Coverage, CoverageCounter } from "./coverage.ts";
-import { checked } from "./moves.ts";
+import { checked, type PropertyOf } from "./moves.ts";
 import { refuseUnknown, requireKernel } from "./options.ts";
 import { type ScheduleOptions, schedules } from "./schedules.ts";
 import { shrinkRun } from "./shrink-run.ts";
@@ -22,8 +22,8 @@ export interface KernelPropertyOptions extends ScheduleOptions {
   readonly properties?: PropertySelection;
 }
 
-/** A property for `fc.assert` and `fc.check`, which also tells what its runs reached. */
-export type KernelProperty = fc.IPropertyWithHooks<[Plan]> & { coverage(): Coverage };
+/** A property for `fc.assert`, which also tells what its runs reached. */
+export type KernelProperty = PropertyOf<Plan> & { coverage(): Coverage };
 
 /**
  * The property that `kernel` keeps every safety property after every step of a random schedule, and

@@ -1,5 +1,5 @@
 /** Random runs of any protocol as a property of fast-check. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AnyProtocol } from "../../../engine/auxiliary-state.ts";
 import { ProtocolError } from "../../../protocol/plain-data.ts";
 import type { Protocol, ProtocolBounds } from "../../../protocol/protocol.ts";
@@ -9,6 +9,7 @@ import {
   RandomCheck,
 } from "../../../protocol-check/random-check.ts";
 import { ProtocolViolation } from "../../../protocol-check/violation.ts";
+import type { PropertyOf } from "./moves.ts";
 import { refuseUnknown, requireCount } from "./options.ts";
 
 /**
@@ -18,14 +19,14 @@ import { refuseUnknown, requireCount } from "./options.ts";
  * @throws ProtocolError if the protocol is invalid, or has no invariant.
  * @example
  * const property = protocolProperty(protocol, { crashes: 3 });
- * fc.assert(property, { numRuns: 10_000 });
+ * await fc.assert(property, { numRuns: 10_000 });
  * expect(property.coverage()).toMatchObject({ unreached: [], gaps: [] });
  */
 export function protocolProperty<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
   bounds: ProtocolBounds = {},
   options: { readonly steps?: number } = {},
-): fc.IPropertyWithHooks<[number]> & { coverage(): ProtocolCoverage } {
+): PropertyOf<number> & { coverage(): ProtocolCoverage } {
   refuseUnknown(options, ["steps"]);
   const { steps = DEFAULT_STEPS } = options;
   requireCount("steps", steps);

@@ -1,5 +1,5 @@
 /** Arbitraries of fast-check that draw random schedules as flat data. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Bounds, bootstrapConfiguration, serverNames } from "../../model/bounds.ts";
 import { CHOICE_RANGE, type Plan, type TacticName, tacticNames } from "../adversary/adversary.ts";
 import { refuseUnknown, requireCount } from "./options.ts";

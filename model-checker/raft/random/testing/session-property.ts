@@ -1,8 +1,8 @@
 /** Client sessions against their model, as a property of fast-check and as one call. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Kernel } from "../../model/kernel.ts";
 import { SessionMismatch, SessionRun } from "../steps/sessions.ts";
-import { checked, moves, type SeededRuns } from "./moves.ts";
+import { checked, moves, type PropertyOf, type SeededRuns } from "./moves.ts";
 import { requireKernel } from "./options.ts";
 
 const MOVES = 150;
@@ -28,7 +28,7 @@ export class SessionViolation extends Error {
  * through expiry, snapshots and the restore of backups. A failing run throws a `SessionViolation`.
  * @throws TypeError for an incomplete kernel.
  */
-export function sessionProperty(kernel: Kernel): fc.IPropertyWithHooks<[readonly number[]]> {
+export function sessionProperty(kernel: Kernel): PropertyOf<readonly number[]> {
   requireKernel(kernel);
   return fc.property(moves(MOVES), ([first = 0, ...rest]) => {
     const run = new SessionRun(kernel, first);

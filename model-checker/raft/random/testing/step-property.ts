@@ -1,5 +1,5 @@
 /** Single steps from the whole contract, as a property of fast-check and as one call. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { baseIndex, type KernelConfig, lastIndex } from "../../../../kernel/index.ts";
 import { sometimes } from "../../../../spec/index.ts";
 import { staleArrivals } from "../../../../spec/stale-messages.ts";
@@ -17,7 +17,7 @@ import {
 } from "../steps/judge.ts";
 import { LongRun, type Stepper } from "../steps/long-run.ts";
 import { type Coverage, coverageOf } from "./coverage.ts";
-import { checked, moves, type SeededRuns } from "./moves.ts";
+import { checked, moves, type PropertyOf, type SeededRuns } from "./moves.ts";
 import { requireKernel } from "./options.ts";
 import { StepViolation } from "./step-violation.ts";
 
@@ -35,8 +35,8 @@ export interface StepCoverage extends Coverage {
   readonly entries: number;
 }
 
-/** A property for `fc.assert` and `fc.check`, which also tells what its runs reached. */
-export type StepProperty = fc.IPropertyWithHooks<[readonly number[]]> & {
+/** A property for `fc.assert`, which also tells what its runs reached. */
+export type StepProperty = PropertyOf<readonly number[]> & {
   coverage(): StepCoverage;
 };
 
