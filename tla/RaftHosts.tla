@@ -327,6 +327,11 @@ LeadersHaveTheCommitted ==
     \A t, u \in Term : \A i \in Index : IsCommitted(t, i) /\ 1 < i /\ t <= u /\ HasLeader(u) =>
       i <= Len(committed) /\ Has(leaderLog[u], committed[i].term, i)
 
+(* The same for t = u. Above, no term gives a solver a value to try for t. *)
+LeadersHaveAllCommitsSoFar ==
+    \A u \in Term : \A i \in Index : IsCommitted(u, i) /\ 1 < i /\ HasLeader(u) =>
+      i <= Len(committed) /\ Has(leaderLog[u], committed[i].term, i)
+
 LeadersHaveWhatViewsCommitted ==
     \A s \in Server : \A t \in Term :
       HasLeader(t) /\ Memory(s).term <= t => Holds(Memory(s), t, Memory(s).commit)
@@ -517,6 +522,7 @@ HostLemmas ==
     /\ DisksArePlaces
     /\ OldestIsAMove
     /\ LeadersHaveTheCommitted
+    /\ LeadersHaveAllCommitsSoFar
     /\ LeadersHaveWhatViewsCommitted
     /\ ServersCanStep
     /\ ServersCanCrash

@@ -12,16 +12,19 @@ import { type Asking, ask, askAll, probe } from "./second-solver.ts";
 import { fileOf, type Listed, scriptOf } from "./smt-folder.ts";
 import { conditionsIn, labelsIn } from "./smt-queries.ts";
 
-/** It keeps to the patterns of our quantifiers, as Z3 does. */
-const STRICT = "cvc5 --user-pat=strict --no-cbqi";
+/** As Z3 does, it keeps to the patterns of our quantifiers, and matches only relevant terms. */
+const STRICT = "cvc5 --user-pat=strict --no-cbqi --term-db-mode=relevant";
 
 /** These limits count steps, so that a busy machine confirms the same conditions. */
-export const INCREMENTAL = `${STRICT} --term-db-mode=relevant --incremental --rlimit-per=100000`;
+export const INCREMENTAL = `${STRICT} --incremental --rlimit-per=100000`;
+/** The conditions of the TLA+ modules have no patterns, so some need enumeration. */
 export const SOLVERS: readonly string[] = [
-  `${STRICT} --term-db-mode=relevant --rlimit-per=500000`,
+  `${STRICT} --rlimit-per=1000000`,
   "cvc5 --enum-inst --rlimit-per=500000",
+  `${STRICT} --inst-when=full --rlimit-per=1500000`,
+  "cvc5 --enum-inst-interleave --rlimit-per=500000",
 ];
-export const SOLVER_SECONDS = 120;
+export const SOLVER_SECONDS = 300;
 
 export interface ConfirmRun {
   readonly folder: string;

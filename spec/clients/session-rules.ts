@@ -99,6 +99,7 @@ export function atMostOnce(step: SessionStep, watched: WatchedCommand): Clauses 
   const isIt = isWatched(watched, command);
   const isEvicted =
     command.kind === "open" && s.table.size >= maxSessions && s.table.oldest === watched.client;
+  const staysOpen = isClosed(s.table, watched.client) || !isClosed(n.table, watched.client);
   return {
     takesEffectAtMostOnce: watched.runs <= 1,
     getsItsFirstResponse:
@@ -115,8 +116,8 @@ export function atMostOnce(step: SessionStep, watched: WatchedCommand): Clauses 
       command.kind !== "open" ||
       (response.kind === "opened" && response.client > s.opened && response.client === n.opened),
     onlyOpeningCounts: command.kind === "open" || n.opened === s.opened,
-    closesOnlyForRoom:
-      isClosed(s.table, watched.client) || isEvicted || !isClosed(n.table, watched.client),
+    closesOnlyForRoom: command.kind !== "open" || isEvicted || staysOpen,
+    onlyOpeningCloses: command.kind === "open" || staysOpen,
   };
 }
 

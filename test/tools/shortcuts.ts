@@ -1,9 +1,13 @@
 /**
  * `npm run shortcuts -- [TEXT...]` renews `prover/shortcuts.json`, for the cases with such a text in
  * their title. Run it when the proof has become slow. It keeps the shortcuts that are still good.
+ *
+ * With `--least LABEL` it changes only the conditions with that text in their label, and leaves
+ * them as few quantifiers as it can. That helps a second solver.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { ROOT } from "../../cli/common/package-files.ts";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
@@ -173,6 +177,33 @@ function shortcutsOf(title: string, run: Execution, topics: readonly Topic[]): S
   return { facts: [...new Set(run.facts.map(kindOf))].sort().join(" "), needs };
 }
 
+/** Drops each kind of quantified fact without which the proof costs little more. */
+function minimized(run: Execution, conditions: readonly Condition[], from: Choice): Choice {
+  let best = from;
+  for (const kind of new Set(run.facts.filter((it) => it.term.isQuantified).map(kindOf))) {
+    const kinds = new Set(best.kinds);
+    if (kinds.delete(kind)) best = measure(run, conditions, kinds, 2 * from.steps) ?? best;
+  }
+  return best;
+}
+
+function leastOf(title: string, run: Execution, topics: readonly Topic[], labels: string[]) {
+  const needs: Record<string, string> = {};
+  for (const [name, conditions] of Map.groupBy(run.conditions, nameOf)) {
+    const isNeeded = shortcutOf(title, conditions[0] as Condition);
+    let kinds: Kinds | null = isNeeded && new Set(run.facts.filter(isNeeded).map(kindOf));
+    if (labels.some((it) => name.includes(it))) {
+      const kept = kinds && measure(run, conditions, kinds, STEPS / 4);
+      const first = kept ?? shortcutFor(run, conditions, topics);
+      const found = first && minimized(run, conditions, first);
+      console.log(`  ${name}: ${found ? `${found.steps} steps` : "NOT PROVED"}`);
+      kinds = found?.kinds ?? kinds;
+    }
+    if (kinds !== null) needs[name] = [...kinds].sort().join(" ");
+  }
+  return { facts: [...new Set(run.facts.map(kindOf))].sort().join(" "), needs };
+}
+
 function topicsOf(link: LinkName): readonly Topic[] {
   if (link === "kernel") return OF_KERNEL;
   return link === "link" ? OF_LINK : OF_LEMMAS;
@@ -182,7 +213,8 @@ function topicsOf(link: LinkName): readonly Topic[] {
 const selects = (word: string, title: string) =>
   CHAIN.some((it) => it.title === word) ? title === word : title.includes(word);
 
-const words = process.argv.slice(2);
+const options = { least: { type: "string", multiple: true } } as const;
+const { values, positionals: words } = parseArgs({ options, allowPositionals: true });
 const modules = Modules.read(join(ROOT, "tla"));
 const texts = { sources: sourcesOf(), modules: () => modules };
 for (const { title, link, argue } of CHAIN) {
@@ -190,7 +222,10 @@ for (const { title, link, argue } of CHAIN) {
   const run = new Execution();
   await argue(texts, run);
   console.log(title);
-  const found = shortcutsOf(title, run, topicsOf(link));
+  const topics = topicsOf(link);
+  const found = values.least
+    ? leastOf(title, run, topics, values.least)
+    : shortcutsOf(title, run, topics);
   // Read anew, so that several processes may work on different cases.
   const known: Record<string, Shortcuts> = JSON.parse(readFileSync(SHORTCUTS, "utf8"));
   known[title] = found;
