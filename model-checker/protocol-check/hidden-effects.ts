@@ -15,6 +15,9 @@ const GLOBALS = {
   "Temporal.Now": ["instant", "plainDateTimeISO", "zonedDateTimeISO"],
 };
 
+/** Node also reports the synchronous jobs of that module, which get no callback `ondone`. */
+const CRYPTO = "a callback of node:crypto";
+
 /** Node's names for the work that runs a callback later. */
 const DEFERRED: Readonly<Record<string, string>> = {
   PROMISE: "await or then()",
@@ -28,10 +31,11 @@ const DEFERRED: Readonly<Record<string, string>> = {
 
 /** The frames of a stack that write a log. */
 const LOGGING =
-  /node:internal\/(?:console|streams\/writable|process\/warning)|node_modules.(?:pino|winston)\b/;
+  /node:internal.(console|streams.writable|process.warning)|appendFile |modules.(pino|winston)\b/;
 const MAX_FRAMES = 40;
+const SKEWED_READINGS = 16;
 
-/** Other surroundings for a call: how far the clocks are ahead, and its first random number. */
+/** Other surroundings for a call: how far the clocks are ahead, and its first random numbers. */
 export interface Skew {
   readonly ms: number;
   readonly random: number;
@@ -56,9 +60,10 @@ export interface HiddenEffects {
 interface Call {
   readonly effects: HiddenEffects;
   readonly ms: number;
-  random: number | undefined;
+  readonly random: number | undefined;
+  readings: number;
   /** Node's objects for the promises and callbacks that it has made. */
-  readonly started: object[];
+  readonly started: (readonly [resource: object, use: string])[];
 }
 
 let call: Call | null = null;
@@ -68,13 +73,14 @@ let isInstalled = false;
 export function watching<T>(effects: HiddenEffects, work: () => T, skew?: Skew): T {
   if (!isInstalled) installForThisTurn();
   const outer = call;
-  const own: Call = { effects, ms: skew?.ms ?? 0, random: skew?.random, started: [] };
+  const own: Call = { effects, ms: skew?.ms ?? 0, random: skew?.random, readings: 0, started: [] };
   call = own;
   try {
     return work();
   } finally {
     call = outer;
-    if (effects.deferred) own.started.forEach(silence);
+    for (const [resource, use] of own.started) if ("ondone" in resource) effects.deferred ??= use;
+    if (effects.deferred) for (const [resource] of own.started) silence(resource);
   }
 }
 
@@ -82,7 +88,7 @@ export function watching<T>(effects: HiddenEffects, work: () => T, skew?: Skew):
 function silence(resource: object): void {
   const nothing = (): void => {};
   if (resource instanceof Promise) resource.catch(nothing);
-  for (const name of ["callback", "oncomplete", "_onTimeout", "_onImmediate"]) {
+  for (const name of ["callback", "oncomplete", "ondone", "_onTimeout", "_onImmediate"]) {
     if (Object.hasOwn(resource, name)) Reflect.set(resource, name, nothing);
   }
   (resource as { unref?(): void }).unref?.();
@@ -103,11 +109,12 @@ function installForThisTurn(): void {
   const undo = interceptGlobals(GLOBALS, intercept);
   const hooks = globalThis.process?.getBuiltinModule?.("node:async_hooks");
   const init = (_id: number, type: string, trigger: number, resource: object): void => {
-    const name = DEFERRED[type];
+    const name = type.endsWith("REQUEST") ? CRYPTO : DEFERRED[type];
     if (call === null || name === undefined) return;
     const use = useOf(name, init);
     if (use === undefined) return;
-    call.started.push(resource);
+    call.started.push([resource, use]);
+    if (name === CRYPTO) return;
     // A promise that waits for no other, as of an async function without await, runs nothing.
     if (type !== "PROMISE" || trigger !== hooks?.executionAsyncId()) call.effects.deferred ??= use;
   };
@@ -139,11 +146,12 @@ const intercept: Interceptor = (name, run, trap) => {
     throw new Error(`${name} cannot be checked`);
   }
   call.effects.read ??= use;
-  if (name !== "Math.random()") return later(name, run(), call.ms);
-  const { random = run() } = call;
+  const { ms, random } = call;
+  const count = Math.min(++call.readings, SKEWED_READINGS);
+  // Time also passes during a call.
+  if (name !== "Math.random()") return later(name, run(), ms > 0 ? ms * count : ms);
   // A loop may draw until it gets another number.
-  call.random = undefined;
-  return random;
+  return count < SKEWED_READINGS ? (random ?? run()) : run();
 };
 
 /** What the clock `name` shows `ms` after it has shown `time`. */

@@ -1,5 +1,7 @@
 /** A step that reads a clock, or leaves work for later, is refused. One that only logs is not. */
-import { stat } from "node:fs";
+import { randomBytes } from "node:crypto";
+import { appendFile, stat } from "node:fs";
+import { devNull } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as fc from "fast-check";
 import { protocolProperty } from "quorate/testing";
@@ -40,6 +42,7 @@ const WRONG: Record<string, Work> = {
   "process.nextTick()": (it) => process.nextTick(() => it.charges++),
   "a timer": (it) => sleep(1).then(() => it.charges++),
   "node:fs": (it) => stat(".", () => it.charges++),
+  "node:crypto": (it) => randomBytes(8, () => it.charges++),
   "Date.now()": expiring(() => Date.now()),
   "new Date()": expiring(() => Date.parse(new Date().toISOString())),
   "performance.now()": expiring(() => performance.now()),
@@ -56,6 +59,8 @@ const HARMLESS: Record<string, Work> = {
     if (linesLeft-- > 0) console.debug(time);
   },
   "writes to a stream": () => process.stderr.write(""),
+  "appends a random id to a file": () =>
+    linesLeft-- > 0 && appendFile(devNull, randomBytes(8), () => {}),
   "is async without await": async (it) => it.orders,
   "makes a Date of a number": (it) => new Date(it.orders),
 };
