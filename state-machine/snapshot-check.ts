@@ -5,6 +5,8 @@
  * careless `restore` changes data that the running machine uses. So the check first lists the risks
  * of a state, such as "a Date in the field `due` of `jobs`", and makes a round trip for new ones.
  */
+
+import { undoerOf } from "./in-place-changes.ts";
 import { jsonSnapshot, restoreJson } from "./json-snapshot.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import type { StateMachine } from "./state-machine.ts";
@@ -16,7 +18,7 @@ import {
   type Part,
   typeBeyondJson,
 } from "./state-parts.ts";
-import { differencesOf, splitText } from "./type-loss.ts";
+import { type Differences, differencesOf, placeOf, splitText } from "./type-loss.ts";
 import { silenceIfPromise } from "./unhandled-rejection.ts";
 import { convertedFrom, innerMachines } from "./wrapped-initial.ts";
 
@@ -39,44 +41,45 @@ const MAX_FIELDS = 32;
 /** Node cannot list more keys of one object without a long pause. */
 const MAX_KEYS = 100_000;
 
-/** What `JSON.stringify` and `String` leave of a Map or a Set. */
-const DROPPED = /\{\}|\[object /;
+/** How much of its path names a risk. */
+const MAX_PATH = 100;
+/** How many empty Maps and Sets of one state are told from caches. */
+const MAX_EMPTIED = 8;
+
+/** What `String` leaves of an object. */
+const DROPPED = "[object ";
+
+const EMPTY_FIELD = /"([^"]*)": ?\{\}/g;
 
 const ADVICE = "Let `snapshot` and `restore` keep it, for example with the library devalue";
 
-/** `contents` are those of a `collection`. Anything else that JSON changes is a `value`. */
-type RiskKind = "collection" | "contents" | "value";
-
 interface Survey {
-  readonly risks: Map<string, RiskKind>;
+  readonly risks: Set<string>;
   isWhole: boolean;
   hasHugeTable: boolean;
   shared?: string;
 }
 
-/** A part, with the names of the last two fields on its path. */
+/** A part, with a path that has `*` for positions and ids. */
 interface Named extends Part {
-  readonly outer: string;
-  readonly name: string;
+  readonly path: string;
 }
 
 /** Looks at about `values` values, breadth first, and at both ends of long lists and tables. */
 function surveyOf(state: unknown, values: number, isImmutable: boolean): Survey {
-  const survey: Survey = { risks: new Map(), isWhole: true, hasHugeTable: false };
+  const survey: Survey = { risks: new Set(), isWhole: true, hasHugeTable: false };
   const seen = new Map<object, Part>();
-  const parts: Named[] = [{ value: state, owner: null, key: null, outer: "", name: "" }];
+  const parts: Named[] = [{ value: state, owner: null, key: null, path: "" }];
   let left = values;
   for (const part of parts) {
     const { value } = part;
-    const note = (what: string, kind: RiskKind): void =>
-      void survey.risks.set(`${what} ${part.outer}.${part.name}`, kind);
     const type = typeBeyondJson(value);
-    if (type !== null) note(type, isCollection(value) ? "collection" : "value");
-    if (isCollection(value)) note(value.size > 0 ? "entries" : "no entries", "contents");
+    const isEmpty = isCollection(value) && value.size === 0;
+    if (type !== null) survey.risks.add(`${type}${isEmpty ? " without entries" : ""} ${part.path}`);
     if (!isObject(value)) continue;
     const first = seen.get(value);
     if (first !== undefined && !isImmutable && isChangeable(value)) {
-      note("shared", "value");
+      survey.risks.add(`shared ${part.path}`);
       survey.shared ??= splitText(first, part);
     }
     if (first !== undefined) continue;
@@ -90,8 +93,7 @@ function surveyOf(state: unknown, values: number, isImmutable: boolean): Survey 
     for (const [key, inner] of size > MAX_FIELDS ? entries.toReversed() : entries) {
       if (!isObject(inner) && typeBeyondJson(inner) === null) continue;
       const name = hasFields && size <= MAX_FIELDS ? (key as string) : "*";
-      const outer = part.name === "*" ? part.outer : part.name;
-      parts.push({ value: inner, owner: part, key, outer, name });
+      parts.push({ value: inner, owner: part, key, path: `${part.path}.${name}`.slice(-MAX_PATH) });
     }
   }
   return survey;
@@ -99,6 +101,10 @@ function surveyOf(state: unknown, values: number, isImmutable: boolean): Survey 
 
 /** Runs `work`, which calls `restore`, and undoes what that does to the machine's own data. */
 export type Undoing = <A>(work: () => A) => A;
+
+interface RoundTrip extends Differences {
+  readonly restored: unknown;
+}
 
 /** For one machine. Its methods throw if the state has no snapshot, or only one that loses data. */
 export class SnapshotCheck<S> {
@@ -123,13 +129,11 @@ export class SnapshotCheck<S> {
     this.#undoing = undoing;
   }
 
-  /** `restore` has just made `state` of so many characters, so it can make these types. */
+  /** `restore` has just made `state` of so many characters. For a large one, that is the test. */
   restored(state: S, chars: number): void {
     const { risks, isWhole } = this.#survey(this.#innerState(state), SMALL);
     this.isSmall = isWhole && chars <= SMALL.chars;
-    for (const [risk, kind] of risks) {
-      if (kind === "collection" || (kind === "value" && !this.isSmall)) this.#known.add(risk);
-    }
+    if (!this.isSmall) for (const risk of risks) this.#known.add(risk);
   }
 
   /** Makes a snapshot only to test it. */
@@ -166,7 +170,7 @@ export class SnapshotCheck<S> {
     // The default snapshot throws at all that it cannot keep, but for a shared object.
     const isDefault = machine.snapshot === jsonSnapshot && machine.restore === restoreJson;
     if (isDefault) this.split ??= shared;
-    const fresh = isDefault ? [] : [...risks].filter(([risk]) => !this.#known.has(risk));
+    const fresh = isDefault ? [] : [...risks].filter((risk) => !this.#known.has(risk));
     const isSuspect = this.#loss !== undefined;
     const isRisky = fresh.length > 0 && (this.isSmall || this.#largeTrips < LARGE_TRIPS);
     const isTrial = occasion === "start" || (occasion === "trial" && isWhole);
@@ -175,59 +179,78 @@ export class SnapshotCheck<S> {
     const text = textWithin(limits.chars, snapshotParts(machine, state));
     this.isSmall &&= text !== null && text.length <= SMALL.chars;
     if (text !== null && !isDefault) {
+      if (!this.#known.has(DROPPED) && text.includes(DROPPED)) fresh.push(DROPPED);
       const needsRestore =
         isSuspect ||
         [restoreJson, JSON.parse].includes(machine.restore) ||
-        fresh.some(([, kind]) => kind !== "contents" || DROPPED.test(text)) ||
-        (occasion === "start" && isObject(state) && text !== jsonOf(state));
+        fresh.length > 0 ||
+        (occasion === "start" && isObject(state));
       if (needsRestore) this.#loss = this.#undoing(() => this.#lossIn(state, text));
     }
     if (this.#loss !== undefined) throw new TypeError(this.#loss);
     if (!this.isSmall) this.#largeTrips++;
     if (text === null) return;
     if (this.#known.size > MAX_KNOWN_RISKS) this.#known.clear();
-    for (const [risk] of fresh) this.#known.add(risk);
+    for (const risk of fresh) this.#known.add(risk);
   }
 
   #lossIn(state: unknown, text: string): string | undefined {
-    let restored: unknown;
+    let trip: RoundTrip;
     try {
-      restored = this.#restore(text);
+      trip = this.#roundTrip(state, text);
     } catch (error) {
       return `\`restore\` cannot read what \`snapshot\` writes: ${error}`;
     }
-    const { lostType, emptied, split } = differencesOf(state, restored);
-    const isSuspect = emptied !== undefined && DROPPED.test(text);
-    const loss = lostType ?? (isSuspect ? this.#droppedEntries(state, restored) : undefined);
+    const { restored, lostType, emptied, split } = trip;
     if (this.#isOnlyParsed(state, text, restored))
       return "`restore` only parses JSON, which does not undo this `snapshot`. Give one that does";
+    const dropped = emptied.slice(0, MAX_EMPTIED).find((it) => this.#isDropped(state, text, it));
+    const loss =
+      lostType ?? (dropped && `${typeBeyondJson(dropped.value)}${placeOf(dropped)} is empty now`);
     if (loss !== undefined) return `\`snapshot\` and \`restore\` lose data: ${loss}. ${ADVICE}`;
     if (this.#machine.isImmutable !== true) this.split ??= split;
     return undefined;
   }
 
-  /** The state is not used, so no field of the machine may go on pointing into it. */
-  #restore(text: string): unknown {
-    const own = convertedFrom.get(this.#machine) ?? this.#machine;
-    const fields = Object.getOwnPropertyDescriptors(own);
+  #roundTrip(state: unknown, text: string): RoundTrip {
+    const undo = undoerOf(state, convertedFrom.get(this.#machine) ?? this.#machine);
+    let restored: unknown;
+    let changed: ReadonlyMap<unknown, object>;
     try {
-      const state = this.#machine.restore(text);
-      if (state === undefined || silenceIfPromise(state)) throw new TypeError("it gives no state");
-      return state;
+      restored = this.#machine.restore(text);
     } finally {
-      Object.defineProperties(own, fields);
+      changed = undo();
     }
+    if (restored === undefined || silenceIfPromise(restored))
+      throw new TypeError("it gives no state");
+    if (isObject(state) && typeof restored !== "object")
+      throw new TypeError(`it gives a ${typeof restored} for an object`);
+    return { restored, ...differencesOf(state, restored, changed) };
   }
 
-  /** Tells a Map that JSON has dropped from a cache: only the first is read from the text. */
-  #droppedEntries(state: unknown, restored: unknown): string | undefined {
-    const withEntries = (_: string, part: unknown): unknown =>
-      isCollection(part) ? Object.fromEntries(part.entries()) : part;
-    try {
-      return differencesOf(this.#restore(JSON.stringify(state, withEntries)), restored).emptied;
-    } catch {
-      return undefined;
-    }
+  /** Tells a Map that JSON has written as `{}` from a cache: `restore` reads only the first. */
+  #isDropped(state: unknown, text: string, { value, key, owner }: Part): boolean {
+    if (owner === null) return true;
+    const collection = value as Map<unknown, unknown> | Set<unknown>;
+    const filled = (entries: () => unknown): string =>
+      text.replace(EMPTY_FIELD, (field, name) =>
+        name === key ? `"${name}":${JSON.stringify(entries())}` : field,
+      );
+    const first = [...collection.entries()].slice(0, 1);
+    const forms = [
+      () => Object.fromEntries(first),
+      () => (value instanceof Map ? first : first[0]),
+    ];
+    return forms.some((entries) => {
+      try {
+        const probe = filled(entries);
+        return (
+          probe !== text && this.#roundTrip(state, probe).emptied.every((it) => it.value !== value)
+        );
+      } catch {
+        return false;
+      }
+    });
   }
 
   /** Whether the state has come back in the wrapping of its snapshot, such as `{ json, meta }`. */

@@ -123,7 +123,11 @@ async function save<S, R>(
 export async function backupServer<S, R, I, O extends JsonLike<O>>(
   file: string,
   server: Pick<PromiseServer<S, R, never>, "read" | "stale" | "status">,
-  { cluster, machine: given }: Pick<BackupOptions<S, R, I, O>, "cluster" | "machine">,
+  {
+    cluster,
+    machine: given,
+    checkSnapshots,
+  }: Pick<BackupOptions<S, R, I, O>, "cluster" | "machine" | "checkSnapshots">,
 ): Promise<BackupSummary> {
   if (typeof cluster !== "string" || cluster === "")
     throw new TypeError("cluster: expected a text");
@@ -150,7 +154,7 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
   await server.read();
   return begin((parts) => {
     if (isStoredMachine(machine)) return parts;
-    snapshotCheckOf(machine).approve(server.stale());
+    if (checkSnapshots !== false) snapshotCheckOf(machine).approve(server.stale());
     return machine.isImmutable ? parts : [...parts];
   });
 }
@@ -162,7 +166,7 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
  */
 export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   file: string,
-  options: Pick<BackupOptions<S, R, I, O>, "dataDir" | "machine"> & {
+  options: Pick<BackupOptions<S, R, I, O>, "dataDir" | "machine" | "checkSnapshots"> & {
     /** Leave out each command at which `machine` throws, even an acknowledged one. */
     readonly skipThrowing?: boolean;
     /** Also take what is whole of a directory that is damaged, quarantined or seems foreign. */
@@ -207,7 +211,8 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   if (data === null && commands > 0 && failures.length === commands) {
     fail(dataDir, `every command of its log fails: ${failures[0]?.message}`, ITS_MACHINE);
   }
-  withMachine(file, NO_SNAPSHOT, () => snapshotCheckOf(machine).approveWhole(replayed.state));
+  if (options.checkSnapshots !== false)
+    withMachine(file, NO_SNAPSHOT, () => snapshotCheckOf(machine).approveWhole(replayed.state));
   const mismatch = isMisread
     ? "the machine makes another snapshot of the stored one"
     : logMismatch(machine, data, replayed);

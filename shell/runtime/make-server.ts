@@ -105,6 +105,11 @@ export interface ServerOptions<S, R> {
   readonly onLeader?: OnLeader;
   /** Such as `console`. By default only errors are logged, as process warnings. */
   readonly logger?: Logger;
+  /**
+   * With false, nothing tests whether a snapshot loses data. That is for a `restore` with side
+   * effects, and for a state whose `Date` may come back as text.
+   */
+  readonly checkSnapshots?: boolean;
 }
 
 /** The options `O` of a server whose machine keeps its state on disk. It takes no digests. */
@@ -186,7 +191,7 @@ export const makeInnerServer = Effect.fnUntraced(function* <S, R>(
       ...(peerRegistry && { peerRegistry }),
       ...(admission && { admission }),
       ...(reporting && { reporting }),
-      ...(stored ? { disk: stored.disk } : { trials: new SnapshotTrials(machine, log) }),
+      ...(stored ? { disk: stored.disk } : trialsOf(options, log)),
       ...(stored?.disk.canSkipImage && { snapshots: { ...cheapSnapshots, ...options.snapshots } }),
       subscriptions,
       addresses,
@@ -328,6 +333,10 @@ const load = Effect.fnUntraced(function* <S>(
 function refusalToStart(error: StorageError): StorageError {
   const { code } = diagnose(error);
   return new StorageError(tagged({ message: error.message, code }, "cannot-start"));
+}
+
+function trialsOf<S, R>({ stateMachine, checkSnapshots }: ServerOptions<S, R>, log: LogFunction) {
+  return checkSnapshots === false ? {} : { trials: new SnapshotTrials(stateMachine, log) };
 }
 
 /** The driver's settings, with defaults. */

@@ -65,6 +65,14 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
       { n: 1 },
       { snapshot: (it: object) => JSON.stringify(it, null, 2) },
     ],
+    [
+      "a list that the snapshot sorts",
+      [
+        { id: 2, due: now },
+        { id: 1, due: "never" },
+      ],
+      { ...rich, snapshot: (it: []) => devalue.stringify(it.toReversed()) },
+    ],
     ["a frozen constant in two places", { a: constant, b: constant }, {}],
     ["sharing in an immutable state", { a: job, b: job }, { isImmutable: true }],
   ])("passes with %s", (_, initial, codec) => {
@@ -80,6 +88,16 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
     ["a Map at .locks is a plain object now", { locks }, json],
     ["a Map at .locks is empty now", { locks }, fromObject],
     ["a Map at .locks is a list now", { locks }, asList],
+    [
+      "a Set at .ids is empty now",
+      { ids: new Set([1]) },
+      mending((it) => ({ ids: new Set(Array.from(it.ids)) })),
+    ],
+    ["a Map is empty now", locks, { snapshot: () => "[]", restore: () => new Map() }],
+    ["keyed by strings", new Map([[1, 1]]), { ...json, restore: () => new Map([["1", 1]]) }],
+    ["a Buffer at .key is a Uint8Array", { key: Buffer.of(1) }, rich],
+    ["it gives a number for an object", { n: 1 }, { snapshot: String, restore: Number }],
+    ["`restore` cannot read", { n: 1 }, { restore: devalue.parse }],
     ["a Set is a plain object now", new Set(), json],
     ["a Date at .jobs[0].due is a string now", { jobs: [{ due: now }] }, json],
     ["Infinity at .best is null now", { best: Infinity }, json],
@@ -134,4 +152,15 @@ it("leaves a machine's own index pointing at the state in use", () => {
   };
   snapshotCheckOf(machine).approve(initial);
   expect(machine.first).toBe(initial[0]);
+});
+
+it("sees the loss of a restore that loads into the state in use, and undoes it", () => {
+  const store = { locks, log: [1] };
+  const restore = (text: string) => {
+    store.log.push(...JSON.parse(text).log);
+    return Object.assign(store, JSON.parse(text));
+  };
+  const check = snapshotCheckOf(machineOf(store, { ...json, restore }));
+  expect(() => check.approve(store)).toThrow("a Map at .locks is a plain object now");
+  expect(store).toEqual({ locks, log: [1] });
 });

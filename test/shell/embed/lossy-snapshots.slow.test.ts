@@ -109,6 +109,14 @@ it("a job in two places gets one warning, also without a logger, and its snapsho
   expect(server.status().alarms).toBeUndefined();
 });
 
+it("without the check, restore is not called, and the snapshot is taken", async () => {
+  const restore = vi.fn(JSON.parse);
+  const server = await site().start(locks({ ...json, restore }), "n1", { checkSnapshots: false });
+  await server.session().propose("a");
+  await server.takeSnapshot();
+  expect([restore.mock.calls, server.status().alarms]).toEqual([[], undefined]);
+});
+
 it("minus zero survives a default snapshot", async () => {
   const { start } = site();
   const ledger = () => changing([] as number[], (it, cents) => it.push(-cents));
