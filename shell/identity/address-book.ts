@@ -38,7 +38,7 @@ export class AddressBook {
     this.#configured = new Map(peers);
     this.#removed = registry?.removed() ?? [];
     this.#merge(admission?.addresses ?? []);
-    if (admission) admission.onAddresses = (addresses) => this.#learn(addresses);
+    if (admission) admission.book = this;
   }
 
   replicated(id: ServerId): string | undefined {
@@ -47,6 +47,20 @@ export class AddressBook {
 
   addressOf(id: ServerId): string | undefined {
     return this.replicated(id) ?? this.#configured.get(nameOf(id));
+  }
+
+  /** By name, for those of `ids` that have one. */
+  addressesOf(ids: readonly ServerId[]): Readonly<Record<ServerId, string>> {
+    const all = ids.map((id) => [nameOf(id), this.addressOf(id)]);
+    return Object.fromEntries(all.filter(([, address]) => address !== undefined));
+  }
+
+  /** For this run, takes a peer's addresses of the names that have no configured one. */
+  complete(addresses: Readonly<Record<ServerId, string>>): void {
+    const news = Object.entries(addresses).filter(([name]) => !this.#configured.has(name));
+    if (news.length === 0) return;
+    this.#configured = new Map([...this.#configured, ...news]);
+    this.publish();
   }
 
   /**
@@ -80,7 +94,7 @@ export class AddressBook {
   applied({ index, payload }: Entry): void {
     const addresses = payload.kind === "command" && recordOf(payload.command)?.addresses;
     if (!addresses) return;
-    this.#learn(Object.entries(addresses).map(([id, address]) => ({ id, address, index })));
+    this.learn(Object.entries(addresses).map(([id, address]) => ({ id, address, index })));
   }
 
   /** Stops dialling the removed servers, unless one of them may still hand over (§4.2.2). */
@@ -108,7 +122,7 @@ export class AddressBook {
     this.#transport.setPeers(all);
   }
 
-  #learn(addresses: readonly MemberAddress[]): void {
+  learn(addresses: readonly MemberAddress[]): void {
     if (!this.#merge(addresses)) return;
     this.#admission?.storeAddresses([...this.#replicated.values()]);
     this.publish();

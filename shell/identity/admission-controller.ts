@@ -85,8 +85,12 @@ const waiting = (message: string): Diagnosis => ({ code: "waiting-for-members", 
 
 /** Its methods throw `StorageError` if the identity cannot be stored. */
 export class AdmissionController implements PeerAdmission {
-  /** Takes the addresses that a member presents. */
-  onAddresses: (addresses: readonly MemberAddress[]) => void = () => {};
+  /** The server's `AddressBook`, which takes the addresses that peers send. */
+  book: {
+    learn(replicated: readonly MemberAddress[]): void;
+    complete(configured: Readonly<Record<ServerId, string>>): void;
+    addressesOf(ids: readonly ServerId[]): Readonly<Record<ServerId, string>>;
+  } | null = null;
   readonly #host: AdmissionHost;
   #self: Admission;
   readonly #encounters: Encounters;
@@ -240,8 +244,11 @@ export class AdmissionController implements PeerAdmission {
     const addresses = this.addresses.filter(({ id }) => !this.#host.isRemoved(id));
     const book = whole.isMember && addresses.length > 0 && { addresses };
     const { mustHear, ...short } = whole;
+    const where = mustHear && {
+      voterAddresses: this.book?.addressesOf(Object.keys(mustHear)) ?? {},
+    };
     const first = mustHear ? { ...short, isPartial: true } : short;
-    const identity = { ...(isHandshake ? first : { ...later, ...book }), ...removal };
+    const identity = { ...(isHandshake ? first : { ...later, ...book, ...where }), ...removal };
     const data = { ...this.#host.own(), ...(this.#host.takesLaterIds && { takesLaterIds: true }) };
     const { cluster } = identity;
     if (cluster === undefined) return { data, identity };
@@ -437,7 +444,8 @@ export class AdmissionController implements PeerAdmission {
   #takeAddresses(peer: ServerId, { identity }: Credentials): void {
     const { blank, configuration } = this.#self;
     const isBelieved = isMember(configuration, peer) || configuration.voters.length === 0;
-    if (identity?.addresses && blank === null && isBelieved) this.onAddresses(identity.addresses);
+    if (identity?.addresses && blank === null && isBelieved) this.book?.learn(identity.addresses);
+    if (identity?.voterAddresses && blank !== null) this.book?.complete(identity.voterAddresses);
   }
 
   #transition(given: Admission): void {

@@ -94,6 +94,8 @@ export interface Introduction
    * these voters before it joins, each with this directory, or with any if that is "".
    */
   readonly mustHear?: Readonly<Record<ServerId, string>>;
+  /** Where the voters of `mustHear` are, by name. A joiner may know no address but its own. */
+  readonly voterAddresses?: Readonly<Record<ServerId, string>>;
   /** It is blank, and knows that its name had another directory. It waits for a new id. */
   readonly awaitsId?: boolean;
   /** A handshake is short: it has no `mustHear`, and only the receiver's incarnation. */

@@ -208,7 +208,7 @@ const whyNotServing = Effect.fnUntraced(function* <S, R>(
   for (let ms = 0; !hasSpoken() && ms < parts.electionTimeout; ms += RETRY_MS) {
     yield* Effect.sleep(RETRY_MS);
   }
-  const advice = "start it, and read its status";
+  const advice = "start it if it is down, and read its status";
   const detail = hasSpoken() ? fitness.flawOf(id) : `${id} is a member, but is silent: ${advice}`;
   if (detail === null) return null;
   return lagOf(parts, id, { reason: hasSpoken() ? "not-caught-up" : "silent", detail });

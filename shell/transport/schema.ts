@@ -58,6 +58,7 @@ const credentials = {
       mustHear: Schema.optionalKey(
         Schema.Record(Name, Schema.String.check(Schema.isMaxLength(64))),
       ),
+      voterAddresses: Schema.optionalKey(Schema.Record(Name, Schema.String)),
       awaitsId: Schema.optionalKey(Schema.Boolean),
       isPartial: Schema.optionalKey(Schema.Boolean),
       seen: Schema.optionalKey(Data),

@@ -47,6 +47,13 @@ it("one server is restored, and the others join once all run", async () => {
   expect(await site.serves()).toBe(1);
 });
 
+it("joiners that know only their own addresses find each other", async () => {
+  const site = await siteWith(["n1"]);
+  await site.start(["n1"]);
+  for (const id of ["n2", "n3"]) await site.start([id], { members: { [id]: site.addresses[id]! } });
+  expect(await site.serves()).toBe(1);
+});
+
 it("an empty member stops waiting for one that the majority removes", async () => {
   const site = await siteWith(THREE, [...THREE, "n4", "n5"]);
   await site.start([...THREE, "n4"]);
