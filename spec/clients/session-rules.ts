@@ -115,6 +115,7 @@ export function atMostOnce(step: SessionStep, watched: WatchedCommand): Clauses 
     numberIsNew:
       command.kind !== "open" ||
       (response.kind === "opened" && response.client > s.opened && response.client === n.opened),
+    opensItsSession: command.kind !== "open" || !isClosed(n.table, n.opened),
     onlyOpeningCounts: command.kind === "open" || n.opened === s.opened,
     closesOnlyForRoom: command.kind !== "open" || isEvicted || staysOpen,
     onlyOpeningCloses: command.kind === "open" || staysOpen,

@@ -43,6 +43,12 @@ it.each([
   ["keepsItsSize", "the restore of a backup", "skipped: opened, ", ""],
   ["keepsItsSize", "any command", "table.size < maxSessions", "table.size <= maxSessions"],
   ["keepsItsSize", "any command", "state.opened + 1", "state.opened + 2"],
+  [
+    "opensItsSession",
+    "any command",
+    "client, table }",
+    "client, table: state.table.size === 0 && state.opened > (state.skipped ?? 0) ? state.table : table }",
+  ],
 ])("sessions that break %s in %s are refuted", async (clause, title, find, replace) => {
   const result = await decide(`sessions: ${title}`, "state-machine/sessions.ts", find, replace);
   expect(result.refutation?.broken).toEqual([clause]);

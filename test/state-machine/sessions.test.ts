@@ -352,3 +352,27 @@ it("the machine inside checks the commands of sessions", () => {
   expect(checking.check?.(openSession)).toBe(null);
   expect(withSessions(counter, { maxSessions: 1 }).check).toBe(undefined);
 });
+
+it("calls the functions of a class as its methods", () => {
+  class Stock {
+    readonly initial = 0;
+    readonly #unit = 2;
+    readonly snapshot = String;
+    readonly restore = Number;
+    check() {
+      return `not ${this.#unit}`;
+    }
+    apply(state: number) {
+      return { state: state + this.#unit, response: null };
+    }
+    afterRestore() {
+      return this.#unit;
+    }
+  }
+  const stock = withSessions(new Stock(), { maxSessions: 1 });
+  const { state } = stock.apply(stock.initial, openSession, 1);
+  const command = sessionCommand(1, 1, "add");
+  expect(stock.check?.(command)).toBe("not 2");
+  expect(stock.apply(state, command, 2).state.machine).toBe(2);
+  expect(stock.afterRestore?.(state, 9).machine).toBe(2);
+});
