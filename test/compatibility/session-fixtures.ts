@@ -37,13 +37,15 @@ export async function startPair(checkout: Checkout, folder: string) {
   const learner = await shell.startServer({
     id: "n2",
     stateMachine: machine,
-    peers: new Map(Object.entries({ n1, n2 })),
+    peers: new Map(Object.entries({ n1 })),
     storage: shell.sqliteStorage({ directory, cluster: "notes", server: "n2", founding }),
     transport: Layer.merge(
       Layer.succeed(shell.Transport, transport),
       Layer.succeed(shell.PeerRequests, { ...peers, ask }),
     ),
   });
+  // Given at the start, its new port would be announced, and the recorded calls have the old one.
+  learner.setPeers(new Map(Object.entries({ n1, n2 })));
   await leader.ready();
   return {
     leader,
