@@ -62,6 +62,6 @@ function warningOf({ live, limit }: HeapUse): string {
   const [used, all] = [live, limit].map((bytes) => Math.round(bytes / 2 ** 20));
   return (
     `uses ${used} of its ${all} MiB of heap. A full heap aborts the process, also at each start: ` +
-    "give all servers more memory or a higher --max-old-space-size, or delete data"
+    "give all servers more memory or a higher node --max-old-space-size, or delete data"
   );
 }
