@@ -21,7 +21,7 @@ export class SimulationError extends Error {
   constructor(
     finding: Finding,
     run: Run,
-    plan: Plan,
+    plan: Plan<string>,
     notes: readonly string[] = [],
     repeat = "simulate(machine, OPTIONS)",
   ) {
@@ -48,7 +48,7 @@ export class SimulationError extends Error {
 function reportLines(
   { rule, what, details }: Finding,
   { lines }: Run,
-  { servers }: Plan,
+  { servers }: Plan<string>,
   notes: readonly string[],
 ): readonly string[] {
   const shown = lines.slice(-MAX_LINES);

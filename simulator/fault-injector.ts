@@ -3,8 +3,8 @@ import type { ServerId } from "../kernel/index.ts";
 import { randomNumbers } from "../lib/tables/random-numbers.ts";
 import type { Fault, FaultKind } from "./plan.ts";
 
-export interface ActiveFault {
-  readonly fault: Fault;
+export interface ActiveFault<K extends string = never> {
+  readonly fault: Fault<K>;
   readonly server: ServerId;
   /** In a partition: the one peer that `server` still reaches. */
   readonly companion?: ServerId;
@@ -24,14 +24,14 @@ const PROBABILITY = 0.3;
 /** From half of `most` up to `most`, for a `share` from 0 up to 1. */
 export const upTo = (most: number, share: number): number => (most * (1 + share)) / 2;
 
-export class FaultInjector {
+export class FaultInjector<K extends string = never> {
   /** The most that each round trip and each fsync take beyond their usual time. */
   roundTripMs = 0;
   fsyncMs = 0;
   readonly #seed: number;
   readonly #ids: readonly ServerId[];
   readonly #count: (name: string) => void;
-  readonly #active = new Set<ActiveFault>();
+  readonly #active = new Set<ActiveFault<K>>();
   /** One PRNG for each link and disk, so that removing a fault changes little else. */
   readonly #prngs = new Map<string, () => number>();
 
@@ -41,12 +41,12 @@ export class FaultInjector {
     this.#count = count;
   }
 
-  begin(active: ActiveFault): void {
+  begin(active: ActiveFault<K>): void {
     this.#active.add(active);
   }
 
   /** Ends a fault. Returns false if it has ended already. */
-  end(active: ActiveFault): boolean {
+  end(active: ActiveFault<K>): boolean {
     return this.#active.delete(active);
   }
 
@@ -62,11 +62,11 @@ export class FaultInjector {
     return this.#active.size === 0;
   }
 
-  isOn(active: ActiveFault): boolean {
+  isOn(active: ActiveFault<K>): boolean {
     return this.#active.has(active);
   }
 
-  find(kind: FaultKind, server?: ServerId): ActiveFault | undefined {
+  find(kind: FaultKind | K, server?: ServerId): ActiveFault<K> | undefined {
     for (const it of this.#active) {
       if (it.fault.kind === kind && (server === undefined || it.server === server)) return it;
     }
@@ -82,7 +82,7 @@ export class FaultInjector {
     return made;
   }
 
-  sideOf({ fault, server, companion }: ActiveFault, id: ServerId): boolean {
+  sideOf({ fault, server, companion }: ActiveFault<K>, id: ServerId): boolean {
     // Half of the partitions cut off one server alone.
     if ((fault.pick >> 1) % 2 === 0) return id === server || id === companion;
     const sides = this.#ids.map((_, at) => ((fault.pick >> (at + 2)) & 1) === 1);

@@ -8,6 +8,7 @@ export type { DatabaseMachine } from "./database-machine.ts";
 export { SimulationError } from "./failure.ts";
 export type { Counts } from "./fault-injector.ts";
 export type * from "./host/environment.ts";
+export { type HostFaultKind, hostFaultKinds } from "./host/faults.ts";
 export type { HostRule } from "./host/rules.ts";
 export * from "./host/simulate-host.ts";
 export { type Incident, type IncidentKind, incidentKinds } from "./incidents.ts";

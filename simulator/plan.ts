@@ -28,9 +28,9 @@ export type FaultKind = keyof typeof faultKinds;
 
 export const allFaults = Object.keys(faultKinds) as readonly FaultKind[];
 
-/** One fault, which begins and ends. */
-export interface Fault {
-  readonly kind: FaultKind;
+/** One fault, which begins and ends. `K` adds the kinds of another simulation. */
+export interface Fault<K extends string = never> {
+  readonly kind: FaultKind | K;
   /** When it begins, in milliseconds from the start. */
   readonly at: number;
   /** For how many milliseconds. */
@@ -68,7 +68,7 @@ export interface Deployment {
   readonly kind: "upgrade" | "rollback";
 }
 
-export interface Plan {
+export interface Plan<K extends string = never> {
   /** Decides how long messages and writes take, and which messages are lost. */
   readonly seed: number;
   /** How many servers are voters at first. One more can join. */
@@ -77,7 +77,7 @@ export interface Plan {
   readonly leases: boolean;
   /** The workload: client operations, sorted by time. */
   readonly orders: readonly ClientOperation[];
-  readonly faults: readonly Fault[];
+  readonly faults: readonly Fault<K>[];
   /** Only with `upgradeFrom`. After the last, the remaining servers are upgraded. */
   readonly deployments?: readonly Deployment[];
   /** A plan with this list runs on whole servers, and any other on bare drivers. */
@@ -281,9 +281,9 @@ function checked(command: string): string {
 /** The first character of a token is its format. Only the second has incidents. */
 const FORMATS = { drivers: "1", servers: "2" };
 
-export function tokenOf(plan: Plan): string {
+export function tokenOf(plan: Plan<string>): string {
   const { seed, servers, leases, orders: operations, faults, deployments, incidents } = plan;
-  const rowOf = ({ kind, at, lasts, pick }: Fault | Incident): unknown => [kind, at, lasts, pick];
+  const rowOf = ({ kind, at, lasts, pick }: Fault<string>): unknown => [kind, at, lasts, pick];
   const data: unknown[] = [
     seed,
     servers,
@@ -311,7 +311,10 @@ function faultsOf<K>(rows: never[][], kinds: readonly K[]): (Omit<Fault, "kind">
 }
 
 /** The plan of a token. Throws RangeError if it is none. */
-export function planOf(token: string): Plan {
+export function planOf<K extends string = never>(
+  token: string,
+  moreKinds: readonly K[] = [],
+): Plan<K> {
   const wrong = (why: string): RangeError => {
     return new RangeError(`replay: ${why}; copy the whole token that a failure printed`);
   };
@@ -320,7 +323,7 @@ export function planOf(token: string): Plan {
   try {
     const text = inflateRawSync(Buffer.from(token.slice(1), "base64url")).toString();
     const [seed, servers, leases, operations, faults, deployments, incidents] = JSON.parse(text);
-    const plan: Plan = {
+    const plan: Plan<K> = {
       seed,
       servers,
       leases: leases === 1,
@@ -330,7 +333,7 @@ export function planOf(token: string): Plan {
         command,
         ...(oldShape === undefined ? {} : { oldShape }),
       })),
-      faults: faultsOf(faults, allFaults),
+      faults: faultsOf(faults, [...allFaults, ...moreKinds]),
       ...(deployments && {
         deployments: deployments.map(([kind, at, server]: never[]) => ({ kind, at, server })),
       }),

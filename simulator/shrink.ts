@@ -17,18 +17,21 @@ export function sizeOf({
   faults,
   deployments = [],
   incidents = [],
-}: Plan): string {
+}: Plan<string>): string {
   const counted = (count: number, what: string): string =>
     `${count} ${what}${count === 1 ? "" : "s"}`;
   const events = faults.length + deployments.length + incidents.length;
   return `${counted(operations.length, "command")} and ${counted(events, "fault")}`;
 }
 
-export function shrink(plan: Plan, fails: (plan: Plan) => boolean): Plan {
+export function shrink<K extends string = never>(
+  plan: Plan<K>,
+  fails: (plan: Plan<K>) => boolean,
+): Plan<K> {
   let best = plan;
   let attempts = 0;
   const itemsOf = (part: Part): readonly unknown[] => best[part] ?? [];
-  const tried = (smaller: Plan): boolean => {
+  const tried = (smaller: Plan<K>): boolean => {
     attempts += smaller.incidents ? WHOLE_COST : 1;
     if (!fails(smaller)) return false;
     best = smaller;

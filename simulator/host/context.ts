@@ -2,26 +2,43 @@
 import type { Configuration, Entry, Message } from "../../kernel/index.ts";
 import type { EventQueue } from "../event-queue.ts";
 import type { FaultInjector } from "../fault-injector.ts";
-import type { HostUnderTest, HostWithOutcomes, SimulatedHostEnvironment } from "./environment.ts";
+import type {
+  HostOperations,
+  HostUnderTest,
+  HostWithOutcomes,
+  StrictHostEnvironment,
+} from "./environment.ts";
+import type { PlannedKind } from "./faults.ts";
 import type { Jobs } from "./jobs.ts";
 import type { Report } from "./rules.ts";
 
-export type RunningHost = HostUnderTest | HostWithOutcomes;
-export type Start = (environment: SimulatedHostEnvironment) => RunningHost | Promise<RunningHost>;
+type PlainHost = HostUnderTest | HostWithOutcomes;
+/** A plain host may use the names of `HostOperations` for methods of other types. */
+export type RunningHost = PlainHost | (PlainHost & HostOperations);
+export type Start = (environment: StrictHostEnvironment) => RunningHost | Promise<RunningHost>;
 
-export interface HostContext {
+/** What all runs of a simulation share. */
+export interface Subject {
   readonly start: Start;
   readonly jobs: Jobs;
+  readonly isStrict: boolean;
+}
+
+export interface HostContext extends Subject {
   readonly bootstrap: Configuration;
   readonly events: EventQueue;
-  readonly injector: FaultInjector;
+  readonly injector: FaultInjector<PlannedKind>;
   /** The committed entries, as the kernels have given them out. */
   readonly committed: Entry[];
   readonly readNames: Set<string>;
   readonly report: Report;
   readonly count: (name: string) => void;
   readonly trace: (text: string) => void;
-  readonly transmit: (message: Message, snapshot: string | undefined) => void;
+  readonly transmit: (
+    message: Message,
+    snapshot: string | undefined,
+    done?: (hasArrived: boolean) => void,
+  ) => void;
 }
 
 export function commandsIn(entries: readonly Entry[]): readonly string[] {

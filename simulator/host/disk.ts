@@ -1,7 +1,7 @@
 /** A server's files, and the writes that are not durable yet. */
-import type { CachedDisk, HostFiles, SimulatedHostEnvironment } from "./environment.ts";
+import type { FallibleWrites, HostFiles, StrictHostEnvironment } from "./environment.ts";
 
-type Disks = Pick<SimulatedHostEnvironment, "disk" | "files" | "cachedDisk">;
+type Disks = Pick<StrictHostEnvironment, "disk" | "files" | "cachedDisk">;
 
 interface Write {
   readonly name: string;
@@ -10,11 +10,21 @@ interface Write {
   /** It came through `cachedDisk`, so it outlives a killed process. */
   readonly isCached: boolean;
   readonly done: (() => void) | undefined;
-  /** It may be durable while its `done` still waits for its time. */
+  /** Nothing is left to store, although its `done` may still wait for its time. */
   isStored: boolean;
 }
 
+/** How a write fails. One without a callback for its failure always throws. */
+export const WRITE_FAILURES = ["throws", "lost", "stored"] as const;
+
+export interface WriteFailure {
+  readonly error: Error;
+  readonly how: (typeof WRITE_FAILURES)[number];
+}
+
 export interface DiskContext {
+  /** Null if the write that begins now works. */
+  readonly failure: () => WriteFailure | null;
   /** Calls `complete` when the I/O that begins now has had its time, unless a crash is first. */
   readonly begin: (complete: () => void) => void;
   /** A write has become durable. */
@@ -32,6 +42,8 @@ export class SimulatedDisk {
   /** Files of which a crash has lost a write, until another write of them is durable. */
   #lost = new Set<string>();
   #reads = 0;
+  /** The last entry that any run was given to apply: a state machine on this disk may have it. */
+  applied = 0;
   /** The file that was read last, if it did not exist; and whether a write of it had begun. */
   missing: { readonly name: string; readonly isWritten: boolean } | null = null;
 
@@ -46,11 +58,18 @@ export class SimulatedDisk {
   /** The disk as one run of a host sees it. */
   open(context: DiskContext): Disks {
     const writer =
-      (kind: Write["kind"], isCached: boolean) => (name: string, text: string, done?: () => void) =>
-        this.#write({ name, text, kind, isCached, done, isStored: false }, context);
+      (kind: Write["kind"], isCached: boolean): FallibleWrites["write"] =>
+      (name, text, done, failed) => {
+        const write = { name, text, kind, isCached, done, isStored: false };
+        const failure = kind === "sync" ? null : context.failure();
+        if (failure === null) return this.#write(write, context);
+        const { error, how } = failure;
+        if (how === "throws" || failed === undefined) throw error;
+        this.#write({ ...write, done: () => failed(error), isStored: how === "lost" }, context);
+      };
     const write = writer("write", false);
     const append = writer("append", false);
-    const cachedDisk: CachedDisk = {
+    const cachedDisk: Disks["cachedDisk"] = {
       read: (name) => this.#pageCache().get(name) ?? this.#read(name),
       write: writer("write", true),
       append: writer("append", true),
@@ -65,8 +84,8 @@ export class SimulatedDisk {
             resolve(this.#read(name));
           });
         }),
-      write: (name, text) => new Promise((resolve) => write(name, text, resolve)),
-      append: (name, text) => new Promise((resolve) => append(name, text, resolve)),
+      write: (name, text) => new Promise((done, failed) => write(name, text, done, failed)),
+      append: (name, text) => new Promise((done, failed) => append(name, text, done, failed)),
     };
     return { disk: { read: (name) => this.#read(name), write, append }, files, cachedDisk };
   }
@@ -74,6 +93,7 @@ export class SimulatedDisk {
   /** The disk that a power failure would leave. */
   copy(): SimulatedDisk {
     const disk = new SimulatedDisk();
+    disk.applied = this.applied;
     for (const [name, text] of this.#files) disk.#files.set(name, text);
     disk.#lost = new Set([...this.#lost, ...this.#pending.keys()]);
     return disk;

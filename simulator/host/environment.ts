@@ -17,7 +17,7 @@ export interface HostDisk {
 /** All I/O of one run of a server. After a crash no callback is called any more. */
 export interface HostEnvironment {
   readonly id: ServerId;
-  /** The members, for `initialDurable` if the disk is empty. */
+  /** The members, for `initialDurable` if the disk is empty. A server that joins has none. */
   readonly bootstrap: Configuration;
   /** Differs at each start of any server, for the names of reads. */
   readonly run: string;
@@ -59,10 +59,33 @@ export interface CachedDisk extends HostDisk {
   sync(name: string, done?: () => void): void;
 }
 
-/** All that `simulateHost` gives a host. */
+/** The environment of a host whose restart is tested behind a page cache. */
 export interface SimulatedHostEnvironment extends AsyncHostEnvironment {
   /** Use it instead of `disk` to test that a restart syncs what it gives to `recover`. */
   readonly cachedDisk: CachedDisk;
+}
+
+/**
+ * Writes under the fault `write-error`. One that throws has written nothing. With `failed`, a write
+ * may also fail later, and may then be stored or not. The writes of `files` reject in both cases.
+ */
+export interface FallibleWrites {
+  write(name: string, text: string, done?: () => void, failed?: (error: Error) => void): void;
+  append(name: string, text: string, done?: () => void, failed?: (error: Error) => void): void;
+}
+
+/** All that `simulateHost` gives a host. With the option `strict`, a host needs these members. */
+export interface StrictHostEnvironment extends SimulatedHostEnvironment {
+  readonly disk: HostDisk & FallibleWrites;
+  readonly cachedDisk: CachedDisk & FallibleWrites;
+  /** As `send`, but calls `done` when the transfer has ended, unless it throws. */
+  sendSnapshot(message: Message, snapshot: string, done: (hasArrived: boolean) => void): void;
+  /**
+   * Says that the host has stopped itself. It still gets inputs for 200 ms, and is then restarted.
+   * `reason` must be the error of a failed send or write, have it as a `cause`, or quote it. Any
+   * reason will do after a write has hung.
+   */
+  stop(reason: unknown): void;
 }
 
 /** A running host. Its state machine is the list of the commands that it has applied. */
@@ -88,6 +111,14 @@ export type HostOutcome =
 export interface HostWithOutcomes extends Omit<HostUnderTest, "propose"> {
   /** Is called instead of `propose`. If it is `async` and rejects, the outcome is unknown. */
   proposeWithOutcome(command: string, reply: (outcome: HostOutcome) => void): void;
+}
+
+/** More methods that a host may have. Each server is asked, and the outcome is not checked. */
+export interface HostOperations {
+  /** Proposes these members. If it is `async`, it may reject. */
+  changeMembers?(voters: readonly ServerId[], learners: readonly ServerId[]): void;
+  /** Hands leadership over. If it is `async`, it may reject. */
+  transferLeadership?(to: ServerId): void;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Starts another host on a copy of the durable files, to see what a crash would leave. */
-import { type Durable, recover, step } from "../../kernel/index.ts";
+import { type Durable, otherMembers, recover, step } from "../../kernel/index.ts";
 import { EventQueue } from "../event-queue.ts";
-import type { HostContext } from "./context.ts";
+import { commandsIn, type HostContext } from "./context.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import type { Stepped } from "./jobs.ts";
 import { HostProcess } from "./process.ts";
@@ -27,12 +27,14 @@ export function* probe(
   const ignore = (): void => {};
   /** A server that is alone in its cluster goes on to commit entries of its own. */
   let hasMovedOn = false;
+  let recovered: Durable | undefined;
   process.start({
     id,
     bootstrap: context.bootstrap,
     run: "probe",
     recover: (config, durable) => {
       recovers(durable);
+      recovered = { ...durable, entries: [...durable.entries] };
       const result = recover(config, durable);
       process.recovered();
       for (const effect of result.effects) process.observe(effect);
@@ -45,10 +47,13 @@ export function* probe(
     },
     ...disk.open({
       begin: (complete) => process.after(1, complete),
+      failure: () => null,
       changed: ignore,
       cached: ignore,
     }),
     send: ignore,
+    sendSnapshot: ignore,
+    stop: (reason) => process.stop(reason),
     after: process.after,
     now: () => context.events.now + events.now,
     random: () => 0,
@@ -61,6 +66,34 @@ export function* probe(
   });
   // A host that has looked for its snapshot in vain will not find it later.
   if (!hasMovedOn && process.isLoading && disk.missing?.isWritten) process.checkMachine(false);
+  if (recovered !== undefined) yield* checkSkips(id, context, { process, events, recovered });
+}
+
+interface Restart {
+  readonly process: HostProcess;
+  readonly events: EventQueue;
+  readonly recovered: Durable;
+}
+
+/**
+ * A state machine on disk restarts ahead of its kernel, and so does one whose snapshot contains too
+ * much. A heartbeat that commits the log tells them apart: only the second applies commands twice.
+ */
+function* checkSkips(id: string, context: HostContext, restart: Restart): Stepped {
+  const { process, events, recovered } = restart;
+  const { ahead, host } = process;
+  if (ahead === null || host === null) return;
+  const { currentTerm, snapshot, entries } = recovered;
+  const log = [...context.committed.slice(0, snapshot.lastIndex), ...entries];
+  const from = otherMembers(snapshot.configuration, id)[0] ?? "leader";
+  const heartbeat = { from, to: id, term: currentTerm, leaderCommit: log.length, context: [] };
+  process.run(() => host.receive({ kind: "heartbeat-request", ...heartbeat }));
+  yield* runUntil(events, events.now + TIME_TO_LOAD, () => false);
+  const commands = commandsIn(log);
+  process.run(() => {
+    if ([...host.commands()].every((command, at) => command === commands[at])) return;
+    context.report("Applies What Is Committed", ahead.what, ahead.details);
+  });
 }
 
 /** Restarts a host that was killed during a write, and cuts the power as it calls `recover`. */

@@ -1,9 +1,11 @@
 /** One run of a user's host, from its start to its crash: its code, timers and state machine. */
 import type { Effect, Event, PersistEffect } from "../../kernel/index.ts";
+import type { Finding } from "../agreement.ts";
 import type { EventQueue } from "../event-queue.ts";
 import { commandsIn, type HostContext, type RunningHost } from "./context.ts";
 import type { SimulatedDisk } from "./disk.ts";
-import type { HostEnvironment, SimulatedHostEnvironment } from "./environment.ts";
+import type { HostEnvironment, StrictHostEnvironment } from "./environment.ts";
+import { isPortError } from "./port-errors.ts";
 
 /** More running timers than this multiply: virtual time would all but stop. */
 const MAX_TIMERS = 2000;
@@ -28,6 +30,16 @@ export class HostProcess {
   /** Its code has run since this was last cleared. */
   hasRun = false;
   isAlive = true;
+  /** The host has stopped itself, and waits for its restart. */
+  isStopped = false;
+  onStop = (): void => {};
+  /** So many commands of its state machine are from an earlier run. */
+  kept = 0;
+  /** Set once the state machine was ahead of the kernel: a fault, unless it skips what it has. */
+  ahead: Omit<Finding, "rule"> | null = null;
+  /** The last entry that an earlier run was given to apply. */
+  readonly #inherited: number;
+  #isChecked = false;
   #host: RunningHost | null = null;
   #hasRecovered = false;
   /** Whether the state machine had all that the kernel gave it, when it was last checked. */
@@ -46,6 +58,7 @@ export class HostProcess {
     this.#context = context;
     this.#events = events;
     this.#disk = disk;
+    this.#inherited = disk.applied;
     this.#wording = wording;
   }
 
@@ -64,7 +77,7 @@ export class HostProcess {
     return this.#hasAll && this.#unreported === null && this.#disk.isIdle;
   }
 
-  start(environment: SimulatedHostEnvironment): void {
+  start(environment: StrictHostEnvironment): void {
     const started = (host: RunningHost): void => {
       if (typeof host?.commands !== "function") throw new TypeError("its start returned no host");
       this.#host = host;
@@ -93,6 +106,14 @@ export class HostProcess {
     return () => void this.#armed.delete(fire);
   };
 
+  /** A host that stops without a cause would hide its own mistakes behind restarts. */
+  stop(reason: unknown, hasOtherCause = false): void {
+    if (this.isStopped) return;
+    if (!hasOtherCause && !isPortError(reason)) return this.#fail(reason);
+    this.isStopped = true;
+    this.onStop();
+  }
+
   recovered(): void {
     this.#hasRecovered = true;
   }
@@ -108,6 +129,7 @@ export class HostProcess {
     if (effect.kind === "apply") this.applied = effect.entries.at(-1)?.index ?? this.applied;
     if (effect.kind === "install-snapshot")
       this.applied = this.#suspect = effect.snapshot.lastIndex;
+    this.#disk.applied = Math.max(this.#disk.applied, this.applied);
   }
 
   /** For when the host has had all the time that it needs. */
@@ -122,15 +144,21 @@ export class HostProcess {
     const { host, applied } = this;
     if (host === null) return;
     const expected = commandsIn(committed.slice(0, applied));
+    const allowed = expected.concat(commandsIn(committed.slice(applied, this.#inherited)));
+    const { has } = this.#wording;
     const wrong = (what: string): void =>
-      report("Applies What Is Committed", `${this.#wording.has} ${what}`, this.hints());
+      report("Applies What Is Committed", `${has} ${what}`, this.hints());
     jobs.guard(() => {
       const found = [...host.commands()];
       const at = found.findIndex((command, i) => command !== expected[i]);
       const instead = expected[at] ?? `nothing up to entry ${applied}`;
+      const difference = `${found[at]} as command ${at + 1}, where its kernel gave ${instead}`;
+      if (at >= 0) this.ahead ??= { what: `${has} ${difference}`, details: this.hints() };
+      if (at >= 0 || !this.#isChecked) this.kept = found.length;
+      this.#isChecked = true;
       this.commandCount = found.length;
-      this.#hasAll = found.length === expected.length;
-      if (at >= 0) wrong(`${found[at]} as command ${at + 1}, where its kernel gave ${instead}`);
+      this.#hasAll = found.length >= expected.length;
+      if (found.some((command, i) => command !== allowed[i])) wrong(difference);
       else if (this.#hasAll) this.#suspect = null;
       else if (!mayLack) wrong(`no ${expected[found.length]}, although its kernel gave it`);
     }, this.#fail);
@@ -152,6 +180,14 @@ export class HostProcess {
   }
 
   readonly #fail = (error: unknown): void => {
+    // A stopped host may refuse its inputs by throwing.
+    if (this.isStopped) return;
+    if (isPortError(error)) {
+      // As in a browser, the process lives on. But a start that has failed leaves no host.
+      if (this.#host === null) this.stop(error);
+      else this.#context.trace(`uncaught: ${String(error)}`);
+      return;
+    }
     const { message = String(error), stack = "" } = Object(error) as Partial<Error>;
     const frames = stack.split("\n").filter((line) => /^\s+at /.test(line));
     const details = [...this.hints(), ...frames.slice(0, 3).map((line) => line.trim())];

@@ -33,6 +33,9 @@ export type HostRule =
   | "Read Names Are Unique"
   | "Steps From The Last State"
   | "No Timeouts Without Faults"
+  | "No Flood Of Snapshots"
+  | "A Hung Leader Is Replaced"
+  | "Requests End"
   | "Servers Run"
   | "Progress";
 

@@ -1,11 +1,16 @@
 /** Runs a plan on a cluster of a user's hosts, in virtual time. */
+
+import { isMember } from "../../kernel/index.ts";
 import type { Finding } from "../agreement.ts";
 import { EventQueue } from "../event-queue.ts";
-import { type ActiveFault, type Counts, FaultInjector } from "../fault-injector.ts";
-import type { Fault, Plan } from "../plan.ts";
+import { type Counts, FaultInjector } from "../fault-injector.ts";
 import type { Line, Run } from "../result.ts";
-import { commandsIn, type HostContext, type Start } from "./context.ts";
-import type { Jobs, Stepped } from "./jobs.ts";
+import { commandsIn, type HostContext, type Subject } from "./context.ts";
+import type { HostPlan, PlannedKind } from "./faults.ts";
+import type { Stepped } from "./jobs.ts";
+import { committedMembers } from "./members.ts";
+import { Nemesis } from "./nemesis.ts";
+import { Network } from "./network.ts";
 import { isSuccess, Outcomes } from "./outcomes.ts";
 import { HostServer } from "./server.ts";
 
@@ -19,9 +24,10 @@ const RETRY = 250;
 const IDLE = 10_000;
 
 export class HostRun {
-  readonly #plan: Plan;
+  readonly #plan: HostPlan;
   readonly #context: HostContext;
-  readonly #servers: readonly HostServer[];
+  readonly #servers: HostServer[];
+  readonly #nemesis: Nemesis;
   readonly #outcomes: Outcomes;
   readonly #counts: Counts = {};
   readonly #lines: Line[] = [];
@@ -33,18 +39,17 @@ export class HostRun {
   /** The successes since faults ended. */
   #late: { command?: string; isRead?: boolean } | null = null;
 
-  constructor(start: Start, jobs: Jobs, plan: Plan) {
+  constructor(subject: Subject, plan: HostPlan) {
     const ids = Array.from({ length: plan.servers }, (_, at) => `n${at + 1}`);
     const events = new EventQueue();
     const count = (name: string): void => {
       this.#counts[name] = (this.#counts[name] ?? 0) + 1;
     };
-    const injector = new FaultInjector(plan.seed, ids, count);
+    const injector = new FaultInjector<PlannedKind>(plan.seed, ids, count);
     this.#plan = plan;
     this.#context = {
-      start,
-      jobs,
-      bootstrap: { voters: ids, outgoingVoters: [], learners: [] },
+      ...subject,
+      bootstrap: { voters: [...ids], outgoingVoters: [], learners: [] },
       events,
       injector,
       committed: [],
@@ -54,15 +59,20 @@ export class HostRun {
         this.#finding ??= { rule, what, details };
       },
       trace: (text) => this.#lines.push({ at: events.now, text }),
-      transmit: (message, snapshot) => {
-        const receiver = this.#servers.find(({ id }) => id === message.to);
-        for (const time of injector.arrivals(message.from, message.to)) {
-          events.after(time, () => receiver?.call((host) => host.receive(message, snapshot)));
-        }
-      },
+      transmit: (message, snapshot, done) => network.transmit(message, snapshot, done),
     };
+    const network = new Network(this.#context, (message, snapshot) => {
+      const receiver = this.#servers.find(({ id }) => id === message.to);
+      receiver?.call((host) => host.receive(message, snapshot));
+      return Boolean(receiver?.host);
+    });
     this.#outcomes = new Outcomes(this.#context);
     this.#servers = ids.map((id) => new HostServer(id, this.#context));
+    this.#nemesis = new Nemesis(this.#context, {
+      ids,
+      servers: this.#servers,
+      propose: (acknowledged) => this.#propose(acknowledged),
+    });
   }
 
   /** When the first election timer fired. */
@@ -74,7 +84,7 @@ export class HostRun {
     const { events } = this.#context;
     const { orders: operations, faults } = this.#plan;
     for (const server of this.#servers) server.start();
-    for (const fault of faults) events.after(fault.at, () => this.#begin(fault));
+    for (const fault of faults) events.after(fault.at, () => this.#nemesis.begin(fault));
     for (const { at, command } of operations) {
       events.after(at, () => (command === null ? this.#read() : this.#propose()));
     }
@@ -92,38 +102,18 @@ export class HostRun {
     return { finding: this.#finding, counts, lines, milliseconds: events.now, hash: "" };
   }
 
-  #begin(fault: Fault): void {
-    const { events, injector, count, trace } = this.#context;
-    const { kind, pick, lasts } = fault;
-    const leader = this.#servers.reduce((a, b) => (b.leadsTerm > a.leadsTerm ? b : a));
-    const other = this.#servers[(pick >> 1) % this.#servers.length] as HostServer;
-    const server = pick % 2 === 0 ? leader : other;
-    const active: ActiveFault = { fault, server: server.id };
-    injector.begin(active);
-    count(kind);
-    const ids = this.#servers.map(({ id }) => id);
-    const hit =
-      kind === "partition" ? ids.filter((id) => injector.sideOf(active, id)) : [server.id];
-    trace(`${kind}${kind.startsWith("message") ? "" : ` of ${hit.join(", ")}`} for ${lasts} ms`);
-    // Half of the crashes kill the process, and half cut the power.
-    if (kind === "crash") server.crash((pick >> 4) % 2 === 0);
-    events.after(lasts, () => {
-      injector.end(active);
-      if (server.isUp || injector.find("crash", server.id)) return;
-      trace(`${server.id} starts again`);
-      server.start();
-    });
-  }
-
   /** Every server gets a command of its own, so that stale leaders get some too. */
-  #propose(): void {
+  #propose(acknowledged?: () => void): void {
     const late = this.#late;
+    const suffix = this.#context.injector.find("non-ascii") ? "é€😀" : "";
     this.#requests++;
     for (const server of this.#servers) {
-      const command = `${server.id}-${this.#requests}`;
+      const command = `${server.id}-${this.#requests}${suffix}`;
       server.propose(command, (outcome) => {
         this.#outcomes.told(server.id, command, outcome);
-        if (late !== null && isSuccess(outcome)) late.command ??= command;
+        if (!isSuccess(outcome)) return;
+        acknowledged?.();
+        if (late !== null) late.command ??= command;
       });
     }
   }
@@ -153,7 +143,7 @@ export class HostRun {
     const { events, report } = this.#context;
     this.#late ??= {};
     const missing = this.#missing();
-    if (missing === null) return this.#finish();
+    if (missing === null) return this.#awaitRequests(events.now + TIME_TO_RECOVER);
     const campaigns = Math.min(...this.#servers.map((it) => it.campaigns));
     this.#campaignsBefore ??= Math.max(...this.#servers.map((it) => it.campaigns));
     if (events.now >= deadline || campaigns > this.#campaignsBefore + MAX_CAMPAIGNS) {
@@ -167,6 +157,16 @@ export class HostRun {
     if (this.#late.command === undefined) this.#propose();
     if (!this.#late.isRead) this.#read();
     events.after(RETRY, () => this.#recover(deadline));
+  }
+
+  #awaitRequests(deadline: number): void {
+    const { events, isStrict, report } = this.#context;
+    const server = this.#servers.find((it) => it.openRequest !== undefined);
+    if (!isStrict || server === undefined) return this.#finish();
+    if (events.now < deadline) return events.after(RETRY, () => this.#awaitRequests(deadline));
+    report("Requests End", `${server.id} never ends ${server.openRequest}`, [
+      `The cluster has worked again for ${TIME_TO_RECOVER / 1000} s.`,
+    ]);
   }
 
   /** The cluster works. If there was no fault, it must keep its leader while it is idle. */
@@ -184,7 +184,10 @@ export class HostRun {
   #missing(): string | null {
     const { command, isRead } = this.#late ?? {};
     if (command === undefined) return "no command is acknowledged";
-    for (const { id, host, obligations } of this.#servers) {
+    const members = committedMembers(this.#context);
+    for (const { id, host, obligations, isStopped } of this.#servers) {
+      if (!isMember(members, id)) continue;
+      if (isStopped) return `${id} has stopped`;
       if (host?.read !== undefined && !isRead) return "no read is answered";
       if (![...(host?.commands() ?? [])].includes(command)) return `${id} lacks ${command}`;
       if (obligations?.transfers.size) return `${id} still sends snapshots`;

@@ -3,30 +3,39 @@ import { isDeepStrictEqual } from "node:util";
 import {
   type Durable,
   type Effect,
+  type Entry,
   type Event,
+  isJoint,
   recover,
   type State,
   step,
 } from "../../kernel/index.ts";
 import { commandsIn, type HostContext, type RunningHost } from "./context.ts";
-import { SimulatedDisk } from "./disk.ts";
-import type { SimulatedHostEnvironment } from "./environment.ts";
+import { type DiskContext, SimulatedDisk, WRITE_FAILURES, type WriteFailure } from "./disk.ts";
+import type { HostOperations, StrictHostEnvironment } from "./environment.ts";
 import type { Stepped } from "./jobs.ts";
 import { isSuccess, type Told } from "./outcomes.ts";
+import { portError } from "./port-errors.ts";
 import { probe, probeKill } from "./probe.ts";
-import { HostProcess, isPromise } from "./process.ts";
+import { HostProcess } from "./process.ts";
 import { Reads } from "./reads.ts";
+import { OpenRequests } from "./requests.ts";
 import { Obligations } from "./rules.ts";
 import { TimerLog } from "./timers.ts";
 
 /** Milliseconds in which a host must report the outcome of a snapshot transfer. */
 const TIME_TO_REPORT = 5000;
+/** Milliseconds for which a host that has stopped itself still gets inputs. */
+const TIME_TO_RESTART = 200;
 
 /** What lasts from a start to the next crash. */
 interface Life {
   readonly process: HostProcess;
   readonly reads: Reads;
   readonly timers: TimerLog;
+  readonly requests: OpenRequests;
+  /** When its last write that hung ends; null if none has hung. */
+  hangsUntil: number | null;
 }
 
 export class HostServer {
@@ -76,6 +85,14 @@ export class HostServer {
     return this.#life?.reads.isWaiting ?? false;
   }
 
+  get isStopped(): boolean {
+    return this.#life?.process.isStopped ?? false;
+  }
+
+  get openRequest(): string | undefined {
+    return this.#life?.requests.oldest;
+  }
+
   start(): void {
     const { id } = this;
     const context = this.#context;
@@ -88,8 +105,27 @@ export class HostServer {
       after: (time, callback) => context.events.after(time, () => process.isAlive && callback()),
     });
     this.#run++;
-    this.#life = { process, reads, timers: new TimerLog() };
+    this.#life = {
+      process,
+      reads,
+      timers: new TimerLog(),
+      requests: new OpenRequests(),
+      hangsUntil: null,
+    };
+    process.onStop = () => this.#restartSoon(process);
     process.start(this.#environment(this.#life));
+  }
+
+  #restartSoon(process: HostProcess): void {
+    const { count, events, trace } = this.#context;
+    count("stops");
+    trace(`${this.id} stops itself`);
+    events.after(TIME_TO_RESTART, () => {
+      if (!process.isAlive) return;
+      trace(`${this.id} starts again`);
+      this.crash(true);
+      this.start();
+    });
   }
 
   crash(keepsCache: boolean): void {
@@ -113,9 +149,25 @@ export class HostServer {
       this.#checkApplied(commandsIn(this.#context.committed).indexOf(command) + 1);
     };
     this.call((host) => {
-      if ("proposeWithOutcome" in host) mayRefuse(host.proposeWithOutcome(command, reply));
-      else mayRefuse(host.propose(command, () => reply({ kind: "acknowledged" })));
+      this.#request(`the proposal of ${command}`, "proposeWithOutcome" in host, (end) => {
+        if (!("proposeWithOutcome" in host)) {
+          return host.propose(command, () => reply({ kind: "acknowledged" }));
+        }
+        return host.proposeWithOutcome(command, (outcome) => {
+          end();
+          reply(outcome);
+        });
+      });
     });
+  }
+
+  /** Makes the request of an operator. */
+  operate(name: string, call: (host: HostOperations) => unknown): void {
+    this.call((host) => this.#request(name, false, () => call(host as HostOperations)));
+  }
+
+  #request(name: string, mustReply: boolean, call: (end: () => void) => unknown): void {
+    this.#life?.requests.make(`${name} at ${this.#context.events.now} ms`, mustReply, call);
   }
 
   read(answer: (commands: Iterable<string>) => void): void {
@@ -127,7 +179,7 @@ export class HostServer {
         answer(found);
         this.#checkApplied(found.length);
       };
-      mayRefuse(host.read?.(answered));
+      this.#request("the read", false, () => host.read?.(answered));
     });
   }
 
@@ -167,12 +219,13 @@ export class HostServer {
   }
 
   #checkApplied(count: number): void {
+    if (count <= (this.#life?.process.kept ?? 0)) return;
     this.#inOrder(() => this.obligations?.applied(count));
   }
 
   #checkStep({ process, reads, timers }: Life, state: State, event: Event): void {
     const { id } = this;
-    const { events, readNames, report } = this.#context;
+    const { count, events, readNames, report } = this.#context;
     if (!isDeepStrictEqual(state, this.#state)) {
       const what = `${id} gives ${event.kind} to another state than its kernel returned last`;
       report("Steps From The Last State", what);
@@ -181,6 +234,7 @@ export class HostServer {
     if (event.kind === "read" && readNames.size === readNames.add(`${id} ${event.read}`).size) {
       report("Read Names Are Unique", `${id} names a second read ${event.read}`);
     }
+    if (event.kind === "transfer-leadership" && this.leadsTerm > 0) count("leadership transfers");
     if (event.kind === "read") reads.asked(event.read);
     if (event.kind === "election-timeout") {
       this.firstTimeout = Math.min(this.firstTimeout, events.now);
@@ -197,17 +251,42 @@ export class HostServer {
     timers.takes(event, events.now, this.leadsTerm > 0);
   }
 
-  #environment(life: Life): SimulatedHostEnvironment {
+  #diskContext(life: Life): DiskContext {
     const { id } = this;
-    const { bootstrap, events, injector, report, transmit } = this.#context;
-    const { process } = life;
+    const context = this.#context;
+    const { count, events, injector } = context;
     const recovers = (durable: Durable): void => this.obligations?.recovers(durable);
-    const changed = (): void => {
-      this.#postponed.push(probe(id, this.#context, this.#disk.copy(), recovers));
+    return {
+      failure: () => {
+        const error = portError(context, id, "write");
+        if (error === null) return null;
+        const at = Math.floor(injector.prng(`errors of ${id}`)() * WRITE_FAILURES.length);
+        return { error, how: WRITE_FAILURES[at] as WriteFailure["how"] };
+      },
+      begin: (done) => {
+        const hung = injector.find("hung-write", id) ?? injector.find("hung-leader", id);
+        if (hung === undefined) return void life.process.after(injector.writeTime(id), done);
+        count("hung writes");
+        life.hangsUntil = hung.fault.at + hung.fault.lasts;
+        life.process.after(life.hangsUntil - events.now, done);
+      },
+      changed: () => this.#postponed.push(probe(id, context, this.#disk.copy(), recovers)),
+      cached: () => this.#postponed.push(probeKill(id, context, this.#disk.copyWithCache())),
     };
-    const cached = (): void => {
-      this.#postponed.push(probeKill(id, this.#context, this.#disk.copyWithCache()));
-    };
+  }
+
+  readonly #send: HostContext["transmit"] = (message, snapshot, done) => {
+    this.#inOrder(() => this.obligations?.sends(message));
+    const error = portError(this.#context, this.id, "send");
+    if (error !== null) throw error;
+    this.#context.transmit(message, snapshot, done);
+  };
+
+  #environment(life: Life): StrictHostEnvironment {
+    const { id } = this;
+    const { bootstrap, events, injector, report } = this.#context;
+    const { process } = life;
+    const disk = this.#diskContext(life);
     return {
       id,
       bootstrap,
@@ -221,7 +300,7 @@ export class HostServer {
         });
         process.recovered();
         this.#observe(life, result.state, result.effects);
-        changed();
+        disk.changed();
         return result;
       },
       step: (config, state, event) => {
@@ -230,15 +309,11 @@ export class HostServer {
         this.#observe(life, result.state, result.effects);
         return result;
       },
-      ...this.#disk.open({
-        begin: (done) => process.after(injector.writeTime(id), done),
-        changed,
-        cached,
-      }),
-      send: (message, snapshot) => {
-        this.#inOrder(() => this.obligations?.sends(message));
-        transmit(message, snapshot);
-      },
+      ...this.#disk.open(disk),
+      send: (message, snapshot) => this.#send(message, snapshot),
+      sendSnapshot: (message, snapshot, done) =>
+        this.#send(message, snapshot, (hasArrived) => process.after(1, () => done(hasArrived))),
+      stop: (reason) => process.stop(reason, life.hangsUntil !== null),
       after: process.after,
       now: () => events.now,
       random: injector.prng(`host ${id}`),
@@ -264,8 +339,8 @@ export class HostServer {
   }
 
   #note(process: HostProcess, effect: Effect): void {
-    const { committed, count, trace, report } = this.#context;
-    if (effect.kind === "apply") for (const it of effect.entries) committed[it.index - 1] ??= it;
+    const { committed, count, trace } = this.#context;
+    if (effect.kind === "apply") for (const it of effect.entries) this.#commit(it);
     if (effect.kind === "apply" || effect.kind === "install-snapshot") {
       const { length } = commandsIn(committed.slice(0, process.applied));
       this.#inOrder(() => this.obligations?.askedToApply(effect, length));
@@ -278,18 +353,30 @@ export class HostServer {
     if (effect.kind !== "send-snapshot") return;
     count("snapshots sent");
     trace(`${this.id} is to send a snapshot to ${effect.message.to}`);
+    this.#awaitReport(process, effect);
+  }
+
+  #commit(entry: Entry): void {
+    const { committed, count, trace } = this.#context;
+    const { index, payload } = entry;
+    if (committed[index - 1] !== undefined) return;
+    committed[index - 1] = entry;
+    if (payload.kind !== "configuration" || isJoint(payload.configuration)) return;
+    const { voters, learners } = payload.configuration;
+    count("changes of members");
+    trace(`the voters are ${voters.join(", ")}; learners: ${learners.join(", ") || "none"}`);
+  }
+
+  #awaitReport(process: HostProcess, transfer: Effect): void {
+    const { events, report } = this.#context;
+    const since = events.now;
     process.after(TIME_TO_REPORT, () => {
-      if (![...(this.obligations?.transfers.values() ?? [])].includes(effect)) return;
+      if (![...(this.obligations?.transfers.values() ?? [])].includes(transfer)) return;
+      if (process.isStopped) return;
+      // The transfer may have waited for the disk.
+      if ((this.#life?.hangsUntil ?? 0) > since) return this.#awaitReport(process, transfer);
       const what = `${this.id} reports neither snapshot-sent nor snapshot-failed`;
       report("Snapshot Transfers Are Reported", `${what} within ${TIME_TO_REPORT} ms`);
     });
   }
-}
-
-/** An `async` method refuses a request by rejecting. A ReferenceError or TypeError is a mistake. */
-function mayRefuse(result: unknown): void {
-  if (!isPromise(result)) return;
-  result.then(undefined, (error) => {
-    if (error instanceof ReferenceError || error instanceof TypeError) throw error;
-  });
 }

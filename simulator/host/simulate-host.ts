@@ -4,33 +4,21 @@ import type { Finding } from "../agreement.ts";
 import { SimulationError } from "../failure.ts";
 import type { Counts } from "../fault-injector.ts";
 import { assertInteger, type ClusterOptions, settingsOf } from "../options.ts";
-import { drawPlan, type FaultKind, type Plan, planOf } from "../plan.ts";
+import { planOf } from "../plan.ts";
 import type { Run } from "../result.ts";
 import { shrink, sizeOf } from "../shrink.ts";
-import type { Start } from "./context.ts";
-import type { HostUnderTest, HostWithOutcomes, SimulatedHostEnvironment } from "./environment.ts";
+import type { RunningHost, Start, Subject } from "./context.ts";
+import type { StrictHostEnvironment } from "./environment.ts";
+import { ALL_FAULTS, COMMON_FAULTS, type HostPlan, type PlannedKind } from "./faults.ts";
 import { Jobs, type Stepped } from "./jobs.ts";
+import { type HostPlanSettings, loneFault, plansOf } from "./plans.ts";
 import { HostRun } from "./run.ts";
 import { stretched } from "./stretch.ts";
 
-const FAULTS: readonly FaultKind[] = [
-  "crash",
-  "slow-disk",
-  "partition",
-  "message-loss",
-  "message-delay",
-  "message-repeat",
-];
+/** They add no duty to those that every host has. */
+const DEFAULT_FAULTS = [...COMMON_FAULTS, "non-ascii"];
 const OPTIONS = { seed: true, runs: true, servers: true, length: true, faults: true, replay: true };
 const REPEAT = "simulateHost(start, OPTIONS)";
-/** Keeps the runs of one seed apart from those of the next. */
-const SEED_STRIDE = 0x9e3779b1;
-/** In milliseconds: when there is a leader, and when the answer to that read is overdue. */
-const LONE_READ = { at: 1000, ends: 7000 };
-/** In milliseconds: a partition that outlasts the timeout of a request. */
-const OUTAGE = { at: 1500, lasts: 61_000 };
-/** Commands come so many milliseconds before it: some are on their way, even if stretched. */
-const BEFORE_OUTAGE = [100, 70, 50, 35, 25, 20, 16, 13, 10, 8, 6, 4, 2, 1, 0.25];
 
 export interface SimulateHostOptions extends Omit<ClusterOptions, "clients"> {
   /** The same seed gives the same runs. Default: another one each time. */
@@ -39,6 +27,10 @@ export interface SimulateHostOptions extends Omit<ClusterOptions, "clients"> {
   readonly runs?: number;
   /** Whether to shrink a failing run: true. */
   readonly shrink?: boolean;
+  /** Injects all of `hostFaultKinds`, unless `faults` names some, and checks Requests End: false. */
+  readonly strict?: boolean;
+  /** Names of `hostFaultKinds`. Without `strict`, the default is those up to `member-change`. */
+  readonly faults?: NonNullable<ClusterOptions["faults"]>;
 }
 
 /** The summary of runs that broke no rule. */
@@ -51,7 +43,7 @@ export interface HostSimulation {
 
 /** Runs clusters of a host with promises. Rejects where the other form throws `SimulationError`. */
 export function simulateHost(
-  start: (environment: SimulatedHostEnvironment) => Promise<HostUnderTest | HostWithOutcomes>,
+  start: (environment: StrictHostEnvironment) => Promise<RunningHost>,
   options?: SimulateHostOptions,
 ): Promise<HostSimulation>;
 /**
@@ -60,7 +52,7 @@ export function simulateHost(
  * out to use promises, they run only if you await the result.
  */
 export function simulateHost(
-  start: (environment: SimulatedHostEnvironment) => HostUnderTest | HostWithOutcomes,
+  start: (environment: StrictHostEnvironment) => RunningHost,
   options?: SimulateHostOptions,
 ): HostSimulation;
 export function simulateHost(
@@ -68,14 +60,9 @@ export function simulateHost(
   options: SimulateHostOptions = {},
 ): HostSimulation | Promise<HostSimulation> {
   if (typeof start !== "function") throw new TypeError("expected a function that starts a host");
-  assertKnownOptions("simulateHost", options, { ...OPTIONS, shrink: true });
-  const { seed = Math.floor(Math.random() * 2 ** 31), replay } = options;
-  const runs = replay === undefined ? (options.runs ?? 100) : 1;
-  assertInteger("seed", seed, 0);
-  assertInteger("runs", runs, 1);
-  const jobs = new Jobs();
-  const shrinks = replay === undefined && options.shrink !== false;
-  const task = { start, jobs, seed, runs, shrinks, plans: plansOf(options, seed, runs) };
+  assertKnownOptions("simulateHost", options, { ...OPTIONS, shrink: true, strict: true });
+  const task = taskOf(start, options);
+  const { jobs } = task;
   // Nothing tells whether a host uses promises, but to run it.
   const first = jobs.runSync(search(task));
   const withJobs = (): Promise<HostSimulation> => jobs.runAsync(simulation(task));
@@ -84,53 +71,52 @@ export function simulateHost(
   throw jobs.runSync(errorOf(task, first));
 }
 
-interface Task {
-  readonly start: Start;
-  readonly jobs: Jobs;
-  readonly seed: number;
-  readonly runs: number;
+interface Task extends Subject {
+  readonly settings: HostPlanSettings;
+  readonly hasDefaultFaults: boolean;
+  readonly replayed: HostPlan | null;
   readonly shrinks: boolean;
-  /** `counts` grows with each run. */
-  readonly plans: (counts: Counts) => Iterable<Plan>;
 }
 
 interface Failure {
   readonly finding: Finding;
   readonly run: Run;
-  readonly plan: Plan;
+  readonly plan: HostPlan;
 }
 
-function plansOf(options: SimulateHostOptions, seed: number, runs: number): Task["plans"] {
-  const settings = { ...settingsOf({ faults: FAULTS, ...options }), commands: ["command"] };
-  assertSupported(settings.faults);
-  if (options.replay !== undefined) {
-    const plan = planOf(options.replay);
-    assertSupported(plan.faults.map(({ kind }) => kind));
-    return () => [plan];
-  }
-  return function* (counts) {
-    // One more run has no faults: they would hide timers that fire too early.
-    for (let at = 0; at <= runs; at++) {
-      const faults = at < runs ? settings.faults : [];
-      const plan = drawPlan({ ...settings, faults }, (Math.imul(seed, SEED_STRIDE) + at) | 0);
-      yield at < runs ? plan : afterLoneRead(plan);
-    }
-    if ("responses" in counts && settings.faults.includes("partition")) {
-      yield longOutage(drawPlan(settings, seed | 0));
-    }
+function taskOf(start: Start, options: SimulateHostOptions): Task {
+  const { seed = Math.floor(Math.random() * 2 ** 31), replay, strict = false } = options;
+  const { faults = strict ? ALL_FAULTS : DEFAULT_FAULTS } = options;
+  const runs = replay === undefined ? (options.runs ?? 100) : 1;
+  assertInteger("seed", seed, 0);
+  assertInteger("runs", runs, 1);
+  if (typeof strict !== "boolean") throw new RangeError("strict: expected true or false");
+  if (Array.isArray(faults)) assertSupported(faults, ALL_FAULTS);
+  const settings = { ...settingsOf({ ...options, faults }, ALL_FAULTS), faults, seed, runs };
+  const planned: readonly PlannedKind[] = [...ALL_FAULTS, "hung-leader"];
+  const replayed = replay === undefined ? null : planOf(replay, planned);
+  assertSupported(replayed?.faults.map(({ kind }) => kind) ?? [], planned);
+  return {
+    start,
+    jobs: new Jobs(),
+    isStrict: strict,
+    settings,
+    hasDefaultFaults: faults === DEFAULT_FAULTS,
+    replayed,
+    shrinks: replayed === null && options.shrink !== false,
   };
 }
 
-/** The leader is cut off with commands that the others commit. It must not refuse them. */
-function longOutage(plan: Plan): Plan {
-  const orders = BEFORE_OUTAGE.map((it) => ({ at: OUTAGE.at - it, client: 0, command: "command" }));
-  return { ...plan, orders, faults: [{ kind: "partition", ...OUTAGE, pick: 0 }] };
-}
-
-/** A read of a log that ends with a no-op. No command follows in time to wake the read up. */
-function afterLoneRead(plan: Plan): Plan {
-  const later = plan.orders.map((it) => ({ ...it, at: LONE_READ.ends + it.at }));
-  return { ...plan, orders: [{ at: LONE_READ.at, client: 0, command: null }, ...later] };
+/**
+ * By default members change only if a trial run shows that `changeMembers` is the method that we
+ * mean. A host may have one of that name with other parameters.
+ */
+function* fittedSettings(task: Task): Stepped<HostPlanSettings> {
+  const { settings, hasDefaultFaults } = task;
+  if (!hasDefaultFaults) return settings;
+  const { counts, finding } = yield* new HostRun(task, loneFault(settings, "member-change")).run();
+  if (!("changes of members" in counts) || finding?.rule === "Servers Run") return settings;
+  return { ...settings, faults: [...settings.faults, "member-change"] };
 }
 
 /** The result of runs without jobs. To await it runs them again, with jobs. */
@@ -153,13 +139,15 @@ function* simulation(task: Task): Stepped<HostSimulation> {
 }
 
 /** Runs the plans, up to the first that fails. */
-function* search({ start, jobs, seed, runs, plans }: Task): Stepped<HostSimulation | Failure> {
+function* search(task: Task): Stepped<HostSimulation | Failure> {
+  const { seed, runs } = task.settings;
   const counts: Counts = {};
+  const plans = task.replayed ? [task.replayed] : plansOf(yield* fittedSettings(task), counts);
   // Unknown in the first run, so a replayed plan stays as it is.
   let firstTimeout = Number.POSITIVE_INFINITY;
-  for (const drawn of plans(counts)) {
+  for (const drawn of plans) {
     const plan = stretched(drawn, firstTimeout);
-    const cluster = new HostRun(start, jobs, plan);
+    const cluster = new HostRun(task, plan);
     const run = yield* cluster.run();
     firstTimeout = Math.min(firstTimeout, cluster.firstTimeout);
     if (run.finding !== null) return { finding: run.finding, run, plan };
@@ -169,14 +157,14 @@ function* search({ start, jobs, seed, runs, plans }: Task): Stepped<HostSimulati
 }
 
 function* errorOf(task: Task, failure: Failure): Stepped<SimulationError> {
-  const { start, jobs, shrinks } = task;
+  const { jobs, shrinks } = task;
   const real = jobs.unsimulated.join(", ");
   const hint = `The host uses real timers or I/O (${real}), for which no run waits.`;
   const error = ({ finding, run, plan }: Failure, ...notes: string[]): SimulationError =>
     new SimulationError(finding, run, plan, real === "" ? notes : [...notes, hint], REPEAT);
   if (!shrinks) return error(failure);
   const plan = yield* shrunk(task, failure);
-  const run = yield* new HostRun(start, jobs, plan).run();
+  const run = yield* new HostRun(task, plan).run();
   if (run.finding === null) {
     return error(failure, "This does not repeat. Does the host use a real clock, or Math.random?");
   }
@@ -185,20 +173,20 @@ function* errorOf(task: Task, failure: Failure): Stepped<SimulationError> {
 }
 
 /** `shrink` cannot wait for a run. So it begins again with each new verdict, which costs little. */
-function* shrunk({ start, jobs }: Task, { plan, finding }: Failure): Stepped<Plan> {
+function* shrunk(task: Task, { plan, finding }: Failure): Stepped<HostPlan> {
   const verdicts: boolean[] = [];
   for (;;) {
-    const asked: Plan[] = [];
+    const asked: HostPlan[] = [];
     const best = shrink(plan, (it) => verdicts[asked.push(it) - 1] ?? false);
     const next = asked[verdicts.length];
     if (next === undefined) return best;
-    const run = yield* new HostRun(start, jobs, next).run();
+    const run = yield* new HostRun(task, next).run();
     verdicts.push(run.finding?.rule === finding.rule);
   }
 }
 
-function assertSupported(faults: readonly FaultKind[]): void {
-  const other = faults.find((kind) => !FAULTS.includes(kind));
+function assertSupported(faults: readonly string[], supported: readonly string[]): void {
+  const other = faults.find((kind) => !supported.includes(kind));
   if (other === undefined) return;
-  throw new RangeError(`faults: simulateHost has no ${other}; it has ${FAULTS.join(", ")}`);
+  throw new RangeError(`faults: simulateHost has no ${other}; it has ${ALL_FAULTS.join(", ")}`);
 }
