@@ -16,7 +16,7 @@ export type ServerRequest<S, R> =
       /** It is an identity record of the server's own, which has no response. */
       readonly isRecord?: true;
       /** In a session, this precedes the command in the log. */
-      readonly header?: string;
+      readonly header?: string | undefined;
       /** Its call is counted already, in the `CallQueue`. */
       readonly isQueued?: boolean;
       readonly answer: Answer<R>;

@@ -6,6 +6,7 @@ import * as Exit from "effect/Exit";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import {
+  type Cancellable,
   type Events,
   type InnerServer,
   type Internals,
@@ -124,11 +125,12 @@ export function withPromises<S, R, A>(
     stopping ??= Effect.runPromise(leave).then(crash);
     return stopping;
   };
+  const inSession = proposer(server.session().propose);
   return {
     id: server.id,
     ready: (call?: CallOptions) => runQuery(ready(server, logger), call),
     propose: proposer(server.propose),
-    session: () => ({ propose: proposer(server.session().propose) }),
+    session: () => ({ propose: inSession }),
     read: (call?: CallOptions) => runQuery(server.read, call),
     stale: () => Effect.runSync(server.stale),
     subscribe: (options) => iterableOf(server.inner.subscribe(options), decode),
@@ -174,25 +176,21 @@ function runQuery<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Pr
 
 /** Runs a request that may take effect from the moment when it begins. */
 function runChange<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Promise<A> {
-  return run(request, options?.signal, (cause) => {
-    const message = `the request was aborted, but may still take effect: ${messageOf(cause)}`;
-    return Object.assign(new OutcomeUnknown({ message }), { cause });
-  });
+  return run(request, options?.signal, abortedChange);
 }
 
-/** `propose` with promises. Only a call with a signal needs a fiber. */
+function abortedChange(cause: unknown): OutcomeUnknown {
+  const message = `the request was aborted, but may still take effect: ${messageOf(cause)}`;
+  return Object.assign(new OutcomeUnknown({ message }), { cause });
+}
+
+/** `propose` with promises, and without a fiber. */
 function proposer<R>(
   propose: Server<unknown, R>["propose"],
 ): (command: string, options?: CallOptions) => Promise<R> {
   const submit = submitOf(propose);
-  return (command, options) => {
-    if (options?.signal) return runChange(propose(command), options);
-    return new Promise((resolve, reject) =>
-      submit(command, (exit) =>
-        Exit.isSuccess(exit) ? resolve(exit.value) : reject(Cause.squash(exit.cause)),
-      ),
-    );
-  };
+  return (command, options) =>
+    promiseOf((onExit) => submit(command, onExit), options?.signal, abortedChange);
 }
 
 function run<A, E>(
@@ -201,17 +199,37 @@ function run<A, E>(
   errorOf: (reason: unknown) => unknown,
 ): Promise<A> {
   if (!signal) return Effect.runPromise(request);
-  if (typeof signal.addEventListener !== "function") {
-    return Promise.reject(new TypeError("signal: expected an AbortSignal"));
-  }
-  if (signal.aborted) return Promise.reject(signal.reason);
-  const aborted = Effect.callback<never, unknown>((resume) => {
-    const abort = (): void => resume(Effect.fail(errorOf(signal.reason)));
-    if (signal.aborted) return abort();
-    const listener = addAbortListener(signal, abort);
-    return Effect.sync(() => listener[Symbol.dispose]());
+  return promiseOf(
+    (onExit) => ({ cancel: Effect.runCallback(request, { onExit }) }),
+    signal,
+    errorOf,
+  );
+}
+
+/** The outcome of the request that `begin` makes, unless `signal` aborts first. */
+function promiseOf<A>(
+  begin: (onExit: (exit: Exit.Exit<A, unknown>) => void) => Cancellable | undefined,
+  signal: AbortSignal | undefined,
+  errorOf: (reason: unknown) => unknown,
+): Promise<A> {
+  return new Promise((resolve, reject) => {
+    let listener: Disposable | undefined;
+    let request: Cancellable | undefined;
+    if (signal) {
+      if (typeof signal.addEventListener !== "function")
+        return reject(new TypeError("signal: expected an AbortSignal"));
+      if (signal.aborted) return reject(signal.reason);
+      listener = addAbortListener(signal, () => {
+        reject(errorOf(signal.reason));
+        request?.cancel();
+      });
+    }
+    request = begin((exit) => {
+      listener?.[Symbol.dispose]();
+      if (Exit.isSuccess(exit)) resolve(exit.value);
+      else reject(Cause.squash(exit.cause));
+    });
   });
-  return Effect.runPromise(Effect.raceFirst(request, aborted));
 }
 
 /** Servers that are started together find each other sooner. */

@@ -29,7 +29,7 @@ export interface Runtime<S, R> {
   /** Starts a fiber that ends with the scope. */
   readonly fork: <A, E>(effect: Effect.Effect<A, E>) => Fiber.Fiber<A, E>;
   /** Starts a fiber that may outlive the scope. */
-  readonly run: (effect: Effect.Effect<void>) => void;
+  readonly run: <A, E>(effect: Effect.Effect<A, E>) => Fiber.Fiber<A, E>;
   /** Gives `input` to the driver when the storage has done `work`. A failure stops the server. */
   readonly whenStored: <A>(
     work: Effect.Effect<A, StorageError>,

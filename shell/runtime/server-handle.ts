@@ -61,8 +61,6 @@ export function serverOf<S, R>(
           answer(Effect.runSyncExit(Effect.map(outcome, () => use((it) => driver.pin(it)))));
         return { kind: "read", answer: used };
       }),
-    proposeQueued: (command) =>
-      ask((answer) => ({ kind: "propose", command, isQueued: true, answer })),
     drain,
     settle: Effect.callback((resume) => {
       const done = (): void => resume(Effect.void);
@@ -73,7 +71,7 @@ export function serverOf<S, R>(
   return {
     id,
     inner,
-    propose: proposeBy<R>((command, answer) => enqueue({ kind: "propose", command, answer })),
+    propose: proposeBy<R>((command, answer) => void enqueue({ kind: "propose", command, answer })),
     read: ask<S>((answer) => ({ kind: "read", answer })),
     stale: Effect.sync(() => driver.machineState),
     subscribe: (options) => subscriptions.stream(options),

@@ -108,7 +108,6 @@ export function stub({
     whyNot,
     subscribe: () => ({ next: async () => null, close: () => {} }),
     whileRead: () => never,
-    proposeQueued: server.propose,
     drain: Effect.void,
     settle: Effect.void,
     onDemoted: () => {},

@@ -9,6 +9,7 @@ import {
   memoryStorage,
   startServer,
 } from "../../../shell/index.ts";
+import { Call } from "../../../shell/runtime/call.ts";
 import { CallQueue, MAX_OPEN } from "../../../shell/runtime/call-queue.ts";
 import { stub } from "../../service/api/host.ts";
 import { owned, sum } from "./servers.ts";
@@ -145,9 +146,16 @@ describe("behind calls that take the whole window", () => {
   function slowCalls(length: number, each: Effect.Effect<void>) {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
-    const queue = new CallQueue({ queued: 0, isFull: false }, 100);
+    const queue = new CallQueue(
+      { queued: 0, isFull: false },
+      () => Effect.runSync(stub({}).status),
+      100,
+    );
     const send = vi.fn(() => each);
-    const call = queue.run("session", "x".repeat(2e6), Effect.runSync(stub({}).status), send);
+    const call = Effect.callback<void, unknown>((resume) => {
+      const made = new Call<void>("x".repeat(2e6), resume);
+      queue.enter("session", made, () => made.end(send()));
+    });
     return { queue, send, calls: Array.from({ length }, () => outcomeOf(Effect.runPromise(call))) };
   }
 

@@ -17,13 +17,13 @@ import {
   startServer,
   Transport,
 } from "../../../shell/index.ts";
-import { CallQueue } from "../../../shell/runtime/call-queue.ts";
-import { askLeader, forwardingProposals } from "../../../shell/runtime/forwarding.ts";
-import { type AnswerPeer, PeerRequests } from "../../../shell/transport/requests.ts";
+import { askLeader } from "../../../shell/runtime/forwarding.ts";
+import type { AnswerPeer } from "../../../shell/transport/requests.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { stub } from "../../service/api/host.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
+import { forwarding } from "./forwarding-stub.ts";
 import { owned, sum } from "./servers.ts";
 
 const RESPONSES: Readonly<Record<string, unknown>> = {
@@ -123,10 +123,7 @@ it("a leader proposes for members only", async () => {
     answer = it;
   };
   const peers = { ask: () => Effect.never, serve };
-  const queue = new CallQueue({ queued: 0, isFull: false }, 500);
-  Effect.runSync(
-    Effect.provideService(forwardingProposals(stub({ propose }), queue), PeerRequests, peers),
-  );
+  forwarding(stub({ propose }), peers);
   await Effect.runPromise(answer("n9", { propose: "of a stranger" }));
   await Effect.runPromise(answer("n1", { propose: 5 }));
   await Effect.runPromise(answer("n1", { propose: "of a member" }));

@@ -6,11 +6,11 @@ import * as Layer from "effect/Layer";
 import * as TestClock from "effect/testing/TestClock";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { memoryStorage, type Receiver, startServer, Transport } from "../../../shell/index.ts";
-import { CallQueue } from "../../../shell/runtime/call-queue.ts";
-import { askLeader, forwardingProposals } from "../../../shell/runtime/forwarding.ts";
-import { PeerRequests, QueueFull } from "../../../shell/transport/requests.ts";
+import { askLeader } from "../../../shell/runtime/forwarding.ts";
+import { type PeerRequests, QueueFull } from "../../../shell/transport/requests.ts";
 import { stub } from "../../service/api/host.ts";
 import { cluster } from "../replica/cluster.ts";
+import { commandsIn, forwarding } from "./forwarding-stub.ts";
 import { owned, sum } from "./servers.ts";
 
 it("proposals that wait behind a record are bounded as the uncommitted ones are", async () => {
@@ -69,16 +69,15 @@ it("requests and hints take none of the room for the messages of peers", async (
 const following = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2" }));
 
 function follower(ask: PeerRequests["Service"]["ask"]) {
-  const queue = new CallQueue({ queued: 0, isFull: false }, 500);
-  const forwarding = forwardingProposals(stub({ status: following }), queue);
-  return Effect.runSync(Effect.provideService(forwarding, PeerRequests, { ask, serve() {} }));
+  return forwarding(stub({ status: following }), { ask, serve() {} });
 }
 
 it.each([
   { chars: 1, count: 12_000, sent: 2_000, refused: 0 },
   { chars: 199_000, count: 1_011, sent: 20, refused: 5 },
 ])("a follower sends $sent of $count proposals at once, and refuses $refused", async (load) => {
-  const ask = vi.fn(() => Effect.never);
+  const ask = vi.fn((_: string, _request: unknown) => Effect.never);
+  const sent = () => ask.mock.calls.flatMap(([, request]) => commandsIn(request)).length;
   const proposed = follower(ask).propose("1".repeat(load.chars));
   const reasons: unknown[] = [];
   const noted = Effect.catchTag(proposed, "Refused", (it) =>
@@ -87,11 +86,12 @@ it.each([
   const fibers = Array.from({ length: load.count }, () => Effect.runFork(noted));
   onTestFinished(() => Effect.runPromise(Fiber.interruptAll(fibers.toReversed())));
   await setImmediate();
-  expect(ask).toHaveBeenCalledTimes(load.sent);
+  expect(sent()).toBe(load.sent);
   expect(reasons).toEqual(Array(load.refused).fill("overloaded"));
   await Effect.runPromise(Fiber.interrupt(fibers[0]!));
   await setImmediate();
-  expect(ask).toHaveBeenCalledTimes(load.sent + 1);
+  await setImmediate();
+  expect(sent()).toBe(load.sent + 1);
 });
 
 it("a full connection to the leader is an overload", async () => {

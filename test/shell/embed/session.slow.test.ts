@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { queryObjects } from "node:v8";
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
@@ -233,7 +234,11 @@ it("only a call without an attempt in doubt says that nothing happened", async (
   const outcomes = () => Promise.allSettled([session.propose("1"), session.propose("2")]);
   const reasons = async (all: ReturnType<typeof outcomes>) =>
     (await all).map((it) => it.status === "rejected" && it.reason.constructor);
-  const first = outcomes();
+  // In two turns, or both would be in the request that is lost.
+  const first = Promise.allSettled([
+    session.propose("1"),
+    setImmediate().then(() => session.propose("2")),
+  ]);
   await vi.waitUntil(() => follower.status().leaderId === null, 10_000);
   exhaustPatience();
   expect(await reasons(first)).toEqual([OutcomeUnknown, NotLeader]);

@@ -2,10 +2,8 @@
 import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { NotLeader, OutcomeUnknown } from "../../../shell/index.ts";
-import { CallQueue } from "../../../shell/runtime/call-queue.ts";
-import { forwardingProposals } from "../../../shell/runtime/forwarding.ts";
-import { PeerRequests } from "../../../shell/transport/requests.ts";
 import { stub } from "../../service/api/host.ts";
+import { forwarding } from "../embed/forwarding-stub.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -27,11 +25,7 @@ function serverLedBy(leaderId: string | null) {
     },
   });
   const ask = vi.fn(() => Effect.delay(Effect.fail(new OutcomeUnknown({ message: "lost" })), 3000));
-  const queue = new CallQueue({ queued: 0, isFull: false }, 500);
-  const server = forwardingProposals(own, queue, () => true, HANDOVER_MS).pipe(
-    Effect.provideService(PeerRequests, { ask, serve() {} }),
-    Effect.runSync,
-  );
+  const server = forwarding(own, { ask, serve() {} }, { handoverMs: HANDOVER_MS });
   const told: string[] = [];
   let made = 0;
   const propose = (count: number) => {

@@ -1,0 +1,80 @@
+/** How a leader's response or failure travels to the server that has asked. */
+import { deserialize, serialize } from "node:v8";
+import * as Effect from "effect/Effect";
+import * as Schema from "effect/Schema";
+import type { ServerId } from "../../kernel/index.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import {
+  MachineFailed,
+  NotLeader,
+  OutcomeUnknown,
+  Refused,
+  type RequestError,
+} from "../interfaces/server.ts";
+import { tagOfMessage } from "../participation/codes.ts";
+
+export type EncodedAnswer = { readonly response: string } | { readonly failure: unknown };
+
+export const NO_LEADER: NotLeader = new NotLeader({ leaderId: null });
+
+const Failure = Schema.Union([NotLeader, Refused, MachineFailed, OutcomeUnknown]);
+/** A response is a structured clone in base64, because JSON would change many values silently. */
+const Answer = Schema.Union([
+  Schema.Struct({ response: Schema.String }),
+  Schema.Struct({ failure: Failure }),
+]);
+
+// The type of `Refused.reason` hides that its schema needs no services.
+const codec = Answer as unknown as Schema.Codec<typeof Answer.Type, EncodedAnswer>;
+const encodeAnswer = Schema.encodeSync(codec);
+const decodeAnswer = Schema.decodeUnknownSync(codec);
+
+/** The usual answer is spared the cost of the schema. */
+function isResponse(answer: unknown): answer is { readonly response: string } {
+  return typeof Object(answer).response === "string";
+}
+
+export function responseAnswer(response: unknown): EncodedAnswer {
+  try {
+    return { response: serialize(response).toString("base64") };
+  } catch (error) {
+    return unsendable(error);
+  }
+}
+
+export function unsendable(error: unknown): EncodedAnswer {
+  const message = `the command is applied, but its response cannot be sent: ${messageOf(error)}`;
+  return failureAnswer(new OutcomeUnknown({ message }));
+}
+
+export function failureAnswer(error: RequestError): EncodedAnswer {
+  // The caller must not conclude that its own server has stopped or was removed.
+  const isOwn = error._tag === "Stopped" || (error._tag === "NotLeader" && error.code);
+  return encodeAnswer({ failure: isOwn ? NO_LEADER : error });
+}
+
+export function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect<R, RequestError> {
+  try {
+    const read = isResponse(answer) ? answer : decodeAnswer(answer);
+    if ("response" in read) return cloneIn(Buffer.from(read.response, "base64"), leaderId);
+    if (read.failure._tag !== "OutcomeUnknown") return Effect.fail(read.failure);
+    // A leader of 0.4.0 sends its code only at the end of the message.
+    const { message, code = tagOfMessage(message) } = read.failure;
+    return Effect.fail(new OutcomeUnknown({ message, code }));
+  } catch (error) {
+    return unreadable(error, leaderId);
+  }
+}
+
+export function cloneIn<R>(bytes: Uint8Array, leaderId: ServerId): Effect.Effect<R, RequestError> {
+  try {
+    return Effect.succeed(deserialize(bytes) as R);
+  } catch (error) {
+    return unreadable(error, leaderId);
+  }
+}
+
+function unreadable(error: unknown, leaderId: ServerId): Effect.Effect<never, OutcomeUnknown> {
+  const message = `${leaderId} answered something else: ${messageOf(error)}`;
+  return Effect.fail(new OutcomeUnknown({ message }));
+}

@@ -1,0 +1,141 @@
+/**
+ * Takes the attempts of calls to the leader. Those of one turn of the event loop share a request,
+ * but each is an entry of its own, and gets its own reply. No leader takes an attempt twice.
+ */
+import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
+import type * as Fiber from "effect/Fiber";
+import type { ServerId } from "../../kernel/index.ts";
+import { type Route, settle } from "../interfaces/internals.ts";
+import { OutcomeUnknown, type RequestError } from "../interfaces/server.ts";
+import { nameOf } from "../participation/names.ts";
+import type { AttemptParts, AttemptTaker } from "./attempt-taker.ts";
+import { batchesOf, CALLS, isKept, type Reply, replyOf } from "./batch-format.ts";
+import { type Call, type Ended, errorOf } from "./call.ts";
+
+export interface Attempt<R> {
+  readonly call: Call<R>;
+  /** Null outside a session. */
+  readonly header: string | null;
+  /** Is called at most once, and only while the call is open. */
+  readonly onReply: (reply: Ended<Reply<R>>) => void;
+}
+
+/** A leader cannot change its release within its term. */
+interface Leader {
+  readonly id: ServerId;
+  readonly term: number;
+  /** Up to 0.5.0, a leader refuses a batch without effect. */
+  refusesBatches: boolean;
+  openBatches: number;
+}
+
+function tell<R>({ call, onReply }: Attempt<R>, reply: Ended<Reply<R>>): void {
+  if (call.isOpen) onReply(reply);
+}
+
+export class AttemptSender<R> {
+  readonly #parts: AttemptParts<R>;
+  readonly #taker: AttemptTaker<R>;
+  readonly #outbox: Attempt<R>[] = [];
+  #leader: Leader | null = null;
+
+  constructor(parts: AttemptParts<R>, taker: AttemptTaker<R>) {
+    this.#parts = parts;
+    this.#taker = taker;
+  }
+
+  /** `route` is the present one. If it names nobody to ask, this server proposes or refuses. */
+  send(attempt: Attempt<R>, route: Route): void {
+    if (this.#outbox.length === 0 && this.#leaderOf(route) === null) this.#takeHere(attempt);
+    else if (this.#outbox.push(attempt) === 1) setImmediate(() => this.#flush());
+  }
+
+  #leaderOf(route: Route): Leader | null {
+    const id = this.#parts.calls.leaderToAsk(route);
+    if (id === null) return null;
+    if (this.#leader?.id !== id || this.#leader.term !== route.term)
+      this.#leader = { id, term: route.term, refusesBatches: false, openBatches: 0 };
+    return this.#leader;
+  }
+
+  #takeHere(attempt: Attempt<R>): void {
+    this.#taker.takeOwn(attempt.header, attempt.call.command, (it) => tell(attempt, it));
+  }
+
+  #flush(): void {
+    const leader = this.#leaderOf(this.#parts.route());
+    // Those batches will come back, and their attempts must not be overtaken.
+    if (leader?.refusesBatches && leader.openBatches > 0) return;
+    const attempts = this.#outbox.splice(0).filter(({ call }) => call.isOpen);
+    if (leader === null) for (const it of attempts) this.#takeHere(it);
+    else if (leader.refusesBatches) for (const it of attempts) this.#sendSingly(leader, it);
+    else
+      for (const it of batchesOf(attempts, this.#parts.maxMessageBytes()))
+        this.#sendBatch(leader, it);
+  }
+
+  #sendBatch(leader: Leader, batch: readonly Attempt<R>[]): void {
+    const headers = batch.map(({ header }) => header);
+    const commands = batch.map(({ call }) => call.command);
+    const request = this.#parts.calls.ask(leader.id, CALLS.batch, { headers, commands });
+    leader.openBatches++;
+    this.#fork(batch, request).addObserver((answer) => {
+      const error = errorOf(answer);
+      if (Exit.isSuccess(answer)) this.#distribute(leader, batch, answer.value);
+      else if (error?._tag === "Refused" && error.reason === "malformed") {
+        leader.refusesBatches = true;
+        for (const it of batch) this.#sendSingly(leader, it);
+      } else for (const it of batch) tell(it, Exit.failCause(answer.cause));
+      if (--leader.openBatches === 0 && leader.refusesBatches) this.#flush();
+    });
+  }
+
+  #distribute({ id }: Leader, batch: readonly Attempt<R>[], answer: unknown): void {
+    // With a reply too few or too many, nobody knows whose the others are.
+    const replies: unknown[] =
+      Array.isArray(answer) && answer.length === batch.length ? answer : [];
+    batch.forEach((attempt, at) => {
+      const reply = replies[at];
+      if (isKept(reply)) this.#await(attempt, this.#fetch(id, reply.kept));
+      else settle(replyOf<R>(reply, id), (it) => tell(attempt, it));
+    });
+  }
+
+  /** The leader has taken the attempt, so no failure of this request is a refusal. */
+  #fetch(leaderId: ServerId, ticket: string): Effect.Effect<Reply<R>, RequestError> {
+    return Effect.matchEffect(this.#parts.calls.ask(leaderId, CALLS.kept, ticket), {
+      onSuccess: (reply) => replyOf<R>(reply, leaderId),
+      onFailure: (error) => {
+        const message = `a large answer of ${nameOf(leaderId)} did not arrive: ${error.message}`;
+        return Effect.fail(new OutcomeUnknown({ message }));
+      },
+    });
+  }
+
+  #sendSingly({ id }: Leader, attempt: Attempt<R>): void {
+    const { calls, route } = this.#parts;
+    const { header, call } = attempt;
+    const { command } = call;
+    const request =
+      header === null
+        ? Effect.map(calls.askToPropose<R>(id, command), (response) => ({ response }))
+        : calls.ask<Reply<R>>(id, CALLS.single, { from: route().id, header, command });
+    this.#await(attempt, request);
+  }
+
+  #await(attempt: Attempt<R>, request: Effect.Effect<Reply<R>, RequestError>): void {
+    if (attempt.call.isOpen) this.#fork([attempt], request).addObserver((it) => tell(attempt, it));
+  }
+
+  /** Runs `request` as long as a caller waits for one of its `attempts`. */
+  #fork<A, E>(attempts: readonly Attempt<R>[], request: Effect.Effect<A, E>): Fiber.Fiber<A, E> {
+    const fiber = this.#parts.run(request);
+    let waiting = attempts.length;
+    const onCancel = (): void => {
+      if (--waiting === 0) fiber.interruptUnsafe();
+    };
+    for (const { call } of attempts) call.onCancel = onCancel;
+    return fiber;
+  }
+}

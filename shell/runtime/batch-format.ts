@@ -1,0 +1,105 @@
+/**
+ * A batch of attempts between two servers. The request has two lists, `headers` and `commands`, and
+ * the answer is the list of their replies, in the same order.
+ */
+import { serialize } from "node:v8";
+import * as Cause from "effect/Cause";
+import * as Effect from "effect/Effect";
+import * as Exit from "effect/Exit";
+import type { ServerId } from "../../kernel/index.ts";
+import { parsedJson } from "../interfaces/error-message.ts";
+import { OutcomeUnknown, type RequestError } from "../interfaces/server.ts";
+import {
+  cloneIn,
+  type EncodedAnswer,
+  failureAnswer,
+  outcomeOf,
+  unsendable,
+} from "./answer-format.ts";
+import { type Call, type Ended, errorOf } from "./call.ts";
+import { isExactAsJson } from "./plain-response.ts";
+
+/** Names among the `LeaderCalls`. Servers up to 0.5.0 know only `single`. */
+export const CALLS = { batch: "attempts", kept: "kept-reply", single: "session" } as const;
+
+/**
+ * Only a session gets the two words. `applied`: the command has run, and the caller must take the
+ * outcome from its own machine.
+ */
+export type Reply<R> = { readonly response: R } | "applied" | "expired";
+
+/** The ticket for a reply that needs a request of its own. */
+type Kept = { readonly kept: string };
+
+/** A text is a response as JSON, which is far cheaper than the bytes of a cloned reply. */
+export type Encoded = string | Uint8Array | EncodedAnswer | Kept;
+
+const MAX_ATTEMPTS = 256;
+const MAX_REQUEST_BYTES = 1 << 20;
+const MAX_ANSWER_BYTES = 1 << 23;
+/** Enough for a header in the request, and for a ticket in the answer. */
+const ATTEMPT_BYTES = 128;
+/** JSON writes a control character as `\u0000`. */
+const BYTES_PER_CHAR = 6;
+
+/** Divides `attempts` into requests that the transport can carry. A large command goes alone. */
+export function batchesOf<A extends { readonly call: Pick<Call<unknown>, "command"> }>(
+  attempts: readonly A[],
+  maxMessageBytes: number,
+): readonly (readonly A[])[] {
+  const batches: A[][] = [];
+  let batch: A[] = [];
+  let room = 0;
+  for (const attempt of attempts) {
+    const bytes = ATTEMPT_BYTES + BYTES_PER_CHAR * attempt.call.command.length;
+    if (bytes > room || batch.length === MAX_ATTEMPTS) {
+      batch = [];
+      batches.push(batch);
+      room = Math.min(MAX_REQUEST_BYTES, maxMessageBytes / 2);
+    }
+    batch.push(attempt);
+    room -= bytes;
+  }
+  return batches;
+}
+
+/** The bytes that the replies to a batch may have together. The other half is for tickets. */
+export function roomOfAnswer(maxMessageBytes: number): number {
+  return Math.min(MAX_ANSWER_BYTES, maxMessageBytes / 2);
+}
+
+/** An upper bound. An answer is a structured clone in base64, and a character may take two bytes. */
+export function bytesOf(reply: Encoded): number {
+  if (ArrayBuffer.isView(reply)) return (reply.length * 4) / 3;
+  return 3 * (typeof reply === "string" ? reply : JSON.stringify(reply)).length;
+}
+
+export function encodeReply(exit: Ended<Reply<unknown>>): Encoded {
+  if (Exit.isFailure(exit))
+    return failureAnswer(
+      errorOf(exit) ?? new OutcomeUnknown({ message: Cause.pretty(exit.cause) }),
+    );
+  const reply = exit.value;
+  try {
+    const isJson = typeof reply === "object" && isExactAsJson(reply.response);
+    return isJson ? JSON.stringify(reply.response) : serialize(reply);
+  } catch (error) {
+    return unsendable(error);
+  }
+}
+
+export function isKept(encoded: unknown): encoded is Kept {
+  return typeof encoded === "object" && typeof Object(encoded).kept === "string";
+}
+
+/** Anything that `encodeReply` cannot have made leaves the outcome unknown. */
+export function replyOf<R>(
+  encoded: unknown,
+  from: ServerId,
+): Effect.Effect<Reply<R>, RequestError> {
+  // A copy, because bytes in a response would keep the whole answer in memory.
+  if (ArrayBuffer.isView(encoded)) return cloneIn(Buffer.from(encoded as Uint8Array), from);
+  const response = typeof encoded === "string" ? parsedJson(encoded) : undefined;
+  if (response !== undefined) return Effect.succeed({ response: response as R });
+  return outcomeOf({ failure: Object(encoded).failure }, from);
+}

@@ -1,0 +1,31 @@
+import * as Effect from "effect/Effect";
+import { type InnerServer, submitOf } from "../../../shell/interfaces/internals.ts";
+import { AttemptSender } from "../../../shell/runtime/attempt-sender.ts";
+import { type AttemptParts, AttemptTaker } from "../../../shell/runtime/attempt-taker.ts";
+import { CallQueue } from "../../../shell/runtime/call-queue.ts";
+import { forwardingProposals } from "../../../shell/runtime/forwarded-proposals.ts";
+import { LeaderCalls } from "../../../shell/runtime/forwarding.ts";
+import type { PeerRequests } from "../../../shell/transport/requests.ts";
+
+/** Gives a stub of a server the option `forwardProposals`. */
+export function forwarding<S, R>(
+  server: InnerServer<S, R>,
+  peers: PeerRequests["Service"],
+  { handoverMs = 0, maxMessageBytes = Infinity } = {},
+): InnerServer<S, R> {
+  const parts: AttemptParts<R> = {
+    route: () => Effect.runSync(server.inner.route),
+    enqueue: ({ command, answer }) => submitOf(server.propose)(command, answer),
+    calls: new LeaderCalls(server.inner.route, peers),
+    run: Effect.runFork,
+    fork: Effect.runFork,
+    forwardProposals: true,
+    maxMessageBytes: () => maxMessageBytes,
+  };
+  const queue = new CallQueue({ queued: 0, isFull: false }, parts.route, 500);
+  const sender = new AttemptSender(parts, new AttemptTaker(parts));
+  return forwardingProposals(server, { ...parts, queue, sender, fits: () => true }, handoverMs);
+}
+
+/** The commands in the request of a batch. */
+export const commandsIn = (request: unknown): string[] => Object(request).argument.commands;
