@@ -9,6 +9,8 @@ import { HostServer } from "./server.ts";
 const ATTEMPTS = { role: 3, join: 8, hung: 30 };
 /** Milliseconds between commands. In a round trip of 80 ms they just fill the leader's window. */
 const LOAD = { every: 4, commands: 250 };
+/** Only under load does an `apply` follow a send in one flush, where an exception can drop it. */
+const BURST = { every: 3, commands: 10 };
 const HITS_NO_SERVER = /^message|^non-ascii|^slow-snapshot|^new-server/;
 
 export interface Cluster {
@@ -82,6 +84,7 @@ export class Nemesis {
       for (const it of servers) it.operate("the transfer", (host) => host.transferLeadership?.(id));
     }
     if (kind === "distant-follower") this.#repeat(LOAD.commands, LOAD.every, () => propose());
+    if (kind === "send-error") this.#repeat(BURST.commands, BURST.every, () => propose());
     if (kind === "hung-leader") this.#demandCommand(id, lasts);
   }
 

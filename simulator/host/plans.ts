@@ -1,7 +1,13 @@
 /** The runs of a simulation: the drawn ones, and those that each test one duty. */
 import type { Counts } from "../fault-injector.ts";
 import { drawPlan, type Plan, type PlanSettings } from "../plan.ts";
-import { COMMON_FAULTS, type HostPlan, type PlannedKind, withHostFaults } from "./faults.ts";
+import {
+  COMMON_FAULTS,
+  type HostFault,
+  type HostPlan,
+  type PlannedKind,
+  withHostFaults,
+} from "./faults.ts";
 
 /** Keeps the runs of one seed apart from those of the next. */
 const SEED_STRIDE = 0x9e3779b1;
@@ -34,8 +40,11 @@ export function* plansOf(settings: HostPlanSettings, counts: Counts): Iterable<H
   }
   // The other runs need a majority without the server that they hit.
   if (servers < 3) return;
+  if (faults.includes("send-error")) {
+    for (let at = 0; at < 3; at++) yield sendErrorBehindWrite(settings, at);
+  }
   if (faults.includes("hung-write")) yield loneFault(settings, "hung-leader", LONE_FAULT.hangs);
-  if ("logs compacted" in counts && faults.includes("distant-follower")) {
+  if (faults.includes("distant-follower")) {
     yield loneFault(settings, "distant-follower");
   }
 }
@@ -47,6 +56,15 @@ export function loneFault(
 ): HostPlan {
   const faults = [{ kind, at: LONE_FAULT.at, lasts, pick: 0 }];
   return { seed: seed | 0, servers, leases: false, orders: [], faults };
+}
+
+/** Sends and entries to apply queue up behind a slow write, so one exception can drop them all. */
+function sendErrorBehindWrite(settings: HostPlanSettings, server: number): HostPlan {
+  const plan = loneFault(settings, "send-error");
+  // An odd number chooses a server by its position.
+  const errors = plan.faults.map((it) => ({ ...it, pick: 2 * server + 1 }));
+  const slow = errors.map((it): HostFault => ({ ...it, kind: "slow-disk" }));
+  return { ...plan, faults: [...slow, ...errors] };
 }
 
 /** The leader is cut off with commands that the others commit. It must not refuse them. */

@@ -27,7 +27,7 @@ export interface SimulateHostOptions extends Omit<ClusterOptions, "clients"> {
   readonly runs?: number;
   /** Whether to shrink a failing run: true. */
   readonly shrink?: boolean;
-  /** Injects all of `hostFaultKinds`, unless `faults` names some, and checks Requests End: false. */
+  /** Injects all `hostFaultKinds`, unless `faults` names some, and checks Requests End: false. */
   readonly strict?: boolean;
   /** Names of `hostFaultKinds`. Without `strict`, the default is those up to `member-change`. */
   readonly faults?: NonNullable<ClusterOptions["faults"]>;
