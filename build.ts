@@ -28,6 +28,7 @@ import {
   HOST_CORE,
   hashesOf,
   KERNEL,
+  PORTABLE,
   ROOT,
 } from "./cli/common/package-files.ts";
 import { bundleGuest } from "./simulator/world/guest-bundle.ts";
@@ -185,7 +186,7 @@ function removeUnusedDeclarations(): void {
   for (const file of globSync("dist/**/*.d.ts")) if (!used.has(file)) rmSync(file);
 }
 
-/** The very files of the kernel that `verify` hashes, for whoever needs no server or checker. */
+/** The very files of the kernel that `verify` hashes, for whoever needs no full server or checker. */
 function packKernel(): void {
   const { version, license, type, sideEffects } = JSON.parse(readFileSync("package.json", "utf8"));
   const entry = (folder: string): object => ({
@@ -199,10 +200,11 @@ function packKernel(): void {
       ".": entry("kernel"),
       "./host": entry("host"),
       "./state-machine": entry("state-machine"),
+      "./portable": entry("portable"),
       "./package.json": "./package.json",
     },
   };
-  const types = "dist/{kernel,host,state-machine}/*.d.ts";
+  const types = "dist/{kernel,host,state-machine,portable}/*.d.ts";
   const tarball = `quorate-kernel-${version}.tgz`;
   const cwd = mkdtempSync(join(tmpdir(), "quorate-kernel-"));
   try {
@@ -211,6 +213,9 @@ function packKernel(): void {
       BUILT_KERNEL,
       HOST_CORE,
       BUILT_HOST_CORE,
+      PORTABLE,
+      "portable/README.md",
+      "dist/portable/*.js",
       types,
       "LICENSE",
     ])) {
@@ -229,7 +234,7 @@ function packKernel(): void {
 const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
 removeUnusedDeclarations();
-indentByTabs("dist/{linearizability,model-checker,service,shell,spec,tla-checker}/**/*.js", 4);
+indentByTabs("dist/{linearizability,model-checker,portable,service,shell,spec,tla-checker}/**/*.js", 4);
 indentByTabs("dist/**/*.d.ts", 4);
 packKernel();
 const parsers = copyTreeSitter();

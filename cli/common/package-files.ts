@@ -26,8 +26,13 @@ export const CHECKERS = [
 /** `quorate/host`. An installed package has these sources too. */
 export const HOST_CORE = "host/**/*.ts";
 export const BUILT_HOST_CORE = "dist/host/*.js";
+export const PORTABLE = "portable/*.ts";
 /** The other sources that the command or an importer can load. */
-export const HOSTS = [HOST_CORE, "{compat,shell,simulator,service,linearizability}/**/*.ts"];
+export const HOSTS = [
+  HOST_CORE,
+  PORTABLE,
+  "{compat,shell,simulator,service,linearizability}/**/*.ts",
+];
 /** What is read as it is. `package.json` says which files an import loads. */
 export const DATA = ["tla/*", "package.json"];
 /** The kernel that importers load. The command holds a copy of its own. */

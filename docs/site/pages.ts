@@ -170,6 +170,7 @@ const MODULES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "Write a host": {
     "quorate/kernel": "Raft as a pure function",
     "quorate/host": "the order of effects, timers and answers",
+    "quorate/portable": "a small server for any JavaScript runtime",
   },
 };
 

@@ -1,66 +1,50 @@
-/** One server. Peers and clients send lines of JSON. It trusts them, so it stays on loopback. */
-import { once } from "node:events";
-import { connect, createServer, type Socket } from "node:net";
-import { type Message, recover, step, validateMessage } from "quorate-kernel";
-import { diskIn } from "./disk.ts";
-import { Host, type Io } from "./host.ts";
+/** One server of a replicated list. Peers send it their texts, and clients lines of JSON. */
+import { parseArgs } from "node:util";
+import { NotLeader, Refused, type Server, Stopped, startServer } from "quorate-kernel/portable";
+import { storeIn } from "./store.ts";
+import { listen, send } from "./tcp.ts";
 
-const ADDRESS = "127.0.0.1";
-const MAX_UNSENT_BYTES = 1 << 24;
-const SNAPSHOT_EVERY = 100;
-
-// The name of a server is its port.
-const [directory = "", id = "", ...peers] = process.argv.slice(2);
-if (id === "") throw new Error("usage: server.ts DIRECTORY PORT PEER_PORT...");
-const sockets = new Map<string, Socket>();
-
-/** Raft repeats what is lost, so a broken or slow connection just drops messages. */
-function send(message: Message, snapshot?: string): void {
-  let socket = sockets.get(message.to);
-  if (socket === undefined || socket.destroyed) {
-    socket = connect(Number(message.to), ADDRESS).on("error", () => {});
-    sockets.set(message.to, socket.setNoDelay());
-  }
-  if (socket.writableLength > MAX_UNSENT_BYTES) return;
-  socket.write(`${JSON.stringify({ message, snapshot })}\n`);
-}
-
-function serve(socket: Socket, line: string): void {
-  let request: { message: Message; snapshot?: string; propose?: string; read?: true };
-  try {
-    request = JSON.parse(line) ?? {};
-  } catch {
-    return void socket.destroy();
-  }
-  const reply = (answer: object): void => void socket.write(`${JSON.stringify(answer)}\n`);
-  if (request.propose !== undefined) host.proposeWithOutcome(request.propose, reply);
-  else if (request.read) host.read(reply, () => reply({ kind: "refused" }));
-  else if (validateMessage(request.message) !== null) socket.destroy();
-  else host.receive(request.message, request.snapshot);
-}
-
-const listener = createServer({ noDelay: true }, (socket) => {
-  let rest = "";
-  socket.on("error", () => {});
-  socket.setEncoding("utf8").on("data", (text) => {
-    const lines = (rest + text).split("\n");
-    rest = lines.pop() ?? "";
-    for (const line of lines) if (!socket.destroyed) serve(socket, line);
-  });
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { create: { type: "string" }, join: { type: "boolean" } },
 });
-// The port is a lock: a second process of this server ends before it touches the disk.
-await once(listener.listen(Number(id), ADDRESS), "listening");
+const [directory = "", id = ""] = positionals;
+if (positionals.length !== 2)
+  throw new Error("usage: server.ts DIRECTORY PORT [--create PORT,PORT,PORT | --join]");
 
-const io: Io = {
+type List = Server<string[], number>;
+
+async function answer(server: List, line: string): Promise<object> {
+  try {
+    const { propose, read, members } = JSON.parse(line);
+    if (read) return await server.read();
+    const value = await (members ? server.changeMembers(members) : server.propose(propose));
+    return { kind: "ok", value };
+  } catch (error) {
+    const isRefused = [NotLeader, Refused, Stopped, SyntaxError].some((it) => error instanceof it);
+    return { kind: isRefused ? "refused" : "unknown", why: String(error) };
+  }
+}
+
+let server: List | undefined;
+// The port is the store's lock: a second process of this server ends before it touches the file.
+await listen(id, async (line, socket) => {
+  if (server === undefined) socket.destroy();
+  else if (line.startsWith("{")) socket.write(`${JSON.stringify(await answer(server, line))}\n`);
+  else server.receive(line);
+});
+server = await startServer({
   id,
-  bootstrap: { voters: [id, ...peers].sort(), outgoingVoters: [], learners: [] },
-  run: crypto.randomUUID(),
-  recover,
-  step,
-  disk: diskIn(directory),
+  cluster: "list",
+  create: values.join ? [] : values.create?.split(","),
+  machine: {
+    initial: [],
+    apply: (list: string[], command) => ({ state: list, response: list.push(command) - 1 }),
+    snapshot: JSON.stringify,
+    restore: JSON.parse,
+  },
+  store: storeIn(directory),
   send,
-  after: (milliseconds, callback) => setTimeout(callback, Math.max(0, milliseconds)),
-  now: () => performance.now(),
-  random: Math.random,
-};
-const host = new Host(io, SNAPSHOT_EVERY);
+  snapshots: { every: 100 }, // so that you soon see one
+});
+throw await server.failed;

@@ -65,7 +65,13 @@ it("TypeScript 5.0 compiles the kernel and the state machine", () => {
   expect(
     errorsOf(
       "ts50",
-      [...own, "quorate-kernel", "quorate-kernel/host", "quorate-kernel/state-machine"],
+      [
+        ...own,
+        "quorate-kernel",
+        "quorate-kernel/host",
+        "quorate-kernel/portable",
+        "quorate-kernel/state-machine",
+      ],
       [],
     ),
   ).toBe("");

@@ -11,6 +11,7 @@ const SOURCES = [
   "kernel/a.ts",
   "host/a.ts",
   "state-machine/a.ts",
+  "portable/a.ts",
   "spec/a.ts",
   "cli/a.ts",
   "shell/a.ts",

@@ -1,0 +1,48 @@
+/** How a request can fail. The names are those of `quorate/shell`. */
+import type { RejectReason } from "../kernel/index.ts";
+
+/** Nothing happened: this server is not the leader. `leaderId` is, as far as it knows. */
+export class NotLeader extends Error {
+  override readonly name = "NotLeader";
+  readonly leaderId: string | null;
+
+  constructor(leaderId: string | null) {
+    super(leaderId === null ? "no leader is known here" : `not the leader: ask ${leaderId}`);
+    this.leaderId = leaderId;
+  }
+}
+
+/** Nothing happened, for this reason. */
+export class Refused extends Error {
+  override readonly name = "Refused";
+  readonly reason: RejectReason;
+
+  constructor(reason: RejectReason, detail?: string) {
+    super(`the request is refused as ${reason}${detail ? `: ${detail}` : ""}`);
+    this.reason = reason;
+  }
+}
+
+/** Nothing happened: the server has stopped, for the reason that the message gives. */
+export class Stopped extends Error {
+  override readonly name = "Stopped";
+}
+
+/** The request may have taken effect, may do so later, or never will. */
+export class OutcomeUnknown extends Error {
+  override readonly name = "OutcomeUnknown";
+}
+
+/** Runs `work`. If it throws, the error begins with `what`. */
+export function explained<A>(what: () => string, work: () => A): A {
+  try {
+    return work();
+  } catch (cause) {
+    throw new Error(`${what()}: ${messageOf(cause)}`, { cause });
+  }
+}
+
+export function messageOf(error: unknown): string {
+  if (typeof error !== "object" || error === null) return String(error);
+  return "message" in error ? String(error.message) : "an object was thrown";
+}

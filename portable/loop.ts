@@ -1,0 +1,256 @@
+/** Gives each input to `host/`, and does what that asks for. Any exception here stops the server. */
+import * as core from "../host/index.ts";
+import * as kernel from "../kernel/index.ts";
+import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
+import { Network } from "./network.ts";
+import type { Replica } from "./replica.ts";
+import { Requests, type Ticket } from "./requests.ts";
+import type { Settings } from "./settings.ts";
+import type { StoredLog } from "./stored-log.ts";
+
+export type Input = core.HostInput<Ticket, unknown>;
+
+interface Parts<S, R> {
+  readonly replica: Replica<S, R>;
+  readonly log: StoredLog;
+  send(to: string, text: string): unknown;
+  onStopped(reason: Stopped): void;
+}
+
+/** A write hangs if it takes so many election timeouts. */
+const HANGING = 5;
+/** The log waits for a follower that catches up until it is so many times the size of a snapshot. */
+const MAX_GROWTH = 16;
+/** The kernel ignores a message for these reasons only if some store has lost a write. */
+const LOSSES: readonly kernel.IgnoreReason[] = ["impossible-commit", "conflicts-with-committed"];
+
+export class Loop<S, R> {
+  host: core.HostState<Ticket>;
+  stopped: Stopped | undefined;
+  readonly network: Network;
+  readonly #settings: Settings;
+  readonly #parts: Parts<S, R>;
+  readonly #requests: Requests;
+  readonly #inbox: (() => void)[] = [];
+  readonly #proposals: core.Proposal<Ticket>[] = [];
+  /** The texts of snapshots, by their last index. */
+  readonly #images = new Map<number, string>();
+  /** The last index of a snapshot that has not yet replaced the log. */
+  #taken: number | null = null;
+  #timer: { readonly at: number; cancel(): void } | null = null;
+  #write: { readonly hangsAt: number; readonly ended: Promise<unknown> } | null = null;
+  #stopping: Promise<void> | undefined;
+
+  constructor(
+    settings: Settings,
+    parts: Parts<S, R>,
+    durable: kernel.Durable,
+    image: string | null,
+  ) {
+    this.#settings = settings;
+    this.#parts = parts;
+    this.#requests = new Requests(settings);
+    this.network = new Network(settings, async (to, text) => this.trouble ?? parts.send(to, text));
+    if (image !== null) this.#images.set(durable.snapshot.lastIndex, image);
+    this.host = core.startHost(settings.host, durable, this.#clock());
+    this.#setTimer();
+  }
+
+  /** With trouble, a server neither sends nor receives. So the others elect a leader that works. */
+  get trouble(): string | undefined {
+    const hangs = this.#write !== null && this.#settings.runtime.now() > this.#write.hangsAt;
+    return this.stopped?.message ?? (hangs ? "a write of the store hangs" : undefined);
+  }
+
+  receive(text: string): void {
+    const letter = this.trouble ? null : this.network.receive(text);
+    if (letter === null) return;
+    const { message, image } = letter;
+    this.#soon(() => {
+      if (message.kind === "install-snapshot-request") {
+        if (typeof image !== "string") return;
+        this.#images.set(message.snapshot.lastIndex, image);
+      }
+      this.#tell({ kind: "message", message });
+    });
+  }
+
+  request<V>(inputOf: (ticket: Ticket) => Input, query?: () => V): Promise<V> {
+    if (this.stopped) throw this.stopped;
+    if (this.trouble) throw new Refused("not-ready", this.trouble);
+    const submit = (input: Input): void => {
+      if (input.kind === "propose") this.#proposals.push(...input.proposals);
+      else this.#step(input);
+    };
+    const soon = (ticket: Ticket): void => this.#soon(() => submit(inputOf(ticket)));
+    return this.#requests.open(soon, query) as Promise<V>;
+  }
+
+  /** All work passes here. So no port can enter the loop again, and inputs share a write. */
+  #soon(work: () => void): void {
+    if (this.stopped || this.#inbox.push(work) > 1) return;
+    Promise.resolve()
+      .then(() => this.#turn())
+      .catch((error) => this.#fail(error));
+  }
+
+  #turn(): void {
+    const { replica } = this.#parts;
+    for (const work of this.#inbox.splice(0)) work();
+    const proposals = this.#proposals.splice(0);
+    if (proposals.length > 0) this.#step({ kind: "propose", proposals });
+    this.#compact();
+    while (core.needsFlush(this.host)) this.#step({ kind: "flush" });
+    this.#step({ kind: "serve-reads", appliedIndex: replica.index });
+    // A snapshot that is ahead of the state machine may still wait to be installed.
+    const oldest = Math.min(kernel.baseIndex(this.host.kernel.log), replica.index);
+    for (const index of this.#images.keys()) if (index < oldest) this.#images.delete(index);
+    this.#setTimer();
+  }
+
+  /** The only call of `stepHost`. */
+  #step(input: Input): void {
+    this.#assertRunning();
+    const { host, answers, actions } = core.stepHost(
+      this.#settings.host,
+      this.host,
+      input,
+      this.#clock(),
+    );
+    this.host = host;
+    for (const answer of answers) this.#requests.settle(answer, host.kernel.leaderId);
+    for (const action of actions) this.#perform(action);
+  }
+
+  #tell(event: kernel.Event): void {
+    this.#step({ kind: "event", event });
+  }
+
+  /** The program may call `stop` in the middle of a turn, for example from a listener. */
+  #assertRunning(): void {
+    if (this.stopped) throw this.stopped;
+  }
+
+  #perform(action: core.Action): void {
+    const { replica } = this.#parts;
+    this.#assertRunning();
+    if (action.kind === "persist") this.#persist(action);
+    if (action.kind === "send") this.network.send(action.message);
+    if (action.kind === "send-snapshot") this.#sendSnapshot(action.message);
+    if (action.kind === "apply") {
+      const isAwaited = this.#requests.waiting.size > 0;
+      const entries = action.entries.map((entry) => replica.apply(entry, isAwaited));
+      this.#step({ kind: "applied", entries });
+    }
+    if (action.kind === "install-snapshot") {
+      replica.install(action.snapshot.lastIndex, this.#imageOf(action.snapshot));
+      this.#step({ kind: "installed", ...action.snapshot });
+    }
+    if (action.kind === "ignored" && LOSSES.includes(action.reason))
+      throw new Error("its log contradicts the leader's: a store was emptied, or is an old copy");
+  }
+
+  #persist(write: kernel.PersistEffect): void {
+    const { runtime, electionTimeout } = this.#settings;
+    const image = write.snapshot && this.#imageOf(write.snapshot);
+    const written = (): void => {
+      this.#write = null;
+      this.#step({ kind: "written" });
+    };
+    const ended = this.#parts.log.persist(write, image).then(
+      () => this.#soon(written),
+      (error) => this.#fail(error, "a write failed: "),
+    );
+    this.#write = { hangsAt: runtime.now() + HANGING * electionTimeout, ended };
+  }
+
+  #sendSnapshot(message: kernel.InstallSnapshotRequest): void {
+    const { runtime, electionTimeout } = this.#settings;
+    const image = this.#imageOf(message.snapshot);
+    this.network.sendSnapshot(message, image).catch((error) => this.#fail(error));
+    // The kernel then asks the peer. If it wants to send too soon again, `network` drops that.
+    const report = (): void => this.#tell({ kind: "snapshot-sent", ...kernel.transferOf(message) });
+    runtime.after(electionTimeout, () => this.#soon(report));
+  }
+
+  #imageOf({ lastIndex }: kernel.Snapshot): string {
+    const image = this.#images.get(lastIndex);
+    if (image === undefined) throw new Error(`the snapshot of entry ${lastIndex} is missing`);
+    return image;
+  }
+
+  /** The log outlives a snapshot until the followers have got that far, or they would need it. */
+  #compact(): void {
+    const { replica } = this.#parts;
+    if (this.#taken === null) {
+      if (!replica.needsSnapshot) return;
+      this.#taken = replica.index;
+      this.#images.set(replica.index, replica.snapshot());
+    }
+    const lastIndex = this.#taken;
+    const isAwaited = ({ id, matchIndex, silentFor }: kernel.Peer): boolean => {
+      const isAlive = silentFor < 2 || this.network.isTransferring(id);
+      return (
+        matchIndex < lastIndex && (isAlive ? replica.growth < MAX_GROWTH : !replica.needsSnapshot)
+      );
+    };
+    if (this.#peers().some(isAwaited)) return;
+    this.#taken = null;
+    this.#tell({ kind: "snapshot-taken", lastIndex });
+  }
+
+  #peers(): readonly kernel.Peer[] {
+    const { role } = this.host.kernel;
+    return role.kind === "leader" ? role.peers : [];
+  }
+
+  /** Only leases would need the wall clock. */
+  #clock(): core.Clock {
+    const { runtime, electionTimeout } = this.#settings;
+    return { now: runtime.now(), wall: 0, jitterMs: runtime.random() * electionTimeout };
+  }
+
+  #setTimer(): void {
+    const { runtime, host } = this.#settings;
+    const at = core.nextTick(host, this.host, runtime.now());
+    if (this.#timer !== null && this.#timer.at <= at) return;
+    this.#timer?.cancel();
+    const delay = Math.max(0, Math.ceil(at - runtime.now()));
+    this.#timer = { at, cancel: runtime.after(delay, () => this.#soon(() => this.#tick())) };
+  }
+
+  #tick(): void {
+    this.#timer = null;
+    this.#step({ kind: "tick", mayCampaign: !this.trouble });
+    const now = this.#settings.runtime.now();
+    const count = this.#requests.giveUp(now, "it timed out", () => new Refused("timed-out"));
+    this.#step({ kind: "abandon-reads", count });
+    this.network.tidy(this.#peers());
+  }
+
+  #fail(cause: unknown, what = ""): void {
+    const message = `${this.#settings.id} has stopped: ${what}${messageOf(cause)}`;
+    this.stop(new Stopped(message, { cause })).catch(() => {});
+  }
+
+  stop(reason: Stopped): Promise<void> {
+    this.stopped ??= reason;
+    this.#stopping ??= this.#end(reason).finally(() => this.#parts.onStopped(reason));
+    return this.#stopping;
+  }
+
+  async #end(reason: Stopped): Promise<void> {
+    const { runtime, timeout } = this.#settings;
+    this.#parts.replica.listeners.clear();
+    this.#requests.giveUp(Number.POSITIVE_INFINITY, reason.message, () => reason);
+    // The turn in progress ends first. It may be about to note a timer or a write.
+    await null;
+    this.#timer?.cancel();
+    await new Promise((resolve, reject) => {
+      const giveUp = (): void =>
+        reject(new OutcomeUnknown("a write hangs, so the store is in use"));
+      const cancel = runtime.after(timeout, giveUp);
+      Promise.resolve(this.#write?.ended).then(cancel).then(resolve);
+    });
+  }
+}

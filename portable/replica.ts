@@ -1,0 +1,192 @@
+/** The program's state machine on this server: its state, its snapshots and its listeners. */
+import type { AppliedEntry } from "../host/index.ts";
+import type { Entry } from "../kernel/index.ts";
+import type { StateMachine } from "../state-machine/state-machine.ts";
+import { isObject, isOfPlainData, type Part } from "../state-machine/state-parts.ts";
+import { differencesOf, placeOf } from "../state-machine/type-loss.ts";
+import { versionOf } from "../state-machine/version.ts";
+import { innerMachines } from "../state-machine/wrapped-initial.ts";
+import { explained } from "./errors.ts";
+import type { Settings } from "./settings.ts";
+import type { AppliedEvent } from "./types.ts";
+
+/** About how many characters an entry takes besides its command. */
+const ENTRY_CHARS = 100;
+const MIN_LOG_CHARS = 1 << 20;
+/** How many kinds of Maps and Sets that come back empty are told from caches. */
+const MAX_EMPTIED = 8;
+
+export class Replica<S, R> {
+  state: S;
+  index = 0;
+  /** Two paths to one object, of which the last snapshot made two. */
+  split: string | undefined;
+  readonly listeners = new Set<(event: AppliedEvent<R>) => void>();
+  readonly #settings: Settings;
+  readonly #machine: StateMachine<S, R>;
+  /** The machine inside `withSessions`, if there is one. */
+  readonly #inner: StateMachine<unknown, unknown> | undefined;
+  #lastSnapshot = { index: 0, chars: 0 };
+  #charsSince = 0;
+
+  constructor(settings: Settings, machine: StateMachine<S, R>) {
+    assertSupported(machine);
+    this.#settings = settings;
+    this.#machine = machine;
+    this.#inner = innerMachines.get(machine.initial as object);
+    this.state = machine.initial;
+    // Other servers may have the same `initial`, so this one works on a copy.
+    this.install(0, this.snapshot());
+  }
+
+  /** Without `isAwaited`, nobody at this server waits for the response. */
+  apply({ index, term, payload }: Entry, isAwaited: boolean): AppliedEntry<R | undefined> {
+    let response: R | undefined;
+    if (payload.kind === "command") {
+      const { command } = payload;
+      const place = (): string => `\`apply\` failed at entry ${index}`;
+      const own = explained(place, () => this.#run(command, index));
+      if (isAwaited) response = this.copy(own);
+      for (const listener of [...this.listeners])
+        listener({ kind: "applied", index, command, result: this.copy(own) });
+    }
+    this.index = index;
+    this.#charsSince += ENTRY_CHARS;
+    return { index, term, response };
+  }
+
+  #run(command: string, index: number): R {
+    const result = this.#machine.apply(this.state, command, index, 0);
+    if (result?.state === undefined || this.#ownPart(result.state) === undefined)
+      throw new TypeError("it must return { state, response } at once");
+    this.state = result.state;
+    this.index = index;
+    this.#charsSince += command.length;
+    return result.response;
+  }
+
+  install(index: number, image: string): void {
+    this.state = this.#restore(image);
+    this.index = index;
+    this.#noteSnapshot(image);
+    for (const listener of [...this.listeners]) listener({ kind: "gap", index });
+  }
+
+  /** Throws if the text would lose data, because the log is about to be dropped for it. */
+  snapshot(): string {
+    const place = (): string => `there is no snapshot of entry ${this.index}`;
+    return explained(place, () => {
+      const image = this.#machine.snapshot(this.state);
+      if (typeof image !== "string") throw new TypeError("`snapshot` must return a text");
+      if (this.#settings.checkSnapshots) this.#check(image);
+      this.#noteSnapshot(image);
+      return image;
+    });
+  }
+
+  #check(image: string): void {
+    const own = this.#ownPart(this.state);
+    const restored = this.#restore(image);
+    const { lostType, emptied, split } = differencesOf(own, this.#ownPart(restored));
+    const machine = this.#inner ?? (this.#machine as StateMachine<unknown, unknown>);
+    const byName = new Map(emptied.map((it) => [it.key, it]));
+    const dropped = [...byName.values()]
+      .slice(0, MAX_EMPTIED)
+      .find((it) => !isCache(machine, own, it));
+    const loss = lostType ?? (dropped && `a Map or Set${placeOf(dropped)} is empty now`);
+    if (loss) throw new TypeError(`\`snapshot\` and \`restore\` lose data: ${loss}`);
+    this.split = machine.isImmutable ? undefined : split;
+    if (this.split) return;
+    // `restore` may have set outer variables, which fit only the state that it returned last.
+    this.state = emptied.length > 0 ? this.#restore(image) : restored;
+  }
+
+  #ownPart(state: S): unknown {
+    return this.#inner ? (state as { machine: unknown }).machine : state;
+  }
+
+  #restore(image: string): S {
+    const what = (): string => "`restore` failed";
+    const state = explained(what, () => this.#machine.restore(image));
+    if (state === undefined || state instanceof Promise) throw new TypeError(`${what()}: no state`);
+    return state;
+  }
+
+  #noteSnapshot(image: string): void {
+    this.#lastSnapshot = { index: this.index, chars: image.length };
+    this.#charsSince = 0;
+  }
+
+  /** The size of the log since the last snapshot, as a multiple of that snapshot's (§5.1.3). */
+  get growth(): number {
+    return this.#charsSince / Math.max(MIN_LOG_CHARS, this.#lastSnapshot.chars);
+  }
+
+  get needsSnapshot(): boolean {
+    return this.growth >= 1 || this.index - this.#lastSnapshot.index >= this.#settings.every;
+  }
+
+  /** `value` may be a part of a state that the next command changes in place. */
+  copy<V>(value: V): V {
+    return this.#machine.isImmutable === true || !isObject(value) ? value : copyOf(value);
+  }
+}
+
+function assertSupported<S, R>(machine: StateMachine<S, R>): void {
+  const { initial, apply, snapshot, restore, command, open } = Object(machine);
+  const refuse = (why: string): never => {
+    throw new TypeError(`machine: ${why}`);
+  };
+  if (initial === undefined && open) refuse("a machine on disk needs quorate/shell");
+  if (command) refuse("wrap it in typedMachine or bytesMachine, and propose what `encode` gives");
+  if (initial === undefined || [apply, snapshot, restore].some((it) => typeof it !== "function"))
+    refuse("expected { initial, apply, snapshot, restore }");
+  if (versionOf(machine) > 0) refuse("a machine with a `version` needs quorate/shell");
+}
+
+/** JSON writes each Map as `{}`. That is harmless only if `restore` ignores what stands there. */
+function isCache(
+  machine: StateMachine<unknown, unknown>,
+  state: unknown,
+  { key, value }: Part,
+): boolean {
+  if (typeof key !== "string") return false;
+  const probe = machine
+    .snapshot(state)
+    .replace(/"([^"]*)": ?\{\}/g, (field, name) => (name === key ? `"${key}":[[0,0]]` : field));
+  try {
+    return differencesOf(state, machine.restore(probe)).emptied.some((it) => it.value === value);
+  } catch {
+    return false;
+  }
+}
+
+/** `structuredClone` would refuse functions and strip classes. Here they stay the same objects. */
+function copyOf<V>(value: V): V {
+  const copies = new Map<object, object>();
+  const begin = (part: unknown): unknown => {
+    if (!isObject(part)) return part;
+    const copy = copies.get(part) ?? shallowCopyOf(part);
+    if (copy !== part && !ArrayBuffer.isView(copy)) copies.set(part, copy);
+    return copy;
+  };
+  const root = begin(value);
+  for (const [part, copy] of copies) {
+    if (copy instanceof Map)
+      for (const [key, item] of part as typeof copy) copy.set(begin(key), begin(item));
+    else if (copy instanceof Set) for (const item of part as typeof copy) copy.add(begin(item));
+    else for (const [name, item] of Object.entries(copy)) Reflect.set(copy, name, begin(item));
+  }
+  return root as V;
+}
+
+/** A Map or a Set comes back empty. */
+function shallowCopyOf(part: object): object {
+  const prototype = Object.getPrototypeOf(part);
+  if (prototype === Map.prototype || prototype === Set.prototype)
+    return new prototype.constructor();
+  if (Array.isArray(part)) return part.slice();
+  if (isOfPlainData(prototype)) return Object.setPrototypeOf({ ...part }, prototype);
+  const isData = part instanceof Date || part instanceof ArrayBuffer || ArrayBuffer.isView(part);
+  return isData ? Object.setPrototypeOf(structuredClone(part), prototype) : part;
+}

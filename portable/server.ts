@@ -1,0 +1,86 @@
+/** Starts a server from its store, and turns the calls of a program into inputs of its loop. */
+import { baseIndex, configurationOf, lastIndex } from "../kernel/index.ts";
+import type { StateMachine } from "../state-machine/state-machine.ts";
+import { messageOf, Refused, Stopped } from "./errors.ts";
+import { Loop } from "./loop.ts";
+import { Replica } from "./replica.ts";
+import { settingsOf } from "./settings.ts";
+import { StoredLog } from "./stored-log.ts";
+import type { Server, ServerOptions, Status } from "./types.ts";
+
+/** Starts one server. If an option, the machine or the store is wrong, it rejects and writes nothing. */
+export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<Server<S, R>> {
+  const settings = settingsOf(options);
+  const { id, machine, store, create } = options;
+  const replica = new Replica(settings, machine);
+  const log = new StoredLog(settings, store);
+  const { durable, image } = await log.load(create);
+  if (image !== null) replica.install(durable.snapshot.lastIndex, image);
+  // After a kill or a failed write, a store may show what a power cut would still take away.
+  await log.rewrite(durable, image);
+
+  let onStopped!: (reason: Stopped) => void;
+  const failed = new Promise<Stopped>((resolve) => {
+    onStopped = resolve;
+  });
+  const send = options.send.bind(options);
+  const loop = new Loop(settings, { replica, log, send, onStopped }, durable, image);
+  const stale = <V>(part?: (state: S) => V): V =>
+    replica.copy(part ? part(replica.state) : replica.state) as V;
+  return {
+    id,
+    failed,
+    stale,
+    receive: (text) => loop.receive(text),
+    async propose(command) {
+      const fault = faultOf(machine, command);
+      if (fault !== null) throw new Refused("malformed", fault);
+      return loop.request((ticket) => ({ kind: "propose", proposals: [{ ticket, command }] }));
+    },
+    async read<V>(part?: (state: S) => V) {
+      const query = (): V => stale(part);
+      return loop.request((ticket) => ({ kind: "read", tickets: [ticket] }), query);
+    },
+    async changeMembers(wanted) {
+      const { voters, learners = [], ...others } = Object(wanted);
+      if (![voters, learners].every(Array.isArray) || Object.keys(others).length > 0)
+        throw new Refused("malformed", "expected { voters, learners }");
+      const members = { voters: [...voters], learners: [...learners] };
+      return loop.request((ticket) => ({ kind: "propose-configuration", ticket, ...members }));
+    },
+    transfer: async (to) => loop.request((ticket) => ({ kind: "transfer-leadership", ticket, to })),
+    onApplied(listener) {
+      replica.listeners.add(listener);
+      return () => void replica.listeners.delete(listener);
+    },
+    status: () => statusOf(id, loop, replica),
+    stop: () => loop.stop(new Stopped(`${id} was stopped`)),
+  };
+}
+
+/** A `check` that throws has only refused its command, which no other server has seen. */
+function faultOf<S, R>(machine: StateMachine<S, R>, command: string): string | null {
+  try {
+    return typeof command === "string" ? (machine.check?.(command) ?? null) : "expected a text";
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+function statusOf<S, R>(id: string, loop: Loop<S, R>, replica: Replica<S, R>): Status {
+  const state = loop.host.kernel;
+  const split = replica.split && `${replica.split}, but a snapshot makes two`;
+  return {
+    id,
+    role: loop.stopped ? "stopped" : state.role.kind,
+    term: state.currentTerm,
+    leaderId: loop.stopped ? null : state.leaderId,
+    commitIndex: state.commitIndex,
+    appliedIndex: replica.index,
+    lastIndex: lastIndex(state.log),
+    snapshotIndex: baseIndex(state.log),
+    configuration: JSON.parse(JSON.stringify(configurationOf(state))),
+    trouble: loop.trouble,
+    alarms: [loop.network.alarm?.text, split].filter((it) => it !== undefined),
+  };
+}

@@ -1,0 +1,76 @@
+/** Checks the options of a server, and fills in their defaults. */
+import { type HostSettings, hostSettings } from "../host/index.ts";
+import { kernelConfig, recover, step } from "../kernel/index.ts";
+import type { Runtime, ServerOptions } from "./types.ts";
+
+export interface Settings {
+  readonly id: string;
+  readonly cluster: string;
+  readonly hasSessions: boolean;
+  readonly host: HostSettings;
+  readonly runtime: Runtime;
+  readonly electionTimeout: number;
+  /** How long a call waits. */
+  readonly timeout: number;
+  readonly every: number;
+  readonly checkSnapshots: boolean;
+  readonly maxRequests: number;
+  readonly maxTextBytes: number;
+}
+
+function realRuntime(): Runtime {
+  return {
+    step,
+    recover,
+    run: crypto.getRandomValues(new Uint32Array(4)).join("-"),
+    now: () => performance.now(),
+    random: Math.random,
+    after(milliseconds, callback) {
+      const timer = setTimeout(callback, milliseconds);
+      return () => clearTimeout(timer);
+    },
+  };
+}
+
+function demand(isRight: boolean, name: string, what: string): void {
+  if (!isRight) throw new RangeError(`${name}: expected ${what}`);
+}
+
+export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
+  const { id, cluster, create = [], machine, store, send, timing, snapshots, ...more } = options;
+  const { runtime = realRuntime(), checkSnapshots = true, ...limits } = more;
+  const { maxRequests = 10_000, maxTextBytes = 60_000, ...others } = limits;
+  const { electionTimeout = 400, heartbeatInterval = electionTimeout / 5, ...times } = timing ?? {};
+  const { every = Number.POSITIVE_INFINITY, ...policy } = snapshots ?? {};
+  const [unknown] = Object.keys({ ...others, ...times, ...policy });
+  if (unknown) throw new RangeError(`${unknown}: the portable server has no such option`);
+
+  const ports = [store?.load, store?.append, store?.replace];
+  const hasStore = ports.every((it) => typeof it === "function");
+  const hasFounders = Array.isArray(create) && (create.length === 0 || create.includes(id));
+  demand(hasStore, "store", "{ load, append, replace }");
+  demand(typeof send === "function", "send", "a function");
+  demand(typeof cluster === "string" && cluster !== "", "cluster", "a name");
+  demand(hasFounders, "create", `the founding voters with ${id}, or [] to be added later`);
+  demand(every >= 1, "snapshots.every", "at least 1");
+  demand(maxRequests >= 1, "maxRequests", "at least 1");
+  demand(maxTextBytes >= 100, "maxTextBytes", "at least 100");
+
+  const config = kernelConfig(id, { maxInFlight: 64, pairReads: true });
+  // Leases are off, but `host/` wants a valid duration.
+  const whole = { electionTimeout, heartbeatInterval, leaseDuration: heartbeatInterval };
+  const usual = hostSettings(config, runtime.run, whole);
+  return {
+    id,
+    cluster,
+    hasSessions: machine?.hasSessions === true,
+    host: { ...usual, step: runtime.step, recover: runtime.recover },
+    runtime,
+    electionTimeout,
+    timeout: Math.max(5000, 10 * electionTimeout),
+    every,
+    checkSnapshots,
+    maxRequests,
+    maxTextBytes,
+  };
+}

@@ -1,0 +1,69 @@
+/**
+ * Records and messages as texts. Stores and links limit the size of a value, so the JSON is cut
+ * into pieces: `quorate1 CHECKSUM POSITION COUNT <PART>`. The 1 is the version of the format.
+ */
+import { endOfCharacter } from "../state-machine/snapshot-parts.ts";
+
+const VERSION = "1";
+const HEADER = /^quorate(\d+) (?:(\d+) (\d+) (\d+) <)?/;
+const MAX_HEADER_BYTES = 50;
+/** JSON allows these in a string, but some readers of lines end a line there. */
+const LINE_ENDS = /[\u0085\u2028\u2029]/g;
+
+export interface Piece {
+  /** Of the whole JSON. */
+  readonly checksum: number;
+  readonly position: number;
+  readonly count: number;
+  readonly part: string;
+}
+
+/** Each step is reversible, so one changed character always changes the result. */
+function checksumOf(text: string, seed: number): number {
+  let sum = ~seed;
+  for (let at = 0; at < text.length; at++) {
+    sum = Math.imul(sum ^ text.charCodeAt(at), 0x9e3779b1);
+    sum ^= sum >>> 15;
+  }
+  return sum >>> 0;
+}
+
+export function encode(
+  value: object,
+  maxBytes: number,
+  seed = 0,
+): { texts: string[]; checksum: number } {
+  const escaped = (it: string): string => `\\u${it.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  const json = JSON.stringify(value).replace(LINE_ENDS, escaped);
+  const checksum = checksumOf(json, seed);
+  // UTF-8 needs up to three bytes for one unit of a string.
+  const length = Math.floor((maxBytes - MAX_HEADER_BYTES) / 3);
+  const parts: string[] = [];
+  for (let start = 0, end = 0; start < json.length; start = end) {
+    end = endOfCharacter(json, start + length);
+    parts.push(json.slice(start, end));
+  }
+  const texts = parts.map(
+    (it, at) => `quorate${VERSION} ${checksum} ${at} ${parts.length} <${it}>`,
+  );
+  return { texts, checksum };
+}
+
+export function pieceOf(text: unknown): Piece {
+  if (typeof text !== "string") throw new Error("it is no string");
+  const [header = "", version = VERSION, ...numbers] = HEADER.exec(text) ?? [];
+  if (version !== VERSION) throw new Error(`it has format ${version}, which this release lacks`);
+  const [checksum = 0, position = 0, count = 0] = numbers.map(Number);
+  if (!(position < count && text.endsWith(">"))) throw new Error("it is damaged");
+  return { checksum, position, count, part: text.slice(header.length, -1) };
+}
+
+/** The value of all its pieces, in order. */
+export function decode(pieces: readonly Piece[], seed = 0): unknown {
+  const json = pieces.map((it) => it.part).join("");
+  const checksum = checksumOf(json, seed);
+  const fits = (it: Piece, at: number): boolean =>
+    it.checksum === checksum && it.position === at && it.count === pieces.length;
+  if (!pieces.every(fits)) throw new Error("it is damaged, or out of its place");
+  return JSON.parse(json);
+}

@@ -1,0 +1,121 @@
+/** What a program gives to a server, and what it gets. */
+import type { Configuration, Role, recover, step } from "../kernel/index.ts";
+import type { StateMachine } from "../state-machine/state-machine.ts";
+
+/**
+ * A list of texts that only one server uses at a time. A write stores all its texts or none, and
+ * they are durable when it ends. Each call begins after the last has ended, and may be `async`.
+ */
+export interface Store {
+  /** All texts, in order. */
+  load(): readonly string[] | Promise<readonly string[]>;
+  /** Adds texts at the end. */
+  append(texts: readonly string[]): unknown;
+  /** Puts these texts in the place of all others. */
+  replace(texts: readonly string[]): unknown;
+}
+
+/** The argument of `startServer`. */
+export interface ServerOptions<S, R> {
+  /** A name that no other server of the cluster has, or ever had. */
+  readonly id: string;
+  /** The same on all servers. Stores and messages of other clusters are refused. */
+  readonly cluster: string;
+  /**
+   * Allows an empty store, so give it only at the very first start. It lists the founding voters,
+   * the same on each of them. For a server that you will add later, it is `[]`.
+   */
+  readonly create?: readonly string[] | undefined;
+  readonly machine: StateMachine<S, R>;
+  readonly store: Store;
+  /**
+   * Brings `text` to `receive` of the server `to`. It may lose, repeat or reorder texts, and fail.
+   * If it returns a promise, the rest of a snapshot waits for that.
+   */
+  send(to: string, text: string): unknown;
+  /** In milliseconds. By default, 400 and a fifth of `electionTimeout`. */
+  readonly timing?: { readonly electionTimeout?: number; readonly heartbeatInterval?: number };
+  /** A snapshot is due when the log is larger than the last one and 1 MB, or after `every` entries. */
+  readonly snapshots?: { readonly every?: number };
+  /** Whether each snapshot is restored and compared before it replaces the log: true. */
+  readonly checkSnapshots?: boolean;
+  /** How many requests may wait: 10,000. */
+  readonly maxRequests?: number;
+  /** No text for `store` or `send` is larger in UTF-8: 60,000. */
+  readonly maxTextBytes?: number;
+  /** For tests in virtual time. */
+  readonly runtime?: Runtime;
+}
+
+/** The kernel, the clock and chance, as in the environment of `simulateHost`. */
+export interface Runtime {
+  readonly step: typeof step;
+  readonly recover: typeof recover;
+  /** Differs at each start. */
+  readonly run: string;
+  now(): number;
+  random(): number;
+  /** Starts a timer, and returns a function that cancels it. */
+  after(milliseconds: number, callback: () => void): () => void;
+}
+
+/**
+ * A running server. Its requests reject with `NotLeader`, `Refused` or `Stopped` if nothing
+ * happened, and with `OutcomeUnknown` if they may have taken effect or still may.
+ */
+export interface Server<S, R> {
+  readonly id: string;
+  /** Takes a text that another server gave to `send`. It never throws. */
+  receive(text: string): void;
+  /** At the leader: returns the machine's response once the command is committed and applied. */
+  propose(command: string): Promise<R>;
+  /** At any server: a copy of the state, or of its `part`, with all commands answered so far. */
+  read<V = S>(part?: (state: S) => V): Promise<V>;
+  /** The same from this server's own state, which may be old. */
+  stale<V = S>(part?: (state: S) => V): V;
+  /** At the leader: changes the members. A new server must be a learner before it may vote. */
+  changeMembers(members: MembersWanted): Promise<void>;
+  /** At the leader: transfers leadership. Resolves when this server follows `to`. */
+  transfer(to: string): Promise<void>;
+  /** Tells `listener` what this server applies from now on. The result ends that. */
+  onApplied(listener: (event: AppliedEvent<R>) => void): () => void;
+  status(): Status;
+  /** Resolves once the store is free for another start. Rejects if a write does not end. */
+  stop(): Promise<void>;
+  /** Resolves with the reason when the server has stopped, by itself or by `stop`. */
+  readonly failed: Promise<Error>;
+}
+
+/** All members after a change. */
+export interface MembersWanted {
+  readonly voters: readonly string[];
+  readonly learners?: readonly string[];
+}
+
+/** A command, or a `gap`: a snapshot has replaced the state, so look at `stale()` again. */
+export type AppliedEvent<R> =
+  | {
+      readonly kind: "applied";
+      readonly index: number;
+      readonly command: string;
+      readonly result: R;
+    }
+  | { readonly kind: "gap"; readonly index: number };
+
+/** A server at one moment. */
+export interface Status {
+  readonly id: string;
+  readonly role: Role["kind"] | "stopped";
+  readonly term: number;
+  readonly leaderId: string | null;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly lastIndex: number;
+  /** The log begins after this entry. */
+  readonly snapshotIndex: number;
+  readonly configuration: Configuration;
+  /** Why this server does not take part, if it does not. */
+  readonly trouble: string | undefined;
+  /** What needs your attention although the server runs, such as the last text that it refused. */
+  readonly alarms: readonly string[];
+}

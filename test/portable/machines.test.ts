@@ -1,0 +1,173 @@
+/** What a portable server does with the program's state machine, and with its mistakes. */
+import { parse, stringify } from "devalue";
+import { describe, expect, it } from "vitest";
+import { OutcomeUnknown } from "../../portable/index.ts";
+import {
+  openSession,
+  type StateMachine,
+  sessionCommand,
+  withSessions,
+} from "../../state-machine/index.ts";
+import { Cluster, list } from "./cluster.ts";
+
+const often = { snapshots: { every: 2 } };
+
+type Fields = { count: number; value?: unknown; cache?: Map<string, number> };
+
+/** It counts commands, and puts a `value` into its state at each. */
+function keeping(
+  value: () => unknown,
+  own: Partial<StateMachine<Fields, number>> = {},
+): StateMachine<Fields, number> {
+  return {
+    initial: { count: 0 },
+    apply(state, command) {
+      state.value = value();
+      state.cache?.set(command, 1);
+      return { state, response: ++state.count };
+    },
+    snapshot: JSON.stringify,
+    restore: JSON.parse,
+    ...own,
+  };
+}
+
+const aMap = () => new Map([["a", 1]]);
+const whole = { snapshot: stringify, restore: parse };
+
+function withOuterIndex(): StateMachine<Fields, number> {
+  let index: Fields;
+  return keeping(() => 0, {
+    apply: (state) => ({ state, response: ++index.count }),
+    restore(text) {
+      index = JSON.parse(text);
+      return index;
+    },
+  });
+}
+
+describe("snapshots", () => {
+  const withCache = (text: string) => ({ ...JSON.parse(text), cache: new Map() });
+  it.each([
+    ["a Map that they keep", keeping(aMap, whole)],
+    ["a cache that JSON empties", keeping(() => ({}), { restore: withCache })],
+    [
+      "a cache that they leave out",
+      keeping(() => 0, { snapshot: ({ count }) => JSON.stringify({ count }), restore: withCache }),
+    ],
+    ["a `restore` that sets an outer variable", withOuterIndex()],
+  ])("work with %s", async (_, machine) => {
+    const cluster = new Cluster(machine, often);
+    await cluster.load(await cluster.found(["a"]), 100, 0.1);
+    expect((await cluster.restart("a")).status().snapshotIndex).toBeGreaterThan(8);
+    expect(await cluster.wait((await cluster.leader()).propose("x"))).toBe(11);
+  });
+
+  const rebuilt = (text: string) => {
+    const state = JSON.parse(text);
+    return { ...state, value: new Map(Object.entries(state.value ?? {})) };
+  };
+  it.each([
+    ["a Map at .value is a plain object now", aMap, {}],
+    ["a Map or Set at .value is empty now", aMap, { restore: rebuilt }],
+    ["a Date at .value[0] is a string now", () => [new Date(5)], {}],
+    ["BigInt", () => 1n, {}],
+  ])("stop the server at %s, and mended code has everything", async (why, value, own) => {
+    const cluster = new Cluster(keeping(value, own), often);
+    const server = await cluster.found(["a"]);
+    await cluster.wait(server.propose("x"));
+    expect((await cluster.wait(server.failed)).message).toContain(why);
+    await cluster.start("a", { machine: keeping(value, whole) });
+    expect((await cluster.leader()).stale()).toEqual({ count: 1, value: value() });
+  });
+
+  it("are tested at the start, also inside sessions, unless that is turned off", async () => {
+    const inner = keeping(aMap, { initial: { count: 0, value: new Set() } });
+    const cluster = new Cluster(withSessions(inner, { maxSessions: 2 }), { create: ["a"] });
+    await expect(cluster.start("a")).rejects.toThrow("a Set at .value is a plain object now");
+    await cluster.start("a", { checkSnapshots: false });
+  });
+
+  it("raise an alarm if they make two objects of one", async () => {
+    const cluster = new Cluster(
+      keeping(() => Array(2).fill({})),
+      often,
+    );
+    const server = await cluster.found(["a"]);
+    await cluster.load(server, 100, 0.05);
+    expect(server.status().alarms).toEqual([
+      "state.value[0] and state.value[1] are one object, but a snapshot makes two",
+    ]);
+  });
+});
+
+it("responses, events and reads show no later command", async () => {
+  class Price {}
+  const stateAt = (count: number) => ({
+    lists: new Map([["a", [count]]]),
+    set: new Set([{ count }]),
+    date: new Date(count),
+    bytes: Uint8Array.of(count),
+  });
+  const price = new Price();
+  const cluster = new Cluster({
+    ...whole,
+    initial: stateAt(0),
+    apply(state: ReturnType<typeof stateAt>, command) {
+      const count = Number(command);
+      state.lists.get("a")?.fill(count);
+      for (const it of state.set) it.count = count;
+      state.date.setTime(count);
+      state.bytes.fill(count);
+      return { state, response: { state, price } };
+    },
+  });
+  const server = await cluster.found(["a"]);
+  const heard: unknown[] = [];
+  server.onApplied((event) => event.kind === "applied" && heard.push(event.result));
+  const read = await cluster.wait(server.read());
+  const responses = await cluster.wait(Promise.all(["1", "2"].map(server.propose)));
+  expect(responses).toStrictEqual([1, 2].map((it) => ({ state: stateAt(it), price })));
+  expect([read, heard]).toStrictEqual([stateAt(0), responses]);
+});
+
+it.each<[string, () => unknown]>([
+  ["not valid JSON", () => JSON.parse("x")],
+  ["it must return { state, response }", () => undefined],
+  ["it must return { state, response }", async () => ({ state: [], response: 0 })],
+])("an `apply` that fails on one server stops it: %s", async (why, apply) => {
+  const cluster = new Cluster(list);
+  const leader = await cluster.found();
+  const { id } = cluster.follower();
+  const broken = await cluster.restart(id, { machine: { ...list, apply: apply as never } });
+  await cluster.wait(leader.propose("x"));
+  const { message } = await cluster.wait(broken.failed);
+  expect(message).toContain(`${id} has stopped: \`apply\` failed at entry 2: `);
+  expect(message).toContain(why);
+  await expect(broken.read()).rejects.toThrow(message);
+  await cluster.start(id);
+  await cluster.run(200);
+  expect(await cluster.wait(cluster.at(id).read())).toEqual(["x"]);
+});
+
+it("a listener that throws stops the server, and its command counts as unknown", async () => {
+  const cluster = new Cluster(list);
+  const server = await cluster.found(["a"]);
+  server.onApplied(() => {
+    throw Object.create(null);
+  });
+  await expect(cluster.wait(server.propose("x"))).rejects.toBeInstanceOf(OutcomeUnknown);
+  expect(server.status().role).toBe("stopped");
+});
+
+it("with sessions, a retry counts once across a snapshot, and they cannot be dropped", async () => {
+  const cluster = new Cluster(withSessions(list, { maxSessions: 2 }), often);
+  const server = await cluster.found(["a"]);
+  const command = sessionCommand(1, 1, "x");
+  for (const it of [openSession, command, command, command]) await cluster.wait(server.propose(it));
+  await expect(cluster.restart("a", { machine: list as never })).rejects.toThrow("with sessions");
+  await cluster.start("a");
+  const again = await cluster.leader();
+  expect(await cluster.wait(again.propose(command))).toEqual({ kind: "answered", response: 0 });
+  expect(again.stale().machine).toEqual(["x"]);
+});

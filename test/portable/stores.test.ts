@@ -1,0 +1,104 @@
+/** A portable server on stores that are empty, foreign, damaged, failing or stuck. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { OutcomeUnknown } from "../../portable/index.ts";
+import { Cluster, list, THREE } from "./cluster.ts";
+
+/** A head with a snapshot, and later writes. Never make it anew: each release must open it. */
+const FORMAT_1 = readFileSync(new URL("format-1.txt", import.meta.url), "utf8")
+  .trimEnd()
+  .split("\n");
+
+function clusterOn(texts: readonly string[]) {
+  const cluster = new Cluster(list);
+  cluster.stores.set("a", texts);
+  return cluster;
+}
+
+it("a store of format 1 opens whole, and its members count more than `create`", async () => {
+  const server = await clusterOn(FORMAT_1).found(["a"], THREE);
+  expect(server.stale()).toEqual(["één", "😀", "\ud800", "line\u2028\n", "five"]);
+});
+
+it.each<[string, readonly string[], object]>([
+  ["the store of a is empty", [], {}],
+  ["this is the store of a in test, not b in test", FORMAT_1, { id: "b" }],
+  ["this is the store of a in test, not a in other", FORMAT_1, { cluster: "other" }],
+  ["text 1 in the store of a: it has format 2", ["quorate2 anything"], { create: ["a"] }],
+  ["it is no string", [{ text: FORMAT_1[0] } as never], {}],
+])("a start is refused: %s", async (message, texts, options) => {
+  const cluster = clusterOn(texts);
+  await expect(cluster.start("a", options)).rejects.toThrow(message);
+  expect(cluster.texts("a")).toBe(texts);
+});
+
+it("a changed, cut, missing or repeated text is refused, and so is a missing record", async () => {
+  const starts = [...FORMAT_1.keys()].filter((at) => FORMAT_1[at]?.split(" ")[2] === "0");
+  const flipped = (text: string, at: number) =>
+    text.slice(0, at) + String.fromCharCode(text.charCodeAt(at) ^ 1) + text.slice(at + 1);
+  const damaged = [
+    ...FORMAT_1.flatMap((text, at) => [
+      ...Array.from({ length: text.length }, (_, place) => FORMAT_1.with(at, flipped(text, place))),
+      FORMAT_1.with(at, text.slice(0, -1)),
+      FORMAT_1.toSpliced(at, 1),
+      FORMAT_1.toSpliced(at, 0, text),
+    ]),
+    ...starts.slice(1).map((end, at) => [...FORMAT_1.slice(0, starts[at]), ...FORMAT_1.slice(end)]),
+  ];
+  for (const texts of damaged) {
+    const starting = clusterOn(texts).start("a", { create: ["a"] });
+    await expect(starting).rejects.toThrow(/^cannot read the record at text \d+/);
+  }
+});
+
+it("a failed write stops the server before it answers", async () => {
+  const cluster = new Cluster(list);
+  const server = await cluster.found(["a"]);
+  const cause = new Error("it is full");
+  cluster.writeMs = () => {
+    throw cause;
+  };
+  await expect(cluster.wait(server.propose("x"))).rejects.toBeInstanceOf(OutcomeUnknown);
+  expect(await server.failed).toMatchObject({
+    message: "a has stopped: a write failed: it is full",
+    cause,
+  });
+  await expect(cluster.start("a")).rejects.toBe(cause);
+});
+
+it("a leader whose write hangs makes way, and returns when the write ends", async () => {
+  const cluster = new Cluster(list);
+  const stuck = await cluster.found();
+  cluster.writeMs = (id) => (id === stuck.id ? 7000 : 2);
+  await expect(cluster.wait(stuck.propose("x"))).rejects.toBeInstanceOf(OutcomeUnknown);
+  expect(stuck.status().trouble).toBe("a write of the store hangs");
+  await expect(stuck.read()).rejects.toMatchObject({ reason: "not-ready" });
+  cluster.writeMs = () => 2;
+  expect(await cluster.wait((await cluster.leader()).propose("y"))).toBe(1);
+  expect(stuck.stale()).toEqual([]);
+  await cluster.until(() => stuck.stale().length === 2, 3000);
+});
+
+it("`stop` says so if a write does not end", async () => {
+  const cluster = new Cluster(list);
+  const server = await cluster.found(["a"]);
+  cluster.writeMs = () => Number.POSITIVE_INFINITY;
+  server.propose("x").catch(() => {});
+  await cluster.run(1);
+  await expect(cluster.wait(server.stop())).rejects.toThrow("the store is in use");
+});
+
+it.each(["an old copy", "an empty store"])(
+  "a server on %s stops if its leader knows better",
+  async (what) => {
+    const cluster = new Cluster(list);
+    const leader = await cluster.found();
+    const follower = cluster.follower();
+    const old = what === "an old copy" ? cluster.texts(follower.id) : [];
+    await cluster.load(leader, 100, 0.05);
+    await cluster.wait(follower.stop());
+    cluster.stores.set(follower.id, old);
+    const again = await cluster.start(follower.id, { create: THREE });
+    expect((await cluster.wait(again.failed)).message).toContain("or is an old copy");
+  },
+);
