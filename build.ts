@@ -214,7 +214,6 @@ function packKernel(): void {
       HOST_CORE,
       BUILT_HOST_CORE,
       PORTABLE,
-      "portable/README.md",
       "dist/portable/*.js",
       types,
       "LICENSE",

@@ -56,7 +56,13 @@ export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
   demand(maxRequests >= 1, "maxRequests", "at least 1");
   demand(maxTextBytes >= 100, "maxTextBytes", "at least 100");
 
-  const config = kernelConfig(id, { maxInFlight: 64, pairReads: true });
+  const config = kernelConfig(id, {
+    // One lost text loses its whole message, and all later ones are sent again.
+    maxCharsPerMessage: 1 << 15,
+    maxCharsInFlight: 1 << 20,
+    maxInFlight: 64,
+    pairReads: true,
+  });
   // Leases are off, but `host/` wants a valid duration.
   const whole = { electionTimeout, heartbeatInterval, leaseDuration: heartbeatInterval };
   const usual = hostSettings(config, runtime.run, whole);

@@ -8,7 +8,6 @@ import { describe, expect, it } from "vitest";
 import { ROOT, texts } from "./tools/all-pages.ts";
 import { IN_PACKAGE, suiteFolder } from "./tools/folders.ts";
 import { programsOf } from "./tools/pages.ts";
-import { copyReferenceHost } from "./tools/reference-host.ts";
 
 const run = promisify(execFile);
 const programs = texts.flatMap(({ path, text }) =>
@@ -17,7 +16,6 @@ const programs = texts.flatMap(({ path, text }) =>
 
 // Inside the package, so that `quorate/kernel` is what it is for users, from these sources.
 const folder = suiteFolder(IN_PACKAGE);
-copyReferenceHost(folder);
 const fileOf = (path: string): string => join(folder, `${path.replaceAll("/", "-")}.ts`);
 for (const { path, source } of programs) writeFileSync(fileOf(path), source);
 

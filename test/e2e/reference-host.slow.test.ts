@@ -1,18 +1,19 @@
 /** Real processes of the reference host, in a project that has only the built quorate-kernel. */
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeAll, expect, it } from "vitest";
-import type { Outcome } from "../../examples/reference-host/host.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
-import { REFERENCE_HOST } from "../tools/reference-host.ts";
 import { until } from "../tools/until.ts";
 
+type Outcome = { kind: "ok"; value: number } | { kind: "refused" | "unknown" };
+
 const ROOT = join(import.meta.dirname, "../..");
+const REFERENCE_HOST = join(ROOT, "examples/reference-host");
 const ROUNDS = Number(process.env["QUORATE_ROUNDS"] ?? 1);
 const project = suiteFolder();
 const SERVER = join(project, "server.ts");
@@ -30,9 +31,8 @@ afterEach(() => Promise.all([...running.keys()].map(kill)));
 
 const directoryOf = (port: number): string => join(project, String(port));
 
-function start(port: number, members: readonly number[], program = [SERVER]): void {
-  const ports = [port, ...members.filter((it) => it !== port)].map(String);
-  const words = [...program, directoryOf(port), ...ports];
+function start(port: number, flags: readonly string[], program = [SERVER]): void {
+  const words = [...program, directoryOf(port), String(port), ...flags];
   running.set(port, spawn(process.execPath, words, { cwd: ROOT, stdio: "inherit" }));
 }
 
@@ -91,7 +91,7 @@ it("no acknowledged write is lost when leaders, followers and all get kill -9 un
 
   /** So many that a server that misses them needs a snapshot. */
   function moreWrites(): Promise<void> {
-    const goal = acknowledged.size + 120;
+    const goal = acknowledged.size + 220;
     return until(() => isOver || acknowledged.size >= goal);
   }
 
@@ -108,7 +108,7 @@ it("no acknowledged write is lost when leaders, followers and all get kill -9 un
     if (victims.length === 1) await moreWrites();
     for (const port of victims) {
       // A kill hardly ever tears a write.
-      appendFileSync(join(directoryOf(port), "log"), '0badc0de{"kind":"pers');
+      appendFileSync(join(directoryOf(port), "log"), 'quorate1 7 0 1 <{"kind":"pers');
       // The founding voters now come from the disk.
       start(port, []);
     }
@@ -126,7 +126,7 @@ it("no acknowledged write is lost when leaders, followers and all get kill -9 un
     }
   }
 
-  for (const port of ports) start(port, ports);
+  for (const port of ports) start(port, ["--create", ports.join()]);
   const tasks = [faults(), ...["a", "b", "c", "d"].map(client)];
   try {
     await Promise.race(tasks);
@@ -143,13 +143,16 @@ it("no acknowledged write is lost when leaders, followers and all get kill -9 un
 
 it("a server runs from the sources, outlives bad requests, and shares its disk with no other", async () => {
   const port = await freePort();
-  start(port, [], ["--import", "tsx", join(REFERENCE_HOST, "server.ts")]);
+  start(port, ["--create", `${port}`], ["--import", "tsx", join(REFERENCE_HOST, "server.ts")]);
   await read(port);
-  for (const line of ["", "{", "null", "7", '{"message":{"kind":"install-snapshot-request"}}']) {
-    expect(await ask(port, line)).toBe(null);
+  for (const line of ["{", "{}", '{"propose":7}', '{"members":7}', "\nnull\nquorate1 \n{"]) {
+    expect(await ask(port, line)).toMatchObject({ kind: "refused" });
   }
-  expect(await ask(port, { propose: 7 })).toEqual({ kind: "refused" });
   expect(await ask(port, { propose: "a" })).toEqual({ kind: "ok", value: 0 });
+  start(port + 2, ["--join"]);
+  const members = { voters: [`${port}`], learners: [`${port + 2}`] };
+  expect(await ask(port, { members })).toEqual({ kind: "ok" });
+  expect(await read(port + 2)).toEqual(["a"]);
   const errorOf = (own: number): string =>
     String(
       spawnSync(process.execPath, [SERVER, directoryOf(port), String(own)], { timeout: 60_000 })
@@ -157,5 +160,7 @@ it("a server runs from the sources, outlives bad requests, and shares its disk w
     );
   expect(errorOf(port)).toContain("EADDRINUSE");
   await kill(port);
-  expect(errorOf(port + 1)).toContain(`this is the disk of ${port}`);
+  expect(errorOf(port + 1)).toContain(`this is the store of ${port}`);
+  rmSync(directoryOf(port), { recursive: true });
+  expect(errorOf(port)).toContain(`the store of ${port} is empty`);
 });

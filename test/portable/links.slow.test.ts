@@ -76,23 +76,24 @@ describe.each([false, true])("if `send` tells of the arrival: %s", (tellsArrival
       expect(leader.stale().length - late.stale().length).toBeLessThan(20);
     },
   );
+});
 
-  it("a snapshot of 10 MB passes a link that limits, reorders and loses texts", async () => {
-    const { cluster, leader } = await twoOfThree();
-    const command = `${"x".repeat(249_000)}${"😀€".repeat(9000)}`;
-    while (leader.status().snapshotIndex < 36) await cluster.load(leader, 4, 1, command);
-    const fits = (text: string) => Buffer.byteLength(text) <= 60_000 && text.isWellFormed();
-    cluster.travelMs = (_from, to, text) => {
-      const isLost = !fits(text) || (to === "c" && cluster.random() < 0.03);
-      return isLost ? null : 1 + cluster.random();
-    };
-    const late = await cluster.start("c", { create: THREE });
-    await cluster.until(() => late.status().appliedIndex === leader.status().appliedIndex);
-    expect(cluster.texts("c").every(fits)).toBe(true);
-    const restored = (await cluster.restart("c")).stale();
-    expect(restored.every((it) => it === command)).toBe(true);
-    expect(restored.length * Buffer.byteLength(command)).toBeGreaterThan(10_000_000);
-  });
+it("a snapshot of 10 MB passes a link that limits, reorders and loses texts", async () => {
+  const large = "😀€€€".repeat(800_000);
+  const apply = (_: unknown, command: string) => list.apply([large], command, 0);
+  const cluster = new Cluster({ ...list, apply }, { snapshots: { every: 10 } }, SEED);
+  const leader = await cluster.found(["a", "b"], THREE);
+  await cluster.load(leader, 10, 2);
+  const fits = (text: string) => Buffer.byteLength(text) <= 60_000 && text.isWellFormed();
+  cluster.travelMs = (_from, to, text) => {
+    const isLost = !fits(text) || (to === "c" && cluster.random() < 0.05);
+    return isLost ? null : 1 + cluster.random();
+  };
+  const late = await cluster.start("c", { create: THREE });
+  await cluster.until(() => late.status().appliedIndex === leader.status().appliedIndex, 200_000);
+  expect(cluster.transfers).toBeGreaterThan(0);
+  expect(cluster.texts("c").every(fits)).toBe(true);
+  expect((await cluster.restart("c")).stale(([first]) => first === large)).toBe(true);
 });
 
 it("a transfer whose `send` never ends is made again", async () => {
