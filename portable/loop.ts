@@ -1,4 +1,4 @@
-/** Gives each input to `host/`, and does what that asks for. Any exception here stops the server. */
+/** Gives each input to `host/`, and does what that asks for. Any exception stops the server. */
 import * as core from "../host/index.ts";
 import * as kernel from "../kernel/index.ts";
 import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
@@ -19,7 +19,7 @@ interface Parts<S, R> {
 
 /** A write hangs if it takes so many election timeouts. */
 const HANGING = 5;
-/** The log waits for a follower that catches up until it is so many times the size of a snapshot. */
+/** The log waits for a follower until it is so many times the size of a snapshot. */
 const MAX_GROWTH = 16;
 /** The kernel ignores a message for these reasons only if some store has lost a write. */
 const LOSSES: readonly kernel.IgnoreReason[] = ["impossible-commit", "conflicts-with-committed"];
@@ -97,6 +97,8 @@ export class Loop<S, R> {
   #turn(): void {
     const { replica } = this.#parts;
     for (const work of this.#inbox.splice(0)) work();
+    // A browser may hold back a timer for a minute, while messages still arrive.
+    if (this.#timer && this.#timer.at < this.#settings.runtime.now()) this.#tick();
     const proposals = this.#proposals.splice(0);
     if (proposals.length > 0) this.#step({ kind: "propose", proposals });
     this.#compact();
@@ -220,6 +222,7 @@ export class Loop<S, R> {
   }
 
   #tick(): void {
+    this.#timer?.cancel();
     this.#timer = null;
     this.#step({ kind: "tick", mayCampaign: !this.trouble });
     const now = this.#settings.runtime.now();

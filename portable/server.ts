@@ -8,7 +8,7 @@ import { settingsOf } from "./settings.ts";
 import { StoredLog } from "./stored-log.ts";
 import type { Server, ServerOptions, Status } from "./types.ts";
 
-/** Starts one server. If an option, the machine or the store is wrong, it rejects and writes nothing. */
+/** Starts one server. With a wrong option, machine or store, it rejects and writes nothing. */
 export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<Server<S, R>> {
   const settings = settingsOf(options);
   const { id, machine, store, create } = options;

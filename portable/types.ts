@@ -35,7 +35,7 @@ export interface ServerOptions<S, R> {
   send(to: string, text: string): unknown;
   /** In milliseconds. By default, 400 and a fifth of `electionTimeout`. */
   readonly timing?: { readonly electionTimeout?: number; readonly heartbeatInterval?: number };
-  /** A snapshot is due when the log is larger than the last one and 1 MB, or after `every` entries. */
+  /** A snapshot is due when the log outgrows the last one and 1 MB, or after `every` entries. */
   readonly snapshots?: { readonly every?: number };
   /** Whether each snapshot is restored and compared before it replaces the log: true. */
   readonly checkSnapshots?: boolean;

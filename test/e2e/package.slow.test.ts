@@ -264,6 +264,7 @@ describe("the package quorate-kernel", () => {
       import { initialDurable, kernelConfig, recover, step } from "quorate-kernel";
       import { hostSettings } from "quorate-kernel/host";
       import { openSession, type StateMachine } from "quorate-kernel/state-machine";
+      export { startServer } from "quorate-kernel/portable";
       export type Counter = StateMachine<number, number>;
       const { config } = hostSettings(kernelConfig("n1"), "first");
       const { state } = recover(config, initialDurable({ voters: ["n1"], outgoingVoters: [], learners: [] }));

@@ -1,7 +1,7 @@
 /** The browser of this machine, for tests of pages. */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { type Browser, chromium } from "playwright-core";
+import { type Browser, type BrowserContext, chromium } from "playwright-core";
 
 /** Far beyond what a page takes, in milliseconds: a busy machine fails no test. */
 export const PAGE_TIMEOUT_MS = 300_000;
@@ -18,11 +18,19 @@ if (!hasChromium) {
   console.warn("No page is tested: no chromium is in PATH. Install it to test them.");
 }
 
+const LAUNCH = {
+  executablePath: executablePath as string,
+  args: ["--no-sandbox"],
+  timeout: PAGE_TIMEOUT_MS,
+};
+
 export function launchChromium(): Promise<Browser> {
-  const args = ["--no-sandbox"];
-  return chromium.launch({
-    executablePath: executablePath as string,
-    args,
-    timeout: PAGE_TIMEOUT_MS,
-  });
+  return chromium.launch(LAUNCH);
+}
+
+/** A browser that keeps its data in `folder`. */
+export async function launchProfile(folder: string): Promise<BrowserContext> {
+  const context = await chromium.launchPersistentContext(folder, LAUNCH);
+  context.setDefaultTimeout(PAGE_TIMEOUT_MS);
+  return context;
 }

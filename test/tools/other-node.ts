@@ -1,4 +1,4 @@
-/** Other releases of Node, from the npm package `node`. Run this file to install the oldest. */
+/** Other runtimes, from their npm packages. Run this file to install the oldest Node. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,13 +9,15 @@ const { engines } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"))
 /** The oldest release that `engines` allows. */
 export const OLDEST_NODE = `${engines.node.replace(">=", "")}.0`;
 
-/** The binary of an exact version. It is installed once, and kept until the next `npm ci`. */
-export function installedNode(version: string): string {
-  const cwd = join(ROOT, "node_modules/.cache", `node-${version}`);
-  const binary = join(cwd, "node_modules/.bin/node");
+export const installedNode = (version: string): string => installedProgram("node", version);
+
+/** The binary of an npm package. It is installed once, and kept until the next `npm ci`. */
+export function installedProgram(name: string, version: string): string {
+  const cwd = join(ROOT, "node_modules/.cache", `${name}-${version}`);
+  const binary = join(cwd, "node_modules/.bin", name);
   if (existsSync(binary)) return binary;
   mkdirSync(cwd, { recursive: true });
-  const manifest = { dependencies: { node: version }, allowScripts: { node: true } };
+  const manifest = { dependencies: { [name]: version }, allowScripts: { [name]: true } };
   writeFileSync(join(cwd, "package.json"), JSON.stringify(manifest));
   execFileSync("npm", ["install", "--no-audit", "--no-fund"], { cwd, stdio: "pipe" });
   return binary;
