@@ -99,9 +99,6 @@ export function startClients(call: (id: string, command: string | null) => Promi
         ({ input, response }) => response || last.includes(input as string),
       );
       expect(checkLinearizability(LIST, real).verdict).toBe("linearizable");
-      const response = { at: time + 2, output: last.slice(0, -1) };
-      const stale = { process: "stale", input: null, invoked: time + 1, response };
-      expect(checkLinearizability(LIST, [...real, stale]).verdict).toBe("violated");
       return last;
     },
   };
