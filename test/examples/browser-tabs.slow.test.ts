@@ -71,5 +71,4 @@ it.skipIf(!hasChromium)("its history is linearizable when a tab or the browser d
     await tab(id).getByText(`The leader is ${leader}.`).waitFor();
     expect(await tab(id).locator("li").allTextContents()).toEqual([...notes, "<b>typed</b>"]);
   }
-  await tab(leader).screenshot({ path: "/tmp/tabs.png" });
 });
