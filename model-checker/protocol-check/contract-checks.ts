@@ -221,7 +221,7 @@ export class ContractChecks {
     }
   }
 
-  /** A call may read a clock for its log, so only another result at another time is a breach. */
+  /** A call may read a clock for its log, so it is a breach only to act otherwise at another time. */
   private checkSkews<Q extends object, A>(
     fn: UserFunction<Q, A>,
     args: Q,
@@ -230,9 +230,15 @@ export class ContractChecks {
   ): void {
     const text = fn.textOf(result, same);
     for (const skew of SKEWS) {
-      if (watching({}, () => resultText(fn, args), skew) !== text)
-        this.fail(fn.title, args, dependsOn(read));
+      const effects: HiddenEffects = {};
+      const skewed = watching(effects, () => resultText(fn, args), skew);
+      this.refuseDeferred(fn.title, args, effects);
+      if (skewed !== text) this.fail(fn.title, args, dependsOn(read));
     }
+  }
+
+  private refuseDeferred(title: string, args: object, { deferred }: HiddenEffects): void {
+    if (deferred) this.fail(title, args, `it uses ${deferred}, ${DEFERS}`);
   }
 
   private invokeOnce<Q extends object, A>(
@@ -240,16 +246,13 @@ export class ContractChecks {
     args: Q,
     effects: HiddenEffects,
   ): A {
-    const refuseDeferred = (): void => {
-      if (effects.deferred) this.fail(fn.title, args, `it uses ${effects.deferred}, ${DEFERS}`);
-    };
     try {
       const result = watching(effects, () => fn.call(args));
-      refuseDeferred();
+      this.refuseDeferred(fn.title, args, effects);
       fn.validate(result);
       return result;
     } catch (error) {
-      refuseDeferred();
+      this.refuseDeferred(fn.title, args, effects);
       if (error instanceof InexactCopyError && effects.read)
         this.fail(fn.title, args, `${messageOf(error)}. Or ${dependsOn(effects.read)}`);
       const why = messageOf(error);

@@ -88,6 +88,21 @@ describe.each<[string, (it: Protocol<Billing, never>) => Promise<unknown>]>([
   });
 });
 
+describe("what a step does only an hour from now", () => {
+  const inAnHour = (work: Work) => {
+    const due = Date.now() + 3_600_000;
+    return checkProtocol(shop((it) => Date.now() > due && work(it)));
+  };
+
+  it("may be to log", async () => {
+    expect((await inAnHour(HARMLESS["writes to a stream"]!)).violation).toBeNull();
+  });
+
+  it.each(["await or then()", "process.nextTick()", "setTimeout()"])("may not use %s", (name) =>
+    expect(inAnHour(WRONG[name]!)).rejects.toThrow(`it uses ${name} at hidden-effects.test.ts:`),
+  );
+});
+
 it("one such call among thousands is enough", async () => {
   await expect(checkProtocol(shop(WRONG["Date.now()"]!, 2500))).rejects.toThrow("Date.now()");
 });
