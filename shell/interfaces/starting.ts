@@ -2,10 +2,9 @@
  * A start that is going to fail must change no file: the directory may be that of a running server,
  * or one that an earlier release still needs. So a start first tries what it can without a write.
  */
+import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
-import type { Durable } from "../../kernel/index.ts";
 import type { LogFunction } from "./log.ts";
-import type { StorageError } from "./services.ts";
 
 const checks = new WeakMap<object, Effect.Effect<void, unknown>>();
 
@@ -21,13 +20,15 @@ export function checkStart<E>(parts: readonly object[]): Effect.Effect<void, E> 
   return Effect.all(known, { discard: true }) as Effect.Effect<void, E>;
 }
 
-/** `Storage.load` in two steps, between which the state machine can refuse the directory. */
-export interface StagedLoad {
-  /** Changes nothing, so its result need not be durable yet. */
-  readonly read: Effect.Effect<Durable, StorageError>;
-  /** Makes that durable, unless it has already. Throws StorageError. */
-  readonly recover: (log?: LogFunction) => void;
-}
+/** Makes durable what a `load` has read, unless it has already. Throws StorageError. */
+export type Recovery = (log?: LogFunction) => void;
 
-/** By each `load` of our own storage. */
-export const stagedLoads: WeakMap<object, StagedLoad> = new WeakMap();
+/**
+ * The `load` of our own storage only reads, and gives the rest of its work to this function. A
+ * server puts that off until its state machine has accepted the directory. As a part of the
+ * context, it also reaches a `load` that a program has wrapped.
+ */
+export const ScheduleRecovery: Context.Reference<(recover: Recovery) => void> = Context.Reference(
+  "quorate/ScheduleRecovery",
+  { defaultValue: () => (recover: Recovery) => recover() },
+);

@@ -7,7 +7,7 @@ import { abortable } from "../interfaces/abortable.ts";
 import { directWrites } from "../interfaces/copies.ts";
 import { withAliases } from "../interfaces/deprecated-members.ts";
 import { Storage, StorageError } from "../interfaces/services.ts";
-import { stagedLoads, withStartCheck } from "../interfaces/starting.ts";
+import { ScheduleRecovery, withStartCheck } from "../interfaces/starting.ts";
 import { checkUnlocked } from "./database.ts";
 import { storageError } from "./errors.ts";
 import { diskUsage } from "./inspect.ts";
@@ -25,10 +25,14 @@ function attempt<A>(directory: string, work: () => A): Effect.Effect<A, StorageE
 }
 
 function loadOf(store: Store): Storage["Service"]["load"] {
-  const read = attempt(store.directory, () => store.load());
-  const load = Effect.tap(read, () => attempt(store.directory, () => store.recover()));
-  stagedLoads.set(load, { read, recover: (log) => store.recover(log) });
-  return load;
+  return ScheduleRecovery.use((schedule) =>
+    attempt(store.directory, () => {
+      const durable = store.load();
+      // The `load` of a program may read a second directory, and close it again.
+      schedule((log) => store.isClosed || store.recover(log));
+      return durable;
+    }),
+  );
 }
 
 function writeOf(store: Store): Storage["Service"]["write"] {

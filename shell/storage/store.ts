@@ -374,6 +374,10 @@ export class Store {
     closeAll(this.#opened);
   }
 
+  get isClosed(): boolean {
+    return !openStores.has(this);
+  }
+
   /** Runs `work` unless the store is poisoned. An error poisons it. */
   #guarded<A>(work: () => A): A {
     if (this.#poison !== null) throw this.#poison;
