@@ -22,7 +22,7 @@ import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import { emptyLedger } from "../outcomes/ledger.ts";
 import { settingsOf } from "../outcomes/replica-state.ts";
-import { isInitial, snapshotCheckOf } from "../outcomes/state-copies.ts";
+import { isInitial, snapshotCheckOf, tryRestore } from "../outcomes/state-copies.ts";
 import { tagged, tagOfMessage } from "../participation/codes.ts";
 import { type Replayed, replay, replayLog } from "../replica/replay.ts";
 import { preambleOf, restored, splitPreamble } from "../replica/snapshot-contents.ts";
@@ -103,7 +103,9 @@ async function save<S, R>(
     if (encoder.bytes >= checkedBytes) break;
   }
   if (encoder.bytes < checkedBytes)
-    calling(() => restored(machine, snapshot, Buffer.concat(first)));
+    calling(() =>
+      tryRestore(machine, state, () => restored(machine, snapshot, Buffer.concat(first))),
+    );
   const all = async function* (): AsyncGenerator<Uint8Array> {
     yield* first;
     for (let chunk = next(); chunk !== undefined; chunk = next()) yield chunk;
@@ -126,7 +128,7 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
   {
     cluster,
     machine: given,
-    checkSnapshots,
+    checkSnapshots = true,
   }: Pick<BackupOptions<S, R, I, O>, "cluster" | "machine" | "checkSnapshots">,
 ): Promise<BackupSummary> {
   if (typeof cluster !== "string" || cluster === "")
@@ -145,7 +147,7 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
     const at = { state: server.stale(), ledger: { ...emptyLedger, version }, snapshot };
     const saved = isStoredMachine(machine)
       ? saveImage(file, cluster, machine, at).catch(rethrown(file, "the machine gives no image"))
-      : save(file, cluster, machine, at, { pin, checkedBytes: CHUNK });
+      : save(file, cluster, machine, at, { pin, checkedBytes: checkSnapshots ? CHUNK : 0 });
     return { ...(await saved), failedCommands: 0 };
   };
   const own = internals.get(server.read);
@@ -154,7 +156,7 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
   await server.read();
   return begin((parts) => {
     if (isStoredMachine(machine)) return parts;
-    if (checkSnapshots !== false) snapshotCheckOf(machine).approve(server.stale());
+    if (checkSnapshots) snapshotCheckOf(machine).approve(server.stale());
     return machine.isImmutable ? parts : [...parts];
   });
 }
@@ -175,7 +177,7 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
     readonly scratch?: StoredMachine<R, S> | StoredBytesMachine<R, S>;
   },
 ): Promise<BackupSummary> {
-  const { dataDir, skipThrowing = false } = options;
+  const { dataDir, skipThrowing = false, checkSnapshots = true } = options;
   const machine = overText<S, R>(options.machine);
   const scratch = options.scratch && overText<S, R>(options.scratch);
   const trust = (warnings: readonly string[] | undefined): void => {
@@ -204,14 +206,14 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
     () => options.force !== true && misreadsSnapshot(machine, { durable, data }),
   );
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
-    replay(machine, durable, data, skipThrowing),
+    replay(machine, durable, data, skipThrowing, checkSnapshots),
   );
   const { snapshot, commands, failures } = replayed;
   if (snapshot.lastIndex === 0) fail(dataDir, "its log is empty", "use that of another server");
   if (data === null && commands > 0 && failures.length === commands) {
     fail(dataDir, `every command of its log fails: ${failures[0]?.message}`, ITS_MACHINE);
   }
-  if (options.checkSnapshots !== false)
+  if (checkSnapshots)
     withMachine(file, NO_SNAPSHOT, () => snapshotCheckOf(machine).approveWhole(replayed.state));
   const mismatch = isMisread
     ? "the machine makes another snapshot of the stored one"
@@ -223,9 +225,10 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
       advise("wrong-machine", `${ITS_MACHINE.message}, or \`force: true\` if it is`),
     );
   const failedCommands = failures.length + replayed.recorded;
-  const whole = { pin: (parts: Iterable<string>) => parts, checkedBytes: Number.POSITIVE_INFINITY };
+  // The check has tried `restore` already.
+  const checkedBytes = checkSnapshots ? 0 : Number.POSITIVE_INFINITY;
   return {
-    ...(await save(file, cluster, machine, replayed, whole)),
+    ...(await save(file, cluster, machine, replayed, { pin: (parts) => parts, checkedBytes })),
     failedCommands,
     ...(warnings && { warnings }),
   };

@@ -8,6 +8,7 @@ import { judgeIn, verdictOf } from "./ledger.ts";
 import type { Knowledge } from "./outcome-rule.ts";
 import { noReruns, type Reruns } from "./reruns.ts";
 import type { SessionSettings } from "./session-check.ts";
+import { losslessTestOf } from "./state-copies.ts";
 import { noVerdicts } from "./verdicts.ts";
 
 /** What a command that is tried can do to the state before it. */
@@ -21,6 +22,8 @@ export interface ReplicaSettings extends SessionSettings {
   readonly mayLackLedger?: boolean;
   /** As `StoredMachine.storesOnlySuccesses`. */
   readonly storesOnlySuccesses?: boolean | undefined;
+  /** Whether a snapshot has all the data of a state. Without it, snapshots are trusted. */
+  readonly isLossless?: (state: unknown) => boolean;
 }
 
 export function kindOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): MachineKind {
@@ -28,7 +31,11 @@ export function kindOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): Ma
   return machine.isImmutable === true ? "immutable" : "in-place";
 }
 
-export function settingsOf<S, R>(machine: StateMachine<S, R>, isStored: boolean): ReplicaSettings {
+export function settingsOf<S, R>(
+  machine: StateMachine<S, R>,
+  isStored: boolean,
+  checksSnapshots = true,
+): ReplicaSettings {
   const hasSessions = machine.hasSessions === null ? undefined : machine.hasSessions === true;
   const refusesPlain = hasSessions === true && innermostApply(machine) !== machine.apply;
   return {
@@ -36,6 +43,7 @@ export function settingsOf<S, R>(machine: StateMachine<S, R>, isStored: boolean)
     source: checksumOf(sourceOf(machine)),
     hasSessions,
     refusesPlain,
+    ...(checksSnapshots && { isLossless: losslessTestOf(machine) }),
   };
 }
 

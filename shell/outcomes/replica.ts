@@ -343,7 +343,7 @@ export class Replica<S, R> {
   }
 
   #rerun(at: Restored<S>, command: string): Restored<S> {
-    const after = rerun(this.state.reruns, this.#machine, at, command);
+    const after = rerun(this.state.reruns, this.#machine, at, command, this.settings.isLossless);
     this.state.needsRebuild = after === null;
     return after ?? at;
   }

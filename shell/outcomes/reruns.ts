@@ -6,7 +6,7 @@
 import type { LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import { applyCommand, type Restored } from "./apply-entry.ts";
-import { isLossless, savedState } from "./state-copies.ts";
+import { savedState } from "./state-copies.ts";
 
 /** What a replica has learnt of its code. It outlives a rebuild, so no cause leads to two. */
 export interface Reruns {
@@ -33,10 +33,11 @@ export function rerun<S, R>(
   machine: StateMachine<S, R>,
   at: Restored<S>,
   command: string,
+  isLossless: (state: S) => boolean = () => true,
 ): Restored<S> | null {
   if (reruns.unrepeated.includes(at.index)) return at;
   const isGuarded = reruns.guardedTerms.includes(at.term);
-  const saved = isGuarded && isLossless(machine, at.state) ? savedState(machine, at.state) : null;
+  const saved = isGuarded && isLossless(at.state) ? savedState(machine, at.state) : null;
   const { outcome, isExhausted } = applyCommand(machine, at, command);
   if (outcome?.failure && !isExhausted) return at;
   if (saved !== null) return saved.isIntact() ? at : { ...at, state: saved.copy(machine) };

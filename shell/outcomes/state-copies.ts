@@ -4,6 +4,7 @@
  */
 
 import { inspect, isDeepStrictEqual } from "node:util";
+import { undoerOf } from "../../state-machine/in-place-changes.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { SnapshotCheck } from "../../state-machine/snapshot-check.ts";
 import { convertedFrom, innerMachines } from "../../state-machine/wrapped-initial.ts";
@@ -157,14 +158,34 @@ export function snapshotCheckOf<S, R>(machine: StateMachine<S, R>): SnapshotChec
   return new SnapshotCheck(machine, (work) => keepingFields(machine, work));
 }
 
-/** Whether a copy by `snapshot` and `restore` would have all the data of `state`. */
-export function isLossless<S, R>(machine: StateMachine<S, R>, state: S): boolean {
-  try {
-    snapshotCheckOf(machine).approve(state);
-    return true;
-  } catch {
-    return false;
-  }
+/**
+ * Tells whether a copy by `snapshot` and `restore` would have all the data of a state. It remembers
+ * what has survived a round trip. The server's check cannot serve here: a rebuild would show it
+ * earlier states, at which it would forget a loss.
+ */
+export function losslessTestOf<S, R>(machine: StateMachine<S, R>): (state: unknown) => boolean {
+  const check = snapshotCheckOf(machine);
+  return (state) => {
+    try {
+      check.approve(state as S);
+      return true;
+    } catch {
+      return false;
+    }
+  };
+}
+
+/** Calls `restore` only to see whether it throws, and undoes what it does to the `state` in use. */
+export function tryRestore<S, R>(machine: StateMachine<S, R>, state: S, restore: () => void): void {
+  const inner = innerMachines.get(machine.initial as object) ?? machine;
+  keepingFields(machine, () => {
+    const undo = undoerOf(state, convertedFrom.get(inner) ?? inner);
+    try {
+      restore();
+    } finally {
+      undo();
+    }
+  });
 }
 
 function savedFields<S, R>(machine: StateMachine<S, R>): SavedState<S> | null {

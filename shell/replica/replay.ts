@@ -49,11 +49,12 @@ export function replay<S, R>(
   durable: Durable,
   data: Uint8Array | null,
   skipsThrowing = false,
+  checksSnapshots = true,
 ): Replayed<S> {
   const begin = (): Restored<S> =>
     data === null ? beginningOf(machine) : restored(machine, durable.snapshot, data);
   return replayLog(
-    { machine, settings: settingsOf(machine, false), begin, skipsThrowing },
+    { machine, settings: settingsOf(machine, false, checksSnapshots), begin, skipsThrowing },
     durable,
   );
 }

@@ -4,7 +4,7 @@ import { closeSync, existsSync, openSync, rmSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import * as devalue from "devalue";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
 import { backupDirectory, backupServer, startServer } from "../../../shell/index.ts";
 import { freeMembers } from "../../compatibility/embedded-fixtures.ts";
@@ -111,10 +111,72 @@ it("a job in two places gets one warning, also without a logger, and its snapsho
 
 it("without the check, restore is not called, and the snapshot is taken", async () => {
   const restore = vi.fn(JSON.parse);
-  const server = await site().start(locks({ ...json, restore }), "n1", { checkSnapshots: false });
+  const { folder, start } = site();
+  const options = { cluster: "c", machine: locks({ ...json, restore }), checkSnapshots: false };
+  const server = await start(options.machine, "n1", options);
   await server.session().propose("a");
+  await backupServer(join(folder, "backup"), server, options);
   await server.takeSnapshot();
   expect([restore.mock.calls, server.status().alarms]).toEqual([[], undefined]);
+});
+
+it("a backup leaves the objects in use alone, though restore loads into them", async () => {
+  const { folder, start } = site();
+  const state = { jobs: [] as object[] };
+  const restore = (text: string) => Object.assign(state, JSON.parse(text));
+  const machine = changing(state, (it, id) => it.jobs.push({ id }), { ...json, restore });
+  const server = await start(machine);
+  await server.session().propose("a");
+  const [job] = server.stale().jobs;
+  await backupServer(join(folder, "backup"), server, { cluster: "c", machine });
+  expect(server.stale().jobs[0]).toBe(job);
+});
+
+it.each([true, false])(
+  "the backup of a directory tries restore once (check: %s)",
+  async (checkSnapshots) => {
+    const { folder, start } = site();
+    const server = await start(locks(rich));
+    await server.session().propose("a");
+    await server.crash();
+    const restore = vi.fn(rich.restore);
+    const options = { dataDir: join(folder, "n1"), machine: locks({ ...rich, restore }) };
+    await backupDirectory(join(folder, "backup"), { ...options, checkSnapshots });
+    expect(restore).toHaveBeenCalledOnce();
+  },
+);
+
+describe("a server that reruns failed commands, which its code has mended", () => {
+  async function afterTheFix(failures: number, codec: object, checkSnapshots = true) {
+    const { start } = site();
+    const machine = (onBad: (it: Set<string>) => unknown, more: object) =>
+      changing(
+        { names: new Set<string>() },
+        ({ names }, it) => (it === "bad" ? onBad(names) : names.add(it)),
+        more,
+      );
+    const old = await start(machine(() => expect.fail(), rich));
+    await old.session().propose("good");
+    for (let n = 0; n < failures; n++) await expect(old.propose("bad")).rejects.toThrow();
+    await old.crash();
+    const mended = machine((it) => codec === json && it.add("bad"), codec);
+    const server = await start(mended, "n1", { checkSnapshots });
+    await server.ready();
+    expect([...(await server.read()).names]).toEqual(["good"]);
+  }
+
+  // One trial is that of the server's own check. The initial state is restored for the rebuild.
+  it.each([
+    [true, 2],
+    [false, 0],
+  ])("with checkSnapshots %s, tries restore at most %i times", async (checkSnapshots, most) => {
+    const restore = vi.fn(rich.restore);
+    await afterTheFix(8, { ...rich, restore }, checkSnapshots);
+    const trials = restore.mock.calls.filter(([text]) => text.includes("good"));
+    expect(trials.length).toBeLessThanOrEqual(most);
+  });
+
+  it("undoes them without a snapshot that would lose data", () => afterTheFix(2, json));
 });
 
 it("minus zero survives a default snapshot", async () => {
