@@ -31,6 +31,8 @@ it.each(WITH_THE_FLAG)(
     const names =
       /^Refused: .*state-machine\/: (.*)\.$/m.exec(await prove())?.[1]?.split(", ") ?? [];
     expect(names).not.toContain("sessions.ts");
+    // Its `withSessions` has other parameters than the cases try.
+    if (release === "c3df373") names.push("sessions.ts");
     for (const name of names) cpSync(join(ROOT, "state-machine", name), join(folder, name));
     // Up to 0.5.0, this file has a bug that the prover rightly refutes. compat/README.md says so.
     const sessions = join(folder, "sessions.ts");
