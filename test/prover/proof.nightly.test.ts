@@ -1,8 +1,7 @@
-/** The proof holds under a further seed, and a second solver confirms its conditions. */
+/** The whole proof holds, and a second solver confirms its conditions. */
 
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { STEPS } from "../../cli/prove/run-prove.ts";
 import { quorateProcess } from "../cli/run.ts";
 import { fileFolder } from "../tools/folders.ts";
 
@@ -15,14 +14,10 @@ async function prove(...args: string[]) {
   return { code, ...JSON.parse(stdout) };
 }
 
-it("the proof holds under another seed, with a third of the steps", HOURS, async () => {
-  const { code, summary } = await prove("--seed", "1", "--steps", `${Math.floor(STEPS / 3)}`);
-  expect([code, summary]).toEqual([0, expect.stringMatching(/^Proved: /)]);
-});
-
 // Another seed may export a condition with other facts, so this is the run that users make.
 it.skipIf(!hasCvc5)("cvc5 confirms every condition", HOURS, async () => {
-  const { conditions } = await prove("--smt", fileFolder());
+  const { code, verdict, isWhole, conditions } = await prove("--smt", fileFolder());
+  expect([code, verdict, isWhole]).toEqual([0, "proved", true]);
   const result = await prove("--confirm", fileFolder());
   expect(result).toMatchObject({ code: 0, isWhole: true, confirmed: conditions, undecided: [] });
 });

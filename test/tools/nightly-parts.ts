@@ -21,10 +21,10 @@ export const NIGHTLY_PARTS: readonly NightlyPart[] = [
   { name: "unbounded", paths: ["model-checker/unbounded/"] },
   { name: "searches", paths: ["model-checker/", "spec/", "shell/", "mutants/"] },
   { name: "tla", paths: ["tla-checker/", "cli/tla/"] },
-  { name: "proof", paths: ["prover/proof."] },
+  { name: "proof", paths: ["prover/proof.", "prover/other-seed"] },
   { name: "proof-mutants", paths: ["prover/mutants"] },
   { name: "proof-bugs", paths: ["prover/"] },
-  { name: "simulator", paths: ["simulator/"] },
+  { name: "simulator", paths: ["simulator/", "portable/"] },
   { name: "compatibility", paths: ["compatibility/", "e2e/", "kernel/", "cli/check/"] },
   { name: "nemesis", paths: ["nemesis/"] },
 ];

@@ -58,20 +58,23 @@ export function outcomeOfCommand(text: string, { code, stdout }: Finished): Outc
 }
 
 /** The end of a run's output, whose last line is `N passed, N failed`. */
-export function summaryOf(outcomes: readonly Outcome[]): {
+export function summaryOf(
+  outcomes: readonly Outcome[],
+  maySkip: boolean,
+): {
   readonly lines: readonly string[];
   readonly passed: number;
   readonly failed: number;
-  readonly skipped: number;
 } {
   const sum = (key: "passed" | "failed"): number => outcomes.reduce((n, it) => n + it[key], 0);
-  const [passed, failed] = [sum("passed"), sum("failed")];
   const skipped = [...new Set(outcomes.flatMap((it) => it.skipped ?? []))];
+  const passed = sum("passed");
+  const failed = sum("failed") + (maySkip ? 0 : skipped.length);
   const again = outcomes.flatMap((it) => it.again);
   const lines = [
     ...(skipped.length > 0 ? ["", ...skipped.map((it) => `${NOT_CHECKED}${it}`)] : []),
     ...(again.length > 0 ? ["", "Again what failed:", ...again] : []),
     ...["", `${passed} passed, ${failed} failed`],
   ];
-  return { lines, passed, failed, skipped: skipped.length };
+  return { lines, passed, failed };
 }

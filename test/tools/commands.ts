@@ -1,10 +1,6 @@
-/** The commands that tests do not replace, and all the pieces of the release check. */
+/** The commands that tests do not replace. */
 import { join } from "node:path";
-import { GROUPS, type Group, groupOf, isInput } from "./groups.ts";
 import { finish, type Outcome, outcomeOfCommand } from "./outcome.ts";
-import type { Piece } from "./run-pieces.ts";
-import { runTests } from "./run-tests.ts";
-import { filesNamed, tierOf } from "./tiers.ts";
 
 export interface Command {
   readonly name: string;
@@ -39,7 +35,7 @@ export const QUICK_COMMANDS: readonly Command[] = [
 ];
 
 /** The tests of kernel and spec, and runs of clusters: only these reach what must be reachable. */
-const COVERING = [
+export const COVERING: readonly string[] = [
   "test/kernel/",
   "test/spec/",
   "test/state-machine/",
@@ -58,41 +54,20 @@ export const COVERAGE: Command = command(
 /** Only this runs the reduced search on every scope. */
 export const EVERY_SCOPE: Command = command("every scope", "node cli/main.ts check --all");
 
-function pieceOf(file: string): Piece {
-  const group = groupOf(file);
-  return {
-    name: file,
-    group: group.name,
-    dependsOn: (path) => path === file || isInput(group, path),
-    run: async (log, resumption) => {
-      // The tests of a slow file may build on each other, and take minutes at most.
-      const options = tierOf(file) === "nightly" ? { log, resumption } : { log };
-      return (await runTests([file], options)).outcome;
-    },
-  };
+/** Done first, because a test that did this would disturb those beside it. */
+export const PREPARATIONS: readonly Command[] = [
+  command("build", "npm run --silent build"),
+  command("installation of the oldest Node", "node test/tools/other-node.ts"),
+];
+
+export function simulation(seed: number): Command {
+  return command("simulation", `node cli/main.ts simulate --minutes 4 --seed ${seed}`);
 }
 
-export function slowPieces(): readonly Piece[] {
-  return filesNamed("test/", ["slow"]).map(pieceOf);
-}
-
-/** `npm test`, with the tests that `COVERAGE` needs run only there. */
-function quickPieces(): readonly Piece[] {
-  const covering = COVERING.flatMap((it) => filesNamed(it, ["quick"]));
-  const others = filesNamed("test/", ["quick"]).filter((file) => !covering.includes(file));
-  const run: Command["run"] = async (log) => (await runTests(others, { log })).outcome;
-  return [{ name: "quick tests", run }, ...QUICK_COMMANDS, COVERAGE].map((it) => {
-    return { ...it, group: "quick", dependsOn: () => true };
-  });
-}
-
-/** What fails soonest comes first. The parts of `quorate verify --full` run inside test files. */
-export function releasePieces(): readonly Piece[] {
-  const checker = GROUPS.find(({ name }) => name === "model-checker") as Group;
+export function nemeses(seed: number): readonly Command[] {
+  const run = `node test/nemesis/run.ts --seed ${seed} --earlier`;
   return [
-    ...quickPieces(),
-    ...slowPieces(),
-    { ...EVERY_SCOPE, group: checker.name, dependsOn: (path) => isInput(checker, path) },
-    ...filesNamed("test/", ["nightly"]).map(pieceOf),
+    command("nemesis, with upgrades", `${run} --minutes 10 --releases --in-place`),
+    command("nemesis, on embedded servers", `${run} --minutes 3 --embedded --stored`),
   ];
 }
