@@ -8,6 +8,7 @@ import { ROOT, read } from "./tools/all-pages.ts";
 import { IN_PACKAGE, newFolder, suiteFolder } from "./tools/folders.ts";
 import { freePort } from "./tools/free-port.ts";
 import { blocksOf } from "./tools/pages.ts";
+import { MAIN } from "./tools/server-command.ts";
 import { until } from "./tools/until.ts";
 
 const IDS = ["n1", "n2", "n3"];
@@ -20,7 +21,7 @@ for (const [name, text] of Object.entries(SCRIPTS)) {
 }
 const ENVIRONMENT = {
   PATH: [bin, dirname(process.execPath), process.env["PATH"]].join(delimiter),
-  MAIN: join(ROOT, "cli/main.ts"),
+  MAIN,
   NODE_OPTIONS: "--conditions=quorate-source",
   NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
 };

@@ -10,6 +10,8 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 import type { CommandResult } from "../cli/run.ts";
+import { ROOT } from "../tools/outcome.ts";
+import { MAIN } from "../tools/server-command.ts";
 
 export { freePort } from "../tools/free-port.ts";
 
@@ -18,8 +20,7 @@ export interface Checkout {
   readonly run: (args: readonly string[]) => Promise<CommandResult>;
 }
 
-function launch(root: string, args: readonly string[]) {
-  const main = join(root, "cli/main.ts");
+function launch(main: string, args: readonly string[]) {
   return spawn(process.execPath, ["--conditions=quorate-source", main, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
   });
@@ -30,7 +31,7 @@ export function checkoutAt(root: string): Checkout {
   return {
     root,
     run: async (args) => {
-      const child = launch(root, args);
+      const child = launch(join(root, "cli/main.ts"), args);
       const ends = [text(child.stdout), text(child.stderr), once(child, "close")] as const;
       const [stdout, stderr, [code]] = await Promise.all(ends);
       return { code, stdout, stderr };
@@ -79,7 +80,7 @@ export interface Running extends AsyncDisposable {
 
 /** Starts a command that runs servers, and waits until it prints the URL for clients. */
 export async function start({ root }: Checkout, port: number, args: string[]): Promise<Running> {
-  const child = launch(root, args);
+  const child = launch(root === ROOT ? MAIN : join(root, "cli/main.ts"), args);
   const closed = once(child, "close");
   const lines: string[] = [];
   await new Promise<void>((resolve, reject) => {

@@ -1,17 +1,7 @@
 /** The files that a release stored open whole in the working tree. */
 
 import { once } from "node:events";
-import {
-  appendFileSync,
-  cpSync,
-  existsSync,
-  globSync,
-  mkdirSync,
-  mkdtempDisposableSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-} from "node:fs";
+import { cpSync, globSync, mkdtempDisposableSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -21,18 +11,7 @@ import { describe, expect, it } from "vitest";
 import { casesIn } from "../../cli/prove/smt-folder.ts";
 import { inspectStorage, migrateStorage, readStored } from "../../shell/storage/index.ts";
 import { planOf } from "../../simulator/plan.ts";
-import { fileFolder } from "../tools/folders.ts";
-import { PRODUCT } from "../tools/tidy.ts";
-import {
-  type Checkout,
-  checkoutAt,
-  clientFlags,
-  freePort,
-  memberAt,
-  output,
-  serve,
-  urlOf,
-} from "./checkout.ts";
+import { clientFlags, freePort, memberAt, output, serve, urlOf } from "./checkout.ts";
 import {
   ITEMS,
   increment,
@@ -92,24 +71,6 @@ async function expectReplayed(at: At, trace: string): Promise<void> {
   const replayed = await json(["replay", at(trace)], 1);
   expect(replayed).toMatchObject({ violation, property, steps: actions });
 }
-
-/** A checkpoint holds a hash of the sources. One more comment makes them a later release. */
-function laterRelease(): Checkout {
-  const root = join(fileFolder(), "later");
-  if (existsSync(root)) return checkoutAt(root);
-  const copied = new Set<string>([...PRODUCT, "tla", "package.json"]);
-  mkdirSync(root);
-  for (const name of readdirSync(today.root)) {
-    const from = join(today.root, name);
-    if (copied.has(name)) cpSync(from, join(root, name), { recursive: true });
-    else symlinkSync(from, join(root, name));
-  }
-  appendFileSync(join(root, "kernel/index.ts"), "// A later release.\n");
-  return checkoutAt(root);
-}
-
-/** The searches without an old checkpoint, by their bounds, which releases share. */
-const newSearches = new Map<string, ReturnType<typeof searchWithCheckpoint>>();
 
 const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
   database: async (at) => {
@@ -231,17 +192,22 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
     expect(recorded.delivered).toContainEqual(expect.objectContaining({ health: "sound" }));
     expect(await playPeers(today, recorded, "with reports")).toEqual(recorded);
   },
-  checkpoint: async (at) => {
-    const later = laterRelease();
+  checkpoint: async (at, release) => {
     cpSync(at("checkpoint"), at("copy"));
-    await output(later, [...SEARCH, "--checkpoint", at("copy")]);
+    const begun = await output(
+      today,
+      [...SEARCH, "--checkpoint", at("copy"), "--max-states=600"],
+      3,
+    );
+    // Of version 2, a later release reads only the parameters. One whole search shows that.
+    if (readFileSync(at("checkpoint"), "latin1").startsWith("quorate search 2")) {
+      expect(begun.replaceAll(/\s+/g, " ")).toContain("the search began anew");
+      if (release !== RELEASES.at(-1)) return;
+    }
     // Its states are those of the release's kernel, so the result must be that of a new search.
     const { bounds, verdict } = read(at("checkpoint.json"));
-    const key = JSON.stringify(bounds);
-    const search = newSearches.get(key) ?? searchWithCheckpoint(later, bounds, at("unused"));
-    newSearches.set(key, search);
-    const { distinct, depth } = await search;
-    const resumed = await searchWithCheckpoint(later, bounds, at("checkpoint"));
+    const { distinct, depth } = await searchWithCheckpoint(today, bounds, at("unused"));
+    const resumed = await searchWithCheckpoint(today, bounds, at("checkpoint"));
     expect(resumed).toMatchObject({ verdict, distinct, depth });
   },
   "simulator token": async (at) => {

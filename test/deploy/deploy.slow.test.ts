@@ -17,10 +17,10 @@ import { ServerProcess, serve } from "../e2e/server-process.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 import { blocksOf } from "../tools/pages.ts";
+import { MAIN } from "../tools/server-command.ts";
 import { until } from "../tools/until.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
-const MAIN = join(ROOT, "cli/main.ts");
 const TOKEN = "a-token";
 const run = promisify(execFile);
 

@@ -6,7 +6,8 @@ import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import { expect, onTestFinished } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { MAIN, type StatefulSet } from "./stateful-set.ts";
+import { MAIN } from "../tools/server-command.ts";
+import type { StatefulSet } from "./stateful-set.ts";
 
 /** A pod for which a command waits starts so much later. */
 const LATE_MS = 1500;

@@ -12,9 +12,8 @@ import type { IPodSpec } from "kubernetes-models/v1/PodSpec";
 import { onTestFinished } from "vitest";
 import { ServerProcess } from "../e2e/server-process.ts";
 import { freePort } from "../tools/free-port.ts";
+import { MAIN } from "../tools/server-command.ts";
 import { until } from "../tools/until.ts";
-
-export const MAIN = join(import.meta.dirname, "../../cli/main.ts");
 
 type Probe = "startupProbe" | "livenessProbe" | "readinessProbe";
 

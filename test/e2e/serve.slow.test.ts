@@ -8,15 +8,13 @@ import { request } from "node:https";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { connect } from "node:tls";
-import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { identityUri, type TlsOptions } from "../../shell/transport/index.ts";
 import { readExposition } from "../service/api/exposition.ts";
 import { type Authority, makeAuthority } from "../shell/transport/certificates.ts";
 import { newFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
-
-const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
+import { MAIN } from "../tools/server-command.ts";
 
 interface Note {
   readonly event: string;

@@ -2,9 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
-
-const MAIN = fileURLToPath(new URL("../../cli/main.ts", import.meta.url));
+import { MAIN } from "../tools/server-command.ts";
 
 /** The command `quorate serve`. `program` is what Node.js is given. */
 export function serve(

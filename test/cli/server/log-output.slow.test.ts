@@ -7,8 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { makePromiseClient } from "../../../service/client/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
-
-const MAIN = join(import.meta.dirname, "../../../cli/main.ts");
+import { MAIN } from "../../tools/server-command.ts";
 
 async function commandOf(name: string) {
   const [port, folder] = [await freePort(), newFolder()];
