@@ -12,22 +12,41 @@ export interface NightlyPart {
   readonly paths?: readonly string[];
 }
 
-/** `.github/workflows/nightly.yml` says what each needs installed. */
-export const NIGHTLY_PARTS: readonly NightlyPart[] = [
+/** What the release check runs too, there with a fixed seed. */
+const TESTS: readonly NightlyPart[] = [
   { name: "suite", steps: ["quick", "slow"] },
   { name: "coverage", steps: ["coverage"] },
+  { name: "proof", paths: ["prover/proof."] },
+  { name: "proof-bugs", paths: ["prover/seeded-bugs", "prover/agreement"] },
+  {
+    name: "tla-random",
+    paths: ["evaluator", "liveness", "proof"].map((it) => `tla-checker/${it}-differential`),
+  },
+  { name: "compatibility", paths: ["compatibility/", "e2e/", "kernel/", "portable/"] },
+];
+
+/** No release waits for these: larger searches, and measurements of how sharp a check is. */
+export const EXPERIMENTS: readonly NightlyPart[] = [
   { name: "check-all", steps: ["every scope"] },
   { name: "scopes", paths: ["model-checker/raft/catalog/scopes/matrix"] },
   { name: "unbounded", paths: ["model-checker/unbounded/"] },
-  { name: "searches", paths: ["model-checker/", "spec/", "shell/", "mutants/"] },
+  { name: "searches", paths: ["model-checker/", "spec/", "cli/check/"] },
+  { name: "mutants", paths: ["mutants/"] },
+  {
+    name: "tla-proofs",
+    paths: ["tla-checker/core-", "tla-checker/host-", "tla-checker/lease-", "cli/tla/prove"],
+  },
   { name: "tla", paths: ["tla-checker/", "cli/tla/"] },
-  { name: "proof", paths: ["prover/proof.", "prover/other-seed"] },
+  { name: "proof-seed", paths: ["prover/other-seed"] },
   { name: "proof-mutants", paths: ["prover/mutants"] },
-  { name: "proof-bugs", paths: ["prover/"] },
-  { name: "simulator", paths: ["simulator/", "portable/"] },
-  { name: "compatibility", paths: ["compatibility/", "e2e/", "kernel/", "cli/check/"] },
+  { name: "proof-edits", paths: ["prover/"] },
+  { name: "admission", paths: ["shell/identity/"] },
+  { name: "simulator", paths: ["simulator/"] },
   { name: "nemesis", paths: ["nemesis/"] },
 ];
+
+/** `.github/workflows/nightly.yml` says what each needs installed. */
+export const NIGHTLY_PARTS: readonly NightlyPart[] = [...TESTS, ...EXPERIMENTS];
 
 const FILES = filesNamed("test/", ["nightly"]);
 
@@ -37,4 +56,8 @@ function partOf(file: string): NightlyPart | undefined {
 
 export function filesOfPart(part: NightlyPart): readonly string[] {
   return FILES.filter((file) => partOf(file) === part);
+}
+
+export function isExperiment(file: string): boolean {
+  return FILES.includes(file) && EXPERIMENTS.some((it) => it === partOf(file));
 }

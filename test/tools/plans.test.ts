@@ -1,11 +1,12 @@
 /** No test file drops out of the scripts unseen, and the release check hides no gap. */
 import { expect, it } from "vitest";
 import { COVERING } from "./commands.ts";
+import { isExperiment } from "./nightly-parts.ts";
 import { summaryOf } from "./outcome.ts";
 import { contentsOf, stepsFor } from "./plans.ts";
 import { unmetNeeds } from "./release-needs.ts";
 import { tableOf } from "./results-table.ts";
-import { begins, EXPERIMENTS, IN_CI, LONG_QUICK, LONGEST, NOT_IN_CI } from "./suites.ts";
+import { begins, IN_CI, LONG_QUICK, LONGEST, NOT_IN_CI } from "./suites.ts";
 import { filesNamed, type Tier } from "./tiers.ts";
 
 const filesOf = (...words: string[]) =>
@@ -15,7 +16,6 @@ it.each<[string, readonly string[], Tier[]]>([
   ["LONG_QUICK", LONG_QUICK, ["quick"]],
   ["IN_CI", Object.values(IN_CI).flat(), ["slow"]],
   ["NOT_IN_CI", NOT_IN_CI, ["slow"]],
-  ["EXPERIMENTS", EXPERIMENTS, ["nightly"]],
   ["LONGEST", LONGEST, ["slow", "nightly"]],
 ])("each path of %s names a file", (_, starts, tiers) => {
   const files = filesNamed("test/", tiers);
@@ -29,9 +29,7 @@ it("CI runs each quick file once", () => {
 
 it("the release check runs one proof, and once each other file that is no experiment", () => {
   const files = [...filesOf("release"), ...COVERING.flatMap((it) => filesNamed(it, ["quick"]))];
-  const nightly = filesNamed("test/", ["nightly"]).filter(
-    (file) => !EXPERIMENTS.some((it) => begins(file, it)),
-  );
+  const nightly = filesNamed("test/", ["nightly"]).filter((file) => !isExperiment(file));
   const isProof = (file: string) => begins(file, "prover/proof.");
   const others = (all: string[]) => all.filter((it) => !isProof(it)).sort();
   expect(files.filter(isProof)).toHaveLength(1);

@@ -2,6 +2,7 @@
  * Which test files `npm test`, CI and the release check run, and in which order. Each word of a
  * list is how a path begins, below `test/`.
  */
+import { isExperiment } from "./nightly-parts.ts";
 import { type Tier, testFiles, tierOf } from "./tiers.ts";
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
@@ -20,27 +21,17 @@ export const LONG_QUICK: readonly string[] = words(`
 /** The slow files that CI runs on every push. */
 export const IN_CI: Readonly<Record<string, readonly string[]>> = {
   "the whole proof": ["prover/proof."],
-  "seeded bugs": ["model-checker/raft/catalog/bugs/"],
+  "some seeded bugs": ["model-checker/raft/catalog/bugs/bugs."],
   "the data and the interface of every release": ["compatibility/"],
-  "the programs of the manual": words("docs. recipes. examples/examples examples/tutorial"),
+  "the programs of the manual": words("docs. recipes. examples/"),
   "the package, and real servers": words("e2e/ service/ shell/ deploy/ cli/server/"),
 };
 
-/** These lie among the files of CI, but search a model or simulate. */
+/** These lie among the files of CI, but search a model, simulate, or take a minute for one story. */
 export const NOT_IN_CI: readonly string[] = words(`
-  shell/identity/admission shell/identity/late-founders shell/outcomes/model shell/driver/driver`);
-
-/**
- * The nightly files that no release waits for: larger searches, and measurements of how sharp a
- * check is. Any other file is in the release check.
- */
-export const EXPERIMENTS: readonly string[] = words(`
-  model-checker/ spec/cluster/shadow cli/check/adapter cli/tla/ mutants/
-  tla-checker/core-weakenings tla-checker/host-weakenings tla-checker/lease-weakenings
-  tla-checker/link tla-checker/parts tla-checker/raft-liveness tla-checker/reachability
-  tla-checker/weakenings prover/clauses prover/edits prover/host-edits prover/mutants
-  prover/other-seed prover/wrong-passes shell/identity/admission simulator/servers/shell-bugs
-  nemesis/`);
+  shell/identity/admission shell/identity/late-founders shell/outcomes/model shell/driver/driver
+  examples/protocols. examples/reference-host. examples/simulated. examples/task-board.
+  e2e/partitions e2e/replacement deploy/kubernetes compatibility/returning-names`);
 
 /** Files of minutes, roughly the longest first. One that began late would leave a core idle. */
 export const LONGEST: readonly string[] = words(`
@@ -74,7 +65,7 @@ export function isInRelease(file: string): boolean {
   // One proof is enough, and the nightly file makes it for a second solver.
   if (file === "test/prover/proof.slow.test.ts")
     return !isInRelease("test/prover/proof.nightly.test.ts");
-  return !isAmong(file, "nightly", EXPERIMENTS);
+  return !isExperiment(file);
 }
 
 const TIERS: readonly Tier[] = ["nightly", "slow", "quick"];

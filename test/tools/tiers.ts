@@ -11,11 +11,14 @@ export function tierOf(file: string): Tier {
   return file.endsWith(".nightly.test.ts") ? "nightly" : "quick";
 }
 
+let found: readonly string[] | undefined;
+
 /** All of them, from the root of the repository. */
 export function testFiles(): readonly string[] {
-  return globSync("test/**/*.test.ts", { cwd: ROOT })
+  found ??= globSync("test/**/*.test.ts", { cwd: ROOT })
     .map((file) => file.replaceAll("\\", "/"))
     .sort();
+  return found;
 }
 
 /**

@@ -1,36 +1,5 @@
-/** The checks catch every seeded bug that is not marked as an exception. */
-import { describe, expect, it } from "vitest";
-import { bugs } from "../../../../../model-checker/raft/catalog/bugs/index.ts";
-import { check } from "../../../../../model-checker/raft/check/check.ts";
-import { CONFORMANCE } from "../../../../../model-checker/raft/conformance/contract.ts";
-import { KERNEL_INVARIANTS } from "../../../../../model-checker/raft/model/evaluate.ts";
-import { optionsFor, propertyViolatedBy, propertyViolatedIn } from "./violated-property.ts";
+/** The seeded bugs that CI checks. */
+import { describe } from "vitest";
+import { FIRST_BUGS, testBugs } from "./caught.ts";
 
-describe("the check of a bug", () => {
-  it.each(bugs.filter(({ breaks }) => breaks !== null))(
-    "$name finds $breaks, and a step that tla/Raft.tla forbids unless it is open",
-    async (bug) => {
-      const own = await optionsFor(bug);
-      // A cluster may be stuck before the step that the specification forbids.
-      const progress = bug.unspecified !== undefined && (own.progress ?? false);
-      const result = await check({ ...own, conform: true, fair: false, progress });
-      const { conformance, trace } = result;
-      // Unless conformance ended it, this was also the search that the bug names.
-      const isOwnSearch =
-        !own.fair && own.progress === progress && (own.conform || trace?.property !== CONFORMANCE);
-      expect(propertyViolatedIn(isOwnSearch ? result : await check(own), bug)).toBe(bug.breaks);
-
-      const isSeen = conformance !== null && conformance.conforming < conformance.transitions;
-      // A kernel that stops takes no step that could be compared.
-      if (!isSeen && trace?.property === KERNEL_INVARIANTS) return;
-      expect(isSeen).toBe(bug.unspecified === undefined);
-    },
-  );
-
-  it.each(bugs.filter(({ breaks }) => breaks === null))(
-    "$name finds nothing yet; when it does, say what in `breaks`",
-    async (bug) => {
-      expect(await propertyViolatedBy(bug)).toBeNull();
-    },
-  );
-});
+describe("the check of a bug", () => testBugs(FIRST_BUGS));
