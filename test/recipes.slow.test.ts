@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { cpSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { ROOT, read } from "./tools/all-pages.ts";
+import { read } from "./tools/all-pages.ts";
 import { IN_PACKAGE, newFolder, suiteFolder } from "./tools/folders.ts";
 import { freePort } from "./tools/free-port.ts";
 import { blocksOf } from "./tools/pages.ts";

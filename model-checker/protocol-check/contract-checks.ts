@@ -221,7 +221,7 @@ export class ContractChecks {
     }
   }
 
-  /** A call may read a clock for its log, so it is a breach only to act otherwise at another time. */
+  /** A call may read a clock for its log, but must do the same at any other time. */
   private checkSkews<Q extends object, A>(
     fn: UserFunction<Q, A>,
     args: Q,

@@ -16,7 +16,11 @@ export const LONG_QUICK: readonly string[] = words(`
   cli/check/main-check. service/client/batches. service/api/batch. service/api/connections.
   service/api/members. shell/outcomes/outcomes. shell/outcomes/judge. shell/outcomes/in-place.
   shell/replica/digests. shell/embed/damaged-backup. shell/sqlite-machine/sqlite-faults.
-  shell/sqlite-machine/digests. shell/storage/damage.`);
+  shell/sqlite-machine/digests. shell/storage/damage. shell/storage/segments.
+  shell/transport/requests. shell/embed/failed-start. shell/outcomes/responses. bench/load.
+  cli/tla/tla. cli/check/replay. tla-checker/liveness-differential. prover/declared-types.
+  prover/termination. model-checker/raft/check/pruning.
+  model-checker/raft/random/adversary/simulate.`);
 
 /** The slow files that CI runs on every push. */
 export const IN_CI: Readonly<Record<string, readonly string[]>> = {
