@@ -28,19 +28,20 @@ export const IN_CI: Readonly<Record<string, readonly string[]>> = {
   "some seeded bugs": ["model-checker/raft/catalog/bugs/bugs."],
   "the data and the interface of every release": ["compatibility/"],
   "the programs of the manual": words("docs. recipes. examples/"),
-  "the package, and real servers": words("e2e/ service/ shell/ deploy/ cli/server/"),
+  "the package, and real servers": words("e2e/ service/ shell/ portable/ deploy/ cli/server/"),
 };
 
 /** These lie among the files of CI, but search a model, simulate, or take a minute for one story. */
 export const NOT_IN_CI: readonly string[] = words(`
   shell/identity/admission shell/identity/late-founders shell/outcomes/model shell/driver/driver
-  examples/protocols. examples/reference-host. examples/simulated. examples/task-board.
+  examples/protocols. examples/simulated. examples/task-board.
   e2e/partitions e2e/replacement deploy/kubernetes compatibility/returning-names`);
 
 /** Files of minutes, roughly the longest first. One that began late would leave a core idle. */
 export const LONGEST: readonly string[] = words(`
-  prover/proof. e2e/newest-versions prover/seeded-bugs model-checker/raft/catalog/scopes/matrix
-  shell/identity/admission. e2e/package model-checker/raft/catalog/bugs/ simulator/
+  prover/proof. portable/kit. e2e/newest-versions prover/seeded-bugs
+  model-checker/raft/catalog/scopes/matrix shell/identity/admission. e2e/package
+  model-checker/raft/catalog/bugs/ simulator/
   model-checker/ prover/ tla-checker/ shell/outcomes/model site/ compatibility/ e2e/ examples/
   deploy/kubernetes shell/identity/ service/identity docs. recipes. cli/ host/ spec/ explorer/
   shell/storage/faults shell/stored/`);
