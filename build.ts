@@ -233,7 +233,10 @@ function packKernel(): void {
 const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
 removeUnusedDeclarations();
-indentByTabs("dist/{linearizability,model-checker,portable,service,shell,spec,tla-checker}/**/*.js", 4);
+indentByTabs(
+  "dist/{linearizability,model-checker,portable,service,shell,spec,tla-checker}/**/*.js",
+  4,
+);
 indentByTabs("dist/**/*.d.ts", 4);
 packKernel();
 const parsers = copyTreeSitter();

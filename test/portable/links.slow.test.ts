@@ -80,7 +80,7 @@ describe.each([false, true])("if `send` tells of the arrival: %s", (tellsArrival
 
 it("a snapshot of 10 MB passes a link that limits, reorders and loses texts", async () => {
   const large = "😀€€€".repeat(800_000);
-  const apply = (_: unknown, command: string) => list.apply([large], command, 0);
+  const apply = (_: string[], command: string) => list.apply([large], command, 0);
   const cluster = new Cluster({ ...list, apply }, { snapshots: { every: 10 } }, SEED);
   const leader = await cluster.found(["a", "b"], THREE);
   await cluster.load(leader, 10, 2);
