@@ -42,6 +42,15 @@ describe("links", () => {
   });
 });
 
+it("each path of a source file in a page exists, from the page's folder or from the root", () => {
+  const missing = texts.flatMap(({ path, text }) =>
+    [...text.matchAll(/(?<!\[)`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|tla))`/g)]
+      .filter(([, file = ""]) => (read(file) ?? read(join(path, "..", file))) === null)
+      .map(([, file]) => `${path}: ${file}`),
+  );
+  expect(missing).toEqual([]);
+});
+
 describe("a page of the manual", () => {
   const GENERATED = ["command-line", "scopes", "seeded-bugs", "server-options", "theorem"];
   const written = texts.filter(

@@ -1,5 +1,5 @@
 /** The lists on the pages are complete, and the names in them exist. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { bugGroups, bugs } from "../model-checker/raft/catalog/bugs/index.ts";
@@ -32,6 +32,17 @@ describe("README.md", () => {
       "explorer/page.html",
     ];
     expect(files.filter((it) => !read(it).includes(tagline))).toEqual([]);
+  });
+
+  test("counts the lines of the source, within a tenth", () => {
+    const rows = rowsUnder(read("README.md"), "Group");
+    expect(rows.length).toBeGreaterThan(0);
+    for (const [group, folders = "", lines = ""] of rows) {
+      const patterns = [...folders.matchAll(/`(.+?)`/g)].map(([, it]) => `${it}**/*.{ts,tla}`);
+      const count = globSync(patterns, { cwd: root }).map(read).join("").split("\n").length;
+      const error = Math.abs(Number(lines.replace(",", "")) / count - 1);
+      expect.soft(error, `${group} has ${count} lines`).toBeLessThan(0.1);
+    }
   });
 
   test("has at most five headlines, whose figures are those of their pages", () => {
@@ -99,14 +110,12 @@ describe("kernel/README.md", () => {
   });
 });
 
-describe("tla/README.md", () => {
-  test("names functions that the kernel has", () => {
-    const named = [...read("tla/README.md").matchAll(/`(\w+)` \(([\w-]+\.ts)\)/g)];
-    const wrong = named.filter(([, name, file]) => {
-      return !new RegExp(`^(export )?function ${name}\\b`, "m").test(read(`kernel/${file}`));
-    });
-    expect(named.length).toBeGreaterThan(30);
-    expect(wrong.map(([text]) => text)).toEqual([]);
+describe("docs/architecture.md", () => {
+  test("lists each entry of the package", () => {
+    const entries = Object.keys(JSON.parse(read("package.json")).exports);
+    const names = entries.flatMap((it) => /^\.\/([\w-]+)$/.exec(it)?.[1] ?? []);
+    const listed = rowsUnder(read("docs/architecture.md"), "Entry").join();
+    expect(listed.match(/(?<=`quorate\/)[\w-]+/g)?.sort()).toEqual(names.sort());
   });
 });
 

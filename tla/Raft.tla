@@ -1633,7 +1633,7 @@ ReplicatedLogProp == Client!Spec
 
 -------------------------------------------------------------------------------
 (* Reachability: each of these must be VIOLATED, or the properties above may be true of
-   nothing. README.md says which configuration violates which. *)
+   nothing. counts.json says which configuration violates which. *)
 
 DebugNoLeaderInv == leaders = {}
 

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parseConfig } from "../../tla-checker/syntax/config.ts";
-import { INSTANCES, read, rowOf, WALKS } from "./link.ts";
+import { INSTANCES, read, WALKS } from "./link.ts";
 import { exploreEdited, substitute } from "./raft.ts";
 
 const witnessesOf = (config: string): readonly string[] =>
@@ -22,10 +22,8 @@ describe("the link holds, and every witness is reached", () => {
 });
 
 describe("witnesses", () => {
-  it.each([...INSTANCES, ...WALKS])("are declared by %s, and listed in the README", (config) => {
-    const names = witnessesOf(config);
-    expect(names).not.toEqual([]);
-    expect(rowOf(config)).toContain(`| ${names.join(", ")} |`);
+  it.each([...INSTANCES, ...WALKS])("are declared by %s", (config) => {
+    expect(witnessesOf(config)).not.toEqual([]);
   });
 
   it.each([

@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import { FOLDERS, livenessCases, weakenedLivenessCases } from "../tools/tla-cases.ts";
-import { read, rowOf } from "./link.ts";
+import { read } from "./link.ts";
 import { testLiveness } from "./raft-liveness.ts";
 
 testLiveness(false);
@@ -12,10 +12,9 @@ const [instances, weakened] = [livenessCases(), weakenedLivenessCases()];
 it("every instance is counted, has witnesses, and bounds itself by guards alone", () => {
   const configs = readdirSync(FOLDERS.raft).filter((name) => /^RaftLiveness.*\.cfg$/.test(name));
   expect(instances.map(({ config }) => config).sort()).toEqual(configs.sort());
-  for (const { config, distinct } of instances) {
+  for (const { config } of instances) {
     expect(read(config)).toMatch(/TermsSufficeInv.*_POSSIBLE:/s);
     expect(read(config)).not.toMatch(/CONSTRAINT|SYMMETRY|VIEW/);
-    expect(rowOf(config)).toContain(`| ${distinct?.toLocaleString("en-US")} |`);
   }
 });
 
@@ -25,7 +24,6 @@ it("each of the five properties is violated by an edit of Raft.tla", () => {
   expect(new Set(properties.map(({ violated }) => violated)).size).toBe(5);
 });
 
-it.each(weakened)("$weakening.name: the edit has one place, and a row", ({ weakening }) => {
+it.each(weakened)("$weakening.name: the edit has one place", ({ weakening }) => {
   expect(read(weakening.module).split(weakening.old)).toHaveLength(2);
-  expect(read("README.md")).toContain(`| ${weakening.name} |`);
 });
