@@ -8,6 +8,7 @@
 import { isAscii, isUtf8 } from "node:buffer";
 import type { Entry, Payload } from "../../kernel/index.ts";
 import { parsedJson } from "./error-message.ts";
+import { bytesOfLong, type LongCommand, remember } from "./long-commands.ts";
 
 export interface EntryBlock {
   /** Any value of JSON: the checksum of the block before on disk, and a message on the wire. */
@@ -25,7 +26,7 @@ interface Encoded {
   readonly entries: readonly Entry[];
   /** The line after its label, without brackets. */
   readonly numbers: string;
-  readonly bodies: Buffer;
+  readonly bodies: readonly Buffer[];
 }
 
 /**
@@ -56,7 +57,11 @@ export function piecesOfBlock({ label, entries }: EntryBlock): readonly Buffer[]
     latest = encodeEntries(entries);
   }
   const line = `[${JSON.stringify(label)},${latest.numbers}]\n`;
-  return [Buffer.from(line), latest.bodies];
+  return [Buffer.from(line), ...latest.bodies];
+}
+
+export function lengthOf(pieces: readonly Buffer[]): number {
+  return pieces.reduce((sum, it) => sum + it.length, 0);
 }
 
 function isSameCommand(a: Entry, b: Entry): boolean {
@@ -66,23 +71,24 @@ function isSameCommand(a: Entry, b: Entry): boolean {
 
 function encodeEntries(entries: readonly Entry[]): Encoded {
   const numbers: number[] = [(entries[0] as Entry).index];
-  const texts: string[] = [];
-  let bodies = "";
-  for (const { term, payload } of entries) {
-    if (bodies.length >= LONG_TEXT) {
-      texts.push(bodies);
-      bodies = "";
-    }
-    if (payload.kind === "command") {
-      numbers.push(term, payload.command.length);
-      bodies += payload.command;
-    } else {
-      const body = payload.kind === "no-op" ? "" : JSON.stringify(payload.configuration);
-      numbers.push(term, -1 - body.length);
-      bodies += body;
-    }
+  const bodies: Buffer[] = [];
+  const short: string[] = [];
+  for (const { index, term, payload } of entries) {
+    const body = bodyOf(payload);
+    numbers.push(term, payload.kind === "command" ? body.length : -1 - body.length);
+    if (body.length >= LONG_TEXT) {
+      if (short.length > 0) bodies.push(bytesOf(short.splice(0)));
+      bodies.push(bytesOfLong(index, body));
+    } else if ((short.at(-1)?.length ?? LONG_TEXT) >= LONG_TEXT) short.push(body);
+    else short[short.length - 1] += body;
   }
-  return { entries: [...entries], numbers: numbers.join(), bodies: bytesOf([...texts, bodies]) };
+  if (short.length > 0) bodies.push(bytesOf(short));
+  return { entries: [...entries], numbers: numbers.join(), bodies };
+}
+
+function bodyOf(payload: Payload): string {
+  if (payload.kind === "command") return payload.command;
+  return payload.kind === "no-op" ? "" : JSON.stringify(payload.configuration);
 }
 
 function bytesOf(texts: readonly string[]): Buffer {
@@ -102,19 +108,27 @@ export function decodeBlock(bytes: Uint8Array): EntryBlock | null {
   const numbers: number[] = line.slice(1);
   if (!numbers.every(Number.isSafeInteger)) return null;
   const bodies = all.subarray(start);
-  const entries = decodeEntries(numbers, new BodyReader(bodies));
+  const long: LongCommand[] = [];
+  const entries = decodeEntries(numbers, new BodyReader(bodies), long);
   if (entries === null) return null;
-  latest = { entries: [...entries], numbers: numbers.join(), bodies };
+  for (const it of long) remember(it, all.buffer.byteLength / long.length);
+  latest = { entries: [...entries], numbers: numbers.join(), bodies: [bodies] };
   return { label: line[0], entries };
 }
 
-function decodeEntries(numbers: readonly number[], bodies: BodyReader): Entry[] | null {
+/** Adds the long commands among them to `long`. */
+function decodeEntries(
+  numbers: readonly number[],
+  bodies: BodyReader,
+  long: LongCommand[],
+): Entry[] | null {
   const entries: Entry[] = [];
   for (let at = 1; at < numbers.length; at += 2) {
     const size = numbers[at + 1] as number;
     const body = bodies.next(size < 0 ? -1 - size : size);
     if (body === null) return null;
     const index = (numbers[0] as number) + entries.length;
+    if (size >= LONG_TEXT) long.push({ index, command: body, bytes: bodies.last });
     entries.push({ index, term: numbers[at] as number, payload: payloadOf(size, body) });
   }
   return bodies.isAtEnd ? entries : null;
@@ -131,6 +145,7 @@ class BodyReader {
   readonly #bytes: Buffer;
   /** Null if each byte is one UTF-16 unit. */
   readonly #text: string | null;
+  #from = 0;
   #byte = 0;
   #unit = 0;
 
@@ -143,15 +158,24 @@ class BodyReader {
     return this.#byte === this.#bytes.length;
   }
 
+  /** The bytes of the body that `next` has given last. */
+  get last(): Buffer {
+    return this.#bytes.subarray(this.#from, this.#byte);
+  }
+
   /** Null if fewer units are left, or if they end within a character. */
   next(units: number): string | null {
-    const from = this.#byte;
+    this.#from = this.#byte;
     const slice = this.#text?.slice(this.#unit, this.#unit + units);
     if (slice?.isWellFormed() === false) return null;
     this.#unit += units;
     this.#byte += slice === undefined ? units : Buffer.byteLength(slice);
     if (this.#byte > this.#bytes.length) return null;
-    const body = this.#bytes.toString(slice === undefined ? "latin1" : "utf8", from, this.#byte);
+    const body = this.#bytes.toString(
+      slice === undefined ? "latin1" : "utf8",
+      this.#from,
+      this.#byte,
+    );
     return body.length === units ? body : null;
   }
 }

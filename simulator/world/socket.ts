@@ -26,6 +26,7 @@ export class Socket extends EventEmitter {
   closed = false;
   writable = true;
   writableCorked = 0;
+  readonly #corked: Buffer[] = [];
   #segments: Segment[] = [];
   #queuedBytes = 0;
   #whenFlushed: (() => void)[] = [];
@@ -48,8 +49,17 @@ export class Socket extends EventEmitter {
   }
 
   setNoDelay(): void {}
-  cork(): void {}
-  uncork(): void {}
+
+  cork(): void {
+    this.writableCorked++;
+  }
+
+  /** As one write, so that faults and checks see whole frames. */
+  uncork(): void {
+    this.writableCorked = Math.max(0, this.writableCorked - 1);
+    if (this.writableCorked === 0 && this.#corked.length > 0)
+      this.write(Buffer.concat(this.#corked.splice(0)));
+  }
 
   setKeepAlive(_: true, milliseconds: number): void {
     const probe = (): unknown => this.peer && this.writable && this.#send(Buffer.alloc(0));
@@ -74,7 +84,8 @@ export class Socket extends EventEmitter {
 
   write(written: Buffer, done?: () => void): void {
     const { name, network, events, onSend } = this.process.around;
-    if (this.writable && this.process.isAlive && this.peer !== null) {
+    if (this.writableCorked > 0) this.#corked.push(written);
+    else if (this.writable && this.process.isAlive && this.peer !== null) {
       onSend(written);
       const to = this.peer.process.around.name;
       for (const { bytes, delay } of network.piecesOf(name, to, written)) {
@@ -92,6 +103,7 @@ export class Socket extends EventEmitter {
     if (network.lastResetChance > 0 && network.random() < network.lastResetChance) {
       return this.destroy("ECONNRESET");
     }
+    while (this.writableCorked > 0) this.uncork();
     this.write(last, done);
     if (this.writable) this.#send(null);
     this.writable = false;

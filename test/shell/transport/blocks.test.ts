@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import fc from "fast-check";
 import { afterEach, expect, it, onTestFinished } from "vitest";
 import type { Entry, Message, Payload } from "../../../kernel/index.ts";
-import { decodeBlock, encodeBlock } from "../../../shell/interfaces/entry-block.ts";
+import { decodeBlock, encodeBlock, piecesOfBlock } from "../../../shell/interfaces/entry-block.ts";
 import { encode, frameOf, messageInBlock } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
 import { until } from "../../tools/until.ts";
@@ -31,11 +31,16 @@ const entriesOf = (payloads: readonly Payload[]): Entry[] =>
 const append = (payloads = PAYLOADS): Message => ({ ...label, entries: entriesOf(payloads) });
 const HEARTBEAT = frame(FRAME.message, encode(heartbeat("n1", "n2", 9)));
 
+function wholeFrameOf(message: Message, readsBlocks: boolean): [number, Buffer] {
+  const [type, pieces] = frameOf(message, readsBlocks);
+  return [type, Buffer.concat(pieces)];
+}
+
 it("any commands come back from a block, which is smaller than their JSON", () => {
   const text = fc.oneof(fc.string({ unit: "binary" }), fc.string({ unit: "binary-ascii" }));
   const payload = fc.oneof(text.map(command), fc.constantFrom(...PAYLOADS));
   const property = fc.property(fc.array(payload, { minLength: 1 }), (payloads) => {
-    const [type, body] = frameOf(append(payloads), true);
+    const [type, body] = wholeFrameOf(append(payloads), true);
     expect([type, messageInBlock(body)]).toEqual([FRAME.block, append(payloads)]);
     expect(body.length).toBeLessThan(encode(append(payloads)).length);
   });
@@ -48,7 +53,7 @@ it.each<[string, Message]>([
   ["1,025 entries", append(Array(1025).fill(command("")))],
   ["a gap", { ...label, entries: entriesOf(PAYLOADS).toSpliced(1, 1) }],
 ])("a message with %s stays JSON", (_, message) => {
-  expect(frameOf(message, true)).toEqual([FRAME.message, encode(message)]);
+  expect(wholeFrameOf(message, true)).toEqual([FRAME.message, encode(message)]);
 });
 
 it("the bytes of the latest block are used again only for the very same entries", () => {
@@ -66,9 +71,23 @@ it("the bytes of the latest block are used again only for the very same entries"
   }
 });
 
+it("long commands are encoded once for all blocks, and their bytes never change", () => {
+  const long = (text: string) => command(text.repeat(9000));
+  const entries = entriesOf([long("a"), ...PAYLOADS, long("€"), command("b"), long("c")]);
+  const pieces = piecesOfBlock({ label, entries });
+  const bytes = Buffer.concat(pieces);
+  expect(piecesOfBlock({ label, entries: entries.slice(-2) }).at(-1)).toBe(pieces.at(-1));
+  const replaced = entries.with(0, { ...entries[0]!, payload: long("x") });
+  for (const variant of [entries.slice(1), entries.slice(0, -1), replaced]) {
+    expect(decodeBlock(bytes)?.entries).toEqual(entries);
+    expect(decodeBlock(encodeBlock({ label, entries: variant }))?.entries).toEqual(variant);
+  }
+  expect(Buffer.concat(pieces).equals(bytes)).toBe(true);
+});
+
 it("a block that is cut short or made longer is no block", () => {
   for (const payloads of [PAYLOADS, [command("abc"), command("de")]]) {
-    const [, body] = frameOf(append(payloads), true);
+    const [, body] = wholeFrameOf(append(payloads), true);
     for (let end = 0; end < body.length; end++) {
       expect(decodeBlock(body.subarray(0, end))).toBeNull();
     }
@@ -95,13 +114,15 @@ it("one leader sends blocks to a peer of this release, and JSON to an earlier on
   for (const to of ["n2", "n3"]) a.transport.send({ ...message, to });
   await until(() => b.received.length > 0 && later.length >= json.length);
   expect([b.received, later]).toEqual([[{ kind: "message", message }], json]);
-  expect(a.counters()["bytes_sent"]).toBe(json.length + frame(...frameOf(message, true)).length);
+  expect(a.counters()["bytes_sent"]).toBe(
+    json.length + frame(...wholeFrameOf(message, true)).length,
+  );
 });
 
 it("a dialler that did not offer blocks may send entries as JSON, but not as a block", async () => {
   const node = await open(plain("n2"));
   const { socket } = await raw(node);
-  const frames = [false, true].map((it) => frame(...frameOf(append(), it)));
+  const frames = [false, true].map((it) => frame(...wholeFrameOf(append(), it)));
   socket.write(Buffer.concat([hello("n1", "n2"), ...frames, HEARTBEAT]));
   await closed(socket);
   expect(node.received).toEqual([{ kind: "message", message: append() }]);
