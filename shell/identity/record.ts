@@ -41,7 +41,8 @@ export function isReserved(command: string): boolean {
 
 /** The record that `command` is; null if it is for the state machine. */
 export function recordOf(command: string): IdentityRecord | null {
-  if (!isReserved(command) || beginsWith(command, SESSION_PREFIX)) return null;
+  // No JSON begins as the word "session" does, and one character is the cheapest test.
+  if (command[0] !== "q" || command[PREFIX.length] === "s" || !isReserved(command)) return null;
   try {
     const record = JSON.parse(command.slice(PREFIX.length)) as IdentityRecord;
     const isWhole = Object.values(record.incarnations).every((it) => typeof it === "string");

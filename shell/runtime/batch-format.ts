@@ -34,7 +34,8 @@ type Kept = { readonly kept: string };
 /** A text is a response as JSON, which is far cheaper than the bytes of a cloned reply. */
 export type Encoded = string | Uint8Array | EncodedAnswer | Kept;
 
-const MAX_ATTEMPTS = 256;
+/** The leader works on one batch while the follower makes the next. */
+const MAX_ATTEMPTS = 128;
 const MAX_REQUEST_BYTES = 1 << 20;
 const MAX_ANSWER_BYTES = 1 << 23;
 /** Enough for a header in the request, and for a ticket in the answer. */

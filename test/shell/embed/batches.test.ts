@@ -1,0 +1,141 @@
+/** Calls that share a request, between two stubs of servers. */
+import { setImmediate } from "node:timers/promises";
+import * as Effect from "effect/Effect";
+import * as fc from "fast-check";
+import { expect, it, vi } from "vitest";
+import { OutcomeUnknown, Refused } from "../../../shell/interfaces/server.ts";
+import { TransportError } from "../../../shell/interfaces/services.ts";
+import { responseAnswer } from "../../../shell/runtime/answer-format.ts";
+import { CALLS } from "../../../shell/runtime/batch-format.ts";
+import { isExactAsJson } from "../../../shell/runtime/plain-response.ts";
+import { type AnswerPeer, CALL } from "../../../shell/transport/request-handler.ts";
+import type { PeerRequests } from "../../../shell/transport/requests.ts";
+import { stub } from "../../service/api/host.ts";
+import { commandsIn, forwarding } from "./forwarding-stub.ts";
+
+type Asked = ReturnType<PeerRequests["Service"]["ask"]>;
+
+const maxMessageBytes = 50_000;
+const fits = (it: unknown) => Buffer.byteLength(JSON.stringify(it)) <= maxMessageBytes;
+
+function pair(responseTo = (command: string): unknown => command) {
+  const [taken, requests]: [string[], unknown[]] = [[], []];
+  const hooks = { ask: (asked: Asked, _name: unknown): Asked => asked };
+  let answer: AnswerPeer;
+  const leader = stub({
+    propose: (command) => {
+      if (command === "bad")
+        return Effect.fail(new Refused({ reason: "malformed", leaderId: "n2" }));
+      taken.push(command);
+      return Effect.succeed(responseTo(command) as never);
+    },
+  });
+  forwarding(
+    leader,
+    { ask: () => Effect.never, serve: (it) => (answer = it) },
+    { maxMessageBytes },
+  );
+  const ask = (_: string, request: unknown) => {
+    requests.push(request);
+    const asked = Effect.map(answer("n1", request), (it) => (fits(it) ? it : null));
+    return hooks.ask(asked, Object(request)[CALL]);
+  };
+  const status = Effect.map(leader.status, (it) => ({ ...it, leaderId: "n2" }));
+  const follower = forwarding(stub({ status }), { ask, serve() {} }, { maxMessageBytes });
+  const call = (command: string, signal?: AbortSignal): Promise<unknown> =>
+    Effect.runPromise(follower.propose(command), { signal }).catch((it) => it._tag ?? "aborted");
+  const all = (...commands: string[]) => Promise.all(commands.map((it) => call(it)));
+  return { taken, requests, hooks, call, all };
+}
+
+it("the calls of one turn share a request, and one that fails harms no other", async () => {
+  const { all, requests } = pair((it) => (it === "function" ? Number : it));
+  expect(await all("a", "bad", "function", "b")).toEqual(["a", "Refused", "OutcomeUnknown", "b"]);
+  expect(requests).toHaveLength(1);
+});
+
+it("no request outgrows the transport, and the order is kept", async () => {
+  const { all, requests, taken } = pair();
+  const commands = Array.from({ length: 40 }, (_, at) => "\0".repeat(at * 20));
+  expect(await all(...commands)).toEqual(commands);
+  expect([taken, requests.every(fits)]).toEqual([commands, true]);
+});
+
+it("responses that fit only one by one all arrive, beside one that never fits", async () => {
+  const text = (length: string) => "€".repeat(Number(length));
+  const lengths = ["9000", "9001", "9002", ...Array(40).fill("900"), "1"];
+  expect(await pair(text).all("90000", ...lengths)).toEqual([
+    "OutcomeUnknown",
+    ...lengths.map(text),
+  ]);
+});
+
+it("a large response that cannot be fetched is unknown, not refused", async () => {
+  const { all, hooks } = pair((it) => "x".repeat(Number(it)));
+  const notSent = Effect.fail(new TransportError({ message: "no connection" }));
+  hooks.ask = (asked, name) => (name === CALLS.kept ? notSent : asked);
+  expect(await all("30000", "1")).toEqual(["OutcomeUnknown", "x"]);
+});
+
+it.each([
+  ["is lost", Effect.fail(new OutcomeUnknown({ message: "lost" }))],
+  ["lacks a reply", Effect.succeed({ [CALL]: responseAnswer(['"b"']) })],
+  ["has other values", Effect.succeed({ [CALL]: responseAnswer([null, "{"]) })],
+])("if the answer %s, each call is unknown, and none is sent again", async (_, answer) => {
+  const { all, hooks, taken } = pair();
+  hooks.ask = (asked) => Effect.andThen(asked, answer as Asked);
+  expect(await all("a", "b")).toEqual(["OutcomeUnknown", "OutcomeUnknown"]);
+  expect(taken).toEqual(["a", "b"]);
+});
+
+it("an abort ends only its own call, before or after the request", async () => {
+  const { call, hooks, requests } = pair();
+  const [early, late] = [new AbortController(), new AbortController()];
+  const abort = Effect.promise(() => setImmediate().then(() => late.abort()));
+  hooks.ask = (asked) => Effect.andThen(abort, asked);
+  const calls = [call("a", early.signal), call("b", late.signal), call("c")];
+  early.abort();
+  expect(await Promise.all(calls)).toEqual(["aborted", "aborted", "c"]);
+  expect(requests.map(commandsIn)).toEqual([["b", "c"]]);
+});
+
+it("a request ends with its last caller", async () => {
+  const { call, hooks } = pair();
+  const [ended, abort] = [vi.fn(), new AbortController()];
+  hooks.ask = () => Effect.ensuring(Effect.never, Effect.sync(ended));
+  const calls = [call("a", abort.signal), call("b", abort.signal)];
+  await setImmediate();
+  abort.abort();
+  await Promise.all(calls);
+  expect(ended).toHaveBeenCalledOnce();
+});
+
+it("a leader that refuses batches gets each command once, and in order", async () => {
+  const { all, hooks, taken } = pair();
+  const refusals: (() => void)[] = [];
+  const refusal: Asked = Effect.callback((it) => void refusals.push(() => it(Effect.succeed({}))));
+  hooks.ask = (asked, name) => (name === CALLS.batch ? refusal : asked);
+  const calls = [all("a", "b")];
+  await setImmediate();
+  calls.push(all("c"));
+  await setImmediate();
+  refusals[0]!();
+  calls.push(all("d"));
+  await setImmediate();
+  refusals[1]!();
+  expect((await Promise.all(calls)).flat()).toEqual([..."abcd"]);
+  expect([taken, refusals.length]).toEqual([[..."abcd"], 2]);
+});
+
+it("a response goes as JSON only if that gives the same as a clone", () => {
+  const shared = {};
+  const odd = [-0, NaN, [shared, shared], { a: undefined }, Object.assign(Array(1), { a: 1 })];
+  expect(odd.filter((it) => isExactAsJson(it))).toEqual([]);
+  expect(isExactAsJson({ a: [1, null, { b: "\ud800" }], c: true })).toBe(true);
+  const kinds = { withDate: true, withMap: true, withSparseArray: true, withBoxedValues: true };
+  const property = fc.property(fc.anything(kinds), (it) => {
+    if (isExactAsJson(it))
+      expect(JSON.parse(JSON.stringify(it))).toStrictEqual(structuredClone(it));
+  });
+  return fc.assert(property, { seed: 1 });
+});
