@@ -9,6 +9,10 @@
  *   --trip MS       a round trip between two servers, added by a relay; 0 unless given
  *   --fsync MS      each fsync takes so long, on a disk in memory; it needs `cc`. Unless given,
  *                   the disk is real
+ *   --node FLAGS    `NODE_OPTIONS` of all servers. In a container of 512 MiB, V8 sizes its heap as
+ *                   with `--node="--max-old-space-size=256 --max-semi-space-size=1"`
+ *   --ours FLAGS    further ones for this tree only. With `.` as the folder, it measures them
+ *   --in-flight N,N the loads of the parts that have 1,64,256 unless given
  *   --rate N        writes a second in the part `arrivals`, at random times; 500 unless given
  *   --rounds N      4 unless given
  *   --starts N      repeats all with new processes; 1 unless given. Two clusters of the same code
@@ -40,6 +44,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { cpus, loadavg, tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { buildSync } from "esbuild";
 import { tableLines } from "../cli/common/table.ts";
 import { cloneAndBuild, REPOSITORY } from "../test/compatibility/clone.ts";
 import { median } from "./measure.ts";
@@ -69,9 +74,7 @@ import { meanTrip } from "./writes/delays.ts";
 import { distantService } from "./writes/distant-service.ts";
 import { watchLargeState } from "./writes/large-state.ts";
 
-const SERVER = [process.execPath, join(import.meta.dirname, "writes/embedded-server.ts")];
 const KEYS = 100_000;
-const IN_FLIGHT = [1, 64, 256];
 /** Stands for random arrivals, in the place of a number in flight. */
 const RANDOM = 0;
 const BATCH_SIZES = [16, 64];
@@ -82,7 +85,7 @@ interface Row extends Omit<Point, "done"> {
   readonly inFlight: number;
   /** Processor time of the three servers together, for one write. */
   readonly cpuMicros: number;
-  /** The memory of the largest server after a round. */
+  /** The peak memory of the largest server, from its start on. */
   readonly bytes: number;
   /** Of each round: writes a second, or with at most one in flight the inverse of the latency. */
   readonly speeds: readonly number[];
@@ -95,6 +98,9 @@ const { positionals, values } = parseArgs({
     only: { type: "string" },
     trip: { type: "string", default: "0" },
     fsync: { type: "string", default: "0" },
+    node: { type: "string", default: "" },
+    ours: { type: "string", default: "" },
+    "in-flight": { type: "string", default: "1,64,256" },
     rate: { type: "string", default: "500" },
     rounds: { type: "string", default: "4" },
     starts: { type: "string", default: "1" },
@@ -110,6 +116,9 @@ const [other = "", rounds, seconds] = [
 
 const delays = { trip: Number(values.trip), fsync: Number(values.fsync) };
 const rate = Number(values.rate);
+const loads = values["in-flight"].split(",").map(Number);
+const theirNode = { NODE_OPTIONS: values.node };
+const ourNode = { NODE_OPTIONS: `${values.node} ${values.ours}` };
 const starts = Number(values.starts);
 const warmUpWrites = Number(values["warm-up"]);
 
@@ -129,17 +138,20 @@ async function sample(contender: Contender, inFlight: number): Promise<Row> {
   // A round without an answer has no latency, and must not pass for a fast one.
   const stalled = done === 0 && { p50: Infinity, p99: Infinity };
   const speed = inFlight <= 1 && done > 0 ? 1 / point.p50 : point.perSecond;
-  const costs = { cpuMicros, bytes: Math.max(...contender.pids().map((it) => residentBytes(it))) };
+  const costs = {
+    cpuMicros,
+    bytes: Math.max(...contender.pids().map((it) => residentBytes(it, "VmHWM"))),
+  };
   return { ...point, ...stalled, ...costs, name: contender.name, inFlight, speeds: [speed] };
 }
 
 function medianRow(samples: readonly Row[]): Row {
-  const of = (field: "perSecond" | "p50" | "p99" | "cpuMicros" | "bytes"): number =>
+  const of = (field: "perSecond" | "p50" | "p99" | "cpuMicros"): number =>
     median(samples.map((it) => it[field]));
   return {
     ...(samples[0] as Row),
     ...{ perSecond: of("perSecond"), p50: of("p50"), p99: of("p99"), cpuMicros: of("cpuMicros") },
-    bytes: of("bytes"),
+    bytes: Math.max(...samples.map(({ bytes }) => bytes)),
     speeds: samples.flatMap(({ speeds }) => speeds),
     errors: samples.reduce((sum, { errors }) => sum + errors, 0),
   };
@@ -169,7 +181,7 @@ async function warmUp(contender: Contender, inFlight: number): Promise<void> {
 async function table(
   title: string,
   contenders: readonly Contender[],
-  counts: readonly number[] = IN_FLIGHT,
+  counts: readonly number[] = loads,
 ): Promise<readonly Row[]> {
   for (const inFlight of counts.toReversed()) {
     for (const contender of contenders) await warmUp(contender, inFlight);
@@ -184,7 +196,7 @@ async function table(
     }
     rows.push(...all.map(({ samples }) => medianRow(samples)));
   }
-  const head = ["", "in flight", "a second", "p50 ms", "p99 ms", "CPU us", "MiB", "errors"];
+  const head = ["", "in flight", "a second", "p50 ms", "p99 ms", "CPU us", "peak MiB", "errors"];
   const lines = tableLines([head, ...rows.map(cellsOf)], { words: 1, isIndented: true });
   console.log([title, ...lines].join("\n"));
   return rows;
@@ -234,11 +246,19 @@ function ratioRows({ what, ours, theirs }: Comparison): string[][] {
   });
 }
 
+/** The command of an embedded server. It is JavaScript: Node's type stripper takes memory. */
+function serverOf(root: string, load: string): readonly string[] {
+  const outfile = join(makeTempDirectory(), "server.mjs");
+  const entryPoints = [join(import.meta.dirname, "writes/embedded-server.ts")];
+  buildSync({ entryPoints, outfile, bundle: true, platform: "node", format: "esm" });
+  return [process.execPath, outfile, root, load];
+}
+
 /** This tree and the earlier one. */
 function both(root: string, load: string, variables = {}, port = 18_431): readonly Embedded[] {
   return [
-    embedded("quorate", [...SERVER, REPOSITORY, load], port, delays, variables),
-    embedded(EARLIER, [...SERVER, root, load], port + 10, delays, variables),
+    embedded("quorate", serverOf(REPOSITORY, load), port, delays, { ...variables, ...ourNode }),
+    embedded(EARLIER, serverOf(root, load), port + 10, delays, { ...variables, ...theirNode }),
   ];
 }
 
@@ -284,7 +304,14 @@ async function measureEmbedded(root: string): Promise<readonly Comparison[]> {
 }
 
 async function measureRecommended(root: string): Promise<readonly Comparison[]> {
-  return [againstOther("recommended", await table(RECOMMENDED, recommended(root)))];
+  const clusters = recommended(root);
+  const rows = await table(RECOMMENDED, clusters);
+  const signalled = clusters.map((it) => ({
+    ...it,
+    load: (run: Order) => it.load({ ...run, hasSignals: true }),
+  }));
+  const withSignals = await table("the same, each with a signal", signalled, loads.slice(-1));
+  return [againstOther("recommended", rows), againstOther("with signals", withSignals)];
 }
 
 async function measureSizes(root: string): Promise<readonly Comparison[]> {
@@ -306,15 +333,15 @@ async function measureSizes(root: string): Promise<readonly Comparison[]> {
 /** Only of this tree: two such clusters would need gigabytes, and stall each other. */
 async function measureState(): Promise<readonly Comparison[]> {
   console.log("a typed machine with one large object, and 20 writes a second");
-  const cluster = embedded("quorate", [...SERVER, REPOSITORY, "state"], 18_431, delays);
+  const cluster = embedded("quorate", serverOf(REPOSITORY, "state"), 18_431, delays, ourNode);
   await watchLargeState(cluster, seconds);
   return [];
 }
 
 async function measureClient(root: string): Promise<readonly Comparison[]> {
   const contenders = await Promise.all([
-    distantService("quorate", REPOSITORY, 18_431, delays),
-    distantService(EARLIER, root, 18_441, delays),
+    distantService("quorate", REPOSITORY, 18_431, delays, ourNode),
+    distantService(EARLIER, root, 18_441, delays, theirNode),
   ]);
   const rows = await table("service: quorate/client with default options", contenders, [256]);
   return [againstOther("the default client", rows)];
@@ -338,7 +365,8 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
   const place = makeTempDirectory();
   const earlierPlace = join(place, "earlier");
   mkdirSync(earlierPlace);
-  const [today, earlier] = [startQuorate(place), startQuorate(earlierPlace, root, 18_421)];
+  const today = startQuorate(place, REPOSITORY, 18_401, ourNode);
+  const earlier = startQuorate(earlierPlace, root, 18_421, theirNode);
   const etcd = isInstalled("etcd") ? [startEtcd(place)] : [];
   const version = etcd.length > 0 && `${execFileSync("etcd", ["--version"])}`.split("\n")[0];
   console.log(version || "etcd is left out: it is not installed");
@@ -364,7 +392,7 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
       batchedPuts("quorate", today, size),
       ...etcd.map((system) => batchedPuts("etcd", system, size)),
     ]),
-    [64, 256],
+    loads.filter((it) => BATCH_SIZES.every((size) => it % size === 0)),
   );
   const theirs = named(single, "etcd");
   const ofBatches = BATCH_SIZES.flatMap((size): Comparison[] => {
@@ -400,11 +428,12 @@ const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
 if (
   positionals.length !== 1 ||
   parts.length === 0 ||
-  ![rounds, starts, Math.ceil(seconds), warmUpWrites, rate].every(isCount) ||
+  ![rounds, starts, Math.ceil(seconds), warmUpWrites, rate, ...loads].every(isCount) ||
   !Object.values(delays).every((it) => Number.isFinite(it) && it >= 0)
 ) {
   const flags =
     `[--peer COMMAND] [--only ${Object.keys(PARTS).join("|")}] [--trip MS] [--fsync MS] ` +
+    "[--node=FLAGS] [--ours=FLAGS] [--in-flight N,N] " +
     "[--rate N] [--rounds N] [--starts N] [--seconds N] [--warm-up N]";
   console.error(`usage: npm run bench:writes -- COMMIT|FOLDER ${flags}`);
   process.exit(2);

@@ -2,6 +2,7 @@
  * `npm run bench:batches`: entries that three servers in memory commit in a second of CPU time,
  * against etcd's Raft library. That needs Go, and the library under GOPATH: on Debian,
  * `apt-get install golang-go golang-etcd-server-dev`. Rounds take turns, and the median counts.
+ * For another version, give a program that works as `etcd.go` does: `-- PROGRAM`.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -44,7 +45,7 @@ function rowOf(size: number, etcd: string | null): readonly string[] {
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-batches-"));
 try {
-  const etcd = buildEtcd(folder);
+  const etcd = process.argv[2] ?? buildEtcd(folder);
   const head = ["commands a proposal", "quorate", ...(etcd === null ? [] : ["etcd", "ratio"])];
   console.log("entries committed in a second of CPU time");
   console.log(

@@ -1,11 +1,9 @@
 /** Three servers of this project, by `quorate cluster`, as the package has it: compiled. */
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import { giveUp, start } from "./process.ts";
 import { ask, type System, VALUE } from "./system.ts";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const STATUS = { method: "GET", path: "/v1/status", body: "" };
 
 interface Note {
@@ -16,11 +14,17 @@ interface Note {
 }
 
 /** `root` is a built checkout. */
-export function startQuorate(place: string, root: string = ROOT, port = 18_401): System {
+export function startQuorate(
+  place: string,
+  root: string,
+  port: number,
+  variables: NodeJS.ProcessEnv,
+): System {
   const main = join(root, "dist/cli/main.js");
   const pids: number[] = [];
   const words = ["cluster", "--servers", "3", "--port", String(port), "--json"];
   const child = start(process.execPath, [main, ...words, "--data-dir", join(place, "quorate")], {
+    env: { ...process.env, ...variables },
     // Ctrl-C is for this process, which asks the cluster to end.
     detached: true,
     stdio: ["ignore", "pipe", "inherit"],

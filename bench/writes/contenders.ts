@@ -20,6 +20,8 @@ export interface Order extends Run {
   /** Of a command. */
   readonly bytes?: number;
   readonly reads?: boolean;
+  /** Each call of a session has an `AbortSignal` of its own. */
+  readonly hasSignals?: boolean;
   /** A load that runs meanwhile, and of which only the errors count. */
   readonly beside?: Order;
   /** It first grows its state to `keys`. */

@@ -15,6 +15,7 @@ export async function distantService(
   root: string,
   port: number,
   delays: Delays,
+  variables: NodeJS.ProcessEnv,
 ): Promise<Contender> {
   const { place, env } = diskOf(delays);
   const dialled = slowLinks(port, delays);
@@ -26,7 +27,10 @@ export async function distantService(
       ...["--members", members, "--peer-listen", `127.0.0.1:${port + at}`],
       ...["--election-timeout", "1000", "--data-dir", join(place, `${at}`)],
     ];
-    const child = start(process.execPath, words, { env, stdio: "ignore" });
+    const child = start(process.execPath, words, {
+      env: { ...env, ...variables },
+      stdio: "ignore",
+    });
     child.once("close", (code) => code && giveUp(`${name}: server ${at} ended with code ${code}`));
     return child.pid as number;
   });

@@ -68,16 +68,18 @@ const server = await startServer({
   ...(load !== "state" && { timing: { electionTimeout: 1000 } }),
 });
 
-const inSession = (command: typeof Put.Type) => server.session().propose(command as never);
+const inSession = (command: typeof Put.Type, options?: { signal: AbortSignal }) =>
+  server.session().propose(command as never, options);
 let next = 1e11;
 
-function callOf({ reads, bytes = 256 }: Order): () => Promise<unknown> {
+function callOf({ reads, hasSignals, bytes = 256 }: Order): () => Promise<unknown> {
   if (reads) return () => server.read();
   // Twelve digits come before it.
   const fill = "v".repeat(bytes - 12);
   const buffer = Buffer.alloc(bytes, "bytes");
   if (load === "bytes") return () => server.propose(buffer as never);
   const value = fill.slice('{"key":"","value":""}'.length);
+  if (hasSignals) return () => inSession({ key: `k${++next}`, value }, new AbortController());
   if (load === "recommended" || load === "state")
     return () => inSession({ key: `k${++next}`, value });
   return () => {
