@@ -69,7 +69,7 @@ export function roomOfAnswer(maxMessageBytes: number): number {
   return Math.min(MAX_ANSWER_BYTES, maxMessageBytes / 2);
 }
 
-/** An upper bound. An answer is a structured clone in base64, and a character may take two bytes. */
+/** An upper bound. An answer is a structured clone in base64. A character may take two bytes. */
 export function bytesOf(reply: Encoded): number {
   if (ArrayBuffer.isView(reply)) return (reply.length * 4) / 3;
   return 3 * (typeof reply === "string" ? reply : JSON.stringify(reply)).length;
