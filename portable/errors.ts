@@ -1,5 +1,6 @@
 /** How a request can fail. The names are those of `quorate/shell`. */
 import type { RejectReason } from "../kernel/index.ts";
+import { isObject } from "../state-machine/state-parts.ts";
 
 /** Nothing happened: this server is not the leader. `leaderId` is, as far as it knows. */
 export class NotLeader extends Error {
@@ -43,6 +44,5 @@ export function explained<A>(what: () => string, work: () => A): A {
 }
 
 export function messageOf(error: unknown): string {
-  if (typeof error !== "object" || error === null) return String(error);
-  return "message" in error ? String(error.message) : "an object was thrown";
+  return isObject(error) ? `${(error as Error).message}` : String(error);
 }

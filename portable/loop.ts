@@ -1,7 +1,7 @@
 /** Gives each input to `host/`, and does what that asks for. Any exception stops the server. */
 import * as core from "../host/index.ts";
 import * as kernel from "../kernel/index.ts";
-import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
+import { messageOf, Refused, Stopped } from "./errors.ts";
 import { Network } from "./network.ts";
 import type { Replica } from "./replica.ts";
 import { Requests, type Ticket } from "./requests.ts";
@@ -39,7 +39,6 @@ export class Loop<S, R> {
   #taken: number | null = null;
   #timer: { readonly at: number; cancel(): void } | null = null;
   #write: { readonly hangsAt: number; readonly ended: Promise<unknown> } | null = null;
-  #stopping: Promise<void> | undefined;
 
   constructor(
     settings: Settings,
@@ -91,7 +90,7 @@ export class Loop<S, R> {
     if (this.stopped || this.#inbox.push(work) > 1) return;
     Promise.resolve()
       .then(() => this.#turn())
-      .catch((error) => this.#fail(error));
+      .catch(this.#fail);
   }
 
   #turn(): void {
@@ -137,7 +136,7 @@ export class Loop<S, R> {
     const { replica } = this.#parts;
     this.#assertRunning();
     if (action.kind === "persist") this.#persist(action);
-    if (action.kind === "send") this.network.send(action.message);
+    if (action.kind === "send") this.network.send(action.message).catch(this.#fail);
     if (action.kind === "send-snapshot") this.#sendSnapshot(action.message);
     if (action.kind === "apply") {
       const isAwaited = this.#requests.waiting.size > 0;
@@ -159,8 +158,10 @@ export class Loop<S, R> {
       this.#write = null;
       this.#step({ kind: "written" });
     };
-    const ended = this.#parts.log.persist(write, image).then(
-      () => this.#soon(written),
+    const report = (): void => this.#soon(written);
+    const ended = endsAtOnce(this.#parts.log.persist(write, image)).then(
+      // A store that blocks would keep all other inputs waiting, and none would share a write.
+      (hasBlocked) => (hasBlocked ? runtime.after(0, report) : report()),
       (error) => this.#fail(error, "a write failed: "),
     );
     this.#write = { hangsAt: runtime.now() + HANGING * electionTimeout, ended };
@@ -169,7 +170,7 @@ export class Loop<S, R> {
   #sendSnapshot(message: kernel.InstallSnapshotRequest): void {
     const { runtime, electionTimeout } = this.#settings;
     const image = this.#imageOf(message.snapshot);
-    this.network.sendSnapshot(message, image).catch((error) => this.#fail(error));
+    this.network.sendSnapshot(message, image).catch(this.#fail);
     // The kernel then asks the peer. If it wants to send too soon again, `network` drops that.
     const report = (): void => this.#tell({ kind: "snapshot-sent", ...kernel.transferOf(message) });
     runtime.after(electionTimeout, () => this.#soon(report));
@@ -231,29 +232,31 @@ export class Loop<S, R> {
     this.network.tidy(this.#peers());
   }
 
-  #fail(cause: unknown, what = ""): void {
-    const message = `${this.#settings.id} has stopped: ${what}${messageOf(cause)}`;
-    this.stop(new Stopped(message, { cause })).catch(() => {});
-  }
+  readonly #fail = (cause: unknown, what = ""): void => {
+    this.stop(
+      new Stopped(`${this.#settings.id} has stopped: ${what}${messageOf(cause)}`, { cause }),
+    );
+  };
 
-  stop(reason: Stopped): Promise<void> {
-    this.stopped ??= reason;
-    this.#stopping ??= this.#end(reason).finally(() => this.#parts.onStopped(reason));
-    return this.#stopping;
-  }
-
-  async #end(reason: Stopped): Promise<void> {
-    const { runtime, timeout } = this.#settings;
+  /** Resolves once no write is in flight. */
+  async stop(why: Stopped): Promise<void> {
+    this.stopped ??= why;
+    const reason = this.stopped;
     this.#parts.replica.listeners.clear();
     this.#requests.giveUp(Number.POSITIVE_INFINITY, reason.message, () => reason);
     // The turn in progress ends first. It may be about to note a timer or a write.
     await null;
     this.#timer?.cancel();
-    await new Promise((resolve, reject) => {
-      const giveUp = (): void =>
-        reject(new OutcomeUnknown("a write hangs, so the store is in use"));
-      const cancel = runtime.after(timeout, giveUp);
-      Promise.resolve(this.#write?.ended).then(cancel).then(resolve);
-    });
+    await this.#write?.ended;
+    this.#parts.onStopped(reason);
   }
+}
+
+/** Waits for `work`, and says whether it has needed only a few microtasks, and no I/O. */
+async function endsAtOnce(work: Promise<void>): Promise<boolean> {
+  const microtasks = async (): Promise<boolean> => {
+    for (let count = 0; count < 16; count++) await null;
+    return false;
+  };
+  return Promise.race([work.then(() => true), microtasks()]).finally(() => work);
 }

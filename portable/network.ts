@@ -10,8 +10,8 @@ export interface Letter extends Pick<Settings, "cluster" | "hasSessions"> {
   readonly image?: string;
 }
 
-/** How many texts of a snapshot are sent at a time. */
-const WINDOW = 16;
+/** How many texts of a message are sent at a time. More could overflow the queue of a link. */
+const WINDOW = 4;
 /** The least and the most election timeouts before a peer gets a snapshot again. */
 const MIN_PAUSE = 5;
 const MAX_PAUSE = 40;
@@ -23,15 +23,44 @@ export class Network {
   readonly #send: (to: string, text: string) => Promise<unknown>;
   /** Letters that lack pieces, by their checksum. A letter that is sent again fills their gaps. */
   readonly #arriving = new Map<string, { pieces: Map<number, Piece>; at: number }>();
+  /** The end of the last long message to each peer. */
+  readonly #long = new Map<string, Promise<void>>();
   readonly #transfers = new Map<string, { readonly pause: number; until: number }>();
 
   constructor(settings: Settings, send: (to: string, text: string) => Promise<unknown>) {
     this.#settings = settings;
-    this.#send = (to, text) => send(to, text).catch(() => {});
+    this.#send = send;
   }
 
-  send(message: Message): void {
-    for (const text of this.#textsOf(message)) this.#send(message.to, text);
+  /** Entries wait behind a long message, or the peer would reject them. Heartbeats pass. */
+  async send(message: Message, image?: string): Promise<void> {
+    const { cluster, hasSessions, maxTextBytes } = this.#settings;
+    const { texts } = encode({ cluster, hasSessions, message, image }, maxTextBytes);
+    const { to } = message;
+    const before = "entries" in message && this.#long.get(to);
+    if (texts.length <= WINDOW && image === undefined) {
+      if (before) await before;
+      return void this.#sendWindow(to, texts);
+    }
+    const sending = this.#sendSlowly(to, texts, before);
+    this.#long.set(to, sending);
+    await sending;
+    if (this.#long.get(to) === sending) this.#long.delete(to);
+  }
+
+  async #sendSlowly(to: string, texts: string[], before: unknown): Promise<void> {
+    const { runtime, timeout } = this.#settings;
+    await before;
+    while (texts.length > 0) {
+      await new Promise<void>((resolve) => {
+        const cancel = runtime.after(timeout, resolve);
+        this.#sendWindow(to, texts).then(cancel).then(resolve);
+      });
+    }
+  }
+
+  #sendWindow(to: string, texts: string[]): Promise<unknown> {
+    return Promise.allSettled(texts.splice(0, WINDOW).map((text) => this.#send(to, text)));
   }
 
   /** Few links tell when a text has arrived. So each repetition waits twice as long as the last. */
@@ -40,14 +69,11 @@ export class Network {
     const { to } = message;
     if (this.isTransferring(to)) return;
     const last = this.#transfers.get(to);
-    const transfer = { pause: last ? Math.min(2 * last.pause, MAX_PAUSE) : MIN_PAUSE, until: 0 };
+    const pause = last ? Math.min(2 * last.pause, MAX_PAUSE) : MIN_PAUSE;
+    const transfer = { pause, until: Number.POSITIVE_INFINITY };
     this.#transfers.set(to, transfer);
-    const texts = this.#textsOf(message, image);
-    while (texts.length > 0 && this.#transfers.get(to) === transfer) {
-      transfer.until = runtime.now() + MAX_PAUSE * electionTimeout;
-      await Promise.all(texts.splice(0, WINDOW).map((text) => this.#send(to, text)));
-    }
-    transfer.until = runtime.now() + transfer.pause * electionTimeout;
+    await this.send(message, image);
+    transfer.until = runtime.now() + pause * electionTimeout;
   }
 
   isTransferring(to: string): boolean {
@@ -81,11 +107,6 @@ export class Network {
     for (const [name, { at }] of this.#arriving) if (at < longAgo) this.#arriving.delete(name);
     for (const to of this.#transfers.keys())
       if (!peers.some((it) => it.id === to && it.mode !== "replicate")) this.#transfers.delete(to);
-  }
-
-  #textsOf(message: Message, image?: string): string[] {
-    const { cluster, hasSessions, maxTextBytes } = this.#settings;
-    return encode({ cluster, hasSessions, message, image }, maxTextBytes).texts;
   }
 
   #completedBy(piece: Piece): readonly Piece[] | null {

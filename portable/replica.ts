@@ -2,8 +2,8 @@
 import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
-import { isObject, isOfPlainData, type Part } from "../state-machine/state-parts.ts";
-import { differencesOf, placeOf } from "../state-machine/type-loss.ts";
+import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
+import { type Differences, differencesOf, placeOf } from "../state-machine/type-loss.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { innerMachines } from "../state-machine/wrapped-initial.ts";
 import { explained } from "./errors.ts";
@@ -13,8 +13,6 @@ import type { AppliedEvent } from "./types.ts";
 /** About how many characters an entry takes besides its command. */
 const ENTRY_CHARS = 100;
 const MIN_LOG_CHARS = 1 << 20;
-/** How many kinds of Maps and Sets that come back empty are told from caches. */
-const MAX_EMPTIED = 8;
 
 export class Replica<S, R> {
   state: S;
@@ -24,8 +22,8 @@ export class Replica<S, R> {
   readonly listeners = new Set<(event: AppliedEvent<R>) => void>();
   readonly #settings: Settings;
   readonly #machine: StateMachine<S, R>;
-  /** The machine inside `withSessions`, if there is one. */
-  readonly #inner: StateMachine<unknown, unknown> | undefined;
+  /** Whether `withSessions` has put its table around the state. */
+  readonly #isWrapped: boolean;
   #lastSnapshot = { index: 0, chars: 0 };
   #charsSince = 0;
 
@@ -33,10 +31,13 @@ export class Replica<S, R> {
     assertSupported(machine);
     this.#settings = settings;
     this.#machine = machine;
-    this.#inner = innerMachines.get(machine.initial as object);
+    this.#isWrapped = innerMachines.has(machine.initial as object);
     this.state = machine.initial;
     // Other servers may have the same `initial`, so this one works on a copy.
     this.install(0, this.snapshot());
+    // A `restore` that leaves the wrapping of `snapshot` around the state makes each one longer.
+    if (this.snapshot().length < this.snapshot().length)
+      throw lossOf("one does not undo the other");
   }
 
   /** Without `isAwaited`, nobody at this server waits for the response. */
@@ -86,23 +87,26 @@ export class Replica<S, R> {
 
   #check(image: string): void {
     const own = this.#ownPart(this.state);
-    const restored = this.#restore(image);
-    const { lostType, emptied, split } = differencesOf(own, this.#ownPart(restored));
-    const machine = this.#inner ?? (this.#machine as StateMachine<unknown, unknown>);
-    const byName = new Map(emptied.map((it) => [it.key, it]));
-    const dropped = [...byName.values()]
-      .slice(0, MAX_EMPTIED)
-      .find((it) => !isCache(machine, own, it));
-    const loss = lostType ?? (dropped && `a Map or Set${placeOf(dropped)} is empty now`);
-    if (loss) throw new TypeError(`\`snapshot\` and \`restore\` lose data: ${loss}`);
-    this.split = machine.isImmutable ? undefined : split;
-    if (this.split) return;
+    const compare = (state: S): Differences => differencesOf(own, this.#ownPart(state));
+    let restored = this.#restore(image);
+    const { lostType, emptied, split } = compare(restored);
+    if (lostType) throw lossOf(lostType);
+    if (isObject(own) && typeof this.#ownPart(restored) !== "object") throw lossOf("the state");
+    if (emptied.length > 0) {
+      // JSON writes each Map as `{}`. For a cache, `restore` ignores what stands there.
+      const probed = compare(this.#restore(image.replaceAll("{}", "[[0,0]]")));
+      const caches = new Set(probed.emptied.map((it) => it.value));
+      const dropped = emptied.find((it) => !caches.has(it.value));
+      if (dropped) throw lossOf(`a Map or Set${placeOf(dropped)} is empty now`);
+      restored = this.#restore(image);
+    }
+    this.split = this.#machine.isImmutable ? undefined : split;
     // `restore` may have set outer variables, which fit only the state that it returned last.
-    this.state = emptied.length > 0 ? this.#restore(image) : restored;
+    if (!this.split) this.state = restored;
   }
 
   #ownPart(state: S): unknown {
-    return this.#inner ? (state as { machine: unknown }).machine : state;
+    return this.#isWrapped ? (state as { machine: unknown }).machine : state;
   }
 
   #restore(image: string): S {
@@ -134,31 +138,17 @@ export class Replica<S, R> {
 
 function assertSupported<S, R>(machine: StateMachine<S, R>): void {
   const { initial, apply, snapshot, restore, command, open } = Object(machine);
-  const refuse = (why: string): never => {
-    throw new TypeError(`machine: ${why}`);
-  };
-  if (initial === undefined && open) refuse("a machine on disk needs quorate/shell");
-  if (command) refuse("wrap it in typedMachine or bytesMachine, and propose what `encode` gives");
+  if (initial === undefined && open)
+    throw new TypeError("machine: one on disk needs quorate/shell");
+  if (command === "bytes" || command?.["~standard"])
+    throw new TypeError("machine: wrap it in typedMachine or bytesMachine");
   if (initial === undefined || [apply, snapshot, restore].some((it) => typeof it !== "function"))
-    refuse("expected { initial, apply, snapshot, restore }");
-  if (versionOf(machine) > 0) refuse("a machine with a `version` needs quorate/shell");
+    throw new TypeError("machine: expected { initial, apply, snapshot, restore }");
+  if (versionOf(machine) > 0) throw new TypeError("machine: a `version` needs quorate/shell");
 }
 
-/** JSON writes each Map as `{}`. That is harmless only if `restore` ignores what stands there. */
-function isCache(
-  machine: StateMachine<unknown, unknown>,
-  state: unknown,
-  { key, value }: Part,
-): boolean {
-  if (typeof key !== "string") return false;
-  const probe = machine
-    .snapshot(state)
-    .replace(/"([^"]*)": ?\{\}/g, (field, name) => (name === key ? `"${key}":[[0,0]]` : field));
-  try {
-    return differencesOf(state, machine.restore(probe)).emptied.some((it) => it.value === value);
-  } catch {
-    return false;
-  }
+function lossOf(what: string): TypeError {
+  return new TypeError(`\`snapshot\` and \`restore\` lose data: ${what}`);
 }
 
 /** `structuredClone` would refuse functions and strip classes. Here they stay the same objects. */
@@ -187,6 +177,7 @@ function shallowCopyOf(part: object): object {
     return new prototype.constructor();
   if (Array.isArray(part)) return part.slice();
   if (isOfPlainData(prototype)) return Object.setPrototypeOf({ ...part }, prototype);
-  const isData = part instanceof Date || part instanceof ArrayBuffer || ArrayBuffer.isView(part);
-  return isData ? Object.setPrototypeOf(structuredClone(part), prototype) : part;
+  if ([Date, ArrayBuffer, DataView].includes(prototype.constructor)) return structuredClone(part);
+  // The `slice` of a Buffer would share its bytes.
+  return ArrayBuffer.isView(part) ? Uint8Array.prototype.slice.call(part) : part;
 }

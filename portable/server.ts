@@ -1,7 +1,7 @@
 /** Starts a server from its store, and turns the calls of a program into inputs of its loop. */
 import { baseIndex, configurationOf, lastIndex } from "../kernel/index.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
-import { messageOf, Refused, Stopped } from "./errors.ts";
+import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
 import { Loop } from "./loop.ts";
 import { Replica } from "./replica.ts";
 import { settingsOf } from "./settings.ts";
@@ -54,7 +54,16 @@ export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<S
       return () => void replica.listeners.delete(listener);
     },
     status: () => statusOf(id, loop, replica),
-    stop: () => loop.stop(new Stopped(`${id} was stopped`)),
+    stop: () =>
+      new Promise((resolve, reject) => {
+        const giveUp = (): void =>
+          reject(new OutcomeUnknown("a write hangs, so the store is in use"));
+        const cancel = settings.runtime.after(settings.timeout, giveUp);
+        loop
+          .stop(new Stopped(`${id} was stopped`))
+          .then(cancel)
+          .then(resolve);
+      }),
   };
 }
 
@@ -79,7 +88,7 @@ function statusOf<S, R>(id: string, loop: Loop<S, R>, replica: Replica<S, R>): S
     appliedIndex: replica.index,
     lastIndex: lastIndex(state.log),
     snapshotIndex: baseIndex(state.log),
-    configuration: JSON.parse(JSON.stringify(configurationOf(state))),
+    configuration: structuredClone(configurationOf(state)),
     trouble: loop.trouble,
     alarms: [loop.network.alarm?.text, split].filter((it) => it !== undefined),
   };

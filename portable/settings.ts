@@ -43,7 +43,7 @@ export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
   const { electionTimeout = 400, heartbeatInterval = electionTimeout / 5, ...times } = timing ?? {};
   const { every = Number.POSITIVE_INFINITY, ...policy } = snapshots ?? {};
   const [unknown] = Object.keys({ ...others, ...times, ...policy });
-  if (unknown) throw new RangeError(`${unknown}: the portable server has no such option`);
+  if (unknown) throw new RangeError(`${unknown}: there is no such option here`);
 
   const ports = [store?.load, store?.append, store?.replace];
   const hasStore = ports.every((it) => typeof it === "function");

@@ -76,7 +76,7 @@ function created(id: string, voters: readonly string[] | undefined): kernel.Dura
 }
 
 function recordsOf(id: string, texts: readonly string[]): readonly unknown[] {
-  if (!Array.isArray(texts)) throw new TypeError("store.load: expected a list of texts");
+  if (!Array.isArray(texts)) throw new TypeError("`load` must return a list");
   const records: unknown[] = [];
   let at = 0;
   const place = (): string => `cannot read the record at text ${at + 1} in the store of ${id}`;

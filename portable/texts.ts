@@ -52,7 +52,7 @@ export function encode(
 export function pieceOf(text: unknown): Piece {
   if (typeof text !== "string") throw new Error("it is no string");
   const [header = "", version = VERSION, ...numbers] = HEADER.exec(text) ?? [];
-  if (version !== VERSION) throw new Error(`it has format ${version}, which this release lacks`);
+  if (version !== VERSION) throw new Error(`it has the unknown format ${version}`);
   const [checksum = 0, position = 0, count = 0] = numbers.map(Number);
   if (!(position < count && text.endsWith(">"))) throw new Error("it is damaged");
   return { checksum, position, count, part: text.slice(header.length, -1) };
@@ -64,6 +64,6 @@ export function decode(pieces: readonly Piece[], seed = 0): unknown {
   const checksum = checksumOf(json, seed);
   const fits = (it: Piece, at: number): boolean =>
     it.checksum === checksum && it.position === at && it.count === pieces.length;
-  if (!pieces.every(fits)) throw new Error("it is damaged, or out of its place");
+  if (!pieces.every(fits)) throw new Error("it is damaged");
   return JSON.parse(json);
 }

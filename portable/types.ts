@@ -30,7 +30,7 @@ export interface ServerOptions<S, R> {
   readonly store: Store;
   /**
    * Brings `text` to `receive` of the server `to`. It may lose, repeat or reorder texts, and fail.
-   * If it returns a promise, the rest of a snapshot waits for that.
+   * If it returns a promise, the rest of a long message waits for that.
    */
   send(to: string, text: string): unknown;
   /** In milliseconds. By default, 400 and a fifth of `electionTimeout`. */
@@ -82,7 +82,7 @@ export interface Server<S, R> {
   status(): Status;
   /** Resolves once the store is free for another start. Rejects if a write does not end. */
   stop(): Promise<void>;
-  /** Resolves with the reason when the server has stopped, by itself or by `stop`. */
+  /** Resolves with the reason when the server has stopped, also by `stop`, and its store is free. */
   readonly failed: Promise<Error>;
 }
 

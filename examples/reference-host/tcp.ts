@@ -17,15 +17,18 @@ export async function send(to: string, line: string): Promise<void> {
 
 export async function listen(
   id: string,
-  onLine: (line: string, socket: Socket) => void,
+  onLine: (line: string, socket: Socket) => unknown,
 ): Promise<void> {
-  const listener = createServer({ noDelay: true }, (socket) => {
+  const listener = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
     let rest = "";
-    socket.on("error", () => {});
+    let answered: unknown;
+    socket
+      .on("error", () => {})
+      .on("end", () => Promise.resolve(answered).then(() => socket.end()));
     socket.setEncoding("utf8").on("data", (text) => {
       const lines = (rest + text).split("\n");
       rest = lines.pop() ?? "";
-      for (const line of lines) onLine(line, socket);
+      for (const line of lines) answered = onLine(line, socket);
     });
   });
   await once(listener.listen(Number(id), ADDRESS), "listening");

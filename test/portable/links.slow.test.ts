@@ -107,3 +107,23 @@ it("a transfer whose `send` never ends is made again", async () => {
   await cluster.until(() => late.stale().length === 10, 20_000);
   expect(cluster.transfers).toBe(2);
 });
+
+it("large commands and snapshots pass a slow link with a short queue", async () => {
+  const cluster = new Cluster(list);
+  const leader = await cluster.found(["a", "b"], THREE);
+  const { term } = leader.status();
+  const freeAt = new Map<string, number>();
+  cluster.tellsArrival = true;
+  cluster.travelMs = (from, to, text) => {
+    // It carries 1 MB a second, and holds 256 KB.
+    const ms = Math.max(0, (freeAt.get(from + to) ?? 0) - cluster.now) + text.length / 1000;
+    if (ms > 256) return null;
+    freeAt.set(from + to, cluster.now + ms);
+    return ms + 1;
+  };
+  for (const letter of "abcd")
+    await cluster.wait(Promise.all([letter.repeat(700_000), "small"].map(leader.propose)));
+  const late = await cluster.start("c", { create: THREE });
+  await cluster.until(() => late.stale().length === 8);
+  expect([cluster.transfers > 0, leader.status().term]).toEqual([true, term]);
+});

@@ -55,6 +55,11 @@ describe("snapshots", () => {
       "a cache that they leave out",
       keeping(() => 0, { snapshot: ({ count }) => JSON.stringify({ count }), restore: withCache }),
     ],
+    [
+      "caches in a list",
+      keeping(() => [aMap()], { restore: (text) => ({ ...JSON.parse(text), value: [new Map()] }) }),
+    ],
+    ["a method named `command`", keeping(() => 0, { command() {} } as object)],
     ["a `restore` that sets an outer variable", withOuterIndex()],
   ])("work with %s", async (_, machine) => {
     const cluster = new Cluster(machine, often);
@@ -70,6 +75,17 @@ describe("snapshots", () => {
   it.each([
     ["a Map at .value is a plain object now", aMap, {}],
     ["a Map or Set at .value is empty now", aMap, { restore: rebuilt }],
+    [
+      "at .value is empty now",
+      aMap,
+      {
+        snapshot: ({ count, value }: Fields) => JSON.stringify([count, value]),
+        restore: (text: string) => ({
+          count: JSON.parse(text)[0],
+          value: new Map(Object.entries(JSON.parse(text)[1] ?? {})),
+        }),
+      },
+    ],
     ["a Date at .value[0] is a string now", () => [new Date(5)], {}],
     ["BigInt", () => 1n, {}],
   ])("stop the server at %s, and mended code has everything", async (why, value, own) => {
@@ -79,6 +95,13 @@ describe("snapshots", () => {
     expect((await cluster.wait(server.failed)).message).toContain(why);
     await cluster.start("a", { machine: keeping(value, whole) });
     expect((await cluster.leader()).stale()).toEqual({ count: 1, value: value() });
+  });
+
+  it.each<[string, object]>([
+    ["lose data: the state", { snapshot: String, restore: Number }],
+    ["one does not undo the other", { snapshot: (json: unknown) => JSON.stringify({ json }) }],
+  ])("that `restore` does not fit refuse the start: %s", async (why, own) => {
+    await expect(new Cluster(keeping(() => 0, own)).found(["a"])).rejects.toThrow(why);
   });
 
   it("are tested at the start, also inside sessions, unless that is turned off", async () => {

@@ -120,7 +120,7 @@ it("a listener hears each command in order until it leaves, and may call the ser
 });
 
 it.each<[object, string]>([
-  [{ forwardProposals: true }, "forwardProposals: the portable server has no such option"],
+  [{ forwardProposals: true }, "forwardProposals: there is no such option"],
   [{ timing: { leaseDuration: 1 } }, "leaseDuration"],
   [{ timing: { electionTimeout: 0 } }, "electionTimeout"],
   [{ snapshots: { every: Number.NaN } }, "snapshots.every"],
@@ -139,4 +139,16 @@ it.each<[object, string]>([
   const cluster = new Cluster(list, { create: ["a"] });
   await expect(cluster.start("a", options)).rejects.toThrow(message);
   expect(cluster.texts("a")).toEqual([]);
+});
+
+it("a proposal that times out ends no younger read", async () => {
+  const cluster = new Cluster(list);
+  const leader = await cluster.found();
+  cluster.travelMs = (_from, _to, text) => (text.includes("append-entries") ? null : 150);
+  const proposal = leader.propose("x").catch((error) => error.name);
+  await cluster.run(4900);
+  expect(await cluster.wait(Promise.all([proposal, leader.read()]))).toEqual([
+    "OutcomeUnknown",
+    [],
+  ]);
 });

@@ -24,7 +24,11 @@ it.each<[string, readonly string[], object]>([
   ["the store of a is empty", [], {}],
   ["this is the store of a in test, not b in test", FORMAT_1, { id: "b" }],
   ["this is the store of a in test, not a in other", FORMAT_1, { cluster: "other" }],
-  ["text 1 in the store of a: it has format 2", ["quorate2 anything"], { create: ["a"] }],
+  [
+    "text 1 in the store of a: it has the unknown format 2",
+    ["quorate2 anything"],
+    { create: ["a"] },
+  ],
   ["it is no string", [{ text: FORMAT_1[0] } as never], {}],
 ])("a start is refused: %s", async (message, texts, options) => {
   const cluster = clusterOn(texts);
@@ -82,11 +86,30 @@ it("a leader whose write hangs makes way, and returns when the write ends", asyn
 it("`stop` says so if a write does not end", async () => {
   const cluster = new Cluster(list);
   const server = await cluster.found(["a"]);
-  cluster.writeMs = () => Number.POSITIVE_INFINITY;
+  cluster.writeMs = () => 8000;
   server.propose("x").catch(() => {});
   await cluster.run(1);
   await expect(cluster.wait(server.stop())).rejects.toThrow("the store is in use");
+  await cluster.wait(server.failed);
+  expect(cluster.texts("a").at(-1)).toContain('"command":"x"');
+  await cluster.wait(server.stop());
 });
+
+it.each(["at once", "by a promise"])(
+  "separate events share a write of a store that blocks, and returns %s",
+  async (how) => {
+    let writes = 0;
+    const append = how === "at once" ? () => writes++ : async () => await writes++;
+    const cluster = new Cluster(list, { store: { load: () => [], append, replace() {} } });
+    const server = await cluster.found(["a"]);
+    writes = 0;
+    const calls = Array.from({ length: 50 }, () =>
+      cluster.sleep(0).then(() => server.propose("x")),
+    );
+    await cluster.wait(Promise.all(calls));
+    expect(writes).toBe(2);
+  },
+);
 
 it.each(["an old copy", "an empty store"])(
   "a server on %s stops if its leader knows better",
@@ -102,3 +125,24 @@ it.each(["an old copy", "an empty store"])(
     expect((await cluster.wait(again.failed)).message).toContain("or is an old copy");
   },
 );
+
+it("a follower installs two snapshots that arrive during one write", async () => {
+  const cluster = new Cluster(list, { snapshots: { every: 2 } });
+  const leader = await cluster.found(["a", "b"], THREE);
+  await cluster.load(leader, 5, 2);
+  const held: string[] = [];
+  cluster.travelMs = (_from, _to, text) =>
+    text.includes("install-snapshot") && held.push(text) ? null : 1;
+  for (const count of [1, 2]) {
+    await cluster.start("c", { create: THREE });
+    await cluster.until(() => new Set(held).size >= count);
+    await cluster.wait(cluster.at("c").stop());
+    await cluster.load(leader, 2, 5);
+  }
+  const again = await cluster.start("c");
+  const kinds: string[] = [];
+  again.onApplied(({ kind }) => kinds.push(kind));
+  for (const text of [...new Set(held)].slice(0, 2)) again.receive(text);
+  await cluster.run(10);
+  expect([again.status().trouble, kinds]).toEqual([undefined, ["gap", "gap"]]);
+});
