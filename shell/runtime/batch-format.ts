@@ -34,7 +34,7 @@ type Kept = { readonly kept: string };
 /** A text is a response as JSON, which is far cheaper than the bytes of a cloned reply. */
 export type Encoded = string | Uint8Array | EncodedAnswer | Kept;
 
-/** The leader works on one batch while the follower makes the next. */
+/** More would save little, and a call waits for the last reply of its batch. */
 const MAX_ATTEMPTS = 128;
 const MAX_REQUEST_BYTES = 1 << 20;
 const MAX_ANSWER_BYTES = 1 << 23;
