@@ -37,6 +37,8 @@ export const stepDown = Effect.fnUntraced(function* <S, R>(
     yield* Effect.sleep(timingOf(timing).heartbeatInterval);
     if (counters["requests_pending"] === 0) break;
   }
+  // A transport that drains would dismiss the requests for them.
+  yield* Effect.timeoutOption(server.inner.handedOut ?? Effect.void, DRAIN_TIMEOUT);
   const drain = Option.getOrUndefined(yield* Effect.serviceOption(PeerRequests))?.drain;
   if (drain !== undefined) yield* Effect.timeoutOption(drain, DRAIN_TIMEOUT);
 });

@@ -2,6 +2,7 @@
  * Takes the attempts of calls to the leader. Those of one turn of the event loop share a request,
  * but each is an entry of its own, and gets its own reply. No leader takes an attempt twice.
  */
+import { AsyncResource } from "node:async_hooks";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import type * as Fiber from "effect/Fiber";
@@ -12,6 +13,7 @@ import { nameOf } from "../participation/names.ts";
 import type { AttemptParts, AttemptTaker } from "./attempt-taker.ts";
 import { batchesOf, CALLS, isKept, type Reply, replyOf } from "./batch-format.ts";
 import { type Call, type Ended, errorOf } from "./call.ts";
+import { RETRY_MS } from "./forwarding.ts";
 
 export interface Attempt<R> {
   readonly call: Call<R>;
@@ -39,6 +41,8 @@ export class AttemptSender<R> {
   readonly #taker: AttemptTaker<R>;
   readonly #outbox: Attempt<R>[] = [];
   #leader: Leader | null = null;
+  /** Or a batch would see the `AsyncLocalStorage` of whichever caller came first. */
+  readonly #flushAsServer = AsyncResource.bind(() => this.#flush());
 
   constructor(parts: AttemptParts<R>, taker: AttemptTaker<R>) {
     this.#parts = parts;
@@ -48,7 +52,7 @@ export class AttemptSender<R> {
   /** `route` is the present one. If it names nobody to ask, this server proposes or refuses. */
   send(attempt: Attempt<R>, route: Route): void {
     if (this.#outbox.length === 0 && this.#leaderOf(route) === null) this.#takeHere(attempt);
-    else if (this.#outbox.push(attempt) === 1) setImmediate(() => this.#flush());
+    else if (this.#outbox.push(attempt) === 1) setImmediate(this.#flushAsServer);
   }
 
   #leaderOf(route: Route): Leader | null {
@@ -107,6 +111,9 @@ export class AttemptSender<R> {
     return Effect.matchEffect(this.#parts.calls.ask(leaderId, CALLS.kept, ticket), {
       onSuccess: (reply) => replyOf<R>(reply, leaderId),
       onFailure: (error) => {
+        // The request was not sent. The queue empties, or its connection ends.
+        if (error._tag === "Refused" && error.reason === "overloaded")
+          return Effect.delay(this.#fetch(leaderId, ticket), RETRY_MS);
         const message = `a large answer of ${nameOf(leaderId)} did not arrive: ${error.message}`;
         return Effect.fail(new OutcomeUnknown({ message }));
       },

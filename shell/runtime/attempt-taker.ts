@@ -34,6 +34,9 @@ type OnReply<R> = (reply: Ended<Reply<R>>) => void;
 
 /** A follower fetches a kept reply at once, unless it has gone or its caller has aborted. */
 const KEEP_MS = 30_000;
+/** While more bytes are kept, a reply waits only briefly. */
+const CROWDED = { bytes: 1 << 25, ms: 2000 };
+const POLL_MS = 10;
 
 function isHeader(text: unknown): text is string {
   return typeof text === "string" && text.indexOf(":") === text.length - 1 && !!headerIn(text);
@@ -43,6 +46,7 @@ export class AttemptTaker<R> {
   readonly #parts: AttemptParts<R>;
   /** The replies that had no room in the answer to their batch, by ticket. */
   readonly #kept = new Map<unknown, Encoded>();
+  #keptBytes = 0;
 
   constructor(parts: AttemptParts<R>) {
     this.#parts = parts;
@@ -58,6 +62,11 @@ export class AttemptTaker<R> {
   takeOwn(header: string | null, command: string, onReply: OnReply<R>): void {
     this.#propose(header, command, true, onReply);
   }
+
+  /** Ends when no reply waits to be fetched. */
+  readonly handedOut: Effect.Effect<void> = Effect.suspend(() =>
+    this.#kept.size === 0 ? Effect.void : Effect.delay(this.handedOut, POLL_MS),
+  );
 
   /** It fails only if it has proposed nothing. */
   #takeBatch({
@@ -94,13 +103,20 @@ export class AttemptTaker<R> {
   #keep(reply: Encoded): string {
     const ticket = randomUUID();
     this.#kept.set(ticket, reply);
-    this.#parts.fork(Effect.map(Effect.sleep(KEEP_MS), () => this.#kept.delete(ticket)));
+    this.#keptBytes += bytesOf(reply);
+    const longer = Effect.suspend(() =>
+      this.#kept.has(ticket) && this.#keptBytes <= CROWDED.bytes
+        ? Effect.sleep(KEEP_MS)
+        : Effect.void,
+    );
+    this.#parts.fork(Effect.map(Effect.delay(longer, CROWDED.ms), () => this.#release(ticket)));
     return ticket;
   }
 
   #release(ticket: unknown): Encoded | undefined {
     const reply = this.#kept.get(ticket);
     this.#kept.delete(ticket);
+    if (reply !== undefined) this.#keptBytes -= bytesOf(reply);
     return reply;
   }
 

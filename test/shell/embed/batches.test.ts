@@ -1,8 +1,9 @@
 /** Calls that share a request, between two stubs of servers. */
+import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as fc from "fast-check";
-import { expect, it, vi } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { OutcomeUnknown, Refused } from "../../../shell/interfaces/server.ts";
 import { TransportError } from "../../../shell/interfaces/services.ts";
 import { responseAnswer } from "../../../shell/runtime/answer-format.ts";
@@ -30,7 +31,7 @@ function pair(responseTo = (command: string): unknown => command) {
       return Effect.succeed(responseTo(command) as never);
     },
   });
-  forwarding(
+  const { inner } = forwarding(
     leader,
     { ask: () => Effect.never, serve: (it) => (answer = it) },
     { maxMessageBytes },
@@ -45,7 +46,7 @@ function pair(responseTo = (command: string): unknown => command) {
   const call = (command: string, signal?: AbortSignal): Promise<unknown> =>
     Effect.runPromise(follower.propose(command), { signal }).catch((it) => it._tag ?? "aborted");
   const all = (...commands: string[]) => Promise.all(commands.map((it) => call(it)));
-  return { taken, requests, hooks, call, all };
+  return { taken, requests, hooks, call, all, inner };
 }
 
 it("the calls of one turn share a request, and one that fails harms no other", async () => {
@@ -75,6 +76,48 @@ it("a large response that cannot be fetched is unknown, not refused", async () =
   const notSent = Effect.fail(new TransportError({ message: "no connection" }));
   hooks.ask = (asked, name) => (name === CALLS.kept ? notSent : asked);
   expect(await all("30000", "1")).toEqual(["OutcomeUnknown", "x"]);
+});
+
+it("a fetch that finds its queue full is repeated, and a leader that stops waits for it", async () => {
+  const { all, hooks, inner } = pair((it) => "x".repeat(Number(it)));
+  const order: string[] = [];
+  let stopping: Promise<unknown> | undefined;
+  hooks.ask = (asked, name) => {
+    if (name !== CALLS.kept || order.push("fetch") > 1) return asked;
+    stopping = Effect.runPromise(inner.handedOut ?? Effect.void).then(() => order.push("stop"));
+    return Effect.fail(new Refused({ reason: "overloaded", leaderId: null })) as Asked;
+  };
+  expect(await all("30000", "1")).toEqual(["x".repeat(30000), "x"]);
+  await stopping;
+  expect(order).toEqual(["fetch", "fetch", "stop"]);
+});
+
+it.each([
+  [10, false],
+  [1000, true],
+])(
+  "of %i large responses that nobody fetches in time, some are dropped: %s",
+  async (count, areDropped) => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { all, hooks } = pair(() => "x".repeat(30000));
+    let fetches = 0;
+    hooks.ask = (asked, name) =>
+      name === CALLS.kept && ++fetches ? Effect.delay(asked, 3000) : asked;
+    const calls = all(...Array(count).fill("a"));
+    while (fetches < count) await setImmediate();
+    await vi.advanceTimersByTimeAsync(3000);
+    expect((await calls).includes("OutcomeUnknown")).toBe(areDropped);
+  },
+);
+
+it("a request sees no caller's context", async () => {
+  const { call, hooks } = pair();
+  const context = new AsyncLocalStorage();
+  const seen: unknown[] = [];
+  hooks.ask = (asked) => Effect.tap(asked, Effect.succeed(seen.push(context.getStore())));
+  await Promise.all(["a", "b"].map((it) => context.run(it, call, it)));
+  expect(seen).toEqual([undefined]);
 });
 
 it.each([

@@ -23,8 +23,14 @@ export function forwarding<S, R>(
     maxMessageBytes: () => maxMessageBytes,
   };
   const queue = new CallQueue({ queued: 0, isFull: false }, parts.route, 500);
-  const sender = new AttemptSender(parts, new AttemptTaker(parts));
-  return forwardingProposals(server, { ...parts, queue, sender, fits: () => true }, handoverMs);
+  const taker = new AttemptTaker(parts);
+  const sender = new AttemptSender(parts, taker);
+  const inner = { ...server.inner, handedOut: taker.handedOut };
+  return forwardingProposals(
+    { ...server, inner },
+    { ...parts, queue, sender, fits: () => true },
+    handoverMs,
+  );
 }
 
 /** The commands in the request of a batch. */
