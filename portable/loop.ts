@@ -148,7 +148,7 @@ export class Loop<S, R> {
       this.#step({ kind: "installed", ...action.snapshot });
     }
     if (action.kind === "ignored" && LOSSES.includes(action.reason))
-      throw new Error("its log contradicts the leader's: a store was emptied, or is an old copy");
+      throw new Error("a store has lost committed entries, or is an old copy");
   }
 
   #persist(write: kernel.PersistEffect): void {

@@ -75,7 +75,7 @@ export class Replica<S, R> {
 
   /** Throws if the text would lose data, because the log is about to be dropped for it. */
   snapshot(): string {
-    const place = (): string => `there is no snapshot of entry ${this.index}`;
+    const place = (): string => `the snapshot of entry ${this.index} failed`;
     return explained(place, () => {
       const image = this.#machine.snapshot(this.state);
       if (typeof image !== "string") throw new TypeError("`snapshot` must return a text");

@@ -53,7 +53,7 @@ export class Requests {
 }
 
 function unknown(why: string): OutcomeUnknown {
-  return new OutcomeUnknown(`the request may have taken effect, or still may: ${why}`);
+  return new OutcomeUnknown(`the request may still take effect: ${why}`);
 }
 
 function resultOf(answer: Answer<Ticket, unknown>, leaderId: string | null): unknown {

@@ -22,7 +22,7 @@ function realRuntime(): Runtime {
   return {
     step,
     recover,
-    run: crypto.getRandomValues(new Uint32Array(4)).join("-"),
+    run: crypto.getRandomValues(new Uint8Array(16)).join(),
     now: () => performance.now(),
     random: Math.random,
     after(milliseconds, callback) {
@@ -51,7 +51,7 @@ export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
   demand(hasStore, "store", "{ load, append, replace }");
   demand(typeof send === "function", "send", "a function");
   demand(typeof cluster === "string" && cluster !== "", "cluster", "a name");
-  demand(hasFounders, "create", `the founding voters with ${id}, or [] to be added later`);
+  demand(hasFounders, "create", `the voters with ${id}, or [] to join`);
   demand(every >= 1, "snapshots.every", "at least 1");
   demand(maxRequests >= 1, "maxRequests", "at least 1");
   demand(maxTextBytes >= 100, "maxTextBytes", "at least 100");

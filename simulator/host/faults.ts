@@ -19,6 +19,7 @@ export const hostFaultKinds = {
   "hung-write": "the writes of a server do not end for seconds",
   "slow-snapshot": "a snapshot travels for up to 2 seconds, and other messages overtake it",
   "distant-follower": "a healthy follower is 40 ms away, under 250 commands a second",
+  "large-command": "a command has 300 KB in UTF-8",
 } as const;
 
 export type HostFaultKind = keyof typeof hostFaultKinds;

@@ -11,13 +11,13 @@ const ATTEMPTS = { role: 3, join: 8, hung: 30 };
 const LOAD = { every: 4, commands: 250 };
 /** Only under load does an `apply` follow a send in one flush, where an exception can drop it. */
 const BURST = { every: 3, commands: 10 };
-const HITS_NO_SERVER = /^message|^non-ascii|^slow-snapshot|^new-server/;
+const HITS_NO_SERVER = /^message|^non-ascii|^slow-snapshot|^new-server|^large/;
 
 export interface Cluster {
   /** Both lists grow when a server joins. */
   readonly ids: string[];
   readonly servers: HostServer[];
-  readonly propose: (acknowledged?: () => void) => void;
+  readonly propose: (acknowledged?: () => void, suffix?: string) => void;
 }
 
 export class Nemesis {
@@ -85,6 +85,7 @@ export class Nemesis {
     }
     if (kind === "distant-follower") this.#repeat(LOAD.commands, LOAD.every, () => propose());
     if (kind === "send-error") this.#repeat(BURST.commands, BURST.every, () => propose());
+    if (kind === "large-command") propose(undefined, "€".repeat(100_000));
     if (kind === "hung-leader") this.#demandCommand(id, lasts);
   }
 

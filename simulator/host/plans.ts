@@ -38,6 +38,7 @@ export function* plansOf(settings: HostPlanSettings, counts: Counts): Iterable<H
   if ("responses" in counts && faults.includes("partition")) {
     yield longOutage(drawPlan(usual, seed | 0));
   }
+  if (faults.includes("large-command")) yield loneFault(settings, "large-command");
   // The other runs need a majority without the server that they hit.
   if (servers < 3) return;
   if (faults.includes("send-error")) {

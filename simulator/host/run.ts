@@ -71,7 +71,7 @@ export class HostRun {
     this.#nemesis = new Nemesis(this.#context, {
       ids,
       servers: this.#servers,
-      propose: (acknowledged) => this.#propose(acknowledged),
+      propose: this.#propose.bind(this),
     });
   }
 
@@ -103,9 +103,9 @@ export class HostRun {
   }
 
   /** Every server gets a command of its own, so that stale leaders get some too. */
-  #propose(acknowledged?: () => void): void {
+  #propose(acknowledged?: () => void, ending = ""): void {
     const late = this.#late;
-    const suffix = this.#context.injector.find("non-ascii") ? "é€😀" : "";
+    const suffix = this.#context.injector.find("non-ascii") ? "é€😀" : ending;
     this.#requests++;
     for (const server of this.#servers) {
       const command = `${server.id}-${this.#requests}${suffix}`;

@@ -23,9 +23,11 @@ function storeOn({ cachedDisk: disk }: StrictHostEnvironment) {
 function senderOn(env: StrictHostEnvironment) {
   const begun = new Map<number, Piece[]>();
   return (to: string, text: string) => {
+    if (Buffer.byteLength(text) > MAX_BYTES) throw new Error("the link carries no such text");
     const piece = pieceOf(text);
-    const pieces = piece.position === 0 ? [] : (begun.get(piece.checksum) ?? []);
-    if (pieces.push(piece) < piece.count) return begun.set(piece.checksum, pieces);
+    const pieces = begun.get(piece.checksum) ?? [];
+    pieces[piece.position] = piece;
+    if (piece.position + 1 < piece.count) return begun.set(piece.checksum, pieces);
     const { message, image } = decode(pieces) as Letter;
     if (image === undefined) return env.send({ ...message, to });
     return new Promise((done) => env.sendSnapshot({ ...message, to }, image, done));
