@@ -56,9 +56,9 @@ export class HostRun {
       readNames: new Set(),
       count,
       report: (rule, what, details = []) => {
-        this.#finding ??= { rule, what, details };
+        this.#finding ??= { rule, what: shortened(what), details: details.map(shortened) };
       },
-      trace: (text) => this.#lines.push({ at: events.now, text }),
+      trace: (text) => this.#lines.push({ at: events.now, text: shortened(text) }),
       transmit: (message, snapshot, done) => network.transmit(message, snapshot, done),
     };
     const network = new Network(this.#context, (message, snapshot) => {
@@ -194,4 +194,9 @@ export class HostRun {
     }
     return null;
   }
+}
+
+/** A report does not spell out the command of `large-command`. */
+function shortened(text: string): string {
+  return text.replace(/€{20,}/g, (all) => `€… (${all.length} times)`);
 }
