@@ -234,7 +234,7 @@ const sources = hashesOf(SOURCES, ROOT);
 assertKernelCompiled();
 removeUnusedDeclarations();
 indentByTabs(
-  "dist/{linearizability,model-checker,portable,service,shell,spec,tla-checker}/**/*.js",
+  "dist/{lib,linearizability,model-checker,portable,service,shell,spec,tla-checker}/**/*.js",
   4,
 );
 indentByTabs("dist/**/*.d.ts", 4);
