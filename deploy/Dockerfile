@@ -17,6 +17,8 @@ COPY --from=build /quorate/tla /opt/quorate/tla
 RUN ln -s /opt/quorate/dist/cli/main.js /usr/local/bin/quorate \
   && install -d -m 700 -o node -g node /data
 USER node
+# Under a small memory limit, V8 would take a tiny young generation, which slows down writes.
+ENV NODE_OPTIONS=--max-semi-space-size=16
 ENV QUORATE_DATA_DIR=/data
 VOLUME /data
 EXPOSE 8101 9101

@@ -35,7 +35,14 @@ export function oldSpaceUsed(): number {
 
 /** V8's own limit includes the young generation, which is most of a small heap. */
 export function oldSpaceLimit(): number {
+  const { heap_size_limit: limit } = v8.getHeapStatistics();
+  // The young generation has the size of three semi-spaces.
+  return bytesInFlag("old") || limit - 3 * bytesInFlag("semi");
+}
+
+/** 0 if the flag is not given. */
+function bytesInFlag(space: "old" | "semi"): number {
   const flags = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ");
-  const megabytes = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
-  return Number(megabytes) * 2 ** 20 || v8.getHeapStatistics().heap_size_limit;
+  const flag = new RegExp(`--max[-_]${space}[-_]space[-_]size=(\\d+)`, "g");
+  return Number([...flags.matchAll(flag)].at(-1)?.[1] ?? 0) * 2 ** 20;
 }

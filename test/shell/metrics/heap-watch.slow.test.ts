@@ -18,3 +18,13 @@ it("a server warns of its heap well before it is full, but not of garbage, and g
   expect(metrics).toContain(`\nquorate_heap_limit_bytes ${2 ** 28}\n`);
   expect(Number(/^quorate_heap_live_bytes (\d+)/m.exec(metrics)?.[1])).toBeGreaterThan(2 ** 27);
 });
+
+it("a larger young generation does not count as room for the state", async () => {
+  const heap = new URL("../../../lib/tables/heap.ts", import.meta.url);
+  const program = `console.log((await import("${heap}")).oldSpaceLimit())`;
+  const limitWith = async (mebibytes: number) => {
+    const words = [`--max-semi-space-size=${mebibytes}`, "--eval", program];
+    return (await promisify(execFile)(process.execPath, words)).stdout;
+  };
+  expect(await limitWith(16)).toBe(await limitWith(1));
+});
