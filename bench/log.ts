@@ -1,13 +1,13 @@
 /**
- * `npm run bench:log -- [CHECKOUT]`: the disk space of a log, and the time to open it, at its default
- * length and at ten times that. CHECKOUT is a built clone to compare with.
+ * `npm run bench:log -- [CHECKOUT]`: the disk space of a log, and the time to open it, at two
+ * lengths. CHECKOUT is a built clone to compare with.
  */
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Entry } from "../kernel/index.ts";
 
-/** By default a log has 10,000 entries up to its next snapshot, and 5,000 after that. */
+/** A snapshot removes two thirds of each. */
 const LENGTHS = [15_000, 150_000];
 const [COMMAND_CHARS, BATCH, STARTS] = [100, 20, 9];
 
