@@ -35,11 +35,11 @@ export class OutcomeUnknown extends Error {
 }
 
 /** Runs `work`. If it throws, the error begins with `what`. */
-export function explained<A>(what: () => string, work: () => A): A {
+export function explained<A>(what: string, work: () => A): A {
   try {
     return work();
   } catch (cause) {
-    throw new Error(`${what()}: ${messageOf(cause)}`, { cause });
+    throw new Error(`${what}: ${messageOf(cause)}`, { cause });
   }
 }
 

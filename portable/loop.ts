@@ -10,13 +10,6 @@ import type { StoredLog } from "./stored-log.ts";
 
 export type Input = core.HostInput<Ticket, unknown>;
 
-interface Parts<S, R> {
-  readonly replica: Replica<S, R>;
-  readonly log: StoredLog;
-  send(to: string, text: string): unknown;
-  onStopped(reason: Stopped): void;
-}
-
 /** A write hangs if it takes so many election timeouts. */
 const HANGING = 5;
 /** The log waits for a follower until it is so many times the size of a snapshot. */
@@ -28,8 +21,13 @@ export class Loop<S, R> {
   host: core.HostState<Ticket>;
   stopped: Stopped | undefined;
   readonly network: Network;
+  #onStopped!: (reason: Stopped) => void;
+  readonly failed: Promise<Stopped> = new Promise((resolve) => {
+    this.#onStopped = resolve;
+  });
   readonly #settings: Settings;
-  readonly #parts: Parts<S, R>;
+  readonly #replica: Replica<S, R>;
+  readonly #log: StoredLog;
   readonly #requests: Requests;
   readonly #inbox: (() => void)[] = [];
   readonly #proposals: core.Proposal<Ticket>[] = [];
@@ -37,19 +35,28 @@ export class Loop<S, R> {
   readonly #images = new Map<number, string>();
   /** The last index of a snapshot that has not yet replaced the log. */
   #taken: number | null = null;
-  #timer: { readonly at: number; cancel(): void } | null = null;
-  #write: { readonly hangsAt: number; readonly ended: Promise<unknown> } | null = null;
+  #tickAt = Number.POSITIVE_INFINITY;
+  #cancelTick: (() => void) | undefined;
+  #lastWrite: Promise<void> | undefined;
+  #hangsAt = Number.POSITIVE_INFINITY;
+  /** Whether a write has ended that `host/` has not yet heard of. */
+  #isWritten = false;
 
   constructor(
     settings: Settings,
-    parts: Parts<S, R>,
+    replica: Replica<S, R>,
+    log: StoredLog,
     durable: kernel.Durable,
     image: string | null,
   ) {
     this.#settings = settings;
-    this.#parts = parts;
+    this.#replica = replica;
+    this.#log = log;
     this.#requests = new Requests(settings);
-    this.network = new Network(settings, async (to, text) => this.trouble ?? parts.send(to, text));
+    // The rest of a long message of an earlier term would only hold up the entries of this one.
+    this.network = new Network(settings, async ({ to, term }, text) => {
+      if (!this.trouble && term >= this.host.kernel.currentTerm) await settings.send(to, text);
+    });
     if (image !== null) this.#images.set(durable.snapshot.lastIndex, image);
     this.host = core.startHost(settings.host, durable, this.#clock());
     this.#setTimer();
@@ -57,8 +64,8 @@ export class Loop<S, R> {
 
   /** With trouble, a server neither sends nor receives. So the others elect a leader that works. */
   get trouble(): string | undefined {
-    const hangs = this.#write !== null && this.#settings.runtime.now() > this.#write.hangsAt;
-    return this.stopped?.message ?? (hangs ? "a write of the store hangs" : undefined);
+    if (this.stopped) return this.stopped.message;
+    return this.#settings.runtime.now() > this.#hangsAt ? "a write of the store hangs" : undefined;
   }
 
   receive(text: string): void {
@@ -75,14 +82,14 @@ export class Loop<S, R> {
   }
 
   request<V>(inputOf: (ticket: Ticket) => Input, query?: () => V): Promise<V> {
-    if (this.stopped) throw this.stopped;
+    this.#assertRunning();
     if (this.trouble) throw new Refused("not-ready", this.trouble);
-    const submit = (input: Input): void => {
+    const submit = (ticket: Ticket): void => {
+      const input = inputOf(ticket);
       if (input.kind === "propose") this.#proposals.push(...input.proposals);
       else this.#step(input);
     };
-    const soon = (ticket: Ticket): void => this.#soon(() => submit(inputOf(ticket)));
-    return this.#requests.open(soon, query) as Promise<V>;
+    return this.#requests.open((ticket) => this.#soon(() => submit(ticket)), query) as Promise<V>;
   }
 
   /** All work passes here. So no port can enter the loop again, and inputs share a write. */
@@ -94,17 +101,16 @@ export class Loop<S, R> {
   }
 
   #turn(): void {
-    const { replica } = this.#parts;
     for (const work of this.#inbox.splice(0)) work();
     // A browser may hold back a timer for a minute, while messages still arrive.
-    if (this.#timer && this.#timer.at < this.#settings.runtime.now()) this.#tick();
+    if (this.#tickAt < this.#settings.runtime.now()) this.#tick();
     const proposals = this.#proposals.splice(0);
     if (proposals.length > 0) this.#step({ kind: "propose", proposals });
     this.#compact();
     while (core.needsFlush(this.host)) this.#step({ kind: "flush" });
-    this.#step({ kind: "serve-reads", appliedIndex: replica.index });
+    this.#step({ kind: "serve-reads", appliedIndex: this.#replica.index });
     // A snapshot that is ahead of the state machine may still wait to be installed.
-    const oldest = Math.min(kernel.baseIndex(this.host.kernel.log), replica.index);
+    const oldest = Math.min(kernel.baseIndex(this.host.kernel.log), this.#replica.index);
     for (const index of this.#images.keys()) if (index < oldest) this.#images.delete(index);
     this.#setTimer();
   }
@@ -133,18 +139,17 @@ export class Loop<S, R> {
   }
 
   #perform(action: core.Action): void {
-    const { replica } = this.#parts;
     this.#assertRunning();
     if (action.kind === "persist") this.#persist(action);
     if (action.kind === "send") this.network.send(action.message).catch(this.#fail);
     if (action.kind === "send-snapshot") this.#sendSnapshot(action.message);
     if (action.kind === "apply") {
       const isAwaited = this.#requests.waiting.size > 0;
-      const entries = action.entries.map((entry) => replica.apply(entry, isAwaited));
+      const entries = action.entries.map((entry) => this.#replica.apply(entry, isAwaited));
       this.#step({ kind: "applied", entries });
     }
     if (action.kind === "install-snapshot") {
-      replica.install(action.snapshot.lastIndex, this.#imageOf(action.snapshot));
+      this.#replica.install(action.snapshot.lastIndex, this.#imageOf(action.snapshot));
       this.#step({ kind: "installed", ...action.snapshot });
     }
     if (action.kind === "ignored" && LOSSES.includes(action.reason))
@@ -154,17 +159,24 @@ export class Loop<S, R> {
   #persist(write: kernel.PersistEffect): void {
     const { runtime, electionTimeout } = this.#settings;
     const image = write.snapshot && this.#imageOf(write.snapshot);
-    const written = (): void => {
-      this.#write = null;
-      this.#step({ kind: "written" });
-    };
-    const report = (): void => this.#soon(written);
-    const ended = endsAtOnce(this.#parts.log.persist(write, image)).then(
-      // A store that blocks would keep all other inputs waiting, and none would share a write.
-      (hasBlocked) => (hasBlocked ? runtime.after(0, report) : report()),
+    const report = (): void => this.#soon(() => this.#reportWrite());
+    this.#lastWrite = endsAtOnce(this.#log.persist(write, image)).then(
+      (hasBlocked) => {
+        this.#hangsAt = Number.POSITIVE_INFINITY;
+        this.#isWritten = true;
+        // A store that blocks would keep all other inputs waiting, and none would share a write.
+        // A vote waits for no timer, because no later message may come to wake this server.
+        if (hasBlocked && write.entries.length > 0) runtime.after(0, report);
+        else report();
+      },
       (error) => this.#fail(error, "a write failed: "),
     );
-    this.#write = { hangsAt: runtime.now() + HANGING * electionTimeout, ended };
+    this.#hangsAt = runtime.now() + HANGING * electionTimeout;
+  }
+
+  #reportWrite(): void {
+    if (this.#isWritten) this.#step({ kind: "written" });
+    this.#isWritten = false;
   }
 
   #sendSnapshot(message: kernel.InstallSnapshotRequest): void {
@@ -184,17 +196,17 @@ export class Loop<S, R> {
 
   /** The log outlives a snapshot until the followers have got that far, or they would need it. */
   #compact(): void {
-    const { replica } = this.#parts;
     if (this.#taken === null) {
-      if (!replica.needsSnapshot) return;
-      this.#taken = replica.index;
-      this.#images.set(replica.index, replica.snapshot());
+      if (!this.#replica.needsSnapshot) return;
+      this.#taken = this.#replica.index;
+      this.#images.set(this.#replica.index, this.#replica.snapshot());
     }
     const lastIndex = this.#taken;
     const isAwaited = ({ id, matchIndex, silentFor }: kernel.Peer): boolean => {
       const isAlive = silentFor < 2 || this.network.isTransferring(id);
       return (
-        matchIndex < lastIndex && (isAlive ? replica.growth < MAX_GROWTH : !replica.needsSnapshot)
+        matchIndex < lastIndex &&
+        (isAlive ? this.#replica.growth < MAX_GROWTH : !this.#replica.needsSnapshot)
       );
     };
     if (this.#peers().some(isAwaited)) return;
@@ -216,18 +228,22 @@ export class Loop<S, R> {
   #setTimer(): void {
     const { runtime, host } = this.#settings;
     const at = core.nextTick(host, this.host, runtime.now());
-    if (this.#timer !== null && this.#timer.at <= at) return;
-    this.#timer?.cancel();
+    if (this.#tickAt <= at) return;
+    this.#cancelTick?.();
     const delay = Math.max(0, Math.ceil(at - runtime.now()));
-    this.#timer = { at, cancel: runtime.after(delay, () => this.#soon(() => this.#tick())) };
+    this.#tickAt = at;
+    this.#cancelTick = runtime.after(delay, () => this.#soon(() => this.#tick()));
   }
 
   #tick(): void {
-    this.#timer?.cancel();
-    this.#timer = null;
+    this.#tickAt = Number.POSITIVE_INFINITY;
+    this.#reportWrite();
     this.#step({ kind: "tick", mayCampaign: !this.trouble });
-    const now = this.#settings.runtime.now();
-    const count = this.#requests.giveUp(now, "it timed out", () => new Refused("timed-out"));
+    const count = this.#requests.giveUp(
+      this.#settings.runtime.now(),
+      "it timed out",
+      () => new Refused("timed-out"),
+    );
     this.#step({ kind: "abandon-reads", count });
     this.network.tidy(this.#peers());
   }
@@ -242,21 +258,23 @@ export class Loop<S, R> {
   async stop(why: Stopped): Promise<void> {
     this.stopped ??= why;
     const reason = this.stopped;
-    this.#parts.replica.listeners.clear();
+    this.#replica.listeners.clear();
     this.#requests.giveUp(Number.POSITIVE_INFINITY, reason.message, () => reason);
     // The turn in progress ends first. It may be about to note a timer or a write.
     await null;
-    this.#timer?.cancel();
-    await this.#write?.ended;
-    this.#parts.onStopped(reason);
+    this.#cancelTick?.();
+    await this.#lastWrite;
+    this.#onStopped(reason);
   }
 }
 
 /** Waits for `work`, and says whether it has needed only a few microtasks, and no I/O. */
 async function endsAtOnce(work: Promise<void>): Promise<boolean> {
-  const microtasks = async (): Promise<boolean> => {
-    for (let count = 0; count < 16; count++) await null;
-    return false;
+  let microtasks = 0;
+  const count = async (): Promise<void> => {
+    while (++microtasks < 16) await null;
   };
-  return Promise.race([work.then(() => true), microtasks()]).finally(() => work);
+  count();
+  await work;
+  return microtasks < 16;
 }

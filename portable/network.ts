@@ -1,6 +1,7 @@
 /** Sends messages as texts, and puts together those that arrive. */
 import { type Message, type Peer, validateMessage } from "../kernel/index.ts";
 import { messageOf } from "./errors.ts";
+import { within } from "./requests.ts";
 import type { Settings } from "./settings.ts";
 import { decode, encode, type Piece, pieceOf } from "./texts.ts";
 
@@ -18,16 +19,18 @@ const MAX_PAUSE = 40;
 
 export class Network {
   /** Why a text was refused, if one was lately. */
-  alarm: { readonly text: string; readonly at: number } | undefined;
+  alarm: string | undefined;
+  #alarmAt = 0;
   readonly #settings: Settings;
-  readonly #send: (to: string, text: string) => Promise<unknown>;
+  readonly #send: (message: Message, text: string) => Promise<unknown>;
   /** Letters that lack pieces, by their checksum. A letter that is sent again fills their gaps. */
   readonly #arriving = new Map<string, { pieces: Map<number, Piece>; at: number }>();
   /** The end of the last long message to each peer. */
   readonly #long = new Map<string, Promise<void>>();
-  readonly #transfers = new Map<string, { readonly pause: number; until: number }>();
+  /** By peer: when the pause after its snapshot ends, and how long the next pause is. */
+  readonly #transfers = new Map<string, { readonly next: number; until: number }>();
 
-  constructor(settings: Settings, send: (to: string, text: string) => Promise<unknown>) {
+  constructor(settings: Settings, send: (message: Message, text: string) => Promise<unknown>) {
     this.#settings = settings;
     this.#send = send;
   }
@@ -38,29 +41,23 @@ export class Network {
     const { texts } = encode({ cluster, hasSessions, message, image }, maxTextBytes);
     const { to } = message;
     const before = "entries" in message && this.#long.get(to);
-    if (texts.length <= WINDOW && image === undefined) {
+    // Each heartbeat would add one of these to the queue, and the kernel asks again anyway.
+    if (before && message.entries.length === 0) return;
+    const sendAll = (some: string[]): Promise<unknown> =>
+      Promise.allSettled(some.map((text) => this.#send(message, text)));
+    const sendSlowly = async (): Promise<void> => {
+      await before;
+      while (texts.length > 0) await within(this.#settings, sendAll(texts.splice(0, WINDOW)));
+    };
+    if (image !== undefined || ("entries" in message && texts.length > WINDOW)) {
+      const sending = sendSlowly();
+      this.#long.set(to, sending);
+      await sending;
+      if (this.#long.get(to) === sending) this.#long.delete(to);
+    } else {
       if (before) await before;
-      return void this.#sendWindow(to, texts);
+      sendAll(texts);
     }
-    const sending = this.#sendSlowly(to, texts, before);
-    this.#long.set(to, sending);
-    await sending;
-    if (this.#long.get(to) === sending) this.#long.delete(to);
-  }
-
-  async #sendSlowly(to: string, texts: string[], before: unknown): Promise<void> {
-    const { runtime, timeout } = this.#settings;
-    await before;
-    while (texts.length > 0) {
-      await new Promise<void>((resolve) => {
-        const cancel = runtime.after(timeout, resolve);
-        this.#sendWindow(to, texts).then(cancel).then(resolve);
-      });
-    }
-  }
-
-  #sendWindow(to: string, texts: string[]): Promise<unknown> {
-    return Promise.allSettled(texts.splice(0, WINDOW).map((text) => this.#send(to, text)));
   }
 
   /** Few links tell when a text has arrived. So each repetition waits twice as long as the last. */
@@ -68,17 +65,15 @@ export class Network {
     const { runtime, electionTimeout } = this.#settings;
     const { to } = message;
     if (this.isTransferring(to)) return;
-    const last = this.#transfers.get(to);
-    const pause = last ? Math.min(2 * last.pause, MAX_PAUSE) : MIN_PAUSE;
-    const transfer = { pause, until: Number.POSITIVE_INFINITY };
+    const pause = this.#transfers.get(to)?.next ?? MIN_PAUSE;
+    const transfer = { next: Math.min(2 * pause, MAX_PAUSE), until: Number.POSITIVE_INFINITY };
     this.#transfers.set(to, transfer);
     await this.send(message, image);
     transfer.until = runtime.now() + pause * electionTimeout;
   }
 
   isTransferring(to: string): boolean {
-    const transfer = this.#transfers.get(to);
-    return transfer !== undefined && this.#settings.runtime.now() < transfer.until;
+    return this.#settings.runtime.now() < (this.#transfers.get(to)?.until ?? 0);
   }
 
   /** The letter that `text` completes, if it is one of this cluster for this server. */
@@ -94,7 +89,8 @@ export class Network {
       if (error !== null) throw new Error(error);
       return letter.message.to === id ? letter : null;
     } catch (error) {
-      this.alarm = { text: `a message was refused: ${messageOf(error)}`, at: runtime.now() };
+      this.alarm = `a message was refused: ${messageOf(error)}`;
+      this.#alarmAt = runtime.now();
       return null;
     }
   }
@@ -103,7 +99,7 @@ export class Network {
   tidy(peers: readonly Peer[]): void {
     const { runtime, electionTimeout } = this.#settings;
     const longAgo = runtime.now() - 4 * MAX_PAUSE * electionTimeout;
-    if (this.alarm && this.alarm.at < longAgo) this.alarm = undefined;
+    if (this.#alarmAt < longAgo) this.alarm = undefined;
     for (const [name, { at }] of this.#arriving) if (at < longAgo) this.#arriving.delete(name);
     for (const to of this.#transfers.keys())
       if (!peers.some((it) => it.id === to && it.mode !== "replicate")) this.#transfers.delete(to);

@@ -2,8 +2,8 @@
 import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
-import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
-import { type Differences, differencesOf, placeOf } from "../state-machine/type-loss.ts";
+import { isObject, isOfPlainData, type Part } from "../state-machine/state-parts.ts";
+import { differencesOf, placeOf } from "../state-machine/type-loss.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { innerMachines } from "../state-machine/wrapped-initial.ts";
 import { explained } from "./errors.ts";
@@ -22,21 +22,27 @@ export class Replica<S, R> {
   readonly listeners = new Set<(event: AppliedEvent<R>) => void>();
   readonly #settings: Settings;
   readonly #machine: StateMachine<S, R>;
-  /** Whether `withSessions` has put its table around the state. */
-  readonly #isWrapped: boolean;
-  #lastSnapshot = { index: 0, chars: 0 };
+  /** The machine inside `withSessions`, if there is one. */
+  readonly #inner: StateMachine<unknown, unknown> | undefined;
+  #snapshotIndex = 0;
+  #snapshotChars = 0;
   #charsSince = 0;
 
   constructor(settings: Settings, machine: StateMachine<S, R>) {
     assertSupported(machine);
     this.#settings = settings;
     this.#machine = machine;
-    this.#isWrapped = innerMachines.has(machine.initial as object);
+    this.#inner = innerMachines.get(machine.initial as object);
     this.state = machine.initial;
     // Other servers may have the same `initial`, so this one works on a copy.
     this.install(0, this.snapshot());
+    const { state } = this;
+    const image = machine.snapshot(state);
+    this.install(0, image);
     // A `restore` that leaves the wrapping of `snapshot` around the state makes each one longer.
-    if (this.snapshot().length < this.snapshot().length)
+    // So may a time in the text, but then one state does not give the same text twice.
+    const grows = machine.snapshot(this.state).length > image.length;
+    if (settings.checkSnapshots && grows && machine.snapshot(state) === image)
       throw lossOf("one does not undo the other");
   }
 
@@ -45,7 +51,7 @@ export class Replica<S, R> {
     let response: R | undefined;
     if (payload.kind === "command") {
       const { command } = payload;
-      const place = (): string => `\`apply\` failed at entry ${index}`;
+      const place = `\`apply\` failed at entry ${index}`;
       const own = explained(place, () => this.#run(command, index));
       if (isAwaited) response = this.copy(own);
       for (const listener of [...this.listeners])
@@ -75,8 +81,7 @@ export class Replica<S, R> {
 
   /** Throws if the text would lose data, because the log is about to be dropped for it. */
   snapshot(): string {
-    const place = (): string => `the snapshot of entry ${this.index} failed`;
-    return explained(place, () => {
+    return explained(`the snapshot of entry ${this.index} failed`, () => {
       const image = this.#machine.snapshot(this.state);
       if (typeof image !== "string") throw new TypeError("`snapshot` must return a text");
       if (this.#settings.checkSnapshots) this.#check(image);
@@ -87,17 +92,12 @@ export class Replica<S, R> {
 
   #check(image: string): void {
     const own = this.#ownPart(this.state);
-    const compare = (state: S): Differences => differencesOf(own, this.#ownPart(state));
     let restored = this.#restore(image);
-    const { lostType, emptied, split } = compare(restored);
+    const { lostType, emptied, split } = differencesOf(own, this.#ownPart(restored));
     if (lostType) throw lossOf(lostType);
     if (isObject(own) && typeof this.#ownPart(restored) !== "object") throw lossOf("the state");
     if (emptied.length > 0) {
-      // JSON writes each Map as `{}`. For a cache, `restore` ignores what stands there.
-      const probed = compare(this.#restore(image.replaceAll("{}", "[[0,0]]")));
-      const caches = new Set(probed.emptied.map((it) => it.value));
-      const dropped = emptied.find((it) => !caches.has(it.value));
-      if (dropped) throw lossOf(`a Map or Set${placeOf(dropped)} is empty now`);
+      assertCaches(this.#inner ?? this.#machine, own, emptied);
       restored = this.#restore(image);
     }
     this.split = this.#machine.isImmutable ? undefined : split;
@@ -106,28 +106,29 @@ export class Replica<S, R> {
   }
 
   #ownPart(state: S): unknown {
-    return this.#isWrapped ? (state as { machine: unknown }).machine : state;
+    return this.#inner ? (state as { machine: unknown }).machine : state;
   }
 
   #restore(image: string): S {
-    const what = (): string => "`restore` failed";
-    const state = explained(what, () => this.#machine.restore(image));
-    if (state === undefined || state instanceof Promise) throw new TypeError(`${what()}: no state`);
+    const state = explained("`restore` failed", () => this.#machine.restore(image));
+    if (state === undefined || state instanceof Promise)
+      throw new TypeError("`restore` failed: no state");
     return state;
   }
 
   #noteSnapshot(image: string): void {
-    this.#lastSnapshot = { index: this.index, chars: image.length };
+    this.#snapshotIndex = this.index;
+    this.#snapshotChars = image.length;
     this.#charsSince = 0;
   }
 
   /** The size of the log since the last snapshot, as a multiple of that snapshot's (§5.1.3). */
   get growth(): number {
-    return this.#charsSince / Math.max(MIN_LOG_CHARS, this.#lastSnapshot.chars);
+    return this.#charsSince / Math.max(MIN_LOG_CHARS, this.#snapshotChars);
   }
 
   get needsSnapshot(): boolean {
-    return this.growth >= 1 || this.index - this.#lastSnapshot.index >= this.#settings.every;
+    return this.growth >= 1 || this.index - this.#snapshotIndex >= this.#settings.every;
   }
 
   /** `value` may be a part of a state that the next command changes in place. */
@@ -137,14 +138,35 @@ export class Replica<S, R> {
 }
 
 function assertSupported<S, R>(machine: StateMachine<S, R>): void {
-  const { initial, apply, snapshot, restore, command, open } = Object(machine);
-  if (initial === undefined && open)
-    throw new TypeError("machine: one on disk needs quorate/shell");
+  const { initial, apply, snapshot, restore, command, open, version } = Object(machine);
+  if ((initial === undefined && open) || versionOf({ version }) > 0)
+    throw new TypeError("machine: one on disk or with a version needs quorate/shell");
   if (command === "bytes" || command?.["~standard"])
     throw new TypeError("machine: wrap it in typedMachine or bytesMachine");
   if (initial === undefined || [apply, snapshot, restore].some((it) => typeof it !== "function"))
     throw new TypeError("machine: expected { initial, apply, snapshot, restore }");
-  if (versionOf(machine) > 0) throw new TypeError("machine: a `version` needs quorate/shell");
+}
+
+/**
+ * JSON writes each Map and Set as `{}`. That is harmless only if `restore` ignores what stands
+ * there, so this puts an item there. Any other `{}` is real data, and must stay.
+ */
+function assertCaches(
+  machine: StateMachine<unknown, unknown>,
+  state: unknown,
+  emptied: Part[],
+): void {
+  for (const { value } of emptied) Reflect.set(value as object, "toJSON", () => [[0, 0]]);
+  const image = machine.snapshot(state);
+  for (const { value } of emptied) delete (value as { toJSON?: unknown }).toJSON;
+  // One that is frozen, or that `snapshot` copies, is found by its name.
+  const names = new Set(emptied.map((it) => it.key));
+  const probe = image.replace(/"(\w+)": ?{}/g, (field, name) =>
+    names.has(name) ? `"${name}":[[0,0]]` : field,
+  );
+  const probed = differencesOf(state, machine.restore(probe));
+  const dropped = emptied.find((it, at) => it.value !== probed.emptied[at]?.value);
+  if (dropped && !probed.lostType) throw lossOf(`a Map or Set${placeOf(dropped)} is empty now`);
 }
 
 function lossOf(what: string): TypeError {
@@ -176,7 +198,7 @@ function shallowCopyOf(part: object): object {
   if (prototype === Map.prototype || prototype === Set.prototype)
     return new prototype.constructor();
   if (Array.isArray(part)) return part.slice();
-  if (isOfPlainData(prototype)) return Object.setPrototypeOf({ ...part }, prototype);
+  if (isOfPlainData(prototype)) return { __proto__: prototype, ...part };
   if ([Date, ArrayBuffer, DataView].includes(prototype.constructor)) return structuredClone(part);
   // The `slice` of a Buffer would share its bytes.
   return ArrayBuffer.isView(part) ? Uint8Array.prototype.slice.call(part) : part;

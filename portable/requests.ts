@@ -52,6 +52,14 @@ export class Requests {
   }
 }
 
+/** Waits for `work` as long as a call may take, and says whether it has ended. */
+export function within({ runtime, timeout }: Settings, work: Promise<unknown>): Promise<boolean> {
+  return new Promise((resolve) => {
+    const cancel = runtime.after(timeout, () => resolve(false));
+    work.then(cancel).then(() => resolve(true));
+  });
+}
+
 function unknown(why: string): OutcomeUnknown {
   return new OutcomeUnknown(`the request may still take effect: ${why}`);
 }
@@ -60,8 +68,8 @@ function resultOf(answer: Answer<Ticket, unknown>, leaderId: string | null): unk
   if (answer.kind === "applied") return answer.response;
   if (answer.kind === "readable" || answer.kind === "done") return answer.ticket.query?.();
   if (answer.kind === "unknown") throw unknown(answer.reason);
-  if (answer.kind === "displaced") throw new NotLeader(leaderId);
+  if (answer.kind === "displaced" || answer.rejection.reason === "not-leader")
+    throw new NotLeader(leaderId);
   const { reason, silent } = answer.rejection;
-  if (reason === "not-leader") throw new NotLeader(leaderId);
   throw new Refused(reason, silent && `${silent} must answer, and a new server be a learner first`);
 }

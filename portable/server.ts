@@ -4,6 +4,7 @@ import type { StateMachine } from "../state-machine/state-machine.ts";
 import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
 import { Loop } from "./loop.ts";
 import { Replica } from "./replica.ts";
+import { within } from "./requests.ts";
 import { settingsOf } from "./settings.ts";
 import { StoredLog } from "./stored-log.ts";
 import type { Server, ServerOptions, Status } from "./types.ts";
@@ -19,17 +20,12 @@ export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<S
   // After a kill or a failed write, a store may show what a power cut would still take away.
   await log.rewrite(durable, image);
 
-  let onStopped!: (reason: Stopped) => void;
-  const failed = new Promise<Stopped>((resolve) => {
-    onStopped = resolve;
-  });
-  const send = options.send.bind(options);
-  const loop = new Loop(settings, { replica, log, send, onStopped }, durable, image);
+  const loop = new Loop(settings, replica, log, durable, image);
   const stale = <V>(part?: (state: S) => V): V =>
     replica.copy(part ? part(replica.state) : replica.state) as V;
   return {
     id,
-    failed,
+    failed: loop.failed,
     stale,
     receive: (text) => loop.receive(text),
     async propose(command) {
@@ -38,8 +34,10 @@ export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<S
       return loop.request((ticket) => ({ kind: "propose", proposals: [{ ticket, command }] }));
     },
     async read<V>(part?: (state: S) => V) {
-      const query = (): V => stale(part);
-      return loop.request((ticket) => ({ kind: "read", tickets: [ticket] }), query);
+      return loop.request(
+        (ticket) => ({ kind: "read", tickets: [ticket] }),
+        () => stale(part),
+      );
     },
     async changeMembers(wanted) {
       const { voters, learners = [], ...others } = Object(wanted);
@@ -54,16 +52,10 @@ export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<S
       return () => void replica.listeners.delete(listener);
     },
     status: () => statusOf(id, loop, replica),
-    stop: () =>
-      new Promise((resolve, reject) => {
-        const giveUp = (): void =>
-          reject(new OutcomeUnknown("a write hangs, so the store is in use"));
-        const cancel = settings.runtime.after(settings.timeout, giveUp);
-        loop
-          .stop(new Stopped(`${id} was stopped`))
-          .then(cancel)
-          .then(resolve);
-      }),
+    async stop() {
+      const isFree = await within(settings, loop.stop(new Stopped(`${id} was stopped`)));
+      if (!isFree) throw new OutcomeUnknown("a write hangs, so the store is in use");
+    },
   };
 }
 
@@ -90,6 +82,6 @@ function statusOf<S, R>(id: string, loop: Loop<S, R>, replica: Replica<S, R>): S
     snapshotIndex: baseIndex(state.log),
     configuration: structuredClone(configurationOf(state)),
     trouble: loop.trouble,
-    alarms: [loop.network.alarm?.text, split].filter((it) => it !== undefined),
+    alarms: [loop.network.alarm, split].filter((it) => it !== undefined),
   };
 }

@@ -7,6 +7,7 @@ export interface Settings {
   readonly id: string;
   readonly cluster: string;
   readonly hasSessions: boolean;
+  readonly send: (to: string, text: string) => unknown;
   readonly host: HostSettings;
   readonly runtime: Runtime;
   readonly electionTimeout: number;
@@ -45,8 +46,9 @@ export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
   const [unknown] = Object.keys({ ...others, ...times, ...policy });
   if (unknown) throw new RangeError(`${unknown}: there is no such option here`);
 
-  const ports = [store?.load, store?.append, store?.replace];
-  const hasStore = ports.every((it) => typeof it === "function");
+  const hasStore = [store?.load, store?.append, store?.replace].every(
+    (it) => typeof it === "function",
+  );
   const hasFounders = Array.isArray(create) && (create.length === 0 || create.includes(id));
   demand(hasStore, "store", "{ load, append, replace }");
   demand(typeof send === "function", "send", "a function");
@@ -70,6 +72,7 @@ export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
     id,
     cluster,
     hasSessions: machine?.hasSessions === true,
+    send: send.bind(options),
     host: { ...usual, step: runtime.step, recover: runtime.recover },
     runtime,
     electionTimeout,

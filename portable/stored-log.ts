@@ -39,7 +39,7 @@ export class StoredLog {
       throw new Error(
         `the store of ${id} needs a machine ${hasSessions ? "without" : "with"} sessions`,
       );
-    return { durable: afterAll(head.durable, writes), image: head.image };
+    return { ...head, durable: afterAll(head.durable, writes) };
   }
 
   /** `image` is the text of the write's snapshot, if it has one. */
@@ -64,11 +64,11 @@ export class StoredLog {
 }
 
 function created(id: string, voters: readonly string[] | undefined): kernel.Durable {
-  if (voters === undefined) {
-    const advice =
-      "Pass `create` if it has never run. If its data is lost, add it under a new name";
-    throw new Error(`the store of ${id} is empty. ${advice}`);
-  }
+  if (voters === undefined)
+    throw new Error(
+      `the store of ${id} is empty. Pass \`create\` if it has never run. ` +
+        "If its data is lost, add it under a new name",
+    );
   const durable = kernel.initialDurable({ ...kernel.noConfiguration, voters: [...voters].sort() });
   const error = kernel.validateDurable(durable);
   if (error !== null) throw new RangeError(`create: ${error}`);
@@ -79,16 +79,16 @@ function recordsOf(id: string, texts: readonly string[]): readonly unknown[] {
   if (!Array.isArray(texts)) throw new TypeError("`load` must return a list");
   const records: unknown[] = [];
   let at = 0;
-  const place = (): string => `cannot read the record at text ${at + 1} in the store of ${id}`;
-  return explained(place, () => {
-    for (let seed = 0; at < texts.length; ) {
+  let seed = 0;
+  while (at < texts.length) {
+    explained(`cannot read the record at text ${at + 1} in the store of ${id}`, () => {
       const { count, checksum } = pieceOf(texts[at]);
       records.push(decode(texts.slice(at, at + count).map(pieceOf), seed));
       seed = checksum;
       at += count;
-    }
-    return records;
-  });
+    });
+  }
+  return records;
 }
 
 /** `durableAfter` copies the log, so it gets only the last write. No other one has a snapshot. */

@@ -82,7 +82,7 @@ export interface Server<S, R> {
   status(): Status;
   /** Resolves once the store is free for another start. Rejects if a write does not end. */
   stop(): Promise<void>;
-  /** Resolves with the reason when the server has stopped, also by `stop`, and its store is free. */
+  /** Gives the reason when the server has stopped, also by `stop`, and its store is free. */
   readonly failed: Promise<Error>;
 }
 

@@ -38,9 +38,12 @@ const whole = { snapshot: stringify, restore: parse };
 function withOuterIndex(): StateMachine<Fields, number> {
   let index: Fields;
   return keeping(() => 0, {
-    apply: (state) => ({ state, response: ++index.count }),
+    apply(state, command) {
+      state.cache?.set(command, 1);
+      return { state, response: ++index.count };
+    },
     restore(text) {
-      index = JSON.parse(text);
+      index = { ...JSON.parse(text), cache: new Map() };
       return index;
     },
   });
@@ -48,7 +51,31 @@ function withOuterIndex(): StateMachine<Fields, number> {
 
 describe("snapshots", () => {
   const withCache = (text: string) => ({ ...JSON.parse(text), cache: new Map() });
+  const validating = (text: string) => {
+    expect(JSON.parse(text).value ?? {}).toEqual({});
+    return withCache(text);
+  };
+  let time = "";
+  const withTime = (state: Fields) => {
+    time += "1";
+    return JSON.stringify({ ...state, time });
+  };
   it.each([
+    ["a cache, and a `restore` that validates", keeping(() => ({}), { restore: validating })],
+    [
+      "a cache beside the text {}",
+      keeping(() => [{ name: "{}", cache: aMap() }], {
+        restore: (text) => JSON.parse(text, (key, it) => (key === "cache" ? new Map() : it)),
+      }),
+    ],
+    [
+      "a cache that they leave out by its type",
+      keeping(() => 0, {
+        snapshot: (state) => JSON.stringify(state, (_, it) => (it instanceof Map ? undefined : it)),
+        restore: (text) => ({ cache: new Map(), ...JSON.parse(text) }),
+      }),
+    ],
+    ["a time whose length varies", keeping(() => 0, { snapshot: withTime })],
     ["a Map that they keep", keeping(aMap, whole)],
     ["a cache that JSON empties", keeping(() => ({}), { restore: withCache })],
     [
@@ -75,6 +102,12 @@ describe("snapshots", () => {
   it.each([
     ["a Map at .value is a plain object now", aMap, {}],
     ["a Map or Set at .value is empty now", aMap, { restore: rebuilt }],
+    ["Set at .value is empty now", () => Object.freeze(aMap()), { restore: rebuilt }],
+    [
+      ".value is empty now",
+      aMap,
+      { snapshot: (state: Fields) => JSON.stringify(structuredClone(state)), restore: rebuilt },
+    ],
     [
       "at .value is empty now",
       aMap,
@@ -121,6 +154,13 @@ describe("snapshots", () => {
     expect(server.status().alarms).toEqual([
       "state.value[0] and state.value[1] are one object, but a snapshot makes two",
     ]);
+    expect(new Set(server.stale().value as object[]).size).toBe(1);
+  });
+
+  it("raise that alarm for `initial` too", async () => {
+    const initial = { count: 0, value: Array(2).fill({}) };
+    const server = await new Cluster(keeping(() => 0, { initial })).found(["a"]);
+    expect(server.status().alarms).toHaveLength(1);
   });
 });
 
@@ -193,4 +233,12 @@ it("with sessions, a retry counts once across a snapshot, and they cannot be dro
   const again = await cluster.leader();
   expect(await cluster.wait(again.propose(command))).toEqual({ kind: "answered", response: 0 });
   expect(again.stale().machine).toEqual(["x"]);
+});
+
+it("a response shares no bytes with a Buffer", async () => {
+  const bytes = Buffer.alloc(1);
+  const apply = (state: string[], command: string) => ({ state, response: bytes.fill(command) });
+  const cluster = new Cluster({ initial: [], snapshot: stringify, restore: parse, apply });
+  const server = await cluster.found(["a"]);
+  expect((await cluster.wait(Promise.all(["1", "2"].map(server.propose)))).join()).toBe("1,2");
 });

@@ -1,6 +1,7 @@
 /** What the calls of a portable server return, and that each of them ends. */
 import { expect, it } from "vitest";
 import { NotLeader, OutcomeUnknown, Stopped } from "../../portable/index.ts";
+import { settingsOf } from "../../portable/settings.ts";
 import { Cluster, list, THREE } from "./cluster.ts";
 
 it("concurrent proposals share a write, and any server reads them", async () => {
@@ -10,6 +11,7 @@ it("concurrent proposals share a write, and any server reads them", async () => 
   const commands = ["", "é\n\t\u2028", "\ud800", "😀"];
   expect(await cluster.wait(Promise.all(commands.map(leader.propose)))).toEqual([0, 1, 2, 3]);
   expect(cluster.texts(leader.id)).toHaveLength(before + 1);
+  expect(cluster.texts(leader.id).join()).not.toMatch(/[\n\t\u2028]/);
   const reads = THREE.map((id) => cluster.at(id).read());
   expect(await cluster.wait(Promise.all(reads))).toEqual([commands, commands, commands]);
   await expect(cluster.follower().propose("x")).rejects.toEqual(new NotLeader(leader.id));
@@ -151,4 +153,10 @@ it("a proposal that times out ends no younger read", async () => {
     "OutcomeUnknown",
     [],
   ]);
+});
+
+it("each start with the real runtime gives its reads other names", () => {
+  const store = { load: () => [], append() {}, replace() {} };
+  const options = { id: "a", cluster: "test", machine: list, store, send() {} };
+  expect(settingsOf(options).runtime.run).not.toBe(settingsOf(options).runtime.run);
 });

@@ -1,6 +1,7 @@
 /** A portable server on stores that are empty, foreign, damaged, failing or stuck. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { recover, step } from "../../kernel/index.ts";
 import { OutcomeUnknown } from "../../portable/index.ts";
 import { Cluster, list, THREE } from "./cluster.ts";
 
@@ -145,4 +146,30 @@ it("a follower installs two snapshots that arrive during one write", async () =>
   for (const text of [...new Set(held)].slice(0, 2)) again.receive(text);
   await cluster.run(10);
   expect([again.status().trouble, kinds]).toEqual([undefined, ["gap", "gap"]]);
+});
+
+it("a `stop` from inside the store waits for that write", async () => {
+  const cluster = new Cluster(list);
+  const server = await cluster.found(["a"]);
+  cluster.writeMs = () => {
+    server.stop();
+    return 300;
+  };
+  server.propose("x").catch(() => {});
+  await cluster.wait(server.failed);
+  expect(cluster.texts("a").at(-1)).toContain('"command":"x"');
+});
+
+it("a follower whose store blocks goes on while a browser holds back its timers", async () => {
+  const cluster = new Cluster(list);
+  const after = (ms: number, work: () => void) => cluster.after(ms + 60_000, work);
+  const hidden = await cluster.start("b", {
+    create: THREE,
+    store: { load: () => [], append() {}, replace() {} },
+    runtime: { step, recover, after, random: cluster.random, run: "b", now: () => cluster.now },
+  });
+  await cluster.start("a", { create: THREE });
+  await cluster.until(() => hidden.status().appliedIndex > 0, 10_000);
+  await cluster.load(await cluster.leader(), 2, 3);
+  expect(await cluster.wait(hidden.read())).toHaveLength(6);
 });
