@@ -154,6 +154,7 @@ describe("snapshots", () => {
     expect(server.status().alarms).toEqual([
       "state.value[0] and state.value[1] are one object, but a snapshot makes two",
     ]);
+    await cluster.until(() => server.status().snapshotIndex === server.status().appliedIndex);
     expect(new Set(server.stale().value as object[]).size).toBe(1);
   });
 
