@@ -85,7 +85,7 @@ it("a fetch that finds its queue full is repeated, and a leader that stops waits
   hooks.ask = (asked, name) => {
     if (name !== CALLS.kept || order.push("fetch") > 1) return asked;
     stopping = Effect.runPromise(inner.handedOut ?? Effect.void).then(() => order.push("stop"));
-    return Effect.fail(new Refused({ reason: "overloaded", leaderId: null })) as Asked;
+    return Effect.fail(new Refused({ reason: "overloaded", leaderId: null })) as never;
   };
   expect(await all("30000", "1")).toEqual(["x".repeat(30000), "x"]);
   await stopping;
