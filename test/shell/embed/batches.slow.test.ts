@@ -10,7 +10,7 @@ import { responseAnswer } from "../../../shell/runtime/answer-format.ts";
 import { CALLS } from "../../../shell/runtime/batch-format.ts";
 import { isExactAsJson } from "../../../shell/runtime/plain-response.ts";
 import { type AnswerPeer, CALL } from "../../../shell/transport/request-handler.ts";
-import type { PeerRequests } from "../../../shell/transport/requests.ts";
+import { type PeerRequests, QueueFull } from "../../../shell/transport/requests.ts";
 import { stub } from "../../service/api/host.ts";
 import { commandsIn, forwarding } from "./forwarding-stub.ts";
 
@@ -85,7 +85,7 @@ it("a fetch that finds its queue full is repeated, and a leader that stops waits
   hooks.ask = (asked, name) => {
     if (name !== CALLS.kept || order.push("fetch") > 1) return asked;
     stopping = Effect.runPromise(inner.handedOut ?? Effect.void).then(() => order.push("stop"));
-    return Effect.fail(new Refused({ reason: "overloaded", leaderId: null })) as never;
+    return Effect.fail(new QueueFull({ message: "full" }));
   };
   expect(await all("30000", "1")).toEqual(["x".repeat(30000), "x"]);
   await stopping;
