@@ -40,11 +40,14 @@ function minified(file: string): string {
   return transformSync(readFileSync(file, "utf8"), options).code;
 }
 
-/** Our own code keeps its names, for stack traces. Parts that hold only libraries need none. */
+/** Our code keeps its names, for stack traces. A part that is four fifths libraries needs none. */
 function minifyLibraries({ outputs }: Metafile): void {
-  for (const [file, { inputs }] of Object.entries(outputs)) {
-    if (!Object.keys(inputs).every((input) => input.includes("node_modules/"))) continue;
-    writeFileSync(file, minified(file));
+  for (const [file, { inputs, bytes }] of Object.entries(outputs)) {
+    const parts = Object.entries(inputs);
+    const libraries = parts.filter(([input]) => input.includes("node_modules/"));
+    const size = libraries.reduce((sum, [, { bytesInOutput }]) => sum + bytesInOutput, 0);
+    if (libraries.length === parts.length || size > 0.8 * bytes)
+      writeFileSync(file, minified(file));
   }
 }
 
