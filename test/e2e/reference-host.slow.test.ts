@@ -1,11 +1,12 @@
 /** Real processes of the reference host, in a project that has only the built quorate-kernel. */
-import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeAll, expect, it } from "vitest";
+import { projectOf } from "../examples/list-clients.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 import { until } from "../tools/until.ts";
@@ -19,13 +20,7 @@ const project = suiteFolder();
 const SERVER = join(project, "server.ts");
 const running = new Map<number, ChildProcess>();
 
-beforeAll(() => {
-  const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-  const tarball = join(ROOT, `dist/quorate-kernel-${version}.tgz`);
-  cpSync(REFERENCE_HOST, project, { recursive: true });
-  writeFileSync(join(project, "package.json"), '{ "type": "module" }');
-  execFileSync("npm", ["install", "--offline", tarball], { cwd: project, stdio: "pipe" });
-});
+beforeAll(() => void projectOf("reference-host", project));
 
 afterEach(() => Promise.all([...running.keys()].map(kill)));
 

@@ -18,10 +18,9 @@ export const NAMES = ["a", "b", "c"];
 const ROOT = join(import.meta.dirname, "../..");
 
 /** A copy of an example, in a project that has only the built quorate-kernel. */
-export function projectOf(example: string): string {
+export function projectOf(example: string, cwd = newFolder()): string {
   const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   const tarball = join(ROOT, `dist/quorate-kernel-${version}.tgz`);
-  const cwd = newFolder();
   cpSync(join(ROOT, "examples", example), cwd, { recursive: true });
   writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
   execFileSync("npm", ["install", "--offline", tarball], { cwd, stdio: "pipe" });
