@@ -20,6 +20,8 @@ export interface HeapUse {
   readonly limit: number;
 }
 
+type Collection = GCProfilerResult["statistics"][number];
+
 /** Watches until the scope closes. The use is null in the simulator, and outside Node. */
 export function watchHeap(
   log: LogFunction,
@@ -28,14 +30,24 @@ export function watchHeap(
   const logRarely = throttled(log);
   const limit = oldSpaceLimit();
   let live = 0;
+  let usedAtMarking = Number.POSITIVE_INFINITY;
+  const learn = ({ gcType, beforeGC, afterGC }: Collection): void => {
+    if (gcType === "IncrementalMarking") usedAtMarking = oldSpaceIn(afterGC);
+    if (gcType !== "MarkSweepCompact") return;
+    // What is promoted while V8 marks survives, dead or alive. On a busy machine that is much.
+    const doubtful = Math.max(0, oldSpaceIn(beforeGC) - usedAtMarking);
+    const left = afterGC.heapStatistics.usedHeapSize;
+    live = Math.min(left, Math.max(live, left - doubtful));
+    usedAtMarking = Number.POSITIVE_INFINITY;
+  };
   // An observer alone comes too late: the program has made new garbage by then.
   let profiler: GCProfiler | null = null;
   const look = (): void => {
-    const left = profiler && leftByFullCollection(profiler.stop());
+    profiler?.stop().statistics.forEach(learn);
     const used = oldSpaceUsed();
     profiler = used > PROFILED_SHARE * limit ? new v8.GCProfiler() : null;
     profiler?.start();
-    live = profiler === null ? used : (left ?? live);
+    if (profiler === null) live = used;
     if (live > WARNING_SHARE * limit)
       logRarely("heap", "warn", "heap", warningOf({ live, limit }), { live, limit });
   };
@@ -52,10 +64,9 @@ export function watchHeap(
   return Effect.acquireRelease(start, () => stop);
 }
 
-/** Null if there were only minor collections. */
-function leftByFullCollection({ statistics }: GCProfilerResult): number | null {
-  const last = statistics.findLast(({ gcType }) => gcType === "MarkSweepCompact");
-  return last?.afterGC.heapStatistics.usedHeapSize ?? null;
+function oldSpaceIn({ heapSpaceStatistics }: Collection["afterGC"]): number {
+  const old = heapSpaceStatistics.filter(({ spaceName }) => !spaceName.startsWith("new_"));
+  return old.reduce((sum, space) => sum + space.spaceUsedSize, 0);
 }
 
 function warningOf({ live, limit }: HeapUse): string {
