@@ -29,7 +29,8 @@ export function finish(text: string, show: (piece: string) => void): Promise<Fin
   const path = `${join(ROOT, "node_modules/.bin")}${delimiter}${process.env["PATH"] ?? ""}`;
   const [program = "", ...words] = text.split(" ");
   return new Promise((resolve) => {
-    const env = { ...process.env, PATH: path };
+    // Tests that ran before have set this, and cached code changes the coverage.
+    const env = { ...process.env, PATH: path, NODE_COMPILE_CACHE: undefined };
     const child = spawn(program, words, { cwd: ROOT, env, stdio: ["ignore", "pipe", "pipe"] });
     let stdout = "";
     child.stdout.setEncoding("utf8").on("data", (piece: string) => {
