@@ -36,7 +36,7 @@ it.each(OBJECTS)("the $kind $metadata.name fits the schema of Kubernetes", (obje
   expect(() => new Model(wrong).validate()).toThrow(/selector/);
 });
 
-it("every command of the guide succeeds, and no write is lost", { timeout: 600_000 }, async () => {
+it("every command of the guide succeeds, and no write is lost", async () => {
   const set = await StatefulSet.in(folder);
   const run = shellWithKubectl(folder, set);
   const unread = [...SECTIONS.keys()];

@@ -5,8 +5,6 @@ import { caseNamed, close, edited, prover } from "./chain.ts";
 
 afterAll(close);
 
-const SLOW = { timeout: 300_000 };
-
 function decide(title: string, file: string, find: string, replace: string) {
   const sources = edited(file, find, replace);
   return caseNamed(title).decide({ ...prover, sources, load: () => kernelOf(sources, replace) });
@@ -42,7 +40,7 @@ it.each([
     "maxSessions < 1",
     "maxSessions < 2",
   ],
-])("refutes code that refuses %s", SLOW, async (_, title, file, find, replace) => {
+])("refutes code that refuses %s", async (_, title, file, find, replace) => {
   const { verdict, open } = await decide(title, file, find, replace);
   expect(verdict).toBe("refuted");
   expect(open[0]).toMatch(/^(mayRefuse|areBadSettings|hasNoRoom)/);
@@ -70,15 +68,11 @@ it.each([
     "return end -",
     "while (end > 2); return end -",
   ],
-])(
-  "does not prove %s that loops for ever, and comes to an end itself",
-  SLOW,
-  async (_, ...edit) => {
-    const { verdict, open } = await decide(...edit);
-    expect(verdict).not.toBe("proved");
-    expect(open[0]).toContain("it ends");
-  },
-);
+])("does not prove %s that loops for ever, and comes to an end itself", async (_, ...edit) => {
+  const { verdict, open } = await decide(...edit);
+  expect(verdict).not.toBe("proved");
+  expect(open[0]).toContain("it ends");
+});
 
 it.each([
   [
@@ -102,6 +96,6 @@ it.each([
     "votedFor: null",
     'votedFor: ""',
   ],
-])("refutes a step that breaks %s", SLOW, async (clause, ...edit) => {
+])("refutes a step that breaks %s", async (clause, ...edit) => {
   expect((await decide(...edit)).refutation?.broken).toContain(clause);
 });

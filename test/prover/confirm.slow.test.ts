@@ -30,7 +30,7 @@ let conditions: number;
 
 beforeAll(async () => {
   ({ conditions } = await quorateJson(["prove", "--case", CASE, "--smt", exported]));
-}, 300_000);
+});
 afterAll(close);
 
 /** A solver that answers the two probes rightly, and runs `line` for any other query. */
@@ -186,7 +186,7 @@ it.skipIf(!hasCvc5).each([
   ["vote-for-outdated-log", "request-vote-request to follower"],
   ["count-old-votes", "request-vote-response to candidate"],
   ["pre-vote-clears-vote", "election-timeout to follower"],
-])("the false condition of %s is never confirmed", { timeout: 900_000 }, async (bug, title) => {
+])("the false condition of %s is never confirmed", async (bug, title) => {
   const sources = withBug(prover.sources, bugGiven(bug));
   const faulty = { ...prover, sources, load: () => kernelOf(sources, bug) };
   const [clause] = (await caseNamed(title).decide(faulty)).refutation?.broken ?? [];
@@ -202,7 +202,7 @@ it.skipIf(!hasCvc5).each([
   expect(conclusionOf(result, true).exitCode).not.toBe(0);
 });
 
-it("safety rests on no goal that counts for progress", { timeout: 900_000 }, async () => {
+it("safety rests on no goal that counts for progress", async () => {
   const cases = [];
   for (const { title, link, argue } of CHAIN) {
     if (link === "progress") continue;

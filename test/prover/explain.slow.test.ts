@@ -5,7 +5,7 @@ import { Modules } from "../../prover/cluster/modules.ts";
 import { sourcesOf } from "../../prover/raft/sources.ts";
 import { ASSUMPTIONS } from "../../spec/assumptions.ts";
 
-it("explains where each premise of a case is proved or assumed", { timeout: 120_000 }, async () => {
+it("explains where each premise of a case is proved or assumed", async () => {
   const modules = Modules.read(`${import.meta.dirname}/../../tla`);
   const titles = ["link: a server recovers", "heartbeat-request to follower"];
   const { data, lines } = await explain(titles, { sources: sourcesOf(), modules: () => modules });

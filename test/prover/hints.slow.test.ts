@@ -72,19 +72,15 @@ const anyHint = fc.oneof(
   fc.tuple(when, record).map(([c, it]) => `{ ...(${c} && ${it}) }`),
 );
 
-it.each(["loop", "lemma"])(
-  "random hints of a %s prove nothing false",
-  { timeout: 60_000 },
-  (key) => {
-    const trials = fc.record({
-      start: fc.constantFrom("1", "flag ? 1 : 0"),
-      guard: fc.constantFrom("", NOT_EMPTY, "if (!flag) return 0;"),
-      hint: anyHint,
-    });
-    const isSound = fc.property(
-      trials,
-      (it) => !isProved({ ...it, loop: "{}", lemma: "{}", [key]: it.hint }),
-    );
-    fc.assert(isSound, { numRuns: 60, seed: SEED });
-  },
-);
+it.each(["loop", "lemma"])("random hints of a %s prove nothing false", (key) => {
+  const trials = fc.record({
+    start: fc.constantFrom("1", "flag ? 1 : 0"),
+    guard: fc.constantFrom("", NOT_EMPTY, "if (!flag) return 0;"),
+    hint: anyHint,
+  });
+  const isSound = fc.property(
+    trials,
+    (it) => !isProved({ ...it, loop: "{}", lemma: "{}", [key]: it.hint }),
+  );
+  fc.assert(isSound, { numRuns: 60, seed: SEED });
+});

@@ -80,12 +80,8 @@ it.each([
     '{ voters: ["n1"],',
     "refuted",
   ],
-])(
-  "a kernel that %s is not proved",
-  { timeout: 300_000 },
-  async (name, title, file, find, replace, verdict) => {
-    const sources = edited(`kernel/${file}.ts`, find, replace);
-    const changed = { ...prover, sources, steps: 400_000, load: () => kernelOf(sources, name) };
-    expect((await caseNamed(title).decide(changed)).verdict).toBe(verdict);
-  },
-);
+])("a kernel that %s is not proved", async (name, title, file, find, replace, verdict) => {
+  const sources = edited(`kernel/${file}.ts`, find, replace);
+  const changed = { ...prover, sources, steps: 400_000, load: () => kernelOf(sources, name) };
+  expect((await caseNamed(title).decide(changed)).verdict).toBe(verdict);
+});

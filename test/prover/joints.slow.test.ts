@@ -11,7 +11,6 @@ import { caseNamed, close, edited, isProved, prover, real, withModules, z3 } fro
 
 afterAll(close);
 
-const SLOW = { timeout: 300_000 };
 const VOTE = "link: request-vote-request is a step of the hosts";
 const [CORE, HOSTS, READS] = ["RaftCore.tla", "RaftHosts.tla", "RaftReads.tla"];
 
@@ -48,7 +47,7 @@ describe("modules that prove less than the link uses are refused", () => {
       /HostNext does not/,
     ],
     ["a name has two meanings", HOSTS, "\nOldest(s) ==", "\nLOCAL Oldest(s) ==", /LOCAL/],
-  ])("%s", SLOW, async (_, file, find, replace, reason) => {
+  ])("%s", async (_, file, find, replace, reason) => {
     const { verdict, refusal } = await withModules(VOTE, file, find, replace);
     expect([verdict, refusal?.reason]).toEqual(["refused", expect.stringMatching(reason)]);
   });
@@ -75,12 +74,12 @@ describe("modules that say less do not carry the link", () => {
       " /\\ Push(s, b, is) /\\ UNCHANGED leaderLog",
       " /\\ UNCHANGED leaderLog",
     ],
-  ])("%s", SLOW, async (_, title, find, replace) => {
+  ])("%s", async (_, title, find, replace) => {
     expect((await withModules(title, HOSTS, find, replace)).verdict).toBe("unknown");
   });
 });
 
-describe("the link reads the actions of leases", SLOW, () => {
+describe("the link reads the actions of leases", () => {
   const [OTHER, LEADER] = ["any other", "a leader's"].map(
     (it) => `link: ${it} step keeps leases`,
   ) as [string, string];
@@ -109,7 +108,7 @@ describe("the link reads the actions of leases", SLOW, () => {
   });
 });
 
-it("a step that changes the roles of others is no step of the link", SLOW, async () => {
+it("a step that changes the roles of others is no step of the link", async () => {
   const demotes = `role' = [p \\in Server |-> IF p = s THEN is ELSE "follower"]`;
   const { open } = await withModules(VOTE, HOSTS, "role' = [role EXCEPT ![s] = is]", demotes);
   expect(open).toEqual(["ServersCanStep changes nothing else"]);
@@ -127,14 +126,14 @@ it.each([
   expect(changedSource(edited(file, "export", "// A comment.\nexport"))).toBeNull();
 });
 
-it("a function of the contract is not taken for another of its name", SLOW, async () => {
+it("a function of the contract is not taken for another of its name", async () => {
   const file = "spec/contract/reads.ts";
   const text = real.get(file)?.replace(" isQuorum,", "");
   const sources = new Map(real).set(file, `${text}\nfunction isQuorum(_, __) { return true; }`);
   expect(await isProved("link: any other step keeps reads fresh", sources)).toBe(false);
 });
 
-it("what the link assumes of durableAfter is proved for leaders too", SLOW, async () => {
+it("what the link assumes of durableAfter is proved for leaders too", async () => {
   const find = "    replaceFrom + entries.length === last(n) + 1 &&";
   const sources = edited(
     "spec/contract/rules.ts",
@@ -170,12 +169,12 @@ describe("a weaker contract does not carry it", () => {
       "",
       "link: a leader's step appends",
     ],
-  ])("%s", SLOW, async (_, file, find, replace, title) => {
+  ])("%s", async (_, file, find, replace, title) => {
     expect(await isProved(title, edited(`spec/contract/${file}.ts`, find, replace))).toBe(false);
   });
 });
 
-it("the facts of no case of the link contradict each other", SLOW, async () => {
+it("the facts of no case of the link contradict each other", async () => {
   const modules = await prover.modules();
   const vacuous = LINK_CASES.filter((it) => {
     const run = new Execution();

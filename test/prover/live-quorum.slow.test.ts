@@ -10,7 +10,6 @@ import { close, edited, prover, real, z3 } from "./chain.ts";
 
 afterAll(close);
 
-const SLOW = { timeout: 300_000 };
 const ELECTS = "a live quorum has an electable server";
 const VOTERS = "a voter since the last commit campaigns";
 const SERIAL = "a leader's step changes members one at a time";
@@ -26,7 +25,7 @@ async function openIn(title: string, sources: Sources): Promise<readonly string[
   return open.map(({ label }) => label);
 }
 
-it.each([ELECTS, VOTERS, SERIAL])("it holds of the real text that %s", SLOW, async (title) => {
+it.each([ELECTS, VOTERS, SERIAL])("it holds of the real text that %s", async (title) => {
   expect(await openIn(title, real)).toEqual([]);
 });
 
@@ -65,7 +64,7 @@ it.each([
     "Math.max(index, s.commitIndex)",
     "s.commitIndex",
   ],
-])("it is not proved if %s", SLOW, async (_, title, clause, file, find, replace) => {
+])("it is not proved if %s", async (_, title, clause, file, find, replace) => {
   const open = await openIn(title, edited(file, find, replace));
   expect(open).toEqual([expect.stringContaining(clause)]);
 });

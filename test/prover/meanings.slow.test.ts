@@ -41,13 +41,9 @@ it.each([
     "configurationAt(configurations, commitIndex)",
     "latestConfiguration({ configurations })",
   ],
-])(
-  "the prover refutes a kernel that breaks %s",
-  { timeout: 300_000 },
-  async (clause, title, file, find, replace) => {
-    expect((await decide(title, file, find, replace)).refutation?.broken).toContain(clause);
-  },
-);
+])("the prover refutes a kernel that breaks %s", async (clause, title, file, find, replace) => {
+  expect((await decide(title, file, find, replace)).refutation?.broken).toContain(clause);
+});
 
 it.each([
   [

@@ -127,7 +127,7 @@ it.each<Edit>([
     "!turns.hasTimedOut || ",
     "",
   ],
-])("refuted: %s", { timeout: 600_000 }, async (name, title, clause, file, find, replace) => {
+])("refuted: %s", async (name, title, clause, file, find, replace) => {
   const sources = edited(file, find, replace);
   const load = () => kernelOf(sources, name);
   const { refutation } = await caseNamed(title).decide({ ...prover, sources, load });

@@ -71,7 +71,7 @@ test("a server that moves tells the others, which still run", async () => {
   await expectAt(n3);
   while (!(await fetch(`${again.service.api.url}/ready`)).ok);
   expect(await clientOf([again.service], 60_000).get("a")).toMatchObject({ value: "1" });
-}, 60_000);
+});
 
 test("a server that moves while another one is down is found again", async () => {
   const folder = newFolder();
@@ -90,7 +90,7 @@ test("a server that moves while another one is down is found again", async () =>
   // n2 is not told. Without n1 it cannot elect the leader that would tell it.
   await start("n1", { ...before, n1: await freeAddress() });
   await client.put("a", "2");
-}, 60_000);
+});
 
 test("a server with --join continues with its data, and bootstraps no cluster if that is lost", async () => {
   const [n1, dataDir] = [await freeAddress(), newFolder()];

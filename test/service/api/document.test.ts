@@ -41,7 +41,7 @@ function expected(answer: unknown): unknown {
   return Object.fromEntries(Object.entries(answer).map(([name, it]) => [name, expected(it)]));
 }
 
-it("the examples of the API answer as the page says, with curl", { timeout: 120_000 }, async () => {
+it("the examples of the API answer as the page says, with curl", async () => {
   const { server } = committing();
   const snapshot = { lastIndex: 120, lastTerm: 1, configuration: {} as never };
   const peers = [

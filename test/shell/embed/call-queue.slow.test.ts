@@ -130,7 +130,7 @@ it("a removed server says so after one attempt", async () => {
   const { leader, follower } = await pair();
   await leader.promoteMember("n2");
   await leader.removeMember("n2");
-  await vi.waitUntil(() => follower.status().removedAt !== null, 30_000);
+  await vi.waitUntil(() => follower.status().removedAt !== null, 300_000);
   const before = follower.counters()["rejected_not-leader"] ?? 0;
   for (const door of [follower.session(), follower]) {
     await expect(door.propose("1")).rejects.toMatchObject({

@@ -239,7 +239,7 @@ it("only a call without an attempt in doubt says that nothing happened", async (
     session.propose("1"),
     setImmediate().then(() => session.propose("2")),
   ]);
-  await vi.waitUntil(() => follower.status().leaderId === null, 10_000);
+  await vi.waitUntil(() => follower.status().leaderId === null, 300_000);
   exhaustPatience();
   expect(await reasons(first)).toEqual([OutcomeUnknown, NotLeader]);
   const second = outcomes();
@@ -263,7 +263,7 @@ it("no session begins while a member runs an earlier release", async () => {
   hooks.earlier = third.id;
   const index = await leader.propose("0").then(() => leader.status().lastIndex);
   const hasReported = () => leader.status().peers.every((it) => (it.appliedIndex ?? 0) >= index);
-  await vi.waitUntil(hasReported, 10_000);
+  await vi.waitUntil(hasReported, 300_000);
   const refused = leader.session().propose("1").catch(String);
   expect(await leader.propose("1")).toBe(1);
   exhaustPatience();

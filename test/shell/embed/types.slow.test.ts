@@ -190,7 +190,7 @@ beforeAll(() => {
   const { stdout } = spawnSync(tsc, ["-p", ".", "--pretty", "false"], { cwd, encoding: "utf8" });
   rmSync(cwd, { recursive: true });
   errors = stdout.split(/^(?=\S)/m);
-}, 300_000);
+});
 
 describe("TypeScript", () => {
   it("accepts and infers each correct form, and an interface as JSON", () => {

@@ -95,36 +95,30 @@ it.each([
   }
 });
 
-it.each(["sync", "capture", "install"] as const)(
-  "a fault in %s loses no row",
-  async (name) => {
-    const sender = await opened();
-    sender.apply("INSERT INTO t (x) VALUES (1), (2)");
-    const image = await collected(sender.machine.capture());
-    const { machine, apply, values, reopen } = await opened();
-    for (let after = 0; ; after++) {
-      if (name === "sync") apply("INSERT INTO t (x) VALUES (zeroblob(600000))");
-      apply("DELETE FROM t; INSERT INTO t (x) VALUES (1)");
-      let captured: Uint8Array | undefined;
-      const { error, isReached } = await failing({ after, errcode: 10, lasts: false }, async () => {
-        if (name === "sync") await machine.sync?.();
-        else if (name === "install") await machine.install(Readable.from([image]));
-        else captured = await collected(machine.capture());
-      });
-      await reopen();
-      const expected = name === "install" ? [1, 2] : [1];
-      expect(error === null ? [expected] : [expected, [1]], `call ${after}`).toContainEqual(
-        values(),
-      );
-      if (captured !== undefined) {
-        await sender.machine.install(Readable.from([captured]));
-        expect(sender.values()).toEqual([1]);
-      }
-      if (!isReached) return expect([error, after > 2]).toEqual([null, true]);
+it.each(["sync", "capture", "install"] as const)("a fault in %s loses no row", async (name) => {
+  const sender = await opened();
+  sender.apply("INSERT INTO t (x) VALUES (1), (2)");
+  const image = await collected(sender.machine.capture());
+  const { machine, apply, values, reopen } = await opened();
+  for (let after = 0; ; after++) {
+    if (name === "sync") apply("INSERT INTO t (x) VALUES (zeroblob(600000))");
+    apply("DELETE FROM t; INSERT INTO t (x) VALUES (1)");
+    let captured: Uint8Array | undefined;
+    const { error, isReached } = await failing({ after, errcode: 10, lasts: false }, async () => {
+      if (name === "sync") await machine.sync?.();
+      else if (name === "install") await machine.install(Readable.from([image]));
+      else captured = await collected(machine.capture());
+    });
+    await reopen();
+    const expected = name === "install" ? [1, 2] : [1];
+    expect(error === null ? [expected] : [expected, [1]], `call ${after}`).toContainEqual(values());
+    if (captured !== undefined) {
+      await sender.machine.install(Readable.from([captured]));
+      expect(sender.values()).toEqual([1]);
     }
-  },
-  60_000,
-);
+    if (!isReached) return expect([error, after > 2]).toEqual([null, true]);
+  }
+});
 
 it("a command may catch that a table is full", async () => {
   const { apply, values } = await opened();

@@ -54,14 +54,12 @@ const HARMS: Record<string, (bytes: Buffer) => void> = {
   "the count of free pages": (bytes) => void bytes.writeUInt32BE(3, 36),
 };
 
-it.each([0, 600_000])(
-  "with %d more bytes, damage is found, and nothing else",
-  async (more) => {
-    const { machine, apply, file } = await opened();
-    apply((db) => {
-      db.function("own", { deterministic: true }, (it) => `${it}!`);
-      db.function("lower", { deterministic: true }, (it) => `${it}?`);
-      db.exec(`
+it.each([0, 600_000])("with %d more bytes, damage is found, and nothing else", async (more) => {
+  const { machine, apply, file } = await opened();
+  apply((db) => {
+    db.function("own", { deterministic: true }, (it) => `${it}!`);
+    db.function("lower", { deterministic: true }, (it) => `${it}?`);
+    db.exec(`
       CREATE TABLE f (a CHECK (own(a) <> ''), b AS (own(a)) NOT NULL, c AS (own(a)) STORED);
       CREATE TABLE g (a CHECK (lower(a) = 'A?')); CREATE INDEX g1 ON g (lower(a));
       CREATE TABLE h (a); CREATE INDEX h1 ON h (a) WHERE own(a) = 'A!';
@@ -69,24 +67,20 @@ it.each([0, 600_000])(
       CREATE VIEW v AS SELECT own(a) FROM g;
       INSERT INTO f VALUES ('Computed'); INSERT INTO g VALUES ('A');
       INSERT INTO h VALUES ('A'), (zeroblob(${more})); INSERT INTO t (x) VALUES ('needle')`);
-    });
-    const receiver = await opened();
-    await receiver.machine.install(machine.capture());
+  });
+  const receiver = await opened();
+  await receiver.machine.install(machine.capture());
+  await machine.close?.();
+  const sound = readFileSync(file);
+  for (const [name, harm] of Object.entries(HARMS)) {
+    const bytes = Buffer.from(sound);
+    harm(bytes);
+    writeFileSync(file, bytes);
+    await machine.open("n1");
+    await expect(collected(machine.capture()), name).rejects.toThrow(/damaged.*replace this/);
     await machine.close?.();
-    const sound = readFileSync(file);
-    for (const [name, harm] of Object.entries(HARMS)) {
-      const bytes = Buffer.from(sound);
-      harm(bytes);
-      writeFileSync(file, bytes);
-      await machine.open("n1");
-      await expect(collected(machine.capture()), name).rejects.toThrow(/damaged.*replace this/);
-      await machine.close?.();
-      await expect(receiver.machine.install(Readable.from([bytes])), name).rejects.toThrow(
-        "damaged",
-      );
-      expect(receiver.values()).toEqual(["needle"]);
-    }
-    expect(readdirSync(dirname(file)).join()).not.toContain("tmp");
-  },
-  60_000,
-);
+    await expect(receiver.machine.install(Readable.from([bytes])), name).rejects.toThrow("damaged");
+    expect(receiver.values()).toEqual(["needle"]);
+  }
+  expect(readdirSync(dirname(file)).join()).not.toContain("tmp");
+});

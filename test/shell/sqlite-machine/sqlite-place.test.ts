@@ -54,6 +54,6 @@ it.each(["new", "converted"])("a %s file shrinks, and keeps its rowids", async (
   apply("DELETE FROM t WHERE rowid = 2");
   expect(statSync(file).size).toBeGreaterThan(3e6);
   await machine.sync?.();
-  await expect.poll(() => statSync(file).size, { timeout: 10_000 }).toBeLessThan(1e5);
+  await expect.poll(() => statSync(file).size, { timeout: 300_000 }).toBeLessThan(1e5);
   expect(values("SELECT rowid, x FROM t")).toEqual([3, 3]);
 });

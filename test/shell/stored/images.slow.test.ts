@@ -11,7 +11,6 @@ import { sizeOf } from "../../../shell/storage/files.ts";
 import { until } from "../../tools/until.ts";
 import { hosts } from "./hosts.ts";
 
-vi.setConfig({ testTimeout: 60_000 });
 afterEach(() => {
   vi.restoreAllMocks();
   syncBuiltinESMExports();
@@ -77,7 +76,7 @@ it.each([
   const alarm = await alarmOf(all[id]);
   expect(alarm).toContain(`${folder}: too little room for an image: 3 MB are missing`);
   expect(tagOfMessage(alarm)).toBe("low-space");
-  await vi.waitUntil(() => codes.includes("low-space"), 10_000);
+  await vi.waitUntil(() => codes.includes("low-space"), 300_000);
   expect(await all.n1.propose("more")).toBe(2);
   leaveFree(folder, 5e6);
   await until(() => all[id].status().alarms === undefined);

@@ -48,36 +48,32 @@ it.each([
   { pragma: "PRAGMA page_size = 1024; PRAGMA auto_vacuum = FULL", staysOpen: false },
   { pragma: "PRAGMA encoding = 'UTF-16'; PRAGMA journal_mode = WAL", staysOpen: false },
   { pragma: "PRAGMA journal_mode = WAL", staysOpen: true },
-])(
-  "in, out and in again, with $pragma",
-  async ({ pragma, staysOpen }) => {
-    const folder = newFolder();
-    const from = join(folder, "it's 100% #1?");
-    using source = plain(from, pragma);
-    if (!staysOpen) source.close();
-    const look = () => [readdirSync(folder), readFileSync(from, "hex")];
-    const before = look();
-    const { all, start, add } = await founded(from);
-    expect(look()).toEqual(before);
-    await start("n2");
-    await add("n2");
-    await all.n2.ready();
-    await all.n1.propose("INSERT INTO t VALUES ('c')");
-    const out = join(folder, "out");
-    await exportSqlite(out, all.n2);
-    await expect(exportSqlite(from, all.n2)).rejects.toThrow("the file exists");
-    expect(statSync(out).mode & 0o077).toBe(0);
-    using exported = new DatabaseSync(out, { readOnly: true });
-    expect(values(exported, "SELECT name FROM sqlite_schema")).toEqual(["t", "f", "f1"]);
-    expect(values(exported, "PRAGMA journal_mode")).toEqual(["delete"]);
-    for (const db of [exported, (await founded(out)).all.n1.stale()]) {
-      expect(values(db, "SELECT rowid, x FROM t")).toEqual([5, "a", 9, "b", 10, "c"]);
-      expect(values(db, "SELECT b FROM f")).toEqual(["c!"]);
-      expect(values(db, "SELECT * FROM pragma_auto_vacuum, pragma_user_version")).toEqual([2, 7]);
-    }
-  },
-  60_000,
-);
+])("in, out and in again, with $pragma", async ({ pragma, staysOpen }) => {
+  const folder = newFolder();
+  const from = join(folder, "it's 100% #1?");
+  using source = plain(from, pragma);
+  if (!staysOpen) source.close();
+  const look = () => [readdirSync(folder), readFileSync(from, "hex")];
+  const before = look();
+  const { all, start, add } = await founded(from);
+  expect(look()).toEqual(before);
+  await start("n2");
+  await add("n2");
+  await all.n2.ready();
+  await all.n1.propose("INSERT INTO t VALUES ('c')");
+  const out = join(folder, "out");
+  await exportSqlite(out, all.n2);
+  await expect(exportSqlite(from, all.n2)).rejects.toThrow("the file exists");
+  expect(statSync(out).mode & 0o077).toBe(0);
+  using exported = new DatabaseSync(out, { readOnly: true });
+  expect(values(exported, "SELECT name FROM sqlite_schema")).toEqual(["t", "f", "f1"]);
+  expect(values(exported, "PRAGMA journal_mode")).toEqual(["delete"]);
+  for (const db of [exported, (await founded(out)).all.n1.stale()]) {
+    expect(values(db, "SELECT rowid, x FROM t")).toEqual([5, "a", 9, "b", 10, "c"]);
+    expect(values(db, "SELECT b FROM f")).toEqual(["c!"]);
+    expect(values(db, "SELECT * FROM pragma_auto_vacuum, pragma_user_version")).toEqual([2, 7]);
+  }
+});
 
 it("UTF-16 hides no clock, large pages keep the log short, and no export cascades", async () => {
   const from = join(newFolder(), "from");

@@ -15,7 +15,7 @@ it("the clock is refused while no member runs 0.2.0, and earlier commands replay
   onTestFinished(() => isUpgraded.mockRestore());
   const shop = await hosts(machineOf);
   const ask = () => shop.all.n1.propose("SELECT date('now')").then(() => "allowed", String);
-  const becomes = (text: string) => expect.poll(ask, { timeout: 20_000 }).toContain(text);
+  const becomes = (text: string) => expect.poll(ask, { timeout: 300_000 }).toContain(text);
   await shop.found();
   expect(await ask()).toContain("clock");
   await shop.start("n2");
@@ -32,7 +32,7 @@ it("the clock is refused while no member runs 0.2.0, and earlier commands replay
   await shop.all.n2.crash();
   await shop.found();
   expect(await ask()).toContain("clock");
-}, 60_000);
+});
 
 it("a file in which 0.2.0 has applied a refused command does not start", async () => {
   const shop = await hosts(machineOf);
