@@ -52,8 +52,10 @@ it.each(["README.md", "docs/embedding.md", "docs/kernel.md", "docs/protocols.md"
   },
 );
 
-it("the whole proof passes", () => {
-  expect(node("node_modules/.bin/quorate", "prove")).toMatch(/^Proved/m);
+// `test/prover/newest-solver.nightly.test.ts` makes the whole proof.
+it("a case of the proof passes", () => {
+  const words = ["prove", "--case", "read to follower"];
+  expect(node("node_modules/.bin/quorate", ...words)).toMatch(/^Proved in part/m);
 });
 
 describe.each(["latest", "4"])("with fast-check@%s", (version) => {

@@ -2,6 +2,6 @@ import { it } from "vitest";
 import { SEED } from "../tools/seed.ts";
 import { expectAgreement } from "./oracle/compare.ts";
 
-it("the evaluator agrees with the definitions of TLA+ on 60 random modules", async () => {
-  await expectAgreement(60, SEED);
+it("the evaluator agrees with the definitions of TLA+ on 1,000 random modules", async () => {
+  await expectAgreement(1000, SEED);
 });

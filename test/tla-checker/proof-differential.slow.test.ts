@@ -1,3 +1,3 @@
 import { testDifferentially } from "./proof-differential-tests.ts";
 
-testDifferentially({ modules: 150, extensions: 60 });
+testDifferentially({ modules: 1000, extensions: 300 });

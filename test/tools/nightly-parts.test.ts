@@ -2,12 +2,19 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { read } from "./all-pages.ts";
-import { EXPERIMENTS, filesOfPart, NIGHTLY_PARTS, NIGHTLY_STEPS } from "./nightly-parts.ts";
+import {
+  EXPERIMENTS,
+  filesOfPart,
+  isExperiment,
+  NIGHTLY_PARTS,
+  NIGHTLY_STEPS,
+} from "./nightly-parts.ts";
 import { filesNamed } from "./tiers.ts";
 
 test("each nightly file and step is in exactly one part, and no part is empty", () => {
   const contents = NIGHTLY_PARTS.map((part) => [...(part.steps ?? []), ...filesOfPart(part)]);
-  const all = [...NIGHTLY_STEPS, ...filesNamed("test/", ["nightly"])];
+  const slow = filesNamed("test/", ["slow"]).filter(isExperiment);
+  const all = [...NIGHTLY_STEPS, ...filesNamed("test/", ["nightly"]), ...slow];
   expect(contents.flat().sort()).toEqual(all.sort());
   expect(contents).not.toContainEqual([]);
 });

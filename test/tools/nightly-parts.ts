@@ -10,38 +10,54 @@ export interface NightlyPart {
   readonly steps?: readonly NightlyStep[];
   /** How the paths of its files begin, below `test/`. A file is in the first part that names it. */
   readonly paths?: readonly string[];
+  /** Slow files that the release check leaves to this experiment, without their suffix. */
+  readonly slow?: readonly string[];
 }
 
 /** What the release check runs too, there with a fixed seed. */
 const TESTS: readonly NightlyPart[] = [
   { name: "suite", steps: ["quick", "slow"] },
   { name: "coverage", steps: ["coverage"] },
-  { name: "proof", paths: ["prover/proof."] },
-  { name: "proof-bugs", paths: ["prover/seeded-bugs", "prover/agreement"] },
-  {
-    name: "tla-random",
-    paths: ["evaluator", "liveness", "proof"].map((it) => `tla-checker/${it}-differential`),
-  },
+  { name: "proof-agreement", paths: ["prover/agreement"] },
   { name: "compatibility", paths: ["compatibility/", "e2e/", "kernel/", "portable/"] },
 ];
 
 /** No release waits for these: larger searches, and measurements of how sharp a check is. */
 export const EXPERIMENTS: readonly NightlyPart[] = [
   { name: "check-all", steps: ["every scope"] },
-  { name: "scopes", paths: ["model-checker/raft/catalog/scopes/matrix"] },
+  {
+    name: "scopes",
+    paths: ["model-checker/raft/catalog/scopes/matrix"],
+    slow: ["model-checker/raft/catalog/scopes/matrix-safety"],
+  },
   { name: "unbounded", paths: ["model-checker/unbounded/"] },
-  { name: "searches", paths: ["model-checker/", "spec/", "cli/check/"] },
+  {
+    name: "searches",
+    paths: ["model-checker/", "spec/", "cli/check/"],
+    slow: ["spec/cluster/shadow", "model-checker/raft/random/testing/schedules"],
+  },
   { name: "mutants", paths: ["mutants/"] },
   {
     name: "tla-proofs",
     paths: ["tla-checker/core-", "tla-checker/host-", "tla-checker/lease-", "cli/tla/prove"],
   },
-  { name: "tla", paths: ["tla-checker/", "cli/tla/"] },
+  {
+    name: "tla-random",
+    paths: ["evaluator", "liveness", "proof"].map((it) => `tla-checker/${it}-differential`),
+  },
+  { name: "tla", paths: ["tla-checker/", "cli/tla/"], slow: ["tla-checker/parts"] },
+  { name: "proof", paths: ["prover/proof."] },
+  { name: "proof-newest", paths: ["prover/newest-solver"] },
+  { name: "proof-bugs", paths: ["prover/seeded-bugs"] },
   { name: "proof-seed", paths: ["prover/other-seed"] },
   { name: "proof-mutants", paths: ["prover/mutants"] },
-  { name: "proof-edits", paths: ["prover/"] },
+  {
+    name: "proof-edits",
+    paths: ["prover/"],
+    slow: ["prover/needed-duties", "prover/host-edits", "prover/stalls"],
+  },
   { name: "admission", paths: ["shell/identity/"] },
-  { name: "simulator", paths: ["simulator/"] },
+  { name: "simulator", paths: ["simulator/"], slow: ["simulator/host/portable-mistakes"] },
   { name: "nemesis", paths: ["nemesis/"] },
 ];
 
@@ -55,9 +71,12 @@ function partOf(file: string): NightlyPart | undefined {
 }
 
 export function filesOfPart(part: NightlyPart): readonly string[] {
-  return FILES.filter((file) => partOf(file) === part);
+  const slow = (part.slow ?? []).map((it) => `test/${it}.slow.test.ts`);
+  return [...FILES.filter((file) => partOf(file) === part), ...slow];
 }
 
+const OF_EXPERIMENTS = EXPERIMENTS.flatMap(filesOfPart);
+
 export function isExperiment(file: string): boolean {
-  return FILES.includes(file) && EXPERIMENTS.some((it) => it === partOf(file));
+  return OF_EXPERIMENTS.includes(file);
 }

@@ -27,13 +27,11 @@ it("CI runs each quick file once", () => {
   expect(quick.sort()).toEqual(filesNamed("test/", ["quick"]));
 });
 
-it("the release check runs one proof, and once each other file that is no experiment", () => {
+it("the release check runs all of CI, and once each file that is no experiment", () => {
   const files = [...filesOf("release"), ...COVERING.flatMap((it) => filesNamed(it, ["quick"]))];
-  const nightly = filesNamed("test/", ["nightly"]).filter((file) => !isExperiment(file));
-  const isProof = (file: string) => begins(file, "prover/proof.");
-  const others = (all: string[]) => all.filter((it) => !isProof(it)).sort();
-  expect(files.filter(isProof)).toHaveLength(1);
-  expect(others(files)).toEqual(others([...filesNamed("test/", ["quick", "slow"]), ...nightly]));
+  const all = filesNamed("test/", ["quick", "slow", "nightly"]);
+  expect(files.sort()).toEqual(all.filter((file) => !isExperiment(file)).sort());
+  expect(filesOf("ci").filter(isExperiment)).toEqual([]);
 });
 
 it("a folder has the files of its script, a file runs in any, and a typo in none", () => {

@@ -31,16 +31,19 @@ export const IN_CI: Readonly<Record<string, readonly string[]>> = {
   "the package, and real servers": words("e2e/ service/ shell/ portable/ deploy/ cli/server/"),
 };
 
-/** These lie among the files of CI, but search a model, simulate, or take a minute for one story. */
+/** These lie among the files of CI, but search a model, simulate, or tell long stories. */
 export const NOT_IN_CI: readonly string[] = words(`
   shell/identity/admission shell/identity/late-founders shell/outcomes/model shell/driver/driver
   examples/protocols. examples/simulated. examples/task-board.
-  e2e/partitions e2e/replacement deploy/kubernetes compatibility/returning-names`);
+  e2e/partitions e2e/replacement deploy/kubernetes compatibility/returning-names
+  shell/identity/returns shell/identity/ways-out shell/identity/copies service/identity
+  service/rolling-restarts shell/driver/successor shell/embed/misuse shell/stored/compaction
+  shell/stored/digests examples/browser-tabs examples/durable-objects`);
 
 /** Files of minutes, roughly the longest first. One that began late would leave a core idle. */
 export const LONGEST: readonly string[] = words(`
   prover/proof. portable/kit. e2e/newest-versions prover/seeded-bugs
-  model-checker/raft/catalog/scopes/matrix shell/identity/admission. e2e/package
+  model-checker/raft/catalog/scopes/ shell/identity/admission. e2e/package
   model-checker/raft/catalog/bugs/ simulator/
   model-checker/ prover/ tla-checker/ shell/outcomes/model site/ compatibility/ e2e/ examples/
   deploy/kubernetes shell/identity/ service/identity docs. recipes. cli/ host/ spec/ explorer/
@@ -67,9 +70,6 @@ export function isInCi(file: string): boolean {
 }
 
 export function isInRelease(file: string): boolean {
-  // One proof is enough, and the nightly file makes it for a second solver.
-  if (file === "test/prover/proof.slow.test.ts")
-    return !isInRelease("test/prover/proof.nightly.test.ts");
   return !isExperiment(file);
 }
 

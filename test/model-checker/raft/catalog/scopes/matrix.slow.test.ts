@@ -1,5 +1,5 @@
-/** The scopes of the slow tier. */
+/** The scopes that each release exhausts. */
 import { testScopes } from "./matrix.ts";
-import { IN_SLOW_TIER } from "./slow-tier.ts";
+import { IN_RELEASE } from "./slow-tier.ts";
 
-testScopes((scope) => IN_SLOW_TIER.includes(scope));
+testScopes((scope) => IN_RELEASE.includes(scope));

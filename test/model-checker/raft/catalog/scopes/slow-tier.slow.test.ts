@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { check, scopeNamed, scopeOptions, scopes } from "../../../../../model-checker/index.ts";
 import { judgeCanary } from "../../../../../model-checker/raft/check/canary.ts";
-import { IN_SLOW_TIER } from "./slow-tier.ts";
+import { IN_RELEASE, IN_SLOW_TIER } from "./slow-tier.ts";
 
 /** Witnesses that a scope reaches, although it does not declare them. */
 const ALSO_REACHED: Record<string, string[]> = {
@@ -17,10 +17,10 @@ const ALSO_REACHED: Record<string, string[]> = {
   "snapshot-members": ["snapshot during a change", "vote for a stranger"],
 };
 
-test("the slow tier exhausts every scope on progress, whose proof ends on paper", () => {
+test("a release exhausts every scope on progress, whose proof ends on paper", () => {
   const unproved = scopes.filter(({ progress, fair }) => progress || fair);
   expect(unproved.length).toBeGreaterThan(1);
-  expect(unproved.filter((it) => !IN_SLOW_TIER.includes(it)).map(({ name }) => name)).toEqual([]);
+  expect(unproved.filter((it) => !IN_RELEASE.includes(it)).map(({ name }) => name)).toEqual([]);
 });
 
 test("a scope of the slow tier has each witness of the others", () => {
@@ -38,13 +38,13 @@ test.each(Object.entries(ALSO_REACHED))("%s also reaches %j", async (name, witne
   expect(witnesses.filter((it) => unreached.includes(it))).toEqual([]);
 });
 
-const caught = IN_SLOW_TIER.flatMap(({ canaries = [] }) => canaries);
-const others = scopes.flatMap((scope) =>
-  (scope.canaries ?? []).filter((bug) => !caught.includes(bug)).map((bug) => ({ scope, bug })),
-);
+const caught = IN_RELEASE.flatMap(({ canaries = [] }) => canaries);
+const others = [...IN_SLOW_TIER, ...scopes]
+  .flatMap((scope) => (scope.canaries ?? []).map((bug) => ({ scope, bug })))
+  .filter((it, _, all) => !caught.includes(it.bug) && it === all.find(({ bug }) => bug === it.bug));
 
 test.each(others)(
-  "$scope.name catches $bug, which no scope of the slow tier has",
+  "$scope.name catches $bug, which no scope of a release has",
   async ({ scope, bug }) => {
     const { status } = await judgeCanary({ ...scopeOptions(scope), threads: 1 }, bug);
     expect(status).toBe("caught");

@@ -1,0 +1,7 @@
+import { it } from "vitest";
+import { SEED } from "../tools/seed.ts";
+import { expectAgreement } from "./liveness-differential.ts";
+
+it("temporal verdicts are those of the definitions, on 2,000 random problems", async () => {
+  await expectAgreement(2000, SEED);
+});
