@@ -73,10 +73,11 @@ export function stored(disk: Disk, write: PersistEffect): Disk {
   return { currentTerm, votedFor, snapshot, log: appendEntries(log, entries), ...promiseOf(write) };
 }
 
-/** Whether `durable` is what is on the disk. O(log). */
+/** Whether `durable` is what is on the disk. A longer lease promise does no harm. O(log). */
 export function isOnDisk(disk: Disk, durable: Durable): boolean {
   const { currentTerm, votedFor, snapshot, log } = disk;
   if (currentTerm !== durable.currentTerm || votedFor !== durable.votedFor) return false;
+  if ((durable.leasePromise ?? -1) < (disk.leasePromise ?? -1)) return false;
   if (!isEqual(snapshot, durable.snapshot)) return false;
   if (lastIndex(log) !== snapshot.lastIndex + durable.entries.length) return false;
   const entries = entriesBetween(log, baseIndex(log) + 1, lastIndex(log));

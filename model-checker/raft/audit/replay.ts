@@ -252,7 +252,9 @@ export class ServerReplay {
         const what = `the run before ended in another line than it does here: lines of it`;
         fail("Hash Chain", `${what} are missing`, place);
       }
-      if (this.#divergence === null && !isPossibleAfterCrash(this.#host, durable)) {
+      // Revision 1 of the kernel reads no lease promise.
+      const found = this.#kernel > 1 ? durable : { ...durable, leasePromise: Infinity };
+      if (this.#divergence === null && !isPossibleAfterCrash(this.#host, found)) {
         const what = "the durable state is not between what the previous run knew to be";
         failAssumption(
           "writes",

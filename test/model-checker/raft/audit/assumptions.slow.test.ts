@@ -254,6 +254,23 @@ const PLANTED: readonly (readonly [string, string, string, (start: Start) => voi
     },
   ],
   [
+    "a lease promise that a restart has lost",
+    "writes",
+    "Durable State",
+    (start) => {
+      start("n1", { ...diskOf("n1", "n2"), leasePromise: 0 });
+      start("n1");
+    },
+  ],
+  [
+    "a lease promise that a restart has shortened",
+    "writes",
+    "Durable State",
+    (start) => {
+      for (const leasePromise of [400, 399]) start("n1", { ...diskOf("n1", "n2"), leasePromise });
+    },
+  ],
+  [
     "a message that nobody sent",
     "messages",
     "Messages Were Sent",
