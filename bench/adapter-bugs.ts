@@ -31,7 +31,7 @@ const INEXPRESSIBLE = [
   // A proposal has one command.
   ...["batch-loses-last-command", "batch-writes-last-entry"],
   // An event ends with its writes, so no message arrives during one.
-  ...["commit-before-durable", "one-write-counts-for-all"],
+  ...["commit-before-durable", "one-write-counts-for-all", "answer-overtakes-term"],
 ];
 
 const { values, positionals } = parseArgs({

@@ -120,7 +120,7 @@ export const LINKS = {
   steps: {
     title: "Random steps",
     shows:
-      "Single steps from the whole contract keep the step rules and conform to Raft.tla. " +
+      "Single steps from random states keep the step rules and conform to Raft.tla. " +
       "Sessions agree with a plain model.",
     limits: "Samples, without the model of a cluster. No property of several servers.",
     assumptions: [CONFORMANCE],

@@ -26,7 +26,7 @@ export function stepsPart(runs: number, variant: Variant): Part {
     id: `steps/kernel-${runs}-runs`,
     link: "steps",
     claim:
-      "Single steps from the whole contract keep the rules on one step and one server, and " +
+      "Single steps from random states keep the rules on one step and one server, and " +
       "Raft.tla permits them.",
     bounds: [
       `${counted(runs, "run")} from seed ${SEED}`,

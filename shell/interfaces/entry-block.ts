@@ -11,7 +11,7 @@ import { parsedJson } from "./error-message.ts";
 import { bytesOfLong, type LongCommand, remember } from "./long-commands.ts";
 
 export interface EntryBlock {
-  /** Any value of JSON: the checksum of the block before on disk, and a message on the wire. */
+  /** Any value of JSON: a message on the wire, and in format 2 the previous block's checksum. */
   readonly label: unknown;
   /** At least one. */
   readonly entries: readonly Entry[];

@@ -1,4 +1,4 @@
-/** `Storage` on SQLite and snapshot files. Fsyncs and snapshot I/O do not block the thread. */
+/** `Storage` in a data directory. Fsyncs and snapshot I/O do not block the thread. */
 
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
