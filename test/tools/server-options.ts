@@ -108,8 +108,6 @@ ${settings("Timing", defaultTiming)}
 
 ### snapshots
 
-For \`sqliteMachine\`, the default of \`maxLogChars\` is a quarter of this one.
-
 ${settings("SnapshotPolicy", snapshotDefaults)}
 
 ### kernel
