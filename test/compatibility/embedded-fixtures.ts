@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as Shell from "quorate/shell";
 import type * as Machines from "quorate/state-machine";
+import { z } from "zod";
 import { type Checkout, freePort, importEntry } from "./checkout.ts";
 import {
   bytesOptions,
@@ -52,6 +53,32 @@ export async function writeLaterFixtures(checkout: Checkout, folder: string): Pr
   await server.ready();
   await assert.rejects(server.propose("clock"), { _tag: "MachineFailed" });
   await server.propose("a");
+}
+
+/** A server whose command is a number, which it appends to a list with the default snapshot. */
+export async function startNumbers(shell: typeof Shell, dataDir: string) {
+  const { n1 } = await freeMembers();
+  const server = await shell.startServer({
+    id: "n1",
+    cluster: "numbers",
+    members: { n1 },
+    dataDir,
+    machine: {
+      command: z.string(),
+      initial: [] as number[],
+      apply: (numbers, text) => ({ state: [...numbers, Number(text)], response: null }),
+    },
+  });
+  await server.ready();
+  return server;
+}
+
+/** Writes `embedded/zero` below `folder`. Since 0.6.0, a default snapshot keeps the sign of 0. */
+export async function writeSignedZero(checkout: Checkout, folder: string): Promise<void> {
+  const shell = await importEntry<typeof Shell>(checkout, "quorate/shell");
+  await using server = await startNumbers(shell, join(folder, "embedded/zero"));
+  for (const text of ["-0", "0"]) await server.propose(text);
+  await server.takeSnapshot();
 }
 
 /** A server that `memberOptions` describes, and that knows the address of each member. */

@@ -12,6 +12,7 @@ import {
   freeMembers,
   NOTES,
   startMember,
+  startNumbers,
 } from "./embedded-fixtures.ts";
 import {
   bytesOptions,
@@ -24,6 +25,7 @@ import {
 } from "./embedded-machines.ts";
 import { unpack } from "./fixtures.ts";
 import {
+  BEFORE_PORTABLE,
   BEFORE_RETURNS,
   BEFORE_SEGMENTS,
   BEFORE_THE_LEDGER,
@@ -261,4 +263,14 @@ describe.concurrent.each(withReturns)("of release %s", (release) => {
       expect(await cluster.servers.n3.read()).toStrictEqual(jobsOf("before", "after", "new"));
     },
   );
+});
+
+const withSignedZero = RELEASES.filter((it) => !BEFORE_PORTABLE.includes(it));
+
+describe.concurrent.each(withSignedZero)("of release %s", (release) => {
+  testsOn(release, "zero")("a default snapshot keeps the sign of zero", async ({ at }) => {
+    await using server = await startNumbers(shell, at("."));
+    expect(server.status().snapshotIndex).toBeGreaterThan(0);
+    expect(await server.read()).toEqual([-0, 0]);
+  });
 });

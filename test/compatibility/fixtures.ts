@@ -17,9 +17,10 @@ import {
   start,
   urlOf,
 } from "./checkout.ts";
-import { writeEmbeddedFixtures, writeLaterFixtures } from "./embedded-fixtures.ts";
+import { writeEmbeddedFixtures, writeLaterFixtures, writeSignedZero } from "./embedded-fixtures.ts";
 import { checkWith, input, STALE_READ } from "./inputs.ts";
 import { recordPeers, shellOf } from "./peer-protocol.ts";
+import { writePortableFixture } from "./portable-fixtures.ts";
 import { writeReturnFixtures } from "./return-fixtures.ts";
 import { writeSessionFixtures } from "./session-fixtures.ts";
 
@@ -193,6 +194,23 @@ export async function writeFixtures(checkout: Checkout, commands: string[], fold
   await writeReturnFixtures(checkout, folder);
   await output(checkout, ["prove", "--case", SMT_CASE, "--smt", at("smt")]);
   await output(checkout, ["check", input("overwrite.mjs"), "--trace", at("protocol-trace")], 1);
+  if (!existsSync(join(checkout.root, "portable"))) return;
+  await writePortableFixture(checkout, folder);
+  await writeSignedZero(checkout, folder);
+  await writeHostPlan(checkout, at("host-plan.json"));
+  await output(checkout, ["check", input("never-done.mjs"), "--trace", at("lasso-trace")], 1);
+  const introduced = await recordPeers(checkout, "with credentials");
+  writeFileSync(at("credentials.json"), JSON.stringify(introduced));
+}
+
+/** A plan of `simulateHost` with each of its kinds of faults. */
+async function writeHostPlan({ root }: Checkout, file: string) {
+  const load = (name: string) => import(pathToFileURL(join(root, "simulator", name)).href);
+  const { tokenOf } = await load("plan.ts");
+  const kinds = [...(await load("host/faults.ts")).ALL_FAULTS, "hung-leader"];
+  const faults = kinds.map((kind, at) => ({ kind, at: 1500 + 200 * at, lasts: 100, pick: at }));
+  const plan = { seed: 1, servers: 3, leases: false, orders: [], faults };
+  writeFileSync(file, JSON.stringify({ token: tokenOf(plan), plan }));
 }
 
 /** Only a failure prints a token, and whole servers have no seeded bug. So this draws a plan. */

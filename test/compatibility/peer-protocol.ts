@@ -65,8 +65,37 @@ const REPORT: Shell.ReplicaReport = {
   digests: [],
 };
 
-/** Whether the transports also exchange the reports of replicas. */
-type Mode = "plain" | "with reports";
+const DATA = { directory: "first", run: "second", found: 3, writes: 9, takesLaterIds: true };
+/** With the fields that came with 0.6.0, for a joiner in the place of a restored voter. */
+export const CREDENTIALS = {
+  data: DATA,
+  identity: {
+    cluster: { id: "restored", incarnations: { n1: "first" }, isLogged: true },
+    backup: "fingerprint",
+    isSuccessor: true,
+    mustHear: { n3: "third", n4: "" },
+    voterAddresses: { n3: "127.0.0.1:9003" },
+    isMember: true,
+  },
+};
+
+/** What the transports exchange besides messages. */
+type Mode = "plain" | "with reports" | "with credentials";
+
+/** Presents `CREDENTIALS`, admits everybody, and delivers what they present after the handshake. */
+function admissionOf(deliver: (it: unknown) => void): NonNullable<Shell.Receiver["admission"]> {
+  const short = { data: DATA, identity: { isMember: true, isPartial: true } };
+  return {
+    credentials: (_peer, isHandshake) => (isHandshake ? short : CREDENTIALS),
+    meet: (_peer, presented) => {
+      if (!presented.identity?.isPartial) deliver(presented);
+      return null;
+    },
+    admits: () => true,
+    refusedPermanently: () => {},
+    watch: () => {},
+  };
+}
 
 /** One connection: each turn has the bytes sent and the bytes of the reply, as Latin-1. */
 type Connection = { sent: string; reply: string }[];
@@ -106,6 +135,7 @@ async function startTransport(
   const reported = (_: string, report: unknown): void => deliver(report);
   const starting = transport.start({
     ...(mode === "with reports" && { reported }),
+    ...(mode === "with credentials" && { admission: admissionOf(deliver) }),
     receive: (arrival) => {
       if (arrival.kind === "message") deliver(arrival.message);
       return true;

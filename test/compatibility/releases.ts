@@ -13,6 +13,8 @@ export const BEFORE_VERDICTS = [...BEFORE_THE_LEDGER, "9b76834"];
 export const BEFORE_SEGMENTS = [...BEFORE_VERDICTS, "c3df373"];
 /** The releases without returning names, and without `undefined` in snapshots. */
 export const BEFORE_RETURNS = [...BEFORE_SEGMENTS, "59d6afc"];
+/** The releases without `quorate/portable`, and without `-0` in snapshots. */
+export const BEFORE_PORTABLE = [...BEFORE_RETURNS, "0e11c4f"];
 /** The release that the nemesis rolls back to. */
 export const LATEST_RELEASE = RELEASES.at(-1)!;
 

@@ -10,6 +10,7 @@ import { replayProtocol } from "quorate/model-checker";
 import { describe, expect, it } from "vitest";
 import { casesIn } from "../../cli/prove/smt-folder.ts";
 import { inspectStorage, migrateStorage, readStored } from "../../shell/storage/index.ts";
+import { ALL_FAULTS } from "../../simulator/host/faults.ts";
 import { planOf } from "../../simulator/plan.ts";
 import { clientFlags, freePort, memberAt, output, serve, urlOf } from "./checkout.ts";
 import {
@@ -27,7 +28,7 @@ import {
   unpack,
 } from "./fixtures.ts";
 import { input } from "./inputs.ts";
-import { playPeers } from "./peer-protocol.ts";
+import { CREDENTIALS, playPeers } from "./peer-protocol.ts";
 import {
   BEFORE_SEGMENTS,
   BEFORE_THE_LEDGER,
@@ -192,6 +193,11 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
     expect(recorded.delivered).toContainEqual(expect.objectContaining({ health: "sound" }));
     expect(await playPeers(today, recorded, "with reports")).toEqual(recorded);
   },
+  "credentials for a joiner": async (at) => {
+    const recorded = read(at("credentials.json"));
+    expect(recorded.delivered).toContainEqual(CREDENTIALS);
+    expect(await playPeers(today, recorded, "with credentials")).toEqual(recorded);
+  },
   checkpoint: async (at, release) => {
     cpSync(at("checkpoint"), at("copy"));
     const begun = await output(
@@ -226,6 +232,16 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
     const trace = readFileSync(at("protocol-trace"), "utf8");
     expect(() => replayProtocol(protocol, trace)).toThrow("never goes back");
   },
+  "lasso of a protocol": async (at) => {
+    const { protocol } = await import(input("never-done.mjs"));
+    const trace = readFileSync(at("lasso-trace"), "utf8");
+    expect(JSON.parse(trace).version).toBe(2);
+    expect(() => replayProtocol(protocol, trace)).toThrow("has the last version");
+  },
+  "token of simulateHost": async (at) => {
+    const { token, plan } = read(at("host-plan.json"));
+    expect(planOf(token, [...ALL_FAULTS, "hung-leader"])).toEqual(plan);
+  },
   "SMT folder": async (at) => {
     // It is evidence about the sources of its release.
     const { subject, cases } = read(at("smt/index.json"));
@@ -238,7 +254,9 @@ const FORMATS: Record<string, (at: At, release: string) => Promise<void>> = {
   },
 };
 
-const SINCE_0E11C4F = ["trace of a protocol", "SMT folder"];
+const SINCE_0917442 = ["credentials for a joiner", "lasso of a protocol", "token of simulateHost"];
+
+const SINCE_0E11C4F = [...SINCE_0917442, "trace of a protocol", "SMT folder"];
 
 const SINCE_C3DF373 = [...SINCE_0E11C4F, "simulator token with incidents"];
 
@@ -274,6 +292,7 @@ const ABSENT: Record<string, string[]> = {
   "9b76834": SINCE_C3DF373,
   c3df373: SINCE_0E11C4F,
   "59d6afc": SINCE_0E11C4F,
+  "0e11c4f": SINCE_0917442,
 };
 
 describe.each(RELEASES)("of release %s", (release) => {

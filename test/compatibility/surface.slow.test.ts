@@ -17,7 +17,7 @@ describe("of every release, the working tree keeps", () => {
   it("what a mock or another implementation of an interface must have", () => {
     const names = "Server|PromiseServer|typeof (?:Storage|Transport|Journal)\\.Service";
     const isRequired = new RegExp(
-      `^quorate/(?:shell (?:${names})|state-machine StateMachine)\\.\\w+$`,
+      `^quorate/(?:shell (?:${names})|portable (?:Server|Store|Runtime|Status)|state-machine StateMachine)\\.\\w+$`,
     );
     for (const release of RELEASES) {
       const before = pinned(release, "types");
