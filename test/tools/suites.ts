@@ -38,7 +38,7 @@ export const NOT_IN_CI: readonly string[] = words(`
   e2e/partitions e2e/replacement deploy/kubernetes compatibility/returning-names
   shell/identity/returns shell/identity/ways-out shell/identity/copies service/identity
   service/rolling-restarts shell/driver/successor shell/embed/misuse shell/stored/compaction
-  shell/stored/digests examples/browser-tabs examples/durable-objects`);
+  shell/stored/digests examples/browser-tabs`);
 
 /** Files of minutes, roughly the longest first. One that began late would leave a core idle. */
 export const LONGEST: readonly string[] = words(`
