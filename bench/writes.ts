@@ -411,9 +411,21 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
   ];
 }
 
+/** The two servers of this tree. The portable one has the file and the TCP of the reference host. */
+async function measurePortable(): Promise<readonly Comparison[]> {
+  const portable = [process.execPath, join(import.meta.dirname, "writes/portable-server.ts")];
+  const rows = await table("the portable server and the full one", [
+    embedded("portable", portable, 18_451, delays, ourNode),
+    embedded("full", serverOf(REPOSITORY, "writes"), 18_431, delays, ourNode),
+  ]);
+  const [ours, theirs] = [named(rows, "portable"), named(rows, "full")];
+  return [{ what: "the portable server, to the full one", ours, theirs }];
+}
+
 const PARTS = {
   arrivals: measureArrivals,
   embedded: measureEmbedded,
+  portable: measurePortable,
   recommended: measureRecommended,
   sizes: measureSizes,
   state: measureState,

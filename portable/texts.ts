@@ -19,13 +19,22 @@ export interface Piece {
 }
 
 /** Each step is reversible, so one changed character always changes the result. */
-function checksumOf(text: string, seed: number): number {
-  let sum = ~seed;
+function mixedInto(start: number, text: string): number {
+  let sum = start;
   for (let at = 0; at < text.length; at++) {
     sum = Math.imul(sum ^ text.charCodeAt(at), 0x9e3779b1);
     sum ^= sum >>> 15;
   }
-  return sum >>> 0;
+  return sum;
+}
+
+/**
+ * `reduce` is here for speed. V8 inlines a direct call into `encode` and `decode`, which Node 24
+ * runs in its middle compiler for thousands of messages, and there each `Math.imul` is a call.
+ * As a function of its own, the loop reaches the optimizing compiler after a few calls.
+ */
+function checksumOf(text: string, seed: number): number {
+  return [text].reduce(mixedInto, ~seed) >>> 0;
 }
 
 export function encode(

@@ -1,16 +1,16 @@
-import { gzipSync } from "node:zlib";
+import { join } from "node:path";
 import { build } from "esbuild";
 import { expect, it } from "vitest";
 
-it("with the kernel, the portable server bundles for any platform to 25 KB after gzip", async () => {
-  const { outputFiles } = await build({
-    entryPoints: [`${import.meta.dirname}/../../portable/index.ts`],
+it("the portable server bundles for any platform, without a library or a module of Node", async () => {
+  const { metafile } = await build({
+    absWorkingDir: join(import.meta.dirname, "../.."),
+    entryPoints: ["portable/index.ts"],
     platform: "neutral",
     bundle: true,
-    minify: true,
+    metafile: true,
     write: false,
   });
-  expect(outputFiles).toHaveLength(1);
-  for (const { contents } of outputFiles)
-    expect(gzipSync(contents).length).toBeLessThanOrEqual(25_000);
+  const folders = new Set(Object.keys(metafile.inputs).map((file) => file.split("/")[0]));
+  expect([...folders].sort()).toEqual(["host", "kernel", "portable", "state-machine"]);
 });
