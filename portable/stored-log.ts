@@ -1,6 +1,6 @@
 /**
- * What a server keeps in its store: a head with everything, and then one record for each `persist`.
- * Each checksum continues the one before, so a missing, repeated or foreign record shows.
+ * What a server keeps in its store: a head with the snapshot, and then one record for each
+ * `persist`. Each checksum continues the one before, so a missing, repeated or foreign record shows.
  */
 import * as kernel from "../kernel/index.ts";
 import { explained } from "./errors.ts";
@@ -13,6 +13,14 @@ interface Head extends Pick<Settings, "id" | "cluster" | "hasSessions"> {
   /** The text of the snapshot; null before the first one. */
   readonly image: string | null;
 }
+
+/**
+ * A record is one string while it is written or read, and V8 has none beyond 537 million
+ * characters. So a log that is rewritten gets a further record after about so many characters.
+ */
+const RECORD_CHARS = 1 << 23;
+/** About how many characters an entry takes besides its command. */
+const ENTRY_CHARS = 100;
 
 export class StoredLog {
   readonly #settings: Settings;
@@ -53,7 +61,11 @@ export class StoredLog {
     const { id, cluster, hasSessions } = this.#settings;
     this.#head = durable;
     this.#writes = [];
-    await this.#store.replace(this.#encode({ id, cluster, hasSessions, durable, image }, 0));
+    const [entries = [], ...rest] = batchesOf(durable.entries);
+    const head = { id, cluster, hasSessions, durable: { ...durable, entries }, image };
+    const records = [this.#encode(head, 0)];
+    for (const batch of rest) records.push(this.#encode(writeOf(durable, batch), this.#checksum));
+    await this.#store.replace(records.flat());
   }
 
   #encode(record: Head | kernel.PersistEffect, seed: number): readonly string[] {
@@ -61,6 +73,28 @@ export class StoredLog {
     this.#checksum = checksum;
     return texts;
   }
+}
+
+/** No batch is empty. */
+function batchesOf(entries: readonly kernel.Entry[]): kernel.Entry[][] {
+  const batches: kernel.Entry[][] = [];
+  let room = 0;
+  for (const entry of entries) {
+    if (room <= 0) {
+      batches.push([]);
+      room = RECORD_CHARS;
+    }
+    batches.at(-1)?.push(entry);
+    room -= ENTRY_CHARS + (entry.payload.kind === "command" ? entry.payload.command.length : 0);
+  }
+  return batches;
+}
+
+/** The write that appends `entries`, and keeps the term and the vote of `durable`. */
+function writeOf(durable: kernel.Durable, entries: readonly kernel.Entry[]): kernel.PersistEffect {
+  const { index: lastIndex, term: lastTerm } = entries.at(-1) as kernel.Entry;
+  const replaceFrom = lastIndex - entries.length + 1;
+  return { ...durable, kind: "persist", snapshot: null, replaceFrom, entries, lastIndex, lastTerm };
 }
 
 function created(id: string, voters: readonly string[] | undefined): kernel.Durable {

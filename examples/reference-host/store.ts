@@ -3,15 +3,27 @@ import fs from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Store } from "quorate-kernel/portable";
 
+const TAB = 9;
+const LINE_FEED = 10;
+
 export function storeIn(directory: string): Store {
   const path = join(directory, "log");
   return {
     async load() {
-      const contents = await fs.readFile(path, "utf8").catch(ignore("ENOENT"));
+      const contents = await fs.readFile(path).catch(ignore("ENOENT"));
       if (contents === undefined) return [];
       // A last line without its end is a torn write, on which nothing has depended.
-      const whole = contents.slice(0, contents.lastIndexOf("\n"));
-      return whole.split(/[\t\n]/);
+      const end = contents.lastIndexOf("\n");
+      // A file without a whole line is no empty store. The server refuses this text as damaged.
+      if (end < 0) return [""];
+      // The whole file may be longer than a string can be.
+      const texts: string[] = [];
+      for (let start = 0, at = 0; at <= end; at++) {
+        if (contents[at] !== TAB && contents[at] !== LINE_FEED) continue;
+        texts.push(contents.toString("utf8", start, at));
+        start = at + 1;
+      }
+      return texts;
     },
     append: (texts) => write(path, APPEND, texts),
     async replace(texts) {
@@ -36,11 +48,16 @@ async function write(
 ): Promise<void> {
   const file = await fs.open(path, flags);
   try {
-    if (texts) await file.writeFile(`${texts.join("\t")}\n`);
+    if (texts) await file.writeFile(lineOf(texts));
     await file.sync();
   } finally {
     await file.close();
   }
+}
+
+function lineOf(texts: readonly string[]): Buffer {
+  const ended = (text: string, at: number): string => text + (at + 1 < texts.length ? "\t" : "\n");
+  return Buffer.concat(texts.map((text, at) => Buffer.from(ended(text, at))));
 }
 
 function ignore(code: string): (error: NodeJS.ErrnoException) => undefined {
