@@ -24,6 +24,7 @@ import {
 import { suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 import { OLDEST_NODE } from "../tools/other-node.ts";
+import { programsOf } from "../tools/pages.ts";
 import { writeProject } from "../tools/typescript-project.ts";
 import { runBank } from "./bank.ts";
 import { MODULES, packAndInstall, ROOT, run } from "./installed.ts";
@@ -257,6 +258,14 @@ describe("the package quorate-kernel", () => {
     expect(hashes).toMatchObject(
       hashesOf([...KERNEL, BUILT_KERNEL, HOST_CORE, BUILT_HOST_CORE], kernel),
     );
+  });
+
+  it("has a README, whose program prints what it shows", () => {
+    const { source, output } = programsOf(readFileSync(join(kernel, "README.md"), "utf8"))[0]!;
+    writeFileSync(join(small, "readme.ts"), source);
+    expect(run(small, process.execPath, "readme.ts")).toBe(output);
+    const how = ["--strict", "--noEmit", "--module", "nodenext", "--types", "", "readme.ts"];
+    run(small, process.execPath, join(MODULES, "typescript/bin/tsc"), ...how);
   });
 
   it("runs, and has types that need no others", () => {
