@@ -1,6 +1,7 @@
 /** Gives each input to `host/`, and does what that asks for. Any exception stops the server. */
 import * as core from "../host/index.ts";
 import * as kernel from "../kernel/index.ts";
+import { Announcer } from "./announcer.ts";
 import { messageOf, Refused, Stopped } from "./errors.ts";
 import { Network } from "./network.ts";
 import type { Replica } from "./replica.ts";
@@ -12,8 +13,11 @@ export type Input = core.HostInput<Ticket, unknown>;
 
 /** A write hangs if it takes so many election timeouts. */
 const HANGING = 5;
-/** The log waits for a follower until it is so many times the size of a snapshot. */
-const MAX_GROWTH = 16;
+/**
+ * A snapshot waits for a slow follower until the entries after it have so many times its size.
+ * Those stay in the log while the next snapshot waits, so the log can reach twice this multiple.
+ */
+const MAX_GROWTH = 4;
 /** The kernel ignores a message for these reasons only if some store has lost a write. */
 const LOSSES: readonly kernel.IgnoreReason[] = ["impossible-commit", "conflicts-with-committed"];
 
@@ -21,6 +25,7 @@ export class Loop<S, R> {
   host: core.HostState<Ticket>;
   stopped: Stopped | undefined;
   readonly network: Network;
+  readonly announcer: Announcer;
   #onStopped!: (reason: Stopped) => void;
   readonly failed: Promise<Stopped> = new Promise((resolve) => {
     this.#onStopped = resolve;
@@ -53,6 +58,7 @@ export class Loop<S, R> {
     this.#replica = replica;
     this.#log = log;
     this.#requests = new Requests(settings);
+    this.announcer = new Announcer(settings.onLeader);
     // The rest of a long message of an earlier term would only hold up the entries of this one.
     this.network = new Network(settings, async ({ to, term }, text) => {
       if (!this.trouble && term >= this.host.kernel.currentTerm) await settings.send(to, text);
@@ -92,6 +98,11 @@ export class Loop<S, R> {
     return this.#requests.open((ticket) => this.#soon(() => submit(ticket)), query) as Promise<V>;
   }
 
+  /** Runs `query` once this server has applied all that was committed before the call. */
+  read<V>(query: () => V): Promise<V> {
+    return this.request((ticket) => ({ kind: "read", tickets: [ticket] }), query);
+  }
+
   /** All work passes here. So no port can enter the loop again, and inputs share a write. */
   #soon(work: () => void): void {
     if (this.stopped || this.#inbox.push(work) > 1) return;
@@ -113,6 +124,9 @@ export class Loop<S, R> {
     const oldest = Math.min(kernel.baseIndex(this.host.kernel.log), this.#replica.index);
     for (const index of this.#images.keys()) if (index < oldest) this.#images.delete(index);
     this.#setTimer();
+    const { leaderId, currentTerm } = this.host.kernel;
+    if (this.trouble) this.announcer.withdrawn();
+    else this.announcer.leads(leaderId, currentTerm);
   }
 
   /** The only call of `stepHost`. */
@@ -260,6 +274,7 @@ export class Loop<S, R> {
     const reason = this.stopped;
     this.#replica.listeners.clear();
     this.#requests.giveUp(Number.POSITIVE_INFINITY, reason.message, () => reason);
+    this.announcer.withdrawn();
     // The turn in progress ends first. It may be about to note a timer or a write.
     await null;
     this.#cancelTick?.();

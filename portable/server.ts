@@ -3,14 +3,17 @@ import { baseIndex, configurationOf, lastIndex } from "../kernel/index.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
 import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
 import { Loop } from "./loop.ts";
+import { Readiness } from "./readiness.ts";
 import { Replica } from "./replica.ts";
 import { within } from "./requests.ts";
 import { settingsOf } from "./settings.ts";
 import { StoredLog } from "./stored-log.ts";
-import type { Server, ServerOptions, Status } from "./types.ts";
+import type { RunningServer, ServerOptions, Status } from "./types.ts";
 
 /** Starts one server. With a wrong option, machine or store, it rejects and writes nothing. */
-export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<Server<S, R>> {
+export async function startServer<S, R>(
+  options: ServerOptions<S, R>,
+): Promise<RunningServer<S, R>> {
   const settings = settingsOf(options);
   const { id, machine, store, create } = options;
   const replica = new Replica(settings, machine);
@@ -21,6 +24,7 @@ export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<S
   await log.rewrite(durable, image);
 
   const loop = new Loop(settings, replica, log, durable, image);
+  const readiness = new Readiness(settings.runtime, loop);
   const stale = <V>(part?: (state: S) => V): V =>
     replica.copy(part ? part(replica.state) : replica.state) as V;
   return {
@@ -33,12 +37,8 @@ export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<S
       if (fault !== null) throw new Refused("malformed", fault);
       return loop.request((ticket) => ({ kind: "propose", proposals: [{ ticket, command }] }));
     },
-    async read<V>(part?: (state: S) => V) {
-      return loop.request(
-        (ticket) => ({ kind: "read", tickets: [ticket] }),
-        () => stale(part),
-      );
-    },
+    read: async <V>(part?: (state: S) => V) => loop.read(() => stale(part)),
+    ready: (call) => readiness.wait(call?.signal),
     async changeMembers(wanted) {
       const { voters, learners = [], ...others } = Object(wanted);
       if (![voters, learners].every(Array.isArray) || Object.keys(others).length > 0)
@@ -51,7 +51,7 @@ export async function startServer<S, R>(options: ServerOptions<S, R>): Promise<S
       replica.listeners.add(listener);
       return () => void replica.listeners.delete(listener);
     },
-    status: () => statusOf(id, loop, replica),
+    status: () => statusOf(id, loop, replica, readiness),
     async stop() {
       const isFree = await within(settings, loop.stop(new Stopped(`${id} was stopped`)));
       if (!isFree) throw new OutcomeUnknown("a write hangs, so the store is in use");
@@ -68,7 +68,12 @@ function faultOf<S, R>(machine: StateMachine<S, R>, command: string): string | n
   }
 }
 
-function statusOf<S, R>(id: string, loop: Loop<S, R>, replica: Replica<S, R>): Status {
+function statusOf<S, R>(
+  id: string,
+  loop: Loop<S, R>,
+  replica: Replica<S, R>,
+  readiness: Readiness<S, R>,
+): Status {
   const state = loop.host.kernel;
   const split = replica.split && `${replica.split}, but a snapshot makes two`;
   return {
@@ -82,6 +87,8 @@ function statusOf<S, R>(id: string, loop: Loop<S, R>, replica: Replica<S, R>): S
     snapshotIndex: baseIndex(state.log),
     configuration: structuredClone(configurationOf(state)),
     trouble: loop.trouble,
-    alarms: [loop.network.alarm, split].filter((it) => it !== undefined),
+    alarms: [loop.network.alarm, loop.announcer.alarm, readiness.alarm, split].filter(
+      (it) => it !== undefined,
+    ),
   };
 }

@@ -1,13 +1,14 @@
 /** Checks the options of a server, and fills in their defaults. */
 import { type HostSettings, hostSettings } from "../host/index.ts";
 import { kernelConfig, recover, step } from "../kernel/index.ts";
-import type { Runtime, ServerOptions } from "./types.ts";
+import type { OnLeader, Runtime, ServerOptions } from "./types.ts";
 
 export interface Settings {
   readonly id: string;
   readonly cluster: string;
   readonly hasSessions: boolean;
   readonly send: (to: string, text: string) => unknown;
+  readonly onLeader: OnLeader;
   readonly host: HostSettings;
   readonly runtime: Runtime;
   readonly electionTimeout: number;
@@ -39,7 +40,7 @@ function demand(isRight: boolean, name: string, what: string): void {
 
 export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
   const { id, cluster, create = [], machine, store, send, timing, snapshots, ...more } = options;
-  const { runtime = realRuntime(), checkSnapshots = true, ...limits } = more;
+  const { runtime = realRuntime(), checkSnapshots = true, onLeader = () => {}, ...limits } = more;
   const { maxRequests = 10_000, maxTextBytes = 60_000, ...others } = limits;
   const { electionTimeout = 400, heartbeatInterval = electionTimeout / 5, ...times } = timing ?? {};
   const { every = Number.POSITIVE_INFINITY, ...policy } = snapshots ?? {};
@@ -52,6 +53,7 @@ export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
   const hasFounders = Array.isArray(create) && (create.length === 0 || create.includes(id));
   demand(hasStore, "store", "{ load, append, replace }");
   demand(typeof send === "function", "send", "a function");
+  demand(typeof onLeader === "function", "onLeader", "a function");
   demand(typeof cluster === "string" && cluster !== "", "cluster", "a name");
   demand(hasFounders, "create", `the voters with ${id}, or [] to join`);
   demand(every >= 1, "snapshots.every", "at least 1");
@@ -73,6 +75,7 @@ export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
     cluster,
     hasSessions: machine?.hasSessions === true,
     send: send.bind(options),
+    onLeader: onLeader.bind(options),
     host: { ...usual, step: runtime.step, recover: runtime.recover },
     runtime,
     electionTimeout,

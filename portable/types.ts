@@ -33,6 +33,12 @@ export interface ServerOptions<S, R> {
    * If it returns a promise, the rest of a long message waits for that.
    */
   send(to: string, text: string): unknown;
+  /**
+   * Called when another server leads, with its name, or when none is known, with null. Null also
+   * comes when this server stops, or while its write hangs. A leader that is cut off learns late
+   * that another one leads. If the function throws, the server raises an alarm and goes on.
+   */
+  readonly onLeader?: OnLeader | undefined;
   /** In milliseconds. By default, 400 and a fifth of `electionTimeout`. */
   readonly timing?: { readonly electionTimeout?: number; readonly heartbeatInterval?: number };
   /** A snapshot is due when the log outgrows the last one and 1 MB, or after `every` entries. */
@@ -46,6 +52,9 @@ export interface ServerOptions<S, R> {
   /** For tests in virtual time. */
   readonly runtime?: Runtime;
 }
+
+/** The option `onLeader`. `term` is the leader's term, which no other leader has. */
+export type OnLeader = (leaderId: string | null, term: number) => void;
 
 /** The kernel, the clock and chance, as in the environment of `simulateHost`. */
 export interface Runtime {
@@ -77,13 +86,34 @@ export interface Server<S, R> {
   changeMembers(members: MembersWanted): Promise<void>;
   /** At the leader: transfers leadership. Resolves when this server follows `to`. */
   transfer(to: string): Promise<void>;
-  /** Tells `listener` what this server applies from now on. The result ends that. */
+  /**
+   * Tells `listener` what this server applies from now on, until you call the result. The server
+   * may have a state already, such as its stored snapshot, so begin with `stale()`.
+   */
   onApplied(listener: (event: AppliedEvent<R>) => void): () => void;
   status(): Status;
   /** Resolves once the store is free for another start. Rejects if a write does not end. */
   stop(): Promise<void>;
   /** Gives the reason when the server has stopped, also by `stop`, and its store is free. */
   readonly failed: Promise<Error>;
+}
+
+/** What `startServer` gives. A mock of `Server` needs none of these members. */
+export interface RunningServer<S, R> extends Server<S, R> {
+  /**
+   * Resolves when this server knows a leader and has applied all that was committed before the
+   * call. Rejects with `Stopped` if the server stops before that, and with the reason of `signal`
+   * if that aborts. It has no time limit, but after five seconds an alarm says what it waits for.
+   */
+  ready(options?: { readonly signal?: Signal | undefined }): Promise<void>;
+}
+
+/** The part of an `AbortSignal` that the server uses. ES2022 alone does not declare that class. */
+export interface Signal {
+  readonly aborted: boolean;
+  readonly reason?: unknown;
+  addEventListener(type: "abort", listener: () => void): void;
+  removeEventListener(type: "abort", listener: () => void): void;
 }
 
 /** All members after a change. */

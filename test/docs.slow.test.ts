@@ -19,6 +19,9 @@ const folder = suiteFolder(IN_PACKAGE);
 const fileOf = (path: string): string => join(folder, `${path.replaceAll("/", "-")}.ts`);
 for (const { path, source } of programs) writeFileSync(fileOf(path), source);
 
+/** What a page tells its reader to pass at the first run. */
+const ARGUMENTS: Record<string, string[]> = { "docs/portable.md-1": ["--create"] };
+
 describe.concurrent("the programs of the pages", () => {
   it("have no type errors", async () => {
     const config = {
@@ -41,7 +44,7 @@ describe.concurrent("the programs of the pages", () => {
   it.for(programs.filter(({ output }) => output !== null))(
     "$path prints what it shows",
     async ({ path, output }) => {
-      const words = ["--conditions=quorate-source", fileOf(path)];
+      const words = ["--conditions=quorate-source", fileOf(path), ...(ARGUMENTS[path] ?? [])];
       const { stdout, stderr } = await run(process.execPath, words, { cwd: folder }).catch(
         (it) => it,
       );

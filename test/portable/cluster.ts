@@ -2,7 +2,7 @@
 import { setImmediate } from "node:timers/promises";
 import { recover, step } from "../../kernel/index.ts";
 import { randomNumbers } from "../../lib/tables/random-numbers.ts";
-import { type Server, type ServerOptions, startServer } from "../../portable/index.ts";
+import { type RunningServer, type ServerOptions, startServer } from "../../portable/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 
 export const list: StateMachine<string[], number> = {
@@ -17,7 +17,7 @@ export const THREE = ["a", "b", "c"];
 export class Cluster<S, R> {
   now = 0;
   readonly random: () => number;
-  readonly servers = new Map<string, Server<S, R>>();
+  readonly servers = new Map<string, RunningServer<S, R>>();
   readonly stores = new Map<string, readonly string[]>();
   /** How many transfers of snapshots have begun. */
   transfers = 0;
@@ -68,10 +68,13 @@ export class Cluster<S, R> {
 
   sleep = (ms: number): Promise<void> => new Promise((done) => this.after(ms, done));
   run = (ms: number): Promise<void> => this.wait(this.sleep(ms), ms);
-  at = (id: string): Server<S, R> => this.servers.get(id) as Server<S, R>;
+  at = (id: string): RunningServer<S, R> => this.servers.get(id) as RunningServer<S, R>;
   texts = (id: string): readonly string[] => this.stores.get(id) ?? [];
 
-  async start(id: string, options: Partial<ServerOptions<S, R>> = {}): Promise<Server<S, R>> {
+  async start(
+    id: string,
+    options: Partial<ServerOptions<S, R>> = {},
+  ): Promise<RunningServer<S, R>> {
     const write = (texts: () => readonly string[]) =>
       this.sleep(this.writeMs(id)).then(() => this.stores.set(id, texts()));
     const { after, random } = this;
@@ -99,17 +102,20 @@ export class Cluster<S, R> {
   }
 
   /** Creates these of the founding `voters`, and returns their leader. */
-  async found(ids = THREE, voters = ids): Promise<Server<S, R>> {
+  async found(ids = THREE, voters = ids): Promise<RunningServer<S, R>> {
     for (const id of ids) await this.start(id, { create: voters });
     return this.leader();
   }
 
-  async restart(id: string, options: Partial<ServerOptions<S, R>> = {}): Promise<Server<S, R>> {
+  async restart(
+    id: string,
+    options: Partial<ServerOptions<S, R>> = {},
+  ): Promise<RunningServer<S, R>> {
     await this.wait(this.at(id).stop());
     return this.start(id, options);
   }
 
-  async leader(): Promise<Server<S, R>> {
+  async leader(): Promise<RunningServer<S, R>> {
     const find = () =>
       [...this.servers.values()].find((it) => {
         const { role, trouble, appliedIndex, lastIndex } = it.status();
@@ -117,16 +123,18 @@ export class Cluster<S, R> {
       });
     await this.until(find);
     await this.run(10);
-    return find() as Server<S, R>;
+    return find() as RunningServer<S, R>;
   }
 
-  follower(): Server<S, R> {
-    return [...this.servers.values()].find((it) => it.status().role === "follower") as Server<S, R>;
+  follower(): RunningServer<S, R> {
+    return [...this.servers.values()].find(
+      (it) => it.status().role === "follower",
+    ) as RunningServer<S, R>;
   }
 
   /** Proposes at a steady rate. Each command must succeed. */
   async load(
-    leader: Server<S, R>,
+    leader: RunningServer<S, R>,
     perSecond: number,
     seconds: number,
     command = "x",

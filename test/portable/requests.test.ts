@@ -121,6 +121,24 @@ it("a listener hears each command in order until it leaves, and may call the ser
   expect(leader.stale()).toEqual(["first", "after 2", "after 3"]);
 });
 
+it.each([
+  ["no snapshot", 100],
+  ["a snapshot", 5],
+])("after a restart from %s, `stale` and a listener give each command once", async (_, every) => {
+  const cluster = new Cluster(list, { snapshots: { every } });
+  const first = await cluster.found(["a"]);
+  const commands = Array.from({ length: 13 }, (_, at) => `command ${at}`);
+  for (const command of commands) await cluster.wait(first.propose(command));
+  const server = await cluster.restart("a");
+  let view = server.stale();
+  expect(view.length > 0).toBe(every < commands.length);
+  server.onApplied((event) => {
+    view = event.kind === "gap" ? server.stale() : [...view, event.command];
+  });
+  await cluster.wait(server.ready());
+  expect(view).toEqual(commands);
+});
+
 it.each<[object, string]>([
   [{ forwardProposals: true }, "forwardProposals: there is no such option"],
   [{ timing: { leaseDuration: 1 } }, "leaseDuration"],
@@ -129,6 +147,7 @@ it.each<[object, string]>([
   [{ maxTextBytes: 10 }, "maxTextBytes"],
   [{ cluster: undefined }, "cluster"],
   [{ send: undefined }, "send"],
+  [{ onLeader: "a" }, "onLeader"],
   [{ store: {} }, "store"],
   [{ create: true }, "create"],
   [{ create: ["b"] }, "create"],
