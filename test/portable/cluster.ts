@@ -123,7 +123,8 @@ export class Cluster<S, R> {
       });
     await this.until(find);
     await this.run(10);
-    return find() as RunningServer<S, R>;
+    // A rival that campaigned at the same moment may have deposed it meanwhile.
+    return find() ?? this.leader();
   }
 
   follower(): RunningServer<S, R> {
