@@ -1,6 +1,7 @@
 /**
  * What a server keeps in its store: a head with the snapshot, and then one record for each
- * `persist`. Each checksum continues the one before, so a missing, repeated or foreign record shows.
+ * `persist`. Each checksum continues the one before, so a missing, repeated or foreign record
+ * shows.
  */
 import * as kernel from "../kernel/index.ts";
 import { explained } from "./errors.ts";
