@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { ConnectionSlots, clientKeyOf } from "../../shell/transport/connection-slots.ts";
+import { ConnectionSlots, clientKeyOf, type Slot } from "../../shell/transport/connection-slots.ts";
 import { hasBody } from "./body.ts";
 import { FairQueue } from "./fair-queue.ts";
 import { LoadShedder } from "./load-shedder.ts";
@@ -41,7 +41,7 @@ interface Exchange {
 
 class Connection {
   readonly client: string;
-  readonly port: number;
+  readonly slot: Slot | undefined;
   readonly #socket: Socket;
   readonly #queue: FairQueue;
   readonly #shedder: LoadShedder;
@@ -54,9 +54,9 @@ class Connection {
   #queuedAt = 0;
   #isNew = true;
 
-  constructor(socket: Socket, queue: FairQueue, shedder: LoadShedder) {
+  constructor(socket: Socket, slot: Slot | undefined, queue: FairQueue, shedder: LoadShedder) {
     this.client = clientKeyOf(socket.remoteAddress);
-    this.port = socket.remotePort ?? 0;
+    this.slot = slot;
     this.#socket = socket;
     this.#queue = queue;
     this.#shedder = shedder;
@@ -179,7 +179,12 @@ export class Connections {
 
   /** Takes over a connection that is about to carry HTTP: with TLS, after its handshake. */
   readonly open = (socket: Socket): Connection => {
-    const connection = new Connection(socket, this.#queue, this.#shedder);
+    const connection = new Connection(
+      socket,
+      this.#slots.slotOf(socket),
+      this.#queue,
+      this.#shedder,
+    );
     this.#known.set(socket, connection);
     socket.once("close", () => this.#known.delete(socket));
     return connection;
@@ -198,7 +203,7 @@ export class Connections {
   inTurn({ socket }: IncomingMessage, response: ServerResponse, begin: Begin): void {
     if (socket.destroyed) return;
     const connection = this.#known.get(socket) ?? this.open(socket);
-    this.#slots.used(connection.client, connection.port);
+    if (connection.slot !== undefined) this.#slots.used(connection.slot);
     if (this.#isDraining) response.shouldKeepAlive = false;
     connection.add({ response, begin });
     if (!this.#isHolding && this.#queue.isOverrun) this.#holdAll();
@@ -218,6 +223,11 @@ export class Connections {
   drain(): void {
     this.#isDraining = true;
     for (const connection of this.#known.values()) connection.drain();
+  }
+
+  /** Node's `closeAllConnections` would miss a connection whose TLS handshake is not done. */
+  closeAll(): void {
+    this.#slots.closeAll();
   }
 }
 

@@ -306,7 +306,7 @@ function close(http: HttpServer, connections: Connections, idleMs: number): Effe
   return Effect.callback((resume) => {
     if (!http.listening) return resume(Effect.void);
     const idle = setTimeout(() => http.closeIdleConnections(), idleMs);
-    const gracePeriod = setTimeout(() => http.closeAllConnections(), 1000);
+    const gracePeriod = setTimeout(() => connections.closeAll(), 1000);
     connections.drain();
     // `http.close` would at once cut the connections whose next request is on its way.
     TcpServer.prototype.close.call(http, () => {

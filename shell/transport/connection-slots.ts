@@ -26,11 +26,28 @@ function maxOpenFiles(): number {
   return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? Infinity);
 }
 
+/** The place of one connection. */
+export interface Slot {
+  readonly socket: Socket;
+  readonly client: string;
+  readonly ends: string;
+}
+
+/** What a TLS socket has in common with the TCP socket below it. */
+function endsOf({ remoteAddress, remotePort, localAddress }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localAddress}`;
+}
+
 /** A TLS connection and the TCP connection below it are one. */
 export class ConnectionSlots {
   readonly #max: number;
-  /** The connections of each client by remote port, least recently used first. */
-  readonly #byClient = new Map<string, Map<number, Socket>>();
+  /** The slots of each client, least recently used first. */
+  readonly #byClient = new Map<string, Set<Slot>>();
+  /**
+   * The latest slot with these ends. Several can have the same: a socket that was reset before it
+   * was accepted has no address, and a client can use a port again before the old socket closes.
+   */
+  readonly #byEnds = new Map<string, Slot>();
   #size = 0;
 
   /**
@@ -47,41 +64,49 @@ export class ConnectionSlots {
 
   /** Gives `socket` a slot until it closes or leaves. Returns the evicted connection. */
   enter(socket: Socket): Socket | null {
-    const [client, port] = [clientKeyOf(socket.remoteAddress), socket.remotePort ?? 0];
-    const evicted = this.#size < this.#max ? null : this.#evictionCandidate();
-    if (evicted !== null) this.leave(evicted);
-    const sockets = this.#byClient.get(client) ?? new Map<number, Socket>();
-    this.#byClient.set(client, sockets.set(port, socket));
+    const evicted = this.#size < this.#max ? undefined : this.#evictionCandidate();
+    if (evicted !== undefined) this.#free(evicted);
+    const slot = { socket, client: clientKeyOf(socket.remoteAddress), ends: endsOf(socket) };
+    const slots = this.#byClient.get(slot.client) ?? new Set<Slot>();
+    this.#byClient.set(slot.client, slots.add(slot));
+    this.#byEnds.set(slot.ends, slot);
     this.#size++;
-    socket.once("close", () => {
-      if (sockets.get(port) === socket) this.#remove(client, port);
-    });
-    return evicted;
+    socket.once("close", () => this.#free(slot));
+    return evicted?.socket ?? null;
+  }
+
+  /** The slot of `socket`, or of the TCP socket below it. */
+  slotOf(socket: Socket): Slot | undefined {
+    return this.#byEnds.get(endsOf(socket));
   }
 
   /** Marks a connection as the most recently used. */
-  used(client: string, port: number): void {
-    const sockets = this.#byClient.get(client);
-    const socket = sockets?.get(port);
-    if (sockets === undefined || socket === undefined || sockets.size === 1) return;
-    sockets.delete(port);
-    sockets.set(port, socket);
+  used(slot: Slot): void {
+    const slots = this.#byClient.get(slot.client);
+    if (slots !== undefined && slots.size > 1 && slots.delete(slot)) slots.add(slot);
   }
 
   leave(socket: Socket): void {
-    this.#remove(clientKeyOf(socket.remoteAddress), socket.remotePort ?? 0);
+    const slot = this.slotOf(socket);
+    if (slot !== undefined) this.#free(slot);
   }
 
-  #remove(client: string, port: number): void {
-    const sockets = this.#byClient.get(client);
-    if (!sockets?.delete(port)) return;
+  /** Closes every connection that has a slot. */
+  closeAll(): void {
+    for (const slots of this.#byClient.values()) for (const { socket } of slots) socket.destroy();
+  }
+
+  #free(slot: Slot): void {
+    const slots = this.#byClient.get(slot.client);
+    if (!slots?.delete(slot)) return;
     this.#size--;
-    if (sockets.size === 0) this.#byClient.delete(client);
+    if (slots.size === 0) this.#byClient.delete(slot.client);
+    if (this.#byEnds.get(slot.ends) === slot) this.#byEnds.delete(slot.ends);
   }
 
-  #evictionCandidate(): Socket | null {
-    let most: ReadonlyMap<number, Socket> = new Map();
-    for (const sockets of this.#byClient.values()) if (sockets.size > most.size) most = sockets;
-    return most.values().next().value ?? null;
+  #evictionCandidate(): Slot | undefined {
+    let most: ReadonlySet<Slot> = new Set();
+    for (const slots of this.#byClient.values()) if (slots.size > most.size) most = slots;
+    return most.values().next().value;
   }
 }

@@ -17,6 +17,7 @@ import {
   raw,
   termsOf,
 } from "./network.ts";
+import { resetConnections } from "./resets.ts";
 
 afterEach(closeAll);
 
@@ -119,6 +120,16 @@ describe("a bad handshake", () => {
     for (let i = 0; i < 9; i++) await raw(node);
     socket.write(MESSAGE);
     await until(() => node.received.length === 2);
+  });
+
+  it("connections that were reset hold no slots", async () => {
+    const node = await open(plain("n2", { limits: { maxInboundConnections: 10 } }));
+    await resetConnections(node.port, 60);
+    await until(() => node.counters()["inbound"] === 0);
+    const evicted = node.counters()["refused_too_many_connections"];
+    for (let i = 0; i < 10; i++) await raw(node);
+    await until(() => node.counters()["inbound"] === 10);
+    expect(node.counters()["refused_too_many_connections"]).toBe(evicted);
   });
 
   it("a server's new connection replaces its old one", async () => {

@@ -1,5 +1,7 @@
 /** Mutual TLS: a server is authenticated by its own certificate only. */
 
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { validateIdentity } from "../../../shell/transport/certificates.ts";
@@ -196,4 +198,23 @@ describe("options that make no sense are refused by name", () => {
   ])("%s", async (_name, change, message) => {
     await expect(open({ ...secured("n1"), ...change() })).rejects.toThrow(message);
   });
+});
+
+it("a transport that closes waits for no handshake, whichever side has begun it", async () => {
+  const [node, silent] = [await open(secured("n1")), createServer()];
+  await once(silent.listen(0, "127.0.0.1"), "listening");
+  const { port } = silent.address() as AddressInfo;
+  node.transport.setPeers?.(new Map([["n2", `127.0.0.1:${port}`]]));
+  const [outbound] = (await once(silent, "connection")) as [Socket];
+  await once(
+    outbound.on("error", () => {}),
+    "data",
+  );
+  const inbound = await raw(node);
+  await until(() => node.counters()["inbound"] === 1);
+  // These nodes never time out, so only `close` can end the connections.
+  await node.close();
+  await Promise.all([closed(inbound.socket), closed(outbound)]);
+  expect(node.counters()["handshake_failures_timeout"]).toBeUndefined();
+  silent.close();
 });
