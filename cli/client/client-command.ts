@@ -93,6 +93,7 @@ async function runWithClient(
   canColor: boolean,
   name: string,
   run: (context: ClientContext) => Promise<Output>,
+  advise: Advise,
 ): Promise<number> {
   const options = optionsOf(input);
   const clients: PromiseClient[] = [];
@@ -122,7 +123,7 @@ async function runWithClient(
       process.stderr.write(`quorate ${name}: ${printableMessage(note)}\n`);
     return code ?? EXIT.ok;
   } catch (error) {
-    return reportFailure(error, name, input);
+    return reportFailure(error, name, input, advise);
   }
 }
 
@@ -132,7 +133,19 @@ const ADVICE: Readonly<Record<string, string>> = {
   unauthorized: "give the token with --token-file, or in QUORATE_TOKEN",
 };
 
-function reportFailure(error: unknown, name: string, input: ClientInput): number {
+/** A command's own advice after a failure; null if it has none. */
+export type Advise = (error: Failed | Unknown) => string | null;
+
+function adviceOn(error: Failed | Unknown, input: ClientInput): string | null {
+  if (error.isLate) return "if the server needs more time, give it more with --deadline SECONDS";
+  if (!(error instanceof Failed)) return null;
+  if (error.code === "deadline" && endpointsOf(input) === null) {
+    return "start a local cluster with quorate cluster, or name servers with --endpoints";
+  }
+  return ADVICE[error.code] ?? null;
+}
+
+function reportFailure(error: unknown, name: string, input: ClientInput, advise: Advise): number {
   const isDefinite = error instanceof Failed;
   if (error instanceof RangeError) throw new UsageError(error.message);
   if (!isDefinite && !(error instanceof Unknown)) throw error;
@@ -142,13 +155,8 @@ function reportFailure(error: unknown, name: string, input: ClientInput): number
     process.stdout.write(`${JSON.stringify({ error: { code, message } }, null, 2)}\n`);
   const what = isDefinite ? `${message} (${code})` : `the outcome is unknown: ${message}`;
   process.stderr.write(`quorate ${name}: ${printableMessage(what)}\n`);
-  if (code === "deadline" && endpointsOf(input) === null) {
-    process.stderr.write(
-      "(start a local cluster with quorate cluster, or name servers with --endpoints)\n",
-    );
-  }
-  const advice = ADVICE[code];
-  if (advice !== undefined) process.stderr.write(`(${advice})\n`);
+  const advice = advise(error) ?? adviceOn(error, input);
+  if (advice !== null) process.stderr.write(`(${advice})\n`);
   return isDefinite ? EXIT.failed : EXIT.unknown;
 }
 
@@ -158,6 +166,7 @@ export function clientCommand<const C extends Command.Command.Config>(
   about: string,
   parameters: C,
   run: (context: ClientContext, input: Command.Command.Config.Infer<C>) => Promise<Output>,
+  adviseOf: (input: Command.Command.Config.Infer<C>) => Advise = () => () => null,
 ): Command.Command.Any {
   return Command.make(name, { client: clientFlags, input: parameters }, (all) =>
     work((canColor) => {
@@ -165,7 +174,13 @@ export function clientCommand<const C extends Command.Command.Config>(
         client: ClientInput;
         input: Command.Command.Config.Infer<C>;
       };
-      return runWithClient(client, canColor, name, (context) => run(context, input));
+      return runWithClient(
+        client,
+        canColor,
+        name,
+        (context) => run(context, input),
+        adviseOf(input),
+      );
     }),
   ).pipe(Command.withDescription(about));
 }

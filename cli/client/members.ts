@@ -8,7 +8,7 @@ import { UsageError } from "../common/exit-codes.ts";
 import { positional } from "../common/flags.ts";
 import { type Member, parseMember } from "../common/member-text.ts";
 import { tableLines } from "../common/table.ts";
-import { type ClientContext, clientCommand, type Output } from "./client-command.ts";
+import { type Advise, type ClientContext, clientCommand, type Output } from "./client-command.ts";
 import { clusterStatus, type Members, returningIn } from "./cluster-status.ts";
 
 const ABOUT = `Print the members, or change them
@@ -42,6 +42,11 @@ const parameters = {
     Flag.withDefault(false),
   ),
 };
+
+interface Given {
+  readonly words: readonly string[];
+  readonly force: boolean;
+}
 
 /** @throws UsageError if the text is not a server with its addresses. */
 function memberOf(text: string): Member {
@@ -135,9 +140,32 @@ async function change(
   }
 }
 
-export const command = clientCommand("members", ABOUT, parameters, async (context, given) => {
-  const { words, force } = given;
+async function run(context: ClientContext, { words, force }: Given): Promise<Output> {
   const [action = "list"] = words;
   if (action === "list" && words.length <= 1) return list(context);
   return { text: await change(context, words, force), json: { done: true } };
-});
+}
+
+/** The refusals with which a leader ends its wait for a server, shortly before the deadline. */
+const AFTER_A_WAIT: ReadonlySet<string> = new Set([
+  "not-caught-up",
+  "silent",
+  "change-in-progress",
+]);
+
+/** A change has several steps, and the same command continues after the last one that is done. */
+function adviseOf({ words: [action = "list"] }: Given): Advise {
+  return (error) => {
+    if (action === "list") return null;
+    if (error instanceof Failed && !error.isLate) {
+      // A removal waits for no server.
+      if (action === "remove" || !AFTER_A_WAIT.has(error.code)) return null;
+    }
+    return (
+      "unless quorate members shows the change as done, run this command again to finish it; " +
+      "--deadline SECONDS lets it wait longer"
+    );
+  };
+}
+
+export const command = clientCommand("members", ABOUT, parameters, run, adviseOf);

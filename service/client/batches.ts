@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import { operations } from "../api/operations.ts";
 import { type Attempt, verdictOf } from "./outcome.ts";
-import type { Outgoing, Send } from "./send.ts";
+import type { Outgoing, Progress, Send } from "./send.ts";
 
 /** Fewer than a server takes, so that it works on one batch while the next is on its way. */
 const MAX_COMMANDS = 64;
@@ -17,6 +17,7 @@ const PAUSE_MS = 60_000;
 
 interface Write {
   readonly request: Outgoing;
+  readonly onProgress: ((progress: Progress) => void) | undefined;
   readonly resume: (attempt: Effect.Effect<Attempt>) => void;
 }
 
@@ -31,8 +32,7 @@ interface Batch {
 
 /** The size of a command; Infinity if it must go alone, because it might fail a whole batch. */
 function charsOf({ command }: Outgoing): number {
-  // A URL cannot name these keys, so they could be written but never read.
-  if (command === undefined || command["key"] === "." || command["key"] === "..") return Infinity;
+  if (command === undefined) return Infinity;
   let chars = 0;
   for (const value of Object.values(command)) {
     if (typeof value === "string") chars += value.length;
@@ -85,7 +85,10 @@ export function inBatches(send: Send): Send {
       if (Exit.isSuccess(exit)) answer(url, writes, exit.value);
       else for (const { resume } of writes) resume(exit);
     };
-    batch.cancel = Effect.runCallback(send(url, requestOf(writes)), { onExit });
+    const onProgress = (progress: Progress): void => {
+      for (const write of writes) write.onProgress?.(progress);
+    };
+    batch.cancel = Effect.runCallback(send(url, requestOf(writes), onProgress), { onExit });
   }
 
   function answer(url: string, writes: readonly Write[], attempt: Attempt): void {
@@ -104,15 +107,15 @@ export function inBatches(send: Send): Send {
 
   /** A call that was interrupted ignores this, so its write is not sent. */
   function sendAlone(url: string, writes: readonly Write[]): void {
-    for (const { request, resume } of writes) resume(send(url, request));
+    for (const { request, onProgress, resume } of writes) resume(send(url, request, onProgress));
   }
 
-  return (url, request) => {
+  return (url, request, onProgress) => {
     const chars = charsOf(request);
     const isPaused = performance.now() < (pausedUntil.get(url) ?? 0);
-    if (isPaused || chars > MAX_CHARS / 2) return send(url, request);
+    if (isPaused || chars > MAX_CHARS / 2) return send(url, request, onProgress);
     return Effect.callback((resume) => {
-      const [batch, write] = [withRoom(url, chars), { request, resume }];
+      const [batch, write] = [withRoom(url, chars), { request, onProgress, resume }];
       batch.writes.add(write);
       batch.chars += chars;
       if (batch.writes.size === MAX_COMMANDS) flush(batch);

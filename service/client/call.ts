@@ -13,7 +13,7 @@ import { LONGEST_WAIT_MS } from "../api/operations.ts";
 import type { Endpoints } from "./endpoints.ts";
 import { type Failover, monotonicMillis, type Sent, type Target } from "./failover.ts";
 import { type Attempt, Failed, type Repeat, Unknown, type Verdict, verdictOf } from "./outcome.ts";
-import type { Outgoing, Send } from "./send.ts";
+import type { Outgoing, Progress, Send } from "./send.ts";
 
 export interface CallOptions {
   readonly send: Send;
@@ -32,6 +32,8 @@ export interface CallOptions {
 
 interface Open extends Sent {
   readonly fiber: Fiber.Fiber<Attempt>;
+  /** Null until the request has a connection. */
+  readonly progress: () => Progress | null;
 }
 
 interface Reply {
@@ -147,10 +149,12 @@ class Call {
     if (this.#refusal !== null) return this.#refused(this.#refusal);
     const { endpoints, deadline } = this.#options;
     const urls = endpoints.urls.join(", ");
-    const what = this.#isAnswered ? "not done" : `no server of ${urls} answered`;
-    const why = this.#latest === null ? "" : `: ${this.#latest}`;
+    const isLate = this.#isAnswered || this.#open.some((it) => it.progress() !== null);
+    const what = isLate ? "not done" : `no server of ${urls} answered`;
+    const latest = this.#open.flatMap(unfinishedAnswerOf).at(0) ?? this.#latest;
+    const why = latest === null ? "" : `: ${latest}`;
     const code = this.#options.failover === null ? "unavailable" : "deadline";
-    return this.#failure(code, `${what} within ${deadline / 1000} s${why}`);
+    return this.#failure(code, `${what} within ${deadline / 1000} s${why}`, isLate);
   }
 
   *#choose(): Ending<string> {
@@ -171,9 +175,12 @@ class Call {
     // A little less than the rest, so that the server's answer arrives in time.
     const wait = Math.max(1, Math.floor((0.95 * (this.#endsAt - at)) / 1000));
     const request = this.#repeat === "harmful" ? { ...this.#request, wait } : this.#request;
-    const sending = this.#options.send(url, request);
+    let progress: Progress | null = null;
+    const sending = this.#options.send(url, request, (latest) => {
+      progress = latest;
+    });
     const fiber = yield* Effect.forkChild(sending, { startImmediately: true });
-    this.#open = [...this.#open, { ...target, at, fiber }];
+    this.#open = [...this.#open, { ...target, at, fiber, progress: () => progress }];
     this.#latest = `${url}: no answer yet`;
   }
 
@@ -201,6 +208,8 @@ class Call {
     if (attempt.kind === "untrusted") this.#untrusted.add(to.url);
     if (attempt.kind !== "answer") {
       endpoints.failed(to.url, now);
+      // The connection has broken in the middle of an answer.
+      if (typeof to.progress() === "number") this.#isAnswered = true;
       return verdict;
     }
     this.#isAnswered = true;
@@ -247,8 +256,9 @@ class Call {
     return this.#repeat !== "harmless" && (this.#wasUnknown || this.#open.length > 0);
   }
 
-  #failure(code: string, message: string): Failed | Unknown {
-    return this.#mayHaveEffect ? new Unknown({ message }) : new Failed({ code, message });
+  #failure(code: string, message: string, isLate = false): Failed | Unknown {
+    const fields = { message, ...(isLate && { isLate }) };
+    return this.#mayHaveEffect ? new Unknown(fields) : new Failed({ code, ...fields });
   }
 
   /**
@@ -263,6 +273,13 @@ class Call {
 
 function replyTo(to: Open): Effect.Effect<Reply> {
   return Effect.map(Fiber.join(to.fiber), (attempt) => ({ to, attempt }));
+}
+
+/** Says that the server of an open request is sending its answer; empty if it has not begun. */
+function unfinishedAnswerOf({ url, progress }: Open): readonly string[] {
+  const bytes = progress();
+  if (typeof bytes !== "number") return [];
+  return [`${url} is still sending its answer, of which ${bytes} bytes have arrived`];
 }
 
 function isResult(verdict: Verdict): boolean {

@@ -1,6 +1,9 @@
 /** The outcomes of a call, and how the result of each attempt contributes to them. */
 import * as Schema from "effect/Schema";
 
+/** Set if the deadline has passed although a server was reached, so a longer one may help. */
+const isLate = Schema.optionalKey(Schema.Boolean);
+
 /**
  * The request had no effect, and will have none. `code` is one of the API's problems, `deadline` if
  * no server accepted the request in time, or `untrusted` if no server has a certificate to trust.
@@ -8,11 +11,13 @@ import * as Schema from "effect/Schema";
 export class Failed extends Schema.TaggedError<Failed>()("Failed", {
   code: Schema.String,
   message: Schema.String,
+  isLate,
 }) {}
 
 /** The request may have taken effect, may do so later, or never will. */
 export class Unknown extends Schema.TaggedError<Unknown>()("Unknown", {
   message: Schema.String,
+  isLate,
 }) {}
 
 /** Whether a request may be sent again if the outcome of one attempt is unknown. */

@@ -27,8 +27,15 @@ export interface Outgoing {
   readonly wait?: number;
 }
 
+/** How far an attempt has got: it has a connection, or so many bytes of the answer's body. */
+export type Progress = "connected" | number;
+
 /** Makes one attempt at the server `url`. Interrupting it ends the connection. */
-export type Send = (url: string, request: Outgoing) => Effect.Effect<Attempt>;
+export type Send = (
+  url: string,
+  request: Outgoing,
+  onProgress?: (progress: Progress) => void,
+) => Effect.Effect<Attempt>;
 
 export interface SendOptions {
   readonly token?: string;
@@ -45,11 +52,12 @@ export function makeSend({ token, ca }: SendOptions): Effect.Effect<Send, never,
   const agents = Effect.acquireRelease(make, (all) =>
     Effect.sync(() => Object.values(all).forEach((it) => void it.destroy())),
   );
-  return Effect.map(agents, ({ plain, tls }) => (url, request) => {
+  return Effect.map(agents, ({ plain, tls }) => (url, request, onProgress) => {
     const { method, path, body } = request;
     const [open, agent] = url.startsWith("https:") ? [https.request, tls] : [http.request, plain];
-    const options = { method, agent, headers: headersOf(request, token) };
-    return attempt((answer) => open(`${url}${path}`, options, answer), body);
+    // The path is no part of the URL, because there Node would resolve the keys `.` and `..`.
+    const options = { method, path, agent, headers: headersOf(request, token) };
+    return attempt((answer) => open(url, options, answer), body, onProgress);
   });
 }
 
@@ -65,6 +73,7 @@ function headersOf({ body, idempotencyKey, wait }: Outgoing, token: string | und
 function attempt(
   open: (answer: (response: http.IncomingMessage) => void) => http.ClientRequest,
   body: unknown,
+  onProgress: (progress: Progress) => void = () => {},
 ): Effect.Effect<Attempt> {
   return Effect.callback<Attempt>((resume) => {
     let isConnected = false;
@@ -78,9 +87,11 @@ function attempt(
     const request = open((response) => {
       const chunks: Buffer[] = [];
       let bytes = 0;
+      onProgress(bytes);
       response.on("data", (chunk: Buffer) => {
         bytes += chunk.length;
         chunks.push(chunk);
+        onProgress(bytes);
         // The body must fit into one string.
         if (bytes > constants.MAX_STRING_LENGTH) {
           response.destroy(
@@ -97,6 +108,7 @@ function attempt(
     request.on("socket", (socket) => {
       const connected = (): void => {
         isConnected = true;
+        onProgress("connected");
       };
       if (request.reusedSocket || !socket.connecting) connected();
       else socket.once("encrypted" in socket ? "secureConnect" : "connect", connected);
