@@ -1,5 +1,6 @@
 /** Keeps the latest log events of a server, for the API. */
 import type { LogFields, Logger, LogLevel } from "../shell/interfaces/log.ts";
+import { withCommands } from "./api/advice.ts";
 
 /** An event, as the log has it. */
 export interface RecentEvent {
@@ -23,11 +24,12 @@ export class RecentEvents {
   before(logger: Logger): Logger {
     const at =
       (level: LogLevel) =>
-      (message: string, fields: LogFields): unknown => {
+      (text: string, fields: LogFields): unknown => {
         const { event, server } = fields;
+        const message = withCommands(text);
         const latest = { time: new Date().toISOString(), level, server, event, message };
         this.#events = [...this.#events.slice(1 - MAX_EVENTS), latest];
-        return logger[level](message, fields);
+        return logger[level](text, fields);
       };
     return { info: at("info"), warn: at("warn"), error: at("error") };
   }

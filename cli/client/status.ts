@@ -1,12 +1,12 @@
 /** `quorate status`: every server of the cluster, in a table. */
 
 import { isMember, isVoter } from "../../kernel/index.ts";
+import { withCommands } from "../../service/api/advice.ts";
 import { removalText } from "../../shell/interfaces/server.ts";
 import { awaitingBootstrapText } from "../../shell/participation/messages.ts";
 import { expiryWarning } from "../../shell/transport/certificates.ts";
 import { bytesText } from "../common/bytes.ts";
 import { EXIT } from "../common/exit-codes.ts";
-import { withCommands } from "../common/member-text.ts";
 import { tableLines } from "../common/table.ts";
 import { type ClientContext, clientCommand, type Output } from "./client-command.ts";
 import {

@@ -1,6 +1,7 @@
 /** The log of a server: one line an event, for people or for programs. */
+
+import { withCommands } from "../../service/api/advice.ts";
 import type { LogFields, Logger, LogLevel } from "../../shell/interfaces/log.ts";
-import { withCommands } from "../common/member-text.ts";
 import { writeLog } from "../common/process-exit.ts";
 
 /** The forms of a log. */

@@ -9,6 +9,7 @@ import { parseAddress } from "../../shell/transport/options.ts";
 import { VERSION } from "../../shell/version.ts";
 import { backupOf } from "../backup.ts";
 import { type Address, addressCommand, validateAddress } from "../machines/cluster.ts";
+import { withCommands } from "./advice.ts";
 import {
   type Answer,
   type ApiContext,
@@ -63,6 +64,8 @@ function status(context: ApiContext): Answer<AnswerTo<Cluster["status"]>> {
   const expiry = context.expiry();
   return Effect.map(stateAndStatus(context.server), ([state, { leaderId, ...fields }]) => ({
     ...fields,
+    ...(fields.trouble !== undefined && { trouble: withCommands(fields.trouble) }),
+    ...(fields.alarms !== undefined && { alarms: fields.alarms.map(withCommands) }),
     version: VERSION,
     leader: leaderHint(context, state, leaderId),
     ...(disk === null ? {} : { disk }),

@@ -3,6 +3,7 @@ import * as Cause from "effect/Cause";
 import * as Schema from "effect/Schema";
 import type { ServerId } from "../../kernel/index.ts";
 import type { Refused, RequestError } from "../../shell/interfaces/server.ts";
+import { withCommands } from "./advice.ts";
 import type { Operation, ProblemDetails } from "./operations.ts";
 
 interface ProblemKind {
@@ -120,7 +121,7 @@ export function problemDetails(
   leader: LeaderHint | null,
 ): typeof ProblemDetails.Type {
   const { code } = problem;
-  const detail = truncated(problem.detail, MAX_DETAIL);
+  const detail = truncated(withCommands(problem.detail), MAX_DETAIL);
   const { status, title } = PROBLEMS[code];
   const hint = code === "not-leader" ? { leader } : {};
   return { type: "about:blank", status, title, detail, code, ...hint };
