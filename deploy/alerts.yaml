@@ -94,7 +94,19 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} needs {{ $value | humanizePercentage }} of its heap"
-          description: All servers abort together when it is full. Add memory, or delete data.
+          description: >-
+            All servers abort together when it is full. Add memory, or delete data. If only the
+            leader needs so much, look for a follower that lags.
+
+      - alert: QuorateHeapTooSmall
+        # The rule of "Size the memory" in docs/operating.md.
+        expr: 15 * quorate_heap_snapshot_bytes / quorate_heap_limit_bytes > 1
+        labels: { severity: warning }
+        annotations:
+          summary: "The data of {{ $labels.instance }} needs {{ $value | humanize }} times its heap"
+          description: >-
+            A server can abort when it catches up, or when a follower lags. Add memory, or delete
+            data.
 
       - alert: QuorateCertificateExpires
         expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400

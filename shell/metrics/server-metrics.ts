@@ -49,6 +49,8 @@ export function addResources(out: Exposition, resources: Resources): void {
   if (!heap) return;
   out.gauge("quorate_heap_live_bytes", heap.live, "The heap after garbage collection");
   out.gauge("quorate_heap_limit_bytes", heap.limit, "The heap at which the process aborts");
+  const about = "The last snapshot that had to fit into the heap";
+  out.gauge("quorate_heap_snapshot_bytes", heap.snapshot, about);
 }
 
 const ROLES: readonly Status["role"][] = ["follower", "pre-candidate", "candidate", "leader"];

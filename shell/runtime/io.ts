@@ -26,6 +26,7 @@ import {
   TransportError,
 } from "../interfaces/services.ts";
 import { chunksOfBytes, SnapshotEncoder, sourceOfBytes } from "../interfaces/snapshot-source.ts";
+import type { SnapshotSize } from "../metrics/snapshot-size.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import { restoreAhead } from "../outcomes/state-copies.ts";
 import type { Diagnosis } from "../participation/codes.ts";
@@ -104,8 +105,9 @@ export function driverIoOf<S, R>(
         );
       whenStored(saved, () => {
         const { failure, bytes } = made;
-        if (failure === null) return { kind: "snapshot-saved", snapshot, bytes };
-        return { kind: "snapshot-impossible", failure };
+        if (failure !== null) return { kind: "snapshot-impossible", failure };
+        runtime.snapshotSize.note(bytes);
+        return { kind: "snapshot-saved", snapshot, bytes };
       });
     },
     sendSnapshot: (message) => {
@@ -196,6 +198,7 @@ export function receiverOf<S, R>(
       if (receiveStream)
         return yield* receiveStream(message, sourceOfBytes(data).read(0), data.length);
       yield* admitted(message);
+      runtime.snapshotSize.note(data.length);
       const state = yield* Effect.try({
         try: () => restoreAhead(machine, () => restored(machine, message.snapshot, data)),
         catch: (error) =>
@@ -252,7 +255,8 @@ export function serverMachineOf<S, R>(
   runtime: Runtime<S, R>,
 ): ServerMachine<S, R> {
   if (!isStoredMachine(given)) {
-    return { machine: given, stored: null, open: (durable) => restoring(storage, given, durable) };
+    const open = (durable: Durable) => restoring(storage, given, durable, runtime.snapshotSize);
+    return { machine: given, stored: null, open };
   }
   const stored = new StoredHost(given as StoredMachine<R, S>, storage, runtime);
   const owner = (): string =>
@@ -264,9 +268,13 @@ function restoring<S, R>(
   storage: typeof Storage.Service,
   machine: StateMachine<S, R>,
   { snapshot }: Durable,
+  size: SnapshotSize,
 ): Effect.Effect<Opened<S>, StorageError> {
   if (snapshot.lastIndex === 0) return Effect.succeed({ at: null, data: null, bytes: 0 });
-  return Effect.flatMap(storage.readSnapshot(snapshot), (data) =>
+  const read = Effect.tap(storage.readSnapshot(snapshot), (data) =>
+    Effect.sync(() => size.note(data.length)),
+  );
+  return Effect.flatMap(read, (data) =>
     Effect.try({
       try: () => ({ at: restored(machine, snapshot, data), data, bytes: data.length }),
       catch: (error) => {

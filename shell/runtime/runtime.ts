@@ -13,6 +13,7 @@ import type { LogFunction } from "../interfaces/log.ts";
 import { Stopped } from "../interfaces/server.ts";
 import { JournalError, StorageError } from "../interfaces/services.ts";
 import { Durations } from "../metrics/exposition.ts";
+import { SnapshotSize } from "../metrics/snapshot-size.ts";
 import { type Diagnosis, tagged, within } from "../participation/codes.ts";
 import { diagnose } from "../storage/errors.ts";
 
@@ -25,6 +26,7 @@ export interface Runtime<S, R> {
   readonly failed: Deferred.Deferred<Stopped>;
   /** How long the writes of the storage took. */
   readonly writes: Durations;
+  readonly snapshotSize: SnapshotSize;
   readonly offer: (input: Input<S, R>) => boolean;
   /** Starts a fiber that ends with the scope. */
   readonly fork: <A, E>(effect: Effect.Effect<A, E>) => Fiber.Fiber<A, E>;
@@ -90,7 +92,8 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   };
   const ended = Effect.suspend(() => (closing === null ? Effect.void : Fiber.join(closing)));
   const shutDown = Effect.andThen(stop({ message: "the server was shut down" }), ended);
-  const parts = { driver, scope, inbox, failed, writes: new Durations() };
+  const snapshotSize = new SnapshotSize(log);
+  const parts = { driver, scope, inbox, failed, writes: new Durations(), snapshotSize };
   return { ...parts, offer, fork, run, whenStored, whenSettled, fail, shutDown };
 });
 

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { Service } from "../../service/service.ts";
+import { HEAP_PER_SNAPSHOT_BYTE } from "../../shell/metrics/snapshot-size.ts";
 import { cleanUp, clientOf, freeAddress, runStoppable } from "../service/in-process.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";
@@ -173,6 +174,11 @@ const FAULTS: readonly [fault: string, alert: string, scrapes: () => Scrape[]][]
     "Heap",
     () => changed(/heap_live/, (at) => heapShare(at === 5 ? 0.6 : 0.3)),
   ],
+  [
+    "a snapshot of which a server warns",
+    "HeapTooSmall",
+    () => changed(/heap_snapshot/, () => heapShare(1.01 / HEAP_PER_SNAPSHOT_BYTE)),
+  ],
   ["a certificate with 13 days left", "CertificateExpires", () => expiringIn(13)],
   [
     "a snapshot that keeps failing",
@@ -186,6 +192,10 @@ const HEALTHY: readonly [what: string, scrapes: () => Scrape[]][] = [
   ["a rolling update with 90 seconds for each server", () => real.update],
   ["a planned shrink", () => [...minutes(1.5, real.removed), ...minutes(10, real.shrunk)]],
   ["a heap full of garbage", () => changed(/heap_used/, () => heapShare(0.9))],
+  [
+    "the largest snapshot that the manual allows",
+    () => changed(/heap_snapshot/, () => heapShare(0.99 / HEAP_PER_SNAPSHOT_BYTE)),
+  ],
   ["a certificate with 15 days left", () => expiringIn(15)],
 ];
 
