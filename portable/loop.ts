@@ -120,6 +120,7 @@ export class Loop<S, R> {
     this.#compact();
     while (core.needsFlush(this.host)) this.#step({ kind: "flush" });
     this.#step({ kind: "serve-reads", appliedIndex: this.#replica.index });
+    this.#replica.trySnapshot();
     // A snapshot that is ahead of the state machine may still wait to be installed.
     const oldest = Math.min(kernel.baseIndex(this.host.kernel.log), this.#replica.index);
     for (const index of this.#images.keys()) if (index < oldest) this.#images.delete(index);

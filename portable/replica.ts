@@ -1,12 +1,13 @@
 /** The program's state machine on this server: its state, its snapshots and its listeners. */
 import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
+import { SnapshotCheck } from "../state-machine/snapshot-check.ts";
+import { SnapshotTrials } from "../state-machine/snapshot-trials.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
-import { isObject, isOfPlainData, type Part } from "../state-machine/state-parts.ts";
-import { differencesOf, placeOf } from "../state-machine/type-loss.ts";
+import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { innerMachines } from "../state-machine/wrapped-initial.ts";
-import { explained } from "./errors.ts";
+import { explained, messageOf } from "./errors.ts";
 import type { Settings } from "./settings.ts";
 import type { AppliedEvent } from "./types.ts";
 
@@ -17,13 +18,15 @@ const MIN_LOG_CHARS = 1 << 20;
 export class Replica<S, R> {
   state: S;
   index = 0;
-  /** Two paths to one object, of which the last snapshot made two. */
-  split: string | undefined;
   readonly listeners = new Set<(event: AppliedEvent<R>) => void>();
   readonly #settings: Settings;
   readonly #machine: StateMachine<S, R>;
-  /** The machine inside `withSessions`, if there is one. */
-  readonly #inner: StateMachine<unknown, unknown> | undefined;
+  /** Whether the state is that of `withSessions`, whose field `machine` is the program's own. */
+  readonly #isWrapped: boolean;
+  /** Undefined with `checkSnapshots: false`. */
+  readonly #trials: SnapshotTrials<S> | undefined;
+  /** Why the last trial snapshot was refused. A real one would stop the server. */
+  #trialFailure: string | undefined;
   #snapshotIndex = 0;
   #snapshotChars = 0;
   #charsSince = 0;
@@ -32,18 +35,21 @@ export class Replica<S, R> {
     assertSupported(machine);
     this.#settings = settings;
     this.#machine = machine;
-    this.#inner = innerMachines.get(machine.initial as object);
+    this.#isWrapped = innerMachines.has(machine.initial as object);
+    this.#trials = trialsOf(settings, machine);
     this.state = machine.initial;
-    // Other servers may have the same `initial`, so this one works on a copy.
+  }
+
+  /** Begins with a copy of the initial state, because other servers may have the same `initial`. */
+  begin(): void {
     this.install(0, this.snapshot());
-    const { state } = this;
-    const image = machine.snapshot(state);
-    this.install(0, image);
-    // A `restore` that leaves the wrapping of `snapshot` around the state makes each one longer.
-    // So may a time in the text, but then one state does not give the same text twice.
-    const grows = machine.snapshot(this.state).length > image.length;
-    if (settings.checkSnapshots && grows && machine.snapshot(state) === image)
-      throw lossOf("one does not undo the other");
+    this.#trials?.check.compare(this.#machine.initial, this.state);
+  }
+
+  /** What the check of snapshots has found. */
+  get alarms(): readonly string[] {
+    if (this.#trialFailure !== undefined) return [this.#trialFailure];
+    return this.#trials?.check.doubts.map(({ text }) => `this server ${text}`) ?? [];
   }
 
   /** Without `isAwaited`, nobody at this server waits for the response. */
@@ -51,8 +57,7 @@ export class Replica<S, R> {
     let response: R | undefined;
     if (payload.kind === "command") {
       const { command } = payload;
-      const place = `\`apply\` failed at entry ${index}`;
-      const own = explained(place, () => this.#run(command, index));
+      const own = explained(this.#placeOf(index), () => this.#run(command, index));
       if (isAwaited) response = this.copy(own);
       for (const listener of [...this.listeners])
         listener({ kind: "applied", index, command, result: this.copy(own) });
@@ -60,6 +65,12 @@ export class Replica<S, R> {
     this.index = index;
     this.#charsSince += ENTRY_CHARS;
     return { index, term, response };
+  }
+
+  /** If `restore` has turned a Map into a plain object, that is the likely cause of a failure. */
+  #placeOf(index: number): string {
+    const doubt = this.#trials?.check.doubts.find(({ kind }) => kind === "lossy-snapshot");
+    return `\`apply\` failed at entry ${index}${doubt ? ` (this server ${doubt.text})` : ""}`;
   }
 
   #run(command: string, index: number): R {
@@ -76,6 +87,7 @@ export class Replica<S, R> {
     this.state = this.#restore(image);
     this.index = index;
     this.#noteSnapshot(image);
+    this.#trials?.check.restored(image.length);
     for (const listener of [...this.listeners]) listener({ kind: "gap", index });
   }
 
@@ -84,29 +96,23 @@ export class Replica<S, R> {
     return explained(`the snapshot of entry ${this.index} failed`, () => {
       const image = this.#machine.snapshot(this.state);
       if (typeof image !== "string") throw new TypeError("`snapshot` must return a text");
-      if (this.#settings.checkSnapshots) this.#check(image);
+      for (const _ of this.#trials?.check.parts(this.state, [image]) ?? []);
+      this.#trialFailure = undefined;
       this.#noteSnapshot(image);
       return image;
     });
   }
 
-  #check(image: string): void {
-    const own = this.#ownPart(this.state);
-    let restored = this.#restore(image);
-    const { lostType, emptied, split } = differencesOf(own, this.#ownPart(restored));
-    if (lostType) throw lossOf(lostType);
-    if (isObject(own) && typeof this.#ownPart(restored) !== "object") throw lossOf("the state");
-    if (emptied.length > 0) {
-      assertCaches(this.#inner ?? this.#machine, own, emptied);
-      restored = this.#restore(image);
-    }
-    this.split = this.#machine.isImmutable ? undefined : split;
-    // `restore` may have set outer variables, which fit only the state that it returned last.
-    if (!this.split) this.state = restored;
+  /** Tells early, through `alarms`, what a snapshot of the present state would lose. */
+  trySnapshot(): void {
+    const thrown = this.#trials?.run(this.index, this.state, this.#settings.runtime.now());
+    if (thrown === undefined) return;
+    const warning = "this server will stop at its next snapshot";
+    this.#trialFailure = thrown ? `${warning}: ${messageOf(thrown.error)}` : undefined;
   }
 
   #ownPart(state: S): unknown {
-    return this.#inner ? (state as { machine: unknown }).machine : state;
+    return this.#isWrapped ? (state as { machine: unknown }).machine : state;
   }
 
   #restore(image: string): S {
@@ -147,30 +153,18 @@ function assertSupported<S, R>(machine: StateMachine<S, R>): void {
     throw new TypeError("machine: expected { initial, apply, snapshot, restore }");
 }
 
-/**
- * JSON writes each Map and Set as `{}`. That is harmless only if `restore` ignores what stands
- * there, so this puts an item there. Any other `{}` is real data, and must stay.
- */
-function assertCaches(
-  machine: StateMachine<unknown, unknown>,
-  state: unknown,
-  emptied: Part[],
-): void {
-  for (const { value } of emptied) Reflect.set(value as object, "toJSON", () => [[0, 0]]);
-  const image = machine.snapshot(state);
-  for (const { value } of emptied) delete (value as { toJSON?: unknown }).toJSON;
-  // One that is frozen, or that `snapshot` copies, is found by its name.
-  const names = new Set(emptied.map((it) => it.key));
-  const probe = image.replace(/"(\w+)": ?{}/g, (field, name) =>
-    names.has(name) ? `"${name}":[[0,0]]` : field,
-  );
-  const probed = differencesOf(state, machine.restore(probe));
-  const dropped = emptied.find((it, at) => it.value !== probed.emptied[at]?.value);
-  if (dropped && !probed.lostType) throw lossOf(`a Map or Set${placeOf(dropped)} is empty now`);
-}
-
-function lossOf(what: string): TypeError {
-  return new TypeError(`\`snapshot\` and \`restore\` lose data: ${what}`);
+function trialsOf<S, R>(
+  { checkSnapshots, runtime }: Settings,
+  machine: StateMachine<S, R>,
+): SnapshotTrials<S> | undefined {
+  if (checkSnapshots === false) return undefined;
+  return new SnapshotTrials(new SnapshotCheck(machine, checkSnapshots), {
+    partsOf: (state) => [machine.snapshot(state)],
+    stopwatch() {
+      const began = runtime.now();
+      return () => runtime.now() - began;
+    },
+  });
 }
 
 /** `structuredClone` would refuse functions and strip classes. Here they stay the same objects. */

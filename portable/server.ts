@@ -19,7 +19,8 @@ export async function startServer<S, R>(
   const replica = new Replica(settings, machine);
   const log = new StoredLog(settings, store);
   const { durable, image } = await log.load(create);
-  if (image !== null) replica.install(durable.snapshot.lastIndex, image);
+  if (image === null) replica.begin();
+  else replica.install(durable.snapshot.lastIndex, image);
   // After a kill or a failed write, a store may show what a power cut would still take away.
   await log.rewrite(durable, image);
 
@@ -75,7 +76,6 @@ function statusOf<S, R>(
   readiness: Readiness<S, R>,
 ): Status {
   const state = loop.host.kernel;
-  const split = replica.split && `${replica.split}, but a snapshot makes two`;
   return {
     id,
     role: loop.stopped ? "stopped" : state.role.kind,
@@ -87,7 +87,7 @@ function statusOf<S, R>(
     snapshotIndex: baseIndex(state.log),
     configuration: structuredClone(configurationOf(state)),
     trouble: loop.trouble,
-    alarms: [loop.network.alarm, loop.announcer.alarm, readiness.alarm, split].filter(
+    alarms: [loop.network.alarm, loop.announcer.alarm, readiness.alarm, ...replica.alarms].filter(
       (it) => it !== undefined,
     ),
   };

@@ -1,6 +1,7 @@
 /** Checks the options of a server, and fills in their defaults. */
 import { type HostSettings, hostSettings } from "../host/index.ts";
 import { kernelConfig, recover, step } from "../kernel/index.ts";
+import { assertCheckSnapshots, type CheckSnapshots } from "../state-machine/snapshot-check.ts";
 import type { OnLeader, Runtime, ServerOptions } from "./types.ts";
 
 export interface Settings {
@@ -15,7 +16,7 @@ export interface Settings {
   /** How long a call waits. */
   readonly timeout: number;
   readonly every: number;
-  readonly checkSnapshots: boolean;
+  readonly checkSnapshots: CheckSnapshots;
   readonly maxRequests: number;
   readonly maxTextBytes: number;
 }
@@ -59,6 +60,7 @@ export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
   demand(every >= 1, "snapshots.every", "at least 1");
   demand(maxRequests >= 1, "maxRequests", "at least 1");
   demand(maxTextBytes >= 100, "maxTextBytes", "at least 100");
+  assertCheckSnapshots(checkSnapshots);
 
   const config = kernelConfig(id, {
     // One lost text loses its whole message, and all later ones are sent again.

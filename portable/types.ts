@@ -43,8 +43,12 @@ export interface ServerOptions<S, R> {
   readonly timing?: { readonly electionTimeout?: number; readonly heartbeatInterval?: number };
   /** A snapshot is due when the log outgrows the last one and 1 MB, or after `every` entries. */
   readonly snapshots?: { readonly every?: number };
-  /** Whether each snapshot is restored and compared before it replaces the log: true. */
-  readonly checkSnapshots?: boolean;
+  /**
+   * How the server looks for data that a snapshot loses. By default it compares the state with the
+   * snapshot's text. With `"round-trip"` it also restores each snapshot before it stores it, which
+   * is safe only if `restore` has no side effects. `false` checks nothing.
+   */
+  readonly checkSnapshots?: boolean | "round-trip";
   /** How many requests may wait: 10,000. */
   readonly maxRequests?: number;
   /** No text for `store` or `send` is larger in UTF-8: 60,000. */

@@ -8,6 +8,7 @@ import { inheritSource } from "./source.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { isStoredMachine, type StoredMachine } from "./stored-machine.ts";
 import type { TypedMachine } from "./typed-machine.ts";
+import { convertedFrom } from "./wrapped-initial.ts";
 
 /** A `StateMachine` whose `apply` and `check` get bytes. Each call gets a copy of its own. */
 export interface BytesMachine<S, R> extends Omit<StateMachine<S, R>, "apply" | "check"> {
@@ -68,6 +69,7 @@ export function bytesMachine(own: object): object {
     check: checkText,
     encode: encodeBytes,
   };
+  if (!isStoredMachine(own)) convertedFrom.set(machine, own);
   return inheritSource(machine, { apply: parts["apply"] });
 }
 

@@ -11,7 +11,6 @@ import {
   type TypedMachineOptions,
   typedMachine,
 } from "./typed-machine.ts";
-import { convertedFrom } from "./wrapped-initial.ts";
 
 /** Between the commands of a program and the texts of the log. */
 export interface CommandCodec {
@@ -33,7 +32,6 @@ const stored = new WeakMap<object, object>();
 function overText<S, R>(own: BytesMachine<S, R>): TypedMachine<S, R, Uint8Array> {
   const machine = stored.get(own) ?? bytesMachine(own);
   if (isStoredMachine(own)) stored.set(own, machine);
-  else convertedFrom.set(machine, own);
   return machine as TypedMachine<S, R, Uint8Array>;
 }
 

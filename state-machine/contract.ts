@@ -8,6 +8,7 @@ import { snapshotParts } from "./snapshot-parts.ts";
 import { innermostApply } from "./source.ts";
 import { sourceLocationOf } from "./source-location.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
+import { surveyOf } from "./state-parts.ts";
 import { NEEDS_BYTES_MACHINE } from "./stored-machine.ts";
 import { textOf } from "./text-of.ts";
 import { differencesOf } from "./type-loss.ts";
@@ -105,7 +106,7 @@ export function withContractChecks<S, R>(
 
 /** Throws ContractError if `restored` has lost types that `state` had before its snapshot. */
 export function assertSameTypes(state: unknown, restored: unknown): void {
-  const loss = differencesOf(state, restored).lostType;
+  const loss = differencesOf(surveyOf(state), restored).lostType;
   if (loss === undefined) return;
   throw new ContractError(`\`restore\` gives another kind of state than \`snapshot\` got: ${loss}`);
 }

@@ -13,6 +13,7 @@ import {
 } from "./contract.ts";
 import { assertKnownOptions } from "./known-options.ts";
 import { withPurityChecks } from "./purity.ts";
+import { roundTrip } from "./round-trip.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import { textOf } from "./text-of.ts";
@@ -233,6 +234,10 @@ function runFromSnapshot<S, R>(
     state = next.state;
   }
   assertSnapshot(machine, state, `${place}: another snapshot at the end`, run, commands.length);
+  // A Map that has come back empty need not show in any response or later snapshot.
+  attempt(`the snapshot after ${cut} commands`, () =>
+    roundTrip(machine, run.states[cut] as S, text),
+  );
 }
 
 /** All other runs make snapshots all the time. */

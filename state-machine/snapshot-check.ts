@@ -1,290 +1,290 @@
 /**
- * Finds out whether a snapshot would lose data, before the log is dropped for it.
+ * Looks for data that a snapshot loses, before the server drops its log for that snapshot. The
+ * usual cause is `JSON.stringify`, which writes every Map and Set as `{}`.
  *
- * The test is a round trip through `snapshot` and `restore`. That blocks the process, and a
- * careless `restore` changes data that the running machine uses. So the check first lists the risks
- * of a state, such as "a Date in the field `due` of `jobs`", and makes a round trip for new ones.
+ * By default the check never calls `restore`, because `restore` may replace things that the running
+ * machine uses, such as an index in a module's variable. The check only compares the state with the
+ * snapshot's text. So it knows what a restart would get only if `restore` is `JSON.parse`. It
+ * refuses a snapshot when the loss is certain, and otherwise reports its doubt.
  */
-
-import { undoerOf } from "./in-place-changes.ts";
 import { jsonSnapshot, restoreJson } from "./json-snapshot.ts";
+import { ADVICE, isOtherShape, OTHER_SHAPE, roundTrip } from "./round-trip.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import type { StateMachine } from "./state-machine.ts";
-import {
-  entriesIn,
-  isChangeable,
-  isCollection,
-  isObject,
-  type Part,
-  typeBeyondJson,
-} from "./state-parts.ts";
-import { type Differences, differencesOf, placeOf, splitText } from "./type-loss.ts";
+import { isObject, type Part, type Survey, surveyOf } from "./state-parts.ts";
+import { differencesOf, nameOf, splitText } from "./type-loss.ts";
 import { silenceIfPromise } from "./unhandled-rejection.ts";
 import { convertedFrom, innerMachines } from "./wrapped-initial.ts";
 
-/** How many values of a state are listed, and the longest text that is restored. */
-interface Limits {
-  readonly values: number;
-  readonly chars: number;
+/** The values of the option `checkSnapshots`. */
+export type CheckSnapshots = boolean | "round-trip";
+
+/** A possible loss. The check reports at most one of each kind. */
+export interface Doubt {
+  readonly kind: "lossy-snapshot" | "shared-object";
+  readonly text: string;
 }
 
-const SMALL: Limits = { values: 20_000, chars: 1 << 18 };
-/** Between commands, and for a machine that makes its snapshots in parts to avoid pauses. */
-const SHORT_PAUSE: Limits = { values: SMALL.values, chars: 1 << 22 };
-/** For a snapshot in one piece, which blocks the process anyway. */
-const LONG_PAUSE: Limits = { values: 500_000, chars: 1 << 24 };
-/** How many round trips of a large state may find nothing. Ids as keys can look like new risks. */
-const LARGE_TRIPS = 4;
-const MAX_KNOWN_RISKS = 50_000;
-/** An object with more fields is a table, whose keys are ids. */
-const MAX_FIELDS = 32;
+type Machine = StateMachine<unknown, unknown>;
+
+/** The check looks at so many values of a state, so that it never blocks a server for long. */
+const MAX_VALUES = 20_000;
+/** It parses a longer snapshot only if it expects to find a loss there. */
+const MAX_CHARS = 1 << 22;
+/** A trial is cheap while the snapshot has at most so many characters. */
+const SMALL_CHARS = 1 << 18;
 /** Node cannot list more keys of one object without a long pause. */
-const MAX_KEYS = 100_000;
+const MAX_FIELDS = 100_000;
 
-/** How much of its path names a risk. */
-const MAX_PATH = 100;
-/** How many empty Maps and Sets of one state are told from caches. */
-const MAX_EMPTIED = 8;
+/** The whole source of a function such as `(text) => JSON.parse(text)`, without its spaces. */
+const ONLY_PARSES = /^\w*\(?(\w+)\)?(?:=>)?(?:\{return)?JSON\.parse\(\1\);?\}?$/;
+/** What `String` makes of an object, or of a list of objects. */
+const ONLY_OBJECT_TAGS = /^\[object \w+\](?:$|,\[object \w+\])/;
 
-/** What `String` leaves of an object. */
-const DROPPED = "[object ";
-
-const EMPTY_FIELD = /"([^"]*)": ?\{\}/g;
-
-const ADVICE = "Let `snapshot` and `restore` keep it, for example with the library devalue";
-
-interface Survey {
-  readonly risks: Set<string>;
-  isWhole: boolean;
-  hasHugeTable: boolean;
-  shared?: string;
+/** Throws TypeError at a misspelt value, which would otherwise turn on the default check. */
+export function assertCheckSnapshots(value: unknown): void {
+  if (typeof value === "string" && value !== "round-trip")
+    throw new TypeError(`checkSnapshots: expected true, false or "round-trip", got "${value}"`);
 }
 
-/** A part, with a path that has `*` for positions and ids. */
-interface Named extends Part {
-  readonly path: string;
-}
-
-/** Looks at about `values` values, breadth first, and at both ends of long lists and tables. */
-function surveyOf(state: unknown, values: number, isImmutable: boolean): Survey {
-  const survey: Survey = { risks: new Set(), isWhole: true, hasHugeTable: false };
-  const seen = new Map<object, Part>();
-  const parts: Named[] = [{ value: state, owner: null, key: null, path: "" }];
-  let left = values;
-  for (const part of parts) {
-    const { value } = part;
-    const type = typeBeyondJson(value);
-    const isEmpty = isCollection(value) && value.size === 0;
-    if (type !== null) survey.risks.add(`${type}${isEmpty ? " without entries" : ""} ${part.path}`);
-    if (!isObject(value)) continue;
-    const first = seen.get(value);
-    if (first !== undefined && !isImmutable && isChangeable(value)) {
-      survey.risks.add(`shared ${part.path}`);
-      survey.shared ??= splitText(first, part);
-    }
-    if (first !== undefined) continue;
-    seen.set(value, part);
-    const { entries, size } = entriesIn(value, Math.ceil(left / 4));
-    const hasFields = !Array.isArray(value) && !isCollection(value);
-    left -= entries.length;
-    survey.isWhole &&= entries.length === size;
-    survey.hasHugeTable ||= hasFields && size > MAX_KEYS;
-    // The latest entries are the likeliest to have something new.
-    for (const [key, inner] of size > MAX_FIELDS ? entries.toReversed() : entries) {
-      if (!isObject(inner) && typeBeyondJson(inner) === null) continue;
-      const name = hasFields && size <= MAX_FIELDS ? (key as string) : "*";
-      parts.push({ value: inner, owner: part, key, path: `${part.path}.${name}`.slice(-MAX_PATH) });
-    }
-  }
-  return survey;
-}
-
-/** Runs `work`, which calls `restore`, and undoes what that does to the machine's own data. */
-export type Undoing = <A>(work: () => A) => A;
-
-interface RoundTrip extends Differences {
-  readonly restored: unknown;
-}
-
-/** For one machine. Its methods throw if the state has no snapshot, or only one that loses data. */
+/** The check for one machine. Its methods throw TypeError if a snapshot must not be stored. */
 export class SnapshotCheck<S> {
-  /** Two paths to one object, of which a snapshot makes two. */
-  split: string | undefined;
-  /** Whether the last state was small enough for `tryOut` to be cheap. */
+  /** The possible losses that it has found so far. */
+  readonly doubts: Doubt[] = [];
+  readonly isRoundTrip: boolean;
+  /** Whether the last round trip has failed. A trial cannot tell when that has passed. */
+  hasFailedRoundTrip = false;
+  /** Whether the state was small enough for cheap trials when the check last saw it. */
   isSmall = true;
-  /** The machine inside `withSessions`, whose own part needs no check. */
-  readonly #machine: StateMachine<unknown, unknown>;
-  readonly #innerState: (state: S) => unknown;
-  readonly #undoing: Undoing;
-  /** The risks that have survived a round trip. */
-  readonly #known = new Set<string>();
-  #loss: string | undefined;
-  #largeTrips = 0;
-  #hasHugeTable = false;
+  readonly #machine: Machine;
+  /** The machine inside `withSessions`. The table of sessions around it needs no check. */
+  readonly #inner: Machine | undefined;
+  readonly #restoreOnlyParses: boolean;
+  readonly #onDoubt: (doubt: Doubt) => void;
+  /** Whether a look at the state would cause the pause that `snapshotParts` exists to avoid. */
+  #isTooWide = false;
 
-  constructor(machine: StateMachine<S, unknown>, undoing: Undoing) {
-    const inner = innerMachines.get(machine.initial as object);
-    this.#machine = inner ?? (machine as StateMachine<unknown, unknown>);
-    this.#innerState = (state) => (inner ? (state as { machine: unknown }).machine : state);
-    this.#undoing = undoing;
+  constructor(
+    machine: StateMachine<S, unknown>,
+    mode: Exclude<CheckSnapshots, false> = true,
+    onDoubt: (doubt: Doubt) => void = () => {},
+  ) {
+    this.#machine = machine as Machine;
+    this.#inner = innerMachines.get(machine.initial as object);
+    this.#restoreOnlyParses = restoreOnlyParses(this.#own);
+    this.isRoundTrip = mode === "round-trip";
+    this.#onDoubt = onDoubt;
   }
 
-  /** `restore` has just made `state` of so many characters. For a large one, that is the test. */
-  restored(state: S, chars: number): void {
-    const { risks, isWhole } = this.#survey(this.#innerState(state), SMALL);
-    this.isSmall = isWhole && chars <= SMALL.chars;
-    if (!this.isSmall) for (const risk of risks) this.#known.add(risk);
+  /** The machine that the program wrote. */
+  get #own(): Machine {
+    return this.#inner ?? this.#machine;
   }
 
-  /** Makes a snapshot only to test it. */
-  tryOut(state: S, isInitial: boolean): void {
-    this.#check(this.#innerState(state), SHORT_PAUSE, isInitial ? "start" : "trial");
-  }
-
-  /** Call it before a snapshot is stored. */
-  approve(state: S): void {
-    const { snapshot, snapshotParts } = this.#machine;
-    const isInParts = snapshotParts !== undefined || snapshot === jsonSnapshot;
-    if (isInParts && this.#hasHugeTable && this.#loss === undefined) return;
-    this.#check(this.#innerState(state), isInParts ? SHORT_PAUSE : LONG_PAUSE, "snapshot");
-  }
-
-  /** A round trip at any cost, for a machine that no server runs. */
-  approveWhole(state: S): void {
-    const inner = this.#innerState(state);
-    const text = textWithin(Number.POSITIVE_INFINITY, snapshotParts(this.#machine, inner));
-    const loss = text === null ? undefined : this.#lossIn(inner, text);
-    if (loss !== undefined) throw new TypeError(loss);
-  }
-
-  #survey(state: unknown, { values }: Limits): Survey {
-    const survey = surveyOf(state, values, this.#machine.isImmutable === true);
-    this.#hasHugeTable = survey.hasHugeTable;
-    return survey;
-  }
-
-  #check(state: unknown, limits: Limits, occasion: "start" | "trial" | "snapshot"): void {
-    const machine = this.#machine;
-    const { risks, isWhole, shared } = this.#survey(state, limits);
-    this.isSmall &&= isWhole;
-    // The default snapshot throws at all that it cannot keep, but for a shared object.
-    const isDefault = machine.snapshot === jsonSnapshot && machine.restore === restoreJson;
-    if (isDefault) this.split ??= shared;
-    const fresh = isDefault ? [] : [...risks].filter((risk) => !this.#known.has(risk));
-    const isSuspect = this.#loss !== undefined;
-    const isRisky = fresh.length > 0 && (this.isSmall || this.#largeTrips < LARGE_TRIPS);
-    const isTrial = occasion === "start" || (occasion === "trial" && isWhole);
-    if (!isSuspect && !isRisky && !isTrial) return;
-
-    const text = textWithin(limits.chars, snapshotParts(machine, state));
-    this.isSmall &&= text !== null && text.length <= SMALL.chars;
-    if (text !== null && !isDefault) {
-      if (!this.#known.has(DROPPED) && text.includes(DROPPED)) fresh.push(DROPPED);
-      const needsRestore =
-        isSuspect ||
-        [restoreJson, JSON.parse].includes(machine.restore) ||
-        fresh.length > 0 ||
-        (occasion === "start" && isObject(state));
-      if (needsRestore) this.#loss = this.#undoing(() => this.#lossIn(state, text));
+  /**
+   * Passes on the `parts` of a snapshot of `state` that is going to be stored. A refusal can come
+   * after the last part, and the caller must then discard what it has written.
+   */
+  *parts(state: S, parts: Iterable<string>): Generator<string> {
+    if (this.isRoundTrip) {
+      const text = joined(parts, Number.POSITIVE_INFINITY) as string;
+      this.#inspect(this.#survey(state), text);
+      this.#roundTrip(state, text);
+      return yield text;
     }
-    if (this.#loss !== undefined) throw new TypeError(this.#loss);
-    if (!this.isSmall) this.#largeTrips++;
-    if (text === null) return;
-    if (this.#known.size > MAX_KNOWN_RISKS) this.#known.clear();
-    for (const risk of fresh) this.#known.add(risk);
-  }
-
-  #lossIn(state: unknown, text: string): string | undefined {
-    let trip: RoundTrip;
-    try {
-      trip = this.#roundTrip(state, text);
-    } catch (error) {
-      return `\`restore\` cannot read what \`snapshot\` writes: ${error}`;
+    if (this.#isTooWide) return yield* parts;
+    const survey = this.#survey(state);
+    const limit = this.#charsToRead(survey);
+    let text: string | null = "";
+    for (const part of parts) {
+      if (text !== null) text = text.length + textIn(part).length > limit ? null : text + part;
+      yield part;
     }
-    const { restored, lostType, emptied, split } = trip;
-    if (this.#isOnlyParsed(state, text, restored))
-      return "`restore` only parses JSON, which does not undo this `snapshot`. Give one that does";
-    const dropped = emptied.slice(0, MAX_EMPTIED).find((it) => this.#isDropped(state, text, it));
-    const loss =
-      lostType ?? (dropped && `${typeBeyondJson(dropped.value)}${placeOf(dropped)} is empty now`);
-    if (loss !== undefined) return `\`snapshot\` and \`restore\` lose data: ${loss}. ${ADVICE}`;
-    if (this.#machine.isImmutable !== true) this.split ??= split;
-    return undefined;
+    this.#inspect(survey, text);
+    const isInParts = this.#own.snapshotParts !== undefined || this.#isDefault;
+    this.#isTooWide = isInParts && survey.mostFields > MAX_FIELDS;
   }
 
-  #roundTrip(state: unknown, text: string): RoundTrip {
-    const undo = undoerOf(state, convertedFrom.get(this.#machine) ?? this.#machine);
-    let restored: unknown;
-    let changed: ReadonlyMap<unknown, object>;
-    try {
-      restored = this.#machine.restore(text);
-    } finally {
-      changed = undo();
+  /**
+   * Checks a snapshot that nobody will store, and never calls `restore`. Returns its text, or null
+   * if that is too long to be kept.
+   */
+  tryOut(state: S, partsOf: (state: S) => Iterable<string>): string | null {
+    const survey = this.#survey(state);
+    this.isSmall = survey.isWhole;
+    const text = joined(partsOf(state), SMALL_CHARS);
+    this.isSmall &&= text !== null && text.length <= SMALL_CHARS;
+    this.#inspect(survey, text);
+    return text;
+  }
+
+  /** The machine's state now comes from a snapshot of so many characters. */
+  restored(chars: number): void {
+    this.isSmall = chars <= SMALL_CHARS;
+  }
+
+  /** Compares `state` with what `restore` has made of it, for a caller that needed that result. */
+  compare(state: S, restored: S): void {
+    const { lostType, split } = differencesOf(this.#survey(state), this.#ownPart(restored));
+    if (lostType !== undefined) this.#doubtTypes(lostType);
+    if (split !== undefined) this.#doubtSharing(split);
+  }
+
+  /** The default snapshot throws at everything that it cannot keep, except a shared object. */
+  get #isDefault(): boolean {
+    return this.#own.snapshot === jsonSnapshot && this.#own.restore === restoreJson;
+  }
+
+  #survey(state: S): Survey {
+    return surveyOf(this.#ownPart(state), MAX_VALUES);
+  }
+
+  #ownPart(state: S): unknown {
+    return this.#inner ? (state as { readonly machine: unknown }).machine : state;
+  }
+
+  /** Undefined if a wrapper around `withSessions` writes a text of its own. */
+  #ownText(text: string): string | undefined {
+    const own = this.#inner ? Object(parsed(text)).machine : text;
+    return typeof own === "string" ? own : undefined;
+  }
+
+  /** The longest snapshot of this state that is worth keeping in memory and parsing. */
+  #charsToRead({ hasFilledCollection, hasTypeBeyondJson, shared }: Survey): number {
+    if (this.#isDefault) return 0;
+    if (!this.#restoreOnlyParses) return hasFilledCollection ? MAX_CHARS : SMALL_CHARS;
+    const expectsLoss =
+      hasFilledCollection ||
+      (hasTypeBeyondJson && !this.#hasDoubt("lossy-snapshot")) ||
+      (shared !== undefined && this.#mindsSharing);
+    return expectsLoss ? Number.POSITIVE_INFINITY : SMALL_CHARS;
+  }
+
+  /** `whole` is the snapshot's text, or null if that was too long to keep. */
+  #inspect(survey: Survey, whole: string | null): void {
+    if (this.#isDefault) {
+      if (survey.shared) this.#doubtSharing(splitText(...survey.shared));
+      return;
     }
-    if (restored === undefined || silenceIfPromise(restored))
-      throw new TypeError("it gives no state");
-    if (isObject(state) && typeof restored !== "object")
-      throw new TypeError(`it gives a ${typeof restored} for an object`);
-    return { restored, ...differencesOf(state, restored, changed) };
+    const text = whole === null ? undefined : this.#ownText(whole);
+    if (text === undefined) return;
+    if (isObject(survey.state) && ONLY_OBJECT_TAGS.test(text))
+      throw new TypeError(`\`snapshot\` writes the state as ${text.slice(0, 40)}. ${ADVICE}`);
+    if (this.#restoreOnlyParses) return this.#inspectRestored(survey, parsed(text));
+    if (!survey.hasFilledCollection || !text.includes("{}")) return;
+    const dropped = droppedIn(survey, parsed(text));
+    if (dropped === undefined) return;
+    const ifCache = "If it is a cache that `restore` rebuilds, leave it out of the text";
+    this.#doubt("lossy-snapshot", `may lose data: ${writtenEmpty(dropped)}. ${ADVICE}. ${ifCache}`);
   }
 
-  /** Tells a Map that JSON has written as `{}` from a cache: `restore` reads only the first. */
-  #isDropped(state: unknown, text: string, { value, key, owner }: Part): boolean {
-    if (owner === null) return true;
-    const collection = value as Map<unknown, unknown> | Set<unknown>;
-    const filled = (entries: () => unknown): string =>
-      text.replace(EMPTY_FIELD, (field, name) =>
-        name === key ? `"${name}":${JSON.stringify(entries())}` : field,
-      );
-    const first = [...collection.entries()].slice(0, 1);
-    const forms = [
-      () => Object.fromEntries(first),
-      () => (value instanceof Map ? first : first[0]),
-    ];
-    return forms.some((entries) => {
-      try {
-        const probe = filled(entries);
-        return (
-          probe !== text && this.#roundTrip(state, probe).emptied.every((it) => it.value !== value)
-        );
-      } catch {
-        return false;
-      }
-    });
+  /** `restored` is exactly what `restore` would return; undefined if `restore` would throw. */
+  #inspectRestored(survey: Survey, restored: unknown): void {
+    if (restored === undefined || isOtherShape(survey, restored)) throw new TypeError(OTHER_SHAPE);
+    const { dropped, lostType, split } = differencesOf(survey, restored);
+    if (dropped) throw new TypeError(`${writtenEmpty(dropped)}. ${ADVICE}`);
+    // The text still has the data of a Date or a class, and a program may need no more than that.
+    if (lostType !== undefined) this.#doubtTypes(lostType);
+    if (split !== undefined) this.#doubtSharing(split);
   }
 
-  /** Whether the state has come back in the wrapping of its snapshot, such as `{ json, meta }`. */
-  #isOnlyParsed(state: unknown, text: string, restored: unknown): boolean {
-    if (text === jsonOf(state) || text.replace(/\s/g, "") !== jsonOf(restored)?.replace(/\s/g, ""))
-      return false;
-    try {
-      // A text with the time in it is never the same twice.
-      return this.#machine.snapshot(restored) !== text && this.#machine.snapshot(state) === text;
-    } catch {
-      return true;
-    }
+  #roundTrip(state: S, whole: string): void {
+    const text = this.#ownText(whole);
+    this.hasFailedRoundTrip = true;
+    const split =
+      text === undefined
+        ? roundTrip(this.#machine, state, whole)
+        : roundTrip(this.#own, this.#ownPart(state), text);
+    this.hasFailedRoundTrip = false;
+    if (split !== undefined) this.#doubtSharing(split);
+  }
+
+  #doubtTypes(lostType: string): void {
+    const what = `in a restored snapshot, ${lostType}`;
+    this.#doubt("lossy-snapshot", `may lose data at a restart: ${what}. ${ADVICE}`);
+  }
+
+  get #mindsSharing(): boolean {
+    return this.#own.isImmutable !== true && !this.#hasDoubt("shared-object");
+  }
+
+  #doubtSharing(split: string): void {
+    if (!this.#mindsSharing) return;
+    const text =
+      `may lose changes after a restart: ${split}, and a snapshot makes two of it. ` +
+      "Keep it in one place, and refer to it by an id. " +
+      "If `apply` never changes it, freeze it, or declare `isImmutable`";
+    this.#doubt("shared-object", text);
+  }
+
+  #hasDoubt(kind: Doubt["kind"]): boolean {
+    return this.doubts.some((it) => it.kind === kind);
+  }
+
+  #doubt(kind: Doubt["kind"], text: string): void {
+    if (this.#hasDoubt(kind)) return;
+    this.doubts.push({ kind, text });
+    this.#onDoubt({ kind, text });
   }
 }
 
-function jsonOf(value: unknown): string | undefined {
+/** Whether the default check neither refuses a snapshot of `state` nor doubts it. */
+export function seemsLossless<S>(machine: StateMachine<S, unknown>, state: S): boolean {
+  const check = new SnapshotCheck(machine);
   try {
-    return JSON.stringify(value);
+    for (const _ of check.parts(state, snapshotParts(machine, state)));
+  } catch {
+    return false;
+  }
+  return check.doubts.every(({ kind }) => kind !== "lossy-snapshot");
+}
+
+function restoreOnlyParses(machine: Machine): boolean {
+  const { restore } = (convertedFrom.get(machine) ?? machine) as Machine;
+  if (restore === restoreJson || restore === JSON.parse) return true;
+  return ONLY_PARSES.test(String(restore).replace(/\s/g, ""));
+}
+
+/** A Map or a Set with entries, in whose place the `written` JSON has `{}`. */
+function droppedIn(survey: Survey, written: unknown): Part | undefined {
+  const { dropped } = differencesOf(survey, written);
+  if (dropped !== undefined || !isObject(written) || !isOtherShape(survey, written)) return dropped;
+  // The snapshot has wrapped the state, as in `{ version: 2, state }`.
+  for (const wrapped of Object.values(written)) {
+    const { dropped } = differencesOf(survey, wrapped);
+    if (dropped !== undefined) return dropped;
+  }
+  return undefined;
+}
+
+function writtenEmpty(part: Part): string {
+  return `\`snapshot\` writes ${nameOf(part)} as {}, although it has entries`;
+}
+
+/** Undefined if `text` is not JSON. */
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
   } catch {
     return undefined;
   }
 }
 
-/** Null if it is too long. Throws if it is no text that can be stored. */
-function textWithin(chars: number, parts: Iterable<string>): string | null {
+/** Null if more parts follow after `limit` characters. */
+function joined(parts: Iterable<string>, limit: number): string | null {
   let text = "";
-  let left = chars;
+  let left = limit;
   for (const part of parts) {
-    silenceIfPromise(part);
-    if (typeof part !== "string") throw new TypeError(`expected a text, got ${typeof part}`);
-    left -= Math.max(1, part.length);
     if (left < 0) return null;
-    text += part;
+    text += textIn(part);
+    // Empty parts count too, or an endless series of them would hang the server.
+    left -= Math.max(1, part.length);
   }
-  if (text.isWellFormed()) return text;
-  throw new Error("the snapshot has a lone surrogate: escape it, as JSON does");
+  return text;
+}
+
+function textIn(part: unknown): string {
+  if (typeof part === "string") return part;
+  silenceIfPromise(part);
+  throw new TypeError(`expected a text, got ${typeof part}`);
 }

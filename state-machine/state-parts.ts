@@ -46,28 +46,108 @@ export function typeBeyondJson(value: unknown): string | null {
   return classNames.get(prototype) ?? null;
 }
 
+/** The keys and values that are directly in an object. */
+export type Entries = readonly (readonly [key: unknown, value: unknown])[];
+
 /**
- * The keys and values in `owner`, and how many it has. Of more than `most`, it gives the first and
- * the last ones. Binary data has none.
+ * The keys and values in `owner`, and how many it has. Of more than `most`, it returns the first
+ * and the last ones. Binary data has none. It calls no getter and no overridden method, because
+ * those may change the state, as the `get` of an LRU cache does.
  */
-export function entriesIn(
+function entriesIn(
   owner: object,
   most: number = Number.POSITIVE_INFINITY,
-): { readonly entries: readonly (readonly [unknown, unknown])[]; readonly size: number } {
-  const sample = <T>(all: readonly T[], entryOf: (item: T, at: number) => [unknown, unknown]) => {
-    const size = all.length;
-    const entries: [unknown, unknown][] = [];
-    for (let count = 0; count < Math.min(size, most); count++) {
-      const at = size <= most || count < most / 2 ? count : size - most + count;
-      entries.push(entryOf(all[at] as T, at));
-    }
+): { readonly entries: Entries; readonly size: number } {
+  const entries: [unknown, unknown][] = [];
+  if (ArrayBuffer.isView(owner)) return { entries, size: 0 };
+  if (isCollection(owner)) {
+    const { size } = owner;
+    let at = 0;
+    forEachIn(owner, (value, key) => {
+      const isKept = at < most / 2 || at >= size - Math.floor(most / 2);
+      if (isKept) entries.push([owner instanceof Map ? key : at, value]);
+      at++;
+    });
     return { entries, size };
-  };
-  if (ArrayBuffer.isView(owner)) return { entries: [], size: 0 };
-  if (Array.isArray(owner)) return sample(owner, (item, at) => [at, item]);
-  if (owner instanceof Set) return sample([...owner], (item, at) => [at, item]);
-  if (owner instanceof Map) return sample([...owner.keys()], (key) => [key, owner.get(key)]);
-  return sample(Object.keys(owner), (name) => [name, (owner as Record<string, unknown>)[name]]);
+  }
+  const names = Array.isArray(owner) ? null : Object.keys(owner);
+  const size = (names ?? (owner as unknown[])).length;
+  for (let count = 0; count < Math.min(size, most); count++) {
+    const at = size <= most || count < most / 2 ? count : size - most + count;
+    const key = names?.[at] ?? at;
+    entries.push([key, Object.getOwnPropertyDescriptor(owner, key)?.value]);
+  }
+  return { entries, size };
+}
+
+function forEachIn(
+  collection: Map<unknown, unknown> | Set<unknown>,
+  visit: (value: unknown, key: unknown) => void,
+): void {
+  const { forEach } = collection instanceof Map ? Map.prototype : Set.prototype;
+  try {
+    Reflect.apply(forEach, collection, [visit]);
+  } catch {
+    // The built-in method refuses a proxy of a Map or a Set, as reactive libraries make them.
+    collection.forEach(visit);
+  }
+}
+
+/** What one walk through a state has seen. Later changes of the state do not show in it. */
+export interface Survey {
+  readonly state: unknown;
+  /** The entries of each object that the walk has reached. */
+  readonly contents: ReadonlyMap<object, Entries>;
+  /** False if the walk has left out entries because of its limit. */
+  readonly isWhole: boolean;
+  /** The number of fields of the largest object that is neither a list, a Map nor a Set. */
+  readonly mostFields: number;
+  /** Whether some Map or Set has entries. */
+  readonly hasFilledCollection: boolean;
+  /** Whether some value is not plain JSON, such as a Date or NaN. */
+  readonly hasTypeBeyondJson: boolean;
+  /** Two paths to one object that `apply` could change in place. */
+  readonly shared: readonly [Part, Part] | undefined;
+}
+
+/**
+ * Walks through about `limit` values of `state`, breadth first. Of a long list or table it takes
+ * both ends, because the latest entries are the likeliest to contain a new kind of value.
+ */
+export function surveyOf(state: unknown, limit: number = Number.POSITIVE_INFINITY): Survey {
+  const contents = new Map<object, Entries>();
+  const firstParts = new Map<object, Part>();
+  const found = { isWhole: true, hasFilledCollection: false, hasTypeBeyondJson: false };
+  let shared: Survey["shared"];
+  let mostFields = 0;
+  let values = 0;
+  const parts: Part[] = [{ value: state, owner: null, key: null }];
+  for (const part of parts) {
+    const { value } = part;
+    found.hasTypeBeyondJson ||= typeBeyondJson(value) !== null;
+    if (!isObject(value)) continue;
+    const first = firstParts.get(value);
+    if (first !== undefined) {
+      if (shared === undefined && isChangeable(value)) shared = [first, part];
+      continue;
+    }
+    const { entries, size } = entriesIn(value, Math.ceil((limit - values) / 4));
+    firstParts.set(value, part);
+    contents.set(value, entries);
+    values += entries.length;
+    found.isWhole &&= entries.length === size;
+    if (isCollection(value)) found.hasFilledCollection ||= size > 0;
+    else if (!Array.isArray(value)) mostFields = Math.max(mostFields, size);
+    for (const [key, inner] of entries) {
+      if (isNoteworthy(inner)) parts.push({ value: inner, owner: part, key });
+    }
+  }
+  return { state, contents, mostFields, shared, ...found };
+}
+
+/** Whether JSON could lose something of `value`. It keeps texts, booleans and finite numbers. */
+export function isNoteworthy(value: unknown): boolean {
+  return isObject(value) || typeBeyondJson(value) !== null;
 }
 
 /** Such as `.jobs.get("a").tries[0]`. It is empty for the state itself. */
@@ -88,7 +168,6 @@ function keyText(key: unknown): string {
 /** Whether `apply` is likely to change this object in place, so that a copy of it would differ. */
 export function isChangeable(value: object): boolean {
   if (value instanceof Date) return false;
-  return (
-    !Object.isFrozen(value) || isCollection(value) || !Object.values(value).every(Object.isFrozen)
-  );
+  if (!Object.isFrozen(value) || isCollection(value)) return true;
+  return !entriesIn(value).entries.every(([, part]) => Object.isFrozen(part));
 }

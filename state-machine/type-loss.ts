@@ -1,15 +1,17 @@
 /**
- * Compares a state with what `restore` has made of its snapshot. JSON turns dates into text, maps
- * into empty objects, and one object in two places into two objects.
+ * Compares a state with what `restore` or `JSON.parse` has made of its snapshot. JSON turns dates
+ * into text, maps into empty objects, and one object in two places into two objects.
  */
 import {
-  entriesIn,
+  type Entries,
   isChangeable,
   isCollection,
+  isNoteworthy,
   isObject,
   isOfPlainData,
   type Part,
   pathOf,
+  type Survey,
   typeBeyondJson,
 } from "./state-parts.ts";
 
@@ -21,44 +23,44 @@ interface Pair extends Part {
 export interface Differences {
   /** A part is plain data now, and was more, such as `a Date at .until is a string now`. */
   lostType?: string | undefined;
-  /** The Maps and Sets that have come back empty. They may be caches. */
+  /** A Map or a Set with entries, in whose place there is now `{}`. */
+  dropped?: Part;
+  /** The Maps and Sets that have come back as empty Maps and Sets. They may be caches. */
   readonly emptied: Part[];
   /** One object has come back as two. */
   split?: string;
 }
 
 /**
- * A part that `is` lacks makes no difference: it may be a cache. If `is` has objects of `was`,
- * `changed` has what stands for them.
+ * Compares the surveyed state with `is`. A part that `is` lacks makes no difference, because it may
+ * be a cache that the snapshot leaves out on purpose.
  */
-export function differencesOf(
-  was: unknown,
-  is: unknown,
-  changed?: ReadonlyMap<unknown, object>,
-): Differences {
+export function differencesOf({ state, contents }: Survey, is: unknown): Differences {
   const found: Differences = { emptied: [] };
   const seen = new Map<object, Pair>();
-  const pairs: Pair[] = [{ value: was, restored: is, owner: null, key: null }];
+  const pairs: Pair[] = [{ value: state, restored: is, owner: null, key: null }];
   for (const pair of pairs) {
-    const { value } = pair;
-    const restored = changed?.get(pair.restored) ?? pair.restored;
-    found.lostType = lostTypeIn(pair);
-    if (found.lostType !== undefined) break;
-    if (!isObject(value) || !isObject(restored) || hasMoved(pair)) continue;
+    const { value, restored } = pair;
+    found.lostType ??= lostTypeIn(pair);
+    if (!isObject(value) || !isObject(restored)) continue;
+    const entries = contents.get(value) ?? [];
+    if (hasMoved(pair, entries)) continue;
     const first = seen.get(value);
     if (first !== undefined) {
-      if (first.restored !== pair.restored && isChangeable(value))
+      if (first.restored !== restored && isChangeable(value))
         found.split ??= splitText(first, pair);
       continue;
     }
     seen.set(value, pair);
-    if (isCollection(value) && isCollection(restored) && value.size > 0 && restored.size === 0)
-      found.emptied.push(pair);
-    const valueAt = lookupIn(restored);
-    for (const [key, part] of entriesIn(value).entries) {
-      if (isObject(part) || typeBeyondJson(part) !== null)
-        pairs.push({ value: part, restored: valueAt(key), owner: pair, key });
+    if (isCollection(value) && (entries.length > 0 || value.size > 0)) {
+      if (isCollection(restored) && restored.size === 0) found.emptied.push(pair);
+      if (isEmptyObject(restored)) found.dropped ??= pair;
     }
+    const noteworthy = entries.filter(([, part]) => isNoteworthy(part));
+    if (noteworthy.length === 0) continue;
+    const valueAt = lookupIn(restored, value, entries);
+    for (const [key, part] of noteworthy)
+      pairs.push({ value: part, restored: valueAt(key), owner: pair, key });
   }
   return found;
 }
@@ -67,25 +69,42 @@ export function splitText(one: Part, other: Part): string {
   return `state${pathOf(one)} and state${pathOf(other)} are one object`;
 }
 
+function isEmptyObject(value: object): boolean {
+  if (Array.isArray(value) || !isOfPlainData(Object.getPrototypeOf(value))) return false;
+  return Object.keys(value).length === 0;
+}
+
 /** A snapshot may sort a list. Its items then stand beside others, with other ids or names. */
-function hasMoved({ owner, value, restored }: Pair): boolean {
-  if (!Array.isArray(owner?.value) || ArrayBuffer.isView(value)) return false;
-  const [name = "", first] = Object.entries(value as object)[0] ?? [];
-  const other = Reflect.get(restored as object, name);
+function hasMoved({ owner, value, restored }: Pair, entries: Entries): boolean {
+  const isItem = Array.isArray(owner?.value) || isCollection(owner?.value);
+  if (!isItem || isCollection(value) || entries[0] === undefined) return false;
+  const [name, first] = entries[0];
+  const other = Reflect.get(restored as object, name as PropertyKey);
   return !isObject(first) && typeof first === typeof other && String(first) !== String(other);
 }
 
-function lookupIn(owner: object): (key: unknown) => unknown {
-  if (owner instanceof Map) return (key) => owner.get(key);
-  const fields = owner instanceof Set ? [...owner] : owner;
+/** Finds in `restored` what stands for the entry of `original` that has a given key. */
+function lookupIn(restored: object, original: object, entries: Entries): (key: unknown) => unknown {
+  const map =
+    original instanceof Map && Array.isArray(restored) ? mapOf(restored, entries) : restored;
+  if (map instanceof Map) return (key) => map.get(key);
+  const fields = restored instanceof Set ? [...restored] : restored;
   return (key) => (isObject(key) ? undefined : Reflect.get(fields, key as PropertyKey));
+}
+
+/** Snapshots commonly write a Map as the list of its entries, or as the list of its values. */
+function mapOf(list: readonly unknown[], entries: Entries): Map<unknown, unknown> {
+  const isEntry = (item: unknown): item is [unknown, unknown] =>
+    Array.isArray(item) && item.length === 2;
+  if (list.every(isEntry)) return new Map(list);
+  return new Map(list.length === entries.length ? entries.map(([key], at) => [key, list[at]]) : []);
 }
 
 function lostTypeIn(pair: Pair): string | undefined {
   const { value, restored } = pair;
   const type = typeBeyondJson(value);
   if (type === null || restored === undefined) return undefined;
-  const lost = (now: string): string => `${type}${placeOf(pair)} is ${now} now`;
+  const lost = (now: string): string => `${nameOf(pair)} is ${now} now`;
   if (restored === null) return typeof value === "number" ? lost("null") : undefined;
   if (!isObject(restored))
     return typeof restored === typeof value ? undefined : lost(`a ${typeof restored}`);
@@ -101,6 +120,7 @@ function lostTypeIn(pair: Pair): string | undefined {
   return isBuffer ? lost("a Uint8Array") : undefined;
 }
 
-export function placeOf(part: Part): string {
-  return part.owner === null ? "" : ` at ${pathOf(part)}`;
+/** Such as `a Map at .locks`. */
+export function nameOf(part: Part): string {
+  return `${typeBeyondJson(part.value)}${part.owner === null ? "" : ` at ${pathOf(part)}`}`;
 }

@@ -15,6 +15,7 @@ import type {
   step,
 } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import type { SnapshotTrials } from "../../state-machine/snapshot-trials.ts";
 import type { AddressBook } from "../identity/address-book.ts";
 import type { AdmissionController } from "../identity/admission-controller.ts";
 import type { LogFunction } from "../interfaces/log.ts";
@@ -27,7 +28,6 @@ import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
 import type { Digested } from "../replica/checkpoints.ts";
 import type { MonitorHost } from "../replica/monitor.ts";
 import type { RecorderHost } from "../replica/recorder.ts";
-import type { SnapshotTrials } from "../replica/snapshot-trials.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { ServerRequest } from "./requests.ts";
 import type { SnapshotPolicy } from "./snapshot-policy.ts";
@@ -36,11 +36,12 @@ import type { Subscriptions } from "./subscriptions.ts";
 export type Input<S, R> =
   | { readonly kind: "event"; readonly event: Event }
   | { readonly kind: "request"; readonly request: ServerRequest<S, R> }
-  /** A snapshot arrived, is stored, and gives this state. A machine on disk has not seen it. */
+  /** A leader's snapshot is stored. The machine has not seen it yet. */
   | {
       readonly kind: "snapshot-received";
       readonly message: InstallSnapshotRequest;
-      readonly restored: (() => Restored<S>) | null;
+      /** Null for a machine on disk, which installs the stored file itself. */
+      readonly restoring: Restoring<S> | null;
       readonly bytes?: number;
     }
   /** The write in flight is durable. */
@@ -53,6 +54,14 @@ export type Input<S, R> =
   /** A timer may have run out. */
   | { readonly kind: "wake" }
   | MachineInput<S>;
+
+/** How a machine in memory gets the state of a leader's snapshot. */
+export interface Restoring<S> {
+  /** Calls the machine's `restore`. The driver does so only if the server will use the result. */
+  readonly restore: () => Restored<S>;
+  /** Called when the driver has dealt with the snapshot, with what `restore` threw, if it did. */
+  readonly done: (thrown?: { readonly error: unknown }) => void;
+}
 
 /** The inputs that concern the machine, and not the kernel. */
 export type MachineInput<S> =

@@ -243,7 +243,7 @@ export class Snapshots {
 
   #admitCallers(index: LogIndex): void {
     const state = this.#host.state();
-    // A received snapshot that is not durable yet may be ahead of the machine.
+    // A received snapshot that is not durable yet may be ahead of a machine on disk.
     const isPossible = index >= baseIndex(state.log) && this.#snapshotAt(index) !== null;
     for (const answer of this.#newCallers.splice(0)) {
       if (!isPossible) answer(refused("not-ready", state));

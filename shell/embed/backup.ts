@@ -12,17 +12,18 @@ import {
   type StoredMachine,
   snapshotParts,
 } from "../../state-machine/index.ts";
+import { assertCheckSnapshots, SnapshotCheck } from "../../state-machine/snapshot-check.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { messageOf, unlessThrows } from "../interfaces/error-message.ts";
 import type { Pin } from "../interfaces/internals.ts";
 import type { Status } from "../interfaces/server.ts";
 import { StorageError } from "../interfaces/services.ts";
-import { CHUNK, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
+import { chunksOfText, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import { emptyLedger } from "../outcomes/ledger.ts";
 import { settingsOf } from "../outcomes/replica-state.ts";
-import { isInitial, snapshotCheckOf, tryRestore } from "../outcomes/state-copies.ts";
+import { isInitial } from "../outcomes/state-copies.ts";
 import { tagged, tagOfMessage } from "../participation/codes.ts";
 import { type Replayed, replay, replayLog } from "../replica/replay.ts";
 import { preambleOf, restored, splitPreamble } from "../replica/snapshot-contents.ts";
@@ -81,33 +82,19 @@ function rethrown(where: string, what: string): (error: unknown) => never {
   };
 }
 
-/**
- * Streams the state to `file`. `restore` takes one turn of the event loop for the whole text, so it
- * is tried only on a text below `checkedBytes`: no file is written that fails there.
- */
-async function save<S, R>(
+/** Streams the parts of a snapshot to `file`. If making them throws, no file is left. */
+async function save(
   file: string,
   cluster: string,
-  machine: StateMachine<S, R>,
-  { state, ledger: { version }, snapshot }: Pick<Replayed<S>, "state" | "ledger" | "snapshot">,
-  { pin, checkedBytes }: { readonly pin: Pin; readonly checkedBytes: number },
+  { ledger: { version }, snapshot }: Pick<Replayed<unknown>, "ledger" | "snapshot">,
+  makeParts: () => Iterable<string>,
 ): Promise<Omit<BackupSummary, "failedCommands">> {
   const calling = <A>(work: () => A): A => withMachine(file, NO_SNAPSHOT, work);
-  const parts = calling(() => pin(snapshotParts(machine, state)));
+  const parts = calling(makeParts);
   const encoder = new SnapshotEncoder(parts, preambleOf({ ...emptyLedger, version }));
   const chunks = encoder.chunks();
   const next = (): Uint8Array | undefined => calling(() => chunks.next().value);
-  const first: Uint8Array[] = [];
-  for (let chunk = next(); chunk !== undefined; chunk = next()) {
-    first.push(chunk);
-    if (encoder.bytes >= checkedBytes) break;
-  }
-  if (encoder.bytes < checkedBytes)
-    calling(() =>
-      tryRestore(machine, state, () => restored(machine, snapshot, Buffer.concat(first))),
-    );
   const all = async function* (): AsyncGenerator<Uint8Array> {
-    yield* first;
     for (let chunk = next(); chunk !== undefined; chunk = next()) yield chunk;
   };
   try {
@@ -133,6 +120,7 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
 ): Promise<BackupSummary> {
   if (typeof cluster !== "string" || cluster === "")
     throw new TypeError("cluster: expected a text");
+  assertCheckSnapshots(checkSnapshots);
   const machine = overText<S, R>(given);
   if (isForeign(machine, server)) {
     const what = replicaOf(machine)
@@ -147,18 +135,25 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
     const at = { state: server.stale(), ledger: { ...emptyLedger, version }, snapshot };
     const saved = isStoredMachine(machine)
       ? saveImage(file, cluster, machine, at).catch(rethrown(file, "the machine gives no image"))
-      : save(file, cluster, machine, at, { pin, checkedBytes: checkSnapshots ? CHUNK : 0 });
+      : save(file, cluster, at, () => pin(snapshotParts(machine, at.state)));
     return { ...(await saved), failedCommands: 0 };
   };
+  const checked: Pin = (parts) =>
+    checkSnapshots === false || isStoredMachine(machine)
+      ? parts
+      : new SnapshotCheck(machine, checkSnapshots).parts(server.stale(), parts);
   const own = internals.get(server.read);
-  if (own !== undefined) return Effect.runPromise(own.whileRead(begin));
+  if (own !== undefined) {
+    // The server checks the parts as it checks its own snapshots.
+    const needsMore = checkSnapshots === "round-trip" && !own.checksRoundTrip;
+    const write = (pin: Pin) => begin(needsMore ? (parts) => pin(checked(parts)) : pin);
+    return Effect.runPromise(own.whileRead(write));
+  }
   // Nothing holds back the commands of a server that a program has wrapped.
   await server.read();
-  return begin((parts) => {
-    if (isStoredMachine(machine)) return parts;
-    if (checkSnapshots) snapshotCheckOf(machine).approve(server.stale());
-    return machine.isImmutable ? parts : [...parts];
-  });
+  return begin((parts) =>
+    isStoredMachine(machine) || machine.isImmutable ? checked(parts) : [...checked(parts)],
+  );
 }
 
 /**
@@ -178,6 +173,7 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   },
 ): Promise<BackupSummary> {
   const { dataDir, skipThrowing = false, checkSnapshots = true } = options;
+  assertCheckSnapshots(checkSnapshots);
   const machine = overText<S, R>(options.machine);
   const scratch = options.scratch && overText<S, R>(options.scratch);
   const trust = (warnings: readonly string[] | undefined): void => {
@@ -206,18 +202,20 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
     () => options.force !== true && misreadsSnapshot(machine, { durable, data }),
   );
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
-    replay(machine, durable, data, skipThrowing, checkSnapshots),
+    replay(machine, durable, data, skipThrowing, checkSnapshots !== false),
   );
   const { snapshot, commands, failures } = replayed;
   if (snapshot.lastIndex === 0) fail(dataDir, "its log is empty", "use that of another server");
   if (data === null && commands > 0 && failures.length === commands) {
     fail(dataDir, `every command of its log fails: ${failures[0]?.message}`, ITS_MACHINE);
   }
-  if (checkSnapshots)
-    withMachine(file, NO_SNAPSHOT, () => snapshotCheckOf(machine).approveWhole(replayed.state));
   const mismatch = isMisread
     ? "the machine makes another snapshot of the stored one"
     : logMismatch(machine, data, replayed);
+  // This comes after all other uses of the state, because `restore` may close or overwrite it.
+  const text = withMachine(file, NO_SNAPSHOT, () =>
+    restorableText(machine, replayed.state, checkSnapshots !== false),
+  );
   if (mismatch !== null && options.force !== true)
     fail(
       dataDir,
@@ -225,10 +223,8 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
       advise("wrong-machine", `${ITS_MACHINE.message}, or \`force: true\` if it is`),
     );
   const failedCommands = failures.length + replayed.recorded;
-  // The check has tried `restore` already.
-  const checkedBytes = checkSnapshots ? 0 : Number.POSITIVE_INFINITY;
   return {
-    ...(await save(file, cluster, machine, replayed, { pin: (parts) => parts, checkedBytes })),
+    ...(await save(file, cluster, replayed, () => [text])),
     failedCommands,
     ...(warnings && { warnings }),
   };
@@ -388,6 +384,25 @@ async function backupStoredDirectory(
   } finally {
     await data?.[Symbol.asyncDispose]();
     await Promise.all([own.close(), copy.close()]);
+  }
+}
+
+/**
+ * The snapshot of `state`. No server runs this machine, so `restore` can be tried without harm.
+ * Throws if `restore` does, and with `compares` also if the restored state has lost something.
+ */
+function restorableText<S, R>(machine: StateMachine<S, R>, state: S, compares: boolean): string {
+  const parts = [...snapshotParts(machine, state)];
+  if (!compares) {
+    const text = Buffer.concat([...chunksOfText(parts)]).toString();
+    machine.restore(text);
+    return text;
+  }
+  try {
+    return [...new SnapshotCheck(machine, "round-trip").parts(state, parts)].join("");
+  } catch (error) {
+    const advice = "If your program does not need what is lost, pass `checkSnapshots: false`";
+    throw new Error(`${messageOf(error)}. ${advice}`);
   }
 }
 

@@ -64,12 +64,22 @@ export const CHUNK = 1 << 18;
 /** The maximum size of a snapshot: it is read as one string, and Node limits their length. */
 export const MAX_SNAPSHOT_BYTES: number = constants.MAX_STRING_LENGTH;
 
-/** The UTF-8 of the joined `parts`. Throws at a lone surrogate, which has no encoding. */
+export function noSnapshotText(error: unknown): string {
+  return `the state machine gives no snapshot: ${messageOf(error)}`;
+}
+
+/** Throws at a lone surrogate, which has no encoding in UTF-8. */
+export function assertWellFormed(text: string): void {
+  if (!text.isWellFormed())
+    throw new Error("the snapshot has a lone surrogate: escape it, as JSON does");
+}
+
+/** The UTF-8 of the joined `parts`. Throws at a lone surrogate. */
 export function* chunksOfText(parts: Iterable<string>): Generator<Uint8Array> {
   const encoder = new TextEncoder();
   const bytesOf = (piece: string): Uint8Array => {
-    if (piece.isWellFormed()) return encoder.encode(piece);
-    throw new Error("the snapshot has a lone surrogate: escape it, as JSON does");
+    assertWellFormed(piece);
+    return encoder.encode(piece);
   };
   let text = "";
   for (const part of parts) {
@@ -116,8 +126,7 @@ export class SnapshotEncoder {
         yield chunk;
       }
     } catch (error) {
-      const message = `the state machine gives no snapshot: ${messageOf(error)}`;
-      this.failure ??= new MachineFailed({ message });
+      this.failure ??= new MachineFailed({ message: noSnapshotText(error) });
       throw error;
     }
   }

@@ -1,6 +1,7 @@
 /** The data of a replica, and what it knows when it begins. */
 import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import { seemsLossless } from "../../state-machine/snapshot-check.ts";
 import { innermostApply, sourceOf } from "../../state-machine/source.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import type { Restored, Step } from "./apply-entry.ts";
@@ -8,7 +9,6 @@ import { judgeIn, verdictOf } from "./ledger.ts";
 import type { Knowledge } from "./outcome-rule.ts";
 import { noReruns, type Reruns } from "./reruns.ts";
 import type { SessionSettings } from "./session-check.ts";
-import { losslessTestOf } from "./state-copies.ts";
 import { noVerdicts } from "./verdicts.ts";
 
 /** What a command that is tried can do to the state before it. */
@@ -22,7 +22,7 @@ export interface ReplicaSettings extends SessionSettings {
   readonly mayLackLedger?: boolean;
   /** As `StoredMachine.storesOnlySuccesses`. */
   readonly storesOnlySuccesses?: boolean | undefined;
-  /** Whether a snapshot has all the data of a state. Without it, snapshots are trusted. */
+  /** Whether a snapshot seems to have all the data of a state. Without it, all are trusted. */
   readonly isLossless?: (state: unknown) => boolean;
 }
 
@@ -43,7 +43,7 @@ export function settingsOf<S, R>(
     source: checksumOf(sourceOf(machine)),
     hasSessions,
     refusesPlain,
-    ...(checksSnapshots && { isLossless: losslessTestOf(machine) }),
+    ...(checksSnapshots && { isLossless: (state) => seemsLossless(machine, state as S) }),
   };
 }
 

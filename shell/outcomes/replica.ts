@@ -261,6 +261,11 @@ export class Replica<S, R> {
     this.#sessions = sessionCheckAt(at, this.settings);
   }
 
+  /** Something other than a command may have changed the state in place, so it is made anew. */
+  distrustState(): void {
+    if (this.settings.kind === "in-place") this.#undo();
+  }
+
   /** Takes the state up to `at` that was made anew, or the reason why that has failed. */
   rebuilt(result: { readonly state: S } | string): void {
     this.state.needsRebuild = false;

@@ -4,9 +4,7 @@
  */
 
 import { inspect, isDeepStrictEqual } from "node:util";
-import { undoerOf } from "../../state-machine/in-place-changes.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
-import { SnapshotCheck } from "../../state-machine/snapshot-check.ts";
 import { convertedFrom, innerMachines } from "../../state-machine/wrapped-initial.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-source.ts";
@@ -112,7 +110,10 @@ function unshared<S, R>(machine: StateMachine<S, R>, initial: S, mayShare: boole
   return ifEqual<S>(() => original.copy(machine), initial) ?? initial;
 }
 
-/** The initial state as it was before any command, only to be read. */
+/**
+ * The initial state as it was before any command, only to be read. If commands have changed it in
+ * place, this calls `restore`, so a running server must use `peekInitial` instead.
+ */
 export function readInitial<S, R>(machine: StateMachine<S, R>): S {
   const { initial } = machine;
   const inner = innerMachines.get(initial as object);
@@ -121,80 +122,20 @@ export function readInitial<S, R>(machine: StateMachine<S, R>): S {
   return original === undefined || original.isIntact() ? initial : original.copy(machine);
 }
 
+/** As `readInitial`, but undefined where only `restore` could bring the initial state back. */
+export function peekInitial<S, R>({ initial }: StateMachine<S, R>): S | undefined {
+  const inner = innerMachines.get(initial as object);
+  if (inner !== undefined) {
+    const machine = peekInitial(inner);
+    return machine === undefined ? undefined : { ...initial, machine };
+  }
+  const original = taken.get(initial as object) as SavedState<S> | undefined;
+  return original === undefined || original.isIntact() ? initial : original.clone;
+}
+
 /** Whether `state`, which began with `takeInitial`, still has the snapshot that it had then. */
 export function isInitial<S, R>(machine: StateMachine<S, R>, state: S): boolean {
   const own = convertedFrom.get(machine) ?? machine;
   const first = firstSnapshots.get(own) ?? bytesOf(machine, machine.initial);
   return first !== undefined && bytesOf(machine, state)?.equals(first) === true;
-}
-
-/**
- * Runs `work`, which calls `restore` while the machine is in use, and takes back what that does to
- * the machine's own fields. Those show in the snapshot of any state.
- */
-export function keepingFields<S, R, A>(machine: StateMachine<S, R>, work: () => A): A {
-  const saved = savedFields(machine);
-  try {
-    return work();
-  } finally {
-    if (saved?.isIntact() === false) saved.copy(machine);
-  }
-}
-
-/**
- * Tries `restore` now, and throws what it throws. The result gives the state when that is due. It
- * restores a second time only if the machine's own fields are not as the first time left them.
- */
-export function restoreAhead<S, R, A>(machine: StateMachine<S, R>, restore: () => A): () => A {
-  return keepingFields(machine, () => {
-    const result = restore();
-    const fields = savedFields(machine);
-    return () => (fields?.isIntact() === false ? restore() : result);
-  });
-}
-
-/** A check that may call `restore` while the machine is in use. */
-export function snapshotCheckOf<S, R>(machine: StateMachine<S, R>): SnapshotCheck<S> {
-  return new SnapshotCheck(machine, (work) => keepingFields(machine, work));
-}
-
-/**
- * Tells whether a copy by `snapshot` and `restore` would have all the data of a state. It remembers
- * what has survived a round trip. The server's check cannot serve here: a rebuild would show it
- * earlier states, at which it would forget a loss.
- */
-export function losslessTestOf<S, R>(machine: StateMachine<S, R>): (state: unknown) => boolean {
-  const check = snapshotCheckOf(machine);
-  return (state) => {
-    try {
-      check.approve(state as S);
-      return true;
-    } catch {
-      return false;
-    }
-  };
-}
-
-/** Calls `restore` only to see whether it throws, and undoes what it does to the `state` in use. */
-export function tryRestore<S, R>(machine: StateMachine<S, R>, state: S, restore: () => void): void {
-  const inner = innerMachines.get(machine.initial as object) ?? machine;
-  keepingFields(machine, () => {
-    const undo = undoerOf(state, convertedFrom.get(inner) ?? inner);
-    try {
-      restore();
-    } finally {
-      undo();
-    }
-  });
-}
-
-function savedFields<S, R>(machine: StateMachine<S, R>): SavedState<S> | null {
-  return machine.isImmutable === true ? null : savedState(machine, smallStateOf(machine));
-}
-
-/** `initial` may have grown in place, and its snapshot would then block the event loop. */
-function smallStateOf<S, R>({ initial }: StateMachine<S, R>): S {
-  const inner = innerMachines.get(initial as object);
-  if (inner !== undefined) return { ...initial, machine: smallStateOf(inner) };
-  return (taken.get(initial as object)?.clone ?? initial) as S;
 }

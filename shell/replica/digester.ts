@@ -4,12 +4,13 @@ import { createHash } from "node:crypto";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { versionOf } from "../../state-machine/version.ts";
+import { innerMachines } from "../../state-machine/wrapped-initial.ts";
 import { digest } from "../interfaces/checksum.ts";
-import { messageOf } from "../interfaces/error-message.ts";
+import { messageOf, unlessThrows } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
-import { keepingFields, readInitial } from "../outcomes/state-copies.ts";
+import { peekInitial } from "../outcomes/state-copies.ts";
 import type { Digested, Digesting } from "./checkpoints.ts";
 import { HOPELESS_BYTES, MAX_PAUSE_MS, type Pause, PauseLimit } from "./pause-limit.ts";
 
@@ -24,13 +25,22 @@ export interface DigesterOptions<S> {
   readonly done: (digested: Digested) => void;
 }
 
+/**
+ * The digest of each initial state, as the first server with that object has seen it. A second
+ * server in the same process needs the same digest for its scheme, but may find the object changed.
+ */
+const initialDigests = new WeakMap<object, string | null>();
+
 export class Digester<S> implements Digesting<S> {
   readonly isBinding: boolean;
   hasEnded = false;
   readonly #options: DigesterOptions<S>;
   readonly #scheme: string;
-  /** The initial state, or a copy that `apply` never gets. Its digest must never change. */
-  readonly #control: { readonly state: S; readonly digest: string | null };
+  /**
+   * A state that `apply` never changes, and its digest. If that digest changes, the text contains
+   * something like a timestamp, and a comparison with other servers would raise a false alarm.
+   */
+  readonly #control: { readonly state: S; readonly digest: string } | null;
   readonly #limit = new PauseLimit();
   #isUnstable = false;
   #hasWarned = false;
@@ -39,27 +49,26 @@ export class Digester<S> implements Digesting<S> {
     this.#options = options;
     const { machine, own } = options;
     this.isBinding = own !== undefined;
-    const initial = keepingFields(machine, () => readInitial(machine));
-    const digest = this.#digestOf(initial);
+    const initial = peekInitial(machine);
+    const key = Object((innerMachines.get(machine.initial as object) ?? machine).initial);
+    const digest =
+      initial === undefined ? (initialDigests.get(key) ?? null) : this.#digestOf(initial);
+    initialDigests.set(key, digest);
     const method = own ? [{ digest: String(own) }, digest] : { snapshot: versionOf(machine) };
     this.#scheme = firstSliceDigest(() => [JSON.stringify(method)]) as string;
-    this.#control = { state: this.#copyOfInitial(initial, digest), digest };
+    const state = initial === undefined ? undefined : this.#constantCopyOf(initial, digest);
+    this.#control = state === undefined || digest === null ? null : { state, digest };
   }
 
-  /** A copy that has this digest; `initial` itself if there is none. */
-  #copyOfInitial(initial: S, digest: string | null): S {
-    const { machine } = this.#options;
-    const clone = (): S =>
-      Object.setPrototypeOf(structuredClone(initial), Object.getPrototypeOf(initial));
-    for (const make of [clone, () => machine.restore(machine.snapshot(initial))]) {
-      try {
-        const copy = make();
-        if (this.#digestOf(copy) === digest) return copy;
-      } catch {
-        // A clone takes no functions, and loses the classes inside of the state.
-      }
-    }
-    return initial;
+  /** A state with the `digest` of `initial` that no command changes; undefined if there is none. */
+  #constantCopyOf(initial: S, digest: string | null): S | undefined {
+    const isConstant = this.#options.machine.isImmutable === true || Object(initial) !== initial;
+    if (isConstant) return initial;
+    // A clone takes no functions, and loses private fields and the classes inside of the state.
+    const clone = unlessThrows<S>(() =>
+      Object.setPrototypeOf(structuredClone(initial), Object.getPrototypeOf(initial)),
+    );
+    return clone !== undefined && this.#digestOf(clone) === digest ? clone : undefined;
   }
 
   /**
@@ -114,8 +123,8 @@ export class Digester<S> implements Digesting<S> {
   #takeSlice(text: TextHash): string | null | undefined {
     try {
       if (!text.takeSlice()) return undefined;
-      const { state, digest } = this.#control;
-      this.#isUnstable = digest !== null && this.#digestOf(state) !== digest;
+      const control = this.#control;
+      this.#isUnstable = control !== null && this.#digestOf(control.state) !== control.digest;
       if (!this.#isUnstable) return text.digest();
       this.#warn("one state gives different texts, as with a timestamp or a mutated state");
     } catch (error) {

@@ -73,9 +73,21 @@ export function assertVersion(own: number, ledger: Ledger): void {
 /** The state that a snapshot's bytes stand for. Throws `SnapshotError` if they are invalid. */
 export function restored<S, R>(
   machine: StateMachine<S, R>,
-  { lastIndex, lastTerm }: Snapshot,
+  snapshot: Snapshot,
   data: Uint8Array,
 ): Restored<S> {
+  return restorerOf(machine, snapshot, data)();
+}
+
+/**
+ * Checks a snapshot's bytes as far as that is possible without the machine's `restore`, and throws
+ * `SnapshotError` if they are invalid. The returned function calls `restore`.
+ */
+export function restorerOf<S, R>(
+  machine: StateMachine<S, R>,
+  { lastIndex, lastTerm }: Snapshot,
+  data: Uint8Array,
+): () => Restored<S> {
   const { ledger, image, start } = splitPreamble(data);
   if (image) throw new SnapshotError("it is of a stored machine, not one in memory");
   assertVersion(versionOf(machine), ledger);
@@ -85,8 +97,7 @@ export function restored<S, R>(
   if (ledger.judge?.hasSessions && lacksSessions && text.startsWith('{"maxSessions":')) {
     throw new SnapshotError("it was written for a machine with sessions, and this one has none");
   }
-  const state = machine.restore(text);
-  return { index: lastIndex, term: lastTerm, state, ledger };
+  return () => ({ index: lastIndex, term: lastTerm, state: machine.restore(text), ledger });
 }
 
 function parsed(line: string): Preamble {

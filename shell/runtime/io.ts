@@ -1,5 +1,6 @@
 /** A driver's I/O on a `Storage` and a `Transport`: what it sends and stores, and what arrives. */
 
+import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import type * as Scope from "effect/Scope";
@@ -13,7 +14,7 @@ import {
 import type { StateMachine, StoredMachine } from "../../state-machine/index.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import type { Driver } from "../driver/driver.ts";
-import type { DriverIo, Input } from "../driver/driver-io.ts";
+import type { DriverIo, Input, Restoring } from "../driver/driver-io.ts";
 import { copyOf, directWrites, needNoCopies } from "../interfaces/copies.ts";
 import { memberOf } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
@@ -27,10 +28,8 @@ import {
 } from "../interfaces/services.ts";
 import { chunksOfBytes, SnapshotEncoder, sourceOfBytes } from "../interfaces/snapshot-source.ts";
 import type { SnapshotSize } from "../metrics/snapshot-size.ts";
-import type { Restored } from "../outcomes/apply-entry.ts";
-import { restoreAhead } from "../outcomes/state-copies.ts";
 import type { Diagnosis } from "../participation/codes.ts";
-import { restored } from "../replica/snapshot-contents.ts";
+import { restored, restorerOf } from "../replica/snapshot-contents.ts";
 import { ownerName } from "../replica/stored-replica.ts";
 import type { Inbox, Runtime } from "./runtime.ts";
 import { type Opened, PeerReads, StoredHost } from "./stored-host.ts";
@@ -199,16 +198,22 @@ export function receiverOf<S, R>(
         return yield* receiveStream(message, sourceOfBytes(data).read(0), data.length);
       yield* admitted(message);
       runtime.snapshotSize.note(data.length);
-      const state = yield* Effect.try({
-        try: () => restoreAhead(machine, () => restored(machine, message.snapshot, data)),
-        catch: (error) =>
-          unrestorable(message, { code: "wrong-machine", message: messageOf(error) }),
+      const refusal = (error: unknown): TransportError =>
+        unrestorable(message, { code: "wrong-machine", message: messageOf(error) });
+      const restore = yield* Effect.try({
+        try: () => restorerOf(machine, copyOf(message.snapshot), data),
+        catch: refusal,
       });
       const saved = storage.saveSnapshot(message.snapshot, chunksOfBytes(data)).pipe(
         Effect.as(data.length),
         Effect.mapError(({ message, code }) => new TransportError({ message, code })),
       );
-      yield* handOver(driver, inbox, message, state, saved);
+      // The leader must hear whether `restore` threw, and must not give up while it runs.
+      const outcome = yield* Deferred.make<void, TransportError>();
+      const done: Restoring<S>["done"] = (thrown) =>
+        void Deferred.doneUnsafe(outcome, thrown ? Exit.fail(refusal(thrown.error)) : Exit.void);
+      yield* handOver(driver, inbox, message, { restore, done }, saved);
+      yield* Deferred.await(outcome);
     }),
   };
 }
@@ -218,7 +223,7 @@ function handOver<S, R>(
   driver: Driver<S, R>,
   inbox: Inbox<Input<S, R>>,
   given: InstallSnapshotRequest,
-  restored: (() => Restored<S>) | null,
+  restoring: Restoring<S> | null,
   /** Stores the snapshot, and gives its size. */
   saved: Effect.Effect<number, TransportError>,
 ): Effect.Effect<number, TransportError> {
@@ -226,7 +231,7 @@ function handOver<S, R>(
   const { snapshot } = message;
   const inputOf = (exit: Exit.Exit<number, TransportError>): Input<S, R> =>
     Exit.isSuccess(exit)
-      ? { kind: "snapshot-received", message, restored, bytes: exit.value }
+      ? { kind: "snapshot-received", message, restoring, bytes: exit.value }
       : { kind: "snapshot-dropped", snapshot };
   return Effect.acquireUseRelease(
     Effect.sync(() => driver.expectSnapshot(snapshot)),

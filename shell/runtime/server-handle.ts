@@ -61,6 +61,7 @@ export function serverOf<S, R>(
           answer(Effect.runSyncExit(Effect.map(outcome, () => use((it) => driver.pin(it)))));
         return { kind: "read", answer: used };
       }),
+    checksRoundTrip: driver.checksRoundTrip,
     drain,
     settle: Effect.callback((resume) => {
       const done = (): void => resume(Effect.void);

@@ -431,7 +431,8 @@ export class Cluster<S, R> {
     server.snapshots.set(keyOf(message.snapshot), data);
     this.#guarded(server, () => {
       const state = this.#restored(server, message.snapshot, data);
-      this.input(server, { kind: "snapshot-received", message, restored: () => state });
+      const restoring = { restore: () => state, done: () => {} };
+      this.input(server, { kind: "snapshot-received", message, restoring });
     });
     this.#notifySender(flight, "snapshot-sent");
   }

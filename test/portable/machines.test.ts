@@ -88,11 +88,40 @@ describe("snapshots", () => {
     ],
     ["a method named `command`", keeping(() => 0, { command() {} } as object)],
     ["a `restore` that sets an outer variable", withOuterIndex()],
-  ])("work with %s", async (_, machine) => {
-    const cluster = new Cluster(machine, often);
-    await cluster.load(await cluster.found(["a"]), 100, 0.1);
-    expect((await cluster.restart("a")).status().snapshotIndex).toBeGreaterThan(8);
-    expect(await cluster.wait((await cluster.leader()).propose("x"))).toBe(11);
+    ["a Date that is only shown", keeping(() => new Date(5))],
+  ])("work with %s", async (what, machine) => {
+    const isPure = !/outer variable|only shown/.test(what);
+    for (const checkSnapshots of isPure ? ([true, "round-trip"] as const) : [true]) {
+      const cluster = new Cluster(machine, { ...often, checkSnapshots });
+      await cluster.load(await cluster.found(["a"]), 100, 0.1);
+      expect((await cluster.restart("a")).status().snapshotIndex).toBeGreaterThan(8);
+      expect(await cluster.wait((await cluster.leader()).propose("x"))).toBe(11);
+    }
+  });
+
+  it("leave the running state and its listeners in place", async () => {
+    const cluster = new Cluster({ ...keeping(aMap, whole), isImmutable: false }, often);
+    const server = await cluster.found(["a"]);
+    const states = new Set<Fields>();
+    server.onApplied(() => server.stale((it) => void states.add(it)));
+    await cluster.load(server, 100, 0.1);
+    expect([states.size, server.status().snapshotIndex > 8]).toEqual([1, true]);
+  });
+
+  it.each([
+    ["will stop at its next snapshot: `snapshot` writes a Map at .value as {}", aMap, {}],
+    ["may lose data: `snapshot` writes a Map at .cache as {}", aMap, { restore: withCache }],
+    ["a Date at .value is a string now", () => new Date(5), {}],
+    ["NaN at .value is null now", () => NaN, {}],
+  ])("raise an alarm at the first command that shows it: %s", async (why, value, own) => {
+    const cluster = new Cluster(keeping(value, own));
+    const server = await cluster.found(["a"]);
+    expect(server.status().alarms).toEqual([]);
+    await cluster.wait(server.propose("x"));
+    expect(server.status()).toMatchObject({
+      role: "leader",
+      alarms: [expect.stringContaining(why)],
+    });
   });
 
   const rebuilt = (text: string) => {
@@ -100,9 +129,8 @@ describe("snapshots", () => {
     return { ...state, value: new Map(Object.entries(state.value ?? {})) };
   };
   it.each([
-    ["a Map at .value is a plain object now", aMap, {}],
-    ["a Map or Set at .value is empty now", aMap, { restore: rebuilt }],
-    ["Set at .value is empty now", () => Object.freeze(aMap()), { restore: rebuilt }],
+    ["a Map at .value is empty now", aMap, { restore: rebuilt }],
+    ["Map at .value is empty now", () => Object.freeze(aMap()), { restore: rebuilt }],
     [
       ".value is empty now",
       aMap,
@@ -120,28 +148,53 @@ describe("snapshots", () => {
       },
     ],
     ["a Date at .value[0] is a string now", () => [new Date(5)], {}],
-    ["BigInt", () => 1n, {}],
-  ])("stop the server at %s, and mended code has everything", async (why, value, own) => {
-    const cluster = new Cluster(keeping(value, own), often);
+  ])("with a round trip, stop the server at %s", (why, value, own) =>
+    stopsAndLosesNothing(why, value, own, "round-trip"),
+  );
+
+  it.each([
+    ["`snapshot` writes a Map at .value as {}", aMap],
+    ["BigInt", () => 1n],
+  ])("stop the server at a certain loss: %s", (why, value) =>
+    stopsAndLosesNothing(why, value, {}, true),
+  );
+
+  async function stopsAndLosesNothing(
+    why: string,
+    value: () => unknown,
+    own: object,
+    checkSnapshots: true | "round-trip",
+  ) {
+    const cluster = new Cluster(keeping(value, own), { ...often, checkSnapshots });
     const server = await cluster.found(["a"]);
     await cluster.wait(server.propose("x"));
     expect((await cluster.wait(server.failed)).message).toContain(why);
     await cluster.start("a", { machine: keeping(value, whole) });
     expect((await cluster.leader()).stale()).toEqual({ count: 1, value: value() });
-  });
+  }
 
   it.each<[string, object]>([
-    ["lose data: the state", { snapshot: String, restore: Number }],
-    ["one does not undo the other", { snapshot: (json: unknown) => JSON.stringify({ json }) }],
+    ["writes the state as [object Object]", { snapshot: String, restore: Number }],
+    ["does not undo this `snapshot`", { snapshot: (json: unknown) => JSON.stringify({ json }) }],
   ])("that `restore` does not fit refuse the start: %s", async (why, own) => {
     await expect(new Cluster(keeping(() => 0, own)).found(["a"])).rejects.toThrow(why);
   });
 
   it("are tested at the start, also inside sessions, unless that is turned off", async () => {
-    const inner = keeping(aMap, { initial: { count: 0, value: new Set() } });
+    const inner = keeping(aMap, { initial: { count: 0, value: new Set([1]) } });
     const cluster = new Cluster(withSessions(inner, { maxSessions: 2 }), { create: ["a"] });
-    await expect(cluster.start("a")).rejects.toThrow("a Set at .value is a plain object now");
+    await expect(cluster.start("a")).rejects.toThrow("writes a Set at .value as {}");
+    const misspelt = { checkSnapshots: "roundtrip" as never };
+    await expect(cluster.start("a", misspelt)).rejects.toThrow('true, false or "round-trip"');
     await cluster.start("a", { checkSnapshots: false });
+  });
+
+  it("are named as the likely cause if `apply` fails on a restored `initial`", async () => {
+    const cluster = new Cluster(keeping(() => 0, { initial: { count: 0, cache: new Map() } }));
+    const server = await cluster.found(["a"]);
+    await cluster.wait(server.propose("x")).catch(() => {});
+    const { message } = await cluster.wait(server.failed);
+    expect(message).toMatch(/a Map at .cache is a plain object now.*set is not a function/);
   });
 
   it("raise an alarm if they make two objects of one", async () => {
@@ -152,7 +205,7 @@ describe("snapshots", () => {
     const server = await cluster.found(["a"]);
     await cluster.load(server, 100, 0.05);
     expect(server.status().alarms).toEqual([
-      "state.value[0] and state.value[1] are one object, but a snapshot makes two",
+      expect.stringContaining("state.value[0] and state.value[1] are one object"),
     ]);
     await cluster.until(() => server.status().snapshotIndex === server.status().appliedIndex);
     expect(new Set(server.stale().value as object[]).size).toBe(1);

@@ -1,10 +1,17 @@
-/** Which snapshots the check refuses, and above all which it leaves alone. */
+/** Which snapshots the check refuses or doubts, and above all which it leaves alone. */
+import { EventEmitter } from "node:events";
 import { runInNewContext } from "node:vm";
 import * as devalue from "devalue";
 import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
-import { snapshotCheckOf } from "../../shell/outcomes/state-copies.ts";
-import { type StateMachine, typedMachine, withSessions } from "../../state-machine/index.ts";
+import {
+  bytesMachine,
+  type StateMachine,
+  snapshotParts,
+  typedMachine,
+  withSessions,
+} from "../../state-machine/index.ts";
+import { SnapshotCheck } from "../../state-machine/snapshot-check.ts";
 
 type Codec = { snapshot?(state: never): string; restore?(text: string): unknown };
 
@@ -34,18 +41,34 @@ class Account {
   }
 }
 
+type Machine = StateMachine<unknown, unknown>;
+
+/** What a check says when the snapshot of the initial state is about to be stored. */
+function verdictOn(machine: Machine, mode: true | "round-trip" = true) {
+  const check = new SnapshotCheck(machine, mode);
+  const { initial } = machine;
+  try {
+    const text = [...check.parts(initial, snapshotParts(machine, initial))].join("");
+    return { text, doubts: check.doubts.map((it) => it.text) };
+  } catch (error) {
+    return { refusal: (error as Error).message };
+  }
+}
+
+const now = new Date(0);
+const mapsAsObjects = (state: unknown) =>
+  JSON.stringify(state, (_, it) => (it instanceof Map ? Object.fromEntries(it) : it));
+/** The check cannot know what this returns. */
+const opaque = (text: string) => ({ ...JSON.parse(text) });
+
 describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
-  function checked(state: unknown, codec: object) {
+  function wrapped(state: unknown, codec: object): Machine {
     const inner = machineOf(state, codec);
-    const machine: StateMachine<unknown, unknown> =
-      form === "bare" ? inner : withSessions(inner, { maxSessions: 1 });
-    const check = snapshotCheckOf(machine);
-    return { check, tryOut: () => check.tryOut(machine.initial, true), state: machine.initial };
+    return form === "bare" ? inner : withSessions(inner, { maxSessions: 1 });
   }
 
   let clock = 0;
   const constant = Object.freeze([]);
-  const now = new Date(0);
   it.each<[string, unknown, object]>([
     ["plain data", { a: [1, { b: null }], c: undefined, d: -0 }, {}],
     ["objects of another realm", runInNewContext("({ a: [{}] })"), json],
@@ -55,9 +78,27 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
       { locks, job, now, n: [1n, Infinity], s: new Set([now]) },
       rich,
     ],
-    ["a rebuilt index", { job, locks }, mending((it) => ({ locks: new Map([["a", it.job]]) }))],
-    ["a cache that begins empty again", { locks }, mending(() => ({ locks: new Map() }))],
     ["a cache that is left out", { n: 1, locks }, { snapshot: () => '{"n":1}' }],
+    [
+      "a cache that is left out, and an empty object of the same name",
+      { locks, limits: { locks: {} } },
+      { snapshot: () => '{"limits":{"locks":{}}}' },
+    ],
+    [
+      "listeners that are left out",
+      { n: 1, events: new EventEmitter() },
+      { snapshot: () => '{"n":1}' },
+    ],
+    [
+      "Maps that are written as objects, of which one is empty",
+      { carts: [{ items: new Map() }, { items: new Map([["tea", 1]]) }] },
+      {
+        snapshot: mapsAsObjects,
+        restore: (text: string) =>
+          JSON.parse(text, (key, it) => (key === "items" ? new Map(Object.entries(it)) : it)),
+      },
+    ],
+    ["texts that look like a loss", { a: "[object Object]", b: '"a":{}' }, json],
     ["a revived Date", { a: now, b: now }, mending(() => ({ a: new Date(0), b: new Date(0) }))],
     ["a snapshot with the time", { n: 1 }, { snapshot: () => `{"n":1,"at":${clock++}}` }],
     [
@@ -75,92 +116,176 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
     ],
     ["a frozen constant in two places", { a: constant, b: constant }, {}],
     ["sharing in an immutable state", { a: job, b: job }, { isImmutable: true }],
-  ])("passes with %s", (_, initial, codec) => {
-    const { check, tryOut, state } = checked(initial, codec);
-    tryOut();
-    check.approve(state);
-    expect(check.split).toBeUndefined();
+  ])("passes both checks in silence with %s", (_, initial, codec) => {
+    for (const mode of [true, "round-trip"] as const)
+      expect(verdictOn(wrapped(initial, codec), mode)).toMatchObject({ doubts: [] });
+  });
+
+  it.each<[string, unknown, Codec]>([
+    ["a rebuilt index", { job, locks }, mending((it) => ({ locks: new Map([["a", it.job]]) }))],
+    ["a cache that begins empty again", { locks }, mending(() => ({ locks: new Map() }))],
+  ])("gets its snapshot from both checks with %s, and one doubt", (_, initial, codec) => {
+    const doubts = [expect.stringMatching(/a Map at .locks as {}.*If it is a cache/)];
+    for (const mode of [true, "round-trip"] as const)
+      expect(verdictOn(wrapped(initial, codec), mode)).toMatchObject({ doubts });
+  });
+
+  const tree = { children: new Map([["a", { children: new Map() }]]) };
+  it.each<[string, unknown, Codec]>([
+    ["writes a Map at .locks as {}", { locks }, json],
+    ["writes a Map at .locks as {}", { locks, count: { locks: 1 } }, { snapshot: JSON.stringify }],
+    ["writes a Map at .children as {}", tree, json],
+    ["writes a Set as {}", new Set([1]), { snapshot: JSON.stringify, restore: JSON.parse }],
+    ["writes a Set at [1].ids as {}", [{ ids: new Set() }, { ids: new Set([1]) }], json],
+    ["writes the state as [object Object]", { n: 1 }, { snapshot: String, restore: Number }],
+    ["`restore` only parses JSON", { n: 1 }, { snapshot: devalue.stringify }],
+    ["`restore` only parses JSON", 5, { snapshot: devalue.stringify }],
+    ["`restore` only parses JSON", { n: 1 }, { snapshot: (json) => JSON.stringify({ json }) }],
+    ["`restore` only parses JSON", { n: 1 }, { snapshot: () => "n=1" }],
+  ])("is refused by both checks: %s", (message, initial, codec) => {
+    for (const mode of [true, "round-trip"] as const)
+      expect(verdictOn(wrapped(initial, codec), mode).refusal).toContain(message);
   });
 
   const fromObject = mending((it) => ({ locks: new Map(Object.entries(it.locks)) }));
   const asList = { ...json, snapshot: () => JSON.stringify({ locks: [...locks] }) };
+  const users = new Map([["ann", { id: "ann", tags: new Set(["a"]) }]]);
+  const usersBy = (write: () => unknown, read: (parsed: never) => unknown): Codec => ({
+    snapshot: () => JSON.stringify(write()),
+    restore: (text) => read(JSON.parse(text) as never),
+  });
   it.each<[string, unknown, Codec]>([
-    ["a Map at .locks is a plain object now", { locks }, json],
-    ["a Map at .locks is empty now", { locks }, fromObject],
-    ["a Map at .locks is a list now", { locks }, asList],
+    ["a Map at .locks", { locks }, fromObject],
+    ["a Map at .locks", { locks }, asList],
     [
-      "a Set at .ids is empty now",
+      "a Set at .ids",
       { ids: new Set([1]) },
       mending((it) => ({ ids: new Set(Array.from(it.ids)) })),
     ],
-    ["a Map is empty now", locks, { snapshot: () => "[]", restore: () => new Map() }],
-    ["keyed by strings", new Map([[1, 1]]), { ...json, restore: () => new Map([["1", 1]]) }],
-    ["a Buffer at .key is a Uint8Array", { key: Buffer.of(1) }, rich],
-    ["it gives a number for an object", { n: 1 }, { snapshot: String, restore: Number }],
-    ["`restore` cannot read", { n: 1 }, { restore: devalue.parse }],
+    [
+      'a Set at .get("ann").tags',
+      users,
+      usersBy(
+        () => [...users],
+        (it) => new Map(it),
+      ),
+    ],
+    [
+      'a Set at .get("ann").tags',
+      users,
+      usersBy(
+        () => [...users.values()],
+        ([ann]: unknown[]) => new Map([["ann", ann]]),
+      ),
+    ],
+    [
+      "a Map at .locks",
+      { locks },
+      usersBy(
+        () => ({ version: 2, data: { locks } }),
+        ({ data }) => data,
+      ),
+    ],
     ["a Set is a plain object now", new Set(), json],
     ["a Date at .jobs[0].due is a string now", { jobs: [{ due: now }] }, json],
     ["Infinity at .best is null now", { best: Infinity }, json],
     ["Account at .ann is a plain object now", { ann: new Account() }, json],
     ["a Uint8Array at .key", { key: new Uint8Array(1) }, json],
-    ["`restore` only parses JSON", { n: 1 }, { snapshot: devalue.stringify }],
-    ["`restore` cannot read", { n: 1 }, { snapshot: String }],
-  ])("fails where %s", (message, initial, codec) => {
-    const { check, tryOut, state } = checked(initial, codec);
-    expect(tryOut).toThrow(message);
-    expect(() => check.approve(state)).toThrow(message);
+  ])("is doubted by default, and refused after a round trip: %s", (place, initial, codec) => {
+    const machine = wrapped(initial, codec);
+    expect(verdictOn(machine).doubts).toEqual([expect.stringContaining(place)]);
+    expect(verdictOn(machine, "round-trip").refusal).toContain(place);
+  });
+
+  it.each<[string, unknown, Codec]>([
+    ["a Map is empty now", locks, { snapshot: () => "[]", restore: () => new Map() }],
+    [
+      "keyed by strings",
+      new Map([[1, 1]]),
+      { snapshot: mapsAsObjects, restore: () => new Map([["1", 1]]) },
+    ],
+    ["a Buffer at .key is a Uint8Array", { key: Buffer.of(1) }, rich],
+    ["a Date at .due is a string now", { due: now }, { ...json, restore: opaque }],
+    ["it gives a number for an object", { n: 1 }, { ...json, restore: Number }],
+    ["`restore` cannot read", { n: 1 }, { restore: devalue.parse }],
+    ["`restore` only parses JSON", [1], { snapshot: devalue.stringify }],
+  ])("is refused only after a round trip: %s", (message, initial, codec) => {
+    const machine = wrapped(initial, codec);
+    expect(verdictOn(machine).doubts).toEqual([]);
+    expect(verdictOn(machine, "round-trip").refusal).toContain(message);
   });
 
   it.each([{}, json])("passes with an object in two places, and names both", (codec) => {
-    const { check, tryOut } = checked({ byId: { a: job }, pending: [job] }, codec);
-    tryOut();
-    expect(check.split).toBe("state.byId.a and state.pending[0] are one object");
+    const { doubts } = verdictOn(wrapped({ byId: { a: job }, pending: [job] }, codec));
+    const paths = "state.byId.a and state.pending[0] are one object";
+    expect(doubts).toEqual([expect.stringContaining(paths)]);
+  });
+
+  it.each([
+    [true, 0],
+    ["round-trip", 1],
+  ] as const)("with checkSnapshots %s, gets %i calls of restore for a snapshot", (mode, calls) => {
+    const restore = vi.fn(devalue.parse);
+    const machine = wrapped({ locks, now }, { ...rich, restore });
+    new SnapshotCheck(machine, mode).tryOut(machine.initial, (it) => snapshotParts(machine, it));
+    expect(verdictOn(machine, mode).text).toBe(machine.snapshot(machine.initial));
+    expect(restore).toHaveBeenCalledTimes(calls);
   });
 });
 
-it("finds a first Date in the middle of a large state, and passes once that is gone", () => {
-  const check = snapshotCheckOf(machineOf([], json));
-  const jobs: object[] = table(40_000);
-  check.tryOut(jobs, false);
-  expect(check.isSmall).toBe(false);
-  expect(() => check.approve(jobs.with(20_000, { due: new Date(0) }))).toThrow("at [20000].due");
-  check.approve(jobs);
-});
-
-it("calls restore only for a new kind of value", () => {
-  const restore = vi.fn(devalue.parse);
-  const check = snapshotCheckOf(machineOf([], { ...rich, restore }));
-  check.tryOut(table(3), false);
-  expect(restore).toHaveBeenCalledTimes(0);
-  for (const size of [1, 2, 99])
-    check.approve(table(size).map(({ id }) => ({ due: new Date(id) })));
-  expect(restore).toHaveBeenCalledTimes(1);
-});
-
-it("leaves a machine's own index pointing at the state in use", () => {
-  const initial = [{ due: new Date(0) }];
-  const machine = {
-    initial,
-    first: initial[0],
-    apply: (state: typeof initial) => ({ state, response: null }),
-    snapshot: devalue.stringify,
+it("knows a restore that only parses in each form of machine and of function", () => {
+  const own = {
+    initial: { locks },
+    apply: (state: unknown) => ({ state, response: null }),
+    snapshot: JSON.stringify,
     restore(text: string) {
-      const state = devalue.parse(text);
-      this.first = state[0];
-      return state;
+      return JSON.parse(text);
     },
   };
-  snapshotCheckOf(machine).approve(initial);
-  expect(machine.first).toBe(initial[0]);
+  for (const machine of [
+    own,
+    machineOf({ locks }, own),
+    bytesMachine({ ...own, command: "bytes" }),
+  ])
+    expect(verdictOn(machine as Machine).refusal).toContain("a Map at .locks as {}");
 });
 
-it("sees the loss of a restore that loads into the state in use, and undoes it", () => {
-  const store = { locks, log: [1] };
-  const restore = (text: string) => {
-    store.log.push(...JSON.parse(text).log);
-    return Object.assign(store, JSON.parse(text));
+it("refuses a dropped Map in a state of any size, and names a Date at the end of it", () => {
+  const jobs = table(400_000);
+  expect(verdictOn(machineOf({ jobs, locks }, json)).refusal).toContain("a Map at .locks");
+  expect(verdictOn(machineOf([...jobs, { due: now }], json)).doubts).toEqual([
+    expect.stringContaining("a Date at [400000].due"),
+  ]);
+});
+
+it("reports a doubt once, however many snapshots show it", () => {
+  const onDoubt = vi.fn();
+  const check = new SnapshotCheck(machineOf([], json), true, onDoubt);
+  for (const state of [[now], [now, NaN]]) check.tryOut(state, (it) => [JSON.stringify(it)]);
+  expect(onDoubt).toHaveBeenCalledOnce();
+});
+
+it("calls no getter of the state, and no method of its own Map", () => {
+  const touch = vi.fn();
+  class Recent extends Map<string, object> {
+    override get = touch;
+    override forEach = touch;
+    override keys = touch;
+  }
+  const state = {
+    recent: new Recent([["a", {}]]),
+    reactive: new Proxy(new Set([1]), { get: (set, name) => Object(set)[name].bind?.(set) ?? 1 }),
+    get nextId() {
+      return touch();
+    },
   };
-  const check = snapshotCheckOf(machineOf(store, { ...json, restore }));
-  expect(() => check.approve(store)).toThrow("a Map at .locks is a plain object now");
-  expect(store).toEqual({ locks, log: [1] });
+  expect(verdictOn(machineOf(state, { snapshot: () => "{}", restore: opaque })).doubts).toEqual([]);
+  expect(touch).not.toHaveBeenCalled();
+});
+
+it("a round trip sees the loss of a restore that loads into the state in use", () => {
+  const store = { due: now };
+  const restore = (text: string) => Object.assign(store, JSON.parse(text));
+  const { refusal } = verdictOn(machineOf(store, { ...json, restore }), "round-trip");
+  expect(refusal).toContain("a Date at .due is a string now");
 });

@@ -108,6 +108,7 @@ export function stub({
     whyNot,
     subscribe: () => ({ next: async () => null, close: () => {} }),
     whileRead: () => never,
+    checksRoundTrip: false,
     drain: Effect.void,
     settle: Effect.void,
     onDemoted: () => {},

@@ -171,23 +171,26 @@ describe("a snapshot", () => {
     return [status().appliedIndex, n1.driver?.machineState.taken];
   }
 
-  it("that is received is installed once it is stored, and not before", () => {
+  const installs = ({ n1 }: ReturnType<typeof lone>) => n1.driver?.counters["snapshots_installed"];
+
+  it("that is received replaces the state at once, and is acknowledged when it is stored", () => {
     const all = lone();
+    const isAcknowledged = () =>
+      all.cluster.network.some(({ message }) => message.kind === "append-entries-accepted");
     install(all, 5);
-    expect(machine(all)).toEqual([0, 0]);
+    expect([machine(all), installs(all), isAcknowledged()]).toEqual([[5, 5], undefined, false]);
     all.store();
-    expect(machine(all)).toEqual([5, 5]);
+    expect([machine(all), installs(all), isAcknowledged()]).toEqual([[5, 5], 1, true]);
   });
 
-  it("that comes while an earlier one is being stored is installed after it", () => {
+  it("that comes while an earlier one is being stored is not undone by that one", () => {
     const all = lone();
     install(all, 5);
     install(all, 9);
     all.cluster.completeWrite(all.n1);
-    expect(machine(all)).toEqual([5, 5]);
+    expect([machine(all), installs(all)]).toEqual([[9, 9], 1]);
     all.store();
-    expect(machine(all)).toEqual([9, 9]);
-    expect(all.n1.driver?.counters["snapshots_installed"]).toBe(2);
+    expect([machine(all), installs(all)]).toEqual([[9, 9], 2]);
   });
 
   it("that comes too late, while a later one is being stored, is not taken for that one", () => {
@@ -263,12 +266,13 @@ describe("a snapshot", () => {
     expect(all.status().snapshotIndex).toBe(5);
   });
 
-  it("asked for while a received one, which is ahead, is being stored is refused", () => {
+  it("asked for while a received one is being stored waits for that", () => {
     const all = lone();
     install(all, 5);
     const early = all.ask<Snapshot>((answer) => ({ kind: "take-snapshot", answer }));
-    expect(early()).toBe("Refused: the server is not ready yet: try again later");
+    expect(early()).toBeNull();
     all.store();
+    expect(early()).toEqual(received(5).snapshot);
     const then = all.ask<Snapshot>((answer) => ({ kind: "take-snapshot", answer }));
     expect(then()).toEqual(received(5).snapshot);
   });

@@ -165,11 +165,10 @@ describe("another machine", () => {
     expect(await backupDirectory(file, options)).toMatchObject({ failedCommands: 2 });
   });
 
-  it("writes no backup that it cannot read, and restores none", async () => {
+  it("after a round trip writes no backup that it cannot read, and restores none", async () => {
     const { server, file, options, placeOf } = await shop(sum, "5");
-    await expect(backupServer(file, server, { ...options, machine: other })).rejects.toThrow(
-      "not mine",
-    );
+    const tested = { ...options, machine: other, checkSnapshots: "round-trip" } as const;
+    await expect(backupServer(file, server, tested)).rejects.toThrow("not mine");
     await backupServer(file, server, options);
     const place = { ...placeOf("new"), machine: other };
     await expect(restoreDirectory(file, place)).rejects.toThrow("not mine");

@@ -41,11 +41,13 @@ function site(members: Record<string, string> = { n1: "127.0.0.1:0" }) {
 
 it("a Map under JSON.stringify keeps its log, gets no backup, and is whole once mended", async () => {
   const { folder, said, start } = site();
-  const [file, loss] = [join(folder, "backup"), "a Map at .locks is a plain object now"];
+  const [file, loss] = [join(folder, "backup"), "`snapshot` writes a Map at .locks as {}"];
   const machine = locks(json);
   const server = await start(machine, "n1", { snapshots: { every: 2, trailing: 1 } });
-  expect(said).toContainEqual(expect.stringContaining(loss));
-  for (let n = 0; n < 20; n++) await server.session().propose(`lock ${n}`);
+  expect(said).toContainEqual(expect.stringContaining("a Map at .locks is a plain object now"));
+  await server.session().propose("lock 0");
+  await until(() => said.some((it) => it.includes(loss)));
+  for (let n = 1; n < 20; n++) await server.session().propose(`lock ${n}`);
   await expect(server.takeSnapshot()).rejects.toThrow(loss);
   for (const it of [server, { ...server, read: () => server.read() }])
     await expect(backupServer(file, it, { cluster: "c", machine })).rejects.toThrow(loss);
@@ -67,17 +69,58 @@ it("a Map under JSON.stringify keeps its log, gets no backup, and is whole once 
   }
 });
 
-it.each([{}, json])("the alarm comes with the first Date, and goes with it", async (codec) => {
-  const due = (it: { due: unknown }, name: string) => {
-    it.due = name === "date" ? new Date(0) : name;
-  };
+const due = (it: { due: unknown }, name: string) => {
+  it.due = name === "date" ? new Date(0) : name === "set" ? new Set([1]) : name;
+};
+
+it.each([
+  ["date", {}],
+  ["set", json],
+])("the alarm comes with the first %s that is lost, and goes with it", async (lost, codec) => {
   const server = await site().start(changing({ due: null }, due, codec));
   for (let n = 0; n < 70; n++) await server.session().propose(`${n}`);
   expect(server.status().alarms).toBeUndefined();
-  await server.propose("date");
+  await server.propose(lost);
   await until(() => server.status().alarms?.[0]?.includes("at .due"));
   await server.propose("text");
   await until(() => server.status().alarms === undefined);
+});
+
+it("a Date that comes back as text gets one error, and still its snapshot and backup", async () => {
+  const { folder, said, start } = site();
+  const machine = changing({ due: null }, due, json);
+  const server = await start(machine);
+  await server.session().propose("date");
+  await until(() => said.length > 0);
+  await server.propose("date");
+  await backupServer(join(folder, "backup"), server, { cluster: "c", machine });
+  await server.takeSnapshot();
+  expect(said).toEqual([expect.stringContaining("a Date at .due is a string now")]);
+  expect(server.status().alarms).toBeUndefined();
+  const strict = { cluster: "c", machine, checkSnapshots: "round-trip" } as const;
+  await expect(backupServer(join(folder, "strict"), server, strict)).rejects.toThrow("at .due");
+  await server.stop();
+  const stopped = { dataDir: join(folder, "n1"), machine: changing({ due: null }, due, json) };
+  const again = await start(stopped.machine);
+  await again.session().propose("date");
+  await again.crash();
+  const file = join(folder, "of-the-directory");
+  await expect(backupDirectory(file, stopped)).rejects.toThrow(/at .due.*checkSnapshots: false/);
+  await backupDirectory(file, { ...stopped, checkSnapshots: false });
+});
+
+it("a round trip refuses what the default check cannot see, and its alarm stays", async () => {
+  const codec = { ...json, restore: (text: string) => ({ ...JSON.parse(text) }) };
+  const more = { checkSnapshots: "round-trip" };
+  const server = await site().start(changing({ due: null }, due, codec), "n1", more);
+  await server.session().propose("date");
+  await expect(server.takeSnapshot()).rejects.toThrow("a Date at .due is a string now");
+  await server.propose("date");
+  await server.read();
+  expect(server.status().alarms).toEqual([expect.stringContaining("[no-snapshot]")]);
+  await server.propose("text");
+  await server.takeSnapshot();
+  expect(server.status().alarms).toBeUndefined();
 });
 
 it("a large state raises the alarm at its snapshot, until one succeeds", async () => {
@@ -165,15 +208,10 @@ describe("a server that reruns failed commands, which its code has mended", () =
     expect([...(await server.read()).names]).toEqual(["good"]);
   }
 
-  // One trial is that of the server's own check. The initial state is restored for the rebuild.
-  it.each([
-    [true, 2],
-    [false, 0],
-  ])("with checkSnapshots %s, tries restore at most %i times", async (checkSnapshots, most) => {
+  it.each([true, false])("with checkSnapshots %s, tries no restore", async (checkSnapshots) => {
     const restore = vi.fn(rich.restore);
     await afterTheFix(8, { ...rich, restore }, checkSnapshots);
-    const trials = restore.mock.calls.filter(([text]) => text.includes("good"));
-    expect(trials.length).toBeLessThanOrEqual(most);
+    expect(restore.mock.calls.filter(([text]) => text.includes("good"))).toEqual([]);
   });
 
   it("undoes them without a snapshot that would lose data", () => afterTheFix(2, json));

@@ -267,7 +267,7 @@ export function driverHost(env: HostEnvironment): HostUnderTest {
         handle({
           kind: "snapshot-received",
           message,
-          restored: () => restoredOf(message.snapshot),
+          restoring: { restore: () => restoredOf(message.snapshot), done: () => {} },
         }),
       );
     },
