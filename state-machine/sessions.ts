@@ -65,8 +65,12 @@ type Step<S, R> = Applied<Sessions<S>, SessionResponse<R>>;
  */
 export function withSessions<S, R extends JsonLike<R>>(
   machine: StateMachine<S, R>,
-  { maxSessions }: SessionOptions,
+  options: SessionOptions,
 ): StateMachine<Sessions<S>, SessionResponse<R>> {
+  if (options === undefined || options === null) {
+    throw new TypeError("withSessions needs options: withSessions(machine, { maxSessions: 1000 })");
+  }
+  const { maxSessions } = options;
   if (!Number.isSafeInteger(maxSessions) || maxSessions < 1) {
     throw new RangeError(`maxSessions: ${maxSessions} is not a whole number from 1`);
   }

@@ -289,6 +289,12 @@ function answering(response: Json): StateMachine<Counter, Json> {
 }
 
 describe("the machine inside", () => {
+  it.each([undefined, null])("the options %s are refused with an example", (options) => {
+    expect(() => withSessions(counter, options as never)).toThrow(
+      new TypeError("withSessions needs options: withSessions(machine, { maxSessions: 1000 })"),
+    );
+  });
+
   it.each([0, -1, 1.5, Number.NaN])("maxSessions %d is refused", (maxSessions) => {
     expect(() => withSessions(counter, { maxSessions })).toThrow(`maxSessions: ${maxSessions}`);
   });
