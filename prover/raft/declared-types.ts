@@ -19,6 +19,8 @@ const OUTPUTS = ["State", "PersistEffect", "HostState"];
 const TOKEN = /\/\/.*|\/\*[\s\S]*?\*\/|"[^"\n]*"|'[^'\n]*'|\w+|\S/g;
 const DECLARATION = /^[ \t]*(?:export\s+)?(type|interface|function)\s+(\w+)\s*(?=[=<{(]|extends)/gm;
 const RENAMED = /(?<=^(?:import|export)[\w\s]*\{[^}]*)\bas\s+(\w+)/gm;
+/** A parameter that is taken apart, as in `{ a, b }: Options`. The pattern stands for its name. */
+const PATTERN = /(?<=[(,]\s*)\{[\w\s,]*\}(?=\s*:)/g;
 const ENDS: Readonly<Record<string, string>> = { type: ";", interface: "}", function: ")" };
 /** Comments, and what a formatter may add or drop. */
 const IGNORED = /^(\/[/*]|[;,|]$|readonly$)/;
@@ -46,7 +48,9 @@ function wordsUpTo(end: string | undefined, text: string): readonly string[] {
 }
 
 function declarationsIn(sources: Sources, folder: string): readonly Declaration[] {
-  const files = [...sources].filter(([path]) => folderOf(path) === folder);
+  const files = [...sources]
+    .filter(([path]) => folderOf(path) === folder)
+    .map(([path, text]) => [path, text.replaceAll(PATTERN, "parameter")] as const);
   return files.flatMap(([path, text]) => [
     ...[...text.matchAll(RENAMED)].map(([, name = ""]) => ({ path, name, words: [] })),
     ...[...text.matchAll(DECLARATION)].map(({ 0: head, 1: keyword = "", 2: name = "", index }) => {

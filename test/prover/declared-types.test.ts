@@ -66,4 +66,6 @@ it("accepts other comments, layout, outputs and names of parameters", () => {
   run(STEP, "kernel/events", '| "no-lease"', '| "no-lease" | "new"');
   run(HOST, "host/inputs", '| "skipped"', '| "skipped" | "new"');
   run(HOST, "host/step", `${CLOCK} {`, "time: Clock): HostResult<T, R> { const clock = time;");
+  const rest = "Clock): HostResult<T, R> { const clock = { now, wall, jitterMs };";
+  run(HOST, "host/step", `${CLOCK} {`, `{ now, wall, jitterMs }: ${rest}`);
 });
