@@ -9,22 +9,32 @@ export const EVERY_STATE = { reduce: false, symmetry: false, threads: 1 } as con
 
 interface Process {
   readonly state: "working" | "prepared" | "committed" | "aborted";
-  readonly votes?: Readonly<Record<string, true>>;
+  readonly votes?: Votes;
 }
+type Votes = Readonly<Record<string, true>> | Set<string>;
 type Message = "prepared" | "committed" | "aborted";
 
-export function twoPhaseCommit(count: number): Protocol<Process, Message> {
+const sizeOf = (votes: Votes): number =>
+  votes instanceof Set ? votes.size : Object.keys(votes).length;
+const plus = (votes: Votes, name: string): Votes =>
+  votes instanceof Set ? votes.add(name) : { ...votes, [name]: true };
+
+/** The manager keeps its votes in a record or in a Set. */
+export function twoPhaseCommit(
+  count: number,
+  votesIn: "record" | "Set" = "record",
+): Protocol<Process, Message> {
   const names = Array.from({ length: count }, (_, i) => `p${i + 1}`);
   const start = { state: "working" } as const;
   return {
     processes: {
-      manager: { ...start, votes: {} },
+      manager: { ...start, votes: votesIn === "Set" ? new Set() : {} },
       ...Object.fromEntries(names.map((name) => [name, start])),
     },
     inputs(name, { state, votes = {} }) {
       if (state !== "working") return [];
       if (name !== "manager") return ["prepared", "aborted"];
-      return Object.keys(votes).length === count ? ["committed", "aborted"] : ["aborted"];
+      return sizeOf(votes) === count ? ["committed", "aborted"] : ["aborted"];
     },
     step(name, process, event) {
       if (event.kind === "input") {
@@ -34,7 +44,7 @@ export function twoPhaseCommit(count: number): Protocol<Process, Message> {
       }
       if (event.message !== "prepared") return { next: { state: event.message } };
       if (process.state !== "working") return { next: process };
-      return { next: { ...process, votes: { ...process.votes, [event.from]: true } } };
+      return { next: { ...process, votes: plus(process.votes ?? {}, event.from) } };
     },
     always: {
       "all decide alike": {
@@ -43,5 +53,6 @@ export function twoPhaseCommit(count: number): Protocol<Process, Message> {
           !["committed aborted", "aborted committed"].includes(`${one.state} ${other.state}`),
       },
     },
+    symmetry: [names],
   };
 }

@@ -1,12 +1,14 @@
 /**
  * `npm run bench:protocols -- FOLDER`: CPU time and peak memory of checks of protocols, beside
- * those of another checkout, which must be built, and of `--no-reduce`. Each figure is one run,
- * so use a quiet machine.
+ * those of another checkout, which must be built, of `--no-reduce`, and of Spin if it is installed.
+ * Each figure is one run, so use a quiet machine.
  */
 import { execFileSync } from "node:child_process";
 import { cpus } from "node:os";
 import { join, resolve } from "node:path";
 import { tableLines } from "../../cli/common/table.ts";
+import { spinFigures } from "../spin.ts";
+import { PARTICIPANTS } from "../two-phase-commit.ts";
 import type { Workload } from "./workload.ts";
 
 interface Cost {
@@ -22,6 +24,13 @@ const IN_BOTH: readonly Workload[] = [
   "Multi-Paxos",
   "Multi-Paxos, no duplicates",
   "PBFT",
+  "lease",
+  "OR-set",
+  "outbox",
+];
+const IN_SPIN: readonly Workload[] = [
+  "two-phase commit, votes in a Set",
+  "two-phase commit, with symmetry",
 ];
 const MODELS: readonly Workload[] = ["ABD", "Viewstamped", "lease", "OR-set", "outbox"];
 
@@ -80,3 +89,14 @@ print(`Beside ${folder}:`, [
   ...IN_BOTH.map((name) => rowOf(name, workload(resolve(folder), name), workload(HERE, name))),
   rowOf("npm run check", mainCheck(folder), mainCheck(HERE)),
 ]);
+const spin = spinFigures(PARTICIPANTS)?.processorSeconds;
+const againstSpin = IN_SPIN.map((name) => {
+  const { verdict, seconds } = workload(HERE, name);
+  const ratio = spin === undefined ? "" : (seconds / spin).toFixed(2);
+  return [name, verdict, spin?.toFixed(1) ?? "not installed", seconds.toFixed(1), ratio];
+});
+const lines = tableLines([["", "", "its CPU s", "our CPU s", "time"], ...againstSpin], {
+  words: 2,
+  isIndented: true,
+});
+console.log([`Beside Spin, with ${PARTICIPANTS} participants:`, ...lines].join("\n"));

@@ -7,6 +7,7 @@ import * as paxos from "../../examples/protocols/paxos.ts";
 import * as pbft from "../../examples/protocols/pbft.ts";
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import type * as Checker from "../../model-checker/index.ts";
+import { NETWORK, PARTICIPANTS, twoPhaseCommit } from "../two-phase-commit.ts";
 import { abd } from "./abd.ts";
 import { lease } from "./lease.ts";
 import { OR_SET_BOUNDS, orSet } from "./or-set.ts";
@@ -26,6 +27,11 @@ const WORKLOADS = {
   "Multi-Paxos": multiPaxos,
   "Multi-Paxos, no duplicates": { protocol: multiPaxos.protocol, bounds: {} },
   PBFT: pbft,
+  "two-phase commit, votes in a Set": {
+    protocol: { ...twoPhaseCommit(PARTICIPANTS, "Set"), symmetry: [] },
+    bounds: NETWORK,
+  },
+  "two-phase commit, with symmetry": { protocol: twoPhaseCommit(PARTICIPANTS), bounds: NETWORK },
 } as const;
 
 export type Workload = keyof typeof WORKLOADS;

@@ -89,7 +89,25 @@ function reachLines(result: CheckResult, { screen }: ReportStyle): readonly stri
   const lines = Object.entries(lists).flatMap(([label, items]) =>
     items.length === 0 ? [] : wrapped(`${label}: ${titlesOf(items)}`, 0, screen.width, 2),
   );
-  return ["", ...lines, ...(witnesses.length === 0 ? [NO_WITNESSES] : [])];
+  const advice = electionAdvice(result);
+  return ["", ...lines, ...advice, ...(witnesses.length === 0 ? [NO_WITNESSES] : [])];
+}
+
+/**
+ * A candidate and a new leader each send one message to every peer. If the network has less room,
+ * or if no loss frees it of the last votes, then no search gets as far as a leader.
+ */
+function electionAdvice({ bounds, unreached, cutOff }: CheckResult): readonly string[] {
+  if (!unreached.includes("leader elected") || (cutOff?.["messages"] ?? 0) === 0) return [];
+  const { servers } = bounds;
+  const messages = Math.max(servers - 1, bounds.messages);
+  if (bounds.loss && messages === bounds.messages) return [];
+  // The command refuses the symmetry of more than five servers.
+  const symmetry = servers > 5 ? " --no-symmetry" : "";
+  return [
+    "No leader is elected: a leader needs room for a message to each peer. Try:",
+    `  quorate check --servers ${servers} --messages ${messages} --loss${symmetry}`,
+  ];
 }
 
 const NO_WITNESSES = "No scope's witnesses were required: that needs its name, and no --from.";

@@ -11,6 +11,7 @@ import {
   type RandomResult,
 } from "../../model-checker/protocol-check/random-check.ts";
 import type { ReplayResult } from "../../model-checker/protocol-check/replay-protocol.ts";
+import { SYMMETRY_OFF } from "../../model-checker/protocol-check/symmetry-use.ts";
 import { violatedText } from "../../model-checker/protocol-check/violation.ts";
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
@@ -50,6 +51,7 @@ export async function runProtocolCheck(settings: ProtocolSettings): Promise<Conc
   const outcome = await inWorker<AnyResult>(settings, "bounded");
   const { result, hasSymmetry } = outcome;
   const { verdict, stoppedBy, distinct, violation, notes } = result;
+  const isSymmetryOff = notes.some((note) => note.startsWith(SYMMETRY_OFF));
   const soFar = `every property holds in the ${statesText(distinct)} visited so far`;
   const judgement = judge({
     violation: violation && violatedText(violation),
@@ -59,7 +61,7 @@ export async function runProtocolCheck(settings: ProtocolSettings): Promise<Conc
   });
   return conclusionOf(judgement, outcome, [
     ...(notes.length === 0 ? [] : [...notes.map((note) => `${note}.`), ""]),
-    figuresOf(result, hasSymmetry && settings.options.symmetry !== false),
+    figuresOf(result, hasSymmetry && settings.options.symmetry !== false && !isSymmetryOff),
   ]);
 }
 

@@ -37,8 +37,6 @@ const SLICE = 2000;
 const STEPS = 100_000;
 /** In a larger symmetry group, each state takes so long that slices get smaller. */
 const FEW_PERMUTATIONS = 120;
-/** In a larger group, the precomputation is too expensive. */
-const MAX_PERMUTATIONS_FOR_CLOSURE = 5040;
 
 /** How to search. */
 export interface SearchOptions extends PlanOptions {
@@ -167,8 +165,7 @@ export class ProtocolSearch implements Searching {
     const reevaluates = options.reevaluates === true && this.checkpoint !== null;
     this.evaluated = reevaluates ? new EvaluatedStates(transitions, initial.length) : null;
     this.search = new Search(this.task, this.store, this.evaluated);
-    const wantsToClose = (this.isReducing || this.threads > 1) && !this.hasManyPermutations;
-    const mustClose = wantsToClose || this.checkpoint !== null;
+    const mustClose = this.isReducing || this.threads > 1 || this.checkpoint !== null;
     const limits =
       reduce === "at once" || this.checkpoint !== null ? WIDE_CLOSURE_LIMITS : CLOSURE_LIMITS;
     this.closureBuilder = mustClose ? new ClosureBuilder(this.task, limits) : null;
@@ -217,10 +214,6 @@ export class ProtocolSearch implements Searching {
   /** Whether the precomputation has begun and is not finished. */
   get isClosing(): boolean {
     return this.isSpeculative && this.closureBuilder !== null;
-  }
-  /** Whether the symmetry is too large for the other reductions. */
-  get hasManyPermutations(): boolean {
-    return this.task.group.length > MAX_PERMUTATIONS_FOR_CLOSURE;
   }
   /** All computed local states, including unreachable ones. */
   get processes(): readonly NamedProcess[] {

@@ -5,9 +5,12 @@ import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import type { Planned } from "../engine/plan.ts";
 import { runToEnd } from "../engine/protocol-search.ts";
 import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
-import { KeyOrderError, ProtocolError } from "../protocol/plain-data.ts";
+import { KeyOrderError, MemberOrderError, ProtocolError } from "../protocol/plain-data.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import { referenceModel } from "../protocol/reference-model.ts";
+import { mapSteps } from "../protocol/values/map-values.ts";
+import { OrderCensus } from "../protocol/values/members.ts";
+import type { PackedProtocol } from "../protocol/values/packed-protocol.ts";
 import { Run } from "../search/run-search.ts";
 import type { CheckStatus } from "../search/verdict.ts";
 import { CheckedProtocol } from "./checked-protocol.ts";
@@ -16,8 +19,11 @@ import { gapsAndNotesOf, growingIn, unusedBudgetIn } from "./gaps-and-notes.ts";
 import { checkLiveness } from "./liveness.ts";
 import { type ProtocolOptions, validateOptions } from "./options.ts";
 import { Overrun } from "./overrun.ts";
+import { followTrace } from "./replay-protocol.ts";
 import { searchRepresented } from "./representations.ts";
 import type { AnyResult, AnyViolation, ProtocolResult } from "./result.ts";
+import { symmetryUseOf } from "./symmetry-use.ts";
+import { traceOf } from "./trace-file.ts";
 import { validateProtocol } from "./validate-protocol.ts";
 
 /** After so many seconds, progress reports carry a hint why the search may be long. */
@@ -49,12 +55,37 @@ export async function checkProtocol<P, M, I, F, H, V>(
       options.onProgress?.({ ...status, hint });
     },
   });
+  const hasCheckpoint = options.checkpoint !== undefined;
+  // With `mergeEqual`, two messages that differ only in an order would arrive only once.
+  const keepsOrders = hasCheckpoint || bounds.mergeEqual === true;
+  const symmetricNames = options.symmetry === false ? [] : (given.symmetry ?? []).flat();
   const result = await searchRepresented(
     given,
-    (plain) => checkPlain(plain.protocol, bounds, options, run, hints),
-    options.checkpoint !== undefined,
+    async ({ protocol, packed }) => {
+      const found = await checkPlain(protocol, bounds, options, run, hints);
+      if (found.violation !== null && packed?.codec.memberOrder === "merged")
+        confirmWithOrders(given, bounds, found.violation, packed);
+      return found;
+    },
+    { hasCheckpoint, memberOrder: keepsOrders ? "kept" : new OrderCensus(symmetricNames) },
   );
   return result as ProtocolResult<P, M, I, H>;
+}
+
+/**
+ * A counterexample must also be a run where orders count, or its trace would not replay. For
+ * example, a cycle may come back to its Set in another order.
+ * @throws MemberOrderError if it is none.
+ */
+function confirmWithOrders(
+  given: AnyProtocol,
+  bounds: ProtocolBounds,
+  violation: AnyViolation,
+  { unpack }: PackedProtocol,
+): void {
+  const trace = traceOf(bounds, { ...violation, steps: mapSteps(violation.steps, unpack) });
+  if (followTrace(given, trace).violation?.steps.length !== violation.steps.length)
+    throw new MemberOrderError("a counterexample without the orders was no run of the protocol");
 }
 
 /** Why the running search may be long. */
@@ -71,7 +102,8 @@ async function checkPlain(
   hints: Hints = { current: () => null },
 ): Promise<AnyResult> {
   const overrun = new Overrun(run, options);
-  const checked = new CheckedProtocol(given, bounds, { ...options, onCall: overrun.onCall });
+  const { protocol, notesFor } = symmetryUseOf(given, bounds, options);
+  const checked = new CheckedProtocol(protocol, bounds, { ...options, onCall: overrun.onCall });
   // This refuses bounds that the engine would misread.
   referenceModel(checked.protocol, bounds, false);
   const { exact = false } = options;
@@ -96,6 +128,7 @@ async function checkPlain(
     const full = await checkPlain(given, bounds, { ...others, reduce: false }, run, hints);
     if (full.violation !== null) return full;
   }
+  const remarks = found === null ? gapsAndNotesOf(checked, bounds, search, stoppedBy) : null;
   const result: AnyResult = {
     verdict: found !== null ? "violated" : stoppedBy === null ? "exhausted" : "limit",
     stoppedBy: found === null ? stoppedBy : null,
@@ -104,9 +137,8 @@ async function checkPlain(
     generated: search.generated,
     depth: violation === null ? search.depth : violation.steps.length,
     unreached: search.unreached(),
-    ...(found === null
-      ? gapsAndNotesOf(checked, bounds, search, stoppedBy)
-      : { gaps: [], notes: [] }),
+    gaps: remarks?.gaps ?? [],
+    notes: remarks === null ? [] : [...notesFor(checked.permutationCount), ...remarks.notes],
     seconds: run.seconds,
     expectedCollisions: exact ? 0 : expectedCollisions(search.distinct),
     violation,
@@ -138,7 +170,7 @@ async function holdsWithDuplication(
     );
     return verdict === "exhausted";
   } catch (error) {
-    if (error instanceof KeyOrderError) throw error;
+    if (error instanceof KeyOrderError || error instanceof MemberOrderError) throw error;
     // The protocol may rely on at-most-once delivery.
     if (error instanceof ProtocolError) return false;
     throw error;

@@ -11,7 +11,6 @@ import type {
   Sending,
 } from "../protocol/protocol.ts";
 import { budgetOf, kindOf, referenceModel, symmetriesOf } from "../protocol/reference-model.ts";
-import { symmetrySets } from "../protocol/symmetry.ts";
 import { encode } from "../search/canonical.ts";
 import { CheckedProperties } from "./checked-properties.ts";
 import { ContractChecks, type Rename, type UserFunction } from "./contract-checks.ts";
@@ -54,8 +53,8 @@ export class CheckedProtocol {
   readonly stepCounts = new Map<string, { steps: number; refusals: number }>();
   /** The kinds of facts for which `history.after` ruled a step out. */
   readonly ruledOut = new Set<string>();
-  /** Whether the search uses a part of the symmetry only. */
-  readonly isSymmetrySplit: boolean;
+  /** How many permutations other than the identity the search uses. */
+  readonly permutationCount: number;
   /** The local state that `step` returned last. */
   latest: Local | null = null;
 
@@ -70,8 +69,7 @@ export class CheckedProtocol {
     this.bounds = bounds;
     // The first is the identity.
     const [, ...permutations] = symmetriesOf(given, bounds, options.symmetry ?? true);
-    this.isSymmetrySplit =
-      options.symmetry !== false && symmetrySets(given.symmetry ?? [], bounds.byzantine).isSplit;
+    this.permutationCount = permutations.length;
     this.given = given;
     this.isFifo = bounds.network === "fifo";
     this.contracts = new ContractChecks(given, permutations, options.onCall, options.mergesStates);
@@ -160,6 +158,9 @@ export class CheckedProtocol {
 
   private step(): UserFunction<Local & { readonly event: Event }, Result> {
     const { given } = this;
+    const hasStepProperty = [given.always, given.sometimes, given.eventually]
+      .flatMap((properties) => Object.values(properties ?? {}))
+      .some(({ over }) => over === "step");
     return {
       title: "step",
       mayThrow: true,
@@ -182,6 +183,12 @@ export class CheckedProtocol {
         }
       },
       textOf: (result, rename) => reactionText(result, rename, this.isFifo),
+      visiblePartOf(result) {
+        const { next, sent, seen, detail } = result ?? {};
+        // A property over steps sees the order of `sent`, and asks for `detail` if there was one.
+        const text = hasStepProperty ? encode([sent ?? [], detail === undefined]) : "";
+        return { data: [next, sent, seen], text };
+      },
     };
   }
 

@@ -12,18 +12,24 @@ import {
   copyOf,
   InexactCopyError,
   KeyOrderError,
+  MemberOrderError,
   NotPlainError,
   ProtocolError,
 } from "../protocol/plain-data.ts";
 import type { ProtocolEvent } from "../protocol/protocol.ts";
 import { THROWN } from "../protocol/reference-model.ts";
 import { type NamePermutation, renamed } from "../protocol/symmetry.ts";
-import { isPacked } from "../protocol/values/packed-protocol.ts";
+import { OrderCensus } from "../protocol/values/members.ts";
+import { watchingOrder } from "../protocol/values/order-reads.ts";
+import type { MemberOrder } from "../protocol/values/pack.ts";
+import type { Fields } from "../protocol/values/packed.ts";
+import { codecOf } from "../protocol/values/packed-protocol.ts";
 import { isEqual } from "../search/canonical.ts";
 import { completed } from "../search/slices.ts";
 import { ClonedSharing } from "./cloned-sharing.ts";
 import { type HiddenEffects, SKEWS, watching } from "./hidden-effects.ts";
 import { KeyOrders } from "./key-orders.ts";
+import { keyOrdersIn, MemberOrders, ORDER_NOTES } from "./member-orders.ts";
 import { PermutationSampler } from "./permutation-sampler.ts";
 import { UnfrozenArguments } from "./unfrozen-arguments.ts";
 
@@ -41,6 +47,11 @@ export interface UserFunction<Q extends object, Result> {
   validate(result: Result): void;
   /** A canonical text: equal for equivalent results. */
   textOf(result: Result, rename: Rename): string;
+  /**
+   * The plain data of a result, and a text for whatever else other functions can see of it that
+   * `textOf` leaves out. By default the data is the whole result.
+   */
+  visiblePartOf?(result: Result): { readonly data: unknown; readonly text: string };
   /** An exception is a violation that the search reports, and no breach of the contract. */
   readonly mayThrow?: boolean;
   /** The result that an exception stands for, if any. */
@@ -90,6 +101,8 @@ export class ContractChecks {
   readonly mergesStates: boolean;
   private readonly unfrozen = new UnfrozenArguments();
   private readonly isPacked: boolean;
+  private readonly memberOrder: MemberOrder;
+  private readonly memberOrders = new MemberOrders();
   private readonly names: readonly string[];
   private readonly permutations: readonly NamePermutation[];
   private readonly rename: <T>(value: T, names: NamePermutation) => T;
@@ -106,7 +119,9 @@ export class ContractChecks {
     mergesStates = true,
   ) {
     this.mergesStates = mergesStates;
-    this.isPacked = isPacked(protocol);
+    const codec = codecOf(protocol);
+    this.isPacked = codec !== undefined;
+    this.memberOrder = codec?.memberOrder ?? "kept";
     this.names = mergesStates ? Object.keys(protocol.processes) : [];
     this.permutations = permutations;
     this.sampler = new PermutationSampler(permutations);
@@ -134,7 +149,13 @@ export class ContractChecks {
   private invokeAndCheck<Q extends object, A>(fn: UserFunction<Q, A>, args: Q): A {
     for (const part of Object.values(args)) Object.freeze(part);
     const effects: HiddenEffects = {};
-    const result = this.invokeOnce(fn, args, effects);
+    const { memberOrder } = this;
+    const result =
+      memberOrder === "merged"
+        ? this.invokeInEveryOrder(fn, args, effects)
+        : this.invokeOnce(fn, args, effects);
+    if (memberOrder instanceof OrderCensus && memberOrder.isWorthMerging)
+      this.fail(fn.title, args, "the orders of Sets and Maps multiply states", MemberOrderError);
     if (effects.read !== undefined) this.checkSkews(fn, args, result, effects.read);
     const calls = this.calls.get(fn.title) ?? 0;
     this.calls.set(fn.title, calls + 1);
@@ -148,6 +169,36 @@ export class ContractChecks {
       this.checkSymmetry(fn, args, result, names);
     }
     return result;
+  }
+
+  /** Calls `fn`, and tests that no other order of a Set or a Map in `args` changes the outcome. */
+  private invokeInEveryOrder<Q extends object, A>(
+    fn: UserFunction<Q, A>,
+    args: Q,
+    effects: HiddenEffects,
+  ): A {
+    const read = new Set<Fields>();
+    let outcome: () => A;
+    try {
+      const result = watchingOrder(read, () => this.invokeOnce(fn, args, effects));
+      outcome = () => result;
+    } catch (error) {
+      // A step that throws in this order may do something else in another.
+      if (error instanceof ProtocolError) throw error;
+      outcome = () => {
+        throw error;
+      };
+    }
+    let expected: string | undefined;
+    const verdict = this.memberOrders.test(fn.title, args, read, (other) => {
+      const its: HiddenEffects = {};
+      const found = watching(its, () => visibleText(fn, () => fn.call(other)));
+      expected ??= visibleText(fn, outcome);
+      return found === expected && its.deferred === undefined && its.read === effects.read;
+    });
+    if (verdict !== "independent")
+      this.fail(fn.title, args, ORDER_NOTES[verdict], MemberOrderError);
+    return outcome();
   }
 
   /**
@@ -344,6 +395,21 @@ export class ContractChecks {
 function resultText<Q extends object, A>(fn: UserFunction<Q, A>, args: Q): string {
   try {
     return fn.textOf(fn.call(args), same);
+  } catch (error) {
+    const result = fn.resultOfThrow?.(error);
+    return result === undefined ? `an error (${messageOf(error)})` : fn.textOf(result, same);
+  }
+}
+
+/**
+ * As `resultText`, with all that a later call could see of the result. That includes the order of
+ * keys, into which `Object.fromEntries` turns the order of a Map.
+ */
+function visibleText<Q extends object, A>(fn: UserFunction<Q, A>, call: () => A): string {
+  try {
+    const result = call();
+    const { data, text } = fn.visiblePartOf?.(result) ?? { data: result, text: "" };
+    return fn.textOf(result, same) + keyOrdersIn(data) + text;
   } catch (error) {
     const result = fn.resultOfThrow?.(error);
     return result === undefined ? `an error (${messageOf(error)})` : fn.textOf(result, same);

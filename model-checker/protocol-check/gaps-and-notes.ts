@@ -4,7 +4,7 @@ import type { ProtocolSearch } from "../engine/protocol-search.ts";
 import { textOf } from "../protocol/format-counterexample.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
 import { referenceModel } from "../protocol/reference-model.ts";
-import { contentOf } from "../protocol/values/packed.ts";
+import { contentOf, type Fields, MEMBERS } from "../protocol/values/packed.ts";
 import type { ProtocolStopReason } from "../search/verdict.ts";
 import type { CheckedProtocol } from "./checked-protocol.ts";
 import type { CheckedSearch, UnboundedGrowth } from "./checked-search.ts";
@@ -47,9 +47,6 @@ export function gapsAndNotesOf(
         ? []
         : [reductionNote]),
       ...(search.unboundedGrowth === null ? [] : [noteOnGrowth(search.unboundedGrowth)]),
-      ...(checked.isSymmetrySplit
-        ? ["The symmetry sets are too large, and were split into smaller ones"]
-        : []),
       ...(mostUnsent >= 0
         ? [`Steps that need more room than bounds.messages gives (${messages}) did not happen`]
         : []),
@@ -157,7 +154,11 @@ function greatest(
   if (typeof value === "number") return { size: value, where };
   if (typeof value !== "object" || value === null) return { size: 0, where };
   const isList = Array.isArray(value);
-  const own = { size: isList ? value.length : 0, where: `the length of ${where}` };
+  const members = (value as Fields)[MEMBERS];
+  const own = {
+    size: isList ? value.length : Object.keys(members ?? {}).length,
+    where: `the length of ${where}`,
+  };
   return Object.entries(value)
     .map(([name, it]) => greatest(it, isList ? `${where}[${name}]` : `${where}.${name}`))
     .reduce((most, it) => (it.size > most.size ? it : most), own);

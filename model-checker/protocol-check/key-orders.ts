@@ -2,6 +2,7 @@
  * Objects that differ only in the order of their keys are one state to a search. That is sound only
  * if no function depends on the order. This file notes which orders occur, so that each is tried.
  */
+import { MEMBERS } from "../protocol/values/packed.ts";
 
 /** The orders that were seen, for each set of keys. */
 export class KeyOrders {
@@ -15,7 +16,9 @@ export class KeyOrders {
   note(value: unknown): void {
     if (typeof value !== "object" || value === null || this.noted.has(value)) return;
     this.noted.add(value);
-    for (const part of Object.values(value)) this.note(part);
+    // `MemberOrders` tests the order of packed members.
+    for (const [key, part] of Object.entries(value))
+      this.note(key === MEMBERS ? Object.values(part) : part);
     const keys = Array.isArray(value) ? [] : Object.keys(value);
     if (keys.length < 2 || this.known.size === this.known.add(JSON.stringify(keys)).size) return;
     const orders = [...(this.bySet.get(setOf(keys)) ?? []), keys];

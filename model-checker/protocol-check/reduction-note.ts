@@ -18,9 +18,6 @@ export function noteOnReductions(search: ProtocolSearch): string | null {
   if (search.isQuotientAbandoned) {
     return "Reductions are off: symmetric processes differ in unreachable local states";
   }
-  if (search.hasManyPermutations) {
-    return "Reductions other than symmetry are off: the symmetry group is too large";
-  }
   if (!search.isClosureAbandoned && !search.isClosing) return null;
   const why = search.isClosing ? "are not all known yet" : "could not be computed in advance";
   // Reductions need all local transitions, also those of messages that no run repeats.
@@ -28,7 +25,7 @@ export function noteOnReductions(search: ProtocolSearch): string | null {
   const size = greatest === null ? `takes ${values} values` : `reaches ${greatest}`;
   return (
     `Reductions are off: the local transitions ${why}. If any message ` +
-    `may arrive at any time, ${where} ${size}. If it grows, let step return null at a cap`
+    `may arrive at any time, ${where} ${size}`
   );
 }
 

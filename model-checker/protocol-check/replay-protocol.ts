@@ -67,7 +67,15 @@ export function replayTrace(
   text: string,
   onCall: (what: string | null) => void = () => {},
 ): ReplayResult {
-  const trace = parseProtocolTrace(text);
+  return followTrace(given, parseProtocolTrace(text), onCall);
+}
+
+/** As `replayTrace`. Sets and Maps keep their order here, as they do in the user's program. */
+export function followTrace(
+  given: AnyProtocol,
+  trace: ProtocolTrace,
+  onCall: (what: string | null) => void = () => {},
+): ReplayResult {
   const { property, again } = trace;
   const [normal, bounds] = [normalizeProtocol(given), normalizeBounds(trace.bounds)];
   validateProtocol(normal, bounds);

@@ -7,11 +7,15 @@ import {
   AsymmetryError,
   isCausedBy,
   KeyOrderError,
+  MemberOrderError,
   NotPlainError,
 } from "../protocol/plain-data.ts";
 import { mapSteps } from "../protocol/values/map-values.ts";
+import { OrderCensus } from "../protocol/values/members.ts";
+import { Codec, type MemberOrder } from "../protocol/values/pack.ts";
 import { PackedProtocol } from "../protocol/values/packed-protocol.ts";
 import type { AnyViolation } from "./result.ts";
+import { SYMMETRY_OFF } from "./symmetry-use.ts";
 
 /**
  * - `plain`: the protocol's own data, frozen. Nothing is copied.
@@ -28,9 +32,16 @@ export interface Represented {
   readonly packed: PackedProtocol | null;
 }
 
-export function represent(given: AnyProtocol, representation: Representation): Represented {
+/** `memberOrder` applies only to `packed`. */
+export function represent(
+  given: AnyProtocol,
+  representation: Representation,
+  memberOrder: MemberOrder = "kept",
+): Represented {
   if (representation === "plain") return { representation, protocol: given, packed: null };
-  const packed = new PackedProtocol(given, representation === "ordered");
+  const isOrdered = representation === "ordered";
+  const codec = new Codec(false, isOrdered ? "kept" : memberOrder);
+  const packed = new PackedProtocol(given, isOrdered, codec);
   return { representation, protocol: packed.protocol, packed };
 }
 
@@ -43,19 +54,30 @@ interface Result {
   readonly notes: readonly string[];
 }
 
-/**
- * The result of `search`, with the user's own kinds of values. A search with a checkpoint may have
- * saved it before it learns that the order of keys or names matters, so it cannot begin again then.
- */
+export interface RepresentationOptions {
+  /**
+   * A search with a checkpoint may have saved it before it learns that the order of keys or names
+   * matters, so it cannot begin again then.
+   */
+  readonly hasCheckpoint?: boolean;
+  /**
+   * With a census, the search merges the orders of Sets and Maps once that is worth it, and keeps
+   * them again if a function depends on them.
+   */
+  readonly memberOrder?: "kept" | OrderCensus;
+}
+
+/** The result of `search`, with the user's own kinds of values. */
 export async function searchRepresented<R extends Result>(
   given: AnyProtocol,
   search: (represented: Represented) => Promise<R>,
-  hasCheckpoint = false,
+  options: RepresentationOptions = {},
 ): Promise<R> {
   let representation: Representation = "plain";
+  let memberOrder: MemberOrder = options.memberOrder ?? "kept";
   const notes: string[] = [];
   for (let isSymmetric = true; ; ) {
-    const { protocol: whole, packed } = represent(given, representation);
+    const { protocol: whole, packed } = represent(given, representation, memberOrder);
     try {
       const protocol = isSymmetric ? whole : withoutSymmetry(whole);
       const result = await search({ representation, protocol, packed });
@@ -66,14 +88,19 @@ export async function searchRepresented<R extends Result>(
     } catch (error) {
       if (representation === "plain" && isCausedBy(error, NotPlainError)) {
         representation = "packed";
-      } else if (hasCheckpoint) {
+      } else if (options.hasCheckpoint) {
         throw error;
+      } else if (memberOrder instanceof OrderCensus && isCausedBy(error, MemberOrderError)) {
+        memberOrder = "merged";
+      } else if (memberOrder === "merged" && isCausedBy(error, MemberOrderError)) {
+        memberOrder = "kept";
+        notes.push(`Each order of a Set or Map is a state: ${(error as Error).message}`);
       } else if (representation !== "ordered" && isCausedBy(error, KeyOrderError)) {
         representation = "ordered";
       } else if (representation !== "plain" && isSymmetric && isCausedBy(error, AsymmetryError)) {
-        // Even `new Set(names)` tells the names apart, by their order.
+        // Where orders are kept, even `new Set(names)` tells the names apart.
         isSymmetric = false;
-        notes.push(`Symmetry is off: ${(error as Error).message}`);
+        notes.push(`${SYMMETRY_OFF}: ${(error as Error).message}`);
       } else throw error;
     }
   }

@@ -21,15 +21,18 @@ export interface ProtocolTrace {
   readonly again?: number;
 }
 
-export function formatProtocolTrace(
+export function traceOf(
   bounds: ProtocolBounds,
   { property, steps, again }: AnyViolation,
-): string {
+): ProtocolTrace {
   const actions = steps.map(({ action }) => mapPayload(action, packContent));
   const isDuplicating = normalizeBounds(bounds).network === "unordered-duplicating";
   const version = again !== undefined && isDuplicating ? 2 : 1;
-  const trace = { format: FORMAT, version, property, bounds, again, actions };
-  return `${JSON.stringify(trace, null, 2)}\n`;
+  return { version, property, bounds, ...(again !== undefined && { again }), actions };
+}
+
+export function formatProtocolTrace(bounds: ProtocolBounds, violation: AnyViolation): string {
+  return `${JSON.stringify({ format: FORMAT, ...traceOf(bounds, violation) }, null, 2)}\n`;
 }
 
 /** The caller validates the bounds. @throws ProtocolError if `text` is no trace. */

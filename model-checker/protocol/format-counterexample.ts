@@ -4,6 +4,7 @@ import { encode } from "../search/canonical.ts";
 import type { ProtocolState } from "./evaluate-properties.ts";
 import type { Packet, Protocol, ProtocolAction, ProtocolEvent, Sending } from "./protocol.ts";
 import { mapPayload, mapSteps } from "./values/map-values.ts";
+import { memberOf } from "./values/members.ts";
 import { Codec, packContent } from "./values/pack.ts";
 import {
   classNameOf,
@@ -15,6 +16,7 @@ import {
   KEYS,
   LITERAL,
   LITERAL_PREFIX,
+  MEMBERS,
   SHARED,
   TYPE,
 } from "./values/packed.ts";
@@ -168,8 +170,13 @@ export function textOf(value: unknown): string {
 
 /** Such as `Set {a, b}`, `Map {a => 1}` or `Lease {holder: a}`. */
 function instanceText(packed: Fields): string {
-  const { [TYPE]: _, [ITEMS]: items = [], [ENTRIES]: entries = [], ...fields } = contentOf(packed);
+  const { [TYPE]: _, [MEMBERS]: members = {}, ...content } = contentOf(packed);
+  const { [ITEMS]: items = [], [ENTRIES]: entries = [], ...fields } = content;
+  const isSet = classNameOf(packed) === "Set";
   const parts = [
+    ...Object.entries(members as Fields).map(
+      ([key, value]) => `${memberOf(key)}${isSet ? "" : ` => ${textOf(value)}`}`,
+    ),
     ...(items as readonly unknown[]).map(textOf),
     ...(entries as readonly unknown[][]).map((entry) => entry.map(textOf).join(" => ")),
     ...Object.entries(fields).map(([name, field]) => `${name}: ${textOf(field)}`),

@@ -10,6 +10,8 @@ export class ProtocolError extends Error {
 export class NotPlainError extends ProtocolError {}
 /** A function depends on the order of an object's keys. */
 export class KeyOrderError extends ProtocolError {}
+/** The search must begin again, and treat the order of Sets and Maps in another way. */
+export class MemberOrderError extends ProtocolError {}
 /** A function tells interchangeable processes apart. */
 export class AsymmetryError extends ProtocolError {}
 /** A function tells a copy from its original. */

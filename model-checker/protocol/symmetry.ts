@@ -15,29 +15,52 @@ export function permutationOf(names: NamePermutation, processes: readonly string
   return { names, to: processes.map((name) => processes.indexOf(names.get(name) ?? name)) };
 }
 
-/** 8!, because every local state is encoded under each permutation. */
-const MAX_PERMUTATIONS = 40_320;
-/** A larger group is split until it has at most so many. */
-const MAX_PERMUTATIONS_AFTER_SPLIT = 720;
+type SymmetrySets = readonly (readonly string[])[];
+
+/** A group with more than `most` permutations is split until it has at most `afterSplit`. */
+interface GroupLimits {
+  readonly most: number;
+  readonly afterSplit: number;
+}
+
+/** The largest groups of any check. Checkpoints and certificates have stored states under these. */
+const WIDEST: GroupLimits = { most: 40_320, afterSplit: 720 };
+/**
+ * A search hashes every local state and message under each permutation. Beyond these limits, that
+ * costs more time than the merged states save.
+ */
+const WORTH_SEARCHING: GroupLimits = { most: 720, afterSplit: 144 };
+
+/** The number of ways to order each of `sets`. */
+export function orderCount(sets: SymmetrySets): number {
+  return sets.flatMap((names) => names.map((_, i) => i + 1)).reduce((a, b) => a * b, 1);
+}
 
 /**
  * The symmetry sets without the `fixed` names. Sets with too many permutations are split: a
  * subgroup merges fewer states, and is as sound.
  */
 export function symmetrySets(
-  symmetry: readonly (readonly string[])[],
+  symmetry: SymmetrySets,
   fixed: readonly string[] = [],
-): { readonly groups: readonly (readonly string[])[]; readonly isSplit: boolean } {
+  { most, afterSplit }: GroupLimits = WIDEST,
+): { readonly groups: SymmetrySets; readonly isSplit: boolean } {
   let groups = symmetry.map((names) => names.filter((name) => !fixed.includes(name)));
-  const count = (): number =>
-    groups.flatMap((names) => names.map((_, i) => i + 1)).reduce((a, b) => a * b, 1);
-  const isSplit = count() > MAX_PERMUTATIONS;
-  while (isSplit && count() > MAX_PERMUTATIONS_AFTER_SPLIT) {
+  const isSplit = orderCount(groups) > most;
+  while (isSplit && orderCount(groups) > afterSplit) {
     const [largest = [], ...others] = groups.toSorted((a, b) => b.length - a.length);
     const half = Math.ceil(largest.length / 2);
     groups = [largest.slice(0, half), largest.slice(half), ...others];
   }
   return { groups, isSplit };
+}
+
+/** As `symmetrySets`, for a search that stores nothing and so is free to use a smaller group. */
+export function searchedSets(
+  symmetry: SymmetrySets,
+  fixed: readonly string[] = [],
+): ReturnType<typeof symmetrySets> {
+  return symmetrySets(symmetry, fixed, WORTH_SEARCHING);
 }
 
 /** Every permutation within `symmetrySets`; the identity comes first. */
@@ -62,7 +85,8 @@ export function namePermutations(
   );
 }
 
-function permutationsOf(names: readonly string[]): readonly (readonly string[])[] {
+/** Every order of `names`; their own comes first. */
+export function permutationsOf(names: readonly string[]): readonly (readonly string[])[] {
   if (names.length === 0) return [[]];
   return names.flatMap((first, i) =>
     permutationsOf(names.toSpliced(i, 1)).map((rest) => [first, ...rest]),
@@ -71,7 +95,7 @@ function permutationsOf(names: readonly string[]): readonly (readonly string[])[
 
 /**
  * `value` with every name replaced, as a string and as a key. A list keeps its order: where order
- * means nothing, write a set as an object with the names as keys, `{ a: true, b: true }`.
+ * means nothing, use a `Set`, or an object with the names as keys, `{ a: true, b: true }`.
  */
 export function renamed<T>(value: T, names: NamePermutation): T {
   return names.size === 0 ? value : (rename(value, names) as T);

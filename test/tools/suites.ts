@@ -11,6 +11,7 @@ const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 export const LONG_QUICK: readonly string[] = words(`
   model-checker/raft/random/testing/schedules. model-checker/raft/random/testing/steps.
   model-checker/raft/check/fail-closed. model-checker/raft/model/clocks.
+  model-checker/protocol-check/member-orders.
   model-checker/protocol-check/ordinary-values. model-checker/protocol-check/effect-values.
   spec/duties/real-runs. spec/cluster/shadow. spec/sessions. tla-checker/corners. prover/subset.
   cli/check/main-check. service/client/batches. service/api/batch. service/api/connections.

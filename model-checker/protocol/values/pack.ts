@@ -1,6 +1,7 @@
 /** Turns a value into its packed form, or says which part of it cannot be copied. */
 import { lockOf, ProtocolError } from "../plain-data.ts";
 import { Classes, isCache } from "./classes.ts";
+import { membersOf, OrderCensus } from "./members.ts";
 import {
   contentOf,
   ENTRIES,
@@ -15,6 +16,7 @@ import {
   LOCK,
   LOCK_PREFIX,
   MARKERS,
+  MEMBERS,
   PLACES,
   SHARED,
   setField,
@@ -23,6 +25,12 @@ import {
 
 /** Undefined in a browser. */
 const types = globalThis.process?.getBuiltinModule?.("node:util").types;
+
+/**
+ * Whether the order of a Set or a Map is a part of its packed form. With a census it is, and the
+ * census is told each order.
+ */
+export type MemberOrder = "kept" | "merged" | OrderCensus;
 
 /** What all values of one protocol have in common. */
 export class Codec {
@@ -37,15 +45,19 @@ export class Codec {
   readonly firstSteps = new WeakMap<object, symbol>();
   /** If values are only shown, a getter or a Proxy may stand for what it returns. */
   readonly isForShow: boolean;
+  readonly memberOrder: MemberOrder;
 
-  constructor(isForShow = false) {
+  constructor(isForShow = false, memberOrder: MemberOrder = "kept") {
     this.isForShow = isForShow;
+    this.memberOrder = memberOrder;
   }
 }
 
 export interface PackOptions {
   /** Whether objects that differ in the order of their keys are different values. */
   readonly keepsKeyOrder?: boolean;
+  /** Whether Sets and Maps keep their order, whatever the codec says. */
+  readonly keepsMemberOrder?: boolean;
   /** The copies that the value may contain, each with its packed form. */
   readonly sources?: ReadonlyMap<object, object>;
   /** The call of `step` whose next state the value is. */
@@ -187,6 +199,8 @@ class Packer {
       (key) => !builtIn?.ownKeys?.test(String(key)) && !isCache(prototype, key),
     );
     if (builtIn === undefined) return this.withFields({ [TYPE]: tag }, keys, place);
+    const members = this.packMembers(value, place);
+    if (members !== null) return this.withFields({ [TYPE]: tag, [MEMBERS]: members }, keys, place);
     const given = builtIn.itemsOf(value as never);
     const items: unknown[] = [];
     for (let i = 0; i < given.length; i++) {
@@ -195,6 +209,18 @@ class Packer {
     if (prototype === Array.prototype && keys.length === 0) return items;
     const collection = { [TYPE]: tag, [value instanceof Map ? ENTRIES : ITEMS]: items };
     return this.withFields(collection, keys, place);
+  }
+
+  /** Null unless `value` is a Set or a Map that is packed without its order. */
+  private packMembers(value: object, place: Place): Fields | null {
+    const { memberOrder } = this.codec;
+    if (memberOrder === "kept" || this.options.keepsMemberOrder) return null;
+    const members = membersOf(value);
+    if (members !== null && memberOrder instanceof OrderCensus) memberOrder.note(members);
+    if (members === null || memberOrder !== "merged") return null;
+    const record = {};
+    for (const [key, item] of members) setField(record, key, this.pack(item, place, key));
+    return record;
   }
 
   private withFields(packed: object, keys: readonly (string | symbol)[], place: Place): object {

@@ -17,11 +17,11 @@ type AnyProperty = Any["always"][string];
 type AnyReaction = Reaction<unknown, unknown, unknown>;
 type AnyStep = TakenStep<unknown, unknown, unknown, unknown>;
 
-const packedSteps = new WeakSet<Any["step"]>();
+const codecs = new WeakMap<Any["step"], Codec>();
 
-/** Whether the user's functions behind `protocol` get copies. */
-export function isPacked(protocol: Any): boolean {
-  return packedSteps.has(protocol.step);
+/** Undefined unless the user's functions behind `protocol` get copies. */
+export function codecOf(protocol: Any): Codec | undefined {
+  return codecs.get(protocol.step);
 }
 
 /** Malformed results pass through as they are, for the contract checks to report. */
@@ -52,7 +52,7 @@ export class PackedProtocol {
       ...(symmetry && { symmetry }),
       ...(symmetry && given.rename && { rename: (value, names) => this.renamed(value, names) }),
     };
-    packedSteps.add(this.protocol.step);
+    codecs.set(this.protocol.step, codec);
   }
 
   readonly pack = (value: unknown, where = "a value"): unknown =>
@@ -90,7 +90,7 @@ export class PackedProtocol {
 
   /** Budgets know an input by its text, which must not depend on the order of keys. */
   private packInput(input: unknown): unknown {
-    return pack(this.codec, input, "an input");
+    return pack(this.codec, input, "an input", { keepsMemberOrder: true });
   }
 
   private inputsOf(name: string, process: unknown): readonly unknown[] {

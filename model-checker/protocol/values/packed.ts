@@ -10,6 +10,8 @@ export const TYPE = "<type>";
 /** The content of a collection, in its order. A Map has `ENTRIES`. */
 export const ITEMS = "<items>";
 export const ENTRIES = "<entries>";
+/** In the place of these two where the order is no part of the state: see `members.ts`. */
+export const MEMBERS = "<members>";
 /** `undefined`, a bigint, a number that is not finite, or a gap in an array. */
 export const LITERAL = "<literal>";
 /** The order of an object's fields, where that is a part of the state. */
@@ -23,7 +25,15 @@ export const IS_COMMON = "<common>";
 /** The user has frozen or sealed it, or prevented extensions. */
 export const LOCK = "<lock>";
 
-export const MARKERS: ReadonlySet<string> = new Set([TYPE, ITEMS, ENTRIES, LITERAL, KEYS, SHARED]);
+export const MARKERS: ReadonlySet<string> = new Set([
+  TYPE,
+  ITEMS,
+  ENTRIES,
+  MEMBERS,
+  LITERAL,
+  KEYS,
+  SHARED,
+]);
 
 /** Prefixes keep these texts apart from the names of processes. */
 export const TYPE_PREFIX = "new ";

@@ -1,6 +1,8 @@
 /** Makes fresh values from their packed form. */
 import { encode } from "../../search/canonical.ts";
 import { type Lock, lockOf } from "../plain-data.ts";
+import { memberOf } from "./members.ts";
+import { watchOrder } from "./order-reads.ts";
 import type { Codec } from "./pack.ts";
 import {
   ENTRIES,
@@ -15,6 +17,7 @@ import {
   LOCK,
   LOCK_PREFIX,
   MARKERS,
+  MEMBERS,
   PLACES,
   SHARED,
   setField,
@@ -104,8 +107,19 @@ export class Unpacker {
   private instanceOf(packed: Fields): object {
     const { prototype, builtIn } = this.codec.classes.tagged(packed[TYPE] as string);
     if (builtIn === undefined) return Object.create(prototype);
+    if (MEMBERS in packed) return this.collectionOf(packed[MEMBERS] as Fields, prototype);
     const items = this.listOf((packed[ITEMS] ?? packed[ENTRIES]) as readonly unknown[]);
     return Object.setPrototypeOf(builtIn.create(items as never), prototype);
+  }
+
+  private collectionOf(members: Fields, prototype: object | null): object {
+    const keys = Object.keys(members);
+    const copy =
+      prototype === Set.prototype
+        ? new Set(keys.map(memberOf))
+        : new Map(keys.map((key) => [memberOf(key), this.valueOf(members[key])]));
+    if (keys.length > 1) watchOrder(copy, members);
+    return copy;
   }
 }
 

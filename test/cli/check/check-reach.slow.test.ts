@@ -25,6 +25,22 @@ test("a scope fails where a flag puts a witness out of reach", async () => {
   expect(await reportOf("check default --terms 1 --no-conform".split(" "))).toMatchSnapshot();
 });
 
+test.each(["", " --messages 4"])(
+  "five servers%s elect nobody, and the report prints a command with which they do",
+  async (flags) => {
+    const { stdout } = await run(`check --servers 5${flags}`);
+    const [advice] = stdout.match(/(?<=^ {2}quorate )check .*/m) ?? [""];
+    expect([stdout.includes("Unreached: leader elected"), advice]).toEqual([
+      true,
+      "check --servers 5 --messages 4 --loss",
+    ]);
+    const { properties } = await quorateJson(`${advice} --max-states 1000`.split(" "));
+    expect(properties).toContainEqual(
+      expect.objectContaining({ name: "leader elected", result: "reached" }),
+    );
+  },
+);
+
 test("bounds without a scope have no witnesses", async () => {
   const result = await quorateJson("check --terms 1 --no-conform".split(" "));
   expect(result).toMatchObject({ code: 0, witnesses: [] });

@@ -14,13 +14,13 @@ function counters(count: number, most: number): Protocol<number, string> {
 }
 
 test.each(["seconds", "interrupted"])(
-  "a slice of eight symmetric processes ends: %s",
+  "a slice of six symmetric processes ends: %s",
   async (why) => {
     const controller = new AbortController();
-    // Each new local state is encoded under 40,320 permutations, and one state has thousands of steps.
+    // Each new local state is encoded under 720 permutations, and one state has thousands of steps.
     const inputs = Array.from({ length: 5000 }, (_, i) => String(i));
     const protocol: Protocol<number, string> = {
-      ...counters(8, 5000),
+      ...counters(6, 5000),
       inputs: () => {
         controller.abort();
         return inputs;

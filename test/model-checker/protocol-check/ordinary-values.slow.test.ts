@@ -14,19 +14,25 @@ import { type RandomProtocol, randomProtocol } from "./random-protocol.ts";
 type Event = Parameters<RandomProtocol["step"]>[2];
 const MAX_STATES = 500;
 
-/** A process remembers its senders in order, and acts as if the last new one had sent each message. */
-function plainTwin(base: RandomProtocol): AnyProtocol {
-  const fresh = { mode: 0, senders: [] as readonly string[] };
+/**
+ * A process remembers its senders in order, and acts as if the last new one had sent each message.
+ * With `forgetsOrder`, it keeps them as the keys of a record, whose order no search counts.
+ */
+function plainTwin(base: RandomProtocol, forgetsOrder = false): AnyProtocol {
+  const kept = (names: readonly string[]) =>
+    forgetsOrder ? Object.fromEntries(names.map((it) => [it, true])) : names;
+  const fresh = { mode: 0, senders: kept([]) };
   return {
     ...base,
     processes: Object.fromEntries(Object.keys(base.processes).map((name) => [name, fresh])),
     restart: (_name, { senders }: typeof fresh) => ({ mode: 0, senders }),
-    step(name, { mode, senders: before }: typeof fresh, event: Event) {
+    step(name, { mode, senders: known }: typeof fresh, event: Event) {
+      const before: readonly string[] = Array.isArray(known) ? known : Object.keys(known);
       const isNew = "from" in event && !before.includes(event.from);
       const senders = isNew ? [...before, event.from] : before;
       const seen = "from" in event ? { ...event, from: senders.at(-1)! } : event;
       const result = base.step(name, { mode, heard: null }, seen);
-      return result && { ...result, next: { mode: result.next.mode, senders } };
+      return result && { ...result, next: { mode: result.next.mode, senders: kept(senders) } };
     },
   };
 }
@@ -96,7 +102,11 @@ test("symmetry, reductions and random runs agree with the reference search", asy
       expect([random.verdict, result.unreached]).toEqual(["tested", oracle.unreached]);
       if (options.reduce !== false) return;
       const { distinct } = explore(publicModel(ordinary, bounds, options.symmetry));
-      expect([result.distinct, distinct]).toEqual([oracle.distinct, oracle.distinct]);
+      expect(distinct).toBe(oracle.distinct);
+      // If the protocol ignores who sent a message, the order of the senders makes no new state.
+      const keepsOrders = result.notes.some((it) => it.startsWith("Each order of a Set"));
+      const twin = referenceModel(plainTwin(protocol, !keepsOrders), bounds, options.symmetry);
+      expect(result.distinct).toBe(keepsOrders ? oracle.distinct : explore(twin).distinct);
     }),
     { numRuns: 100 },
   );

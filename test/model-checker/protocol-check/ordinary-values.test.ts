@@ -297,15 +297,24 @@ test("the trace of a pure protocol shows the values of its getters", async () =>
   await expect(assertProtocol(protocol, THRICE)).rejects.toThrow("a: {n: 2, isFull: true}");
 });
 
-test("a Set that lists the names in a fixed order turns symmetry off", async () => {
-  const protocol = changing(new Set<string>(), (it) => it.add("a").add("b"));
-  const processes = { a: new Set<string>(), b: new Set<string>() };
-  const { notes, distinct } = await assertProtocol({
-    ...protocol,
-    processes,
-    symmetry: [["a", "b"]],
-  });
-  expect([distinct, notes.join()]).toEqual([4, expect.stringContaining("Symmetry is off")]);
+test("a Set that lists the names in a fixed order turns symmetry off only if that is read", async () => {
+  const check = async (change: (it: Set<string>) => unknown) => {
+    const { notes, distinct } = await assertProtocol({
+      ...changing(new Set<string>(), change),
+      processes: { a: new Set<string>(), b: new Set<string>() },
+      symmetry: [["a", "b"]],
+    });
+    return [distinct, notes.join()];
+  };
+  expect(await check((it) => it.add("a").add("b"))).toEqual([3, ""]);
+  expect(
+    await check((it) =>
+      it
+        .add("a")
+        .add("b")
+        .delete([...it][0]!),
+    ),
+  ).toEqual([3 * 3, expect.stringContaining("Symmetry is off")]);
 });
 
 test("a certificate with classes is accepted from JSON, but not for a broken protocol", async () => {

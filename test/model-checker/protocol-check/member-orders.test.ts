@@ -1,0 +1,282 @@
+/** The order of a Set or a Map makes no new state, unless the protocol depends on it. */
+import { inspect } from "node:util";
+import { deserialize, Serializer, serialize } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { describe, expect, it } from "vitest";
+import { NETWORK, twoPhaseCommit } from "../../../bench/two-phase-commit.ts";
+import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
+import { checkProtocol, replayProtocol, toAll } from "../../../model-checker/index.ts";
+import { formatProtocolTrace } from "../../../model-checker/protocol-check/trace-file.ts";
+
+type Votes = Set<string>;
+const KEEPS_ORDERS = "Each order of a Set or Map is a state";
+
+/** One process that collects `names` in any order. */
+function collecting(names: string, holds: (votes: Votes) => boolean, more = {}): AnyProtocol {
+  return {
+    processes: { p: new Set() },
+    inputs: (_name, votes: Votes) => [...names].filter((it) => !votes.has(it)),
+    step: (_name, votes: Votes, event) => ({ next: votes.add(Object(event).input) }),
+    always: { fine: { over: "process", holds } },
+    ...more,
+  };
+}
+
+describe("a protocol that does not depend on an order", () => {
+  it("has as many states with a Set as with a record", async () => {
+    const count = async (votes: "record" | "Set", symmetry: boolean) => {
+      const result = await checkProtocol(twoPhaseCommit(4, votes), NETWORK, { symmetry });
+      expect(result).toMatchObject({ verdict: "exhausted", notes: [] });
+      return result.distinct;
+    };
+    expect([await count("Set", false), await count("Set", true)]).toEqual([
+      await count("record", false),
+      await count("record", true),
+    ]);
+  });
+
+  it.each<[string, (votes: Votes, name: string) => Votes]>([
+    ["spreads", (votes, name) => new Set([...votes, name])],
+    ["clones", (votes, name) => structuredClone({ votes }).votes.add(name)],
+    ["sorts", (votes, name) => new Set([...votes, name].sort().reverse())],
+    ["joins", (votes, name) => Object(votes).union(new Set([name]))],
+  ])("has one state for each set of members if it %s", async (_, plus) => {
+    const step = (_name: string, votes: Votes, event: { input: string }) => ({
+      next: plus(votes, event.input),
+    });
+    const result = await checkProtocol(collecting("abcd", () => true, { step }));
+    expect(result).toMatchObject({ verdict: "exhausted", distinct: 2 ** 4, notes: [] });
+  });
+
+  it("merges nested Maps of numbers, and a clone of any size", async () => {
+    type Ballots = Map<number, Votes>;
+    const result = await checkProtocol({
+      processes: { p: new Map() },
+      inputs: () => [..."abcdefg", "z"],
+      step(_name, before: Ballots, event) {
+        const [ballots, name] = [structuredClone(before), Object(event).input];
+        const ballot = name === "z" ? 2 : 1;
+        return { next: ballots.set(ballot, (ballots.get(ballot) ?? new Set()).add(name)) };
+      },
+      always: { fine: { over: "process", holds: (it: Ballots) => it.size < 3 } },
+    } as AnyProtocol);
+    expect(result).toMatchObject({ verdict: "exhausted", distinct: 2 ** 8, notes: [] });
+  });
+
+  it("is told how to add a vote if it spreads a Set with too many orders", async () => {
+    const processes = { p: new Set("abcdefg") };
+    const step = (_name: string, votes: Votes, event: { input: string }) => ({
+      next: new Set([...votes, event.input]),
+    });
+    const peers = { processes, step, symmetry: [] };
+    const { verdict, notes } = await checkProtocol(collecting("xy", () => true, peers));
+    expect([verdict, notes]).toEqual([
+      "exhausted",
+      [expect.stringMatching(/is a state: step of p, called with .*`votes.add\(from\)`/)],
+    ]);
+  });
+
+  it("runs on the real methods while each collection has only one order", async () => {
+    const { values } = Set.prototype;
+    const inputs = (_name: string, log: Votes) => ["abc"[log.size]].filter(Boolean);
+    const protocol = collecting("", () => Set.prototype.values === values, { inputs });
+    expect(await checkProtocol(protocol)).toMatchObject({ verdict: "exhausted", distinct: 4 });
+  });
+});
+
+describe("a bug in one order is found", () => {
+  const savedValues = Set.prototype.values;
+  const foreignList = runInNewContext("(set) => [...Set.prototype.values.call(set)]");
+  const visited = (visit: (note: (it: string) => boolean) => void) => {
+    const all: string[] = [];
+    visit((it) => all.push(it) > 0);
+    return all;
+  };
+  const readers: Record<string, (votes: Votes) => Iterable<unknown>> = {
+    spread: (votes) => votes,
+    forEach: (votes) => visited((note) => votes.forEach(note)),
+    entries: (votes) => Array.from(votes.entries(), ([it]) => it),
+    "a copy": (votes) => new Set(votes),
+    "Array.from": (votes) => Array.from(votes),
+    "the argument of union": (votes) => Object(new Set()).union(votes),
+    "a callback of isSubsetOf": (votes) =>
+      visited((has) => Object(votes).isSubsetOf({ size: 9, has, keys: () => [].values() })),
+    structuredClone: (votes) => structuredClone(new Map([[1, [{ votes }]]])).get(1)![0]!.votes,
+    "the cause of a cloned error": (cause) => structuredClone(new Error("", { cause })).cause as [],
+    "util.inspect": (votes) => inspect(votes).match(/(?<=')\w/g) ?? [],
+    "v8.serialize": (votes) => deserialize(serialize(votes)),
+  };
+  const unseen: typeof readers = {
+    "a saved method": (votes) => savedValues.call(votes),
+    "a method of another realm": foreignList,
+  };
+  const finds = async (names: string, order: string, read: (typeof readers)[string]) => {
+    const protocol = collecting(names, (votes) => [...read(votes)].join("") !== order);
+    const { violation } = await checkProtocol(protocol);
+    expect(violation?.steps.map(({ action }) => Object(action).input).join("")).toBe(order);
+  };
+
+  // Five members have too many orders for the test that the first calls get anyway.
+  it.each(Object.entries(readers))("through %s", (_, read) => finds("abcde", "cadeb", read));
+
+  it.each(Object.entries(unseen))("through %s, which no trap sees", async (_, read) => {
+    await finds("abcd", "cadb", read);
+    await finds("abcde", "edcba", read);
+  });
+
+  it("through the keys of an object that a step has made of a Set", async () => {
+    type State = { votes: Votes; record?: object };
+    const { violation } = await checkProtocol({
+      processes: { p: { votes: new Set() } },
+      inputs: () => ["a", "b", "c"],
+      step(_name, { votes }: State, event) {
+        if (votes.size < 3) return { next: { votes: votes.add(Object(event).input) } };
+        return { next: { votes, record: Object.fromEntries(votes.entries()) } };
+      },
+      always: {
+        fine: {
+          over: "process",
+          holds: ({ record = {} }: State) => Object.keys(record).join("") !== "bca",
+        },
+      },
+    } as AnyProtocol);
+    expect(violation?.steps).toHaveLength(4);
+  });
+
+  it("through the order of the messages that a property over steps sees", async () => {
+    const { violation } = await checkProtocol({
+      ...collecting("abc", () => true),
+      step(_name, votes: Votes, event) {
+        if (event.kind === "message") return null;
+        const sent = votes.size === 2 ? [...votes].flatMap((it) => toAll(["p"], it)) : [];
+        return { next: votes.add(event.input as string), sent };
+      },
+      always: {
+        fine: {
+          over: "step",
+          holds: ({ sent = [] }) => sent.map((it) => it.message).join("") !== "cb",
+        },
+      },
+    });
+    expect(violation?.steps).toHaveLength(3);
+  });
+
+  it("in a step that throws", async () => {
+    const step = (_name: string, votes: Votes, event: { input: string }) => {
+      if ([...votes].join("") === "cab") throw new Error("unlucky");
+      return { next: votes.add(event.input) };
+    };
+    const { violation } = await checkProtocol(collecting("abcd", () => true, { step }));
+    expect([violation?.property, violation?.steps.length]).toEqual([
+      expect.stringContaining("unlucky"),
+      4,
+    ]);
+  });
+
+  it("if two messages in flight differ only in an order, and equal ones count as one", async () => {
+    const protocol: AnyProtocol = {
+      processes: { p: 0, q: 0 },
+      inputs: (name, count) => (name === "p" && count === 0 ? ["send"] : []),
+      step: (name, count: number) => ({
+        next: count + 1,
+        sent: name === "p" ? ["ab", "ba"].flatMap((it) => toAll(["q"], new Set(it))) : [],
+      }),
+      always: { once: { over: "process", holds: (count: number) => count < 2 } },
+    };
+    for (const mergeEqual of [false, true]) {
+      const { violation } = await checkProtocol(protocol, { mergeEqual });
+      const trace = formatProtocolTrace({ mergeEqual }, violation!);
+      expect(() => replayProtocol(protocol, trace)).toThrow("Violated: once, by 3 steps");
+    }
+  });
+});
+
+it("a protocol that depends on an order keeps every order, and a note names the call", async () => {
+  const view = (_name: string, votes: Votes) => [...votes];
+  const always = { fine: { over: "all", holds: () => true } };
+  const result = await checkProtocol(collecting("abc", () => true, { view, always }));
+  expect(result).toMatchObject({ verdict: "exhausted", distinct: 16 });
+  expect(result.notes).toEqual([expect.stringContaining(`${KEEPS_ORDERS}: view of p, called`)]);
+});
+
+it("a lasso replays although its cycle changes an order", async () => {
+  const protocol: AnyProtocol = {
+    processes: { p: { ring: new Set("ab"), turn: "a" } },
+    inputs: () => ["touch"],
+    step(_name, { ring, turn }: { ring: Votes; turn: string }) {
+      ring.delete(turn);
+      return { next: { ring: ring.add(turn), turn: turn === "a" ? "b" : "a" } };
+    },
+    always: {},
+    eventually: { never: { over: "process", holds: () => false } },
+  };
+  const { violation } = await checkProtocol(protocol);
+  const trace = formatProtocolTrace({}, violation!);
+  expect(() => replayProtocol(protocol, trace)).toThrow("Violated: never (liveness)");
+});
+
+it("Set and Map are the originals after a check, a throw, an abort, and two at once", async () => {
+  const builtIns = () => [
+    ...[Set.prototype, Map.prototype].flatMap((it) =>
+      Reflect.ownKeys(it).map((name) => [name, Object.getOwnPropertyDescriptor(it, name)]),
+    ),
+    [Set, Map, structuredClone, Serializer.prototype.writeValue],
+  ];
+  const before = builtIns();
+  const { values } = Set.prototype;
+  const isTrapped = () => Set.prototype.values !== values;
+  const controller = new AbortController();
+  const aborting = collecting("abcde", () => !(isTrapped() && void controller.abort()));
+  const broken = collecting("abc", () => (isTrapped() ? ("no boolean" as never) : true));
+  const fine = collecting("abcd", () => true);
+  await checkProtocol(fine);
+  expect(builtIns()).toStrictEqual(before);
+  await expect(checkProtocol(broken)).rejects.toThrow("expected true or false");
+  expect(builtIns()).toStrictEqual(before);
+  await checkProtocol(aborting, {}, { signal: controller.signal });
+  expect([controller.signal.aborted, builtIns()]).toStrictEqual([true, before]);
+  const both = await Promise.all([checkProtocol(fine), checkProtocol(fine)]);
+  expect([both.map((it) => it.distinct), builtIns()]).toStrictEqual([[16, 16], before]);
+});
+
+describe("symmetry", () => {
+  const names = ["a", "b", "c"];
+  const election = (peersOf: (others: string[]) => Iterable<string>): AnyProtocol => ({
+    processes: Object.fromEntries(
+      names.map((me) => [me, { peers: peersOf(names.filter((it) => it !== me)), asked: 0 }]),
+    ),
+    inputs: (_name, { asked }: { asked: number }) => (asked === 0 ? ["campaign"] : []),
+    step: (_name, { peers }: { peers: string[] }, event) =>
+      event.kind === "input"
+        ? { next: { peers, asked: 1 }, sent: toAll([...peers], "ask") }
+        : { next: { peers, asked: 2 } },
+    always: { fine: { over: "process", holds: () => true } },
+    symmetry: [names],
+  });
+  const both = (protocol: AnyProtocol) =>
+    Promise.all([true, false].map((symmetry) => checkProtocol(protocol, {}, { symmetry })));
+
+  it("saves states if each process keeps its peers in a Set", async () => {
+    const [using, without] = await both(election((others) => new Set(others)));
+    expect([using!.notes, using!.distinct < without!.distinct]).toEqual([[], true]);
+  });
+
+  it("says that it is off if they are in an array, and what to write", async () => {
+    const [using, without] = await both(election((others) => others));
+    expect([using!.distinct, without!.notes]).toEqual([without!.distinct, []]);
+    expect(using!.notes).toEqual([expect.stringMatching(/^Symmetry is off.*names in a Set/)]);
+  });
+
+  it("of eight processes is searched in three sets, under 96 permutations", async () => {
+    const eight = [..."abcdefgh"];
+    const result = await checkProtocol({
+      processes: Object.fromEntries(eight.map((name) => [name, 0])),
+      inputs: () => ["set"],
+      step: () => ({ next: 1 }),
+      always: { fine: { over: "process", holds: () => true } },
+      symmetry: [eight],
+    });
+    // Only the number of ones counts in each set: of two, two and four processes.
+    expect(result).toMatchObject({ verdict: "exhausted", distinct: 3 * 3 * 5 });
+  });
+});
