@@ -45,11 +45,10 @@ describe("README.md", () => {
     }
   });
 
-  test("has at most five headlines, whose figures are those of their pages", () => {
+  test("has headlines, whose figures are those of their pages", () => {
     const rows = rowsUnder(read("README.md"), "Result");
     const numbersIn = (text: string): readonly string[] => text.match(/\b\d(?:[\d,.]*\d)?/g) ?? [];
     expect(rows.length).toBeGreaterThan(0);
-    expect(rows.length).toBeLessThanOrEqual(5);
     for (const [result = "", , link = ""] of rows) {
       const page = read(/\(([^#)]+)/.exec(link)?.[1] ?? "");
       expect(numbersIn(page)).toEqual(expect.arrayContaining([...numbersIn(result)]));

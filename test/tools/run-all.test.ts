@@ -75,7 +75,6 @@ describe("tests", () => {
     seconds: 1,
     passed: 3,
     failed: [],
-    names: ["a", "b", "c"],
     skipped: [],
     isBroken: false,
   };

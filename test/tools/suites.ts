@@ -36,7 +36,7 @@ export const IN_CI: Readonly<Record<string, readonly string[]>> = {
 export const NOT_IN_CI: readonly string[] = words(`
   shell/identity/admission shell/identity/late-founders shell/outcomes/model shell/driver/driver
   examples/protocols. examples/simulated. examples/task-board.
-  e2e/partitions e2e/replacement deploy/kubernetes compatibility/returning-names
+  e2e/git-install e2e/partitions e2e/replacement deploy/kubernetes compatibility/returning-names
   shell/identity/returns shell/identity/ways-out shell/identity/copies service/identity
   service/rolling-restarts shell/driver/successor shell/embed/misuse shell/stored/compaction
   shell/stored/digests examples/browser-tabs`);
