@@ -135,7 +135,9 @@ class Trial {
    */
   async lagFarthest(): Promise<void> {
     await this.#snapshotOn(this.#servers);
-    const [lag, slowSpeed] = [0.9 * this.#allowedLag, 0.3];
+    // The leader sees a larger lag, because the follower acknowledges only whole messages.
+    const lag = 0.9 * this.#allowedLag - 3e6;
+    const slowSpeed = 0.3;
     const log = this.#usualLog + 2 * lag;
     this.#link.narrow();
     const first = lag / (1 - slowSpeed);
