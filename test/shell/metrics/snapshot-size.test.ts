@@ -57,9 +57,9 @@ it("warns when it makes such a snapshot, and before it restores one at a start o
 
   const follower = await start("n2", { n1, n2 });
   await second.server.addMember("n2", n2, { learner: true });
-  await until(() => follower.metric() > 0);
-  expect(follower.events.filter((it) => it !== "restore")).toEqual([WARNING]);
-  expect(follower.events.at(-1)).toBe("restore");
+  await until(() => follower.events.includes("restore"));
+  expect(follower.events).toEqual([WARNING, "restore"]);
+  expect(follower.metric()).toBe(first.metric());
 
   await second.grow(1);
   expect(second.metric()).toBeLessThan(2000);
