@@ -104,7 +104,8 @@ export class Problems {
 
 /**
  * The conditions share one solver, which keeps the facts. One that it does not prove quickly gets
- * new solvers, with more facts and other seeds. Nothing depends on time, or on other runs.
+ * new solvers, with more facts and other seeds. Limits count steps, so nothing depends on time.
+ * `Session` sees to it that the options of an earlier case have no effect on this one.
  */
 export function discharge(z3: Z3Package, run: Execution, options: DischargeOptions): Discharged {
   const { title = "", steps, seed, mostOpen, isFalse, onOpen } = options;

@@ -8,17 +8,17 @@ export interface SessionOptions {
   readonly seed: number;
 }
 
-/**
- * Only patterns instantiate quantifiers, and only a few rounds deep. Options are global in Z3, so
- * each session sets all that any session sets.
- */
-function optionsText({ isForProof, seed }: SessionOptions): string {
-  const options = [
-    ...["auto_config false", "smt.mbqi false", "smt.arith.solver 2", `smt.random_seed ${seed}`],
-    ...["smt.qi.eager_threshold 5", "smt.qi.lazy_threshold 5"],
-    `smt.case_split ${isForProof ? 3 : 1}`,
-  ];
-  return options.map((it) => `(set-option :${it})`).join("");
+/** Only patterns instantiate quantifiers, and only a few rounds deep. */
+function optionsOf({ isForProof, seed }: SessionOptions): Readonly<Record<string, string>> {
+  return {
+    auto_config: "false",
+    "smt.mbqi": "false",
+    "smt.arith.solver": "2",
+    "smt.random_seed": String(seed),
+    "smt.qi.eager_threshold": "5",
+    "smt.qi.lazy_threshold": "5",
+    "smt.case_split": isForProof ? "3" : "1",
+  };
 }
 
 export class Session {
@@ -28,10 +28,15 @@ export class Session {
 
   constructor(z3: Z3Package, options: SessionOptions) {
     this.#z3 = z3;
+    // Z3's options are global, and a new context starts from those that the last session left.
+    // Setting them afterwards does not undo all of their effect. So each session sets every option
+    // that any session sets before it makes its context, and its answers do not depend on the past.
+    const own = Object.entries(optionsOf(options));
+    for (const [name, value] of own) z3.Z3.global_param_set(name, value);
     const config = z3.Z3.mk_config();
     this.#context = z3.Z3.mk_context(config);
     z3.Z3.del_config(config);
-    this.send(optionsText(options));
+    this.send(own.map(([name, value]) => `(set-option :${name} ${value})`).join(""));
   }
 
   /** @throws Error if Z3 reports one: it would go on with another problem than was asked. */

@@ -135,10 +135,21 @@ function evictions(s: PlainServerSessions, n: PlainServerSessions): Clauses {
   return { expiry: n.expiredUpTo > s.expiredUpTo };
 }
 
+/**
+ * A hint for the solver: one clause of `tableInvariant`, for the client whose session expires. It
+ * follows from that clause, so it demands nothing more. Once this case is known, the solver proves
+ * the whole clause in a few thousand steps. Without it, the solver can get lost among the others.
+ */
+function ofOldestClient(s: PlainServerSessions, n: PlainServerSessions, w: Tracked): Clauses {
+  const isRemembered = tableInvariant(n, w)["expiryIsRemembered"] === true;
+  return { expiryIsRemembered: w.client !== s.table.oldest || isRemembered };
+}
+
 export function tableEvicts(s: PlainServerSessions, w: Tracked, max: number): PlainServerSessions {
   given(tableInvariant, s, w);
   const n = plain(evict(shipped(s), max));
   show(expiryRules, s, s.table.size > max, n);
+  show(ofOldestClient, s, n, w);
   show(tableInvariant, n, w);
   reach(evictions, s, n);
   return n;
