@@ -1,5 +1,6 @@
 /** The functions of `server.session()` are proved, and Node refutes each wrong edit of them. */
 import { afterAll, describe, expect, it } from "vitest";
+import { loadZ3 } from "../../lib/z3.ts";
 import { SERVER_SESSION_LEMMAS } from "../../prover/lemmas/server-session-cases.ts";
 import { caseNamed, close, edited, prover } from "./chain.ts";
 
@@ -75,4 +76,17 @@ describe.each<[title: string, file: string, edits: Edit[]]>([
     expect(result.verdict).toBe("refuted");
     expect(result.refutation?.broken).toContain(clause);
   });
+});
+
+it("a case takes the same steps with a new solver as after sessions with other options", async () => {
+  const z3 = await loadZ3();
+  const title = "sessions: a server's table makes room";
+  const decide = async () => {
+    const { verdict, mostSteps } = await caseNamed(title).decide({ ...prover, z3, seed: 1 });
+    return { verdict, mostSteps };
+  };
+  // Each case ends with a search for witnesses, whose session has other options than a proof.
+  const [first, second] = [await decide(), await decide()];
+  await z3.close();
+  expect([first.verdict, second]).toEqual(["proved", first]);
 });
