@@ -346,6 +346,9 @@ export class HostServer {
       this.#inOrder(() => this.obligations?.askedToApply(effect, length));
     }
     if (effect.kind === "persist" && effect.snapshot !== null) count("logs compacted");
+    const appended = effect.kind === "persist" ? effect.entries : [];
+    if (appended.some((it) => it.payload.kind === "configuration"))
+      count("configurations appended");
     if (effect.kind === "install-snapshot") {
       count("snapshots installed");
       trace(`${this.id} installs a snapshot of entry ${effect.snapshot.lastIndex}`);

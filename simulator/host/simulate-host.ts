@@ -109,14 +109,20 @@ function taskOf(start: Start, options: SimulateHostOptions): Task {
 
 /**
  * By default members change only if a trial run shows that `changeMembers` is the method that we
- * mean. A host may have one of that name with other parameters.
+ * mean. A host may have one of that name with other parameters. That one throws or does nothing,
+ * and no kernel begins a change. Whatever else goes wrong in the trial is a failure of the host.
  */
-function* fittedSettings(task: Task): Stepped<HostPlanSettings> {
+function* fittedSettings(task: Task): Stepped<HostPlanSettings | Failure> {
   const { settings, hasDefaultFaults } = task;
   if (!hasDefaultFaults) return settings;
-  const { counts, finding } = yield* new HostRun(task, loneFault(settings, "member-change")).run();
-  if (!("changes of members" in counts) || finding?.rule === "Servers Run") return settings;
-  return { ...settings, faults: [...settings.faults, "member-change"] };
+  const plan = loneFault(settings, "member-change");
+  const run = yield* new HostRun(task, plan).run();
+  const { counts, finding } = run;
+  const isOurMethod = "configurations appended" in counts;
+  if (finding !== null && (isOurMethod || finding.rule !== "Servers Run")) {
+    return { finding, run, plan };
+  }
+  return isOurMethod ? { ...settings, faults: [...settings.faults, "member-change"] } : settings;
 }
 
 /** The result of runs without jobs. To await it runs them again, with jobs. */
@@ -142,7 +148,9 @@ function* simulation(task: Task): Stepped<HostSimulation> {
 function* search(task: Task): Stepped<HostSimulation | Failure> {
   const { seed, runs } = task.settings;
   const counts: Counts = {};
-  const plans = task.replayed ? [task.replayed] : plansOf(yield* fittedSettings(task), counts);
+  const settings = task.replayed ? task.settings : yield* fittedSettings(task);
+  if ("finding" in settings) return settings;
+  const plans = task.replayed ? [task.replayed] : plansOf(settings, counts);
   // Unknown in the first run, so a replayed plan stays as it is.
   let firstTimeout = Number.POSITIVE_INFINITY;
   for (const drawn of plans) {

@@ -12,7 +12,7 @@ import type { LiveRun } from "./live-run.ts";
 import { LocalStates } from "./local-states.ts";
 import { assertReproducible, clusterAfter } from "./replay.ts";
 import { type AdapterResult, checkedProperties, coverageOf } from "./result.ts";
-import { tryAdapter } from "./trial-run.ts";
+import { tryAdapter, withTrial } from "./trial-run.ts";
 import { validateDigest } from "./validation-walks.ts";
 import { type Adapter, AdapterError } from "./wire.ts";
 
@@ -25,7 +25,7 @@ export async function checkExhaustively(
 ): Promise<AdapterResult> {
   const run = new Run(options);
   const adapter = refusingImpossibleViews(given);
-  tryAdapter(adapter, setup, true);
+  const trial = tryAdapter(adapter, setup, true);
   const overrun = new Overrun(run, options);
   const symmetry =
     options.symmetry !== false &&
@@ -67,7 +67,7 @@ export async function checkExhaustively(
   const { distinct: states, depth, mostUnsent } = search;
   const unreached = search.unreached();
   const gap = `a step that sends ${mostUnsent} messages cannot happen (--messages)`;
-  return {
+  const result: AdapterResult = {
     verdict: actions ? "violated" : stoppedBy === null ? "exhausted" : "limit",
     stoppedBy: actions ? null : stoppedBy,
     counterexample,
@@ -84,6 +84,7 @@ export async function checkExhaustively(
       assumesSymmetry: table.assumesSymmetry,
     },
   };
+  return withTrial(result, adapter, trial);
 }
 
 /** The counterexample on live servers, where no digest and no symmetry can falsify it. */

@@ -12,7 +12,7 @@ import { takeRandomSteps } from "./random-schedule.ts";
 import { assertReproducible } from "./replay.ts";
 import { type AdapterResult, checkedProperties, coverageOf, type Sample } from "./result.ts";
 import { type RandomRun, shortestFailure } from "./shrinking.ts";
-import { tryAdapter } from "./trial-run.ts";
+import { tryAdapter, withTrial } from "./trial-run.ts";
 import { type Adapter, AdapterEnded } from "./wire.ts";
 
 export interface RandomOptions extends Limits {
@@ -47,7 +47,7 @@ export async function checkRandomly(
   const { seed, isStrict = false, shrinks = true } = options;
   const bounds = boundsFor(greeting, given, true);
   const hasEnding = options.hasEnding !== false && bounds.heartbeats;
-  tryAdapter(adapter, setupOf(bounds, greeting, isStrict), false);
+  const trial = tryAdapter(adapter, setupOf(bounds, greeting, isStrict), false);
   const draw = randomIntegers(seed);
   const situations = new Set<string>();
   const samples: Sample[] = [];
@@ -90,7 +90,7 @@ export async function checkRandomly(
   const again = (steps: number): RandomRun => runOf(Math.min(steps, options.steps));
   const { shown = failed, gaps = [] } =
     failed && shrinks ? unlessEnded(() => shortestFailure(adapter, failed, again, isLate)) : {};
-  return {
+  const result: AdapterResult = {
     verdict: failed !== null ? "violated" : stoppedBy === null ? "sampled" : "limit",
     stoppedBy,
     counterexample: shown?.run ?? null,
@@ -102,6 +102,7 @@ export async function checkRandomly(
     seconds: run.seconds,
     figures,
   };
+  return withTrial(result, adapter, trial);
 }
 
 /** A faulty library may crash or hang in a shorter run. The repeated violation stays. */

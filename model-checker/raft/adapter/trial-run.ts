@@ -8,6 +8,9 @@ import { assertBatchAgrees } from "./batches.ts";
 import { isEnabled, type Setup } from "./bounds.ts";
 import { COUNT_FROM_ONE, impossibleView } from "./impossible-views.ts";
 import { LiveCluster } from "./live-cluster.ts";
+import type { LiveRun } from "./live-run.ts";
+import { assertReproducible } from "./replay.ts";
+import type { AdapterResult } from "./result.ts";
 import { lastIndexOf } from "./views.ts";
 import { type Adapter, AdapterError, type Outcome, type View, type WireEvent } from "./wire.ts";
 
@@ -22,11 +25,13 @@ interface Transcript {
 }
 
 /**
- * `usesBatches`: whether the check will send several events in a request.
+ * Returns the run, which may violate a property: see `withTrial`. `usesBatches`: whether the check
+ * will send several events in a request.
  * @throws AdapterError that names the mistake.
  */
-export function tryAdapter(adapter: Adapter, setup: Setup, usesBatches: boolean): void {
-  const transcripts = transcriptsOf(adapter, setup);
+export function tryAdapter(adapter: Adapter, setup: Setup, usesBatches: boolean): LiveRun {
+  const transcripts = new Map<string, Transcript>();
+  const run = trialRun(adapter, setup, transcripts);
   assertForgetsMessages(transcripts.get(CANDIDATE)?.outcomes ?? []);
   for (const [server, { events, outcomes }] of transcripts) {
     for (const { view } of outcomes) {
@@ -37,10 +42,27 @@ export function tryAdapter(adapter: Adapter, setup: Setup, usesBatches: boolean)
       assertBatchAgrees(adapter, setup, server, events.slice(0, length));
     }
   }
+  return run;
 }
 
-function transcriptsOf(adapter: Adapter, setup: Setup): ReadonlyMap<string, Transcript> {
-  const transcripts = new Map<string, Transcript>();
+const BEYOND_BOUNDS = "This run tries the adapter before the check, and may exceed the bounds";
+
+/**
+ * A check may miss what the trial has found, because its bounds are smaller or its runs are few. It
+ * must not pass then. If it has a counterexample of its own, that is the shorter one.
+ */
+export function withTrial(result: AdapterResult, adapter: Adapter, trial: LiveRun): AdapterResult {
+  const { violation } = trial;
+  if (violation === null || result.counterexample !== null) return result;
+  // After an interrupt, the adapter may be gone.
+  if (result.stoppedBy !== "interrupted") assertReproducible(adapter, trial);
+  const explanation = `${violation.explanation}. ${BEYOND_BOUNDS}`;
+  const counterexample = { ...trial, violation: { ...violation, explanation } };
+  return { ...result, verdict: "violated", stoppedBy: null, counterexample, gaps: [] };
+}
+
+/** Adds what each server gets and replies to `transcripts`. */
+function trialRun(adapter: Adapter, setup: Setup, transcripts: Map<string, Transcript>): LiveRun {
   const ask: Adapter["ask"] = (request) => {
     const reply = adapter.ask(request);
     if ("panic" in reply) return reply;
@@ -60,7 +82,7 @@ function transcriptsOf(adapter: Adapter, setup: Setup): ReadonlyMap<string, Tran
       if (packet !== undefined) cluster.take({ kind: "deliver", ...packet });
     }
   }
-  return transcripts;
+  return cluster.run;
 }
 
 function inputsOf({ supports }: Setup): readonly Input[] {

@@ -120,6 +120,20 @@ describe("with the default faults, a host", () => {
     expect(() => simulateHost(start, USUAL)).toThrow("Sends What The Kernel Asked: ");
   });
 
+  it("fails if its messages lose the learners, although only the trial run changes members", async () => {
+    const lossy = '(key, value) => (key === "learners" ? [] : value)';
+    const sent = `env.send(JSON.parse(JSON.stringify(action.message, ${lossy})))`;
+    const start = await hostWith(["env.send(action.message)", sent]);
+    expect(() => simulateHost(start, { ...USUAL, runs: 1 })).toThrow("Sends What The Kernel Asked");
+  });
+
+  it("fails if it throws at a configuration that its changeMembers has proposed", async () => {
+    const refusal = `if (action.message.entries?.some((it) => it.payload.kind === "configuration"))
+      throw new Error("no codec for configurations"); else env.send(action.message)`;
+    const start = await hostWith(["env.send(action.message)", `{ ${refusal} }`]);
+    expect(() => simulateHost(start, { ...USUAL, runs: 1 })).toThrow(/Servers Run: .*no codec/);
+  });
+
   it("passes if its changeMembers has other parameters", async () => {
     const start = await hostWith([
       "(voters, learners) =>",

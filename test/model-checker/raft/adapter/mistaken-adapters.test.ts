@@ -99,3 +99,17 @@ describe("leader stickiness on a stopped clock", () => {
     expect((await sample(kernelAdapter(), given, options)).reached).toContain(VOTES_FOR_SUCCESSOR);
   });
 });
+
+it("a violation in the trial run fails a check whose own runs miss it", async () => {
+  const panicsAtSecondCommand = changed((outcome, { events }) =>
+    events.some((it) => it.kind === "propose" && it.command === "c2") ? { panic: "full" } : outcome,
+  );
+  const results = [
+    await exhaust(panicsAtSecondCommand, { ...SMALL, proposals: 1, crashes: 0 }),
+    await sample(panicsAtSecondCommand, { proposals: 0 }, { runs: 1, steps: 1, hasEnding: false }),
+  ];
+  for (const { verdict, counterexample } of results) {
+    expect([verdict, counterexample?.violation?.property]).toEqual(["violated", "No Panic"]);
+    expect(counterexample?.violation?.explanation).toContain("may exceed the bounds");
+  }
+});
