@@ -15,6 +15,7 @@ import {
   type Trace,
   traceOf,
 } from "../../model-checker/raft/trace/trace.ts";
+import { always, endToEnd } from "../../spec/index.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { progressLine } from "../common/progress.ts";
 import { quoted } from "../common/shell-quote.ts";
@@ -145,7 +146,7 @@ function humanLines(
 
 /** The chart of a counterexample, `details`, and how to see it again. */
 export function counterexampleReport(
-  { replayed, trace: { schedule } }: Shrunk,
+  { replayed, trace: { schedule, property } }: Shrunk,
   details: readonly string[],
   { bug, canColor, verbose, traceFile, options, kernelFile }: Settings,
 ): readonly string[] {
@@ -157,7 +158,20 @@ export function counterexampleReport(
       : `reproduce: npx quorate replay ${quoted(traceFile)}${flag}`;
   const chart = counterexampleLines(replayed, screen(canColor), verbose);
   // The explorer cannot load a kernel from a file.
-  return ["", ...chart, ...details, end, ...(kernelFile ? [] : [exploreLine(traceFile ?? link)])];
+  if (kernelFile !== undefined) return ["", ...chart, ...adviceOnRule(property), ...details, end];
+  return ["", ...chart, ...details, end, exploreLine(traceFile ?? link)];
+}
+
+/** Step rules and conformance restate our design. A correct kernel of another may break them. */
+function adviceOnRule(property: string): readonly string[] {
+  const isRule = property === CONFORMANCE || always.some(({ name }) => name === property);
+  if (!isRule || endToEnd.some(({ name }) => name === property)) return [];
+  return [
+    "",
+    "This is a rule of quorate's design, which a correct kernel of another design may break.",
+    "If you have changed it on purpose, add --properties end-to-end. That checks only the safety",
+    "that clients see.",
+  ];
 }
 
 /** How to see a run in the browser: by its file, or by its address. */

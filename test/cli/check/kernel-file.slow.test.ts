@@ -12,6 +12,14 @@ const forgetful = moduleOf(
   "forgetful",
   "export const step = (c, s, e) => real.step(c, { ...s, votedFor: null }, e);",
 );
+/** Election priorities: n1 never votes for n3. That is safe, but not our design. */
+const choosy = moduleOf(
+  "choosy",
+  `export function step(c, s, e) {
+    const isRefused = c.id === "n1" && e.message?.kind === "request-vote-request" && e.message.from === "n3";
+    return isRefused ? { state: s, effects: [] } : real.step(c, s, e);
+  }`,
+);
 const tiny = ["--terms", "1", "--proposals", "0", "--crashes", "0", "--log", "1"];
 
 describe.each([[[]], [["--unbounded"]]])("check --kernel %j", (mode) => {
@@ -31,6 +39,19 @@ describe.each([[[]], [["--unbounded"]]])("check --kernel %j", (mode) => {
     const again = await quorate(["replay", trace, "--kernel", forgetful]);
     const real = await quorate(["replay", trace]);
     expect([found.code, again.code, real.code]).toEqual([1, 1, 2]);
+  });
+
+  it("names the option with which a correct fork passes, but not if clients are harmed", async () => {
+    const run = (kernel: string, ...flags: string[]) =>
+      quorate(["check", ...tiny, ...mode, "--kernel", kernel, ...flags]);
+    const endToEnd = ["--properties", "end-to-end"];
+    expect(await run(choosy)).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining("add --properties end-to-end"),
+    });
+    expect((await run(choosy, ...endToEnd)).code).toBe(0);
+    const { code, stdout } = await run(forgetful, ...endToEnd);
+    expect([code, stdout.includes("on purpose")]).toEqual([1, false]);
   });
 
   it("passes a correct kernel, and names it", async () => {
