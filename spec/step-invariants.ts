@@ -368,7 +368,8 @@ export const stepInvariants: readonly Always[] = [
     "step",
     "Only A Rejection Moves Back",
     "Within a term a peer's matchIndex never falls. Its nextIndex falls only when the peer " +
-      "rejects what was last tried (thesis §3.5).",
+      "rejects what was tried, when an acknowledgement ends a probe, when a snapshot begins or " +
+      "ends, or when the host reports a broken connection (thesis §3.5).",
     (fail, step) => {
       const { before, after } = step;
       if (before.role.kind !== "leader" || after.role.kind !== "leader") return true;

@@ -26,9 +26,12 @@ import { removeSegments, writeSegments } from "./segment-log.ts";
 
 /**
  * Rewrites the log of a stopped server in `format`, and returns the format that it had. Every
- * release reads format 1. A server of this release converts its log to format 3 when it starts.
- * A crash loses nothing. Throws StorageError if the server runs, the log is damaged, or the disk
- * has too little room.
+ * release knows format 1, but an earlier one may not understand the entries of a later one: this
+ * function does not change them. A server of this release converts its log to format 3 when it
+ * starts. A crash during the conversion loses nothing.
+ *
+ * Throws StorageError if the server runs, the database is damaged, or the disk has too little room.
+ * It reads the entries, and so finds damage in them, only if the log has another format.
  */
 export function migrateStorage(directory: string, format: DatabaseFormat = 3): DatabaseFormat {
   if (![1, 2, 3].includes(format))
