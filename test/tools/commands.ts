@@ -7,9 +7,12 @@ export interface Command {
   readonly run: (show: (text: string) => void) => Promise<Outcome>;
 }
 
-function command(name: string, text: string): Command {
+/** In minutes. They only end a command that hangs, so they leave a slow machine much room. */
+const DEADLINES = { short: 20, long: 120, hours: 330 } as const;
+
+function command(name: string, text: string, minutes: number = DEADLINES.short): Command {
   const run: Command["run"] = async (show) =>
-    outcomeOfCommand(`npx ${text}`, await finish(text, show));
+    outcomeOfCommand(`npx ${text}`, await finish(text, minutes, show));
   return { name, run };
 }
 
@@ -49,10 +52,15 @@ const THRESHOLD = "--check-coverage --include=kernel --include=spec";
 export const COVERAGE: Command = command(
   "coverage of kernel and spec",
   `c8 ${THRESHOLD} node test/tools/run-all.ts --seed 1 ${COVERING.join(" ")}`,
+  DEADLINES.long,
 );
 
 /** Only this runs the reduced search on every scope. */
-export const EVERY_SCOPE: Command = command("every scope", "node cli/main.ts check --all");
+export const EVERY_SCOPE: Command = command(
+  "every scope",
+  "node cli/main.ts check --all",
+  DEADLINES.hours,
+);
 
 /** Done first, because a test that did this would disturb those beside it. */
 export const PREPARATIONS: readonly Command[] = [
@@ -67,7 +75,11 @@ export function simulation(seed: number): Command {
 export function nemeses(seed: number): readonly Command[] {
   const run = `node test/nemesis/run.ts --seed ${seed} --earlier`;
   return [
-    command("nemesis, with upgrades", `${run} --minutes 10 --releases --in-place`),
-    command("nemesis, on embedded servers", `${run} --minutes 3 --embedded --stored`),
+    command("nemesis, with upgrades", `${run} --minutes 10 --releases --in-place`, DEADLINES.long),
+    command(
+      "nemesis, on embedded servers",
+      `${run} --minutes 3 --embedded --stored`,
+      DEADLINES.long,
+    ),
   ];
 }

@@ -1,5 +1,5 @@
 /** The outcome of each step of a test run, and steps that run a command. */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { delimiter, join } from "node:path";
 
 /** The root of the repository. */
@@ -24,8 +24,37 @@ export interface Finished {
   readonly stdout: string;
 }
 
-/** Runs a command of this project in its root folder, to its end. `show` gets what it prints. */
-export function finish(text: string, show: (piece: string) => void): Promise<Finished> {
+/** The process `root` and all that descend from it. Without `ps`, as on Windows, only `root`. */
+function familyOf(root: number): readonly number[] {
+  const { stdout } = spawnSync("ps", ["-A", "-o", "pid=,ppid="], { encoding: "utf8" });
+  const rows = [...(stdout ?? "").matchAll(/(\d+) +(\d+)/g)];
+  const family = [root];
+  for (const parent of family) {
+    family.push(...rows.filter((it) => Number(it[2]) === parent).map((it) => Number(it[1])));
+  }
+  return family;
+}
+
+/** A command has no process group of its own, because Ctrl-C would then not reach it. */
+function killFamily(root: number): void {
+  for (const pid of familyOf(root)) {
+    try {
+      process.kill(pid, "SIGKILL");
+    } catch {
+      // It has ended meanwhile.
+    }
+  }
+}
+
+/**
+ * Runs a command of this project in its root folder, to its end. `show` gets what it prints. After
+ * `minutes`, the command is killed with all that it has started, and has failed.
+ */
+export function finish(
+  text: string,
+  minutes: number,
+  show: (piece: string) => void,
+): Promise<Finished> {
   const path = `${join(ROOT, "node_modules/.bin")}${delimiter}${process.env["PATH"] ?? ""}`;
   const [program = "", ...words] = text.split(" ");
   return new Promise((resolve) => {
@@ -33,6 +62,19 @@ export function finish(text: string, show: (piece: string) => void): Promise<Fin
     const env = { ...process.env, PATH: path, NODE_COMPILE_CACHE: undefined };
     const child = spawn(program, words, { cwd: ROOT, env, stdio: ["ignore", "pipe", "pipe"] });
     let stdout = "";
+    const end = (code: number): void => {
+      clearTimeout(deadline);
+      resolve({ code, stdout });
+    };
+    const deadline = setTimeout(() => {
+      show(`\nStopped: \`${text}\` has not ended within ${minutes} minutes.\n`);
+      const isRunning = child.exitCode === null && child.signalCode === null;
+      if (isRunning && child.pid !== undefined) killFamily(child.pid);
+      // An orphan of the command may still hold these open.
+      child.stdout.destroy();
+      child.stderr.destroy();
+      end(1);
+    }, minutes * 60_000);
     child.stdout.setEncoding("utf8").on("data", (piece: string) => {
       show(piece);
       stdout += piece;
@@ -40,9 +82,9 @@ export function finish(text: string, show: (piece: string) => void): Promise<Fin
     child.stderr.setEncoding("utf8").on("data", show);
     child.on("error", (error) => {
       show(`${error.message}\n`);
-      resolve({ code: 1, stdout });
+      end(1);
     });
-    child.on("close", (code) => resolve({ code: code ?? 1, stdout }));
+    child.on("close", (code) => end(code ?? 1));
   });
 }
 

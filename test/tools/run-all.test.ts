@@ -1,12 +1,16 @@
 /** How a test run counts passes and failures. No failure may go unreported. */
-import { globSync, readFileSync } from "node:fs";
+import { once } from "node:events";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { join, matchesGlob } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { configFor } from "../../vitest.config.ts";
-import { outcomeOfCommand, ROOT } from "./outcome.ts";
+import { newFolder } from "./folders.ts";
+import { finish, outcomeOfCommand, ROOT } from "./outcome.ts";
 import { type FileReport, outcomeOfTests } from "./run-tests.ts";
 import { sampled } from "./seed.ts";
 import { filesNamed } from "./tiers.ts";
+import { casesForTlc } from "./tla-cases.ts";
 
 interface Project {
   readonly test: { readonly include: string[]; readonly exclude?: string[] };
@@ -124,4 +128,37 @@ test("a sample is the same for the same seed, in the order of all", () => {
   expect(drawn).toEqual(drawn.toSorted((a, b) => a - b));
   expect(sampled(all, 10, 7)).toEqual(drawn);
   expect(sampled(all, 10, 8)).not.toEqual(drawn);
+});
+
+describe("the deadline of a command", () => {
+  test("leaves a command alone that ends in time", async () => {
+    expect(await finish("node -p 1+1", 10, () => {})).toEqual({ code: 0, stdout: "2\n" });
+  });
+
+  test("fails a command that hangs, and kills the server that it has started", async (context) => {
+    const script = join(newFolder(), "hang.cjs");
+    const listen = `require("net").createServer().listen(0, "127.0.0.1", function () {
+      console.log(String(this.address().port));
+    })`;
+    const start = `spawn(process.execPath, ["-e", ${JSON.stringify(listen)}], { stdio: "inherit" })`;
+    writeFileSync(script, `require("child_process").${start};`);
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    context.onTestFinished(() => void vi.useRealTimers());
+    const port = Promise.withResolvers<string>();
+    const show = vi.fn(port.resolve);
+    const finished = finish(`node ${script}`, 10, show);
+    const socket = connect(Number(await port.promise), "127.0.0.1").on("error", () => {});
+    await once(socket, "connect");
+    const closed = new Promise((resolve) => socket.resume().on("close", resolve));
+    vi.advanceTimersByTime(10 * 60_000);
+    expect((await finished).code).toBe(1);
+    expect(show).toHaveBeenLastCalledWith(expect.stringContaining("not ended within 10 minutes"));
+    await closed;
+  });
+});
+
+test("TLC runs no instance that it may never finish, and no weakening of one", () => {
+  const { run, skipped } = casesForTlc(["RaftLivenessJoint", "RaftLivenessReads"]);
+  expect(new Set(run.map(({ config }) => config))).toEqual(new Set(["RaftLivenessReads.cfg"]));
+  expect(skipped.map(({ weakening }) => weakening === undefined)).toEqual([true, false, false]);
 });

@@ -45,6 +45,8 @@ export interface TlaCase extends Expected {
   readonly config: string;
   /** Whether its graph is small enough, and its states stand for themselves. */
   readonly hasGraph: boolean;
+  /** False if TLC does not finish it in any useful time. Its figures are then our checker's. */
+  readonly tlc?: boolean;
   /** An edit of a copy of `folder`, which is checked in its place. */
   readonly weakening?: LivenessWeakening;
 }
@@ -77,6 +79,11 @@ export function raftCases(): readonly RaftCase[] {
     const whole = { verdict: "ok", violated: null, error: null, trace: null, ...entry } as const;
     return { ...whole, folder, module, hasGraph: hasGraph(folder, whole) };
   });
+}
+
+/** Those that the release check explores: the smallest, and the one with our servers' settings. */
+export function releasedRaftCases(): readonly RaftCase[] {
+  return raftCases().filter(({ hasGraph, config }) => hasGraph || config === "MCRaftServer.cfg");
 }
 
 /** The module with the name of the configuration, if there is one. */
@@ -115,7 +122,8 @@ function readEntries<Entry>(file: string): readonly Entry[] {
 
 /** The entries of `tla/livenessCounts.json`. */
 export function livenessCases(): readonly LivenessCase[] {
-  type Entry = Pick<LivenessCase, "config" | "generated" | "distinct" | "depth" | "nightly">;
+  type Figures = "generated" | "distinct" | "depth";
+  type Entry = Pick<LivenessCase, "config" | Figures | "nightly" | "tlc">;
   return readEntries<Entry>("livenessCounts.json").map((entry) => {
     const module = moduleOf(entry.config, LIVENESS.module);
     return { ...LIVENESS, module, verdict: "ok", violated: null, ...entry };
@@ -134,12 +142,29 @@ export function hostCases(): readonly TlaCase[] {
 
 /** The entries of `tla/livenessWeakenings.json`. */
 export function weakenedLivenessCases(): readonly (TlaCase & { weakening: LivenessWeakening })[] {
+  const tooSlow = livenessCases().flatMap(({ config, tlc }) => (tlc === false ? [config] : []));
   return readEntries<LivenessWeakening>("livenessWeakenings.json").map((weakening) => {
     const { config, violates: violated } = weakening;
     const verdict = violated.endsWith("Inv") ? "invariant" : "property";
     const uncounted = { generated: null, distinct: null, depth: null };
-    return { ...LIVENESS, ...uncounted, config, verdict, violated, weakening };
+    const tlc = !tooSlow.includes(config);
+    return { ...LIVENESS, ...uncounted, config, verdict, violated, weakening, tlc };
   });
+}
+
+/**
+ * The models that have one of `names` in their configuration or weakening; without names, all.
+ * TLC is to run only those that it finishes.
+ */
+export function casesForTlc(names: readonly string[]): Record<"run" | "skipped", TlaCase[]> {
+  const isNamed = ({ config, weakening }: TlaCase): boolean =>
+    names.length === 0 || names.some((name) => `${config} ${weakening?.name ?? ""}`.includes(name));
+  const liveness = [...livenessCases(), ...weakenedLivenessCases()];
+  const named = [...cornerCases(), ...raftCases(), ...hostCases(), ...liveness].filter(isNamed);
+  return {
+    run: named.filter(({ tlc }) => tlc !== false),
+    skipped: named.filter(({ tlc }) => tlc === false),
+  };
 }
 
 /**

@@ -2,25 +2,15 @@
  * `npm run tlc [-- NAME...] [--write]`: runs TLC on every model of the project whose configuration
  * has one of the names in its own, and compares its verdict, counts and labelled graph with what
  * is committed. With --write, the hashes of the graphs are written anew. The weakenings of the
- * liveness instances run too, and can be selected by their own names.
+ * liveness instances run too, and can be selected by their own names. It leaves out the instances
+ * that are marked `"tlc": false`, and their weakenings: TLC may never finish those.
  */
 import { spawn } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type GraphDigest, graphOfDot } from "../tla-checker/graph.ts";
-import {
-  cornerCases,
-  graphsFile,
-  hostCases,
-  livenessCases,
-  pathsOf,
-  raftCases,
-  readGraphs,
-  type TlaCase,
-  weaken,
-  weakenedLivenessCases,
-} from "./tla-cases.ts";
+import { casesForTlc, graphsFile, pathsOf, readGraphs, type TlaCase, weaken } from "./tla-cases.ts";
 
 const HOW_TO = `TLA2TOOLS should be the path of tla2tools.jar, the TLA+ tools with TLC. It is at
 https://github.com/tlaplus/tlaplus/releases and needs Java 11 or newer:
@@ -152,11 +142,8 @@ async function main(args: readonly string[]): Promise<void> {
   }
   const isWriting = args.includes("--write");
   const names = args.filter((word) => !word.startsWith("--"));
-  const isNamed = ({ config, weakening }: TlaCase): boolean =>
-    names.length === 0 || names.some((name) => `${config} ${weakening?.name ?? ""}`.includes(name));
+  const { run: models, skipped } = casesForTlc(names);
   let differing = 0;
-  const liveness = [...livenessCases(), ...weakenedLivenessCases()];
-  const models = [...cornerCases(), ...raftCases(), ...hostCases(), ...liveness].filter(isNamed);
   console.log(`${"configuration".padEnd(42)} generated  distinct     depth  states/edges     time`);
   for (const model of models) {
     const ran = await runTlc(jar, model);
@@ -164,6 +151,9 @@ async function main(args: readonly string[]): Promise<void> {
     if (mismatches.length > 0) differing += 1;
     console.log(rowOf(model, ran, mismatches));
     if (isWriting && ran.graph !== null) writeGraph(model, ran.graph);
+  }
+  for (const config of new Set(skipped.map((it) => it.config))) {
+    console.log(`${config.padEnd(42)} not run: it is marked "tlc": false`);
   }
   console.log(`${models.length - differing} of ${models.length} agree with TLC`);
   if (differing > 0 || models.length === 0) process.exitCode = 1;
