@@ -10,6 +10,7 @@ import type {
   Event,
   KernelConfig,
   LogIndex,
+  Message,
   ServerId,
   Snapshot,
   SnapshotTransfer,
@@ -237,9 +238,17 @@ export interface SituationOver<Over extends keyof Views> extends Named {
   readonly reached: (...view: Views[Over]) => boolean;
 }
 
+/** A situation that shows in the messages which leave a host at once when a message arrives. */
+export interface SituationOfReply extends Named {
+  readonly over: "reply";
+  /** `server` is as it was just before `received` arrived. */
+  readonly reached: (server: ServerView, received: Message, sent: readonly Message[]) => boolean;
+}
+
 /** Something that a check can be required to reach. */
 export type Situation =
   | Sometimes
+  | SituationOfReply
   | SituationOver<"server">
   | SituationOver<"pair">
   | SituationOver<"server-history">;

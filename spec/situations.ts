@@ -3,7 +3,15 @@
  * bounds lack its `needs`; a witness never is. Most of those defined here involve a client's
  * command, since a cluster that replicates only no-ops has nothing to lose.
  */
-import { baseIndex, configurationOf, type Entry, hasEntry, type State } from "../kernel/index.ts";
+import {
+  baseIndex,
+  configurationOf,
+  type Entry,
+  hasEntry,
+  isQuorum,
+  lastIndex,
+  type State,
+} from "../kernel/index.ts";
 import { meetings } from "./features.ts";
 import { committedBy, entriesOf, entryAt, payloadText } from "./logs.ts";
 import type { KernelStep, Situation } from "./property.ts";
@@ -156,11 +164,39 @@ const ofMessages: readonly Situation[] = [
   ),
 ];
 
+/** What happens only with the settings of our servers. */
+const ofServerSettings: readonly Situation[] = [
+  inStep(
+    "read confirmed by a pair",
+    "A leader that has no lease, and is no quorum alone, answers a follower's read at once (§6.4).",
+    (step) => {
+      const { config, before, effects } = step;
+      if (before.role.kind !== "leader" || before.role.reads.lease) return false;
+      return (
+        received(step)?.kind === "read-index-request" &&
+        !isQuorum(configurationOf(before), [config.id]) &&
+        effects.some((it) => it.kind === "send" && it.message.kind === "read-index-response")
+      );
+    },
+  ),
+  {
+    name: "heartbeat response overtakes a write",
+    rule: "The response to a heartbeat leaves a follower that has not yet stored its last entry.",
+    over: "reply",
+    reached: ({ state, durable: { snapshot, entries } }, { kind }, sent) =>
+      kind === "heartbeat-request" &&
+      state !== null &&
+      snapshot.lastIndex + entries.length < lastIndex(state.log) &&
+      sent.some((it) => it.kind === "heartbeat-response"),
+  },
+];
+
 /** All that can be a witness, every `sometimes` property included. */
 export const situations: readonly Situation[] = [
   ...sometimes,
   ...ofCommands,
   ...ofMessages,
+  ...ofServerSettings,
   ...staleArrivals,
   ...meetings,
 ];

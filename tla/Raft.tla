@@ -1715,6 +1715,17 @@ DebugNoReadRejectedInv == \A q \in reads : q.outcome # "rejected"
 
 DebugNoForwardedReadInv == \A m \in messages : m.kind # "read-index-response"
 
+(* A leader answers a follower's read although no heartbeat was ever sent. *)
+DebugNoPairReadInv ==
+    \A m \in messages :
+       m.kind = "read-index-response" => \E r \in messages : r.kind = "heartbeat-request"
+
+(* A heartbeat response leaves a server while an earlier write is still in progress. *)
+DebugNoOvertakingProp ==
+    [][\A m \in messages' \ messages :
+         m.kind = "heartbeat-response" /\ pending[m.from] # <<>> =>
+           durable'[m.from] # durable[m.from]]_vars
+
 DebugNoBatchInv ==
     \A s \in Server : reading[s].round # Nil => Len(reading[s].round.reads) < 2
 

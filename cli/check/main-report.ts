@@ -13,6 +13,7 @@ import type { Paint } from "../common/terminal.ts";
 const WIDTH = 80;
 
 const NEXT: readonly (readonly string[])[] = [
+  ["npx quorate check server", "check the settings of our real servers"],
   ["npx quorate check --bug vote-twice", "see the check catch a seeded bug"],
   ["npx quorate scopes", "list the scopes with other features"],
   ["npx quorate check --verbose", "repeat this, with all bounds and figures"],

@@ -1,6 +1,7 @@
 /** Three cores on a bad network, with slow disks and machines. A model watches each. */
 import { ok, strictEqual } from "node:assert";
 import type * as Core from "../../host/index.ts";
+import { defaultTiming } from "../../host/index.ts";
 import {
   initialDurable,
   kernelConfig,
@@ -9,6 +10,7 @@ import {
   transferOf,
 } from "../../kernel/index.ts";
 import { randomNumbers } from "../../lib/tables/random-numbers.ts";
+import { type EverySetting, serverSettings } from "../../model-checker/raft/model/bounds.ts";
 import { type Input, Model } from "./model.ts";
 
 const IDS = ["n1", "n2", "n3"];
@@ -23,6 +25,28 @@ interface Server {
   appliedIndex: number;
 }
 
+/** The kernel's settings in the run of `seed`. Half of the runs have the switches of our servers. */
+export function settingsOf(seed: number): EverySetting {
+  const random = randomNumbers(~seed);
+  const oneOf = <T>(...values: T[]): T => values[Math.floor(random() * values.length)]!;
+  const isServer = oneOf(true, false);
+  const drawn = (ofServers: boolean): boolean => (isServer ? ofServers : oneOf(true, false));
+  return {
+    preVote: drawn(serverSettings.preVote),
+    checkQuorum: drawn(serverSettings.checkQuorum),
+    pairReads: drawn(serverSettings.pairReads),
+    leaseReads: seed % 2 === 0,
+    minimumElectionTimeout: defaultTiming.electionTimeout,
+    maxEntriesPerMessage: oneOf(2, 64, 512),
+    maxCharsPerMessage: oneOf(8, 1 << 15, 1 << 20),
+    maxInFlight: oneOf(2, 16, 64),
+    maxCharsInFlight: oneOf(30, 1 << 20, 1 << 23),
+    maxCommandChars: oneOf(3, 1 << 20),
+    maxUncommittedChars: 60,
+    maxPendingReads: oneOf(2, 16, 16),
+  };
+}
+
 /** Throws `AssertionError` if a core differs from its model, or lies. Returns what it answered. */
 export function randomRun(core: typeof Core, seed: number, moves = 1500): readonly string[] {
   const random = randomNumbers(seed);
@@ -35,12 +59,14 @@ export function randomRun(core: typeof Core, seed: number, moves = 1500): readon
   const ticketFor = (kind: string): number => kinds.push(kind) - 1;
   // Otherwise a deposed leader mostly gets a snapshot, and never applies its rival's entries.
   const keepsLog = seed % 3 === 0;
+  // Chance alone seldom lets a rival displace a leader's proposals within a short run.
+  let losesFirstLeader = seed % 6 === 3;
   let now = 0;
   let cutOff: string | undefined;
   const clockNow = (): Core.Clock => ({ now, wall: now, jitterMs: below(400) });
 
   const servers = IDS.map((id): Server => {
-    const config = kernelConfig(id, { leaseReads: seed % 2 === 0, maxUncommittedChars: 60 });
+    const config = kernelConfig(id, settingsOf(seed));
     const settings = core.hostSettings(config, id);
     const durable = initialDurable({ voters: IDS, outgoingVoters: [], learners: [] });
     const clock = clockNow();
@@ -122,10 +148,18 @@ export function randomRun(core: typeof Core, seed: number, moves = 1500): readon
     while (core.needsFlush(server.host)) feed(server, { kind: "flush" });
   }
 
+  /** The first leader stays cut off until there is a second. */
+  function cutOffFirstLeader(): void {
+    const leaders = IDS.filter((_, at) => servers[at]!.host.kernel.role.kind === "leader");
+    cutOff = leaders.length === 1 ? leaders[0] : undefined;
+    losesFirstLeader = leaders.length < 2;
+  }
+
   for (let move = 0; move < moves; move++) {
     const server = servers[below(3)]!;
     now += below(12);
     if (below(200) === 0) cutOff = IDS[below(4)];
+    if (losesFirstLeader) cutOffFirstLeader();
     for (const message of network.splice(below(2), 3)) {
       const receiver = servers[IDS.indexOf(message.to)];
       if (!receiver || cutOff === message.to || cutOff === message.from) continue;

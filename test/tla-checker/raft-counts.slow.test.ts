@@ -1,10 +1,11 @@
-/** The bounded instances of the specification have TLC's graphs. `parts.ts` compares counts. */
+/** The bounded instances of the specification have TLC's graphs. `parts.ts` counts the larger ones. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { loadFile } from "../../tla-checker/load.ts";
-import { FOLDERS, pathsOf, raftCases, readGraphs } from "../tools/tla-cases.ts";
+import { FOLDERS, pathsOf, raftCases, readGraphs, releasedRaftCases } from "../tools/tla-cases.ts";
 import { graphOf } from "./graph.ts";
+import { exploreEdited } from "./raft.ts";
 
 const cases = raftCases();
 
@@ -26,6 +27,12 @@ describe("the instances of the specification", () => {
     const line = `TLC: ${generated} states generated, ${distinct} distinct, depth ${model.depth}.`;
     expect(readFileSync(join(model.folder, model.config), "utf8")).toContain(line);
   });
+});
+
+it.each(releasedRaftCases())("$config violates nothing, and has TLC's counts", async (model) => {
+  const { generated, distinct, depth } = model;
+  const result = await exploreEdited(model, () => {});
+  expect(result).toMatchObject({ violation: null, generated, distinct, depth });
 });
 
 describe("labelled graphs: states, steps and the actions that take them", () => {

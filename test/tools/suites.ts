@@ -27,6 +27,7 @@ export const LONG_QUICK: readonly string[] = words(`
 export const IN_CI: Readonly<Record<string, readonly string[]>> = {
   "the whole proof": ["prover/proof."],
   "some seeded bugs": ["model-checker/raft/catalog/bugs/bugs."],
+  "the settings of our servers": ["model-checker/raft/catalog/scopes/matrix-server."],
   "the data and the interface of every release": ["compatibility/"],
   "the programs of the manual": words("docs. recipes. examples/"),
   "the package, and real servers": words("e2e/ service/ shell/ portable/ deploy/ cli/server/"),

@@ -7,6 +7,7 @@ import { membershipScopes } from "./scopes/membership.ts";
 import { readScopes } from "./scopes/reads.ts";
 import { replicationScopes } from "./scopes/replication.ts";
 import type { Scope } from "./scopes/scope.ts";
+import { serverScopes } from "./scopes/server.ts";
 import { snapshotScopes } from "./scopes/snapshots.ts";
 import { staleMessageScopes } from "./scopes/stale-messages.ts";
 import { storageScopes } from "./scopes/storage.ts";
@@ -16,6 +17,7 @@ export type { Scope };
 /** All named scopes, the everyday ones first. */
 export const scopes: readonly Scope[] = [
   ...coreScopes,
+  ...serverScopes,
   ...electionScopes,
   ...replicationScopes,
   ...storageScopes,

@@ -345,6 +345,16 @@ function sometimesOf(
   if (property.over === "step") {
     return { over: "step", holds: everyKernelStep(property.reached, false) };
   }
+  if (property.over === "reply") {
+    return {
+      over: "step",
+      holds: ({ before, event, sent = [] }) => {
+        if (event.kind === "input") return false;
+        const messages = sent.map(({ message }) => message);
+        return property.reached(viewOfProcess(before), event.message, messages);
+      },
+    };
+  }
   return {
     over: "step",
     holds: (step) => {

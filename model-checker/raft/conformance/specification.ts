@@ -79,9 +79,9 @@ export function conformanceWithin(specification: Specification, bounds: Bounds):
   const [name = "n1"] = serverNames(bounds);
   const [servers, bootstrap] = [serverNames(bounds), bootstrapConfiguration(bounds)];
   const usual = kernelConfigOf(bounds, name);
-  const ofHost = bounds.storage === "overtaking" ? ["overtake"] : [];
+  const overtakes = bounds.storage === "overtaking";
   const checkerOf = (settings: Settings): StepChecker =>
-    checkerFor(specification.modules, constantsOf(servers, bootstrap, settings, ofHost));
+    checkerFor(specification.modules, constantsOf(servers, bootstrap, settings, overtakes));
   // A step depends on the settings of its own server alone.
   const ofServer = bounds.settings === "mixed" ? checkerOf : undefined;
   return new SpecificationConformance(checkerOf(usual), servers, specification.text, ofServer);
@@ -92,6 +92,7 @@ export type Settings = Pick<KernelConfig, "preVote" | "checkQuorum" | "leaseRead
 
 /**
  * The conformance check for a cluster of `servers` with the initial configuration `bootstrap`.
+ * With `overtakes`, heartbeat responses pass writes that only append, as in `quorate/host`.
  * @throws TlaError if the specification is invalid.
  */
 export function conformanceOf(
@@ -99,8 +100,9 @@ export function conformanceOf(
   servers: readonly ServerId[],
   bootstrap: Configuration,
   kernel: Settings,
+  overtakes = false,
 ): Conformance {
-  const checker = checkerFor(modules, constantsOf(servers, bootstrap, kernel));
+  const checker = checkerFor(modules, constantsOf(servers, bootstrap, kernel, overtakes));
   return new SpecificationConformance(checker, servers, text);
 }
 
@@ -121,8 +123,9 @@ function constantsOf(
   servers: readonly ServerId[],
   bootstrap: Configuration,
   { preVote, checkQuorum, leaseReads, pairReads }: Settings,
-  ofHost: readonly string[] = [],
+  overtakes: boolean,
 ): ModelConfig {
+  const optional = [...(overtakes ? ["overtake"] : []), ...(pairReads ? ["pair"] : [])];
   const names = (ids: readonly ServerId[]): ConfigValue => ({
     kind: "set",
     elements: ids.map((value) => ({ kind: "string", value })),
@@ -131,7 +134,7 @@ function constantsOf(
     Server: names(servers),
     Value: { kind: "set", elements: [] },
     Targets: { kind: "set", elements: [] },
-    Requests: names(["inquiry", "promise", "longer", ...ofHost, ...(pairReads ? ["pair"] : [])]),
+    Requests: names(["inquiry", "promise", "longer", ...optional]),
     Query: { kind: "set", elements: [] },
     Nil: { kind: "model-value", name: NIL.name },
     Voters: names(bootstrap.voters),

@@ -139,6 +139,19 @@ export const defaultBounds: Required<Bounds> = {
   settings: "same",
 };
 
+/**
+ * How `quorate/shell` and `quorate/portable` run the kernel. A test compares these with the
+ * settings of both servers. The batch is that of the shell, which is the larger one.
+ */
+export const serverSettings = {
+  preVote: true,
+  checkQuorum: true,
+  pairReads: true,
+  storage: "overtaking",
+  window: 64,
+  batch: 512,
+} as const satisfies Partial<Bounds>;
+
 /** Bounds that are one of a few words. */
 export const boundChoices = {
   network: ["unordered", "fifo"],
@@ -238,9 +251,16 @@ export function bootstrapDurable(
   return { ...initial(bootstrap), currentTerm: 1, entries };
 }
 
+/**
+ * A value for every setting of the kernel, also for the optional ones. A check that builds its
+ * settings from this type stops compiling when the kernel gets a setting that the check lacks.
+ */
+export type EverySetting = Omit<Required<KernelConfig>, "id">;
+
 /** The kernel configuration of one server. */
 export function kernelConfigOf(bounds: Bounds, id: ServerId): KernelConfig {
-  return kernelConfig(id, {
+  // The commands of this model have a few characters. Random steps try the limit on their length.
+  const settings: Omit<EverySetting, "maxCommandChars"> = {
     preVote: bounds.preVote,
     checkQuorum: bounds.checkQuorum,
     leaseReads: bounds.leaseReads,
@@ -250,8 +270,14 @@ export function kernelConfigOf(bounds: Bounds, id: ServerId): KernelConfig {
     maxCharsPerMessage: bounds.chars,
     maxCharsInFlight: bounds.chars,
     maxPendingReads: bounds.pending,
-    ...(bounds.pairReads && { pairReads: true }),
-    ...(bounds.settings === "mixed" && { minimumElectionTimeout: LONG_TIMEOUT }),
+    pairReads: bounds.pairReads ?? false,
+    minimumElectionTimeout: LONG_TIMEOUT,
+  };
+  const { pairReads, minimumElectionTimeout, ...required } = settings;
+  return kernelConfig(id, {
+    ...required,
+    ...(pairReads && { pairReads }),
+    ...(bounds.settings === "mixed" && { minimumElectionTimeout }),
   });
 }
 

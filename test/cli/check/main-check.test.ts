@@ -58,6 +58,7 @@ it.each([
 it("a pass fits on one screen, and has the bounds once", async () => {
   const { lines } = await runWith({}, {}, 0, {});
   expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.join("\n")).toContain("npx quorate check server");
   expect(lines.filter((it) => it.length > 80)).toEqual([]);
   expect(lines.filter((it) => it.includes("1 server, 1 term"))).toHaveLength(1);
   expect(lines.at(-1)).toBe("Verified: all 3 checks passed, within the bounds above.");

@@ -28,7 +28,7 @@ it("with leases it also keeps the assumptions about time", () => {
 });
 
 it("the model checker's cluster keeps the modules' invariants after every event", () => {
-  const runs = modelPlans(1, 4, 20).map((plan) => modelled(plan).events);
+  const runs = modelPlans(3, 4, 20).map((plan) => modelled(plan).events);
   const outcomes = runs.map((events) => shadow(events, { every: 1 }));
   expect(failuresOf(outcomes)).toEqual([]);
   expect(outcomes.flatMap(({ reached }) => [...reached])).toContain("Commit");

@@ -118,6 +118,34 @@ export const durability: readonly Bug[] = [
     breaks: "Conformance To The Specification",
   },
   {
+    name: "heartbeat-acknowledges-entries",
+    about: "the answer to a heartbeat acknowledges entries, although it may overtake their write",
+    find: `  send(t, { kind: "heartbeat-response", ...envelope(t, from), context });`,
+    replace: `  // A log that ends in the leader's term is a prefix of the leader's log.
+  const { log, currentTerm } = t.state;
+  const has = { origin: t.config.id, read: \`has \${lastIndex(log)}\` };
+  const longer = lastTerm(log) === currentTerm ? [...context, has] : context;
+  send(t, { kind: "heartbeat-response", ...envelope(t, from), context: longer });`,
+    also: [
+      {
+        find: `  acknowledgeReads(t, message.from, roundOf(t.config.id, message.context));`,
+        replace: `  const last = message.context.at(-1)?.read ?? "";
+  const [, has] = /^has (\\d{1,16})$/.exec(last) ?? [];
+  const context = has === undefined ? message.context : message.context.slice(0, -1);
+  acknowledgeReads(t, message.from, roundOf(t.config.id, context));
+  const matchIndex = has === undefined ? 0 : Number(has);
+  if (matchIndex > peer.matchIndex) {
+    const { from, to, term } = message;
+    const accepted = { kind: "append-entries-accepted", from, to, term, matchIndex };
+    return handleAppendEntriesAccepted(t, accepted);
+  }`,
+      },
+    ],
+    harms: "safety",
+    within: "heartbeats",
+    breaks: "Conformance To The Specification",
+  },
+  {
     name: "count-only-last-write",
     about: "a leader counts its own entries only when nothing was appended since",
     find: `  const isOwnTerm = event.lastTerm === currentTerm;`,

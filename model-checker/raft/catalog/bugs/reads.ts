@@ -103,6 +103,16 @@ export const reads: readonly Bug[] = [
     breaks: "Reads Are Confirmed By A Quorum",
   },
   {
+    name: "pair-read-at-match-index",
+    about: "a pair read is answered at an index that the follower has, so that it need not wait",
+    find: `  answer(t, name, t.state.commitIndex);`,
+    replace: `  const stored = leader.peers.find(({ id }) => id === message.from)?.matchIndex ?? 0;
+  answer(t, name, Math.min(t.state.commitIndex, stored));`,
+    harms: "safety",
+    within: "pair reads of three",
+    breaks: "Reads Are Linearizable",
+  },
+  {
     name: "any-round-confirms-reads",
     about: "an answer to any round of heartbeats confirms the current reads",
     find: `  if (reads.round === null || !isSameContext(reads.round.context, context)) return;`,

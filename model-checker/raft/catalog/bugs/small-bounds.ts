@@ -270,6 +270,7 @@ const all = {
   "reads of a learner": { ...reads, servers: 2, learners: 1 },
   "reads and one member less": { ...reads, servers: 2, terms: 1, log: 3, changes: ["n1!"] },
   "pair reads": { ...pairReads, servers: 2, terms: 2, log: 2 },
+  "pair reads of three": { ...pairReads, log: 1, loss: true },
   "pair reads and a promotion": { ...pairReads, servers: 2, learners: 1, changes: ["n1,n3!"] },
   leases,
   "leases and a crash": { ...leases, messages: 3, heartbeats: false, crashes: 1 },

@@ -11,6 +11,7 @@ import type { PropertySelection } from "../../model/property-selection.ts";
 import { type Action, enabledActions } from "../../model/world.ts";
 import { dividedCore } from "./live-quorum.ts";
 import { checkLiveness } from "./liveness.ts";
+import { forwardRead, overtakeWrite, readPreludes } from "./server-tactics.ts";
 import { act, type Simulation, startSimulation } from "./simulate.ts";
 import {
   knownPlaces,
@@ -104,6 +105,8 @@ export const tacticNames = [
   "snapshot-of-inherited",
   "snapshot-over-stale",
   "miss-change",
+  "forward-read",
+  "overtake-write",
 ] as const;
 export type TacticName = (typeof tacticNames)[number];
 
@@ -284,6 +287,16 @@ function otherTacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
     case "snapshot-over-stale":
       return pairs(run).flatMap(([leader, heir]) =>
         [0, 0, 1, 2].map((commands) => snapshotOverStale(leader, heir, commands)),
+      );
+    case "forward-read":
+      if (bounds.reads === 0) return [];
+      return pairs(run).flatMap(([leader, other]) =>
+        readPreludes.map((prelude) => forwardRead(leader, other, prelude)),
+      );
+    case "overtake-write":
+      if (bounds.storage === "synchronous") return [];
+      return pairs(run).flatMap(([leader, other]) =>
+        [false, true].map((crashes) => overtakeWrite(leader, other, crashes)),
       );
     default:
       return single(run, (action) => action.kind === kind);

@@ -4,16 +4,24 @@
  */
 import type {
   Durable,
-  Effect,
   Event,
   KernelConfig,
   Message,
   PersistEffect,
+  SendEffect,
 } from "../../../../kernel/index.ts";
+import { onlyAppends, passesAppends, type Summary } from "../../../../spec/cluster/overtaking.ts";
 import { hostAfter, hostAtStart, type KernelStep } from "../../../../spec/index.ts";
 import { assertEffectsAtStart, type Kernel } from "../../model/kernel.ts";
 import type { Process, ServerEvent, Up } from "../../model/process.ts";
 import type { ServerStep } from "../../model/step-process.ts";
+
+/** What a server runs on. */
+export interface Setup {
+  readonly kernel: Kernel;
+  /** Whether heartbeat responses pass writes that only append, as in `quorate/host`. */
+  readonly overtakes: boolean;
+}
 
 /** What happened to a server, with the call of `step` if there was one. */
 export interface HostStep extends ServerStep {
@@ -38,11 +46,12 @@ export function copied<T>(value: T): T {
 
 /** Gives `event` to a server that runs or starts with `config`. The kernel may throw. */
 export function hostStep(
-  kernel: Kernel,
+  setup: Setup,
   config: KernelConfig,
   before: Process,
   event: ServerEvent,
 ): HostStep {
+  const { kernel } = setup;
   const { id, durable } = before;
   const given = { config: frozen(config), before, event: frozen(copied(event)) };
   if (before.kind === "down") {
@@ -56,7 +65,7 @@ export function hostStep(
     return { ...given, after: { kind: "down", id, durable }, sent: [], call: null };
   }
   if (event.kind !== "flush")
-    return { ...given, ...stepped(kernel, config, before, given.event as Event) };
+    return { ...given, ...stepped(setup, config, before, given.event as Event) };
   const [write, ...rest] = before.stream as readonly [PersistEffect, ...Up["stream"]];
   const released: Message[] = [];
   while (rest[0]?.kind === "send") {
@@ -66,12 +75,12 @@ export function hostStep(
   const written = { ...before, durable: frozen(kernel.durableAfter(durable, write)), stream: rest };
   const { currentTerm, lastIndex, lastTerm } = write;
   const report = { kind: "persisted", currentTerm, lastIndex, lastTerm } as const;
-  const result = stepped(kernel, config, written, report);
+  const result = stepped(setup, config, written, report);
   return { ...given, ...result, sent: [...released, ...result.sent] };
 }
 
 function stepped(
-  kernel: Kernel,
+  { kernel, overtakes }: Setup,
   config: KernelConfig,
   server: Up,
   event: Event,
@@ -81,13 +90,33 @@ function stepped(
   const call: KernelStep = { config, host, before, event, after: state, effects };
   const stream = [...server.stream];
   const sent: Message[] = [];
-  const waits = (effect: Effect): boolean =>
-    effect.kind === "persist" || (effect.kind === "send" && !effect.early && stream.length > 0);
   for (const effect of effects) {
-    if (waits(effect)) stream.push(effect as Up["stream"][number]);
+    if (effect.kind === "persist") stream.push(effect);
+    const place = effect.kind === "send" ? placeOf(effect, stream, server.durable, overtakes) : 0;
+    if (effect.kind === "send" && place > 0) stream.splice(place, 0, effect);
     else if ("message" in effect) sent.push(effect.message);
   }
   return { after: { ...server, state, host: hostAfter(call), stream }, sent, call };
+}
+
+/** How much of the stream a message waits for. It leaves at once if that is nothing. */
+function placeOf(
+  send: SendEffect,
+  stream: Up["stream"],
+  disk: Durable,
+  overtakes: boolean,
+): number {
+  if (send.early) return 0;
+  if (!overtakes || !passesAppends(send)) return stream.length;
+  let before: Summary = { ...disk, lastIndex: disk.snapshot.lastIndex + disk.entries.length };
+  /** The first of the writes at the end of the stream that only append. */
+  let overtaken: number | null = null;
+  for (const [at, effect] of stream.entries()) {
+    if (effect.kind !== "persist") continue;
+    overtaken = onlyAppends(before, effect) ? (overtaken ?? at) : null;
+    before = effect;
+  }
+  return overtaken ?? stream.length;
 }
 
 /** What a disk holds after `write`, in the words of `PersistEffect`. */

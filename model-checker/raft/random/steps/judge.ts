@@ -11,7 +11,11 @@ import {
 import { LARGEST } from "../../../../tla-checker/syntax/literals.ts";
 import { isEqual } from "../../../search/canonical.ts";
 import { CONFORMANCE, type Conformance, nonconformanceLines } from "../../conformance/contract.ts";
-import { conformanceOf, type Specification } from "../../conformance/specification.ts";
+import {
+  conformanceOf,
+  type Settings,
+  type Specification,
+} from "../../conformance/specification.ts";
 import type { Process } from "../../model/process.ts";
 import { diskAfter, type HostStep } from "./host.ts";
 import { NAMES } from "./setup.ts";
@@ -100,14 +104,17 @@ export class StepConformance {
     this.#specification = specification;
   }
 
-  findingOf(step: HostStep): Finding | null {
+  findingOf(step: HostStep, overtakes: boolean): Finding | null {
     if (!fitsIntoTla(step.before) || !fitsIntoTla(step.after)) return null;
-    const { preVote, checkQuorum, leaseReads } = step.config;
-    const key = [preVote, checkQuorum, leaseReads].join();
+    const { preVote, checkQuorum, leaseReads, pairReads = false } = step.config;
+    // The specification gets exactly the settings that are in the key.
+    const settings: Required<Settings> = { preVote, checkQuorum, leaseReads, pairReads };
+    const key = JSON.stringify([settings, overtakes]);
     // No action but `Init` reads the first configuration.
     const founding = { voters: NAMES, outgoingVoters: [], learners: [] };
     const conformance =
-      this.#bySettings.get(key) ?? conformanceOf(this.#specification, NAMES, founding, step.config);
+      this.#bySettings.get(key) ??
+      conformanceOf(this.#specification, NAMES, founding, settings, overtakes);
     this.#bySettings.set(key, conformance);
     this.compared += 1;
     const violation = conformance.check(step);

@@ -6,6 +6,7 @@ import type { KernelConfig, Message, ServerId } from "../../../../kernel/index.t
 import type { Kernel } from "../../model/kernel.ts";
 import type { Process, ServerEvent, Up } from "../../model/process.ts";
 import { Draw } from "./draw.ts";
+import type { Setup } from "./host.ts";
 import { invalidEvent, localEvent, type Place, readName } from "./local-events.ts";
 import { peerMessage } from "./peer-messages.ts";
 import { readBurst } from "./read-burst.ts";
@@ -40,9 +41,9 @@ export class LongRun {
   #apart: readonly ServerId[] = [];
   #draw: Draw;
 
-  constructor(kernel: Kernel, seed: number, stepper: Stepper) {
-    this.#stepper = stepper;
+  constructor(kernel: Kernel, seed: number, stepperOn: (setup: Setup) => Stepper) {
     this.#draw = new Draw(seed);
+    this.#stepper = stepperOn({ kernel, overtakes: this.#draw.oneIn(2) });
     for (const [id, durable] of disksOf(kernel, this.#draw)) {
       const config = settingsOf(id, this.#draw);
       this.#hosts.set(id, { process: { kind: "down", id, durable }, config, reads: 0 });

@@ -8,6 +8,7 @@ import {
   noConfiguration,
   type ServerId,
 } from "../../../../kernel/index.ts";
+import type { EverySetting } from "../../model/bounds.ts";
 import type { Kernel } from "../../model/kernel.ts";
 import type { Draw } from "./draw.ts";
 
@@ -26,25 +27,30 @@ export const DURATIONS: readonly number[] = [1, 9, 150, 1000, 30_000, 600_000, 2
 
 /** Settings for one start of a server. A quarter of the starts have the defaults of all limits. */
 export function settingsOf(id: ServerId, draw: Draw): KernelConfig {
-  const switches = {
+  const drawn: EverySetting = {
     preVote: draw.oneIn(2),
     checkQuorum: !draw.oneIn(3),
     leaseReads: draw.oneIn(2),
-    ...(!draw.oneIn(5) && { minimumElectionTimeout: draw.of(DURATIONS) }),
-  };
-  if (draw.oneIn(4)) return kernelConfig(id, switches);
-  const { maxPendingReads: _, ...others } = kernelConfig(id, {
-    ...switches,
-    maxEntriesPerMessage: draw.of([1, 2, 3, 64, 1000, UNLIMITED]),
+    pairReads: draw.oneIn(2),
+    minimumElectionTimeout: draw.of(DURATIONS),
+    maxEntriesPerMessage: draw.of([1, 2, 3, 64, 512, 1000, UNLIMITED]),
     maxCharsPerMessage: draw.of([0, 5, 100, 1 << 20, UNLIMITED]),
-    maxInFlight: draw.of([1, 2, 3, 16, 16, UNLIMITED]),
+    maxInFlight: draw.of([1, 2, 3, 16, 64, UNLIMITED]),
     maxCharsInFlight: draw.of([0, 5, 100, 1 << 23, UNLIMITED]),
     maxCommandChars: draw.of([0, 8, 300, 300, UNLIMITED, UNLIMITED]),
     maxUncommittedChars: draw.of([0, 12, 1000, 1 << 26, UNLIMITED]),
-  });
-  const maxPendingReads = draw.of([1, 1, 2, 2, 16, 16, UNLIMITED, null]);
-  // A host of the first release builds its settings without this limit.
-  return (maxPendingReads === null ? others : { ...others, maxPendingReads }) as KernelConfig;
+    maxPendingReads: draw.of([1, 1, 2, 2, 16, 16, UNLIMITED]),
+  };
+  const { preVote, checkQuorum, leaseReads, pairReads, minimumElectionTimeout, ...limits } = drawn;
+  // A host of an earlier release builds its settings without the optional ones.
+  const switches = {
+    ...{ preVote, checkQuorum, leaseReads },
+    ...((pairReads || draw.oneIn(2)) && { pairReads }),
+    ...(!draw.oneIn(5) && { minimumElectionTimeout }),
+  };
+  if (draw.oneIn(4)) return kernelConfig(id, switches);
+  const { maxPendingReads, ...others } = kernelConfig(id, { ...switches, ...limits });
+  return (draw.oneIn(8) ? others : { ...others, maxPendingReads }) as KernelConfig;
 }
 
 /** Where an index or a term gains a digit, a byte, or a level of the log's tree. */

@@ -1,6 +1,11 @@
 /** Arbitraries of fast-check that draw random schedules as flat data. */
 import * as fc from "fast-check";
-import { type Bounds, bootstrapConfiguration, serverNames } from "../../model/bounds.ts";
+import {
+  type Bounds,
+  bootstrapConfiguration,
+  serverNames,
+  serverSettings,
+} from "../../model/bounds.ts";
 import { CHOICE_RANGE, type Plan, type TacticName, tacticNames } from "../adversary/adversary.ts";
 import { refuseUnknown, requireCount } from "./options.ts";
 
@@ -67,6 +72,8 @@ const WEIGHTS: Readonly<Record<TacticName, number>> = {
   "snapshot-of-inherited": 2,
   "snapshot-over-stale": 3,
   "miss-change": 2,
+  "forward-read": 5,
+  "overtake-write": 3,
 };
 
 /** Most membership changes in one run. */
@@ -117,10 +124,21 @@ function changesOf(bounds: Bounds, edits: readonly Edit[]): readonly string[] {
 /** Bounds, once a focus has chosen some of them: the changes depend on the first members. */
 type BoundsFor = (chosen?: Partial<Bounds>) => Bounds;
 
+/** Every bound is required, also an optional one. So a new bound must be drawn to compile. */
+type DrawnBounds = Omit<Required<Bounds>, "changes"> & { readonly changes: readonly Edit[] };
+
+/** Draws a bound that is one of a few words. Every word needs a weight to compile. */
+function wordOf<Name extends "network" | "storage" | "clocks" | "settings">(
+  weights: Readonly<Record<DrawnBounds[Name], number>>,
+): fc.Arbitrary<DrawnBounds[Name]> {
+  const entries = Object.entries(weights) as [DrawnBounds[Name], number][];
+  return fc.constantFrom(...entries.flatMap(([word, weight]) => Array(weight).fill(word)));
+}
+
 function boundsArbitrary(servers: readonly number[]): fc.Arbitrary<BoundsFor> {
   const budget = fc.constantFrom(0, UNBOUNDED, UNBOUNDED);
   const edit = fc.oneof(fc.tuple(part, part, part, part, part, part, part, part, part), fc.nat(8));
-  const drawn = fc.record({
+  const drawn = fc.record<DrawnBounds>({
     servers: fc.constantFrom(...servers),
     learners: fc.constantFrom(0, 0, 1),
     joining: fc.constantFrom(0, 1, 1),
@@ -141,24 +159,28 @@ function boundsArbitrary(servers: readonly number[]): fc.Arbitrary<BoundsFor> {
     duplications: budget,
     loss: fc.boolean(),
     heartbeats: fc.constant(true),
-    network: fc.constantFrom("unordered", "unordered", "fifo"),
-    storage: fc.constantFrom("synchronous", "asynchronous"),
+    network: wordOf<"network">({ unordered: 2, fifo: 1 }),
+    storage: wordOf<"storage">({ synchronous: 2, asynchronous: 1, overtaking: 1 }),
     preVote: fc.boolean(),
     checkQuorum: fc.boolean(),
     leaseReads: fc.boolean(),
-    clocks: fc.constant("bounded"),
+    // With free clocks, leases are not safe even in a correct kernel.
+    clocks: wordOf<"clocks">({ bounded: 1, free: 0 }),
     uncommitted: fc.constantFrom(UNBOUNDED, UNBOUNDED, 3),
     chars: fc.constantFrom(UNBOUNDED, UNBOUNDED, 2),
     pending: fc.constantFrom(UNBOUNDED, 16, 1),
     window: fc.constantFrom(1, 2, 4),
     batch: fc.constantFrom(1, 2, 4),
     commands: fc.constantFrom(1, 3),
-    settings: fc.constantFrom("same", "mixed"),
+    pairReads: fc.boolean(),
+    settings: wordOf<"settings">({ same: 1, mixed: 1 }),
   });
-  return drawn.map(({ changes, ...rest }) => (chosen) => {
+  // Independent draws would seldom give all the settings of our servers at once.
+  const preset = fc.constantFrom<Partial<Bounds>>({}, {}, {}, serverSettings);
+  return fc.tuple(drawn, preset).map(([{ changes, ...rest }, settings]) => (chosen) => {
     // Leases rest on servers that refuse votes while they hear a leader.
     const checkQuorum = rest.checkQuorum || rest.leaseReads;
-    const bounds: Bounds = { ...rest, checkQuorum, changes: [], ...chosen };
+    const bounds: Bounds = { ...rest, checkQuorum, changes: [], ...settings, ...chosen };
     return { ...bounds, changes: changesOf(bounds, changes) };
   });
 }
@@ -187,8 +209,9 @@ const FOCUSES: readonly Focus[] = [
       "lose-write",
       "overtake-answers",
       "diverge-and-repair",
+      "overtake-write",
     ],
-    bounds: { commands: 3, crashes: UNBOUNDED, storage: "asynchronous" },
+    bounds: { commands: 3, crashes: UNBOUNDED, storage: "overtaking" },
   },
   {
     tactics: ["elect-and-replicate", "sync", "change", "configure", "restart", "heal"],
@@ -229,7 +252,7 @@ const FOCUSES: readonly Focus[] = [
     },
   },
   {
-    tactics: ["elect", "read-twice", "depose", "delay-responses", "change"],
+    tactics: ["elect", "read-twice", "depose", "delay-responses", "change", "forward-read"],
     bounds: { reads: UNBOUNDED },
   },
   {
@@ -249,6 +272,24 @@ const FOCUSES: readonly Focus[] = [
       transfers: UNBOUNDED,
       leaseReads: true,
       checkQuorum: true,
+    },
+  },
+  // Pair reads and overtaken writes meet new leaders, changes, transfers and snapshots.
+  {
+    tactics: [
+      "elect-and-replicate",
+      "forward-read",
+      "overtake-write",
+      "change",
+      "transfer-and-fault",
+      "leave-behind",
+    ],
+    bounds: {
+      ...serverSettings,
+      reads: UNBOUNDED,
+      crashes: UNBOUNDED,
+      snapshots: UNBOUNDED,
+      transfers: UNBOUNDED,
     },
   },
 ];

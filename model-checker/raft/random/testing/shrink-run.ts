@@ -26,6 +26,7 @@ const SIMPLER: readonly Partial<Bounds>[] = [
   { settings: "same" },
   { leaseReads: false },
   { preVote: false },
+  { pairReads: false },
   { storage: "synchronous" },
 ];
 

@@ -7,7 +7,7 @@ import { readSpecification } from "../../conformance/conformance.ts";
 import { KERNEL_INVARIANTS } from "../../model/evaluate.ts";
 import type { Kernel } from "../../model/kernel.ts";
 import type { Process, ServerEvent } from "../../model/process.ts";
-import { type HostStep, hostStep } from "../steps/host.ts";
+import { type HostStep, hostStep, type Setup } from "../steps/host.ts";
 import {
   brokenRule,
   ofReadableLog,
@@ -22,7 +22,7 @@ import { requireKernel } from "./options.ts";
 import { StepViolation } from "./step-violation.ts";
 
 /** The moves of one run. Each is a fault or a request, and some dozen steps. */
-const MOVES = 40;
+export const MOVES = 40;
 
 const SITUATIONS = [...sometimes, ...staleArrivals].filter((it) => it.over === "step");
 
@@ -50,12 +50,14 @@ export async function stepProperty(kernel: Kernel): Promise<StepProperty> {
   const conformance = new StepConformance(await readSpecification());
   const counts = { runs: 0, steps: 0, servers: 0, entries: 0 };
   let unreached = SITUATIONS;
-  const stepper: Stepper = (config, before, event, isInvalid = false) => {
-    const step = taken(kernel, config, before, event);
+  const judged = (setup: Setup, ...[config, before, event, isInvalid]: Parameters<Stepper>) => {
+    const step = taken(setup, config, before, event);
     const finding = ofReadableLog(step, () =>
       isInvalid
         ? refusalFinding(step)
-        : (brokenRule(step) ?? storageFinding(step) ?? conformance.findingOf(step)),
+        : (brokenRule(step) ??
+          storageFinding(step) ??
+          conformance.findingOf(step, setup.overtakes)),
     );
     if (finding !== null) throw new StepViolation(finding, step);
     counts.steps += 1;
@@ -67,7 +69,7 @@ export async function stepProperty(kernel: Kernel): Promise<StepProperty> {
     return step;
   };
   const property = fc.property(moves(MOVES), ([first = 0, ...rest]) => {
-    const run = new LongRun(kernel, first, stepper);
+    const run = new LongRun(kernel, first, (setup) => judged.bind(null, setup));
     counts.runs += 1;
     counts.servers = Math.max(counts.servers, run.names.length);
     for (const seed of rest) run.move(seed);
@@ -85,14 +87,9 @@ export async function stepProperty(kernel: Kernel): Promise<StepProperty> {
   return Object.assign(property, { coverage });
 }
 
-function taken(
-  kernel: Kernel,
-  config: KernelConfig,
-  before: Process,
-  event: ServerEvent,
-): HostStep {
+function taken(setup: Setup, config: KernelConfig, before: Process, event: ServerEvent): HostStep {
   try {
-    return hostStep(kernel, config, before, event);
+    return hostStep(setup, config, before, event);
   } catch (error) {
     const finding = { property: KERNEL_INVARIANTS, explanation: `The kernel throws ${error}` };
     throw new StepViolation(finding, { config, before, event });

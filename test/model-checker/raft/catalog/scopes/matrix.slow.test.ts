@@ -1,5 +1,5 @@
-/** The scopes that each release exhausts. */
+/** The scopes that each release exhausts, beside the one of `matrix-server.slow.test.ts`. */
 import { testScopes } from "./matrix.ts";
 import { IN_RELEASE } from "./slow-tier.ts";
 
-testScopes((scope) => IN_RELEASE.includes(scope));
+testScopes((scope) => IN_RELEASE.includes(scope) && scope.name !== "server");

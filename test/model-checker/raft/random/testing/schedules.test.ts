@@ -5,10 +5,11 @@
 
 import { fuzzKernel, realKernel } from "quorate/testing";
 import { expect, it } from "vitest";
+import { RUNS_IN_CI } from "../../../../tools/methods.ts";
 import { SEED } from "../../../../tools/seed.ts";
 import { report } from "./report.ts";
 
-const RUNS = Number(process.env["QUORATE_RUNS"] ?? 50);
+const RUNS = Number(process.env["QUORATE_RUNS"] ?? RUNS_IN_CI.schedules);
 
 it.each([3, 5, 7])("%i voters violate nothing and converge", (voters) => {
   const { violation } = fuzzKernel(realKernel, { runs: RUNS, seed: SEED, servers: [voters] });

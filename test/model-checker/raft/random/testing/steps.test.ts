@@ -9,9 +9,10 @@ import {
 import { describe, expect, it } from "vitest";
 import { type Event, lastIndex, step } from "../../../../../kernel/index.ts";
 import { withSessions } from "../../../../../state-machine/index.ts";
+import { RUNS_IN_CI } from "../../../../tools/methods.ts";
 import { SEED } from "../../../../tools/seed.ts";
 
-const RUNS = Number(process.env["QUORATE_RUNS"] ?? 6);
+const RUNS = Number(process.env["QUORATE_RUNS"] ?? RUNS_IN_CI.steps);
 
 function expectNone(violation: Error | null) {
   if (violation !== null) expect.fail(`${violation.message}\n\nAgain with QUORATE_SEED=${SEED}`);
