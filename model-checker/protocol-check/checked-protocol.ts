@@ -187,7 +187,7 @@ export class CheckedProtocol {
         const { next, sent, seen, detail } = result ?? {};
         // A property over steps sees the order of `sent`, and asks for `detail` if there was one.
         const text = hasStepProperty ? encode([sent ?? [], detail === undefined]) : "";
-        return { data: [next, sent, seen], text };
+        return { data: [next, sorted(sent ?? [], encode), seen], text };
       },
     };
   }
@@ -206,6 +206,7 @@ export class CheckedProtocol {
         if (taken !== undefined) throw new TypeError(`${taken} is a bound: use another name`);
       },
       textOf: (result, rename) => encode(sorted(rename(result), encode)),
+      visiblePartOf: (result) => ({ data: sorted(result, encode), text: "" }),
     };
     return (name, process) => {
       const inputs = contracts.invoke(fn, { name, process });

@@ -246,7 +246,7 @@ export class ContractChecks {
     // And in a random one, for a variable that one function writes and another reads.
     const { length } = this.kept;
     for (let i = 0; i < 2 * MOST_KEPT && length > 0; i++) yield this.kept[this.draw(length)]?.();
-    if (this.keyOrders.most > 1) for (const check of this.reorderings) yield check();
+    if (this.keyOrders.areSeveral) for (const check of this.reorderings) yield check();
     yield* this.clonedSharing.repetitions();
   }
 
@@ -258,8 +258,9 @@ export class ContractChecks {
 
   /** Repeats a call with the keys of one argument in other orders. */
   private checkKeyOrder<Q extends object, A>(fn: UserFunction<Q, A>, args: Q, result: A): void {
-    const orders = Math.min(this.keyOrders.most, MOST_ORDERS);
     for (const [part, value] of Object.entries(args)) {
+      const orders = Math.min(this.keyOrders.mostIn(value), MOST_ORDERS);
+      if (orders === 1) continue;
       const tried = new Set([JSON.stringify(value)]);
       for (let nth = 0; nth < orders; nth++) {
         const other = this.keyOrders.reordered(value, nth);

@@ -1,16 +1,30 @@
 /**
  * Objects that differ only in the order of their keys are one state to a search. That is sound only
- * if no function depends on the order. This file notes which orders occur, so that each is tried.
+ * if no function depends on the order. This file notes which orders can occur, so that they are
+ * tried.
  */
+import { permutationsOf } from "../protocol/symmetry.ts";
 import { MEMBERS } from "../protocol/values/packed.ts";
 
-/** The orders that were seen, for each set of keys. */
+type Order = readonly string[];
+
+/** Of so many keys, every order is tried if any two of them can swap. */
+const FEW_KEYS = 3;
+
 export class KeyOrders {
-  /** The most orders of any one set. */
-  most = 1;
-  private readonly bySet = new Map<string, (readonly string[])[]>();
+  /** The orders that were seen, by the sorted keys. */
+  private readonly bySet = new Map<string, Order[]>();
   private readonly known = new Set<string>();
   private readonly noted = new WeakSet<object>();
+  /** The keys that have stood in two places among the same other keys. */
+  private readonly movable = new Set<string>();
+  /** The results of `ordersOf`, by the sorted keys. */
+  private readonly toTry = new Map<string, readonly Order[]>();
+
+  /** Whether any object has had two orders. */
+  get areSeveral(): boolean {
+    return this.movable.size > 0;
+  }
 
   /** Notes every object in `value`, which is plain data. */
   note(value: unknown): void {
@@ -23,21 +37,46 @@ export class KeyOrders {
     if (keys.length < 2 || this.known.size === this.known.add(JSON.stringify(keys)).size) return;
     const orders = [...(this.bySet.get(setOf(keys)) ?? []), keys];
     this.bySet.set(setOf(keys), orders);
-    this.most = Math.max(this.most, orders.length);
+    for (const [at, key] of keys.entries()) if (orders[0]?.[at] !== key) this.movable.add(key);
+    this.toTry.clear();
   }
 
-  /** A copy of `value` in which each object has the `nth` order that was seen of its keys. */
+  /** A copy of `value` in which each object has the `nth` of the orders to try for its keys. */
   reordered(value: unknown, nth: number): unknown {
     if (typeof value !== "object" || value === null) return value;
     if (Array.isArray(value)) return value.map((item) => this.reordered(item, nth));
-    const own = Object.keys(value);
-    const orders = this.bySet.get(setOf(own)) ?? [own];
+    const orders = this.ordersOf(Object.keys(value));
     const fields = value as Readonly<Record<string, unknown>>;
-    const keys = orders[nth % orders.length] as readonly string[];
+    const keys = orders[nth % orders.length] as Order;
     return Object.fromEntries(keys.map((key) => [key, this.reordered(fields[key], nth)]));
+  }
+
+  /** The most orders to try for any one object in `value`. */
+  mostIn(value: unknown): number {
+    if (typeof value !== "object" || value === null) return 1;
+    let most = Array.isArray(value) ? 1 : this.ordersOf(Object.keys(value)).length;
+    for (const part of Object.values(value)) most = Math.max(most, this.mostIn(part));
+    return most;
+  }
+
+  /**
+   * The orders that were seen are not all that can occur. Once `{ a, b }` stands for `{ b, a }`
+   * too, the search makes only `{ a, b, c }` of it, and never `{ b, a, c }`.
+   */
+  private ordersOf(keys: Order): readonly Order[] {
+    const set = setOf(keys);
+    const known = this.toTry.get(set);
+    if (known !== undefined) return known;
+    const seen = this.bySet.get(set);
+    if (seen === undefined) return [keys];
+    const canSwap = keys.filter((key) => this.movable.has(key)).length > 1;
+    const withReversed = seen.length > 1 ? seen : [keys, keys.toReversed()];
+    const orders = !canSwap ? seen : keys.length <= FEW_KEYS ? permutationsOf(keys) : withReversed;
+    this.toTry.set(set, orders);
+    return orders;
   }
 }
 
-function setOf(keys: readonly string[]): string {
+function setOf(keys: Order): string {
   return JSON.stringify(keys.toSorted());
 }

@@ -13,14 +13,14 @@ import { type Fields, isObject, MEMBERS, setField } from "../protocol/values/pac
 /** With more orders to try for one call, a search that keeps the orders may well be faster. */
 const MOST_ORDERS = 720;
 /** The same holds if the repetitions exceed this many, and so many more for each call. */
-const FREE_REPETITIONS = 50_000;
-const REPETITIONS_PER_CALL = 24;
+const FREE_REPETITIONS = 10_000;
+const REPETITIONS_PER_CALL = 12;
 /**
- * The first calls of a function are repeated in every order even if they seem to read none, while
- * they have few orders and until they have made so many repetitions.
+ * The first calls of a function are also repeated in every order of each small collection that they
+ * seem not to read, until that has made so many repetitions.
  */
-const FEW_ORDERS = 24;
-const THOROUGH_REPETITIONS = 3000;
+const FEW_MEMBERS = 4;
+const THOROUGH_REPETITIONS = 1000;
 
 export type OrderVerdict = "independent" | "dependent" | "too many orders";
 
@@ -51,7 +51,6 @@ export class MemberOrders {
     this.repetitionsLeft += REPETITIONS_PER_CALL;
     const collections = collectionsIn(args);
     if (collections.length === 0) return "independent";
-    if (this.affordsAllOrders(title, collections)) for (const it of collections) read.add(it);
     const holds = (orders: Orders): boolean => {
       const { reordered, sources } = withOrders(args, orders);
       const alsoRead = new Set<Fields>();
@@ -68,20 +67,34 @@ export class MemberOrders {
       const [, ...others] = everyOrderOf(collections, read);
       if (!others.every(holds)) return "dependent";
     }
-    if (collections.every((it) => read.has(it))) return "independent";
+    const unread = collections.filter((it) => !read.has(it));
+    if (unread.length === 0) return "independent";
     const known = read.size;
     const reversed = collections.map((it) => Object.keys(it).reverse());
+    const isBlind = [reversed, ...this.thoroughOrders(title, collections, unread)].every(holds);
     // If the call reads more now, then an order that it seemed to ignore has sent it down another
     // branch.
-    return holds(reversed) && read.size === known ? "independent" : "dependent";
+    return isBlind && read.size === known ? "independent" : "dependent";
   }
 
-  private affordsAllOrders(title: string, collections: readonly Fields[]): boolean {
+  /** The other orders of each small collection in `unread`, one collection at a time. */
+  private thoroughOrders(
+    title: string,
+    collections: readonly Fields[],
+    unread: readonly Fields[],
+  ): readonly Orders[] {
     const spent = this.thorough.get(title) ?? 0;
-    if (spent >= THOROUGH_REPETITIONS) return false;
-    const count = orderCount(collections.map(Object.keys));
-    if (count <= FEW_ORDERS) this.thorough.set(title, spent + count);
-    return count <= FEW_ORDERS;
+    if (spent >= THOROUGH_REPETITIONS) return [];
+    const present = collections.map(Object.keys);
+    const orders = present.flatMap((keys, at) =>
+      keys.length <= FEW_MEMBERS && unread.includes(collections[at] as Fields)
+        ? permutationsOf(keys)
+            .slice(1)
+            .map((order) => present.with(at, [...order]))
+        : [],
+    );
+    this.thorough.set(title, spent + orders.length);
+    return orders;
   }
 }
 
@@ -132,15 +145,9 @@ function withOrders<Q>(
   return { reordered: copyOf(args, false) as Q, sources };
 }
 
-/** The orders of keys that the objects in `value` have, apart from packed members, as one text. */
-export function keyOrdersIn(value: unknown): string {
-  const orders = new Set<string>();
-  const visit = (part: unknown, isMembers: boolean): void => {
-    if (!isObject(part)) return;
-    const keys = Object.keys(part);
-    if (!isMembers && !Array.isArray(part)) orders.add(JSON.stringify(keys));
-    for (const key of keys) visit(part[key], key === MEMBERS);
-  };
-  visit(value, false);
-  return [...orders].sort().join();
+/** The keys of all objects in `value` in their order, as one text. Packed members are sorted. */
+export function keyOrdersIn(value: unknown, isMembers = false): string {
+  if (!isObject(value)) return "";
+  const keys = isMembers ? Object.keys(value).sort() : Object.keys(value);
+  return `{${keys.map((key) => JSON.stringify(key) + keyOrdersIn(value[key], key === MEMBERS))}}`;
 }

@@ -3,7 +3,7 @@
  * `[...votes]`. For that, the methods of `Set.prototype` and `Map.prototype` are replaced by traps
  * until the current synchronous work ends. A trap notes its collection, and calls the real method.
  */
-import { mapEntries, setValues } from "./members.ts";
+import { mapEntries, memberOf, setValues } from "./members.ts";
 import { type Fields, isObject } from "./packed.ts";
 
 /** These reveal no order. Every other method gets a trap, also one that a later Node adds. */
@@ -19,6 +19,7 @@ const BLIND: readonly PropertyKey[] = [
 
 /** Undefined in a browser. */
 const v8 = globalThis.process?.getBuiltinModule?.("node:v8");
+const types = globalThis.process?.getBuiltinModule?.("node:util").types;
 
 interface Call {
   /** The collections that the call was given or has cloned, each with its packed members. */
@@ -49,9 +50,22 @@ export function watchingOrder<T>(read: Set<Fields>, work: () => T): T {
   }
 }
 
+/**
+ * A collection that is not watched may be a clone of a watched one, made by a `structuredClone`
+ * that the user's module has saved. It can show an order only if the two share two members.
+ */
 function noteRead(collection: unknown): void {
-  const members = call?.copies.get(collection);
-  if (members !== undefined) call?.read.add(members);
+  if (call === null) return;
+  const own = call.copies.get(collection);
+  if (own !== undefined) return void call.read.add(own);
+  // Other runtimes have no `types`. The user's own `has`, as of a subclass, must not run.
+  const isSet = types?.isSet(collection) ?? collection instanceof Set;
+  if (!isSet && !(types?.isMap(collection) ?? collection instanceof Map)) return;
+  const { has } = isSet ? Set.prototype : Map.prototype;
+  for (const [, members] of mapEntries.call(call.copies) as Iterable<[unknown, Fields]>) {
+    const shared = Object.keys(members).filter((key) => has.call(collection, memberOf(key)));
+    if (shared.length > 1) call.read.add(members);
+  }
 }
 
 function noteAllRead(): void {

@@ -85,6 +85,7 @@ describe("a protocol that does not depend on an order", () => {
 });
 
 describe("a bug in one order is found", () => {
+  const savedClone = structuredClone;
   const savedValues = Set.prototype.values;
   const foreignList = runInNewContext("(set) => [...Set.prototype.values.call(set)]");
   const visited = (visit: (note: (it: string) => boolean) => void) => {
@@ -102,6 +103,7 @@ describe("a bug in one order is found", () => {
     "a callback of isSubsetOf": (votes) =>
       visited((has) => Object(votes).isSubsetOf({ size: 9, has, keys: () => [].values() })),
     structuredClone: (votes) => structuredClone(new Map([[1, [{ votes }]]])).get(1)![0]!.votes,
+    "a structuredClone that was saved earlier": (votes) => savedClone({ votes }).votes,
     "the cause of a cloned error": (cause) => structuredClone(new Error("", { cause })).cause as [],
     "util.inspect": (votes) => inspect(votes).match(/(?<=')\w/g) ?? [],
     "v8.serialize": (votes) => deserialize(serialize(votes)),
@@ -142,6 +144,31 @@ describe("a bug in one order is found", () => {
     } as AnyProtocol);
     expect(violation?.steps).toHaveLength(4);
   });
+
+  it.each(["abc", "acb", "bac", "bca", "cab", "cba"])(
+    "through the keys of a record in the order %s, alone or beside a Set",
+    async (order) => {
+      type State = { votes?: Votes; record: object };
+      for (const more of [{}, { votes: new Set() }]) {
+        const { violation } = await checkProtocol({
+          processes: { p: { record: {}, ...more } },
+          inputs: () => ["a", "b", "c"],
+          step(_name, state: State, event) {
+            const { input } = Object(event);
+            state.votes?.add(input);
+            return { next: { ...state, record: { ...state.record, [input]: true } } };
+          },
+          always: {
+            fine: {
+              over: "process",
+              holds: (it: State) => Object.keys(it.record).join("") !== order,
+            },
+          },
+        } as AnyProtocol);
+        expect(violation?.steps).toHaveLength(3);
+      }
+    },
+  );
 
   it("through the order of the messages that a property over steps sees", async () => {
     const { violation } = await checkProtocol({
