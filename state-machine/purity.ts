@@ -140,6 +140,16 @@ export function callPure<T>(work: () => T, refuse: (used: string) => Error): T {
   throw refuse(own.used);
 }
 
+/** Whether `work` reads a clock or chance, does I/O, or throws. */
+export function isImpure(work: () => unknown): boolean {
+  try {
+    withPurityChecks(() => callPure(work, (used) => new Error(used)));
+    return false;
+  } catch {
+    return true;
+  }
+}
+
 /** Calls `work`, which is quorate's own, so that `callPure` does not blame the machine for it. */
 export function callUnchecked<T>(work: () => T): T {
   const outer = call;

@@ -24,12 +24,13 @@ export function roundTrip<S>(
   machine: StateMachine<S, unknown>,
   state: S,
   text: string,
+  allowsTextDates = false,
 ): string | undefined {
   // This comes first, because `restore` may load the text into the very objects of `state`.
   const survey = surveyOf(state);
   const restored = restoredBy(machine, state, text);
   if (isOnlyParsed(machine, state, text, restored)) throw new TypeError(OTHER_SHAPE);
-  const { lostType, emptied, split } = differencesOf(survey, restored);
+  const { lostType, emptied, split } = differencesOf(survey, restored, allowsTextDates);
   const compare = (probe: string): Differences => differencesOf(survey, machine.restore(probe));
   const dropped = emptied.slice(0, MAX_EMPTIED).find((it) => isDropped(it, survey, text, compare));
   const loss = lostType ?? (dropped && `${nameOf(dropped)} is empty now`);

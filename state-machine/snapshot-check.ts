@@ -54,6 +54,11 @@ export class SnapshotCheck<S> {
   readonly isRoundTrip: boolean;
   /** Whether the last round trip has failed. A trial cannot tell when that has passed. */
   hasFailedRoundTrip = false;
+  /**
+   * Whether a round trip accepts a Date that `JSON.parse` leaves a text. The check still doubts it,
+   * as it does without a round trip.
+   */
+  allowsTextDates = false;
   /** Whether the state was small enough for cheap trials when the check last saw it. */
   isSmall = true;
   readonly #machine: Machine;
@@ -61,6 +66,11 @@ export class SnapshotCheck<S> {
   readonly #inner: Machine | undefined;
   readonly #restoreOnlyParses: boolean;
   readonly #onDoubt: (doubt: Doubt) => void;
+  /**
+   * Whether it has refused a snapshot or a trial, and not seen a whole state pass since. It then
+   * looks at the whole state, or a loss could pass just because the state has grown.
+   */
+  #hasRefused = false;
   /** Whether a look at the state would cause the pause that `snapshotParts` exists to avoid. */
   #isTooWide = false;
 
@@ -92,8 +102,8 @@ export class SnapshotCheck<S> {
       this.#roundTrip(state, text);
       return yield text;
     }
-    if (this.#isTooWide) return yield* parts;
-    const survey = this.#survey(state);
+    if (this.#isTooWide && !this.#hasRefused) return yield* parts;
+    const survey = this.#hasRefused ? surveyOf(this.#ownPart(state)) : this.#survey(state);
     const limit = this.#charsToRead(survey);
     let text: string | null = "";
     for (const part of parts) {
@@ -160,8 +170,15 @@ export class SnapshotCheck<S> {
     return expectsLoss ? Number.POSITIVE_INFINITY : SMALL_CHARS;
   }
 
-  /** `whole` is the snapshot's text, or null if that was too long to keep. */
+  /** Throws at a certain loss. `whole` is the snapshot's text, or null if that was too long. */
   #inspect(survey: Survey, whole: string | null): void {
+    const hadRefused = this.#hasRefused;
+    this.#hasRefused = true;
+    this.#lookForLoss(survey, whole);
+    this.#hasRefused = hadRefused && !survey.isWhole;
+  }
+
+  #lookForLoss(survey: Survey, whole: string | null): void {
     if (this.#isDefault) {
       if (survey.shared) this.#doubtSharing(splitText(...survey.shared));
       return;
@@ -180,7 +197,11 @@ export class SnapshotCheck<S> {
 
   /** `restored` is exactly what `restore` would return; undefined if `restore` would throw. */
   #inspectRestored(survey: Survey, restored: unknown): void {
-    if (restored === undefined || isOtherShape(survey, restored)) throw new TypeError(OTHER_SHAPE);
+    if (restored === undefined || isOtherShape(survey, restored)) {
+      if (isBuiltInParser(ownRestoreOf(this.#own))) throw new TypeError(OTHER_SHAPE);
+      // In the program's own function, `JSON` may be the name of a library with another format.
+      return this.#doubt("lossy-snapshot", `may be unable to restart: ${OTHER_SHAPE}`);
+    }
     const { dropped, lostType, split } = differencesOf(survey, restored);
     if (dropped) throw new TypeError(`${writtenEmpty(dropped)}. ${ADVICE}`);
     // The text still has the data of a Date or a class, and a program may need no more than that.
@@ -190,11 +211,12 @@ export class SnapshotCheck<S> {
 
   #roundTrip(state: S, whole: string): void {
     const text = this.#ownText(whole);
+    const allowsTextDates = this.allowsTextDates && this.#restoreOnlyParses;
     this.hasFailedRoundTrip = true;
     const split =
       text === undefined
         ? roundTrip(this.#machine, state, whole)
-        : roundTrip(this.#own, this.#ownPart(state), text);
+        : roundTrip(this.#own, this.#ownPart(state), text, allowsTextDates);
     this.hasFailedRoundTrip = false;
     if (split !== undefined) this.#doubtSharing(split);
   }
@@ -239,10 +261,18 @@ export function seemsLossless<S>(machine: StateMachine<S, unknown>, state: S): b
   return check.doubts.every(({ kind }) => kind !== "lossy-snapshot");
 }
 
+/** `restore` as the program wrote it, before a wrapper of quorate has bound it. */
+function ownRestoreOf(machine: Machine): unknown {
+  return ((convertedFrom.get(machine) ?? machine) as Machine).restore;
+}
+
+function isBuiltInParser(restore: unknown): boolean {
+  return restore === restoreJson || restore === JSON.parse;
+}
+
 function restoreOnlyParses(machine: Machine): boolean {
-  const { restore } = (convertedFrom.get(machine) ?? machine) as Machine;
-  if (restore === restoreJson || restore === JSON.parse) return true;
-  return ONLY_PARSES.test(String(restore).replace(/\s/g, ""));
+  const restore = ownRestoreOf(machine);
+  return isBuiltInParser(restore) || ONLY_PARSES.test(String(restore).replace(/\s/g, ""));
 }
 
 /** A Map or a Set with entries, in whose place the `written` JSON has `{}`. */

@@ -110,39 +110,77 @@ export interface Survey {
   readonly shared: readonly [Part, Part] | undefined;
 }
 
+/** An object with more entries is a *table*, of which a walk may see only some rows. */
+const MAX_FIELDS = 32;
+
 /**
- * Walks through about `limit` values of `state`, breadth first. Of a long list or table it takes
- * both ends, because the latest entries are the likeliest to contain a new kind of value.
+ * Walks through about `limit` values of `state`. It looks at each row of a table down to its
+ * leaves before it takes another, and the tables take turns. So a Set that is deep inside every row
+ * is seen, however many rows there are.
  */
 export function surveyOf(state: unknown, limit: number = Number.POSITIVE_INFINITY): Survey {
   const contents = new Map<object, Entries>();
   const firstParts = new Map<object, Part>();
   const found = { isWhole: true, hasFilledCollection: false, hasTypeBeyondJson: false };
   let shared: Survey["shared"];
-  let mostFields = 0;
-  let values = 0;
-  const parts: Part[] = [{ value: state, owner: null, key: null }];
-  for (const part of parts) {
+  let [mostFields, fields, rows] = [0, 0, 0];
+  const queue = new PartQueue({ value: state, owner: null, key: null });
+  for (let part = queue.next(); part !== undefined; part = queue.next()) {
     const { value } = part;
     found.hasTypeBeyondJson ||= typeBeyondJson(value) !== null;
     if (!isObject(value)) continue;
     const first = firstParts.get(value);
-    if (first !== undefined) {
-      if (shared === undefined && isChangeable(value)) shared = [first, part];
-      continue;
-    }
-    const { entries, size } = entriesIn(value, Math.ceil((limit - values) / 4));
+    if (first !== undefined && shared === undefined && isChangeable(value)) shared = [first, part];
+    if (first !== undefined) continue;
+    const most = fields < limit ? Math.max(MAX_FIELDS, Math.ceil((limit - rows) / 4)) : 0;
+    const { entries, size } = entriesIn(value, most);
     firstParts.set(value, part);
     contents.set(value, entries);
-    values += entries.length;
+    if (entries.length > MAX_FIELDS) rows += entries.length;
+    else fields += entries.length;
     found.isWhole &&= entries.length === size;
     if (isCollection(value)) found.hasFilledCollection ||= size > 0;
     else if (!Array.isArray(value)) mostFields = Math.max(mostFields, size);
-    for (const [key, inner] of entries) {
-      if (isNoteworthy(inner)) parts.push({ value: inner, owner: part, key });
-    }
+    const noteworthy = entries.filter(([, inner]) => isNoteworthy(inner));
+    const parts = noteworthy.map(([key, inner]) => ({ value: inner, owner: part, key }));
+    if (size > MAX_FIELDS) queue.addRows(parts);
+    else queue.addFields(parts);
   }
   return { state, contents, mostFields, shared, ...found };
+}
+
+/** The parts that a walk has yet to look at: first all fields, then the next row of some table. */
+class PartQueue {
+  readonly #fields: Part[];
+  readonly #tables: Iterator<Part, undefined>[] = [];
+  #fieldAt = 0;
+  #tableAt = 0;
+
+  constructor(first: Part) {
+    this.#fields = [first];
+  }
+
+  addFields(parts: readonly Part[]): void {
+    this.#fields.push(...parts);
+  }
+
+  /** They are taken from both ends, because the latest rows are the likeliest to have news. */
+  addRows(parts: readonly Part[]): void {
+    const fromEnds = parts.map((_, at) => parts.at(at % 2 === 0 ? -1 - at / 2 : (at - 1) / 2));
+    this.#tables.push((fromEnds as Part[]).values());
+  }
+
+  next(): Part | undefined {
+    if (this.#fieldAt < this.#fields.length) return this.#fields[this.#fieldAt++];
+    while (this.#tableAt < this.#tables.length) {
+      const table = this.#tables[this.#tableAt++] as Iterator<Part, undefined>;
+      const { value } = table.next();
+      if (value === undefined) continue;
+      this.#tables.push(table);
+      return value;
+    }
+    return undefined;
+  }
 }
 
 /** Whether JSON could lose something of `value`. It keeps texts, booleans and finite numbers. */

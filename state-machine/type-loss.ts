@@ -33,14 +33,20 @@ export interface Differences {
 
 /**
  * Compares the surveyed state with `is`. A part that `is` lacks makes no difference, because it may
- * be a cache that the snapshot leaves out on purpose.
+ * be a cache that the snapshot leaves out on purpose. With `allowsTextDates`, neither does a Date
+ * that has come back as text.
  */
-export function differencesOf({ state, contents }: Survey, is: unknown): Differences {
+export function differencesOf(
+  { state, contents }: Survey,
+  is: unknown,
+  allowsTextDates = false,
+): Differences {
   const found: Differences = { emptied: [] };
   const seen = new Map<object, Pair>();
   const pairs: Pair[] = [{ value: state, restored: is, owner: null, key: null }];
   for (const pair of pairs) {
     const { value, restored } = pair;
+    if (allowsTextDates && value instanceof Date && typeof restored === "string") continue;
     found.lostType ??= lostTypeIn(pair);
     if (!isObject(value) || !isObject(restored)) continue;
     const entries = contents.get(value) ?? [];

@@ -12,6 +12,7 @@ import {
   type StoredMachine,
   snapshotParts,
 } from "../../state-machine/index.ts";
+import { isImpure } from "../../state-machine/purity.ts";
 import { assertCheckSnapshots, SnapshotCheck } from "../../state-machine/snapshot-check.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { versionOf } from "../../state-machine/version.ts";
@@ -399,7 +400,10 @@ function restorableText<S, R>(machine: StateMachine<S, R>, state: S, compares: b
     return text;
   }
   try {
-    return [...new SnapshotCheck(machine, "round-trip").parts(state, parts)].join("");
+    const check = new SnapshotCheck(machine, "round-trip");
+    // The servers have stored such snapshots all along, and the text has each date.
+    check.allowsTextDates = true;
+    return [...check.parts(state, parts)].join("");
   } catch (error) {
     const advice = "If your program does not need what is lost, pass `checkSnapshots: false`";
     throw new Error(`${messageOf(error)}. ${advice}`);
@@ -420,8 +424,10 @@ function misreadsSnapshot<S, R>(
 ): boolean {
   if (data === null) return false;
   const { state } = restored(machine, durable.snapshot, data);
-  const again = Buffer.from([...snapshotParts(machine, state)].join(""));
-  return histogramOf(again) !== histogramOf(data.subarray(splitPreamble(data).start));
+  const again = (): Buffer => Buffer.from([...snapshotParts(machine, state)].join(""));
+  if (histogramOf(again()) === histogramOf(data.subarray(splitPreamble(data).start))) return false;
+  // A snapshot that contains the time or a random id is never the same twice.
+  return !isImpure(again);
 }
 
 /** Why `machine` seems not to have written the log after the snapshot `data`, or null. */

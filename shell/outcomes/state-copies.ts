@@ -5,6 +5,7 @@
 
 import { inspect, isDeepStrictEqual } from "node:util";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { isCollection, isObject } from "../../state-machine/state-parts.ts";
 import { convertedFrom, innerMachines } from "../../state-machine/wrapped-initial.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import { SnapshotEncoder } from "../interfaces/snapshot-source.ts";
@@ -62,7 +63,7 @@ function originalOf<S, R>(machine: StateMachine<S, R>, initial: S & object): Sav
   return {
     clone,
     isIntact: () => isDeepStrictEqual(initial, clone),
-    copy: (by) => ifEqual<S>(() => saved.copy(by), clone) ?? structuredClone(clone),
+    copy: (by) => ifLike<S>(by, () => saved.copy(by), clone) ?? structuredClone(clone),
   };
 }
 
@@ -74,6 +75,32 @@ function ifEqual<S>(copy: () => S, state: S): S | null {
   } catch {
     return null;
   }
+}
+
+/**
+ * The result of `restore`; null if that throws, or has plainly lost a part of `state`. `restore`
+ * may have pointed an outer variable at its result, so the result is kept even if it has further
+ * fields, or other values in fields that no snapshot shows.
+ */
+function ifLike<S>(machine: StateMachine<S, unknown>, restore: () => S, state: S): S | null {
+  const result = unlessThrows(restore);
+  if (result === undefined) return null;
+  if (isDeepStrictEqual(result, state)) return result;
+  if (!unlessThrows(() => hasFieldsOf(result, state))) return null;
+  const [bytes, expected] = [bytesOf(machine, result), bytesOf(machine, state)];
+  return bytes !== undefined && (expected?.equals(bytes) ?? true) ? result : null;
+}
+
+/** Whether `copy` has each field of `original` at any depth, and objects of the same classes. */
+function hasFieldsOf(copy: unknown, original: unknown, seen = new Set<object>()): boolean {
+  if (!isObject(original) || seen.has(original)) return true;
+  if (!isObject(copy) || Object.getPrototypeOf(copy) !== Object.getPrototypeOf(original))
+    return false;
+  if (isCollection(original)) return (copy as typeof original).size === original.size;
+  seen.add(original);
+  return Object.entries(original).every(([name, field]) =>
+    name in copy ? hasFieldsOf(Reflect.get(copy, name), field, seen) : field === undefined,
+  );
 }
 
 /**
@@ -107,7 +134,7 @@ function unshared<S, R>(machine: StateMachine<S, R>, initial: S, mayShare: boole
     return initial;
   }
   if (!mayShare || !original.isIntact()) return original.copy(machine);
-  return ifEqual<S>(() => original.copy(machine), initial) ?? initial;
+  return ifLike<S>(machine, () => original.copy(machine), initial) ?? initial;
 }
 
 /**

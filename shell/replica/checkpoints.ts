@@ -31,6 +31,8 @@ export interface Digesting<S> {
   readonly hasRanges?: true;
   /** Begins a digest, for `digested`. */
   readonly begin: (at: Restored<S>, from: string) => void;
+  /** Stops reading the state for a digest that has begun. That digest ends without a result. */
+  abandon?(): void;
 }
 
 interface Due<S> {
@@ -94,6 +96,11 @@ export class Checkpoints<S> {
     const scheme = this.#digesting?.hasRanges && this.#digesting.scheme();
     if (!scheme) return null;
     return { scheme, from: differsAt === undefined ? this.#next : this.rangeAt(differsAt) };
+  }
+
+  /** `restore` is about to run, and may overwrite the state that a digest is still reading. */
+  abandon(): void {
+    this.#digesting?.abandon?.();
   }
 
   /** A snapshot has replaced the state. */

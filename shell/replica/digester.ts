@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { isImpure } from "../../state-machine/purity.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { innerMachines } from "../../state-machine/wrapped-initial.ts";
@@ -41,9 +42,13 @@ export class Digester<S> implements Digesting<S> {
    * something like a timestamp, and a comparison with other servers would raise a false alarm.
    */
   readonly #control: { readonly state: S; readonly digest: string } | null;
+  /** Without a control state: whether the snapshot of `initial` has read a clock or chance. */
+  readonly #isImpure: boolean;
   readonly #limit = new PauseLimit();
   #isUnstable = false;
   #hasWarned = false;
+  /** The digest that is being made, unless it was abandoned. */
+  #running: TextHash | null = null;
 
   constructor(options: DigesterOptions<S>) {
     this.#options = options;
@@ -56,19 +61,21 @@ export class Digester<S> implements Digesting<S> {
     initialDigests.set(key, digest);
     const method = own ? [{ digest: String(own) }, digest] : { snapshot: versionOf(machine) };
     this.#scheme = firstSliceDigest(() => [JSON.stringify(method)]) as string;
-    const state = initial === undefined ? undefined : this.#constantCopyOf(initial, digest);
-    this.#control = state === undefined || digest === null ? null : { state, digest };
+    const state = initial === undefined ? undefined : this.#constantCopyOf(initial);
+    const control = state === undefined ? null : this.#digestOf(state);
+    this.#control = control === null ? null : { state: state as S, digest: control };
+    const needsTest = control === null && digest !== null && own === undefined;
+    this.#isImpure = needsTest && initial !== undefined && isImpure(() => this.#digestOf(initial));
   }
 
-  /** A state with the `digest` of `initial` that no command changes; undefined if there is none. */
-  #constantCopyOf(initial: S, digest: string | null): S | undefined {
+  /** A state like `initial` that no command changes; undefined if there is none. */
+  #constantCopyOf(initial: S): S | undefined {
     const isConstant = this.#options.machine.isImmutable === true || Object(initial) !== initial;
     if (isConstant) return initial;
     // A clone takes no functions, and loses private fields and the classes inside of the state.
-    const clone = unlessThrows<S>(() =>
+    return unlessThrows<S>(() =>
       Object.setPrototypeOf(structuredClone(initial), Object.getPrototypeOf(initial)),
     );
-    return clone !== undefined && this.#digestOf(clone) === digest ? clone : undefined;
   }
 
   /**
@@ -89,10 +96,12 @@ export class Digester<S> implements Digesting<S> {
       return done({ index, digest: null, ms: 0 });
     }
     const text = new TextHash(() => this.#textOf(state));
+    this.#running = text;
     let ms = 0;
     let longest: Pause = { ms: 0, chars: 0, cpuMs: 0 };
     const slice = (): void => {
       if (isCancelled()) return;
+      if (this.#running !== text) return done({ index, digest: null, ms });
       const [began, before, usage] = [performance.now(), text.chars, process.cpuUsage()];
       const digest = this.#takeSlice(text);
       const cpuMs = process.cpuUsage(usage).user / 1000;
@@ -106,6 +115,10 @@ export class Digester<S> implements Digesting<S> {
       done({ index, digest: digest ?? null, ms });
     };
     slice();
+  }
+
+  abandon(): void {
+    this.#running = null;
   }
 
   #end(): void {
@@ -124,7 +137,8 @@ export class Digester<S> implements Digesting<S> {
     try {
       if (!text.takeSlice()) return undefined;
       const control = this.#control;
-      this.#isUnstable = control !== null && this.#digestOf(control.state) !== control.digest;
+      this.#isUnstable =
+        control === null ? this.#isImpure : this.#digestOf(control.state) !== control.digest;
       if (!this.#isUnstable) return text.digest();
       this.#warn("one state gives different texts, as with a timestamp or a mutated state");
     } catch (error) {

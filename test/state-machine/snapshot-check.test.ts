@@ -141,7 +141,7 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
     ["`restore` only parses JSON", { n: 1 }, { snapshot: devalue.stringify }],
     ["`restore` only parses JSON", 5, { snapshot: devalue.stringify }],
     ["`restore` only parses JSON", { n: 1 }, { snapshot: (json) => JSON.stringify({ json }) }],
-    ["`restore` only parses JSON", { n: 1 }, { snapshot: () => "n=1" }],
+    ["`restore` only parses JSON", { n: 1 }, { snapshot: () => "n=1", restore: JSON.parse }],
   ])("is refused by both checks: %s", (message, initial, codec) => {
     for (const mode of [true, "round-trip"] as const)
       expect(verdictOn(wrapped(initial, codec), mode).refusal).toContain(message);
@@ -256,6 +256,27 @@ it("refuses a dropped Map in a state of any size, and names a Date at the end of
   expect(verdictOn(machineOf([...jobs, { due: now }], json)).doubts).toEqual([
     expect.stringContaining("a Date at [400000].due"),
   ]);
+});
+
+it("sees a Set that is deep inside every row, also of a second large table", () => {
+  const users = table(30_000).map((it) => ({ ...it, a: 1, access: { roles: new Set([1]) } }));
+  const { refusal } = verdictOn(machineOf({ jobs: table(30_000), users }, json));
+  expect(refusal).toMatch(/a Set at .users\[\d+\].access.roles as/);
+});
+
+it("does not forget a certain loss when the state grows around it", () => {
+  const check = new SnapshotCheck(machineOf([], json));
+  const store = (state: object[]) => [...check.parts(state, [JSON.stringify(state)])];
+  expect(() => check.tryOut([{ locks }], (it) => [JSON.stringify(it)])).toThrow("[0].locks");
+  const grown: object[] = table(40_000);
+  expect(() => store(grown.with(20_000, { locks }))).toThrow("[20000].locks");
+  expect(store(grown)).toHaveLength(1);
+});
+
+it("only doubts a restore whose JSON may be a library of that name", () => {
+  const restore = new Function("JSON", "return (text) => JSON.parse(text)")(devalue);
+  const { doubts } = verdictOn(machineOf({ locks }, { ...rich, restore }));
+  expect(doubts).toEqual([expect.stringContaining("may be unable to restart")]);
 });
 
 it("reports a doubt once, however many snapshots show it", () => {

@@ -104,9 +104,38 @@ it("a Date that comes back as text gets one error, and still its snapshot and ba
   const again = await start(stopped.machine);
   await again.session().propose("date");
   await again.crash();
-  const file = join(folder, "of-the-directory");
-  await expect(backupDirectory(file, stopped)).rejects.toThrow(/at .due.*checkSnapshots: false/);
-  await backupDirectory(file, { ...stopped, checkSnapshots: false });
+  await backupDirectory(join(folder, "of-the-directory"), stopped);
+  // The round trip of a directory's backup finds what a `restore` of the program's own forgets.
+  const restore = (text: string) => ({ ...JSON.parse(text) });
+  const forgetful = { ...stopped, machine: changing({ due: null }, due, { ...json, restore }) };
+  const file = join(folder, "forgetful");
+  await expect(backupDirectory(file, forgetful)).rejects.toThrow(/at .due.*checkSnapshots: false/);
+  await backupDirectory(file, { ...forgetful, checkSnapshots: false });
+});
+
+it.each([
+  ["a random id", () => crypto.randomUUID()],
+  ["the time", () => new Date().toISOString()],
+])("a snapshot with %s raises no alarm, and its directory gets a backup", async (_, stamp) => {
+  const { folder, said, start } = site(await freeMembers());
+  const stamped = () =>
+    changing({ names: [] as string[] }, (it, name) => it.names.push(name), {
+      snapshot: ({ names }: { names: string[] }) => JSON.stringify({ names, stamp: stamp() }),
+      restore: (text: string) => ({ names: JSON.parse(text).names }),
+    });
+  const all = await Promise.all(["n1", "n2", "n3"].map((id) => start(stamped(), id)));
+  const n1 = all[0]!;
+  await until(async () => {
+    await n1.session().propose("a");
+    return said.filter((it) => it.includes("cannot compare its state")).length === 3;
+  });
+  expect(all.flatMap((it) => it.status().alarms ?? [])).toEqual([]);
+  await n1.takeSnapshot();
+  await n1.stop();
+  await backupDirectory(join(folder, "backup"), {
+    dataDir: join(folder, "n1"),
+    machine: stamped(),
+  });
 });
 
 it("a round trip refuses what the default check cannot see, and its alarm stays", async () => {

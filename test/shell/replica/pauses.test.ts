@@ -60,6 +60,36 @@ function replica({
   return { check, log, checkpoints };
 }
 
+describe("a digest has no result", () => {
+  async function digestOf<S>(initial: S, parts: (state: S) => Iterable<string>, abandons = false) {
+    const { promise, resolve } = Promise.withResolvers<Digested>();
+    const apply = (state: S) => ({ state, response: null });
+    const digester = new Digester<S>({
+      machine: { initial, apply, snapshotParts: parts, snapshot: String, restore: () => initial },
+      ...{ own: undefined, log() {}, isCancelled: () => false, done: resolve },
+    });
+    digester.begin({ index: 1, term: 1, state: initial, ledger: emptyLedger });
+    if (abandons) digester.abandon();
+    return (await promise).digest;
+  }
+
+  it("if a leader's snapshot may overwrite the state between its slices", async () => {
+    vi.spyOn(performance, "now").mockReturnValue(0);
+    const parts = () => Array(3).fill("x".repeat(CHUNK));
+    expect(await digestOf({}, parts)).toEqual(expect.any(String));
+    expect(await digestOf({}, parts, true)).toBeNull();
+  });
+
+  it("if the snapshot of a state with private fields contains the time", async () => {
+    class Till {
+      #sum = 0;
+      sum = () => this.#sum;
+    }
+    expect(await digestOf(new Till(), (it) => [`${it.sum()}`])).toEqual(expect.any(String));
+    expect(await digestOf(new Till(), (it) => [`${it.sum()} ${new Date()}`])).toBeNull();
+  });
+});
+
 describe("the default consistency check", () => {
   const sliced = Array(4).fill([30, 30, 30]);
 
