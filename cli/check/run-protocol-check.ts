@@ -18,6 +18,7 @@ import type { CertificateResult } from "../../model-checker/unbounded/run-verifi
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { type Judgement, judge, unreachedGap } from "../common/judge.ts";
 import { duration, statesText } from "../common/progress.ts";
+import { quoted } from "../common/shell-quote.ts";
 import { assertWritable, readUserFile, writeUserFile } from "../common/user-files.ts";
 import { type AdapterFlags, runsAndSeed } from "./adapter-flags.ts";
 import { saveCertificate } from "./certificate-file.ts";
@@ -62,7 +63,14 @@ export async function runProtocolCheck(settings: ProtocolSettings): Promise<Conc
   return conclusionOf(judgement, outcome, [
     ...(notes.length === 0 ? [] : [...notes.map((note) => `${note}.`), ""]),
     figuresOf(result, hasSymmetry && settings.options.symmetry !== false && !isSymmetryOff),
+    ...(verdict === "limit" ? [`To go deeper with random runs: ${randomCommand(settings)}`] : []),
   ]);
+}
+
+/** The command for random runs within the same bounds. */
+function randomCommand({ file, bounds }: ProtocolSettings): string {
+  const flags = Object.entries(bounds).map(([name, value]) => ` --${name} ${value}`);
+  return `npx quorate check ${quoted(file)} --random${flags.join("")}`;
 }
 
 /** Random runs. They only test, so their verdict is never "Verified". */

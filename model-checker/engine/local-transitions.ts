@@ -26,6 +26,15 @@ export interface NamedProcess {
 /** The action of a local move: an input, a crash, or a Byzantine message. */
 type OwnAction = ProtocolAction<unknown, unknown>;
 
+/** A local move that may be possible, before `step` or `restart` is called for it. */
+export interface OwnMove {
+  readonly action: OwnAction;
+  /** The budget that it uses, if the bounds have one of that name. */
+  readonly budget: string | null;
+  /** Calls the protocol, and returns the slot of a new move, or `NO_MOVE`. */
+  readonly compute: () => number;
+}
+
 /** The moves of all processes, computed on demand. */
 export class LocalTransitions {
   readonly processes: InternTable<NamedProcess>;
@@ -123,26 +132,36 @@ export class LocalTransitions {
 
   /** The slots of the local moves of `process`: all but deliveries. */
   own(process: number): readonly number[] {
-    this.moves.own[process] ??= this.ownMoves(process).filter((slot) => slot !== NO_MOVE);
+    this.moves.own[process] ??= this.ownMovesOf(process)
+      .map(({ compute }) => compute())
+      .filter((slot) => slot !== NO_MOVE);
     return this.moves.own[process];
   }
 
-  private ownMoves(id: number): readonly number[] {
+  /** The Byzantine messages, the inputs and the crash of the local state `id`, in this order. */
+  ownMovesOf(id: number): readonly OwnMove[] {
     const { name, process } = this.processes.valueOf(id);
-    const forged = this.byzantineMessages.map((forgery) => {
+    const forgeries = this.byzantineMessages.filter(({ to }) => to === name);
+    const forged = forgeries.map((forgery): OwnMove => {
       const { from, to, message } = forgery;
-      if (to !== name) return NO_MOVE;
       const action = { kind: "lie", from, to, message } as const;
-      const quotes = this.network.quotesOf(forgery);
-      const place = quotes.length === 0 ? 0 : this.quotes.push(quotes) - 1;
-      return this.step(id, { kind: "message", message, from }, NO_MOVE, null, action, place);
+      const compute = (): number => {
+        const quotes = this.network.quotesOf(forgery);
+        const place = quotes.length === 0 ? 0 : this.quotes.push(quotes) - 1;
+        return this.step(id, { kind: "message", message, from }, NO_MOVE, null, action, place);
+      };
+      return { action, budget: null, compute };
     });
-    const inputs = this.protocol.inputs?.(name, process) ?? [];
-    const own = inputs.map((input) => {
+    const inputs = (this.protocol.inputs?.(name, process) ?? []).map((input): OwnMove => {
       const action = { kind: "input", name, input } as const;
-      return this.step(id, { kind: "input", input }, NO_MOVE, budgetOf(this.bounds, input), action);
+      const budget = budgetOf(this.bounds, input);
+      const compute = (): number =>
+        this.step(id, { kind: "input", input }, NO_MOVE, budget, action);
+      return { action, budget, compute };
     });
-    return [...forged, ...own, ...((this.bounds.crashes ?? 0) > 0 ? [this.crash(id)] : [])];
+    if ((this.bounds.crashes ?? 0) === 0) return [...forged, ...inputs];
+    const compute = (): number => this.crash(id);
+    return [...forged, ...inputs, { action: { kind: "crash", name }, budget: CRASHES, compute }];
   }
 
   private crash(from: number): number {

@@ -1,29 +1,31 @@
-/** Seeded random runs on the memoised moves. A run depends on its seed, and on no earlier run. */
+/** Seeded random runs on the memoised moves, and the shrinking of a run that fails. */
 import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
-import { budgetOf, countOf } from "../protocol/reference-model.ts";
 import { minimised } from "../search/delta-debugging.ts";
-import { Interned } from "../search/interned.ts";
 import type { AnyProtocol } from "./auxiliary-state.ts";
-import { ARRIVES, AUXILIARY, LOSS, NONE, TRIGGERED, WIDTH } from "./layout.ts";
-import { Loop, type Step } from "./loop.ts";
 import { actionsOf, type Planned, planOf } from "./plan.ts";
-import { firstRecord, type Task, violationIn } from "./task.ts";
+import { type Path, type Reached, SavedStates } from "./saved-states.ts";
+import { equalSpeeds, randomSpeeds, type Scheduler, withPartitions } from "./schedulers.ts";
+import type { Task } from "./task.ts";
+import { type Candidate, Walker, type WalkState, type WalkStep } from "./walker.ts";
 
-/** The speeds of one run lie between 1 and e^-spread, so that some messages are very late. */
-const SPREADS = [3, 6, 12];
-/** Slows faults and limited inputs down. They would otherwise all happen at the start. */
-const RARITIES = [1, 0.1, 0.1, 0.01];
+/** The schedulers among which a run draws: from the initial state, and from a saved state. */
+const FROM_THE_START = [randomSpeeds, withPartitions(randomSpeeds), withPartitions(equalSpeeds)];
+const FROM_SAVED = [
+  withPartitions(randomSpeeds),
+  withPartitions(randomSpeeds),
+  withPartitions(equalSpeeds),
+];
+/** The share of the runs that go on from saved states, where that is allowed. */
+const SAVED_SHARE = 0.6;
+/** Such a run takes at most so many steps from one saved state, and then chooses another. */
+const STEPS_FROM_SAVED = 10;
 
-/** An action, whatever the state in which it happens. */
-interface Label {
-  readonly id: number;
-  readonly isRare: boolean;
-}
+type Step = Path["last"];
 
 interface Failure {
   readonly property: string;
-  readonly path: readonly Step[];
+  readonly path: Path | null;
 }
 
 /** The runs of one protocol. */
@@ -31,97 +33,131 @@ export class RandomRuns {
   readonly task: Task;
   /** Steps taken, without those of shrinking. */
   steps = 0;
-  private readonly bounds: ProtocolBounds;
-  private readonly loop: Loop;
-  private readonly first: Int32Array;
-  private readonly actions = new Interned<unknown>();
-  private readonly labels = new Map<number, Label>();
+  private readonly walker: Walker;
+  private readonly saved: SavedStates | null;
+  /** A property over steps is evaluated on every step of a visited state, taken or not. */
+  private readonly triesAllSteps: boolean;
 
-  constructor(protocol: AnyProtocol, bounds: ProtocolBounds) {
-    this.bounds = bounds;
+  /** Without `savesStates`, a run depends only on its seed, and on no earlier run. */
+  constructor(protocol: AnyProtocol, bounds: ProtocolBounds, savesStates = false) {
     this.task = planOf(protocol, bounds, { symmetry: false, isSafetyOnly: true });
-    this.loop = new Loop(this.task);
-    this.first = firstRecord(this.task);
+    this.walker = new Walker(this.task, bounds);
+    this.saved = savesStates ? new SavedStates(this.task.transitions.auxiliary) : null;
+    const properties = [protocol.always, protocol.sometimes ?? {}].flatMap(Object.values);
+    this.triesAllSteps = properties.some(({ over }) => over === "step");
   }
 
-  /** One run of at most `length` steps. Returns its shrunk counterexample, or null. */
+  /**
+   * Takes at most `length` steps, and goes no deeper than that from the initial state. Returns a
+   * shrunk counterexample, or null.
+   */
   run(
     seed: number,
     length: number,
   ): { readonly property: string; readonly path: readonly Planned[] } | null {
-    const failure = this.walk(randomNumbers(seed), length);
+    const random = randomNumbers(seed);
+    const failure =
+      this.saved !== null && random() < SAVED_SHARE
+        ? this.goOn(this.saved, random, length)
+        : this.begin(random, length);
     if (failure === null) return null;
     const edges = this.shrunk(failure).map((step) => ({ ...step, packets: [] }));
     return { property: failure.property, path: actionsOf(this.task, edges) };
   }
 
-  private walk(random: () => number, length: number): Failure | null {
-    const choose = this.scheduler(random);
-    const path: Step[] = [];
-    for (let record = this.first; ; this.steps++) {
-      const property = violationIn(this.task, record);
-      if (property !== null) return { property, path };
-      if (path.length === length) return null;
-      const offered = this.loop.stepsOf(record);
-      for (const step of offered) {
-        const property = this.violatedBy(step);
-        if (property !== null) return { property, path: [...path, step] };
-      }
-      const step = choose(offered.filter(({ next }) => !isSameState(record, next)));
-      if (step === undefined) return null;
-      path.push(step);
-      record = step.next;
+  private begin(random: () => number, length: number): Failure | null {
+    const state = this.walker.first;
+    const property = this.violationIn(state);
+    if (property !== null) return { property, path: null };
+    const scheduler = this.schedulerAmong(FROM_THE_START, random);
+    return this.walk({ state, path: null, depth: 0 }, scheduler, random, {
+      steps: length,
+      mostDepth: length,
+    });
+  }
+
+  private goOn(saved: SavedStates, random: () => number, length: number): Failure | null {
+    for (let left = length; left > 0; ) {
+      const from = saved.choose(random);
+      if (from === undefined) return this.begin(random, length);
+      const before = this.steps;
+      const scheduler = this.schedulerAmong(FROM_SAVED, random);
+      const steps = Math.min(left, STEPS_FROM_SAVED);
+      const failure = this.walk(from, scheduler, random, { steps, mostDepth: length });
+      if (failure !== null) return failure;
+      // A saved state may have no step.
+      left -= Math.max(1, this.steps - before);
     }
+    return null;
   }
 
-  /** An action keeps its random speed until it happens. */
-  private scheduler(random: () => number): (steps: readonly Step[]) => Step | undefined {
-    const spread = SPREADS[Math.floor(random() * SPREADS.length)] as number;
-    const rarity = RARITIES[Math.floor(random() * RARITIES.length)] as number;
-    const speeds = new Map<number, number>();
-    return (steps) => {
-      let chosen: Step | undefined;
-      let total = 0;
-      for (const step of steps) {
-        const { id, isRare } = this.labelOf(step);
-        const speed = speeds.get(id) ?? Math.exp(-spread * random()) * (isRare ? rarity : 1);
-        speeds.set(id, speed);
-        total += speed;
-        if (random() * total < speed) chosen = step;
-      }
-      if (chosen !== undefined) speeds.delete(this.labelOf(chosen).id);
-      return chosen;
-    };
+  private schedulerAmong(makers: typeof FROM_SAVED, random: () => number): Scheduler {
+    const make = makers[Math.floor(random() * makers.length)] ?? randomSpeeds;
+    return make(random, this.task.initial.length);
   }
 
-  private labelOf({ slot, removed }: Step): Label {
-    const key = slot === LOSS ? -1 - removed : 2 * slot + Number(removed === NONE);
-    const known = this.labels.get(key);
-    if (known !== undefined) return known;
-    const { task, bounds } = this;
-    const action = task.transitions.actions[slot] ?? null;
-    const isFault = slot === LOSS || (removed === NONE && !task.rules.isDuplicating);
-    const isRare =
-      action?.kind === "input"
-        ? countOf(bounds.inputs, budgetOf(bounds, action.input)) !== undefined
-        : isFault || action !== null;
-    const arrives = slot === LOSS ? NONE : this.cell(slot, ARRIVES);
-    const label = { id: this.actions.intern(action ?? [arrives, removed]), isRare };
-    this.labels.set(key, label);
-    return label;
+  private walk(
+    from: Reached,
+    scheduler: Scheduler,
+    random: () => number,
+    { steps, mostDepth }: { readonly steps: number; readonly mostDepth: number },
+  ): Failure | null {
+    const lastDepth = Math.min(from.depth + steps, mostDepth);
+    for (let reached = from; reached.depth < lastDepth; ) {
+      const { state, path, depth } = reached;
+      const step = this.choose(state, scheduler, random);
+      if (step === null) return null;
+      const { candidate, slot, removed, triggered, next } = step;
+      const last = { candidate, slot, removed, triggered };
+      this.steps++;
+      scheduler.took(candidate);
+      reached = { state: next, path: { last, before: path }, depth: depth + 1 };
+      const property = this.violatedBy(step) ?? this.newViolationIn(next, state);
+      if (property !== null) return { property, path: reached.path };
+      const { actor } = candidate;
+      const isNew = next.processes[actor] !== state.processes[actor];
+      if (isNew && reached.depth < mostDepth) this.saved?.note(reached, actor, random);
+    }
+    return null;
   }
 
-  private cell(slot: number, column: number): number {
-    return this.task.moves.cells[slot * WIDTH + column] as number;
+  /** A step that changes the state or violates a property; null if there is none. */
+  private choose(state: WalkState, scheduler: Scheduler, random: () => number): WalkStep | null {
+    const candidates = this.walker.candidatesIn(state);
+    for (const candidate of this.triesAllSteps ? candidates : []) {
+      const step = this.walker.take(state, candidate);
+      if (step !== null && this.violatedBy(step) !== null) return step;
+    }
+    const speeds = candidates.map((it) => scheduler.speedOf(it));
+    while (candidates.length > 0) {
+      const at = drawnIndex(speeds, random);
+      const step = this.walker.take(state, candidates[at] as Candidate);
+      if (step !== null && (step.next !== state || this.violatedBy(step) !== null)) return step;
+      candidates.splice(at, 1);
+      speeds.splice(at, 1);
+    }
+    return null;
   }
 
-  private violatedBy({ slot }: Step): string | null {
-    return slot === LOSS ? null : this.task.transitions.evaluator.note(this.cell(slot, TRIGGERED));
+  private violatedBy({ triggered }: Step): string | null {
+    return this.task.transitions.evaluator.note(triggered);
+  }
+
+  private violationIn({ processes, auxiliary }: WalkState): string | null {
+    return this.task.transitions.evaluator.onState(processes, auxiliary);
+  }
+
+  /** No property sees the network, so most deliveries and losses need no evaluation. */
+  private newViolationIn(next: WalkState, before: WalkState): string | null {
+    const looksAlike = next.processes === before.processes && next.auxiliary === before.auxiliary;
+    return looksAlike ? null : this.violationIn(next);
   }
 
   /** Without an earlier step, later messages have other numbers. So a second pass is lenient. */
   private shrunk({ property, path }: Failure): readonly Step[] {
-    const strict = minimised(path, (plan) => this.rerun(plan, property, false));
+    const steps: Step[] = [];
+    for (let link = path; link !== null; link = link.before) steps.push(link.last);
+    const strict = minimised(steps.reverse(), (plan) => this.rerun(plan, property, false));
     return minimised(strict, (plan) => this.rerun(plan, property, true));
   }
 
@@ -131,29 +167,46 @@ export class RandomRuns {
     property: string,
     isLenient: boolean,
   ): readonly Step[] | null {
-    const taken: Step[] = [];
-    for (const wanted of plan) {
-      const offered = this.loop.stepsOf(taken.at(-1)?.next ?? this.first);
-      const step =
-        offered.find((it) => this.labelOf(it).id === this.labelOf(wanted).id) ??
-        offered.findLast((it) => isLenient && this.isOnSameLink(it, wanted));
-      if (step === undefined) continue;
+    const taken: WalkStep[] = [];
+    for (const { candidate: wanted } of plan) {
+      const state = taken.at(-1)?.next ?? this.walker.first;
+      const candidates = this.walker.candidatesIn(state);
+      const substitutes = isLenient ? candidates.filter((it) => isOnSameLink(it, wanted)) : [];
+      const tried = [
+        ...candidates.filter((it) => it.label === wanted.label),
+        ...substitutes.reverse(),
+      ];
+      const step = this.firstPossible(state, tried);
+      if (step === null) continue;
       taken.push(step);
-      const violated = this.violatedBy(step) ?? violationIn(this.task, step.next);
+      const violated = this.violatedBy(step) ?? this.violationIn(step.next);
       if (violated !== null) return violated === property ? taken : null;
     }
     return null;
   }
 
-  private isOnSameLink(one: Step, other: Step): boolean {
-    const { links } = this.task.transitions.network;
-    const [a, b] = [one, other].map(({ slot }) =>
-      slot === LOSS ? NONE : this.cell(slot, ARRIVES),
-    );
-    return a !== NONE && b !== NONE && links.data[a as number] === links.data[b as number];
+  private firstPossible(state: WalkState, candidates: readonly Candidate[]): WalkStep | null {
+    for (const candidate of candidates) {
+      const step = this.walker.take(state, candidate);
+      if (step !== null) return step;
+    }
+    return null;
   }
 }
 
-function isSameState(one: Int32Array, other: Int32Array): boolean {
-  return one.length === other.length && one.every((it, i) => i < AUXILIARY || it === other[i]);
+/** An index of `weights`, with a probability in proportion to its weight. */
+function drawnIndex(weights: readonly number[], random: () => number): number {
+  let left = random() * weights.reduce((sum, it) => sum + it, 0);
+  let at = 0;
+  for (; at < weights.length - 1; at++) {
+    left -= weights[at] as number;
+    if (left < 0) break;
+  }
+  return at;
+}
+
+/** Whether both bring a message from the same sender to the same receiver. */
+function isOnSameLink(one: Candidate, other: Candidate): boolean {
+  const arrives = ({ kind }: Candidate): boolean => kind === "deliver" || kind === "duplicate";
+  return arrives(one) && arrives(other) && one.sender === other.sender && one.actor === other.actor;
 }

@@ -56,8 +56,7 @@ export async function checkProtocol<P, M, I, F, H, V>(
     },
   });
   const hasCheckpoint = options.checkpoint !== undefined;
-  // With `mergeEqual`, two messages that differ only in an order would arrive only once.
-  const keepsOrders = hasCheckpoint || bounds.mergeEqual === true;
+  const keepsOrders = hasCheckpoint || !mayMergeOrders(bounds);
   const symmetricNames = options.symmetry === false ? [] : (given.symmetry ?? []).flat();
   const result = await searchRepresented(
     given,
@@ -70,6 +69,15 @@ export async function checkProtocol<P, M, I, F, H, V>(
     { hasCheckpoint, memberOrder: keepsOrders ? "kept" : new OrderCensus(symmetricNames) },
   );
   return result as ProtocolResult<P, M, I, H>;
+}
+
+/**
+ * Merging makes two messages equal that differ only in an order. Usually that can only add runs.
+ * But with `mergeEqual`, only one of the two would arrive. And a message that becomes equal to a
+ * Byzantine quote stays in the network, where it takes the room that another step needs.
+ */
+function mayMergeOrders({ mergeEqual, byzantine = [], messages }: ProtocolBounds): boolean {
+  return mergeEqual !== true && (byzantine.length === 0 || messages === undefined);
 }
 
 /**

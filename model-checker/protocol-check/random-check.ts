@@ -40,13 +40,23 @@ export class RandomCheck {
   readonly bounds: ProtocolBounds;
   readonly checked: CheckedProtocol;
   private readonly packed: PackedProtocol;
+  private readonly savesStates: boolean;
   private engine: RandomRuns;
   private unreached: readonly string[];
   private runs = 0;
   private steps = 0;
 
-  /** @throws ProtocolError if the protocol or its bounds are invalid. */
-  constructor(protocol: AnyProtocol, bounds: ProtocolBounds, options: ContractOptions = {}) {
+  /**
+   * With `savesStates`, a run may go on from a state that an earlier run has reached. Its seed
+   * alone then does not repeat it.
+   * @throws ProtocolError if the protocol or its bounds are invalid.
+   */
+  constructor(
+    protocol: AnyProtocol,
+    bounds: ProtocolBounds,
+    { savesStates = false, ...options }: ContractOptions & { readonly savesStates?: boolean } = {},
+  ) {
+    this.savesStates = savesStates;
     const given = normalizeProtocol(protocol);
     this.bounds = normalizeBounds(bounds);
     validateProtocol(given, this.bounds);
@@ -56,7 +66,7 @@ export class RandomCheck {
     this.checked = new CheckedProtocol(plain, this.bounds, { ...options, mergesStates: false });
     // This refuses bounds that the engine would misread.
     referenceModel(this.checked.protocol, this.bounds, false);
-    this.engine = new RandomRuns(this.checked.protocol, this.bounds);
+    this.engine = new RandomRuns(this.checked.protocol, this.bounds, savesStates);
     this.unreached = Object.keys(given.sometimes ?? {});
   }
 
@@ -69,9 +79,10 @@ export class RandomCheck {
     checked.contracts.throwIfBroken(found?.property ?? null);
     this.runs += 1;
     this.steps += engine.steps - before;
-    this.unreached = this.unreached.filter((name) => evaluator.unreached().includes(name));
+    const unreached = this.unreached.length > 0 ? evaluator.unreached() : [];
+    this.unreached = this.unreached.filter((name) => unreached.includes(name));
     if (moves.length + auxiliary.known.length > MOST_MEMOISED) {
-      this.engine = new RandomRuns(checked.protocol, this.bounds);
+      this.engine = new RandomRuns(checked.protocol, this.bounds, this.savesStates);
     }
     if (found === null) return null;
     const violation = checked.replay(found.path);
@@ -114,7 +125,7 @@ export async function checkRandomly(
   options: Limits & ContractOptions = {},
 ): Promise<RandomResult> {
   const run = new Run(options);
-  const check = new RandomCheck(protocol, bounds, options);
+  const check = new RandomCheck(protocol, bounds, { ...options, savesStates: true });
   const counts = { distinct: 0, generated: 0, depth: 0, queue: 0 };
   const shortRuns = Math.min(MOST_SHORT_RUNS, Math.floor(runs / 10));
   function* work(): Generator<void, AnyViolation | null> {

@@ -57,9 +57,11 @@ export class Unpacker {
 
   private valueOf(packed: unknown, lock?: Lock): unknown {
     if (!isObject(packed)) return packed;
-    if (LITERAL in packed) return literalOf(packed[LITERAL] as string);
-    if (SHARED in packed) return this.sharedOf(packed);
-    const copy = Array.isArray(packed) ? this.listOf(packed) : this.objectOf(packed);
+    // This is the hottest code of a protocol with copies, and a load is much faster than `in`.
+    const isList = Array.isArray(packed);
+    if (!isList && packed[LITERAL] !== undefined) return literalOf(packed[LITERAL] as string);
+    if (!isList && packed[SHARED] !== undefined) return this.sharedOf(packed);
+    const copy = isList ? this.listOf(packed) : this.objectOf(packed);
     if (lock !== undefined) {
       (Object[lock] as (it: object) => object)(copy);
       this.locks.set(copy, lockOf(copy));
@@ -96,7 +98,7 @@ export class Unpacker {
   }
 
   private objectOf(packed: Fields): object {
-    const object = TYPE in packed ? this.instanceOf(packed) : {};
+    const object = packed[TYPE] === undefined ? {} : this.instanceOf(packed);
     for (const key of (packed[KEYS] as readonly string[] | undefined) ?? Object.keys(packed)) {
       if (!MARKERS.has(key)) setField(object, key, this.valueOf(packed[key]));
     }
@@ -107,7 +109,8 @@ export class Unpacker {
   private instanceOf(packed: Fields): object {
     const { prototype, builtIn } = this.codec.classes.tagged(packed[TYPE] as string);
     if (builtIn === undefined) return Object.create(prototype);
-    if (MEMBERS in packed) return this.collectionOf(packed[MEMBERS] as Fields, prototype);
+    const members = packed[MEMBERS] as Fields | undefined;
+    if (members !== undefined) return this.collectionOf(members, prototype);
     const items = this.listOf((packed[ITEMS] ?? packed[ENTRIES]) as readonly unknown[]);
     return Object.setPrototypeOf(builtIn.create(items as never), prototype);
   }

@@ -64,6 +64,14 @@ describe("quorate check FILE.ts", () => {
     expect(result).toMatchObject({ code: 3, stoppedBy: "states" });
   });
 
+  it("prints at a limit the command for random runs within the same bounds", async () => {
+    const { stdout } = await quorate(["check", PBFT, "--max-states", "10", "--crashes", "1"]);
+    const [, command = ""] = /random runs: npx quorate (.*)/.exec(stdout) ?? [];
+    expect(command).toBe(`check ${PBFT} --random --crashes 1`);
+    const { bounds } = await quorateJson([...command.split(" "), "--runs", "1"]);
+    expect(bounds).toMatchObject({ crashes: 1 });
+  });
+
   it("shows the counterexample of a step that returns undefined", async () => {
     const path = file("undefined.mjs", counter(4).replace(": null)", ": undefined)"));
     expect(await quorateJson(["check", path])).toMatchObject({ code: 1, verdict: "violated" });

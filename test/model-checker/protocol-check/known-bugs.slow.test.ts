@@ -4,6 +4,8 @@ import { abd } from "../../../bench/protocols/abd.ts";
 import { lease } from "../../../bench/protocols/lease.ts";
 import { OR_SET_BOUNDS, orSet } from "../../../bench/protocols/or-set.ts";
 import { VIEWSTAMPED_BOUNDS, viewstamped } from "../../../bench/protocols/viewstamped.ts";
+import * as zab from "../../../bench/protocols/zab.ts";
+import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
 import { assertProtocol, checkProtocol } from "../../../model-checker/index.ts";
 import { checkRandomly } from "../../../model-checker/protocol-check/random-check.ts";
 
@@ -34,6 +36,20 @@ test("random runs find the bug of ABD on five servers, and shrink it", async () 
   const { violation } = await checkRandomly(abd(5), {}, { seed: 1, runs: 100_000, steps: 200 });
   expect(violation?.property).toBe("linearizable");
   expect(violation?.steps.length).toBeLessThan(40);
+});
+
+test("random runs find Zab's bug of 23 steps within 500,000 steps, for two of three seeds", async () => {
+  const found: number[] = [];
+  for (let seed = 1; seed <= 3 && found.length < 2; seed++) {
+    const limits = { seed, runs: 4000, steps: 200 };
+    const { violation, steps } = await checkRandomly(
+      zab.protocol as AnyProtocol,
+      zab.bounds,
+      limits,
+    );
+    if (violation !== null && steps <= 500_000) found.push(violation.steps.length);
+  }
+  expect(found.map((length) => length >= 23 && length < 35)).toEqual([true, true]);
 });
 
 test("the first tenth of the random runs is short, and the others have the full length", async () => {

@@ -1,0 +1,81 @@
+/**
+ * How a random run chooses its next step. A scheduler gives each action a speed, and the run takes
+ * an action with a probability in proportion to that. No scheduler is best for every protocol.
+ */
+import { NONE } from "./layout.ts";
+import type { Candidate } from "./walker.ts";
+
+export interface Scheduler {
+  speedOf(candidate: Candidate): number;
+  /** Called after each step. */
+  took(candidate: Candidate): void;
+}
+
+/** Makes the scheduler of one run of a protocol with so many processes. */
+export type SchedulerMaker = (random: () => number, processCount: number) => Scheduler;
+
+/** The speeds of one run lie between 1 and e^-spread, so that some messages are very late. */
+const SPREADS = [3, 6, 12];
+/** Slows faults and limited inputs down. They would otherwise all happen at the start. */
+const RARITIES = [1, 0.1, 0.1, 0.01];
+/** At equal speeds, the actions of the processes themselves are up to 2^7 times slower. */
+const MOST_HALVINGS = 7;
+
+/** The chance that the network changes after a step, so that a partition lasts 4 to 25 steps. */
+const CHURNS = [0.04, 0.12, 0.25];
+/** How often a change makes a new partition. Otherwise it heals the network. */
+const PARTITIONED_SHARE = 0.7;
+/** A message across a partition is very slow. It still arrives if nothing else can happen. */
+const ACROSS = 1e-6;
+
+function oneOf(values: readonly number[], random: () => number): number {
+  return values[Math.floor(random() * values.length)] as number;
+}
+
+/** Each action has a random speed, and keeps it until it happens. */
+export const randomSpeeds: SchedulerMaker = (random) => {
+  const spread = oneOf(SPREADS, random);
+  const rarity = oneOf(RARITIES, random);
+  const speeds = new Map<number, number>();
+  return {
+    speedOf({ label, isRare }) {
+      const speed = speeds.get(label) ?? Math.exp(-spread * random()) * (isRare ? rarity : 1);
+      speeds.set(label, speed);
+      return speed;
+    },
+    took: ({ label }) => void speeds.delete(label),
+  };
+};
+
+/** All messages are equally fast, so that a round of a protocol tends to finish. */
+export const equalSpeeds: SchedulerMaker = (random) => {
+  const slow = 2 ** -(random() * MOST_HALVINGS);
+  return { speedOf: ({ kind }) => (kind === "deliver" ? 1 : slow), took() {} };
+};
+
+/**
+ * Now and then splits the processes into two sides. One side can then get far ahead while the other
+ * hears nothing, which many bugs of consensus protocols need.
+ */
+export function withPartitions(make: SchedulerMaker): SchedulerMaker {
+  return (random, processCount) => {
+    const inner = make(random, processCount);
+    const churn = oneOf(CHURNS, random);
+    const draw = (): readonly boolean[] =>
+      random() < PARTITIONED_SHARE
+        ? Array.from({ length: processCount }, () => random() < 0.5)
+        : [];
+    let sides = draw();
+    return {
+      speedOf(candidate) {
+        const { kind, sender, actor } = candidate;
+        const isAcross = kind !== "lose" && sender !== NONE && sides[sender] !== sides[actor];
+        return inner.speedOf(candidate) * (isAcross ? ACROSS : 1);
+      },
+      took(candidate) {
+        inner.took(candidate);
+        if (random() < churn) sides = draw();
+      },
+    };
+  };
+}
