@@ -139,7 +139,7 @@ export const readsInvariants: readonly Always[] = [
     "step",
     "A Lease Starts With Its Round",
     "The lease timer starts when a round begins, before its heartbeats leave. Only a round that " +
-      "began with the timer gives a lease (thesis §6.4.1).",
+      "began with the timer gives a lease, and nothing prolongs that lease (thesis §6.4.1).",
     (fail, { before, after, effects }) => {
       const [was, is] = [readsOf(before), readsOf(after)];
       const first = effects.find((it) => startsLeaseTimer(it) || isHeartbeat(it));
@@ -147,6 +147,15 @@ export const readsInvariants: readonly Always[] = [
       const isNewRound =
         is?.round?.givesLease === true && !sameData(is.round.context, was?.round?.context);
       const isNewLease = is?.lease === true && was?.lease !== true;
+      const keepsRound = is?.round?.givesLease === true && !isNewRound;
+      // A change of members ends a lease, and a lone voter may get the next in the same step.
+      const keepsLease =
+        is?.lease === true &&
+        !isNewLease &&
+        sameConfiguration(configurationOf(before), configurationOf(after));
+      if ((keepsRound || keepsLease) && effects.some(startsLeaseTimer)) {
+        return fail`${SERVER} restarts its lease timer, although no new round asks for promises`;
+      }
       return (
         ((!isNewRound || isStarted) && (!isNewLease || isStarted || !!was?.round?.givesLease)) ||
         fail`${SERVER} ${isNewLease ? "has a lease" : "begins a round"} without the lease timer`

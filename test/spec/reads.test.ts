@@ -106,6 +106,12 @@ const badSteps: readonly (readonly [string, KernelStep])[] = [
     "A Lease Starts With Its Round",
     tampered(stepOf(leader, electionTimeout, leases), { role: leased.role }),
   ],
+  ...[leased, running].map((state): [string, KernelStep] => [
+    "A Lease Starts With Its Round",
+    tampered(stepOf(state, { kind: "heartbeat-timeout" }, leases), {}, [
+      { kind: "reset-timer", timer: "lease" },
+    ]),
+  ]),
   ["A Lease Ends In Time", tampered(stepOf(leased, leaseTimeout, leases), { role: leased.role })],
   ["A Lease Ends In Time", tampered(stepOf(running, leaseTimeout, leases), { role: running.role })],
   [
@@ -213,6 +219,8 @@ describe("the invariants of reads and leases", () => {
         n1 begins a round without the lease timer.
         n1 begins a round without the lease timer.
         n1 has a lease without the lease timer.
+        n1 restarts its lease timer, although no new round asks for promises.
+        n1 restarts its lease timer, although no new round asks for promises.
       A Lease Ends In Time
         n1 keeps its lease although it ran out.
         n1 keeps its lease although it ran out.
