@@ -11,7 +11,7 @@ import type { PropertySelection } from "../../model/property-selection.ts";
 import { type Action, enabledActions } from "../../model/world.ts";
 import { dividedCore } from "./live-quorum.ts";
 import { checkLiveness } from "./liveness.ts";
-import { forwardRead, overtakeWrite, readPreludes } from "./server-tactics.ts";
+import { forwardRead, overtakeWrite, readAtNewLeader, readPreludes } from "./server-tactics.ts";
 import { act, type Simulation, startSimulation } from "./simulate.ts";
 import {
   knownPlaces,
@@ -290,9 +290,10 @@ function otherTacticsFor(run: Simulation, kind: TacticName): readonly Tactic[] {
       );
     case "forward-read":
       if (bounds.reads === 0) return [];
-      return pairs(run).flatMap(([leader, other]) =>
-        readPreludes.map((prelude) => forwardRead(leader, other, prelude)),
-      );
+      return pairs(run).flatMap(([leader, other]) => [
+        ...readPreludes.map((prelude) => forwardRead(leader, other, prelude)),
+        readAtNewLeader(leader, other),
+      ]);
     case "overtake-write":
       if (bounds.storage === "synchronous") return [];
       return pairs(run).flatMap(([leader, other]) =>

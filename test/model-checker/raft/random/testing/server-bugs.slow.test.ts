@@ -12,10 +12,10 @@ const needsNoQuorum = {
 };
 
 it.each([
-  [needsNoQuorum, "Reads Are Linearizable"],
-  [bugNamed("pair-read-at-match-index"), "Reads Are Linearizable"],
-  [bugNamed("heartbeat-acknowledges-entries"), "Durability"],
-])("schedules show the harm of $0.name", async (bug, harm) => {
+  { bug: needsNoQuorum, harm: "Reads Are Linearizable" },
+  { bug: bugNamed("pair-read-at-match-index"), harm: "Reads Are Linearizable" },
+  { bug: bugNamed("heartbeat-acknowledges-entries"), harm: "Durability" },
+])("schedules show the harm of $bug.name", async ({ bug, harm }) => {
   expect(fuzzKernel(await kernelWith(bug), RUNS).violation?.property).toBe(harm);
 });
 
