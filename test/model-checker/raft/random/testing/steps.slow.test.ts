@@ -20,7 +20,7 @@ const PUBLISHED = { numRuns: 100, seed: 20140522 };
 const CAUGHT_BY: Readonly<Record<string, number>> = {
   "a quorum of at most four": 14,
   "reads told apart by name alone": 8,
-  "a position of 32 bits": 70,
+  "a position of 32 bits": 3,
   "a stored promise of 0 ms dropped": 6,
   "request-vote-request": 2,
   "request-vote-response": 2,
