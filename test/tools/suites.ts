@@ -21,7 +21,10 @@ export const LONG_QUICK: readonly string[] = words(`
   shell/transport/requests. shell/embed/failed-start. shell/outcomes/responses. bench/load.
   cli/tla/tla. cli/check/replay. tla-checker/liveness-differential. prover/declared-types.
   prover/termination. model-checker/raft/check/pruning.
-  model-checker/raft/random/adversary/simulate.`);
+  model-checker/raft/random/adversary/simulate. linearizability/check. service/client/retry-policy.
+  cli/verify/report. cli/audit-views. model-checker/unbounded/protocols. service/api/hostile.
+  model-checker/protocol-check/deprecated-spellings. model-checker/protocol-check/in-a-suite.
+  model-checker/raft/audit/version-1. shell/storage/migrate. shell/storage/conformance.`);
 
 /** The slow files that CI runs on every push. */
 export const IN_CI: Readonly<Record<string, readonly string[]>> = {
@@ -29,7 +32,7 @@ export const IN_CI: Readonly<Record<string, readonly string[]>> = {
   "some seeded bugs": ["model-checker/raft/catalog/bugs/bugs."],
   "the settings of our servers": ["model-checker/raft/catalog/scopes/matrix-server."],
   "the data and the interface of every release": ["compatibility/"],
-  "the programs of the manual": words("docs. recipes. examples/"),
+  "the programs and tables of the manual": words("docs. recipes. machine-calls. examples/"),
   "the package, and real servers": words("e2e/ service/ shell/ portable/ deploy/ cli/server/"),
 };
 
