@@ -41,9 +41,10 @@ export function loadParser(): Promise<TlaParser> {
 
 async function load(): Promise<TlaParser> {
   const treeSitter = await import("#tree-sitter");
-  await treeSitter.Parser.init();
-  const grammar = createRequire(import.meta.url).resolve("#tlaplus.wasm.gz");
-  const language = await treeSitter.Language.load(gunzipSync(readFileSync(grammar)));
+  const { resolve } = createRequire(import.meta.url);
+  const unzipped = (name: string): Buffer => gunzipSync(readFileSync(resolve(name)));
+  await treeSitter.Parser.init({ wasmBinary: unzipped("#tree-sitter.wasm.gz") });
+  const language = await treeSitter.Language.load(unzipped("#tlaplus.wasm.gz"));
   const parser = new treeSitter.Parser().setLanguage(language);
   const treeOf = (source: SourceText) => syntaxTree(parser, language, source);
   return {
