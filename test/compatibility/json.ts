@@ -20,10 +20,14 @@ import { checkWith, input, STALE_READ } from "./inputs.ts";
 /** Objects whose keys are data, and so differ between runs. */
 const DICTIONARY = /^simulate \$\.counts$/;
 
-/** The solver chooses which lists of a counterexample are empty. The second needs outgoing voters. */
+/**
+ * The solver chooses which lists of a counterexample are empty. The second bug needs outgoing
+ * voters, and the third is about learners.
+ */
 const REFUTATIONS = [
   ["--bug=vote-twice", "--case=request-vote-request to follower"],
   ["--bug=elect-by-new-voters", "--case=request-vote-response to candidate"],
+  ["--bug=learner-campaigns", "--case=election-timeout to follower"],
 ];
 
 /** The path and type of every field. `null` says nothing about the type of its field. */
