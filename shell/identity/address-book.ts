@@ -1,6 +1,7 @@
 /**
  * Where a server dials its peers: at the addresses that the log has replicated, and at those that
- * its program has configured. All servers may have moved, and then no leader could correct the log.
+ * its program has configured. The log alone would not do: if all servers have moved, they could
+ * elect no leader to correct it.
  */
 import { type Configuration, type Entry, isMember, type ServerId } from "../../kernel/index.ts";
 import type { MemberAddress } from "../interfaces/identity.ts";
@@ -10,7 +11,10 @@ import { nameOf, withNames } from "../participation/names.ts";
 import type { AdmissionController } from "./admission-controller.ts";
 import { recordOf } from "./record.ts";
 
-/** A peer's earlier addresses are still tried in this run, so a wrong move cuts nobody off. */
+/**
+ * How many replicated addresses of a peer are tried. The earlier ones of this run are kept, so that
+ * a move to a wrong address cuts nobody off.
+ */
 const MAX_TRIED = 3;
 
 export class AddressBook {
@@ -49,13 +53,16 @@ export class AddressBook {
     return this.replicated(id) ?? this.#configured.get(nameOf(id));
   }
 
-  /** By name, for those of `ids` that have one. */
+  /** The known addresses of `ids`, by the name of each server. */
   addressesOf(ids: readonly ServerId[]): Readonly<Record<ServerId, string>> {
     const all = ids.map((id) => [nameOf(id), this.addressOf(id)]);
     return Object.fromEntries(all.filter(([, address]) => address !== undefined));
   }
 
-  /** For this run, takes a peer's addresses of the names that have no configured one. */
+  /**
+   * Adds the `addresses` that a peer has sent, for the names that have no configured address. They
+   * are not stored.
+   */
   complete(addresses: Readonly<Record<ServerId, string>>): void {
     const news = Object.entries(addresses).filter(([name]) => !this.#configured.has(name));
     if (news.length === 0) return;
@@ -64,8 +71,9 @@ export class AddressBook {
   }
 
   /**
-   * Whether `id` needs an address before it becomes a member. Not while the program itself gives
-   * all addresses: one for an earlier release may call `setPeers` after the change.
+   * Whether `id` must be given an address before it becomes a member. That is demanded only once
+   * some member's address comes from the log alone. A program that configures all addresses may
+   * have been written for an earlier release, and call `setPeers` after the change.
    */
   lacks(id: ServerId): boolean {
     const reliesOnLog = [...this.#replicated.keys()].some(
@@ -97,7 +105,10 @@ export class AddressBook {
     this.learn(Object.entries(addresses).map(([id, address]) => ({ id, address, index })));
   }
 
-  /** Stops dialling the removed servers, unless one of them may still hand over (§4.2.2). */
+  /**
+   * Stops dialling the removed servers, once a leader is known that is not one of them. A removed
+   * leader must stay reachable until it has handed over (thesis §4.2.2).
+   */
   forgetRemoved(leaderId: ServerId | null): void {
     const removed = this.#registry?.removed() ?? [];
     if (removed.length === this.#removed.length) return;
@@ -112,7 +123,7 @@ export class AddressBook {
     const own = this.#admission?.ownId() ?? this.#id;
     for (const [id, tried] of this.#tried) {
       const configured = this.#configured.get(nameOf(id));
-      // A server knows best where it is itself.
+      // For this server's own address, the configured one wins over the one in the log.
       if (id === own) all.set(this.#id, configured ?? (tried[0] as string));
       else if (nameOf(id) !== this.#id)
         all.set(id, [...new Set([...tried, configured || []].flat().join().split(","))].join());

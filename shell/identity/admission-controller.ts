@@ -64,7 +64,10 @@ export interface AdmissionHost {
   readonly store: IdentityStore;
   readonly own: () => DataIdentity;
   readonly isRemoved: (id: ServerId) => boolean;
-  /** Whether the transport calls `meet`. If not, nobody is held back. */
+  /**
+   * Whether the transport calls `meet`. If it does not, a blank server could never learn its
+   * cluster, so it skips the bootstrap and takes part at once.
+   */
   readonly isChecked: boolean;
   /** As `Transport.takesLaterIds`. */
   readonly takesLaterIds?: boolean;
@@ -100,15 +103,27 @@ export class AdmissionController implements PeerAdmission {
   /** The index of the last committed configuration. */
   #configuredAt: LogIndex = 0;
   #configurations: State["configurations"] | null = null;
-  /** `removedAt` of a replaced directory, which admits no peer. */
+  /**
+   * The index of this server's removal, as told by a peer while this directory is excluded as
+   * replaced. Such a server admits no peer, so `#encounters` does not have that index.
+   */
   #replacedAt: LogIndex | undefined;
-  /** Whether the transport asks again about its open connections. */
+  /**
+   * Whether the transport has called `watch`, and so asks again about the peers that are already
+   * connected when this server's state changes.
+   */
   #isAsked = false;
   #unconfirmed: UnconfirmedSnapshot | null = null;
-  /** A configuration whose members are all bound. No name is ever unbound again. */
+  /**
+   * A configuration whose members are all bound to a directory. No binding is ever removed, so
+   * `due` need not examine this configuration again.
+   */
   #allBoundIn: Configuration | null = null;
 
-  /** `backup` is the fingerprint of what a restore has put into the directory, if it is new. */
+  /**
+   * `backup` is the fingerprint of the backup from which the directory was restored. It is null
+   * unless the directory is newly restored, and Raft has not written to it yet.
+   */
   constructor(host: AdmissionHost, start: Omit<Start, "data" | "stored">, backup: string | null) {
     this.#host = host;
     this.#encounters = new Encounters(host.wallClock);
@@ -122,7 +137,7 @@ export class AdmissionController implements PeerAdmission {
     if (isNew && self.stored.cluster !== undefined) this.#logBootstrap();
   }
 
-  /** Gives `note` all `facts`, now and whenever one may have changed. */
+  /** Calls `note` with each of `facts`, now and whenever one of them may have changed. */
   reportTo(note: (fact: Fact) => void): void {
     this.#note = note;
     this.#report();
@@ -155,7 +170,10 @@ export class AdmissionController implements PeerAdmission {
     return this.#unconfirmed.takeAttempt(this.#host.wallClock());
   }
 
-  /** The committed configuration at `index` is known to be the cluster's. */
+  /**
+   * Notes that the committed configuration at `index` is the cluster's real one, and not the void
+   * one of a late founder. See `void-configuration.ts`.
+   */
   knowsConfigurationAt(index: LogIndex): void {
     const { stored } = this.#self;
     if (!stored.isAdded || index >= (stored.configuredFrom ?? Number.POSITIVE_INFINITY)) return;
@@ -174,7 +192,10 @@ export class AdmissionController implements PeerAdmission {
     return this.#encounters.isVacant(id);
   }
 
-  /** Whether `id`, when it was last met, could not have talked to a name that has returned. */
+  /**
+   * Whether member `id`, when it was last met, lacked support for later ids such as
+   * `n2~directory:2`, which a name gets when it returns with a new directory.
+   */
   refusesLaterIds(id: ServerId): boolean {
     if (id === this.#self.id) return !this.#host.takesLaterIds;
     if (this.isVacant(id)) return false;
@@ -182,7 +203,10 @@ export class AdmissionController implements PeerAdmission {
     return this.#encounters.runsEarlierRelease(id) || (data !== undefined && !data.takesLaterIds);
   }
 
-  /** Its configured address, if it had another in its last run, until `announced` is called. */
+  /**
+   * This server's configured address, if that differs from the stored one: the server has moved.
+   * Undefined otherwise, and once `announced` has stored the new address.
+   */
   get movedTo(): string | undefined {
     const { address } = this.#host;
     return (this.#self.stored.ownAddress ?? address) === address ? undefined : address;
@@ -204,7 +228,10 @@ export class AdmissionController implements PeerAdmission {
     this.#transition({ ...this.#self, stored: { ...this.#self.stored, addresses } });
   }
 
-  /** Whom a blank initial member waits for; undefined for any other server. */
+  /**
+   * The members that this blank server must still hear before it has a cluster. Undefined if it is
+   * not blank, or only waits to be added or for a new id.
+   */
   get awaits(): readonly ServerId[] | undefined {
     const { id, blank } = this.#self;
     if (blank === null || awaitsId(this.#self)) return undefined;
@@ -214,7 +241,7 @@ export class AdmissionController implements PeerAdmission {
 
   get alarms(): readonly Diagnosis[] {
     const { id, blank, configuration, excluded } = this.#self;
-    // Its `trouble` says more.
+    // In these cases the `trouble` in the server's status already says what is wrong.
     if (excluded !== null || blank?.isTooLate || this.#isolation() !== null) return [];
     const refused = new Map<ServerId, Diagnosis>();
     for (const [peer, message] of this.#encounters.alarms) {
@@ -273,10 +300,12 @@ export class AdmissionController implements PeerAdmission {
     const { next, refusal } = meet(before, { ...presented, id, hasWelcomed, mayBeLate, hasTwin });
     if (next.excluded === before.excluded && this.#isMisdirected(id, presented)) return refusal;
     this.#noteRemoval(next, presented);
-    // A learner that is not bound yet is about to take `id`.
+    // An admitted learner is not vacant: it has no directory yet, and the blank server that answers
+    // is about to take `id`.
     const isTaken = refusal !== null || isVoter(before.configuration, id);
     this.#encounters.noteVacancy(id, isTaken && presented.identity?.awaitsId === true);
-    // The last bytes of a run may arrive after the first of the next. They are no cause for alarm.
+    // The last credentials of a peer's run may arrive after the first of its next run. They look
+    // like those of an old copy and are refused, but are no cause for an alarm.
     const mark = valueFor(before.stored.peers, id);
     if (refusal && mark && presented.data && isPastOf(mark, presented.data)) return refusal;
     if (before.excluded !== null) this.#encounters.forgetRefusals();
@@ -328,7 +357,10 @@ export class AdmissionController implements PeerAdmission {
     if (baseIndex(state.log) >= configuredFrom) this.#setUnconfirmed(null);
   }
 
-  /** Since which entry this server is no member, says a peer that has applied its removal. */
+  /**
+   * The index of a committed configuration that no longer has this server, as told by a peer that
+   * has applied the removal. Undefined if no peer has said so.
+   */
   get removedAt(): LogIndex | undefined {
     const members = otherMembers(this.#self.configuration, this.#self.id);
     const told = members.map((id) => this.#encounters.present(id)?.removedAt).find(Boolean);
@@ -342,8 +374,9 @@ export class AdmissionController implements PeerAdmission {
   }
 
   /**
-   * `leader` has contradicted a committed entry. Returns whether it is enough to refuse that peer.
-   * It is not if a quorum has done so, or if the transport refuses nobody.
+   * Called when `leader` has contradicted a committed entry. Returns true if refusing that peer is
+   * enough. Returns false if a quorum has contradicted this server, or if the transport cannot
+   * refuse peers: then this server must not go on.
    */
   refusesLeader(leader: ServerId, why: string): boolean {
     if (!this.#host.isChecked || !this.#isAsked) return false;
@@ -364,8 +397,9 @@ export class AdmissionController implements PeerAdmission {
   }
 
   /**
-   * The record that this server must propose if it leads; null if none is due. `isCaughtUp`: it has
-   * applied the entries of earlier leaders, and so their records.
+   * The identity record that this server must propose if it leads; null if none is due.
+   * `isCaughtUp` says that it has applied the entries of earlier leaders, and so knows their
+   * records.
    */
   due(isCaughtUp: boolean): IdentityRecord | null {
     const { id, data, stored, configuration } = this.#self;
@@ -384,13 +418,16 @@ export class AdmissionController implements PeerAdmission {
       const found = this.#encounters.present(member);
       return found === undefined ? [] : [{ member, ...found }];
     });
-    // A restored cluster admits no earlier release. In any other, a member that is down may be one.
+    // The first record must wait until all members are present: one that is down may run an earlier
+    // release, which would apply the record as a command. A restored cluster admits no such
+    // release.
     if (!cluster && !backup && present.length < members.length) return null;
     const unbound = [{ member: id, data }, ...present]
       .filter(({ member }) => !isBound(member))
       .map((it) => [it.member, it.data.directory]);
     if (unbound.length === 0) return null;
-    // A server that had an id may have got peers of an earlier release, which did not learn it.
+    // Keep a cluster id that a member already has. That member may have got its id before it was
+    // joined by peers of an earlier release, which did not learn the id.
     const known = cluster?.id ?? present.find((it) => it.clusterId)?.clusterId;
     const record = { id: known ?? data.run, incarnations: Object.fromEntries(unbound) };
     const isFirstAfterRestore = cluster === undefined && backup !== undefined;
@@ -398,8 +435,9 @@ export class AdmissionController implements PeerAdmission {
   }
 
   /**
-   * Whether credentials are for another id of this name, and no cause for alarm. The peer may lag
-   * behind a return, or talk to both ids while the name is half way back.
+   * Whether the credentials are meant for another id of this server's name, in a way that is no
+   * cause for an alarm. The peer may not know yet that the name has returned with a new directory,
+   * or may dial both ids while the old one is still a member.
    */
   #isMisdirected(peer: ServerId, presented: Credentials): boolean {
     const { id, blank } = this.#self;
@@ -455,7 +493,8 @@ export class AdmissionController implements PeerAdmission {
     const next = isFirst ? { ...given, stored: { ...given.stored, ownAddress } } : given;
     const hasChanged = mustBeDurable(before, next);
     if (next.stored !== before.stored) this.#host.store.write(next.stored, hasChanged);
-    // Peers hear of this server before its kernel starts anew, and must not hear of void voters.
+    // A late founder that was just added still has its void configuration until its kernel starts
+    // anew. Peers get its credentials before that, and must not hear of those voters.
     const isJustAdded = next.stored.isAdded && !before.stored.isAdded;
     this.#become(isJustAdded ? { ...next, configuration: noConfiguration } : next);
     if (hasChanged) this.#lockOutEarlierReleases();
@@ -491,7 +530,10 @@ export class AdmissionController implements PeerAdmission {
     if (needsThisRelease(this.#self)) this.#host.store.lockOutEarlierReleases?.();
   }
 
-  /** Why the peers that this server refuses leave it no cluster; null if they do. */
+  /**
+   * Why this server is isolated: without the members that it is in dispute with, it has no quorum,
+   * or cannot finish its bootstrap. Null if it is not isolated.
+   */
   #isolation(): Diagnosis | null {
     const { id, blank, configuration } = this.#self;
     const members = blank?.bootstrapMembers ?? [id, ...otherMembers(configuration, id)];
@@ -528,7 +570,10 @@ export class AdmissionController implements PeerAdmission {
     this.#host.log("info", "founding", `${text}: ${awaits.join(", ")}`, { awaits });
   }
 
-  /** If all disks were lost at once, only an operator can tell that this bootstrap is wrong. */
+  /**
+   * Logs that a new cluster begins. If all disks were lost at once, the servers cannot tell that
+   * they had a cluster before, and only an operator who reads this line can.
+   */
   #logBootstrap(): void {
     if (!this.#host.isChecked) return;
     const { clusterId } = this;

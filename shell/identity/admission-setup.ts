@@ -15,7 +15,7 @@ export interface AdmissionOptions extends Omit<AdmissionHost, "store" | "own" | 
   /** The bytes of the durable snapshot, if there is one. */
   readonly data: Uint8Array | null;
   readonly isRecordHarmless: boolean;
-  /** The identity cannot be stored, so the server must stop. */
+  /** Called if the identity cannot be stored. The server must then stop. */
   readonly fail: (error: unknown) => void;
 }
 
@@ -27,11 +27,12 @@ export interface AdmissionSetup {
 
 /** Throws `StorageError` if the identity cannot be stored. */
 export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
-  // Only `host` is retained: the log and the snapshot may be large.
+  // The closures below keep only `host`, so that the log and the snapshot, which may be large, can
+  // be freed.
   const { durable, data, ...host } = options;
   const { id, peerRegistry, isRecordHarmless } = host;
   const { identity } = peerRegistry;
-  // A user's registry may be an instance of a class.
+  // A user's registry may be an instance of a class, whose methods need their `this`.
   const own = peerRegistry.own.bind(peerRegistry);
   const isRemoved = peerRegistry.isRemoved.bind(peerRegistry);
   const { lastIndex, lastTerm, configuration } = durable.snapshot;
@@ -59,7 +60,8 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     }
   };
   const { credentials, admits, refusedPermanently, watch, connected, ownId } = controller;
-  // For a transport or a storage that was written for an earlier release: it acts as one.
+  // A transport or a storage that was written for an earlier release uses these members. With them,
+  // this server behaves towards its peers as that release did.
   const earlier: AdmissionSetup["receiver"] = {
     peerRegistry: {
       own,

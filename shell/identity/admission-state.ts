@@ -13,9 +13,12 @@ export interface Admission {
   readonly id: ServerId;
   readonly data: DataIdentity;
   readonly stored: StoredIdentity;
-  /** The bootstrap state, while its kernel waits. Null once it belongs to a cluster. */
+  /** The state of the bootstrap, while the kernel waits. Null once the server has a cluster. */
   readonly blank: Blank | null;
-  /** Why it does not participate: as `stored.excluded` says, or until a restart or a new id. */
+  /**
+   * Why this server does not participate; null if it does. An exclusion that is not also in
+   * `stored.excluded` lasts only until the server restarts or gets a new id.
+   */
   readonly excluded: string | null;
   /** Its state machine ignores identity records, so peers of earlier releases may get them. */
   readonly isRecordHarmless: boolean;
@@ -25,17 +28,29 @@ export interface Admission {
   readonly configuration: Configuration;
   /** The voters of its snapshot. A server that has just joined has none. */
   readonly snapshotVoters: readonly ServerId[];
-  /** Its members, and those whose removal it does not know to be committed. */
+  /**
+   * The other members, and the former members whose removal this server does not know to be
+   * committed.
+   */
   readonly liveIds: readonly ServerId[];
   /** Its kernel has a term, which may not be durable yet. */
   readonly hasTerm: boolean;
-  /** The data of each peer that has said in this run that this server lacks writes. */
+  /**
+   * The peers that have said, in this run or in `stored.accusers`, that this server lacks writes.
+   * Each has the identity of its own data at the time of the accusation.
+   */
   readonly accusers: Readonly<Record<ServerId, DataIdentity>>;
-  /** The run of a copy of this server that has accused each of these peers. */
+  /**
+   * By peer: a run that has accused that peer under this server's name, but is not in this
+   * directory's lineage. This server tells the peer so, which shows the accuser to be a stray copy.
+   */
   readonly disowned: Readonly<Record<ServerId, string>>;
   /** The runs of accusers that turned out to be stray copies. */
   readonly strays: readonly string[];
-  /** The peers that know this server's data and had no objection while it was excluded. */
+  /**
+   * The peers that, while this server was excluded, have called it a member with this very
+   * directory, and have not accused it since.
+   */
   readonly vouchers: readonly ServerId[];
   /** How many of this server's writes each peer has seen, if that is above `stored.witnessed`. */
   readonly witnesses: Readonly<Record<ServerId, number>>;
@@ -44,11 +59,14 @@ export interface Admission {
 /** A peer, and the credentials that it has just presented. */
 export interface Peer extends Credentials {
   readonly id: ServerId;
-  /** It has accepted a connection of this server. Earlier releases say no more than that. */
+  /**
+   * The peer has accepted a connection from this server. An earlier release gives no other sign
+   * that it admits this server.
+   */
   readonly hasWelcomed?: boolean;
   /** These credentials may be of a run that has ended, and whose successor was met already. */
   readonly mayBeLate?: boolean;
-  /** Another run under its name is connected and admitted, and has just spoken. */
+  /** Another run under the peer's name is connected and admitted, and has just spoken. */
   readonly hasTwin?: boolean;
 }
 
@@ -56,7 +74,10 @@ export function hasNothingToLose({ data, stored }: Admission): boolean {
   return !hasWritten(data) && stored.cluster === undefined;
 }
 
-/** It is blank, and cannot take part under the id that its name has had. */
+/**
+ * Whether this server is blank and cannot use the id that its name has had, so that it waits for
+ * the cluster to give it a new one.
+ */
 export function awaitsId({ blank, excluded, stored }: Admission): boolean {
   return blank !== null && excluded !== null && stored.excluded === undefined;
 }

@@ -2,8 +2,9 @@
  * The admission protocol, as pure functions: whom a server talks to, and when it participates.
  * `test/shell/identity/model.ts` model-checks it. `docs/identity.md` explains it.
  *
- * Servers exchange facts, never verdicts. Each refuses the peers that contradict what it knows,
- * and excludes only itself. So an empty, foreign or stray server expels no running member.
+ * Servers tell each other what they have seen, and each draws its own conclusions. A server refuses
+ * the peers that contradict what it knows, and excludes only itself. So an empty, foreign or stray
+ * server expels no running member.
  */
 import { isQuorum, noConfiguration, otherMembers, type ServerId } from "../../kernel/index.ts";
 import {
@@ -38,7 +39,10 @@ import { afterRebinding, mayBeRebound } from "./rebinding.ts";
 /** The most marks of other members that a handshake has room for. */
 const MAX_MARKS = 6;
 
-/** Peers hear of these before any message that depends on them, and only once they are durable. */
+/**
+ * The fields of the stored identity that must be durable as soon as they change. Peers hear of a
+ * change only after that, and before any message that depends on it.
+ */
 const DURABLE = [
   "cluster",
   "addresses",
@@ -51,11 +55,14 @@ const DURABLE = [
 ] as const;
 
 export interface Start extends Pick<Admission, "id" | "data" | "stored" | "isRecordHarmless"> {
-  /** The voters with which its directory was made, sorted, if it is one of them; else none. */
+  /**
+   * The voters with which this server's directory was made, sorted. Empty if this server is not one
+   * of them.
+   */
   readonly bootstrapMembers: readonly ServerId[];
   /** The fingerprint of `bootstrapMembers`; "" if there are none. */
   readonly bootstrapHash: string;
-  /** Its snapshot names it as the only member, and its log has no other configuration. */
+  /** This server is the only member in its snapshot, and its log has no other configuration. */
   readonly isAlone: boolean;
 }
 
@@ -83,7 +90,8 @@ export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: 
     const blank = { bootstrapMembers, bootstrapHash, met: {} };
     return { ...self, ...afterBootstrapStep({ ...self, blank }, null) };
   }
-  // An earlier release wrote its data. Alone, it needs nobody's agreement on an id.
+  // The directory has data but no cluster id, so a release from before identities wrote it. A
+  // server that is the only member can choose the id itself: nobody else has to agree.
   const cluster = { id: data.run, incarnations: { [id]: data.directory }, isLogged: false };
   return isAlone ? afterRecord(self, cluster) : self;
 }
@@ -125,7 +133,7 @@ interface Meeting {
   readonly refusal: PeerRefusal | null;
 }
 
-/** The id for which these credentials are meant. */
+/** The id that the sender of these credentials expects this server to have. */
 export function receiverOf({ id }: Admission, { identity }: Credentials): ServerId {
   return identity?.receiver ?? nameOf(id);
 }
@@ -135,14 +143,15 @@ export function meet(self: Admission, peer: Peer): Meeting {
   const id = receiverOf(self, peer);
   if (id === self.id) return meetAsItself(self, peer);
   if (self.blank === null || nameOf(id) !== self.id) return meetAsAnother(self, peer, id);
-  // A blank server takes a later id of its name, exactly if a newcomer with that id would join.
+  // The peer expects a later id of this blank server's name, such as `n2~directory:2`. Meet the
+  // peer as a new server with that id would, and keep the id only if that server would join.
   const blank = { bootstrapMembers: [], bootstrapHash: "", met: {}, isTooLate: true };
   const { next, refusal } = meetAsItself({ ...self, id, blank, excluded: null }, peer);
   if (next.blank === null) return { next: { ...next, stored: { ...next.stored, id } }, refusal };
   return { next: { ...self, excluded: self.excluded ?? nameOf(next.excluded) }, refusal };
 }
 
-/** The peer expects the directory `id`, which this server does not have. */
+/** The peer expects this server to have the id `id`, which belongs to another data directory. */
 function meetAsAnother(self: Admission, peer: Peer, id: ServerId): Meeting {
   const foreign = detectForeignPeer(self, peer);
   if (foreign !== null) return { next: self, refusal: refusalOf(foreign) };
@@ -168,7 +177,8 @@ function meetAsItself(before: Admission, peer: Peer): Meeting {
   const lost = detectLoss(self, peer);
   if (lost !== null) return { next: self, refusal: refusalOf(lost, true) };
   if (peer.data === undefined || self.blank !== null) return { next: self, refusal: null };
-  // Its first vote may arrive before the credentials that show its first write.
+  // The first vote of a restored voter may arrive before the credentials that show its first write.
+  // So store its directory now, although `withMark` would skip it: see `invitation.ts`.
   const isFirst = peer.identity?.founding === undefined && isUnknownVoter(self, peer.id);
   const stored = isFirst
     ? { ...self.stored, peers: { ...self.stored.peers, [peer.id]: peer.data } }
@@ -176,7 +186,10 @@ function meetAsItself(before: Admission, peer: Peer): Meeting {
   return { next: afterWitnessing({ ...self, stored }, peer), refusal: null };
 }
 
-/** Whether `next.stored` must be durable before the server goes on. Higher marks can wait. */
+/**
+ * Whether `next.stored` must be durable before the server goes on. A change that only raises
+ * high-water marks may be stored later.
+ */
 export function mustBeDurable(before: Admission, next: Admission): boolean {
   return (
     DURABLE.some((field) => next.stored[field] !== before.stored[field]) ||
@@ -190,8 +203,9 @@ function refusalOf({ message, code }: Diagnosis, isFinal = false): PeerRefusal {
 }
 
 /**
- * The state after `leader` has contradicted a committed entry. This server refuses it from now on.
- * `isOutvoted`: a quorum has done so, so this server's own history is the one that was abandoned.
+ * The state after `leader` has contradicted a committed entry. This server refuses that peer from
+ * now on. `isOutvoted` says that a quorum of the members have contradicted this server as leaders,
+ * so its own history is the one that the cluster has abandoned.
  */
 export function afterContradiction(
   self: Admission,
@@ -214,16 +228,19 @@ export function contradictionOf({ id, stored }: Admission, peer: ServerId): Diag
   return { code: "conflicting-logs", message };
 }
 
-/** The state after an identity record of the log was applied. The first one gives the id. */
+/**
+ * The state after an identity record of the log was applied. A server that has no cluster id yet
+ * takes that of the record.
+ */
 export function afterRecord(self: Admission, record: ClusterIdentity): Admission {
   const cluster = mergedIdentity(self.stored.cluster, record);
   return cluster === self.stored.cluster ? self : { ...self, stored: { ...self.stored, cluster } };
 }
 
-/** The state after an earlier release has refused this server permanently. */
+/** The state after a peer that runs an earlier release has refused this server permanently. */
 export function afterFinalRefusal(self: Admission, why: string): Admission {
-  // Such a peer trusts the first directory that it sees, so its refusal excludes only a server
-  // without data.
+  // Such a peer trusts the first directory that it sees under a name, which may be the wrong one.
+  // So its refusal excludes this server only if this server has no data.
   return hasNothingToLose(self) ? { ...self, excluded: self.excluded ?? why } : self;
 }
 
@@ -236,7 +253,7 @@ export function detectDataLoss(
   const mark = valueFor(known.peers, id);
   const incarnation = directoryOf(known, id);
   if (incarnation !== undefined && incarnation !== data.directory) return otherDirectory(id);
-  // Within one run, a peer's credentials may be reordered.
+  // Credentials of one run may arrive out of order, so a lower count from that run shows no loss.
   const missing = mark?.run === data.run ? 0 : missingWrites(mark, data);
   if (missing === 0) return null;
   return { code: "old-copy", message: `${oldCopyText(id, missing)}: ${oldCopyAdvice(id)}` };
@@ -253,25 +270,32 @@ export function withMark(known: StoredIdentity, id: ServerId, data: DataIdentity
 export function exclusionOf(self: Pick<Admission, "id" | "excluded" | "stored">): Diagnosis | null {
   const { id, excluded, stored } = self;
   if (excluded === null) return null;
-  // Only their stored text tells apart the exclusions of the first releases, which peers can lift.
+  // Most stored exclusions already say how to get out of them. Those of the first releases, which
+  // peers can lift, are recognised only by the lack of that advice, so it is added below.
   if (excluded.includes(RESTORE))
     return { code: stored.accusers ? "old-copy" : "wrong-directory", message: excluded };
   const message = `${excluded}; if ${id} has its latest data, start all other voters; ${RESTORE}`;
   return { code: "waiting-for-members", message };
 }
 
-/** Whether an earlier release would make another state of this server's log. */
+/**
+ * Whether a release from before identity records would compute a different state from this server's
+ * log, because it would apply those records as commands.
+ */
 export function needsThisRelease({ stored, isRecordHarmless }: Admission): boolean {
   return stored.backup !== undefined || (stored.cluster?.isLogged === true && !isRecordHarmless);
 }
 
-/** The word of a known stray, or of a peer that has lost data, changes nothing. */
+/**
+ * Whether to believe what `peer` says about this server. A known stray copy, or a peer that has
+ * lost data itself, must not be able to make this server exclude itself.
+ */
 function isCredible(self: Admission, peer: Peer): boolean {
   if (detectStray(self, peer) !== null) return false;
   return peer.data === undefined || detectDataLoss(self.stored, peer.id, peer.data) === null;
 }
 
-/** What the peer's word about this server changes. */
+/** The state after hearing what `peer` says about this server, which may exclude or readmit it. */
 function afterHearing(self: Admission, peer: Peer): Admission {
   const { id, data, stored } = self;
   if (self.excluded !== null && stored.excluded === undefined) return self;
@@ -280,10 +304,12 @@ function afterHearing(self: Admission, peer: Peer): Admission {
   if (mismatch === null) {
     return detectForeignPeer(self, peer) === null ? afterTestimony(self, peer) : self;
   }
-  // Its own record outweighs that of a peer, which may be of a copy of the cluster.
+  // If this server's own cluster identity binds it to this directory, it believes that rather than
+  // the peer, which may belong to a copy of the cluster.
   const isBound = valueFor(stored.cluster?.incarnations, id) === data.directory;
   if (isBound || self.excluded !== null) return self;
-  // An empty directory may only have met a foreign server. It can do no harm after a restart.
+  // A server with an empty directory may only have met a server of another cluster, and can do no
+  // harm after a restart. So its exclusion is not stored, unless the peer has seen this directory.
   const isPermanent = peer.identity?.seen?.directory === data.directory || !hasNothingToLose(self);
   const next = { ...self, excluded: mismatch.message };
   return isPermanent ? { ...next, stored: { ...stored, excluded: mismatch.message } } : next;
@@ -301,7 +327,10 @@ function detectLoss({ stored }: Admission, { id, data, identity }: Peer): Diagno
   return { code: "refused-peer", message: `${id} takes no part: its status says why` };
 }
 
-/** Why the peer is of another history, although it may have all the writes that were seen of it. */
+/**
+ * Why the peer is a stray copy; null if nothing shows that. A stray may have all the writes that
+ * this server has seen of it, so `detectDataLoss` would let it pass.
+ */
 function detectStray(self: Admission, peer: Peer): Diagnosis | null {
   const { id, data, identity } = peer;
   const contradiction = contradictionOf(self, id);
@@ -329,7 +358,7 @@ function marksOfOthers(self: Admission, peer: ServerId): readonly DataIdentity[]
     .flatMap((id) => valueFor(self.stored.peers, id) ?? []);
 }
 
-/** Why the peer's cluster has no place for this directory; null if it may have one. */
+/** Why, by the peer's account, this server has the wrong directory; null if nothing shows that. */
 function detectOwnMismatch(self: Admission, peer: Peer): Diagnosis | null {
   const { id, data, stored, blank } = self;
   const { cluster, seen, backup, founding: peerHash, isVoter } = peer.identity ?? {};
@@ -340,7 +369,8 @@ function detectOwnMismatch(self: Admission, peer: Peer): Diagnosis | null {
     valueFor(cluster?.incarnations, id) ?? (hasNothingToLose(self) ? seen?.directory : undefined);
   if (incarnation === data.directory || mayBeRebound(self, peer)) return null;
   if (incarnation !== undefined && isOwnCluster) return otherDirectory(id);
-  // A voter of a running cluster may have voted before. Any other server can wait to be added.
+  // If a running cluster counts this blank server as a voter, the server may have voted with a disk
+  // that is now lost, and could vote twice in one term. Any other server can wait to be added.
   const mayHaveVoted = peer.identity
     ? peerHash === undefined && isVoter
     : (peer.data?.found ?? 0) > 1;

@@ -5,11 +5,12 @@
  * Bootstrap members run a two-phase commit. The first by name coordinates, and proposes the name of
  * its run as the cluster id. Each other bootstrap member durably promises to accept no other id
  * from a coordinator. With all promises, the coordinator binds the bootstrap members' incarnations.
- * It needs every bootstrap member, because a majority may be blank only for lack of their disks.
+ * A majority would not do: those servers may be blank only because they have lost their disks, and
+ * would then found a second cluster beside the member that still has the data.
  *
  * A server that is no bootstrap member joins the cluster of the first peer that has it as a member.
- * So does a bootstrap member that finds a running cluster, which has never known it.
- * In the place of a restored voter, it must hear the other voters first: see `invitation.ts`.
+ * So does a bootstrap member that finds a running cluster, which has never known it. In the place
+ * of a restored voter, it must hear the other voters first: see `invitation.ts`.
  */
 import type { ServerId } from "../../kernel/index.ts";
 import {
@@ -29,7 +30,8 @@ export interface Blank {
   readonly bootstrapHash: string;
   readonly met: Readonly<Record<ServerId, BootstrapPeer>>;
   /**
-   * It was to be a bootstrap member, but another bootstrap member belongs to a cluster without it.
+   * This server is a late founder: it was started as a bootstrap member, but has met another one
+   * that already belongs to a cluster founded without it.
    */
   readonly isTooLate?: boolean;
   readonly invitation?: Invitation;
@@ -43,9 +45,12 @@ interface BootstrapPeer {
    * - `earlier`: it runs an earlier release, which chooses no id.
    */
   readonly phase: "blank" | "promised" | "earlier" | "none";
-  /** The id of its cluster, if that has bound this server's name anew: see `rebinding.ts`. */
+  /**
+   * The id of the peer's cluster, if the peer has bound this server's name to this server's new
+   * directory: see `rebinding.ts`.
+   */
   readonly reboundIn?: string;
-  /** It takes this server for a bootstrap member of a cluster without an id. */
+  /** The peer accepts this server as a bootstrap member of a cluster that has no id. */
   readonly hasWelcomed: boolean;
 }
 
@@ -78,13 +83,16 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
     if (namesBoth && valueFor(cluster.replaced, self.id)) return rebound(self, peer.id, cluster);
     // The log has bound this directory, which had no part in the bootstrap.
     if (namesBoth && cluster.isLogged && !hasPromised(stored, cluster.id)) return late(self, peer);
-    // A replaced coordinator's decision may be void. Any other member kept a promise.
+    // Accept the coordinator's own decision only for the id that this server has promised last: a
+    // coordinator that has since been replaced may have decided on another. Any other member that
+    // has the cluster has kept its promise, so its word is enough.
     const isValid = !isCoordinator || cluster.id === stored.promised;
     if (isValid && namesBoth) return { stored: { peers: stored.peers, cluster }, blank: null };
   }
   const known = valueFor(cluster?.incarnations, self.id) ?? seen?.directory;
   if (peer.identity && peerHash === undefined && known === undefined) return late(self, peer);
-  // A promise to a run that has ended would void the one to its successor, for good.
+  // Promise nothing on credentials that may be from a coordinator's run that has ended. That would
+  // supersede the promise to its current run, and a superseded id is never promised again.
   const isAsked = isCoordinator && peerHash === blank.bootstrapHash && !peer.mayBeLate;
   const asked = isAsked ? peer.data?.run : undefined;
   return decided({
@@ -151,7 +159,8 @@ function withPromise(stored: StoredIdentity, id: string): StoredIdentity {
 function bootstrapPeerOf({ data: own, blank }: Server, peer: Peer): BootstrapPeer {
   const { data, identity, hasWelcomed = false } = peer;
   if (identity === undefined) {
-    // Its hello and its welcome come on two connections, in either order.
+    // The peer runs an earlier release. Its hello and its welcome come on two connections, in
+    // either order, so keep what the other one has shown.
     const before = valueFor(blank.met, peer.id);
     if (hasWelcomed) return { phase: "none", ...before, hasWelcomed };
     return { ...(data && { data }), phase: "earlier", hasWelcomed: before?.hasWelcomed ?? false };
@@ -191,7 +200,8 @@ function decided({ id, data, stored, blank }: Server): Outcome {
 
 function joined({ stored, blank }: Server, peer: Peer): Outcome {
   const { identity, hasWelcomed } = peer;
-  // An earlier release connects only to servers whose addresses it was given.
+  // A peer of an earlier release does not say whether this server is a member. But it connects only
+  // to servers whose addresses it was given, so its own connection counts as an invitation.
   const own = { peers: stored.peers, ...(blank.isTooLate && { isAdded: true }) };
   if (identity === undefined) return hasWelcomed ? { stored, blank } : { stored: own, blank: null };
   const { cluster, backup, founding: peerHash, isMember, isPartial } = identity;

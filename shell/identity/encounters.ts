@@ -25,14 +25,20 @@ interface Refused extends PeerRefusal {
 
 /** After this long without credentials, a peer may have another incarnation. */
 const MAX_AGE_MS = 1000;
-/** The last bytes of a run that has ended may be late, but do not go on arriving for so long. */
+/** Credentials of a run that has ended may still arrive, but not for longer than this. */
 const LAST_BYTES_MS = 2000;
-/** A refused peer dials again at least every two seconds, by default. */
+/**
+ * How long an alarm or a vacancy lasts after the last meeting. By default a refused peer dials
+ * again at least every two seconds, so the alarm stays on while that peer runs.
+ */
 const ALARM_MS = 10_000;
 
 export class Encounters {
   readonly #now: () => number;
-  /** The peers that were last admitted, unless they were blank. */
+  /**
+   * The peers that were admitted at their last meeting, except blank ones. "earlier" stands for a
+   * peer whose release presents no identity.
+   */
   readonly #admitted = new Map<ServerId, Admitted | "earlier">();
   readonly #refused = new Map<ServerId, Refused>();
   readonly #metAt = new Map<ServerId, number>();
@@ -45,7 +51,10 @@ export class Encounters {
     this.#now = now;
   }
 
-  /** Returns the function to call at the connection's end. That says whether it was the latest. */
+  /**
+   * Notes a connection from `id`, and returns a function to call when it ends. That function
+   * returns false if a newer connection from `id` has replaced this one.
+   */
   connected(id: ServerId, run: string): () => boolean {
     const connection = { run };
     this.#connections.set(id, connection);
@@ -62,7 +71,8 @@ export class Encounters {
     const at = this.#now();
     this.#metAt.set(id, at);
     const refused = this.#refused.get(id);
-    // The alarm stays for a stray that goes on dialling beside the real server.
+    // Admitting the real server does not end the alarm about another run under its name, such as a
+    // stray copy that goes on dialling.
     if (refused?.run === data?.run || !this.#connections.has(id)) this.#refused.delete(id);
     if (identity?.founding !== undefined) this.#admitted.delete(id);
     else if (identity === undefined || data === undefined) this.#admitted.set(id, "earlier");
@@ -73,7 +83,7 @@ export class Encounters {
     }
   }
 
-  /** Returns whether an alarm begins. */
+  /** Notes that `id` was refused. Returns whether that begins an alarm. */
   refuse(id: ServerId, presented: Credentials, refusal: PeerRefusal): boolean {
     const before = this.#refused.get(id);
     const run = presented.data?.run;
@@ -110,14 +120,18 @@ export class Encounters {
     return this.#admitted.get(id) === "earlier";
   }
 
-  /** Whether it was admitted, or is known to have lost data. */
+  /** Whether there is no dispute about `id`: it was admitted, or is known to have lost data. */
   isSettled(id: ServerId): boolean {
     return this.#admitted.has(id) || this.#refused.get(id)?.isFinal === true;
   }
 
-  /** Why `member` is refused, unless it has lost data: then this server is not in doubt. */
+  /**
+   * Why this server refuses `member`, if either of the two may be the one at fault. Undefined if
+   * the member is admitted or not refused, or is known to have lost data.
+   */
   disputeWith(member: ServerId): Diagnosis | undefined {
-    // A foreign or old directory does not know the ids of names that have returned.
+    // A server on a foreign or old directory does not know the ids of names that have returned. So
+    // if `member` itself was not met, take another id of its name that was.
     const met = idsOf(nameOf(member), [...this.#refused.keys(), ...this.#admitted.keys()]);
     const id = met.includes(member) ? member : (met.at(-1) ?? member);
     const refused = this.#refused.get(id);
@@ -135,7 +149,10 @@ export class Encounters {
     this.#refused.clear();
   }
 
-  /** Whether the admitted run of `id` is alive, although another has been refused `since`. */
+  /**
+   * Whether the admitted run of `id` has gone on speaking after another run was first refused, at
+   * the time `since`. Then two servers run under one name, and this is no mere restart.
+   */
   #hasTwinRunOn(id: ServerId, { data }: Credentials, since: number): boolean {
     const twin = this.present(id);
     if (twin === undefined || twin.at <= since) return false;

@@ -29,7 +29,8 @@ export class IdentityProposer {
   applied(entry: Entry): void {
     this.#applied = entry;
     const record = entry.payload.kind === "command" ? recordOf(entry.payload.command) : null;
-    // A record of the ledger gives no cluster its id.
+    // A ledger record has the form of an identity record, but must not give a cluster its id: in a
+    // cluster that has none, its `id` is only a placeholder.
     const isVoid = record?.ledger !== undefined && this.#admission.clusterId === undefined;
     if (record !== null && !isVoid) this.#admission.applied(record);
   }
@@ -54,8 +55,9 @@ export class IdentityProposer {
   }
 
   /**
-   * Whether a change to these voters must wait for a record. So whoever has the entry that makes a
-   * server a voter has heard of its incarnation before.
+   * Whether a change to these voters must wait, because a new voter's identity record is still due.
+   * The wait puts that record into the log before the entry that makes the server a voter, so a
+   * server that has this entry also knows the voter's directory.
    */
   mustWait(state: State, voters: readonly ServerId[]): boolean {
     if (state.role.kind !== "leader") return false;

@@ -28,7 +28,7 @@ type MustHear = NonNullable<Introduction["mustHear"]>;
 
 /** What a blank server has heard since a restored one first called it a member. */
 export interface Invitation {
-  /** The peer that has done so last. */
+  /** The restored peer that has last called this server a member. */
   readonly from: ServerId;
   readonly heard: Readonly<
     Record<ServerId, { readonly directory: string; readonly mustHear: MustHear }>
@@ -75,7 +75,8 @@ export function unheardVoters({ from, heard }: Invitation): readonly ServerId[] 
   for (const peer of asked) {
     for (const [voter, known] of Object.entries(valueFor(heard, peer)?.mustHear ?? {})) {
       const directory = valueFor(heard, voter)?.directory;
-      // A voter that has lost its own directory has forgotten those of the others.
+      // A voter counts as heard only with the directory that `peer` knows of it. With another one
+      // it has lost its disk, and has forgotten which directories the other voters had.
       if (directory === undefined || (known !== "" && known !== directory)) unheard.add(voter);
       else asked.add(voter);
     }

@@ -1,20 +1,24 @@
 /**
  * The lineage of a data directory: which run made each of its writes, as in PostgreSQL's timelines.
- * Counts tell an old copy from its original. Only lineages tell apart two copies that both ran on.
+ * A count of writes is enough to tell an old copy from its original. But if both copies ran on,
+ * their counts may be equal, and only their lineages show that the writes differ.
  */
 import type { DataIdentity, RunStart } from "../interfaces/identity.ts";
 
 /** A handshake has 4,096 bytes, and carries two lineages. */
 const MAX_EARLIER_RUNS = 8;
 
-/** The `earlier` runs of a directory that now has `found` writes. Runs without a write go first. */
+/**
+ * Shortens `runs`, the earlier runs of a directory that now has `found` writes, to the limit. It
+ * drops the runs that wrote nothing first, and then the oldest.
+ */
 export function prunedRuns(runs: readonly RunStart[], found: number): readonly RunStart[] {
   if (runs.length <= MAX_EARLIER_RUNS) return runs;
   const idle = runs.findIndex((it, at) => it.found === (runs[at + 1]?.found ?? found));
   return prunedRuns(runs.toSpliced(Math.max(idle, 0), 1), found);
 }
 
-/** Empty for an earlier release, whose runs no directory records. */
+/** The recorded runs, oldest first. Empty for an earlier release, which records no lineage. */
 function runsOf({ earlier, run, found }: DataIdentity): readonly RunStart[] {
   return earlier === undefined ? [] : [...earlier, { run, found }];
 }
@@ -24,7 +28,10 @@ function authorOf(data: DataIdentity, write: number): RunStart | undefined {
   return runsOf(data).findLast(({ found }) => found < write);
 }
 
-/** The first write that two states of one directory have from different runs, if there is one. */
+/**
+ * The number of the first write that two states of one directory both have, but from different
+ * runs; undefined if there is none.
+ */
 function firstDifference(one: DataIdentity, other: DataIdentity): number | undefined {
   const differences = [...runsOf(one), ...runsOf(other)]
     .map(({ found }) => found + 1)
@@ -62,7 +69,10 @@ export function descendsFrom(data: DataIdentity, ancestor: DataIdentity): boolea
   return data.earlier.some(({ run }) => run === ancestor.run);
 }
 
-/** Whether `data` is a past state of `mark`: a later run of that has begun with all its writes. */
+/**
+ * Whether `data` is an earlier state of the history that led to `mark`: the lineage of `mark` has
+ * the run of `data`, and the run after that one began with all the writes of `data`.
+ */
 export function isPastOf(mark: DataIdentity, data: DataIdentity): boolean {
   const runs = runsOf(mark);
   const successor = runs.find((_, at) => runs[at - 1]?.run === data.run);

@@ -1,11 +1,12 @@
 /**
- * What a server does when a peer, its *accuser*, has seen writes of it that it lacks. Either this
- * server runs on an old copy, or the accuser is a stray copy that ran on beside a copy of this one.
+ * What a server does when a peer, its *accuser*, has seen it make writes that its directory lacks.
+ * Either this server runs on an old copy of its directory, or the accuser is a stray copy that ran
+ * on beside a copy of this server. The point at which the two histories part is the *fork*.
  *
- * The two refuse each other in any case. A server that a quorum has seen running on since the fork
- * goes on, unless a quorum accuses it. Any other server has only just started on what may be an old
- * copy. It must not form a majority with peers that know less than its accuser, so it stays out
- * until the accuser is shown to be a stray.
+ * The two refuse each other in any case. If a quorum has seen this server write since the fork, it
+ * goes on, unless a quorum accuses it. Otherwise it has only just started, on what may be an old
+ * copy. It could then form a majority with peers that know less than its accuser, and lose
+ * committed entries. So it stays out until the accuser is shown to be a stray.
  */
 import { isQuorum, isVoter, otherMembers, type ServerId } from "../../kernel/index.ts";
 import { type DataIdentity, valueFor } from "../interfaces/identity.ts";
@@ -31,7 +32,10 @@ export function accusationOf({ id, data }: Admission, peer: Peer): Diagnosis | n
   return { code: "old-copy", message: `${what}: ${stray}; otherwise ${oldCopyAdvice(id)}` };
 }
 
-/** The transition on the word of a peer of this cluster, against which nothing is known. */
+/**
+ * The transition on what a credible peer of this cluster says about this server's data. The peer
+ * may accuse this server, show an accuser to be a stray copy, or vouch for this server.
+ */
 export function afterTestimony(self: Admission, peer: Peer): Admission {
   const { data, identity } = peer;
   if (data === undefined || identity === undefined || self.strays.includes(data.run)) return self;
@@ -50,9 +54,10 @@ export function afterTestimony(self: Admission, peer: Peer): Admission {
 }
 
 /**
- * The transition on a peer's word that a later directory has replaced this one. That peer may never
- * have met this directory, so it cannot tell an old copy from the original. Neither is needed any
- * more. But the peer may be a stray, so a server goes on if its cluster has accepted this run.
+ * The transition when a peer says that a later directory has replaced this one. That peer may never
+ * have met this directory, so it cannot tell an old copy from the original, but the cluster needs
+ * neither any more. This server therefore excludes itself. The peer may be a stray copy, though, so
+ * the server goes on if a quorum has seen it write in this run, or all other voters have vouched.
  */
 export function afterReplacement(self: Admission, why: string): Admission {
   const { stored, data } = self;
@@ -61,7 +66,10 @@ export function afterReplacement(self: Admission, why: string): Admission {
   return { ...self, excluded: why, stored: { ...stored, excluded: why } };
 }
 
-/** Notes that a run which this server never had has accused `peer` under this server's name. */
+/**
+ * Notes that `peer` was accused under this server's name by a run that is not in this directory's
+ * lineage. That run was a copy of this server, which its next credentials tell the peer.
+ */
 export function noteCloneOfSelf(self: Admission, { id, identity }: Peer): Admission {
   const run = identity?.accuser;
   if (run === undefined || valueFor(self.disowned, id) === run) return self;
@@ -69,7 +77,10 @@ export function noteCloneOfSelf(self: Admission, { id, identity }: Peer): Admiss
   return isOwn ? self : { ...self, disowned: { ...self.disowned, [id]: run } };
 }
 
-/** Notes the writes of this server that an admitted peer has seen, and those that a quorum has. */
+/**
+ * Notes how many of this server's writes an admitted peer has seen, and raises `stored.witnessed`
+ * to the highest count that a quorum has seen.
+ */
 export function afterWitnessing(self: Admission, { id, identity }: Peer): Admission {
   const { stored, data, configuration } = self;
   const { witnessed = 0 } = stored;
@@ -95,16 +106,21 @@ function hasRunOnSinceFork({ data, stored }: Admission, mark: DataIdentity): boo
   return wasCopiedInThisRun || (stored.witnessed ?? 0) > commonWrites(mark, data);
 }
 
-/** Whether the peer, which has the name of `accuser`, runs on although that is not its past. */
+/**
+ * Whether the peer is the real server, and `accuser` a copy of it: the peer has the accuser's name
+ * and directory id, but another history of writes.
+ */
 function isRealOwner(accuser: DataIdentity, data: DataIdentity, { identity }: Peer): boolean {
   if (accuser.directory !== data.directory || descendsFrom(data, accuser)) return false;
-  // Late credentials of the accuser's own past cannot name its run. Earlier releases name none.
+  // Delayed credentials from before the accuser's run would pass the test above too. So the peer
+  // must disown that run by name, which those cannot do. An earlier release disowns no runs.
   return data.earlier === undefined || identity?.disowns === accuser.run;
 }
 
 /**
- * Forgets the accusers that `peer` shows to be strays: it is the real owner of the accuser's name,
- * or it has seen the accuser's directory take another course.
+ * Forgets the accusers that `peer` shows to be stray copies: either `peer` is the real server of
+ * the accuser's name, or it has seen the accuser's directory with another history of writes. If
+ * this server was excluded because of its accusers and none is left, it takes part again.
  */
 function dropAccusersThatAreClones(self: Admission, peer: Peer, data: DataIdentity): Admission {
   const unmasked = Object.entries(self.accusers).filter(([id, accuser]) =>
@@ -121,7 +137,10 @@ function dropAccusersThatAreClones(self: Admission, peer: Peer, data: DataIdenti
   return isLast ? readmitted(next) : { ...next, stored: { ...self.stored, accusers } };
 }
 
-/** An exclusion that names no accuser ends when all other voters vouch. */
+/**
+ * Notes that `peer` vouches for this server: it calls the server a member, with this directory. An
+ * exclusion that names no accuser ends when all other voters have vouched.
+ */
 function afterVouching(self: Admission, peer: Peer): Admission {
   const { id, data, stored, configuration } = self;
   if (stored.excluded === undefined || stored.accusers || hasNothingToLose(self)) return self;

@@ -27,7 +27,10 @@ export function partlyRebound(id: ServerId): Diagnosis {
   return { code: "wrong-directory", message };
 }
 
-/** The transition of a server that has its cluster. */
+/**
+ * The transition of a server that already has its cluster. It may bind the name of `peer` to a new
+ * directory, or take back such a binding that `peer` shows to have failed.
+ */
 export function afterRebinding(self: Admission, peer: Peer): Admission {
   const { stored } = self;
   if (stored.cluster === undefined || self.excluded !== null) return self;
@@ -44,7 +47,8 @@ function rebound(self: Admission, cluster: ClusterIdentity, peer: Peer): Cluster
   const knowsOfTerm =
     self.hasTerm || hasWritten(self.data) || Object.keys(self.stored.peers).length > 0;
   const isFounder = self.bootstrapHash !== "" && identity?.founding === self.bootstrapHash;
-  // An earlier release would participate on the word of one peer.
+  // A peer without a lineage runs an earlier release, and is not bound anew: it would participate
+  // as soon as one member had admitted it, without waiting for all.
   if (knowsOfTerm || !isFounder || peer.hasTwin || data?.earlier === undefined) return null;
   const old = valueFor(cluster.incarnations, id);
   if (old === undefined || old === data.directory || !isOpenTo(cluster, id)) return null;

@@ -7,7 +7,10 @@ import type { ServerId } from "../../kernel/index.ts";
 /** The number is the version of the format. */
 const PREFIX = "quorate-identity/1 ";
 
-/** A command of a session begins so, and is no record. No client can propose such a text. */
+/**
+ * The prefix of a command of a session, which is no identity record. It begins with `PREFIX`, so no
+ * client can propose such a text itself.
+ */
 export const SESSION_PREFIX: string = `${PREFIX}session `;
 
 /** Enough for a thousand members. */
@@ -28,27 +31,32 @@ export function recordCommand(record: IdentityRecord): string {
   return PREFIX + JSON.stringify(record);
 }
 
-/** V8's `startsWith` reads one character at a time, and a session's command passes here often. */
+/**
+ * A faster `startsWith`. V8's reads one character at a time, and each command of a session is
+ * tested several times.
+ */
 function beginsWith(text: string, prefix: string): boolean {
   return text.slice(0, prefix.length) === prefix;
 }
 
 /** Whether only the server itself may propose this text. */
 export function isReserved(command: string): boolean {
-  // Several times faster for the commands of clients, which are tested at each stage.
+  // Each command of a client is tested at several stages. Looking at its first character first
+  // makes that several times faster.
   return command[0] === "q" && beginsWith(command, PREFIX);
 }
 
 /** The record that `command` is; null if it is for the state machine. */
 export function recordOf(command: string): IdentityRecord | null {
-  // No JSON begins as the word "session" does, and one character is the cheapest test.
+  // After the prefix, a session's command has "session", and no JSON text begins with "s". So one
+  // character tells it from a record.
   if (command[0] !== "q" || command[PREFIX.length] === "s" || !isReserved(command)) return null;
   try {
     const record = JSON.parse(command.slice(PREFIX.length)) as IdentityRecord;
     const isWhole = Object.values(record.incarnations).every((it) => typeof it === "string");
     return isWhole && typeof record.id === "string" ? record : null;
   } catch {
-    // An earlier release let clients propose any text.
+    // An earlier release let clients propose any text, so this is a client's command.
     return null;
   }
 }

@@ -1,7 +1,8 @@
 /**
  * A *late founder* was started to bootstrap a cluster, but was added to a running one. The
- * configuration with which its directory was made is *void*: no cluster ever had it. The theorem
- * assumes that all servers start with the same voters or with none, so its kernel gets none.
+ * configuration with which its directory was made is *void*: no cluster ever had it. The proof of
+ * safety assumes that all servers start with the same voters or with none, so the kernel of a late
+ * founder starts with none. With void voters, two late founders could elect each other.
  *
  * Releases up to 0.2.0 kept that configuration, and could copy it into a snapshot.
  */
@@ -30,12 +31,18 @@ export function votersHash({ voters, outgoingVoters }: Configuration): string {
   return checksumOf(JSON.stringify([voters.toSorted(), outgoingVoters.toSorted()]));
 }
 
-/** Voters change only by joint consensus, so each entry names those of the one before (§4.3). */
+/**
+ * The voters that were in force before this configuration entry. Voters change only by joint
+ * consensus, so each entry names them (thesis §4.3).
+ */
 function votersBefore({ voters, outgoingVoters }: Configuration): readonly ServerId[] {
   return outgoingVoters.length > 0 ? outgoingVoters : voters;
 }
 
-/** Whether `next`, the first configuration in the log after `base`, shows that `base` is void. */
+/**
+ * Whether `next`, the first configuration in the log after a snapshot, shows that the snapshot's
+ * configuration (the second argument) is void.
+ */
 export function refutes(next: Configuration, { voters }: Configuration): boolean {
   const real = votersBefore(next);
   const areSame = real.length === voters.length && real.every((id) => voters.includes(id));
@@ -56,8 +63,9 @@ export function withoutVoidConfiguration(durable: Durable, { isAdded }: StoredId
 }
 
 /**
- * The names that only a void configuration has. An earlier release took them for removed. A void
- * snapshot precedes the cluster's first change, so the log names everyone who was ever a member.
+ * The names that only a void configuration has. They never were members, but an earlier release
+ * recorded them as removed. A void snapshot precedes the cluster's first change of members, so the
+ * log after it names everyone who was ever a member.
  */
 export function strangersIn(durable: Durable): readonly ServerId[] {
   const { configuration } = durable.snapshot;
@@ -105,7 +113,10 @@ export class UnconfirmedSnapshot {
     return this.#isConfirmed && !this.#isRefuted;
   }
 
-  /** Null while a leader is about to settle the question. */
+  /**
+   * The text of the alarm. Null while a leader is known, or the log has refuted the voters: the
+   * question is then about to be settled without an operator.
+   */
   get alarm(): string | null {
     return this.#leaderId !== null || this.#isRefuted ? null : this.message;
   }
@@ -116,8 +127,10 @@ export class UnconfirmedSnapshot {
   }
 
   /**
-   * A peer that sends no `votersHash` may have the same void voters, so its word counts only if it
-   * leads, or if all agree. Void voters include the member that showed this server to be late.
+   * Notes what an admitted peer says about the voters. One peer with the same `votersHash` confirms
+   * them. A peer that sends no hash may have the same void voters, so its word counts only if it
+   * leads, or if all other voters agree. They cannot all agree on void voters, which include the
+   * member that showed this server to be late.
    */
   met(peer: ServerId, { votersHash: hash, isVoter, founding }: Introduction): void {
     const agrees = hash === undefined ? isVoter : hash === votersHash(this.#snapshot.configuration);
@@ -126,7 +139,10 @@ export class UnconfirmedSnapshot {
     this.#isConfirmed ||= hash !== undefined || peer === this.#leaderId || this.#awaited.size === 0;
   }
 
-  /** Whether an attempt to replace it is due. One may fail, or yield a snapshot begun too early. */
+  /**
+   * Whether it is time to try to replace this snapshot with a new one. Attempts are repeated,
+   * because one may fail, or yield a snapshot that was begun too early.
+   */
   takeAttempt(now: number): boolean {
     if (Math.abs(now - this.#attemptedAt) < RETRY_MS) return false;
     this.#attemptedAt = now;
