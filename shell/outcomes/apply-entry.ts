@@ -20,7 +20,10 @@ export interface Restored<S> {
   readonly term: Term;
   readonly state: S;
   readonly ledger: Ledger;
-  /** The commands after this entry have succeeded, but had no verdict yet. */
+  /**
+   * If present, the commands after this index, up to `index`, have succeeded but had no verdict yet
+   * when this state was taken.
+   */
   readonly openAfter?: LogIndex | undefined;
 }
 
@@ -32,9 +35,12 @@ export type Outcome<R> =
 export interface Step<S, R> {
   readonly at: Restored<S>;
   readonly outcome?: Outcome<R>;
-  /** The entry asks for a digest, or is a command that failed without a record. */
+  /**
+   * `checkpoint`: the entry asks each replica for a digest of its state. `unrecorded`: the entry is
+   * a command that failed here, and no verdict has that failure.
+   */
   readonly mark?: "checkpoint" | "unrecorded";
-  /** Of a checkpoint. */
+  /** For a checkpoint: the part of the state to hash, if the leader has named one. */
   readonly range?: Range | undefined;
   /** The command has failed for lack of stack or memory. */
   readonly isExhausted?: boolean;
@@ -43,7 +49,7 @@ export interface Step<S, R> {
   readonly halt?: Halt;
 }
 
-/** Why a replica must not take a step, and the code with which it could. */
+/** Why a replica must stop before an entry (`what`), and what it must run to go on (`needs`). */
 export interface Halt {
   /** By default `wrong-machine`. */
   readonly code?: ErrorCode;
@@ -55,12 +61,15 @@ export function haltText({ what, needs }: Halt): string {
   return `${what}: it needs ${needs}`;
 }
 
-/** `mayShare` is that of `takeInitial`. */
+/** The state before the first entry. For `mayShare`, see `takeInitial`. */
 export function beginningOf<S, R>(machine: StateMachine<S, R>, mayShare = false): Restored<S> {
   return { index: 0, term: 0, state: takeInitial(machine, mayShare), ledger: emptyLedger };
 }
 
-/** Throws if entries are missing, or if the machine's error may be local to this server. */
+/**
+ * Applies `entry` to the state `before`. Throws if `entry` is not the next one, or if the machine
+ * throws an error that may be local to this server, such as a failed system call.
+ */
 export function applyEntry<S, R>(
   machine: StateMachine<S, R>,
   before: Restored<S>,
@@ -79,12 +88,16 @@ export function applyEntry<S, R>(
   }
   if (record !== null) return applyRecord(versionOf(machine), at, entry);
   const next = inSession(at, entry);
-  // For the rule of outcomes it is a success, and so on every replica.
+  // A repeated or expired command of a session does not run. Every replica skips it alike, so the
+  // rule of outcomes treats it as a success, whose response says why it was skipped.
   if (isSkipped(next)) return { at, outcome: { failure: null, response: next as R } };
   return applyCommand(machine, next, withoutHeader(payload.command));
 }
 
-/** Notes the command of `entry` in its session, if it has one. That stays if the command fails. */
+/**
+ * Notes the command of `entry` in its session, if it has one, or returns why the command must be
+ * skipped. The command has used up its sequence number even if it then fails.
+ */
 export function inSession<S>(at: Restored<S>, entry: Entry): Restored<S> | Skipped {
   const header = headerOf(entry);
   if (header === null) return at;
@@ -101,7 +114,10 @@ export function commandOf(entry: Entry): string | null {
   return recordOf(command) === null ? command : null;
 }
 
-/** Gives the machine `command` as the entry `at.index`. If it throws, the state stays. */
+/**
+ * Gives the machine `command` as the entry `at.index`. If the machine throws, the step keeps
+ * `at.state`, with any change that the machine has made to it in place.
+ */
 export function applyCommand<S, R>(
   machine: StateMachine<S, R>,
   at: Restored<S>,

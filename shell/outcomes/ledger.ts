@@ -1,25 +1,35 @@
 /**
- * Ledger records: the log entries by which a leader fixes outcomes, the machine's version and the
- * indexes of digests. The state machine never sees them. They travel in identity records that bind
- * nobody, which earlier releases skip.
+ * Ledger records: the log entries by which a leader fixes the outcomes of commands, the machine's
+ * version, and the entries at which replicas hash their states. The state machine never sees them.
+ * Each has the form of an identity record that binds nobody, so that a release which knows identity
+ * records but no ledger skips it.
  */
 import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { ServerSessions } from "../../state-machine/server-sessions.ts";
 import { recordCommand, recordOf } from "../identity/record.ts";
 
 const FORMAT = 1;
-/** Of a verdict on a `StrictRefusal`. 0.2.0 has applied that command, so it must stop. */
+/**
+ * The format of a verdict on a `StrictRefusal`. Release 0.2.0 has applied that command, so it must
+ * stop, which it does at a format that it does not know.
+ */
 const STRICT_FORMAT = 2;
-/** Of the record `sessions`. Earlier releases would give the machine headers, so they must stop. */
+/**
+ * The format of the record `sessions`. Earlier releases must stop at it, or they would give the
+ * machine the later commands with their session headers.
+ */
 export const SESSIONS_FORMAT = 3;
-/** Of the fields `judge` and `verdict`. 0.2.0 stops at another `FORMAT`, but ignores these. */
+/**
+ * The version of the fields `judge` and `verdict`. They were added without a new `FORMAT`, at which
+ * 0.2.0 would stop: it ignores both the fields and this number.
+ */
 const REVISION = 2;
 
-/** The leader that decides the outcomes of commands once they are committed. */
+/** What an opening says about its leader, who decides the outcomes of committed commands. */
 export interface Judge {
-  /** A hash of the text of its `apply`. */
+  /** A hash of the source text of the leader's `apply`. */
   readonly source: string;
-  /** It reveals a success at once. If not, only after a verdict on it is committed. */
+  /** The leader reveals a success at once. If false, it waits until its verdict is committed. */
   readonly isPrompt: boolean;
   /** All replicas run these commands with the margin of `stack-margin.ts`. */
   readonly hasStackMargin?: boolean;
@@ -32,9 +42,9 @@ export interface Judge {
 /** How a command has failed. */
 export interface Failure {
   readonly message: string;
-  /** It ran out of stack or memory, so no other replica can repeat how far it got. */
+  /** The command ran out of stack or memory, so no other replica can repeat how far it got. */
   readonly isExhausted: boolean;
-  /** By a `StrictRefusal`. */
+  /** The command has failed by a `StrictRefusal`. */
   readonly isStrict?: boolean | undefined;
 }
 
@@ -43,13 +53,16 @@ export interface Verdict {
   /** Each command after this entry has succeeded, unless a verdict has its failure. */
   readonly after: LogIndex;
   readonly upTo: LogIndex;
-  /** Of the command `upTo`. */
+  /** How the command at `upTo` has failed; absent if it has not. */
   readonly failure?: Failure | undefined;
-  /** It decides commands that an earlier leader has left open. */
+  /** The verdict decides commands that an earlier leader has left open. */
   readonly isInherited?: boolean | undefined;
-  /** The commands that are open up to `after` were on the leader's disk, which keeps no failure. */
+  /**
+   * The leader found the commands up to `after` already applied on its disk, which keeps only
+   * successes. So those of them that are still open have succeeded.
+   */
   readonly hasKept?: boolean | undefined;
-  /** The leader stops: it reveals no further success of its term at once. */
+  /** The leader is stopping. It reveals no further success of its term without a verdict. */
   readonly isLast?: boolean | undefined;
 }
 
@@ -58,7 +71,7 @@ export interface Opening {
   readonly kind: "opening";
   /** The version of the machine that is in force from here on, unless a higher one is. */
   readonly version: number;
-  /** The leader, and the version that its own machine declares. */
+  /** `by` is the leader, and `code` the version that the leader's own machine declares. */
   readonly by: ServerId;
   readonly code: number;
   /** Only in logs of 0.2.0: the leader applied each command first, and appended only successes. */
@@ -81,7 +94,10 @@ export type LedgerRecord =
   | { readonly kind: "sessions" }
   /** Only in logs of 0.2.0: stands in the place of a command at which the leader threw. */
   | { readonly kind: "failure"; readonly command: string; readonly message: string }
-  /** Without a verdict, each replica takes a digest of its state here, or of one `range`. */
+  /**
+   * With a `verdict`, this record only carries that verdict. Without one, each replica takes a
+   * digest of its state here, or of one `range` of it.
+   */
   | { readonly kind: "checkpoint"; readonly verdict?: Verdict; readonly range?: Range };
 
 /** What the records up to some entry have fixed. It is part of the replicated state. */
@@ -111,12 +127,18 @@ export function afterOpening(ledger: Ledger, opening: Opening, { index, term }: 
   return { version, by, code, isRehearsed, judge, isInSnapshots, index, term, sessions };
 }
 
-/** Whether the next command is known to be a success, if it is of `term`. */
+/**
+ * Whether the leader of `term` ran release 0.2.0 and tried each command before appending it. Then
+ * the next command of that term is known to be a success.
+ */
 export function isRehearsedIn(ledger: Ledger, term: Term): boolean {
   return ledger.isRehearsed && ledger.term === term;
 }
 
-/** The judge of the next command, if that is of `term`. */
+/**
+ * The judge of the next command, which is of `term`. Undefined if no opening of that term has named
+ * one: an opening holds only for its own term.
+ */
 export function judgeIn(ledger: Ledger, term: Term): Judge | undefined {
   return ledger.term === term ? ledger.judge : undefined;
 }

@@ -1,18 +1,20 @@
 /**
- * The rule of outcomes, for machines in memory and on disk. Machines get only committed commands.
+ * The rule of outcomes, for machines in memory and on disk. It keeps a command from succeeding on
+ * one server and failing on another. Machines get only committed commands.
  *
  * 1. The leader is the *judge*. It applies a command first, and reveals a success at once.
- * 2. At a throw it reveals nothing more until a verdict with that failure is committed. A machine
- *    in memory runs the later commands meanwhile, so that their failures share that commit.
- * 3. Any other replica waits until the command is settled, by a notice or a verdict. It stops if
- *    it throws at a success.
- * 4. A successor decides the commands that are still open. If it throws where its predecessor did
- *    not, it may revoke a success. So a success waits for its verdict while the members differ in
- *    the text of `apply`. That text is only a hint, and stops no server.
- * 5. A disk keeps a success through a crash. A judge says so of the open commands that it finds
- *    there, so that no replica fails them.
+ * 2. If a command throws, the judge reveals nothing more until a verdict with that failure is
+ *    committed. A machine in memory runs the later commands meanwhile, so that their failures
+ *    share that commit.
+ * 3. Any other replica waits until a notice or a verdict has settled the command. It stops if its
+ *    machine throws at a command that is settled as a success.
+ * 4. A new leader decides the commands that are still open. If it throws where its predecessor did
+ *    not, it may revoke a success that a client has seen. So while the members differ in the text
+ *    of `apply`, a success waits for its verdict. That text is only a hint, and stops no server.
+ * 5. A machine on disk keeps a success through a crash. A judge that finds open commands on its
+ *    disk says so in a verdict, so that no replica fails them.
  *
- * `test/shell/outcomes/model.ts` model-checks it.
+ * `test/shell/outcomes/model.ts` model-checks the rule.
  */
 import type { LogIndex, Term } from "../../kernel/index.ts";
 import type { Halt, Restored, Step } from "./apply-entry.ts";
@@ -27,21 +29,30 @@ export interface Leadership {
   readonly canJudge: boolean;
   /** The last entry that a peer is known to have applied. */
   readonly appliedByPeers: LogIndex;
-  /** A member is known to keep the rule of `withExactResponses`. It would stop at a success. */
+  /**
+   * A member is known to run a release before 0.5.0, which fails a command by the rule of
+   * `withExactResponses`. The leader must then fail it too, or that member would stop.
+   */
   readonly needsExactResponses?: boolean;
 }
 
 /** What the rule reads of a replica. */
 export interface Knowledge {
   readonly verdicts: Verdicts;
-  /** Its snapshot does not say whether this term has a judge. */
+  /**
+   * The term of the snapshot from which the replica began, if that snapshot may have lost the
+   * term's judge. A ledger without a judge then does not show that the term has none.
+   */
   readonly unknownTerm: Term | null;
 }
 
 /** A command's entry, and the ledger there. */
 export type Place = Omit<Restored<unknown>, "state">;
 
-/** `open`: a judge will decide it. `unjudged`: none has or will, so each replica does. */
+/**
+ * What is known of a command's outcome. `open`: a judge is still to decide it. `unjudged`: no judge
+ * has decided it or will, so each replica keeps its own result.
+ */
 export type Standing = "succeeded" | "failed" | "open" | "unjudged";
 
 /** What becomes of a command that the machine has tried. */
@@ -55,7 +66,10 @@ export type Ruling =
   | "overruled"
   | Halt;
 
-/** A leader knows all verdicts of its predecessors once it has committed an entry of its term. */
+/**
+ * Whether this server may decide outcomes now. It must lead, and have read a committed entry of its
+ * own term: only then does it know all verdicts of its predecessors, and cannot contradict one.
+ */
 export function isJudge({ verdicts }: Knowledge, leadership: Leadership): boolean {
   return leadership.isOwn && verdicts.term === leadership.term;
 }
@@ -92,7 +106,9 @@ export function rulingOn(
   if (standing === "succeeded") return haltAt(own, step, "the log has that command as a success");
   if (standing === "open") return undecided;
   if (!step.isExhausted) return "stands";
-  // A follower cannot tell: that peer may have had a verdict which is still on its way.
+  // The command has exhausted the stack or memory here, which it need not do elsewhere. So halt if
+  // another server is past it. A follower that expects a verdict does not go by its peers'
+  // progress: they may have had a verdict with this failure that is still on its way here.
   const expectsVerdict = undecided === "wait" && leadership.canJudge;
   const passed = expectsVerdict ? 0 : leadership.appliedByPeers;
   const isPassed = at.index <= Math.max(own.verdicts.closedUpTo, passed);

@@ -11,18 +11,26 @@ import { noReruns, type Reruns } from "./reruns.ts";
 import type { SessionSettings } from "./session-check.ts";
 import { noVerdicts } from "./verdicts.ts";
 
-/** What a command that is tried can do to the state before it. */
+/**
+ * What trying a command does to the previous state. `immutable`: nothing. `in-place`: it may change
+ * that state, which only a rebuild undoes. `stored`: it changes a disk, which cannot be undone.
+ */
 export type MachineKind = "immutable" | "in-place" | "stored";
 
 export interface ReplicaSettings extends SessionSettings {
   readonly kind: MachineKind;
   /** A hash of the text of `apply`. */
   readonly source: string;
-  /** A snapshot without a ledger may be of a term that has a judge. */
+  /**
+   * A snapshot without a ledger may be of a term that has a judge, because snapshots may be written
+   * in the plain format that earlier releases read.
+   */
   readonly mayLackLedger?: boolean;
   /** As `StoredMachine.storesOnlySuccesses`. */
   readonly storesOnlySuccesses?: boolean | undefined;
-  /** Whether a snapshot seems to have all the data of a state. Without it, all are trusted. */
+  /**
+   * Whether a snapshot of `state` seems to have all its data. If absent, every snapshot is trusted.
+   */
   readonly isLossless?: (state: unknown) => boolean;
 }
 
@@ -55,7 +63,7 @@ export interface Tried<S, R> {
 }
 
 export interface ReplicaState<S, R> extends Knowledge {
-  /** After the last entry whose outcome is final. */
+  /** The state after the last entry whose outcome is final. */
   at: Restored<S>;
   /** The entries after `at` that the machine has run. Nobody may see their results yet. */
   held: Tried<S, R>[];
@@ -63,7 +71,7 @@ export interface ReplicaState<S, R> extends Knowledge {
   judgedAfter: LogIndex;
   /** The commands after this entry, up to `at`, have succeeded here unless a verdict said no. */
   succeededAfter: LogIndex;
-  /** The last command whose failure it has decided for itself since it began. */
+  /** The last command that has failed here without a verdict, since this replica began; else 0. */
   failedAlone: LogIndex;
   /** The last entry up to `at` that may be a command. */
   lastCommand: LogIndex;
@@ -72,11 +80,16 @@ export interface ReplicaState<S, R> extends Knowledge {
   /** What a machine on disk had applied at the start. */
   resumed: Resumed | null;
   readonly reruns: Reruns;
-  /** The machine has changes that it must not have. Its state up to `at` must be made anew. */
+  /**
+   * The machine's state has changes that must be undone, such as those of a command that has
+   * succeeded here but failed on the leader. It must be rebuilt up to `at`.
+   */
   needsRebuild: boolean;
-  /** Why it does not go on. A verdict may end that. */
+  /**
+   * Why the replica applies no more entries; null if it does. A later verdict may end this halt.
+   */
   halt: string | null;
-  /** The same, until a restart or a snapshot. */
+  /** Like `halt`, but only a restart or an installed snapshot ends it. */
   contradiction: string | null;
   alarm: string | null;
 }
@@ -117,8 +130,9 @@ export function replicaStateAt<S, R>(
 }
 
 /**
- * For a machine on disk that stores only the indexes of successes. It keeps what its server `id`
- * had applied without a verdict, so it is a witness of that. `log` is what the server has stored.
+ * Sets up `state` at the start of a machine on disk that stores only the indexes of successes. Such
+ * a disk keeps the commands that server `id` had applied before their verdict, and so is evidence
+ * that they succeeded. `log` is the log that the server has stored.
  */
 export function resumeStored<S, R>(
   state: ReplicaState<S, R>,
@@ -139,7 +153,8 @@ export function resumeStored<S, R>(
     state.verdicts.lastNeeded = Math.max(index, entry.index);
   }
   state.resumed = { after, upTo: index, term, failed };
-  // Otherwise it may have followed a leader of an earlier release, and decided for itself.
+  // Only a server that led the last term of its log knows that it has judged these commands itself.
+  // Any other may have followed a leader of an earlier release, and decided for itself.
   if (ledger.by !== id || log.at(-1)?.term !== term) return;
   state.succeededAfter = Math.max(after, ledger.index);
   if (isPrompt) state.judgedAfter = state.succeededAfter;

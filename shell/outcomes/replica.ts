@@ -1,6 +1,7 @@
 /**
- * The state machine of one server, under `outcome-rule.ts`. Its host shows it each committed entry
- * at once, lets it try them in order, and reveals only what it releases. It does no I/O.
+ * The state machine of one server, under the rule in `outcome-rule.ts`. It does no I/O. Its host
+ * passes each entry to `committed` as soon as it is committed, runs the entries in order with
+ * `mayTry` and `try`, and reveals only the results that `release` returns.
  */
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
@@ -44,16 +45,22 @@ import {
 import { type Strictness, withStrictness } from "./strictness.ts";
 import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
-/** No code helps a replica whose snapshot has another state than the leader had. */
+/**
+ * The advice for a replica that halts again with the right code. No code helps if its snapshot has
+ * another state than the leader had.
+ */
 const OTHER_STATE =
   "if it stops again, replace it; " +
   "if all do, restore a backup that `backupDirectory` makes with `skipThrowing`";
 
-/** When a judge appends a verdict: if it is paused, also if any success lacks one, or to stop. */
+/**
+ * Why a judge appends verdicts. `paused`: it cannot go on without them. `periodic`: also to record
+ * the successes that have none yet. `last`: it is stopping.
+ */
 export type Occasion = "paused" | "periodic" | "last";
 
 export class Replica<S, R> {
-  /** The code of `halt`, while there is one. */
+  /** The error code that goes with `halt`, while there is one. */
   haltCode: ErrorCode = "wrong-machine";
   readonly #machine: StateMachine<S, R>;
   #sessions: SessionCheck;
@@ -89,7 +96,10 @@ export class Replica<S, R> {
     return this.state.contradiction ?? this.state.halt;
   }
 
-  /** Whether the machine may have more than `at` says. Nobody may read it then. */
+  /**
+   * Whether the machine's state may contain the effects of entries after `at`. Nobody may read it
+   * then, because those effects may yet be undone.
+   */
   get isPaused(): boolean {
     return this.state.held.length > 0 || this.state.needsRebuild;
   }
@@ -99,7 +109,7 @@ export class Replica<S, R> {
     return this.state.at.index + this.state.held.length + 1;
   }
 
-  /** The outcomes that this replica can vouch for. */
+  /** The range of commands whose outcomes this replica has from a judge, to tell its peers. */
   get notice(): Notice {
     const { at, judgedAfter, verdicts } = this.state;
     const after = rangeOf(verdicts, judgedAfter)?.after ?? judgedAfter;
@@ -120,7 +130,10 @@ export class Replica<S, R> {
     if (verdict.failure && verdict.upTo <= at.index) this.#failedEarlier(verdict.upTo, entry.term);
   }
 
-  /** The entry at which `session-check.ts` will halt it, among all after `at`; 0 if none. */
+  /**
+   * The first of `entries`, which are all those after `at`, at which `session-check.ts` will halt
+   * this replica; 0 if there is none.
+   */
   foreseenHalt(entries: readonly Entry[]): LogIndex {
     const check = { ...this.#sessions, declared: declaredIn(this.at.ledger) };
     for (const entry of entries) checkEntry(check, this.settings, entry);
@@ -192,14 +205,20 @@ export class Replica<S, R> {
     return standing === "unjudged" ? this.#passUnjudged(first) : this.#pass(first);
   }
 
-  /** `outcome`, safe from later commands. Call it before the next `try`. */
+  /**
+   * `outcome` with a copy of its response, which a later command could otherwise change in place.
+   * Call this before the next `try`.
+   */
   detached(outcome: Outcome<R>): Outcome<R> {
     if (outcome.failure !== null || this.settings.kind === "immutable") return outcome;
     const response = copyOfResponse(outcome.response);
     return response === outcome.response ? outcome : { failure: null, response };
   }
 
-  /** Takes the throw at which it waits or has halted for the outcome. Only a backup may do that. */
+  /**
+   * Accepts as a failure the throw at which this replica waits or has halted, without a verdict.
+   * Only the making of a backup may do that: a running server would diverge from the others.
+   */
   releaseFailure(): Tried<S, R> | null {
     const first = this.state.held[0];
     if (!first?.step.outcome?.failure) return null;
@@ -223,11 +242,13 @@ export class Replica<S, R> {
 
   #verdictsAfter(covered: LogIndex, leadership: Leadership, occasion: Occasion): Verdict[] {
     const { at, held, lastCommand, halt, resumed, judgedAfter, succeededAfter } = this.state;
-    // Successes of the term that it led until a restart may still wait for a verdict.
+    // This server may have led an earlier term until it restarted. The successes of that term,
+    // which its disk has kept, may still lack a verdict.
     const hasOwn = judgedAfter === resumed?.upTo && Math.max(covered, succeededAfter) < judgedAfter;
     const after = hasOwn ? succeededAfter : this.notice.after;
     if (occasion === "last") return [{ after, upTo: at.index, isLast: true }];
-    // Apart from inherited commands, so that a halt names the code of the earlier term.
+    // Record those successes apart from the inherited commands. A replica that halts at one of them
+    // then names the code of the earlier term, which is the code that it needs.
     if (hasOwn) return [{ after, upTo: at.index }];
     const needsVerdict = ({ step }: Tried<S, R>): boolean =>
       step.outcome !== undefined && rulingOn(this.state, leadership, step) === "record";
@@ -255,18 +276,18 @@ export class Replica<S, R> {
     if (isLast) verdicts.endedTerms = [...verdicts.endedTerms, term];
   }
 
-  /** Goes on from a snapshot, also after a halt. */
+  /** Continues from an installed snapshot. That also ends a halt. */
   install(at: Restored<S>): void {
     this.state = replicaStateAt(this.settings, at, this.state.reruns);
     this.#sessions = sessionCheckAt(at, this.settings);
   }
 
-  /** Something other than a command may have changed the state in place, so it is made anew. */
+  /** Has the state rebuilt, because something other than a command may have changed it in place. */
   distrustState(): void {
     if (this.settings.kind === "in-place") this.#undo();
   }
 
-  /** Takes the state up to `at` that was made anew, or the reason why that has failed. */
+  /** Ends a rebuild with the state at `at`, or with the reason why the rebuild has failed. */
   rebuilt(result: { readonly state: S } | string): void {
     this.state.needsRebuild = false;
     if (typeof result === "string") {
@@ -275,12 +296,15 @@ export class Replica<S, R> {
     } else this.state.at = { ...this.state.at, state: result.state };
   }
 
-  /** After the last entry that was tried. */
+  /** The state after the last entry that was tried. */
   get #tip(): Restored<S> {
     return this.state.held.at(-1)?.step.at ?? this.state.at;
   }
 
-  /** Who waits for a response is known only at its release: a subscriber may yet come. */
+  /**
+   * Copies the response of the last held command, before the next command can change it in place.
+   * It does so even if nobody waits for that response, because a subscriber may yet come.
+   */
   #detachLastHeld(): void {
     const { held } = this.state;
     const last = held.at(-1);
@@ -302,12 +326,16 @@ export class Replica<S, R> {
     return standing === "succeeded" ? "settled" : "lax";
   }
 
-  /** A judge runs many commands for one commit of their verdicts. */
+  /**
+   * Whether `entry` may run while earlier entries are still held. A judge runs ahead like this so
+   * that the verdicts on many commands share one commit.
+   */
   #joinsHeld(entry: Entry, standing: Standing | null, leadership: Leadership): boolean {
     const { held, recorded, at, halt } = this.state;
     const { outcome, isExhausted } = (held.at(-1) as Tried<S, R>).step;
     const { kind } = this.settings;
-    // A disk cannot take back a later success, and an exhausted stack leaves a state to rebuild.
+    // Run nothing after a failure if a disk could not take back the later successes, or if an
+    // exhausted stack has left a state that must be rebuilt.
     const mustPause = kind === "stored" || (kind === "in-place" && isExhausted);
     if (halt !== null || (outcome?.failure && mustPause)) return false;
     if (recorded.term === leadership.term && recorded.upTo > at.index) return false;
@@ -333,12 +361,14 @@ export class Replica<S, R> {
 
   #repeatFailure(before: Restored<S>, entry: Entry): Step<S, R> {
     const { state } = this;
-    // A command that is skipped cannot fail.
+    // The log has this command as a failure, so its session has not skipped it.
     const at = inSession({ ...before, index: entry.index, term: entry.term }, entry) as Restored<S>;
     const command = commandOf(entry) as string;
     const { message, isExhausted, term } = state.verdicts.failures[at.index] as RecordedFailure;
     if (this.settings.kind !== "in-place" || isExhausted) return failedStep(at, command, message);
-    // If it succeeded now, a rebuild would take back a change that the cluster has kept.
+    // If the leader failed the command for its response, use the same rule here. Otherwise the
+    // command would succeed now, and the rebuild would undo a change that the other replicas have
+    // kept.
     const isExact = message.includes(REFUSED_RESPONSE);
     const after = withExactResponses(isExact, () => this.#rerun(at, command));
     const mayBeRevoked = term > at.term && isPrompt(state, at);
@@ -380,7 +410,10 @@ export class Replica<S, R> {
     return this.#pass({ ...tried, step: { ...step, mark: "unrecorded" } });
   }
 
-  /** Takes back all that is held. */
+  /**
+   * Takes back the held entries. An in-place machine must then be rebuilt. A machine on disk cannot
+   * take anything back, so its replica stops.
+   */
   #undo(): null {
     const { kind } = this.settings;
     if (kind === "stored") return this.#contradict(this.state.at.index + 1);

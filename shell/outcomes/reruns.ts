@@ -8,17 +8,27 @@ import type { StateMachine } from "../../state-machine/index.ts";
 import { applyCommand, type Restored } from "./apply-entry.ts";
 import { savedState } from "./state-copies.ts";
 
-/** What a replica has learnt of its code. It outlives a rebuild, so no cause leads to two. */
+/**
+ * What a replica has learnt about how its code runs the log. It outlives a rebuild, so that the
+ * same command does not cause one rebuild after another.
+ */
 export interface Reruns {
-  /** The terms with a failure that this code did not repeat. Their reruns begin with a snapshot. */
+  /**
+   * The terms with a failure that this code did not repeat. Before it reruns another failure of
+   * such a term, the replica takes a snapshot, to which it can go back without a rebuild.
+   */
   guardedTerms: readonly Term[];
-  /** The failures that it did not repeat while it gave no snapshot. They do not run again. */
+  /**
+   * The failed commands that this code did not repeat, and before which no usable snapshot could be
+   * taken. The rebuild does not run them again.
+   */
   unrepeated: readonly LogIndex[];
-  /** The commands that did not fit into the stack with its margin. */
+  /** The commands that overflowed the stack with its margin. They run with the whole stack. */
   wholeStack: readonly LogIndex[];
   /**
-   * The leaders of 0.2.0 whose failures were met, and whether to run those. No follower did, so it
-   * is done only if a success of that leader cannot be reproduced otherwise.
+   * For each leader of release 0.2.0 whose `failure` records were met: whether to run the commands
+   * in them. No follower of that release did, so they are run only if a success of that leader
+   * cannot be reproduced otherwise.
    */
   readonly rehearsers: Record<ServerId, "skipped" | "rerun">;
 }

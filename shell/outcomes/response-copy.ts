@@ -1,10 +1,11 @@
 /**
- * A response may be a part of a state that the next command changes in place, before the caller
- * has looked at it. So the caller gets a copy.
+ * A response may be a part of a state that the next command changes in place, before the caller has
+ * looked at it. So the caller gets a copy.
  *
- * Only servers at which somebody waits make one, so copying calls no getter and no trap of a proxy.
- * Functions and instances of classes stay the same objects: a copy would lack their private parts.
- * `structuredClone` would refuse the former and strip the latter, and is several times slower.
+ * Not every server makes that copy. So copying must call no getter and no trap of a proxy, whose
+ * side effects would make the servers differ. Functions and instances of classes stay the same
+ * objects: a copy would lack their private parts. `structuredClone` would refuse functions and
+ * strip instances of their class, and is several times slower.
  */
 import { types } from "node:util";
 
@@ -41,7 +42,7 @@ function isFlat(value: object): boolean {
 function deepCopy<R>(response: R): R {
   const root = beginCopy(response);
   if (Object.is(root, response)) return response;
-  // It is also the work list, so depth takes no stack.
+  // The copy of each part. The map is also the work list, so a deep response needs no recursion.
   const copies = new Map<object, object>();
   const copyOf: Copier = (part) => {
     if (!isObject(part)) return part;
@@ -55,7 +56,7 @@ function deepCopy<R>(response: R): R {
     copies.forEach((copy, part) => void fill(copy, part, copyOf));
     return root;
   } catch {
-    // It has more parts than a map can hold, or an object only poses as a built-in one.
+    // The response has more parts than a map can hold, or an object only poses as a built-in one.
     return response;
   }
 }
@@ -70,7 +71,7 @@ function beginCopy<T>(value: T): T {
   try {
     return Object.isFrozen(value) && isConstant(value) ? value : (blankOf(value) as T);
   } catch {
-    // For example, its buffer is detached.
+    // The value cannot be copied, for example because its buffer is detached.
     return value;
   }
 }
@@ -101,7 +102,10 @@ function builtInOf(prototype: object): BuiltIn | null {
   return found;
 }
 
-/** Whether it is frozen in depth. Callers may compare such a constant with `===`. */
+/**
+ * Whether `value` is deeply frozen. Such a constant is not copied: it cannot change, and callers
+ * may compare it with `===`.
+ */
 function isConstant(value: object): boolean {
   const parts = new Set([value]);
   for (const part of parts) {
@@ -135,7 +139,7 @@ function fill(copy: object, from: object, copyOf: Copier): void {
   for (const key of Object.getOwnPropertySymbols(from)) copyField(copy, from, key, copyOf);
 }
 
-/** Whether it has no holes, and no other fields, such as the `index` of a match. */
+/** Whether `list` has no holes, and no other fields, such as the `index` of a regexp's match. */
 function isOnlyItems(list: readonly unknown[]): boolean {
   const keys = Object.keys(list);
   return keys.length === list.length && keys.at(-1) === String(list.length - 1);

@@ -1,7 +1,8 @@
 /**
- * Stops a replica whose machine has gained or lost `withSessions` since an entry was written.
- * Sessions refuse a plain command by a response, so a replay would drop all of them in silence.
- * Applying them is no cure: a machine that had sessions then has told its client of a refusal.
+ * Stops a replica whose machine has gained or lost `withSessions` since an entry was written. A
+ * machine with sessions refuses a plain command by a response and not by a throw, so a replay of an
+ * older log would silently drop all its commands. Applying plain commands instead would be wrong
+ * too: if the machine had sessions at the time, it has told the client of a refusal.
  *
  * A leader declares in its opening whether it has sessions. Earlier releases do not, so a plain
  * command of theirs is in doubt, unless the commands around it show that sessions were in use.
@@ -14,7 +15,10 @@ import { type Ledger, ledgerRecordOf } from "./ledger.ts";
 export interface SessionSettings {
   /** Undefined if the machine has switched the check off. */
   readonly hasSessions?: boolean | undefined;
-  /** No wrapper of the program stands between the log and the sessions. */
+  /**
+   * The machine is sure to refuse a plain command: it has sessions, and no wrapper of the program
+   * stands between the log and them.
+   */
   readonly refusesPlain?: boolean;
   readonly kind: string;
 }
@@ -65,7 +69,8 @@ export function checkEntry(check: SessionCheck, own: SessionSettings, entry: Ent
   if (declared === !own.hasSessions) check.conflictAt = Math.min(check.conflictAt, index);
   if (declared === false || !own.refusesPlain || check.wereSessionsUsed) return;
   const { kind } = parseSessionCommand(command);
-  // Only a server with sessions gives out their numbers. A database may have got them later.
+  // Only a server with sessions gives out session numbers, so a command that has one ends the doubt
+  // about the plain commands before it. Not so for a database, which may have got sessions later.
   if (kind === "command" && own.kind !== "stored") check.doubtAt = Infinity;
   if (kind !== "malformed" || declared) check.wereSessionsUsed = check.doubtAt === Infinity;
   else check.doubtAt = Math.min(check.doubtAt, index);

@@ -1,7 +1,8 @@
 /**
- * The sessions of `server.session()` (thesis §6.3). They are the server's, so the machine sees only
- * plain commands. The log alone decides whether a command runs: outcomes have no say, and are not
- * replicated. `state-machine/server-sessions.ts` has the decisions, and this file their formats.
+ * The sessions of `server.session()` (thesis §6.3). The server keeps them, so the machine sees only
+ * plain commands. The log alone decides whether a command runs: that does not depend on the
+ * outcomes of earlier commands, and responses are not replicated.
+ * `state-machine/server-sessions.ts` makes the decisions, and this file has their formats.
  */
 import type { Entry, LogIndex } from "../../kernel/index.ts";
 import {
@@ -13,13 +14,17 @@ import {
 import { emptySessionTable, sessionsByUse, useSession } from "../../state-machine/session-table.ts";
 import { SESSION_PREFIX } from "../identity/record.ts";
 
-/** It is part of the format: all replicas must let the same session expire. */
+/** This limit is part of the stored format: all replicas must let the same session expire. */
 export const MAX_SESSIONS = 8192;
 export const MAX_HEADER_CHARS = 80;
 
 const HEADER = new RegExp(`^${SESSION_PREFIX}([1-9]\\d{0,15}) (\\d{1,16}) (\\d{1,16}):`);
 
-/** The responses to a command that does not run: it has had its turn, or may have had it. */
+/**
+ * The responses to a command that does not run. `REPEATED`: its session has used its sequence
+ * number already. `EXPIRED`: its session may have been forgotten, so the command may have run
+ * before.
+ */
 export const REPEATED: unique symbol = Symbol("repeated");
 export const EXPIRED: unique symbol = Symbol("expired");
 export type Skipped = typeof REPEATED | typeof EXPIRED;
@@ -37,7 +42,7 @@ export function headerOf({ payload }: Entry): Header | null {
   return payload.kind === "command" ? headerIn(payload.command) : null;
 }
 
-/** Each stage of a replica asks for the same entry in turn. */
+/** The last header that was parsed. Each stage of a replica asks for the same entry in turn. */
 let parsed: { readonly text: string; readonly header: Header | null } = { text: "", header: null };
 
 export function headerIn(text: string): Header | null {

@@ -1,6 +1,7 @@
 /**
- * Classifies errors of a state machine as deterministic or local. A deterministic one must not stop
- * the server: it would stop all servers, and each again after its restart.
+ * Classifies the errors of a state machine as deterministic, or as local to one server. A
+ * deterministic error must only fail its command. If it stopped the server, it would stop all
+ * servers, and each of them again when it replays its log after a restart.
  */
 
 import { messageOf } from "../interfaces/error-message.ts";
@@ -31,12 +32,16 @@ const SHARED_RESULTS = new Set(
 );
 /** A virtual table, such as a full-text index, contradicts its content: commands can do that. */
 const INCONSISTENT_TABLE = 267;
-/** These have the code of a lock, but the command's own statement holds it. */
+/**
+ * These errors have the result code of a lock, but the command's own statement holds that lock, so
+ * they occur on every server.
+ */
 const OWN_STATEMENTS = /statements in progress|due to active statements/;
 
 function isLocalToSqlite(error: Error): boolean {
   const { code, errcode = 0 } = error as { code?: string; errcode?: number };
-  // A statement that was kept across an install, which only this server has had.
+  // The machine has used a statement that it kept while a snapshot was installed. Only this server
+  // has installed that snapshot.
   if (code === "ERR_INVALID_STATE") return /finalized|database is not open/.test(error.message);
   if (code !== "ERR_SQLITE_ERROR" || errcode === INCONSISTENT_TABLE) return false;
   return !SHARED_RESULTS.has(errcode & 0xff) && !OWN_STATEMENTS.test(error.message);
@@ -52,7 +57,10 @@ export function localCauseOf(error: unknown): Error | null {
   return findCause(error, (cause) => "syscall" in cause || isLocalToSqlite(cause));
 }
 
-/** A command can cause this, but not on all servers alike. So only a leader decides its outcome. */
+/**
+ * Whether the error is a lack of stack or memory. A command can cause that, but not on all servers
+ * alike, so only a leader decides the outcome of such a command.
+ */
 export function isExhaustion(error: unknown): boolean {
   return (
     findCause(error, (it) => it instanceof RangeError && EXHAUSTED.test(messageOf(it))) !== null

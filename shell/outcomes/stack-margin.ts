@@ -1,13 +1,14 @@
 /**
- * Replicas run a command with half of their stack. How deep a recursion gets depends on what the
- * compiler has optimised, so one that has succeeded on the leader may not fit on another replica.
- * That one then tries again with its whole stack. The first try is the same on all, because `apply`
- * may catch an overflow.
+ * Replicas run a command with half of their stack, and keep the other half as a margin. How deep a
+ * recursion can go depends on what the compiler has optimised, so a command that has succeeded on
+ * the leader may overflow on another replica. That replica then tries again with its whole stack.
+ * The first try has the margin on every replica, because `apply` may catch an overflow, and its
+ * result would then depend on the size of the stack.
  */
 
-/** The numbers of 8 bytes that one frame has room for. */
+/** The size of one large frame, in slots of 8 bytes. */
 const SLOTS = 1024;
-/** Nearly half of Node's default stack. */
+/** So many large frames take nearly half of Node's default stack. */
 const MOST_FRAMES = 52;
 
 const nothing = (): void => {};
@@ -23,7 +24,10 @@ export function withStackMargin(work: () => void): void {
   descend();
 }
 
-/** If WebAssembly called itself, the compiler would join its frames. */
+/**
+ * Uses up `framesLeft` large frames, and then runs the pending work. The recursion passes through
+ * JavaScript, because the compiler would merge the frames of WebAssembly that called itself.
+ */
 function descend(): void {
   if (framesLeft-- > 0) return void largeFrame(0);
   const work = pending;
@@ -31,7 +35,7 @@ function descend(): void {
   work();
 }
 
-/** The margin must fit twice. A smaller stack gets a smaller one. */
+/** The number of frames in the margin. It must fit twice, so a smaller stack gets a smaller one. */
 function framesThatFit(): number {
   largeFrame = "WebAssembly" in globalThis ? reserving() : filling;
   for (let count = MOST_FRAMES; count > 0; count--) {
@@ -46,7 +50,7 @@ function framesThatFit(): number {
   return 0;
 }
 
-/** Arguments take a fixed room too, but each is written. */
+/** A large frame without WebAssembly: arguments take a fixed room too, but each must be written. */
 const filling = (): unknown => Reflect.apply(descend, null, Array(SLOTS));
 
 /**

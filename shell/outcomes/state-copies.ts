@@ -1,6 +1,7 @@
 /**
- * Copies of a state, to go back to after a change in place. The initial state needs one too: a
- * machine has only one, but several servers, restarts, backups and rebuilds may begin with it.
+ * Copies of a state, to go back to after a change in place. The initial state needs a copy too: a
+ * machine has only one `initial`, but several servers, restarts, backups and rebuilds may begin
+ * with it, and the first of them may have changed it.
  */
 
 import { inspect, isDeepStrictEqual } from "node:util";
@@ -14,9 +15,12 @@ import { CodedError } from "../participation/codes.ts";
 export interface SavedState<S> {
   /** Whether the state is still as it was. */
   readonly isIntact: () => boolean;
-  /** `restore` may also reset the fields of its machine, so that must be the caller's own. */
+  /**
+   * Makes a copy of the saved state. `by` must be the caller's own machine, because its `restore`
+   * may also reset the fields of that machine.
+   */
   readonly copy: (by: StateMachine<S, unknown>) => S;
-  /** Of an initial state that is plain data. It is only to be read. */
+  /** A clone of the state, if that is an initial state of plain data. Nobody may change it. */
   readonly clone?: S;
 }
 
@@ -43,7 +47,10 @@ const firstSnapshots = new WeakMap<object, Buffer | undefined>();
 
 const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null, customInspect: false };
 
-/** Without a snapshot there is no way back, but a change must not pass unnoticed. */
+/**
+ * Stands in for an initial state of which the machine gives no snapshot. It can make no copy, but
+ * it can tell whether the state has changed, so that no replica silently begins with changed data.
+ */
 function unsaved<S>(initial: S): SavedState<S> {
   const text = inspect(initial, WHOLE);
   return {
@@ -55,7 +62,9 @@ function unsaved<S>(initial: S): SavedState<S> {
   };
 }
 
-/** Plain data is also kept as a clone, because a snapshot may miss a part of it. */
+/**
+ * Saves `initial`. Plain data is also kept as a clone, because a snapshot may miss a part of it.
+ */
 function originalOf<S, R>(machine: StateMachine<S, R>, initial: S & object): SavedState<S> {
   const saved = savedState<S, R>(machine, initial) ?? unsaved<S>(initial);
   const clone = ifEqual(() => structuredClone(initial), initial);
@@ -117,7 +126,10 @@ export function takeInitial<S, R>(machine: StateMachine<S, R>, mayShare = false)
   return rewound(machine, { ...initial, machine: takeInitial(inner, mayShare) });
 }
 
-/** A machine may keep data beside `state`, in its own fields. Only its snapshot shows that. */
+/**
+ * `state`, or else the machine's first snapshot restored, if its snapshot now differs from that. A
+ * machine may keep data of an earlier run in its own fields, which only its snapshot shows.
+ */
 function rewound<S, R>(machine: StateMachine<S, R>, state: S): S {
   const bytes = bytesOf(machine, state);
   const own = convertedFrom.get(machine) ?? machine;

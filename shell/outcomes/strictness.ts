@@ -1,18 +1,21 @@
 /**
- * The rules for SQL that 0.2.0 lacks begin at an opening with `judge.isStrict`. Only a judge
- * refuses by them, and its verdict keeps the command from the other replicas.
+ * Later releases refuse some SQL that 0.2.0 applies. Those rules hold only after an opening with
+ * `judge.isStrict`, so that an older log is replayed as it first ran. Only a judge refuses a
+ * command by them, and its verdict keeps the other replicas from applying that command.
  */
 
 /** `lax`: as 0.2.0. `judging`: the rules may fail the command. `settled`: it has passed them. */
 export type Strictness = "lax" | "judging" | "settled";
 
-/** It fails a command that 0.2.0 would apply. */
+/** The error by which the strict rules fail a command that 0.2.0 would apply. */
 export class StrictRefusal extends Error {}
 
-/** Not an argument of `apply`, which a program's wrapper around its machine would drop. */
+/** This is no argument of `apply`, because a program's wrapper around its machine would drop it. */
 let current: Strictness = "judging";
 
-/** Of the command that runs now. Outside of a replica, as in a test, all rules hold. */
+/**
+ * The strictness of the command that runs now. Outside of a replica, as in a test, all rules hold.
+ */
 export function strictness(): Strictness {
   return current;
 }

@@ -7,7 +7,10 @@ import type { Notice } from "../interfaces/replica-report.ts";
 import { commandOf } from "./apply-entry.ts";
 import { type Failure, type Judge, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
 
-/** Notices that may wait for the log. The verdicts in the log replace those that are dropped. */
+/**
+ * The most notices that wait for the log to reach their `needs`. Dropping one loses nothing: the
+ * verdicts in the log say the same later.
+ */
 const MAX_WAITING = 64;
 
 export type Range = Pick<Notice, "after" | "upTo">;
@@ -23,15 +26,24 @@ export interface Verdicts {
   term: Term;
   /** No leader decides a command up to here any more. */
   closedUpTo: LogIndex;
-  /** By the index of the command, until that is applied. */
+  /**
+   * The recorded failures, by the index of the command. Each is kept until that command is applied.
+   */
   readonly failures: Record<LogIndex, RecordedFailure>;
-  /** The last verdict that was read and says more than a notice can. */
+  /**
+   * The index of the last verdict that says more than a notice can: one with a failure, or on
+   * inherited commands. A peer must have read its log up to here before it uses this replica's
+   * notice, or it would take a failed command for a success.
+   */
   lastNeeded: LogIndex;
-  /** Their commands have succeeded, but for `failures`. They are sorted, and none touch. */
+  /**
+   * The ranges whose commands have succeeded, except for those in `failures`. They are sorted, and
+   * no two overlap or touch.
+   */
   settled: readonly Range[];
   /** The commands that the leader of a later `term` has decided, or has found on its disk. */
   inherited: (Range & { readonly term: Term; readonly isKept?: true })[];
-  /** The term of the last opening, if all members waited for verdicts then. */
+  /** The term of the last opening, if that has `judge.isStrict`: all members wait for verdicts. */
   strictTerm: Term | null;
   /** A command up to here may have met a server that decides for itself, as one of 0.2.0 does. */
   laxUpTo: LogIndex;
@@ -88,7 +100,11 @@ function readStrictness(known: Verdicts, entry: Entry): void {
   if (known.strictTerm !== entry.term) known.laxUpTo = entry.index;
 }
 
-/** No server passes a failure before its verdict is committed, and that would have closed it. */
+/**
+ * Settles as successes the open commands up to `upTo`, which the leader of `term` has found on its
+ * disk. None can have failed: no server passes a failure before its verdict is committed, and that
+ * verdict would have closed it. This does not hold up to `laxUpTo`, so those are left out.
+ */
 function readKept(known: Verdicts, upTo: LogIndex, term: Term): void {
   const after = Math.max(known.closedUpTo, known.laxUpTo);
   if (after >= upTo) return;
