@@ -1,13 +1,15 @@
 /**
  * A snapshot can block the event loop for longer than an election timeout, even in parts: V8 lists
- * a million keys of one object in one step of half a second. So a server reports that it makes one,
- * and the others bear its silence for longer. That only delays timeouts, which is always safe.
+ * a million keys of one object in one step of half a second. So a server reports that it is making
+ * a snapshot, and its peers then wait longer before they take it for dead. That only delays
+ * timeouts, which is always safe.
  */
 import type { ServerId, State } from "../../kernel/index.ts";
 
 /**
- * In election timeouts. A server that runs reports three times in each, and must be replaced as
- * usual if it fails to lead.
+ * The lengths of silence, in election timeouts, that are taken for an announced pause. A server
+ * that is not blocked reports three times in each timeout, and so stays below `least`. It must be
+ * replaced as usual if it fails to lead.
  */
 const SILENCE = { least: 0.5, most: 5 };
 

@@ -7,7 +7,10 @@ import { type DigestList, MAX_DIGESTS } from "./digests.ts";
 
 /** After a digest, the next waits so many times as long as it took. */
 const REST_FACTOR = 50;
-/** A range that one replica skips is not compared in this pass, so it rests less for that. */
+/**
+ * The same for a range that the leader asks for. The rest is shorter, because a range that one
+ * replica skips is not compared in this pass.
+ */
 const RANGE_REST_FACTOR = 4;
 
 /** A digest that the host has made; `digest` is null if the machine gave no text. */
@@ -25,11 +28,11 @@ export interface Digesting<S> {
   readonly scheme: () => string | null;
   /** The program has chosen the digest, so a quorum that has another one stops this replica. */
   readonly isBinding: boolean;
-  /** It takes no more digests, because they take too long. */
+  /** The check has ended, because its digests took too long. */
   readonly hasEnded?: boolean;
-  /** Each digest has one range of the state. A *pass* has them all. */
+  /** Each digest covers one range of the state. A *pass* is a series that covers them all. */
   readonly hasRanges?: true;
-  /** Begins a digest, for `digested`. */
+  /** Begins a digest. Its result is later passed to `Checkpoints.digested`. */
   readonly begin: (at: Restored<S>, from: string) => void;
   /** Stops reading the state for a digest that has begun. That digest ends without a result. */
   abandon?(): void;
@@ -49,14 +52,14 @@ export class Checkpoints<S> {
   #own: DigestList = [];
   /** The latest checkpoint, until its digest begins. A replica that is short of time skips some. */
   #due: Due<S> | null = null;
-  /** When it wants the next digest; never while one is being made. */
+  /** When this replica will ask for the next digest; infinite while one is being made. */
   #restsUntil = Number.NEGATIVE_INFINITY;
-  /** When it takes one that the leader has asked for. */
+  /** Before this time, this replica begins no digest, even if the leader has asked for one. */
   #skipsUntil = Number.NEGATIVE_INFINITY;
   /** The `from` of each own digest, and of the one that is being made. */
   readonly #ranges = new Map<LogIndex, string | null>();
   #next = "";
-  /** Since the beginning of the last pass. */
+  /** Whether the state may have changed since the last pass began, so that another is needed. */
   #hasChanged: boolean;
   /** The last checkpoint that was applied. */
   last: LogIndex = 0;
@@ -91,7 +94,11 @@ export class Checkpoints<S> {
 
   readonly rangeAt = (index: LogIndex): string => this.#ranges.get(index) ?? "";
 
-  /** For a leader's next checkpoint. It stays at a range that differs, so that the alarm stays. */
+  /**
+   * The range for a leader's next checkpoint; null if digests have no ranges. While a member
+   * differs, the leader repeats that range. Otherwise the differing digests would age out, and end
+   * the alarm.
+   */
   nextRange(differsAt: LogIndex | undefined): Range | null {
     const scheme = this.#digesting?.hasRanges && this.#digesting.scheme();
     if (!scheme) return null;
@@ -116,7 +123,8 @@ export class Checkpoints<S> {
    */
   freeState(now: number): boolean {
     if (this.#keepsStates) return true;
-    // It is now or never, and the leader's rest has ended a little earlier than this one.
+    // The command will change the state, so the digest must begin now or be skipped. Allow it to
+    // begin a little early, because the leader's rest has ended a little before this replica's.
     this.work(now + (this.#digesting?.hasRanges ? 0 : this.#leastRest / 2));
     this.#skip();
     return this.#restsUntil !== Number.POSITIVE_INFINITY;
@@ -148,7 +156,10 @@ export class Checkpoints<S> {
     }
   }
 
-  /** Null if this replica takes no digests. The end of the check must not end an alarm. */
+  /**
+   * Null if this replica takes no digests. If the check has ended while there is an alarm, the last
+   * digests are still reported, so that the alarm does not end with the check.
+   */
   report(now: number, hasAlarm = false): CheckpointReport | null {
     const scheme = this.#digesting?.scheme() ?? null;
     if (scheme === null) return null;

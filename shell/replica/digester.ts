@@ -17,9 +17,9 @@ import { HOPELESS_BYTES, MAX_PAUSE_MS, type Pause, PauseLimit } from "./pause-li
 
 export interface DigesterOptions<S> {
   readonly machine: StateMachine<S, unknown>;
-  /** The program's option. Without it, the text of a state is its snapshot. */
+  /** The program's option `digest`. Without it, the text of a state is its snapshot. */
   readonly own: ((state: S) => string | Iterable<string>) | undefined;
-  /** Of the snapshot with which the server starts. */
+  /** The size of the snapshot with which the server starts. */
   readonly snapshotBytes?: number | undefined;
   readonly log: LogFunction;
   readonly isCancelled: () => boolean;
@@ -42,7 +42,7 @@ export class Digester<S> implements Digesting<S> {
    * something like a timestamp, and a comparison with other servers would raise a false alarm.
    */
   readonly #control: { readonly state: S; readonly digest: string } | null;
-  /** Without a control state: whether the snapshot of `initial` has read a clock or chance. */
+  /** Without a control state: whether the snapshot of `initial` read a clock or random numbers. */
   readonly #isImpure: boolean;
   readonly #limit = new PauseLimit();
   #isUnstable = false;
@@ -72,15 +72,17 @@ export class Digester<S> implements Digesting<S> {
   #constantCopyOf(initial: S): S | undefined {
     const isConstant = this.#options.machine.isImmutable === true || Object(initial) !== initial;
     if (isConstant) return initial;
-    // A clone takes no functions, and loses private fields and the classes inside of the state.
+    // `structuredClone` throws at a function, and loses private fields and the classes of nested
+    // objects. Only the class of the state itself is put back.
     return unlessThrows<S>(() =>
       Object.setPrototypeOf(structuredClone(initial), Object.getPrototypeOf(initial)),
     );
   }
 
   /**
-   * Names the way in which digests are made; null if one state has given two texts. A quorum can
-   * stop a replica by a program's own digest, so any sign of another function makes a new scheme.
+   * Names the way in which digests are made; null if one state has given two texts. With the
+   * program's own `digest`, a quorum can stop a replica. So any sign that the function differs
+   * gives another scheme, and an upgrade that changes it stops no server.
    */
   scheme(): string | null {
     return this.#isUnstable ? null : this.#scheme;
@@ -89,7 +91,8 @@ export class Digester<S> implements Digesting<S> {
   /** Hashes the first slice at once, and each other one in a later turn of the event loop. */
   begin({ index, state }: Restored<S>): void {
     const { machine, snapshotBytes = 0, isCancelled, done } = this.#options;
-    // Commands wait for all slices of a state that they may change.
+    // If commands may change the state in place, they wait until the last slice is hashed. All
+    // slices then count as one pause.
     const isOnePause = machine.isImmutable !== true;
     if (!this.isBinding && isOnePause && snapshotBytes > HOPELESS_BYTES) {
       this.#end();
@@ -132,7 +135,10 @@ export class Digester<S> implements Digesting<S> {
     this.#options.log("error", "digest", text);
   }
 
-  /** The digest after the last slice; null if there can be none. */
+  /**
+   * Hashes one slice. Returns undefined while more remain, and then the digest, or null if the
+   * state can have none.
+   */
   #takeSlice(text: TextHash): string | null | undefined {
     try {
       if (!text.takeSlice()) return undefined;

@@ -17,7 +17,10 @@ type Taken = Pick<CheckpointReport, "scheme" | "digests">;
 export interface Comparison {
   /** The members whose digests are of another scheme. */
   readonly incomparable: readonly ServerId[];
-  /** The members that differ at the last checkpoint of some range that they share with it. */
+  /**
+   * The members whose digest differs from this replica's, each with the checkpoint. For each range,
+   * only the last checkpoint at which both took a digest counts.
+   */
   readonly differing: readonly (readonly [ServerId, LogIndex])[];
   /**
    * The last checkpoint at which a quorum has one digest, and whether it is this replica's. Null if
@@ -31,9 +34,15 @@ export function compareDigests(
   { scheme, digests: own }: Taken,
   reports: readonly (readonly [ServerId, Taken])[],
   configuration: Configuration,
-  /** Replicas that cannot follow the log must not stop the last one that can. */
+  /**
+   * The members that have halted. They count towards no quorum, so that they cannot stop the last
+   * replica that still follows the log.
+   */
   halted: readonly ServerId[] = [],
-  /** The range of the state at each own checkpoint. A match elsewhere says nothing of it. */
+  /**
+   * The range that this replica hashed at a checkpoint. A match in one range says nothing of
+   * another.
+   */
   rangeAt: (index: LogIndex) => string = () => "",
 ): Comparison {
   const incomparable = reports.filter(([, it]) => it.scheme !== scheme).map(([id]) => id);

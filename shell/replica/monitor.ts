@@ -1,6 +1,7 @@
 /**
- * One replica among the others: it exchanges reports with them, and says whether it may serve. It
- * refuses only on a committed entry that it cannot follow, or on the word of a quorum.
+ * Compares one replica with the others: it exchanges reports with them, and says whether this
+ * replica may serve. A replica stops serving only at a committed entry that it cannot follow, or if
+ * a quorum has another state.
  */
 import {
   configurationOf,
@@ -23,7 +24,10 @@ import { compareDigests } from "./digests.ts";
 
 /** The most failures that an earlier release puts into one report. */
 export const MAX_REPORTED = 1024;
-/** The intervals between two reports. On a slow link they compete with votes and entries. */
+/**
+ * The heartbeat intervals between two reports. More frequent reports would compete with votes and
+ * entries on a slow link.
+ */
 const REPORT_HEARTBEATS = 3;
 
 const ADVICE =
@@ -61,13 +65,19 @@ export class Monitor<S, R> {
   #comparedAt = Number.NEGATIVE_INFINITY;
   #reportedAt = Number.NEGATIVE_INFINITY;
   #reportedHalt: string | null = null;
-  /** The checkpoint at which a quorum had another state, until it has this one again. */
+  /**
+   * The checkpoint at which a quorum had another state than this replica. Null if there is none, or
+   * a quorum has since agreed with this replica again.
+   */
   #outvotedAt: LogIndex | null = null;
   /** The last checkpoint at which a quorum had this state; infinite if nobody can compare it. */
   #agreedAt: LogIndex = 0;
   /** The last command that failed here without a record. */
   #unrecordedAt: LogIndex = 0;
-  /** The latest failed commands after `#start`, for the questions of an earlier release. */
+  /**
+   * The latest failed commands after `#start`. A replica of an earlier release asks its peers what
+   * became of a command at which it threw, and this is needed for the answer.
+   */
   readonly #failed: LogIndex[] = [];
   #start: LogIndex;
   #alarm: string | null = null;
@@ -186,8 +196,9 @@ export class Monitor<S, R> {
   }
 
   /**
-   * Whether a snapshot should now make final the failures that an earlier release left without a
-   * record. It says so once, when the cluster has gone on from this state.
+   * Whether to take a snapshot now, to make final the failures that an earlier release left without
+   * a record: a replay with other code might turn them into successes. Returns true only once, when
+   * a leader records outcomes, and a quorum has agreed with this state or nobody can compare it.
    */
   takeSealing(): boolean {
     const { ledger } = this.#replica.at;
@@ -214,7 +225,10 @@ export class Monitor<S, R> {
     );
   }
 
-  /** For the next checkpoint of this leader. Null if a digest has the whole state. */
+  /**
+   * The range to hash at this leader's next checkpoint. Null if a digest covers the whole state, or
+   * if the range does not fit into a record.
+   */
   nextRange(fitsRecord: (range: Range) => boolean): Range | null {
     const range = this.checkpoints.nextRange(this.#differsAt);
     if (range === null || fitsRecord(range)) return range;
@@ -226,7 +240,10 @@ export class Monitor<S, R> {
     return null;
   }
 
-  /** Called after each batch of inputs. Returns true once in a heartbeat interval. */
+  /**
+   * Called after each batch of inputs. Once in a heartbeat interval, and when a halt begins or
+   * ends, it compares digests, sends reports if they are due, and returns true.
+   */
   settle(state: State, now: number): boolean {
     this.checkpoints.work(now);
     const { heartbeatInterval, electionTimeout } = this.#host.timing;

@@ -8,7 +8,10 @@ import { type LogFunction, throttled } from "../interfaces/log.ts";
 import type { Digested, Digesting } from "./checkpoints.ts";
 import type { StoredReplica } from "./stored-replica.ts";
 
-/** A range that throws so often in a row ends its pass: nobody knows where the next begins. */
+/**
+ * If the digest of one range throws so many times in a row, the pass starts over. The range cannot
+ * be skipped, because only its digest tells where the next one begins.
+ */
 const MOST_THROWS = 3;
 
 /** A report has room only for short texts. */

@@ -25,9 +25,12 @@ import type { Occasion, Replica } from "../outcomes/replica.ts";
 import { nameOf } from "../participation/names.ts";
 import type { Monitor } from "./monitor.ts";
 
-/** What remains of an error if its record would be too large, and of a command in a warning. */
+/**
+ * The characters that are kept of an error's message if its record would be too large, and of a
+ * command that a warning quotes.
+ */
 const EXCERPT_CHARS = 100;
-/** In the place of the cluster's id, if its servers keep none. */
+/** Stands for the cluster's id in a record, if the servers keep no identity. */
 const NO_ID = "none";
 
 export interface RecorderHost {
@@ -45,7 +48,7 @@ export interface RecorderHost {
   readonly mayMeetEarlierReleases: boolean;
   /** Earlier releases must be able to read the snapshots, unless a version is in force. */
   readonly keepsPlainSnapshots: boolean;
-  /** Without reports, nothing is known of the members. */
+  /** Whether the transport carries reports. Without them, nothing is known of what members run. */
   readonly hasReports: boolean;
 }
 
@@ -77,14 +80,17 @@ export class Recorder<S, R> {
   /** How many of `proposals` to propose now. The others must wait until entries are committed. */
   admit(proposals: readonly { readonly command: string }[], now: number): number {
     if (!this.#leads()) return proposals.length;
-    // With the wrong machine it would log commands that the right one cannot apply.
+    // This replica will halt at an entry of its log, because it has the wrong machine. So it must
+    // not append commands: the right machine might not be able to apply them.
     if (this.#led.haltAt > this.#replica.at.index) return 0;
-    // No proposal may take the room that becomes free.
+    // The replica is paused for a verdict that the kernel had no room for. Proposals must not take
+    // the room that becomes free, or the pause might never end.
     if (this.#refusedAt !== null && this.#replica.isPaused) return 0;
     if (this.#led.opening === null && this.#mayOpen() && !this.#open(this.#opening(now))) return 0;
     const { role, commitIndex } = this.#host.state();
     if (role.kind !== "leader" || this.#led.record <= commitIndex) return proposals.length;
-    // Nobody is refused for the room that a record takes.
+    // An uncommitted record takes up some of the kernel's room. A proposal that does not fit now
+    // waits, so that no client is refused because of a record.
     let room = this.#host.config.maxUncommittedChars - role.uncommittedChars;
     for (const [count, { command }] of proposals.entries()) {
       room -= command.length;
@@ -94,8 +100,10 @@ export class Recorder<S, R> {
   }
 
   /**
-   * Why the log can take no command of a session now; null if it can. `hears` says whether a member
-   * runs: then its first report is worth the wait. One that is down stops later if it is too old.
+   * Why the log can take no command of a session now; null if it can. Before the first such command
+   * this proposes the record `sessions`, at which an earlier release stops. `hears` says whether a
+   * member is running: its first report, which shows its release, is then worth waiting for. A
+   * member that is down is not awaited, and stops later if its release is too old.
    */
   admitSessions(hears: (peer: ServerId) => boolean): Refused | null {
     if (this.#replica.at.ledger.sessions !== undefined || !this.#leads()) return null;
@@ -109,7 +117,8 @@ export class Recorder<S, R> {
       return heard && (heard.report?.ledgerFormat ?? 0) < SESSIONS_FORMAT;
     });
     const need = "sessions need quorate 0.4.0 or later on all members";
-    // No final refusal: the last report may be from before an upgrade.
+    // The refusal is "not-ready" and not final, because the member may have been upgraded since its
+    // last report.
     if (earlier.length > 0) return refusal("not-ready", `${need}: upgrade ${earlier.join(", ")}`);
     if (clusterId() === null || (hasReports && mayMeetEarlierReleases && unheard.some(hears)))
       return refusal("not-ready", `${need}, and not all have said what they run`);
@@ -151,7 +160,9 @@ export class Recorder<S, R> {
     });
   }
 
-  /** Opens the term anew if its rules have changed, and adds a checkpoint if one is due. */
+  /**
+   * Appends a new opening if the rules of the term have changed, and a checkpoint if one is due.
+   */
   tick(now: number): void {
     if (!this.#leads() || this.#replica.halt !== null || !this.canJudge) return;
     const wanted = this.#opening(now);
@@ -198,14 +209,17 @@ export class Recorder<S, R> {
     return otherMembers(configurationOf(this.#host.state()), this.#host.config.id);
   }
 
-  /** False if a member may take records for commands, or if no message can carry one. */
+  /**
+   * Whether this leader may append an opening. It may not if a member might apply the record as a
+   * command, or if no message to a peer can carry it.
+   */
   #mayOpen(): boolean {
     if (!this.#host.hasReports || !this.#allSkipRecords(this.#members())) return false;
     this.#carriesOpenings ||= this.#canCarry(this.#opening(0));
     return this.#carriesOpenings;
   }
 
-  /** The opening that is right now. */
+  /** The opening that fits what is now known of the members. */
   #opening(now: number): Opening {
     const { config, version: code, keepsPlainSnapshots } = this.#host;
     const members = this.#members();
@@ -218,7 +232,8 @@ export class Recorder<S, R> {
     };
     const isInSnapshots = !keepsPlainSnapshots && members.every(readsLedger);
     const isPrompt = this.#withOtherText().length === 0;
-    // Each replica must know of the margin: not so one of 0.2.0, or after a plain snapshot.
+    // Use the stack margin only if every replica will know of it. One that runs 0.2.0 does not, nor
+    // does one that has begun from a snapshot without a ledger.
     const hasStackMargin = isInSnapshots && members.every((id) => this.#monitor.takesNotices(id));
     const isStrict = this.#isStrict() || undefined;
     const { hasSessions } = this.#replica.settings;
@@ -233,7 +248,11 @@ export class Recorder<S, R> {
     };
   }
 
-  /** 0.2.0 reads no verdicts, and would apply what is refused. Silence changes nothing. */
+  /**
+   * Whether the rules of `strictness.ts` may hold. They may not while a member runs 0.2.0, which
+   * reads no verdicts and would apply a refused command. A member that has not been heard leaves
+   * the last opening's choice as it is.
+   */
   #isStrict(): boolean {
     if (this.#replica.settings.kind !== "stored") return false;
     const wasStrict = (this.#led.opening ?? this.#replica.at.ledger).judge?.isStrict === true;
@@ -250,7 +269,10 @@ export class Recorder<S, R> {
     );
   }
 
-  /** A cluster gets its id only once all members run a release that knows records. */
+  /**
+   * Whether all `members` skip ledger records, and do not apply them as commands. A cluster gets
+   * its id only once all members run such a release, so with an id, unheard members are trusted.
+   */
   #allSkipRecords(members: readonly ServerId[]): boolean {
     const clusterId = this.#host.clusterId();
     const trustsUnheard = clusterId !== undefined || !this.#host.mayMeetEarlierReleases;

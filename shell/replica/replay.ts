@@ -18,7 +18,7 @@ interface Counts {
   /** How many commands the machine was given, and why those failed that did. */
   commands: number;
   readonly failures: MachineFailed[];
-  /** How many more the log has as failures. */
+  /** How many further commands the log has recorded as failures. */
   recorded: number;
 }
 
@@ -40,9 +40,9 @@ export interface ReplayPlan<S, R> {
 }
 
 /**
- * Applies the whole log. It may lack commands that were confirmed but never reached this server,
- * and may have some that were not confirmed. Throws what `restore` throws for the bytes `data`, and
- * throws if the machine cannot follow the log.
+ * Applies the whole log of one server. That log may lack committed commands that never reached this
+ * server, and may have some that were not committed. Throws what `restore` throws for the bytes
+ * `data`, and throws if the machine cannot follow the log.
  */
 export function replay<S, R>(
   machine: StateMachine<S, R>,
@@ -77,8 +77,9 @@ export function replayLog<S, R>(
 }
 
 /**
- * Applies `entries` up to `end`, and yields now and then. The later ones may have their verdicts.
- * Returns a text if the machine cannot follow them.
+ * Applies `entries` up to `end`, and yields now and then. The entries after `end` are only read,
+ * because they may hold verdicts on earlier commands. Returns the reason, as a text, if the machine
+ * cannot follow the log.
  */
 export function* replaying<S, R>(
   plan: ReplayPlan<S, R>,
@@ -91,7 +92,7 @@ export function* replaying<S, R>(
   replica.state = replicaStateAt(plan.settings, from, reruns);
   const rest = entries.filter(({ index }) => index > from.index);
   for (const entry of rest) replica.committed(entry);
-  // Nobody will decide the commands that are still open.
+  // A replay has no leader to decide the commands that are still open, so its own results stand.
   replica.state.verdicts.closedUpTo = end;
   const nobody = { term: 0, isOwn: false, canJudge: false, appliedByPeers: 0 };
   const counts: Counts = { commands: 0, failures: [], recorded: 0 };

@@ -22,9 +22,9 @@ const NEWLINE = 0x0a;
 export interface ImageInfo {
   /** The last entry that had changed the machine. */
   readonly lastCommand: LogIndex;
-  /** If not, nothing follows: the machine has made that state durable itself. */
+  /** Whether an image follows this line. If not, the machine has made that state durable itself. */
   readonly hasBytes: boolean;
-  /** Its machine has `checkImage`, and so has found no damage. */
+  /** The machine that made the image has `checkImage`, and has found no damage. */
   readonly isChecked?: true | undefined;
   /** A random name of the image. */
   readonly id: string;
@@ -41,7 +41,10 @@ interface Preamble {
   readonly image?: ImageInfo | undefined;
 }
 
-/** A restart reads only this line of an image, and so cannot use the checksum of the whole. */
+/**
+ * The checksum of the first line. A restart reads only that line of an image, and so cannot use the
+ * checksum of the whole snapshot.
+ */
 function sumOf(said: object): string {
   return checksumOf(JSON.stringify(said));
 }

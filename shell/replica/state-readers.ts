@@ -8,7 +8,9 @@ import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
 export class StateReaders {
   #open: Reader[] = [];
 
-  /** `parts`, as they are now. */
+  /**
+   * Returns `parts` as they are now, provided that `detach` has finished before the state changes.
+   */
   pin(parts: Iterable<string>): Iterable<string> {
     const reader = new Reader(parts[Symbol.iterator]());
     this.#open = [...this.#open.filter((it) => it.needsState), reader];

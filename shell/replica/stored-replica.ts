@@ -37,13 +37,16 @@ export function replicaOf(machine: object): StoredReplica<unknown, unknown> | un
 
 export class StoredReplica<V, R> {
   readonly #own: StoredMachine<R, V>;
-  /** The last entry that has changed the machine. It never sees Raft's own, which may follow. */
+  /**
+   * The last entry that has changed the machine. The replica may be further on, because the machine
+   * never sees the entries of Raft or of the server.
+   */
   #lastCommand: LogIndex = 0;
   #isOpen = false;
   #isInstalling = false;
   /** The machine for a `Replica`. Its state is the view. */
   readonly machine: StateMachine<V, R>;
-  /** That of the server that runs it. */
+  /** The status of the server that runs this machine. */
   readonly status: (() => Status) | undefined;
 
   constructor(own: StoredMachine<R, V>, status?: () => Status) {
@@ -132,7 +135,10 @@ export class StoredReplica<V, R> {
     return this.#skip(this.#at(snapshot, base), applied);
   }
 
-  /** Passes `entries`, which the machine has applied already, for their ledger. */
+  /**
+   * Goes through `entries` only to bring the ledger up to date. The machine has applied them
+   * already, and does not get them again.
+   */
   #skip(from: Restored<V>, entries: readonly Entry[]): Restored<V> {
     const { afterRestore: _, ...machine } = this.machine;
     const skipping = { ...machine, apply: (state: V) => ({ state, response: null }) };
@@ -155,7 +161,8 @@ export class StoredReplica<V, R> {
     };
     this.#isInstalling = true;
     await this.#own.install(bytes());
-    // Only the end shows that the bytes were not damaged.
+    // Damage shows only at the end of the bytes, so a machine that stopped reading early may have
+    // installed a damaged image.
     if (!isWhole) throw new Error("`install` has ended before the end of its bytes");
     this.#lastCommand = image.lastCommand;
     this.#isInstalling = false;
@@ -172,7 +179,8 @@ export class StoredReplica<V, R> {
       isChecked: this.#own.checkImage && true,
     });
     const iterator = this.#own.capture()[Symbol.asyncIterator]();
-    // The body of a generator runs only when it is asked.
+    // Ask for the first chunk now: the body of a generator does not run before that, and would
+    // capture a later state.
     const first = iterator.next();
     first.catch(() => {});
     const waiting = [Promise.resolve({ value: preamble }), first];
@@ -216,12 +224,18 @@ export class StoredReplica<V, R> {
     return { ledger, image, preamble: head.subarray(0, start), rest: rest() };
   }
 
-  /** A machine that has refused to open may be another server's. */
+  /**
+   * Closes the machine only if its `open` has succeeded here. One that has refused to open may be
+   * in use by another server.
+   */
   async close(): Promise<void> {
     if (this.#isOpen) await this.#own.close?.();
   }
 
-  /** Returns the last entry that the machine has applied. Throws unless its owner `isOwn`. */
+  /**
+   * Opens the machine, and returns the last entry that it has applied. Throws if the machine names
+   * an owner that `isOwn` rejects.
+   */
   async open(
     owner: string,
     isOwn = (known: string): boolean => known === owner,
