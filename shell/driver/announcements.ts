@@ -14,7 +14,7 @@ import { nameOf } from "../participation/names.ts";
 /** Called when another server leads, with its name, or when none is known, with null. */
 export type OnLeader = (leaderId: ServerId | null, term: Term) => void;
 
-/** A handover or an election leaves a server without a leader for less time. */
+/** After so long without a leader, the server warns. A normal handover or election is shorter. */
 const LEADERLESS_MS = 5000;
 
 export class Announcements {

@@ -1,6 +1,6 @@
 /**
- * Asserts in production what the theorem assumes of a host. It keeps its own books, and reads
- * nothing of the core's state, so that one bug cannot deceive both.
+ * Asserts in production what the proof of safety assumes of a host. It keeps its own counts, and
+ * reads nothing of the state of the core in `host/`, so that one bug cannot deceive both.
  */
 import { assert } from "../../host/assert.ts";
 import type { Action, KernelStep } from "../../host/index.ts";
@@ -13,7 +13,7 @@ import {
   type Term,
 } from "../../kernel/index.ts";
 
-/** For so many terms it remembers the proposals that have failed. */
+/** The number of terms whose failed proposals are remembered. */
 const REMEMBERED_TERMS = 64;
 
 export interface Place {
@@ -43,7 +43,10 @@ export class Assumptions {
   readonly #sends = new Map<SendEffect, number>();
   #committed: LogIndex;
   #applied: Place = { index: 0, term: 0 };
-  /** The first index that failed in a term. A later entry of that term would commit it too. */
+  /**
+   * By term: the first index whose proposal was told that it has no effect. Neither that entry nor
+   * a later one of its term may be applied, because a later one would commit it too.
+   */
   readonly #failedFrom = new Map<Term, LogIndex>();
 
   /** The machine starts at `appliedIndex`. */
@@ -88,7 +91,7 @@ export class Assumptions {
     }
   }
 
-  /** The core asserts that a write was in flight. */
+  /** The write in flight is durable. The core has the assertion that there was one. */
   written(): void {
     this.#durable = this.#begun;
     this.#writingFrom = Number.POSITIVE_INFINITY;

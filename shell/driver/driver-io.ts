@@ -90,7 +90,10 @@ export type SnapshotInput =
   | { readonly kind: "image-needed"; readonly peer: ServerId; readonly after: LogIndex }
   /** The snapshot that `saveSnapshot` was given is durable. */
   | { readonly kind: "snapshot-saved"; readonly snapshot: Snapshot; readonly bytes: number }
-  /** It was not stored, because there is none, or because no server could read so many bytes. */
+  /**
+   * The snapshot was not stored, because the machine gave none, or because it is so large that no
+   * server could read it.
+   */
   | {
       readonly kind: "snapshot-impossible";
       readonly failure: Refused | MachineFailed;
@@ -119,7 +122,10 @@ export interface DriverIo {
   readonly snapshotFiles?: SnapshotFiles | undefined;
   /** Needed for a machine in memory that is not immutable. */
   readonly readSnapshot?: (snapshot: Snapshot) => void;
-  /** Without it, as in virtual time, each batch applies all that it can. */
+  /**
+   * Divides the applying of entries into slices of time. Without it, as in a simulation with
+   * virtual time, each batch applies all that it can.
+   */
   readonly pacing?: Pacing;
   readonly log?: LogFunction;
   /** Keeps any server from starting on this storage until an operator has examined it. */
@@ -134,9 +140,9 @@ export interface KernelCode {
 /** What keeps a server from giving or taking images. */
 export interface ImageHealth {
   readonly alarms: readonly Diagnosis[];
-  /** Its machine gives none, so a peer that needs one needs another leader. */
+  /** The machine gives no images, so a peer that needs one needs another leader. */
   readonly isBroken: boolean;
-  /** If not, `peer` gets no image for now, and the log need not wait for it. */
+  /** Whether `peer` may get an image now. If not, the log need not be kept for that peer. */
   mayServe(peer: ServerId): boolean;
   /** Renews `alarms`. Returns whether the room of the stored image is needed. */
   look(): boolean;
@@ -209,6 +215,6 @@ export interface Boot<S> {
   readonly run: string;
   readonly now: number;
   readonly random: () => number;
-  /** Milliseconds of a clock that goes on while the machine is suspended. */
+  /** Milliseconds of a clock that goes on while the computer is suspended. */
   readonly wallClock?: () => number;
 }

@@ -1,6 +1,6 @@
 /**
- * Whether a peer serves. The kernel knows only what a learner has stored, so by itself it would
- * replace all voters by servers that cannot apply the log.
+ * Whether a peer is able to serve. The kernel knows only what a learner has stored, and not what it
+ * has applied. By itself it would let all voters be replaced by servers that cannot apply the log.
  */
 import {
   baseIndex,
@@ -33,7 +33,10 @@ export class Fitness<S, R> {
     return lastHeard.silentMs(id, now) < options.timing.electionTimeout;
   }
 
-  /** The result says whether `id` has sent a message since now, and a report if it sends any. */
+  /**
+   * Returns a function that says whether `id` has sent a message since this call, and also a report
+   * if it is a server that sends reports.
+   */
   listenTo(id: ServerId): () => boolean {
     const { lastHeard, now: since } = this.#shared;
     const before = this.#monitor.heard(id);
@@ -67,7 +70,10 @@ export class Fitness<S, R> {
     return hasReturns && options.admission?.refusesLaterIds(id) === true;
   }
 
-  /** Why a new voter of `change` cannot serve. Null also if the kernel has a reason of its own. */
+  /**
+   * Why a new voter of `change` cannot serve; null if all can. It is also null if the kernel would
+   * refuse the change anyway, so that the caller gets the kernel's reason.
+   */
   objectionTo(change: Extract<Event, { kind: "propose-configuration" }>): string | null {
     const { state, options } = this.#shared;
     const promoted = change.voters.filter((id) => !isVoter(configurationOf(state), id));

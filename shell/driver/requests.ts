@@ -94,7 +94,10 @@ export function deliver<S, R>(
   }
 }
 
-/** Whoever abandons a request has its own words. */
+/**
+ * Why the outcome of `request` is unknown. An abandoned request does not get here: the code that
+ * abandons it gives its own message.
+ */
 function whyUnknown<S, R>(
   request: ServerRequest<S, R>,
   reason: UnknownReason,

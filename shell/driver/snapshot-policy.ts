@@ -95,7 +95,8 @@ export function nextSnapshotAction(policy: SnapshotPolicy, facts: SnapshotFacts)
     if (!pending.isStored) return WAIT;
     const compact: SnapshotAction = { kind: "compact", index: pending.index };
     if (isRequested || facts.isImageNeeded || pending.isForPeer) return compact;
-    // It was due in an earlier run. If each run waited anew, short runs would never compact.
+    // The snapshot was already due in an earlier run, so compact at once. If each run waited anew
+    // for trailing entries, a server with short runs would never compact.
     if (isDueAt(policy, facts, Math.min(facts.lastAtStart, applied))) return compact;
     if (slowestFollower(policy, facts, applied) < pending.index) return WAIT;
     const hasTrailing =
@@ -152,7 +153,8 @@ function slowestFollower(
   const usual = applied - policy.every - policy.trailing;
   let slowest = applied;
   for (const follower of facts.followers) {
-    // One that is behind the log will get the snapshot at which it begins.
+    // A follower that is behind the log's beginning will get the snapshot there, and needs the log
+    // from that point on.
     const index = Math.max(follower, facts.base);
     if (index >= slowest) continue;
     const byEntries = index < usual ? facts.chars(index, usual) + (usual - index) * ENTRY_CHARS : 0;

@@ -48,7 +48,10 @@ interface Caller {
   readonly answer: Answer<Snapshot>;
 }
 
-/** One comes at each heartbeat. An image that is ahead is the last resort: 0.2.0 refuses it. */
+/**
+ * After so many requests for an image, one at each heartbeat, the server makes an image that is
+ * ahead of its snapshot. That is the last resort, because 0.2.0 refuses such an image.
+ */
 const STUCK_REQUESTS = 10;
 
 /** `ImageHealth` raises the alarms with these codes. */
@@ -66,7 +69,7 @@ export class Snapshots {
   readonly #arriving: LogIndex[] = [];
   #durableBase: Snapshot;
   #imageBytes: number;
-  /** Null if they may have changed since they were listed. */
+  /** The stored snapshots. Null if they may have changed since they were listed. */
   #files: readonly LogIndex[] | null = null;
   #pending: (PendingSnapshot & { readonly imageBytes: number }) | null = null;
   #failed: FailedSnapshot | null = null;
@@ -114,9 +117,10 @@ export class Snapshots {
   }
 
   /**
-   * The log cannot be compacted up to a machine on disk that has restarted ahead of its kernel, or
-   * waits for a verdict. But the next commit may need a follower that needs an image. Then the
-   * snapshot at which the log begins gets one that is ahead of it.
+   * Serves a follower that needs an image while no new snapshot can be taken. The log cannot be
+   * compacted up to a machine on disk that has restarted ahead of its kernel, or waits for a
+   * verdict. But the next commit may need that follower. So the snapshot at which the log begins
+   * gets an image of the machine's present state, which is ahead of that snapshot.
    */
   considerAhead(): void {
     if (!this.#isImageNeeded || this.#imageRequests < STUCK_REQUESTS) return;
@@ -124,7 +128,10 @@ export class Snapshots {
     else if (this.#pending.isStored) this.#compact(this.#pending.index);
   }
 
-  /** Answers when the log on disk begins no earlier than the machine is at the next `consider`. */
+  /**
+   * Asks for a snapshot. `answer` is called once the log on disk is compacted at least up to the
+   * entry at which the machine is at the next `consider`.
+   */
   request(answer: Answer<Snapshot>): void {
     this.#newCallers.push(answer);
   }
@@ -202,7 +209,7 @@ export class Snapshots {
     const { log, role } = this.#host.state();
     const base = baseIndex(log);
     if (applied !== null) this.#chars.follow(log, applied);
-    // A leader's snapshot has overtaken it.
+    // A snapshot from a leader has overtaken the pending one, which is no longer needed.
     if (this.#pending?.isStored && this.#pending.index < base) this.#pending = null;
     if (role.kind !== "leader") this.#isImageNeeded = false;
     this.#files ??= this.#host.snapshotFiles?.list() ?? [];
@@ -283,7 +290,8 @@ export class Snapshots {
     if (this.#pending === null) return;
     const { index, isForPeer } = this.#pending;
     this.#pending = null;
-    // The peer asks again. The log and the callers may need no image, and get their own attempt.
+    // If the image was for a peer, that peer will ask again. Compaction and the callers may need no
+    // image, so they are not failed with it, and get their own attempt.
     this.#isImageNeeded = false;
     if (isForPeer) return;
     this.#failed = { index, isTooLarge };
@@ -292,7 +300,7 @@ export class Snapshots {
   }
 
   #compact(index: LogIndex): void {
-    // 0 means that it has no image, or was stored already.
+    // 0 means that the pending snapshot has no image, or was stored already.
     const imageBytes = this.#pending?.imageBytes ?? 0;
     if (imageBytes > 0) {
       this.#imageBytes = imageBytes;

@@ -59,7 +59,9 @@ export class Subscription<S, R> {
   /** Adds the event of an entry, after which the machine has `state`. */
   offer(event: AppliedCommand<R> | FailedCommand, state: S, isLive: boolean): void {
     if (event.index <= this.#covered) return;
-    // The live state of a gap that still waits has this command by now.
+    // With `isLive`, commands change the state in place. So the state in a gap that the subscriber
+    // has not read yet includes this command by now. Extend the gap, or the subscriber would get
+    // the command twice: in that state, and as an event.
     const isInGap = isLive && (this.#newer.at(-1) ?? this.#older[0])?.kind === "gap";
     if (this.#isFull || isInGap) return this.skip("overflow", event.index, state);
     this.#push(event);
@@ -141,7 +143,9 @@ export class Subscriptions<S, R> {
     return this.#all.size === 0;
   }
 
-  /** While it is empty, this may stand for the calls of `applied` of one turn. */
+  /**
+   * While there are no subscriptions, one call of this may replace a batch's calls of `applied`.
+   */
   reached(at: At<S>): void {
     this.#at = at;
   }
