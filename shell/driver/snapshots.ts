@@ -49,8 +49,9 @@ interface Caller {
 }
 
 /**
- * After so many requests for an image, one at each heartbeat, the server makes an image that is
- * ahead of its snapshot. That is the last resort, because 0.2.0 refuses such an image.
+ * If so many requests for an image, one at each heartbeat, come while no new snapshot can be taken,
+ * the server makes an image that is ahead of its snapshot. That is the last resort, because 0.2.0
+ * refuses such an image.
  */
 const STUCK_REQUESTS = 10;
 

@@ -107,8 +107,8 @@ function hasRunOnSinceFork({ data, stored }: Admission, mark: DataIdentity): boo
 }
 
 /**
- * Whether the peer is the real server, and `accuser` a copy of it: the peer has the accuser's name
- * and directory id, but another history of writes.
+ * Whether the peer counts as the real server, and `accuser` as a copy of it: the peer runs under
+ * the accuser's name and directory id, but does not descend from the accuser's run.
  */
 function isRealOwner(accuser: DataIdentity, data: DataIdentity, { identity }: Peer): boolean {
   if (accuser.directory !== data.directory || descendsFrom(data, accuser)) return false;

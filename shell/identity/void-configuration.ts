@@ -32,8 +32,8 @@ export function votersHash({ voters, outgoingVoters }: Configuration): string {
 }
 
 /**
- * The voters that were in force before this configuration entry. Voters change only by joint
- * consensus, so each entry names them (thesis §4.3).
+ * The `voters` of the configuration before this one, without its outgoing voters. Voters change
+ * only by joint consensus, so each entry names them (thesis §4.3).
  */
 function votersBefore({ voters, outgoingVoters }: Configuration): readonly ServerId[] {
   return outgoingVoters.length > 0 ? outgoingVoters : voters;

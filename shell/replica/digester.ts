@@ -81,8 +81,8 @@ export class Digester<S> implements Digesting<S> {
 
   /**
    * Names the way in which digests are made; null if one state has given two texts. With the
-   * program's own `digest`, a quorum can stop a replica. So any sign that the function differs
-   * gives another scheme, and an upgrade that changes it stops no server.
+   * program's own `digest`, a quorum can stop a replica. So any sign that the function differs, in
+   * its source text or its result for `initial`, gives another scheme.
    */
   scheme(): string | null {
     return this.#isUnstable ? null : this.#scheme;

@@ -66,8 +66,8 @@ export class Monitor<S, R> {
   #reportedAt = Number.NEGATIVE_INFINITY;
   #reportedHalt: string | null = null;
   /**
-   * The checkpoint at which a quorum had another state than this replica. Null if there is none, or
-   * a quorum has since agreed with this replica again.
+   * The checkpoint at which a quorum had another state than this replica, by a digest that
+   * `isBinding`. It is null again once a quorum agrees, or a snapshot is installed.
    */
   #outvotedAt: LogIndex | null = null;
   /** The last checkpoint at which a quorum had this state; infinite if nobody can compare it. */

@@ -39,7 +39,7 @@ export class StoredReplica<V, R> {
   readonly #own: StoredMachine<R, V>;
   /**
    * The last entry that has changed the machine. The replica may be further on, because the machine
-   * never sees the entries of Raft or of the server.
+   * sees only commands and `afterRestore`, and no other entries.
    */
   #lastCommand: LogIndex = 0;
   #isOpen = false;
