@@ -58,7 +58,10 @@ function rejectAppendEntries(t: Transition, message: AppendEntriesRequest): void
   send(t, { kind: "append-entries-rejected", ...reply });
 }
 
-/** Follows the leader, and commits what it says. The leader only names entries stored here. */
+/**
+ * Follows the leader, and commits up to `leaderCommit`. That is safe without a consistency check,
+ * because the leader names only entries that this server has acknowledged.
+ */
 export function handleHeartbeatRequest(t: Transition, message: HeartbeatRequest): void {
   if (message.leaderCommit > lastIndex(t.state.log)) {
     return ignore(t, "impossible-commit", `entry ${message.leaderCommit} was never acknowledged`);

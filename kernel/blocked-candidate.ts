@@ -23,7 +23,7 @@ export function noteBlockedCandidate(
   { term, lastLogIndex, lastLogTerm }: PreVoteRequest | RequestVoteRequest,
 ): void {
   const { currentTerm, log, commitIndex } = t.state;
-  // The refusal tells a stale sender the term, and it asks again.
+  // A sender with a stale term learns the current term from the refusal, and then asks again.
   if (term < currentTerm) return;
   if (hasLeader(t) || mayCampaign(t.state, t.config.id)) return;
   // A server that waits to be added has nobody to ask, and no log that is better than a voter's.

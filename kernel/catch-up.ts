@@ -13,13 +13,13 @@ import { isVoter } from "./quorum.ts";
 import type { Peer, State } from "./state.ts";
 import type { LogIndex } from "./types.ts";
 
-/** The peer in a round that ends at `roundEnd`, if it is a learner. Voters have no rounds. */
+/** Returns `peer` with this `roundEnd` if it is a learner. Voters have no rounds of catching up. */
 export function withRound(state: State, peer: Peer, roundEnd: LogIndex): Peer {
   const { roundEnd: _, ...voter } = peer;
   return isVoter(configurationOf(state), peer.id) ? voter : { ...peer, roundEnd };
 }
 
-/** The peer in a round that begins now. */
+/** Begins a new round for a learner. The round ends at the present last index of the log. */
 export function withNewRound(state: State, peer: Peer): Peer {
   return withRound(state, peer, lastIndex(state.log));
 }

@@ -115,7 +115,7 @@ export interface PersistEffect {
   readonly kind: "persist";
   readonly currentTerm: Term;
   readonly votedFor: ServerId | null;
-  /** Store it like the vote. If it is absent, none is stored any more (§6.4.1). */
+  /** Store the lease promise like the vote. If it is absent, delete the stored one (§6.4.1). */
   readonly leasePromise?: number;
   /** The log now begins after this snapshot. Null: it begins where it did. */
   readonly snapshot: Snapshot | null;

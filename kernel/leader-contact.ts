@@ -46,7 +46,7 @@ export function hearLeader(
   t.state = withoutBlockedCandidate(t.state);
   if (promise !== null) givePromise(t, promise);
   resetTimer(t, "election", promise ?? 0);
-  // Without these three rules nothing reads `leaderContact`, so it stays false.
+  // Only PreVote, CheckQuorum and a lease promise need `leaderContact`. Else it stays false.
   if (t.config.preVote || t.config.checkQuorum || t.state.leasePromise !== undefined) {
     update(t, { leaderContact: true });
     resetTimer(t, "minimum-election", promise ?? 0);

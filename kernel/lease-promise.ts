@@ -23,7 +23,10 @@ export function withLeaseRequest(
   return [...context, { origin: id, read: `lease ${minimumElectionTimeout}` }];
 }
 
-/** For how many milliseconds a heartbeat asks for a promise, or null. 0: it does not say. */
+/**
+ * For how many milliseconds a heartbeat asks the follower to refuse votes. Null if it asks for no
+ * promise. 0 if it asks for one without naming a duration: the follower then uses its own timeout.
+ */
 export function leaseRequestOf({
   from,
   context,

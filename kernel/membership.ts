@@ -79,7 +79,8 @@ function silentVoters(
   const heard = heardLately(t);
   const isSilent = (id: ServerId): boolean => !heard.includes(id);
   const added = next.voters.filter((id) => !isVoter(configurationOf(t.state), id));
-  // The order makes no difference, but the prover cannot count in a sorted list.
+  // `asProposed` holds the same voters as `next`, unsorted. The order makes no difference to a
+  // quorum, but the prover cannot count in a sorted list.
   if (!isQuorum({ ...next, voters: asProposed }, heard))
     return [t.config.id, ...otherVoters(next, t.config.id)].filter(isSilent);
   return added.filter(isSilent);

@@ -43,8 +43,9 @@ export function matchIndexOf(t: Transition, member: ServerId): LogIndex {
 }
 
 /**
- * The leader itself, and the peers that it heard since its last election timeout but one: just
- * after a timeout, nobody has had the time to answer. A peer that it has lost since does not count.
+ * The leader itself, and the peers that it has heard since its second-to-last election timeout. The
+ * last timeout would be too strict: just after it, no peer has had the time to answer. A peer that
+ * has become unreachable since its answer does not count.
  */
 export function heardLately(t: Transition): readonly ServerId[] {
   const { peers } = asLeader(t, "only a leader knows who answered");
@@ -60,7 +61,10 @@ export function setPeer(t: Transition, changed: Peer): void {
   updateLeader(t, { peers });
 }
 
-/** The peer that sent a response, now marked as heard. Undefined and ignored if it is no peer. */
+/**
+ * Marks the peer that sent a response as heard, and returns it. If this server does not lead or has
+ * no such peer, reports the response as ignored and returns undefined.
+ */
 export function answeringPeer(t: Transition, id: ServerId): Peer | undefined {
   const peer = peerOf(t, id);
   if (peer === undefined) {

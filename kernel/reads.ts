@@ -72,8 +72,10 @@ export function handleReadIndexRequest(t: Transition, message: ReadIndexRequest)
 }
 
 /**
- * A request shows what a response to a heartbeat would: its sender was still in this term after the
- * read was asked. A late or repeated request shows that too, but only for the read that it names.
+ * Whether a follower's request alone confirms its read, because the follower and the leader are a
+ * quorum. The request shows what a response to a heartbeat would: its sender was still in this term
+ * after the read was asked. A late or repeated request shows that too, but only for the read that
+ * it names.
  */
 function confirmsItself({ config, state }: Transition, { from }: ReadIndexRequest): boolean {
   if (config.pairReads !== true) return false;
@@ -203,7 +205,7 @@ function hasTooMany({ config }: Transition, reads: LeaderReads, name: ReadName):
   return others.length >= mostPending(config);
 }
 
-/** The settings of a host of the first release lack this limit. */
+/** A host written for the first release does not set `maxPendingReads`, and has no limit. */
 function mostPending({ maxPendingReads = Number.POSITIVE_INFINITY }: KernelConfig): number {
   return maxPendingReads;
 }

@@ -12,8 +12,9 @@ import type { Transition } from "./transition.ts";
 import type { LogIndex, ServerId } from "./types.ts";
 
 /**
- * What a refusal tells `id`: the index of the last committed configuration, if `id` is no member of
- * it. Nothing else may depend on this, because a later configuration may have it as a member.
+ * The field that tells `id` of its removal when it is refused a vote: the index of the last
+ * committed configuration, if `id` is no member of it. No decision of the protocol may depend on
+ * this field, because a later configuration may have added `id` again.
  */
 export function removalOf(
   { configurations, commitIndex }: State,
@@ -24,8 +25,9 @@ export function removalOf(
 }
 
 /**
- * Tells the host if a peer knows that this server was removed. A peer that lags says nothing about
- * a later configuration. The term does not matter: what is committed stays so.
+ * Tells the host if a peer knows that this server was removed. A removal before this server's
+ * latest configuration is disregarded, because that peer may only lag. The term of the message does
+ * not matter: a committed configuration stays committed.
  */
 export function noticeRemoval(t: Transition, message: Message): void {
   if (message.kind !== "pre-vote-response" && message.kind !== "request-vote-response") return;

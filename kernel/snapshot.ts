@@ -54,7 +54,7 @@ export function sendSnapshot(t: Transition, peer: Peer): void {
   setPeer(t, { ...peer, mode: "snapshot", nextIndex, inFlight: [] });
 }
 
-/** What a host reports on the `send-snapshot` that has this message, beside how it ended. */
+/** The fields by which `snapshot-sent` and `snapshot-failed` name the transfer of this message. */
 export function transferOf({ to, term, snapshot }: InstallSnapshotRequest): SnapshotTransfer {
   return { peer: to, term, lastIndex: snapshot.lastIndex };
 }

@@ -21,7 +21,6 @@ export interface Transition {
   newBase: Snapshot | null;
 }
 
-/** The transition at its start. */
 export function begin(config: KernelConfig, state: State): Transition {
   return { config, state, effects: [], newEntries: [], newBase: null };
 }

@@ -44,7 +44,7 @@ export interface Vector<T> {
   readonly tail: readonly (T | Dropped)[];
 }
 
-/** The bit operations would round any other number, and find the wrong element. */
+/** A position must be an integer: the bit operations would round it, and find a wrong element. */
 function assertPosition(position: number): void {
   assert(Number.isSafeInteger(position), "a position in a vector is an integer");
 }
