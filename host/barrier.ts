@@ -6,16 +6,23 @@ import type { Action } from "./inputs.ts";
 import { type Passed, pass, passesAppends } from "./passing.ts";
 import { between, emptyQueue, sizeOf, withoutFirst } from "./queue.ts";
 
-/** Effects are counted from the head of the queue. */
+/**
+ * The effects that wait for the disk. `seen`, `begun`, `durable` and `passed.count` are numbers of
+ * effects, counted from the head of the queue. `durable <= begun` always holds.
+ */
 export interface Barrier {
   /** The kernel's effects whose turn has not come. */
   readonly queue: Vector<Effect>;
-  /** A flush has seen so many, and handed out those that overtake. */
+  /**
+   * A flush has seen the first `seen` effects. Those of them that wait for no write (see
+   * `overtakes`) were handed out then, and must not be handed out again.
+   */
   readonly seen: number;
-  /** The writes among so many were given to the disk. */
+  /** Each write among the first `begun` effects has been given to the disk. */
   readonly begun: number;
-  /** The writes among so many are durable. */
+  /** Each write among the first `durable` effects is durable. */
   readonly durable: number;
+  /** How far heartbeat responses and `apply`s have been handed out: see passing.ts. */
   readonly passed: Passed;
   /** When the last write was given to the disk. */
   readonly begunAt: number;
@@ -44,11 +51,15 @@ export const emptyBarrier: Barrier = {
   begunAt: 0,
 };
 
+/** Whether the effect is a message or a snapshot that may leave without waiting for any write. */
 function overtakes(effect: Effect): effect is Action {
   return effect.kind === "send" ? effect.early : effect.kind === "send-snapshot";
 }
 
-/** The core itself has done the others. */
+/**
+ * Whether the effect is handed to the caller as it is. The core handles the other three kinds: it
+ * merges writes, runs the timers, and turns `read-ready` into answers.
+ */
 function isForCaller(effect: Effect): effect is Action {
   const { kind } = effect;
   return kind !== "persist" && kind !== "reset-timer" && kind !== "read-ready";
@@ -64,8 +75,10 @@ export function needsRelease({ queue, seen, durable }: Barrier): boolean {
 }
 
 /**
- * All before the first write that is not durable, and what overtakes that write. Nothing passes a
- * write that began before `overdue`, or a leader would count on a follower whose disk hangs.
+ * Hands out the effects before the first write that is not durable, and the later effects that need
+ * not wait for that write. If the write in flight began before the time `overdue`, no heartbeat
+ * response or `apply` passes it. Otherwise a leader would keep counting on a follower whose disk
+ * hangs.
  */
 export function release(barrier: Barrier, overdue: number): Released {
   const { queue, seen, begun, durable, passed, begunAt } = barrier;
@@ -99,12 +112,15 @@ export function release(barrier: Barrier, overdue: number): Released {
   };
 }
 
-/** After a `release`, the queue is empty or begins with a write. */
+/**
+ * Whether a write waits and none is in flight. Ask only after a `release`, which leaves the queue
+ * empty or with a write at its head.
+ */
 export function canWrite({ queue, begun }: Barrier): boolean {
   return begun === 0 && sizeOf(queue) > 0;
 }
 
-/** All writes of the queue as one, which is in flight from now on. */
+/** Merges all writes in the queue into one write, which is in flight from now on. */
 export function beginWrite(barrier: Barrier, now: number): WithWrite {
   const { queue } = barrier;
   const first = at(queue, queue.start) as PersistEffect;

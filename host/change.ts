@@ -9,11 +9,12 @@ import {
 } from "../kernel/index.ts";
 import type { Answer, Settled } from "./inputs.ts";
 
-/** A change that the kernel has accepted, and its first entry. */
+/** A change that the kernel has accepted. `index` and `term` are those of its first entry. */
 export interface Change<T> {
   readonly ticket: T;
   readonly index: LogIndex;
   readonly term: Term;
+  /** Whether the first entry is committed. If that entry is joint, the change is not done yet. */
   readonly isCommitted: boolean;
 }
 
@@ -25,6 +26,10 @@ function installs(effects: readonly Effect[], isSought: (it: Snapshot) => boolea
   return effects.some((effect) => effect.kind === "install-snapshot" && isSought(effect.snapshot));
 }
 
+/**
+ * Whether the commit of `entry` rules out the change: `entry` has taken the index of the change, or
+ * it has an earlier index and a later term. Terms never fall along a log.
+ */
 function displaces<T>(entry: Entry, { index, term }: Change<T>): boolean {
   return entry.index === index ? entry.term !== term : entry.index < index && entry.term > term;
 }
@@ -34,7 +39,7 @@ function completes<T>({ index, payload }: Entry, change: Change<T>): boolean {
   return !isJoint(payload.configuration);
 }
 
-/** Null if it still waits. */
+/** The answer that the effects in `due` give to the change, or null if the change still waits. */
 function answerTo<T>(change: Change<T>, due: readonly Effect[]): Answer<T> | null {
   const { ticket, index, term, isCommitted } = change;
   const displaced: Answer<T> = { kind: "displaced", ticket, index, term };

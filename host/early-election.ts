@@ -18,13 +18,19 @@ import type { HostSettings, Timing } from "./settings.ts";
 export interface Turns {
   /** When this server campaigns next. Null if it waits for its timeout. */
   readonly next: number | null;
-  /** No turn comes later. */
+  /** The time after which no further turn is scheduled. */
   readonly until: number;
-  /** An election is under way, and may take until then. */
+  /**
+   * This server has voted, and that election may last until this time. Before then, a hint that a
+   * peer is up starts no turns, which could disturb the election.
+   */
   readonly quietUntil: number | null;
-  /** In its last turn it has granted a pre-vote to a voter whose turn comes before. */
+  /**
+   * Since its last campaign began, this server has granted a pre-vote to a voter whose turn comes
+   * earlier, or has learned a later term from that voter. See `isYielded`.
+   */
   readonly hasYielded: boolean;
-  /** Its election timeout began its last campaign. */
+  /** This server's last campaign began with its election timeout, not with the event `campaign`. */
   readonly hasTimedOut: boolean;
 }
 
@@ -36,7 +42,7 @@ export const noTurns: Turns = {
   hasTimedOut: false,
 };
 
-/** So many turns make an election timeout. */
+/** One turn lasts about an election timeout divided by this number. */
 const TURNS = 25;
 
 function turnMs({ electionTimeout }: Timing): number {
@@ -53,13 +59,20 @@ function backsLease(config: KernelConfig, state: State): boolean {
   return state.leaderContact && (config.leaseReads || state.leasePromise !== undefined);
 }
 
-/** The kernel takes these timeouts as proof that its promise is over. Only a timer knows that. */
+/**
+ * Whether `event` is a timeout that must be dropped, because a lease may rest on this server. The
+ * kernel would take it as proof that its promise to refuse votes is over, and only the core's own
+ * timer knows when that is.
+ */
 export function breaksPromise(config: KernelConfig, state: State, { kind }: Event): boolean {
   const isTimeout = kind === "election-timeout" || kind === "minimum-election-timeout";
   return isTimeout && backsLease(config, state);
 }
 
-/** Whether the hint lets a follower vote for others. */
+/**
+ * Whether the hint says that the leader is down, and so lets this follower vote for others before
+ * its minimum election timeout. It never does while a lease may rest on the follower.
+ */
 export function endsContact(config: KernelConfig, state: State, hint: Hint): boolean {
   if (backsLease(config, state)) return false;
   return config.preVote && state.leaderContact && !hint.isUp && hint.peer === state.leaderId;
@@ -85,7 +98,7 @@ function turnsFrom(timing: Timing, turns: Turns, state: State, id: ServerId, sta
   return { ...turns, next, until: start + 2 * timing.electionTimeout };
 }
 
-/** Null if `id` is no voter. The leader has no turn. */
+/** The time of the first turn of `id`, or null if it is no voter. The leader takes up no turn. */
 function firstTurn(timing: Timing, state: State, id: ServerId, now: number): number | null {
   let time = now;
   for (const voter of configurationOf(state).voters) {
@@ -95,12 +108,15 @@ function firstTurn(timing: Timing, state: State, id: ServerId, now: number): num
   return null;
 }
 
-/** A tick may come late. But turns disturb no election that begins a timeout after their end. */
+/**
+ * Whether the turns still apply at `now`. A tick may come late, so they apply for one election
+ * timeout beyond `until`. After that they must not disturb an ordinary election.
+ */
 export function isInTurns({ electionTimeout }: Timing, { until }: Turns, now: number): boolean {
   return now <= until + electionTimeout;
 }
 
-/** Each other voter has a turn before this one's next. */
+/** Schedules this server's next turn, late enough for each other voter to have a turn before it. */
 export function nextRound(timing: Timing, turns: Turns, state: State, now: number): Turns {
   // The prover reads no product of variables.
   let next = now;
@@ -108,7 +124,10 @@ export function nextRound(timing: Timing, turns: Turns, state: State, now: numbe
   return { ...turns, next: next <= turns.until ? next : null };
 }
 
-/** Turns end at a leader or a vote, so random timeouts settle a split vote (§3.4). */
+/**
+ * The turns after a step of the kernel. They end when this server hears a leader or casts a vote.
+ * So a split vote is settled by the random election timeouts, as usual (§3.4).
+ */
 export function turnsAfterStep(
   { config, timing }: HostSettings,
   turns: Turns,
@@ -134,7 +153,8 @@ export function turnsAfterStep(
   if (effects.some(hearsLeader)) return { ...turns, next: null };
   if (isSameVote && !effects.some(grantsPreVote)) return turns;
   const hasYielded = turns.hasYielded || comesBefore(state, event.message.from, event.message.to);
-  // The other server must store its vote before it asks for this one's.
+  // Put off this server's turn by a round. The other server needs time to store its own vote before
+  // it asks for this server's vote.
   return nextRound(timing, { ...turns, hasYielded }, state, turns.next);
 }
 
@@ -156,10 +176,14 @@ function comesBefore(state: State, one: ServerId, other: ServerId): boolean {
   return configurationOf(state).voters.find((id) => id === one || id === other) === one;
 }
 
-/** Turns overlap on a slow link. If both counted their pre-votes, they would split the vote. */
+/**
+ * Whether `event` is a granted pre-vote that this server drops, because it has yielded to a voter
+ * with an earlier turn. On a slow link their turns overlap. If both counted their pre-votes, both
+ * would start an election and split the vote.
+ */
 export function isYielded({ hasYielded }: Turns, event: Event): boolean {
   if (!hasYielded || event.kind !== "message") return false;
-  // A message may be malformed.
+  // The kernel has not validated the message yet, so it may even be null.
   return event.message?.kind === "pre-vote-response" && event.message.voteGranted;
 }
 

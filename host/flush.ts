@@ -8,7 +8,10 @@ import { type HostResult, type HostState, joined, none, resultOf } from "./state
 import type { Clock } from "./timers.ts";
 import { settleTransfer } from "./transfer.ts";
 
-/** A write comes last and alone, so that it takes in the writes that other actions cause. */
+/**
+ * Hands out the actions that are due. A write is handed out alone, by a flush that has nothing else
+ * to release. So the writes that the other actions cause are merged into it.
+ */
 export function onFlush<T>(
   settings: HostSettings,
   host: HostState<T>,

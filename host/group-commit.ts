@@ -7,7 +7,7 @@ import { allOf } from "./queue.ts";
 export function mergeWrites(first: PersistEffect, later: readonly Effect[]): PersistEffect {
   let last = first;
   let snapshot = first.snapshot;
-  // The position of an entry is its index.
+  // In this vector, unlike in the kernel's log, the position of an entry equals its index.
   let entries = appendAll(emptyVector<Entry>(first.replaceFrom), first.entries);
   for (const effect of later) {
     if (effect.kind !== "persist") continue;

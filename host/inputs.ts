@@ -97,7 +97,7 @@ export type Answer<T, R = never> =
 
 /** Why this server will not learn the outcome of a request. */
 export type UnknownReason =
-  /** A snapshot came in the place of its entry. */
+  /** This server installed a snapshot that covers the index of the request's entry. */
   | "skipped"
   /** Another change or transfer began. */
   | "superseded"
@@ -114,7 +114,7 @@ export interface KernelStep {
   readonly effects: readonly Effect[];
 }
 
-/** What still waits, and the answers to what no longer does. */
+/** The requests that still wait, and the answers to the requests that have ended. */
 export interface Settled<W, T, R = never> {
   readonly waiting: W;
   readonly answers: readonly Answer<T, R>[];

@@ -49,7 +49,9 @@ export function onEvent<T>(
   return afterStep(settings, host, stepOf(settings, host, event), clock);
 }
 
-/** The kernel hears of each write that was merged. */
+/**
+ * The write in flight is durable. The kernel gets one `persisted` for each write merged into it.
+ */
 export function onWritten<T>(
   settings: HostSettings,
   host: HostState<T>,
@@ -91,7 +93,8 @@ export function onHint<T>(
   hint: Hint,
   clock: Clock,
 ): HostResult<T> {
-  // A follower that is back should hear its leader before its turn comes.
+  // A peer has connected again. The leader sends heartbeats at once, so that the peer hears it
+  // before the peer's turn to campaign comes.
   if (hint.isUp && host.kernel.role.kind === "leader")
     return resultOf({ ...host, earlyHeartbeat: clock.now });
   const turns = turnsAfterHint(settings, host.turns, host.kernel, hint, clock.now);
@@ -99,7 +102,10 @@ export function onHint<T>(
   return fire(settings, { ...host, turns }, "minimum-election", clock);
 }
 
-/** The lease timer does not wait for a tick. */
+/**
+ * The timers that a tick fires. The lease timer is not among them: `afterLease` in step.ts checks
+ * it before every input that can reach the kernel.
+ */
 const TICKING: readonly Timer[] = ["heartbeat", "minimum-election", "election"];
 
 export function onTick<T>(
@@ -121,7 +127,11 @@ export function onTick<T>(
   return joined(result, actEarly(settings, result.host, mayCampaign, clock));
 }
 
-/** Unlike a timeout, the event `campaign` cannot end a promise: the kernel would refuse it. */
+/**
+ * Sends the early heartbeat, or campaigns in this server's turn, if either is due. It campaigns
+ * with the event `campaign`, which the kernel refuses while it hears a leader. An election timeout
+ * would instead end the promise to that leader.
+ */
 function actEarly<T>(
   settings: HostSettings,
   host: HostState<T>,

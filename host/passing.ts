@@ -1,6 +1,7 @@
 /**
- * A busy disk always has a write in flight. Most writes only append entries, of which a heartbeat
- * response and an `apply` of earlier entries say nothing. So these two pass such writes.
+ * A busy disk always has a write in flight, and most writes only append entries. A heartbeat
+ * response says nothing about those entries, and neither does an `apply` of earlier entries. So
+ * these two effects need not wait for such a write: they pass it.
  */
 import type { Effect, LogIndex, PersistEffect } from "../kernel/index.ts";
 import { at, type Vector } from "../kernel/vector.ts";
@@ -9,7 +10,7 @@ import { sizeOf } from "./queue.ts";
 
 /** A place in the queue of effects. It only moves forward, so no flush searches the queue. */
 export interface Passed {
-  /** The heartbeat responses and `apply`s among so many effects have left. */
+  /** Each heartbeat response and `apply` among the first `count` effects has been handed out. */
   readonly count: number;
   /** The last write before that place. Null if this process had none. */
   readonly write: PersistEffect | null;
@@ -30,7 +31,11 @@ function onlyAppends(before: PersistEffect, write: PersistEffect): boolean {
   );
 }
 
-/** A state machine may be durable, so it gets no entry from `unstored` on: a crash loses those. */
+/**
+ * Whether passing must stop at `effect`. `before` is the write that precedes it, and `unstored` is
+ * the first index that is not durable. No entry from there on is applied: a crash could lose it
+ * from the log, and a state machine on disk would then be ahead of the log.
+ */
 function mustWait(effect: Effect, before: PersistEffect | null, unstored: LogIndex): boolean {
   if (effect.kind === "persist") return before === null || !onlyAppends(before, effect);
   if (effect.kind === "apply") return (effect.entries.at(-1)?.index ?? 0) >= unstored;
@@ -38,8 +43,9 @@ function mustWait(effect: Effect, before: PersistEffect | null, unstored: LogInd
 }
 
 /**
- * Moves on to `done`, where the first write is that is not durable, and further if it `mayPass`.
- * The actions are the `earlier` ones, and then those that pass.
+ * Advances from the place `from` to `done`, the position of the first write that is not durable. If
+ * `mayPass`, it goes on up to the first effect that must wait. Returns the new place, and the
+ * `earlier` actions followed by the effects that passed a write.
  */
 export function pass(
   queue: Vector<Effect>,

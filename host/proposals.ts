@@ -1,4 +1,7 @@
-/** The answers to proposals. One is committed if an entry of its index and term is (§3.5). */
+/**
+ * The answers to proposals. A proposal is committed if an entry with its index and its term is
+ * committed (§3.5).
+ */
 import type { LogIndex, Term } from "../kernel/index.ts";
 import { appendAll, at, type Vector } from "../kernel/vector.ts";
 import type { Answer, AppliedEntry, Proposal, Settled } from "./inputs.ts";
@@ -11,12 +14,16 @@ interface OfTerm<T> {
 }
 
 /**
- * By rising term. An index can wait in several terms: an entry that was replaced here may come
- * back, until another one is committed.
+ * The proposals that wait, by rising term. Proposals of several terms can wait for the same index:
+ * an entry that was replaced in this log may survive on another server and come back, until another
+ * entry is committed at that index.
  */
 export type Proposals<T> = readonly OfTerm<T>[];
 
-/** True of a leader's own term. The check keeps each queue sorted whatever the kernel does. */
+/**
+ * Whether all proposals in the queue come before `index`. That always holds for a leader's new
+ * entries in its own term. The check keeps each queue sorted even if the kernel were wrong.
+ */
 function endsBelow<T>({ queue }: OfTerm<T>, index: LogIndex): boolean {
   return sizeOf(queue) === 0 || at(queue, queue.length - 1).index < index;
 }
@@ -50,7 +57,8 @@ export function settleProposals<T, R>(
   const waiting: OfTerm<T>[] = [];
   let answers: readonly Answer<T, R>[] = [];
   for (const { term, queue } of proposals) {
-    // Terms never fall along a log, so no entry of an earlier term can follow.
+    // Terms never fall along a log. So once an entry of a later term is applied, no proposal of
+    // this term can follow it, and all of them end now.
     const count = term < lastTerm ? sizeOf(queue) : countUpTo(queue, lastIndex);
     const ended = firstOf(queue, count).map(({ index, ticket }): Answer<T, R> => {
       if (index < first) return { kind: "unknown", ticket, reason: "skipped" };

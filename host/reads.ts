@@ -6,14 +6,18 @@ import { allOf, countUpTo, emptyQueue, firstOf, sizeOf, withoutFirst } from "./q
 
 /** A read is queued, then asked, then confirmed. Each queue has its oldest read first. */
 export interface Reads<T> {
-  /** They came after the round began, so its index may be too old for them. */
+  /**
+   * Reads for the next round. They came after the running round began, so its index could miss a
+   * write that was committed before they came.
+   */
   readonly queued: Vector<T>;
+  /** The reads of the running round. Empty if no round is running. */
   readonly asked: Vector<T>;
-  /** Each waits until the state machine has applied `index`. */
+  /** Reads whose round has succeeded. Each waits until the state machine has applied `index`. */
   readonly confirmed: Vector<{ readonly index: LogIndex; readonly ticket: T }>;
   /** The name of the round in progress. */
   readonly round: string | null;
-  /** How many rounds have begun. */
+  /** How many rounds have begun since this start. It gives each round a new name. */
   readonly rounds: number;
 }
 

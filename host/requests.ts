@@ -12,12 +12,15 @@ function rejects(effect: Effect, event: Event): effect is RejectEffect {
   return effect.kind === "reject" && effect.request === event.kind;
 }
 
-/** A `reject` does not name its request: it refuses the event of its own step. */
+/**
+ * The kernel's refusal of the event of this step, if any. A `reject` carries no ticket, so it is
+ * matched to its request by the step in which it appears.
+ */
 export function rejectionOf({ event, effects }: KernelStep): RejectEffect | undefined {
   return effects.find((effect) => rejects(effect, event));
 }
 
-/** Accepted commands are the last entries of the log. */
+/** Keeps the tickets of commands that the kernel has just accepted. Their entries end the log. */
 function withAccepted<T>(
   host: HostState<T>,
   { state }: KernelStep,

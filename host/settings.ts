@@ -47,7 +47,10 @@ export function hostSettings(
   return uncheckedSettings(config, run, timing);
 }
 
-/** For our server, which has checked `timing` already. Its simulator also tries bad ones. */
+/**
+ * `hostSettings` without the checks. The server of `quorate/shell` has checked `timing` already,
+ * and its simulator tries bad timings on purpose.
+ */
 export function uncheckedSettings(config: KernelConfig, run: string, timing: Timing): HostSettings {
   // Rounding makes no lease longer, unless it is below a millisecond, and no promise shorter.
   const whole = {
@@ -64,7 +67,9 @@ export function withTiming(config: KernelConfig, { electionTimeout }: Timing): K
   return { ...config, minimumElectionTimeout: Math.ceil(electionTimeout) };
 }
 
-/** The prover does not read `Number.isFinite`. */
+/**
+ * Whether `value` is a finite number. It avoids `Number.isFinite`, which the prover cannot read.
+ */
 export function isTime(value: unknown): boolean {
   return typeof value === "number" && Math.abs(value) < Number.POSITIVE_INFINITY;
 }

@@ -79,8 +79,9 @@ export function needsFlush<T>({ barrier }: HostState<T>): boolean {
 }
 
 /**
- * When the next `tick` is due. No timer runs out earlier, whichever inputs come meanwhile. Ask
- * again after each batch of inputs, or early elections and early heartbeats come late.
+ * When the next `tick` is due. No timer of the kernel runs out earlier, whichever inputs come
+ * meanwhile. But an input can schedule an early election or an early heartbeat before that time, so
+ * call `nextTick` again after each batch of inputs.
  */
 export function nextTick<T>(settings: HostSettings, host: HostState<T>, now: number): number {
   const timer = earliestDeadline(settings.timing, host.timers, Math.floor(now));

@@ -48,7 +48,10 @@ export function stepHost<T, R>(
   }
 }
 
-/** A lease ends before anything that came after its end (thesis §6.4.1). */
+/**
+ * Handles `input`, but first fires the lease timer if it has run out. Otherwise a late tick would
+ * let the kernel answer a read from a lease that has expired (thesis §6.4.1).
+ */
 function afterLease<T>(
   settings: HostSettings,
   host: HostState<T>,
@@ -118,7 +121,11 @@ function onApplied<T, R>(
   return withProposals(host, settleProposals(host.proposals, entries, last.index, last.term));
 }
 
-/** A wrong term would answer a committed proposal as displaced. The log may be compacted there. */
+/**
+ * Whether the committed entry at `index` can have `term`. If the caller reported a wrong term, a
+ * committed proposal would be answered as displaced. Before the base of the log the entry is gone,
+ * and only an upper bound of its term is known.
+ */
 function mayHaveTerm({ log }: State, index: LogIndex, term: Term): boolean {
   const base = baseIndex(log);
   return index < base ? term <= termAt(log, base) : term === termAt(log, index);

@@ -2,11 +2,14 @@
 import type { Effect, Event, Timer } from "../kernel/index.ts";
 import type { Timing } from "./settings.ts";
 
-/** The time and the chance that go with an input, in milliseconds. Read it after the input came. */
+/**
+ * The time and the random number that go with an input, in milliseconds. Read the clock after the
+ * input has come: an older reading would make a lease too long and a promise too short.
+ */
 export interface Clock {
-  /** Of a clock that only goes forward. */
+  /** The time of a monotonic clock, such as `performance.now()`. */
   readonly now: number;
-  /** Of a clock that goes on while the machine is suspended. Only leases use it. */
+  /** The time of a clock that runs on while the machine is suspended. Only leases use it. */
   readonly wall: number;
   /** Random, from 0 up to `electionTimeout`. An election timer runs so much longer (§3.4). */
   readonly jitterMs: number;
@@ -20,7 +23,10 @@ export function wholeClock({ now, wall, jitterMs }: Clock): Clock {
 interface Countdown {
   /** Null if the timer does not run. */
   readonly deadline: number | null;
-  /** Until when a promise to a leader holds it back. */
+  /**
+   * An election timer must not run out before this time, because of a promise to a leader. The time
+   * never falls, even when the timer is stopped or started again. Null before the first start.
+   */
   readonly promised: number | null;
 }
 
@@ -112,8 +118,9 @@ export function isHeldBack(timers: Timers, { kind }: Event, now: number): boolea
 }
 
 /**
- * The monotonic clock stands still in a suspend, so the wall clock ends a lease too. If somebody
- * sets that clock, in either direction, the lease at worst ends early.
+ * Whether `timer` has run out. The monotonic clock stands still while the machine is suspended, so
+ * a lease also ends when the wall clock says so. If somebody sets the wall clock, in either
+ * direction, the lease at worst ends early.
  */
 export function isDue(timing: Timing, timers: Timers, timer: Timer, clock: Clock): boolean {
   const { deadline } = countdownOf(timers, timer);
@@ -125,7 +132,8 @@ export function isDue(timing: Timing, timers: Timers, timer: Timer, clock: Clock
 }
 
 export function earliestDeadline(timing: Timing, timers: Timers, now: number): number {
-  // No timer is shorter than this, so none that starts later is missed.
+  // No timer runs for less than this duration. So a timer that starts after this call cannot run
+  // out before the tick.
   const latest = now + Math.min(timing.heartbeatInterval, timing.leaseDuration);
   return Math.min(
     latest,

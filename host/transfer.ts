@@ -21,7 +21,10 @@ export function transferInState<T>(
   return { kind: "unknown", ticket, reason: "other-leader" };
 }
 
-/** With any other reason than `timed-out`, the kernel refuses a later transfer. */
+/**
+ * Whether the kernel has given up the transfer that it had accepted. A rejection for another reason
+ * than `timed-out` refuses a later request, and says nothing about this transfer.
+ */
 function givesUp(effect: Effect): boolean {
   if (effect.kind !== "reject") return false;
   return effect.request === "transfer-leadership" && effect.reason === "timed-out";
