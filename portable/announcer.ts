@@ -24,7 +24,7 @@ export class Announcer {
     });
   }
 
-  /** The server takes no part, so it knows no leader. */
+  /** Announces that no leader is known, because this server has stopped or its write hangs. */
   withdrawn(): void {
     this.leads(null, this.#term);
   }

@@ -2,7 +2,7 @@
 import type { RejectReason } from "../kernel/index.ts";
 import { isObject } from "../state-machine/state-parts.ts";
 
-/** Nothing happened: this server is not the leader. `leaderId` is, as far as it knows. */
+/** Nothing happened: this server is not the leader. `leaderId` is the leader that it knows. */
 export class NotLeader extends Error {
   override readonly name = "NotLeader";
   readonly leaderId: string | null;

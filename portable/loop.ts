@@ -14,8 +14,9 @@ export type Input = core.HostInput<Ticket, unknown>;
 /** A write hangs if it takes so many election timeouts. */
 const HANGING = 5;
 /**
- * A snapshot waits for a slow follower until the entries after it have so many times its size.
- * Those stay in the log while the next snapshot waits, so the log can reach twice this multiple.
+ * The leader puts off compacting its log for a slow follower, but only until the entries after the
+ * snapshot have this many times the snapshot's size. Those entries stay in the log while the next
+ * snapshot waits in the same way, so the log can reach twice this multiple.
  */
 const MAX_GROWTH = 4;
 /** The kernel ignores a message for these reasons only if some store has lost a write. */
@@ -59,7 +60,8 @@ export class Loop<S, R> {
     this.#log = log;
     this.#requests = new Requests(settings);
     this.announcer = new Announcer(settings.onLeader);
-    // The rest of a long message of an earlier term would only hold up the entries of this one.
+    // Texts of an earlier term are dropped. The rest of such a long message would only hold up the
+    // entries of the current term.
     this.network = new Network(settings, async ({ to, term }, text) => {
       if (!this.trouble && term >= this.host.kernel.currentTerm) await settings.send(to, text);
     });
@@ -68,7 +70,10 @@ export class Loop<S, R> {
     this.#setTimer();
   }
 
-  /** With trouble, a server neither sends nor receives. So the others elect a leader that works. */
+  /**
+   * Why this server takes no part: it has stopped, or a write hangs. It then neither sends nor
+   * receives, so that the other servers elect a leader that works.
+   */
   get trouble(): string | undefined {
     if (this.stopped) return this.stopped.message;
     return this.#settings.runtime.now() > this.#hangsAt ? "a write of the store hangs" : undefined;
@@ -103,7 +108,10 @@ export class Loop<S, R> {
     return this.request((ticket) => ({ kind: "read", tickets: [ticket] }), query);
   }
 
-  /** All work passes here. So no port can enter the loop again, and inputs share a write. */
+  /**
+   * Queues `work` for the next turn of the loop. All work passes here, so a callback of the program
+   * cannot re-enter a running turn, and the inputs of one turn share a write.
+   */
   #soon(work: () => void): void {
     if (this.stopped || this.#inbox.push(work) > 1) return;
     Promise.resolve()
@@ -179,8 +187,10 @@ export class Loop<S, R> {
       (hasBlocked) => {
         this.#hangsAt = Number.POSITIVE_INFINITY;
         this.#isWritten = true;
-        // A store that blocks would keep all other inputs waiting, and none would share a write.
-        // A vote waits for no timer, because no later message may come to wake this server.
+        // After a synchronous store has written entries, a timer reports the write, so that other
+        // inputs can arrive first. Otherwise write would follow write, and no inputs would share
+        // one. A write without entries, such as a vote, is reported at once: a timer may be held
+        // back, and no later message may come to wake this server.
         if (hasBlocked && write.entries.length > 0) runtime.after(0, report);
         else report();
       },
@@ -198,7 +208,9 @@ export class Loop<S, R> {
     const { runtime, electionTimeout } = this.#settings;
     const image = this.#imageOf(message.snapshot);
     this.network.sendSnapshot(message, image).catch(this.#fail);
-    // The kernel then asks the peer. If it wants to send too soon again, `network` drops that.
+    // The link does not tell when the snapshot has arrived, so it is reported as sent after an
+    // election timeout. The kernel then probes the peer. If the kernel sends the snapshot again too
+    // soon, `network` drops it.
     const report = (): void => this.#tell({ kind: "snapshot-sent", ...kernel.transferOf(message) });
     runtime.after(electionTimeout, () => this.#soon(report));
   }
@@ -209,7 +221,12 @@ export class Loop<S, R> {
     return image;
   }
 
-  /** The log outlives a snapshot until the followers have got that far, or they would need it. */
+  /**
+   * Takes a snapshot when one is due, and compacts the log up to it. A leader puts off the
+   * compaction while a follower still lacks those entries, because that follower would then need
+   * the whole snapshot. It waits until `MAX_GROWTH` for a follower that is alive, and until the
+   * next snapshot is due for a silent one.
+   */
   #compact(): void {
     if (this.#taken === null) {
       if (!this.#replica.needsSnapshot) return;
@@ -276,7 +293,7 @@ export class Loop<S, R> {
     this.#replica.listeners.clear();
     this.#requests.giveUp(Number.POSITIVE_INFINITY, reason.message, () => reason);
     this.announcer.withdrawn();
-    // The turn in progress ends first. It may be about to note a timer or a write.
+    // Let the turn in progress end first. It may be about to set `#cancelTick` or `#lastWrite`.
     await null;
     this.#cancelTick?.();
     await this.#lastWrite;

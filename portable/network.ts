@@ -13,7 +13,7 @@ export interface Letter extends Pick<Settings, "cluster" | "hasSessions"> {
 
 /** How many texts of a message are sent at a time. More could overflow the queue of a link. */
 const WINDOW = 4;
-/** The least and the most election timeouts before a peer gets a snapshot again. */
+/** The shortest and the longest pause before a peer gets a snapshot again, in election timeouts. */
 const MIN_PAUSE = 5;
 const MAX_PAUSE = 40;
 
@@ -25,7 +25,7 @@ export class Network {
   readonly #send: (message: Message, text: string) => Promise<unknown>;
   /** Letters that lack pieces, by their checksum. A letter that is sent again fills their gaps. */
   readonly #arriving = new Map<string, { pieces: Map<number, Piece>; at: number }>();
-  /** The end of the last long message to each peer. */
+  /** By peer: a promise that resolves when the last long message to that peer has been sent. */
   readonly #long = new Map<string, Promise<void>>();
   /** By peer: when the pause after its snapshot ends, and how long the next pause is. */
   readonly #transfers = new Map<string, { readonly next: number; until: number }>();
@@ -35,13 +35,18 @@ export class Network {
     this.#send = send;
   }
 
-  /** Entries wait behind a long message, or the peer would reject them. Heartbeats pass. */
+  /**
+   * Sends a message as one or more texts. An AppendEntries waits for an earlier long message to the
+   * same peer, because the peer would reject entries that arrive out of order. Other messages, such
+   * as heartbeats, do not wait.
+   */
   async send(message: Message, image?: string): Promise<void> {
     const { cluster, hasSessions, maxTextBytes } = this.#settings;
     const { texts } = encode({ cluster, hasSessions, message, image }, maxTextBytes);
     const { to } = message;
     const before = "entries" in message && this.#long.get(to);
-    // Each heartbeat would add one of these to the queue, and the kernel asks again anyway.
+    // Drop an empty AppendEntries that would have to wait. Each heartbeat response would add
+    // another to the queue, and the kernel asks again anyway.
     if (before && message.entries.length === 0) return;
     const sendAll = (some: string[]): Promise<unknown> =>
       Promise.allSettled(some.map((text) => this.#send(message, text)));
@@ -60,7 +65,10 @@ export class Network {
     }
   }
 
-  /** Few links tell when a text has arrived. So each repetition waits twice as long as the last. */
+  /**
+   * Sends a snapshot, unless the last one to this peer may still be on its way. Few links tell when
+   * a text has arrived, so a pause follows each transfer, and doubles up to `MAX_PAUSE`.
+   */
   async sendSnapshot(message: Message, image: string): Promise<void> {
     const { runtime, electionTimeout } = this.#settings;
     const { to } = message;
@@ -95,7 +103,7 @@ export class Network {
     }
   }
 
-  /** Forgets what is old, and the transfers that none of `peers` waits for. */
+  /** Forgets an old alarm, old incomplete letters, and transfers that none of `peers` waits for. */
   tidy(peers: readonly Peer[]): void {
     const { runtime, electionTimeout } = this.#settings;
     const longAgo = runtime.now() - 4 * MAX_PAUSE * electionTimeout;

@@ -3,7 +3,10 @@ import { Stopped } from "./errors.ts";
 import type { Loop } from "./loop.ts";
 import type { Runtime, Signal } from "./types.ts";
 
-/** Servers that are started together find each other sooner. */
+/**
+ * A call that has waited this long raises an alarm. Servers that are started together find each
+ * other sooner than that.
+ */
 const PATIENCE_MS = 5000;
 /** The pause between two reads, before and after `PATIENCE_MS`. */
 const SHORT_PAUSE_MS = 10;

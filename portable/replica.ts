@@ -52,7 +52,10 @@ export class Replica<S, R> {
     return this.#trials?.check.doubts.map(({ text }) => `this server ${text}`) ?? [];
   }
 
-  /** Without `isAwaited`, nobody at this server waits for the response. */
+  /**
+   * Applies an entry, and tells the listeners if it is a command. If `isAwaited` is false, no
+   * request waits at this server, so the response is neither copied nor returned.
+   */
   apply({ index, term, payload }: Entry, isAwaited: boolean): AppliedEntry<R | undefined> {
     let response: R | undefined;
     if (payload.kind === "command") {
@@ -67,7 +70,10 @@ export class Replica<S, R> {
     return { index, term, response };
   }
 
-  /** If `restore` has turned a Map into a plain object, that is the likely cause of a failure. */
+  /**
+   * The start of the error message for a failed `apply`. It mentions a lossy snapshot if the check
+   * suspects one: a `restore` that has turned a Map into a plain object is a likely cause.
+   */
   #placeOf(index: number): string {
     const doubt = this.#trials?.check.doubts.find(({ kind }) => kind === "lossy-snapshot");
     return `\`apply\` failed at entry ${index}${doubt ? ` (this server ${doubt.text})` : ""}`;
@@ -137,7 +143,10 @@ export class Replica<S, R> {
     return this.growth >= 1 || this.index - this.#snapshotIndex >= this.#settings.every;
   }
 
-  /** `value` may be a part of a state that the next command changes in place. */
+  /**
+   * A copy of `value` for the program, unless the machine is immutable. `value` may be a part of
+   * the state, which the next command could change in place.
+   */
   copy<V>(value: V): V {
     return this.#machine.isImmutable === true || !isObject(value) ? value : copyOf(value);
   }
@@ -167,7 +176,10 @@ function trialsOf<S, R>(
   });
 }
 
-/** `structuredClone` would refuse functions and strip classes. Here they stay the same objects. */
+/**
+ * A deep copy that shares functions and instances of the program's classes with the original.
+ * `structuredClone` would refuse the functions, and strip the instances of their classes.
+ */
 function copyOf<V>(value: V): V {
   const copies = new Map<object, object>();
   const begin = (part: unknown): unknown => {
@@ -186,7 +198,7 @@ function copyOf<V>(value: V): V {
   return root as V;
 }
 
-/** A Map or a Set comes back empty. */
+/** Copies one level of `part`. A Map or a Set comes back empty, and `copyOf` fills it. */
 function shallowCopyOf(part: object): object {
   const prototype = Object.getPrototypeOf(part);
   if (prototype === Map.prototype || prototype === Set.prototype)

@@ -21,7 +21,8 @@ export async function startServer<S, R>(
   const { durable, image } = await log.load(create);
   if (image === null) replica.begin();
   else replica.install(durable.snapshot.lastIndex, image);
-  // After a kill or a failed write, a store may show what a power cut would still take away.
+  // After a kill or a failed write, `load` may return texts that a power cut would still take away.
+  // Writing them again makes them durable before the server acts on them.
   await log.rewrite(durable, image);
 
   const loop = new Loop(settings, replica, log, durable, image);
@@ -60,7 +61,10 @@ export async function startServer<S, R>(
   };
 }
 
-/** A `check` that throws has only refused its command, which no other server has seen. */
+/**
+ * Why `command` is refused, or null. A `check` that throws only refuses the command. The server
+ * need not stop, because the command has not entered any log.
+ */
 function faultOf<S, R>(machine: StateMachine<S, R>, command: string): string | null {
   try {
     return typeof command === "string" ? (machine.check?.(command) ?? null) : "expected a text";

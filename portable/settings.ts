@@ -63,7 +63,8 @@ export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
   assertCheckSnapshots(checkSnapshots);
 
   const config = kernelConfig(id, {
-    // One lost text loses its whole message, and all later ones are sent again.
+    // Messages are kept small, because one lost text loses its whole message, and the leader must
+    // then send all later messages again.
     maxCharsPerMessage: 1 << 15,
     maxCharsInFlight: 1 << 20,
     maxInFlight: 64,

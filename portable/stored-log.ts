@@ -16,8 +16,8 @@ interface Head extends Pick<Settings, "id" | "cluster" | "hasSessions"> {
 }
 
 /**
- * A record is one string while it is written or read, and V8 has none beyond 537 million
- * characters. So a log that is rewritten gets a further record after about so many characters.
+ * A record is one string while it is written or read, and V8 allows no string of more than 537
+ * million characters. So `rewrite` splits the log into records of about this many characters.
  */
 const RECORD_CHARS = 1 << 23;
 /** About how many characters an entry takes besides its command. */
@@ -76,7 +76,7 @@ export class StoredLog {
   }
 }
 
-/** No batch is empty. */
+/** Splits `entries` into batches of about `RECORD_CHARS` characters. No batch is empty. */
 function batchesOf(entries: readonly kernel.Entry[]): kernel.Entry[][] {
   const batches: kernel.Entry[][] = [];
   let room = 0;
@@ -126,7 +126,11 @@ function recordsOf(id: string, texts: readonly string[]): readonly unknown[] {
   return records;
 }
 
-/** `durableAfter` copies the log, so it gets only the last write. No other one has a snapshot. */
+/**
+ * The stored state after all `writes`. `durableAfter` copies the whole log, which would take
+ * quadratic time if it were called for each write. So it gets only the last write, and the others
+ * are applied in place. Only the last write can have a snapshot.
+ */
 function afterAll(head: kernel.Durable, writes: readonly kernel.PersistEffect[]): kernel.Durable {
   const entries = [...head.entries];
   for (const write of writes.slice(0, -1)) {

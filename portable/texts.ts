@@ -11,14 +11,17 @@ const MAX_HEADER_BYTES = 50;
 const LINE_ENDS = /[\u0085\u2028\u2029]/g;
 
 export interface Piece {
-  /** Of the whole JSON. */
+  /** The checksum of the whole JSON, not of this piece. */
   readonly checksum: number;
   readonly position: number;
   readonly count: number;
   readonly part: string;
 }
 
-/** Each step is reversible, so one changed character always changes the result. */
+/**
+ * The loop of the checksum. Each step is reversible, so one changed character always changes the
+ * result.
+ */
 function mixedInto(start: number, text: string): number {
   let sum = start;
   for (let at = 0; at < text.length; at++) {
@@ -67,7 +70,7 @@ export function pieceOf(text: unknown): Piece {
   return { checksum, position, count, part: text.slice(header.length, -1) };
 }
 
-/** The value of all its pieces, in order. */
+/** Joins all pieces of a value, given in order, and parses it. Throws if they are damaged. */
 export function decode(pieces: readonly Piece[], seed = 0): unknown {
   const json = pieces.map((it) => it.part).join("");
   const checksum = checksumOf(json, seed);

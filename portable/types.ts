@@ -49,9 +49,9 @@ export interface ServerOptions<S, R> {
    * is safe only if `restore` has no side effects. `false` checks nothing.
    */
   readonly checkSnapshots?: boolean | "round-trip";
-  /** How many requests may wait: 10,000. */
+  /** How many requests may wait at a time. The default is 10,000. */
   readonly maxRequests?: number;
-  /** No text for `store` or `send` is larger in UTF-8: 60,000. */
+  /** The most bytes, in UTF-8, of one text for `store` or `send`. The default is 60,000. */
   readonly maxTextBytes?: number;
   /** For tests in virtual time. */
   readonly runtime?: Runtime;
@@ -84,7 +84,7 @@ export interface Server<S, R> {
   propose(command: string): Promise<R>;
   /** At any server: a copy of the state, or of its `part`, with all commands answered so far. */
   read<V = S>(part?: (state: S) => V): Promise<V>;
-  /** The same from this server's own state, which may be old. */
+  /** Like `read`, but from this server's own state without asking the leader, so it may be old. */
   stale<V = S>(part?: (state: S) => V): V;
   /** At the leader: changes the members. A new server must be a learner before it may vote. */
   changeMembers(members: MembersWanted): Promise<void>;
