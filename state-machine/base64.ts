@@ -25,7 +25,10 @@ export function toBase64(bytes: Uint8Array): string {
   return platform.btoa(Array.from(bytes, (it) => String.fromCharCode(it)).join(""));
 }
 
-/** `Buffer` would skip what is not of the alphabet, and take the alphabet of URLs too. */
+/**
+ * Decodes `text` to a binary text, or returns null if it is not base64. It uses `atob`, because
+ * `Buffer` would skip characters outside the alphabet, and accept the URL alphabet too.
+ */
 function binaryOf(text: string): string | null {
   if (text.length % 4 !== 0) return null;
   const padding = text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0;

@@ -73,7 +73,10 @@ export function bytesMachine(own: object): object {
   return inheritSource(machine, { apply: parts["apply"] });
 }
 
-/** `apply`, whose argument number `at` is decoded. What is invalid stays, to be refused later. */
+/**
+ * Wraps `apply` so that its argument number `at` is decoded from base64. An `apply` that is async
+ * or no function is returned unwrapped, so that the check of the machine can still refuse it.
+ */
 function decoding(apply: unknown, at: number): unknown {
   if (typeof apply !== "function" || apply.constructor.name === "AsyncFunction") return apply;
   return (...given: unknown[]): unknown => {

@@ -1,4 +1,6 @@
-/** Every form of a machine that a server or the simulator takes, as one over text commands. */
+/**
+ * Converts each form of machine that a server or the simulator takes into one with text commands.
+ */
 import { type BytesMachine, bytesMachine, decodeBytes } from "./bytes-machine.ts";
 import type { Json } from "./json.ts";
 import type { StateMachine } from "./state-machine.ts";
@@ -12,7 +14,7 @@ import {
   typedMachine,
 } from "./typed-machine.ts";
 
-/** Between the commands of a program and the texts of the log. */
+/** Converts between the commands of a program and their texts in the log. */
 export interface CommandCodec {
   readonly isBytes: boolean;
   /** Throws TypeError for a bad command. */

@@ -135,8 +135,8 @@ function called<T>(name: string, work: () => T): T {
 }
 
 /**
- * Why no server can take what `apply` returned; null if it can. This must never change: servers of
- * all versions must take the same.
+ * Why a server must refuse what `apply` returned, or null if it accepts it. This rule must never
+ * change, or servers of different releases would disagree on whether a command has failed.
  */
 export function validateResult(applied: unknown): string | null {
   const isTaken = (applied as Applied<unknown, unknown> | null | undefined)?.state !== undefined;

@@ -240,7 +240,10 @@ function runFromSnapshot<S, R>(
   );
 }
 
-/** All other runs make snapshots all the time. */
+/**
+ * Detects a `snapshot` that changes the state. The other runs would miss it, because they all make
+ * a snapshot at every command.
+ */
 function runWithoutSnapshots<S, R>(
   machine: StateMachine<S, R>,
   commands: readonly string[],

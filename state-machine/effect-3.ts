@@ -1,4 +1,7 @@
-/** Objects of Effect 3, which fail deep inside Effect 4. It marks them with symbols, not texts. */
+/**
+ * Recognises objects of Effect 3, which would otherwise fail deep inside Effect 4. Effect 3 marks
+ * its objects with symbols, where Effect 4 uses strings.
+ */
 
 const MARKS = ["effect/Layer", "effect/Schema", "effect/Context/Tag", "effect/Effect"];
 

@@ -92,14 +92,14 @@ function insertFields(owner: Fields, names: readonly (string | undefined)[]): vo
   for (let at = 0; at < names.length || present.length > 0; at++) {
     const gap = names[at];
     const [name, value] = gap === undefined ? (present.pop() as [string, unknown]) : [gap];
-    // An assignment would treat `__proto__` otherwise.
+    // An assignment to a field named `__proto__` would set the prototype instead.
     Object.defineProperty(owner, name, { value, ...ORDINARY });
   }
 }
 
 const ORDINARY = { writable: true, enumerable: true, configurable: true };
 
-/** Four digits for each character of a JSON text, once all are ASCII. */
+/** Escapes a JSON text to ASCII, and writes each character as four digits of whitespace. */
 function toWhitespace(json: string): string {
   const escaped = (it: string): string => `\\u${it.charCodeAt(0).toString(16).padStart(4, "0")}`;
   const digits = (it: string): string => {

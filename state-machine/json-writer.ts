@@ -9,7 +9,10 @@ export type Fields = Record<string, unknown>;
 /** An `undefined` field: its position among the keys, its name, and the numbers of its owners. */
 export type Gap = readonly [position: number, name: string, owners: number[]];
 
-/** The objects and arrays at one depth. Their gaps number them from 0, in the order of the text. */
+/**
+ * The objects and arrays at one depth: how many have begun, and their gaps. A gap names its owners
+ * by their numbers at this depth, counted from 0 in the order of the text.
+ */
 export interface Level {
   count: number;
   readonly gaps: Map<string, Gap>;
@@ -21,12 +24,12 @@ interface Open {
   /** Null for an array. */
   readonly names: readonly string[] | null;
   readonly length: number;
-  /** Of the field that is being written. */
+  /** The position of the field that is being written. -1 before the first field. */
   position: number;
   separator: "" | ",";
 }
 
-/** For one value, which must not change until its last part is taken. */
+/** Writes one value. The value must not change until its last part has been taken. */
 export class JsonWriter {
   readonly levels: Level[] = [];
   readonly #path: Open[] = [];
@@ -71,7 +74,8 @@ export class JsonWriter {
     if (depth === MAX_DEPTH) throw new RangeError("it is nested too deeply, or contains itself");
     this.levels[depth] ??= { count: 0, gaps: new Map() };
     this.levels[depth].count++;
-    // This cannot be split: `for in` also lists all keys before it gives the first.
+    // Listing the keys cannot be spread over several parts: even `for in` lists all keys before it
+    // gives the first.
     const names = Array.isArray(value) ? null : Object.keys(value);
     const { length } = names ?? (value as unknown[]);
     this.#path.push({ owner: value as Fields, names, length, position: -1, separator: "" });

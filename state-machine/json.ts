@@ -41,8 +41,9 @@ type JsonField<T, K extends keyof T> =
   | (T extends readonly unknown[] ? never : undefined);
 
 /**
- * What passes besides `Json`. All but `nothing` allow the plain objects of another realm, as in
- * Jest. Parts are the fields of objects and the items of arrays.
+ * Where `undefined` is accepted: nowhere, in the fields of objects, or in all parts, which are
+ * those fields and the items of arrays. The last two also accept the plain objects of another
+ * realm, as in Jest.
  */
 type Allowance = "nothing" | "undefined-fields" | "undefined-parts";
 

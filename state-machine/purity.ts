@@ -86,7 +86,7 @@ export function interceptGlobals(
   const date = interceptedDate(intercept);
   const swaps: readonly Swap[] = [
     [globalThis, "Date", date],
-    // Programs that copy data compare constructors.
+    // Keeps `date.constructor === Date` true, which code that copies data relies on.
     [Date.prototype, "constructor", date],
     ...Object.entries({ Date: ["now"], ...functions }).flatMap(swapsOf),
   ];

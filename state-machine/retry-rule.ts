@@ -3,7 +3,10 @@
  * `quorate prove` reads this file, and the server calls it.
  */
 
-/** `passing` and `final` had no effect, and only the cause of the first may soon be gone. */
+/**
+ * How an attempt failed. `passing`: it had no effect, and the cause may soon be gone. `final`: it
+ * had no effect, and a retry would not help. `unknown`: it may have taken effect.
+ */
 export type Ending = "passing" | "final" | "unknown";
 
 export interface Call {
@@ -12,7 +15,7 @@ export interface Call {
   /** Two attempts have no more effect than one. */
   readonly isIdempotent: boolean;
   readonly hasTime: boolean;
-  /** No leader answers a server that the cluster has removed. */
+  /** The cluster has removed this server. No leader will answer it, so a retry cannot help. */
   readonly isRemoved: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
  * The thorough test of a snapshot: restore it, and compare the result with the state. Nothing
- * undoes what `restore` does besides. So a running server makes a round trip only if the program
+ * undoes the side effects of `restore`. So a running server makes a round trip only if the program
  * has asked for that with `checkSnapshots: "round-trip"`.
  */
 import type { StateMachine } from "./state-machine.ts";
@@ -12,7 +12,10 @@ export const ADVICE = "Let `snapshot` and `restore` keep it, for example with th
 export const OTHER_SHAPE =
   "`restore` only parses JSON, which does not undo this `snapshot`. Give one that does";
 
-/** How many empty Maps and Sets of one state are told from caches. Each costs two more restores. */
+/**
+ * How many Maps and Sets that came back empty are probed by `isDropped` in one round trip. Each
+ * costs up to two more calls of `restore`.
+ */
 const MAX_EMPTIED = 8;
 const EMPTY_FIELD = /"([^"]*)": ?\{\}/g;
 

@@ -32,7 +32,11 @@ export function nextCommand(last: Header): Header {
   return { client: last.client, sequence: last.sequence + 1, since: last.since };
 }
 
-/** `isInDoubt`: an earlier attempt at this command may run. `applied`: any committed index. */
+/**
+ * The header of the next attempt at a command. `applied` is any committed index, and `since` rises
+ * to it. But if an earlier attempt may still run (`isInDoubt`), the header stays as it is: with a
+ * higher `since`, the command could run a second time after its session has expired.
+ */
 export function nextAttempt(last: Header, isInDoubt: boolean, applied: LogIndex): Header {
   // If `since` fell, a late copy of an earlier command could open an expired session again.
   if (isInDoubt || applied <= last.since) return last;
@@ -42,13 +46,13 @@ export function nextAttempt(last: Header, isInDoubt: boolean, applied: LogIndex)
 export interface ServerSessions {
   /** In the place of a response, each session has the index of its latest command. */
   readonly table: SessionTable;
-  /** The latest command of any session that has expired. */
+  /** The highest index of a command whose session has expired. 0 if none has. It never falls. */
   readonly expiredUpTo: LogIndex;
 }
 
 export const noSessions: ServerSessions = { table: emptySessionTable, expiredUpTo: 0 };
 
-/** The sessions after the command of entry `index`, or why that does not run. */
+/** The sessions after the command at `index` has run, or the reason why it must not run. */
 export function admit(
   { table, expiredUpTo }: ServerSessions,
   { client, sequence, since }: Header,

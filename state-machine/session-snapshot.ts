@@ -27,7 +27,10 @@ export interface Sessions<S> {
   readonly machine: S;
   /** The number of the latest session. The next one gets the next number. */
   readonly opened: number;
-  /** The numbers up to here belong to the cluster of a backup. Absent if there was none. */
+  /**
+   * Session numbers up to this one may have been issued before a backup was restored, and count as
+   * expired. Absent if no backup was restored.
+   */
   readonly skipped?: number;
   readonly table: SessionTable;
 }
@@ -154,7 +157,7 @@ function readTable(
   }, emptySessionTable);
 }
 
-/** `text` in pieces, so that it is never in memory twice. */
+/** `text` in pieces, so that its escaped copy is never in memory as a whole. */
 function* slices(text: string): Generator<string> {
   for (let at = 0; at < text.length; at += SLICE) yield text.slice(at, at + SLICE);
 }

@@ -27,9 +27,9 @@ export interface Doubt {
 
 type Machine = StateMachine<unknown, unknown>;
 
-/** The check looks at so many values of a state, so that it never blocks a server for long. */
+/** The check looks at about this many values of a state, so that it does not block for long. */
 const MAX_VALUES = 20_000;
-/** It parses a longer snapshot only if it expects to find a loss there. */
+/** The check parses a snapshot longer than this only if it expects to find a loss there. */
 const MAX_CHARS = 1 << 22;
 /** A trial is cheap while the snapshot has at most so many characters. */
 const SMALL_CHARS = 1 << 18;
@@ -52,7 +52,7 @@ export class SnapshotCheck<S> {
   /** The possible losses that it has found so far. */
   readonly doubts: Doubt[] = [];
   readonly isRoundTrip: boolean;
-  /** Whether the last round trip has failed. A trial cannot tell when that has passed. */
+  /** Whether the last round trip failed. A trial never calls `restore`, so it cannot clear this. */
   hasFailedRoundTrip = false;
   /**
    * Whether a round trip accepts a Date that `JSON.parse` leaves a text. The check still doubts it,
@@ -67,8 +67,8 @@ export class SnapshotCheck<S> {
   readonly #restoreOnlyParses: boolean;
   readonly #onDoubt: (doubt: Doubt) => void;
   /**
-   * Whether it has refused a snapshot or a trial, and not seen a whole state pass since. It then
-   * looks at the whole state, or a loss could pass just because the state has grown.
+   * Whether the check has refused a snapshot or a trial, and has not seen a whole state pass since.
+   * It then looks at the whole state, or a loss could pass just because the state has grown.
    */
   #hasRefused = false;
   /** Whether a look at the state would cause the pause that `snapshotParts` exists to avoid. */
@@ -153,7 +153,10 @@ export class SnapshotCheck<S> {
     return this.#inner ? (state as { readonly machine: unknown }).machine : state;
   }
 
-  /** Undefined if a wrapper around `withSessions` writes a text of its own. */
+  /**
+   * The part of the snapshot that the program's own machine wrote. Undefined if it cannot be found,
+   * because a wrapper around `withSessions` writes a text of its own.
+   */
   #ownText(text: string): string | undefined {
     const own = this.#inner ? Object(parsed(text)).machine : text;
     return typeof own === "string" ? own : undefined;
@@ -300,7 +303,7 @@ function parsed(text: string): unknown {
   }
 }
 
-/** Null if more parts follow after `limit` characters. */
+/** Joins `parts`. Returns null if more parts follow after `limit` characters. */
 function joined(parts: Iterable<string>, limit: number): string | null {
   let text = "";
   let left = limit;

@@ -8,7 +8,8 @@ import type { StateMachine } from "./state-machine.ts";
 /** The snapshot of `state` in parts, or in one part if the machine has only its own `snapshot`. */
 export function snapshotParts<S>(machine: StateMachine<S, unknown>, state: S): Iterable<string> {
   const own = machine.snapshotParts?.(state);
-  // As a member, the default parts would override the snapshot of `{ ...typed, snapshot }`.
+  // The default parts are chosen here, and are not a member of a typed machine. Such a member would
+  // be copied into `{ ...typed, snapshot }`, and be used instead of that new `snapshot`.
   const isDefault = machine.snapshot === jsonSnapshot;
   return own ?? (isDefault ? jsonSnapshotParts(state) : [machine.snapshot(state)]);
 }

@@ -12,7 +12,7 @@ const BURST_MS = 100;
 /** A trial counts for at least this time, because reading the clocks takes time too. */
 const LEAST_MS = 0.2;
 
-/** What differs between the two servers. */
+/** What the trials need from their server, which is the full one or the portable one. */
 export interface TrialHost<S> {
   /** Makes the snapshot of `state` in the way in which this server would for storing it. */
   readonly partsOf: (state: S) => Iterable<string>;
@@ -25,7 +25,9 @@ export interface TrialHost<S> {
 export class SnapshotTrials<S> {
   readonly check: SnapshotCheck<S>;
   readonly #host: TrialHost<S>;
-  /** The time at which the server will have earned the time of all trials so far. */
+  /**
+   * The time by which all trials so far will have taken no more than `SHARE` of the server's time.
+   */
   #paidAt = Number.NEGATIVE_INFINITY;
   /** The index of the state in the last trial that did not throw. */
   #tried: LogIndex | null = null;

@@ -29,7 +29,10 @@ function hasMethods(prototype: object | null): boolean {
   return names.some((it) => it !== "constructor") || hasMethods(Object.getPrototypeOf(prototype));
 }
 
-/** Listing the methods of a class costs more than all other work on one of its objects. */
+/**
+ * Caches `typeBeyondJson` by prototype, because listing the methods of a class costs more than all
+ * other work on one of its objects.
+ */
 const classNames = new WeakMap<object, string | null>();
 
 /** What JSON cannot keep of `value` itself, such as `a Date` or `NaN`. Null for plain data. */
@@ -164,7 +167,10 @@ class PartQueue {
     this.#fields.push(...parts);
   }
 
-  /** They are taken from both ends, because the latest rows are the likeliest to have news. */
+  /**
+   * Adds a table. Its rows are taken from both ends in turn, the last one first, because the latest
+   * rows are the likeliest to hold something that no earlier check has seen.
+   */
   addRows(parts: readonly Part[]): void {
     const fromEnds = parts.map((_, at) => parts.at(at % 2 === 0 ? -1 - at / 2 : (at - 1) / 2));
     this.#tables.push((fromEnds as Part[]).values());
@@ -188,7 +194,7 @@ export function isNoteworthy(value: unknown): boolean {
   return isObject(value) || typeBeyondJson(value) !== null;
 }
 
-/** Such as `.jobs.get("a").tries[0]`. It is empty for the state itself. */
+/** The path to `part`, such as `.jobs.get("a").tries[0]`. It is empty for the state itself. */
 export function pathOf(part: Part): string {
   let path = "";
   for (let { owner, key } = part; owner !== null; { owner, key } = owner) {

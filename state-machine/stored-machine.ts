@@ -39,8 +39,9 @@ export interface StoredMachine<R, V = null> {
    */
   install(bytes: AsyncIterable<Uint8Array>): Promise<void>;
   /**
-   * Rejects if an image is damaged. With it, `capture` must reject instead of giving such a one.
-   * So it is called only for the image of a peer that lacks it, before that replaces the log.
+   * Rejects if an image is damaged. A machine that has this function must also make `capture`
+   * reject instead of giving a damaged image. So the server calls it only for an image from a peer
+   * whose machine lacks this function, before that image replaces the log.
    */
   checkImage?(bytes: AsyncIterable<Uint8Array>): Promise<void>;
   /** Where `install` writes its copy. The server takes no image that would not fit there. */
@@ -88,7 +89,10 @@ export function isStoredMachine(machine: unknown): machine is StoredMachine<unkn
   return !("initial" in parts) && ["open", "capture", "install"].some((name) => name in parts);
 }
 
-/** By the `apply` of a machine, what opens an empty one like it in `file`, for the simulator. */
+/**
+ * For the simulator: maps the `apply` of a stored machine to a function that opens an empty machine
+ * of the same kind in `file`.
+ */
 export const scratchCopies: WeakMap<object, (file: string) => StoredMachine<unknown, unknown>> =
   new WeakMap();
 

@@ -21,7 +21,7 @@ interface Pair extends Part {
 }
 
 export interface Differences {
-  /** A part is plain data now, and was more, such as `a Date at .until is a string now`. */
+  /** The first part that has lost its type, as in `a Date at .until is a string now`. */
   lostType?: string | undefined;
   /** A Map or a Set with entries, in whose place there is now `{}`. */
   dropped?: Part;
@@ -80,7 +80,11 @@ function isEmptyObject(value: object): boolean {
   return Object.keys(value).length === 0;
 }
 
-/** A snapshot may sort a list. Its items then stand beside others, with other ids or names. */
+/**
+ * Whether an item of a list or collection seems to be paired with another item than its own copy,
+ * because their first fields differ. That happens if a snapshot sorts the list. Comparing the two
+ * would report false differences.
+ */
 function hasMoved({ owner, value, restored }: Pair, entries: Entries): boolean {
   const isItem = Array.isArray(owner?.value) || isCollection(owner?.value);
   if (!isItem || isCollection(value) || entries[0] === undefined) return false;
@@ -126,7 +130,7 @@ function lostTypeIn(pair: Pair): string | undefined {
   return isBuffer ? lost("a Uint8Array") : undefined;
 }
 
-/** Such as `a Map at .locks`. */
+/** Names a part for a message, such as `a Map at .locks`. */
 export function nameOf(part: Part): string {
   return `${typeBeyondJson(part.value)}${part.owner === null ? "" : ` at ${pathOf(part)}`}`;
 }

@@ -1,11 +1,14 @@
 /** The version that a machine declares. */
 
-/** It is 0 for none. A program may have another kind of `version` for a purpose of its own. */
+/**
+ * The machine's `version`, or 0 unless that is a positive integer. Other values are no error,
+ * because a program may have a field `version` for a purpose of its own.
+ */
 export function versionOf({ version }: { readonly version?: unknown }): number {
   return Number.isSafeInteger(version) && (version as number) > 0 ? (version as number) : 0;
 }
 
-/** A version may be a date, so a test cannot take all below it. */
+/** How many versions are tested besides 0. A version may be a date, with too many below it. */
 const MAX_TESTED = 32;
 
 /** The versions under which to test a machine of version `own`: 0, and the latest ones. */

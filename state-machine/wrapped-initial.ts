@@ -1,8 +1,11 @@
 /** What the wrappers of quorate have wrapped, so that a server can find its initial state again. */
 import type { StateMachine } from "./state-machine.ts";
 
-/** By the `initial` of `withSessions`, whose field `machine` is that of this inner machine. */
+/** Maps the `initial` of a `withSessions` machine to the machine inside it. */
 export const innerMachines: WeakMap<object, StateMachine<unknown, unknown>> = new WeakMap();
 
-/** The program's own object, by the machine over text that each start or backup makes of it. */
+/**
+ * Maps a machine that `typedMachine` or `bytesMachine` has made to the program's own object, from
+ * which it was made. Each start or backup may convert that object anew.
+ */
 export const convertedFrom: WeakMap<object, object> = new WeakMap();
