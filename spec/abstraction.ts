@@ -58,7 +58,10 @@ export interface AbstractServer {
   readonly votesGranted: Abstract;
   readonly matchIndex: Abstract;
   readonly transferTo: Abstract;
-  /** The kernel's `sentTimeoutNow`: the leader began a transfer in this term, so has no lease. */
+  /**
+   * The kernel's `sentTimeoutNow`: the leader uses leases and has sent a TimeoutNow in this term,
+   * so it takes no more leases.
+   */
   readonly yielded: Abstract;
   readonly leaderContact: Abstract;
   readonly blocksCandidate: Abstract;

@@ -1,4 +1,4 @@
-/** One call of a kernel as plain data, and what contract and duties say of it. */
+/** One call of a kernel as plain data, and its evaluation against the contract and the duties. */
 import type * as kernel from "../kernel/index.ts";
 import type {
   Configuration,
@@ -45,9 +45,12 @@ export type ContractCall =
       readonly config: KernelConfig;
       readonly state: PlainState;
       readonly event: Event;
-      /** For an event of an unknown kind: the step may throw, and else is judged as one of this. */
+      /**
+       * Set if `event` is of an unknown kind. The step may then throw. If it does not, it is judged
+       * as if its event had been `takenFor`.
+       */
       readonly takenFor?: Event;
-      /** With it, the call must also do its duties: what progress needs of it. */
+      /** If present, the call is also checked against its duties: what progress needs of it. */
       readonly watch?: Watch;
     }
   | {

@@ -15,7 +15,8 @@ const AT_WORK: Readonly<Record<string, (server: RunningServer) => boolean>> = {
     role.kind === "leader"
       ? role.reads.round !== null || role.reads.waiting.length > 0
       : role.kind === "follower" && role.reads.length > 0,
-  // A transfer ends a lease, so at a leader the two meet in its note that it takes no more.
+  // A transfer ends a lease, so a leader never has both. `sentTimeoutNow`, which forbids further
+  // leases, counts as well, so that the two features can meet at a leader.
   leases: ({ state: { role, leasePromise } }) =>
     reliesOnLease(role) ||
     leasePromise !== undefined ||

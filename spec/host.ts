@@ -50,12 +50,12 @@ export function neededTimers(config: KernelConfig, state: State): readonly Timer
   const isNeeded: Readonly<Record<Timer, boolean>> = {
     election:
       role.kind === "leader" ||
-      // Also a learner must notice that its leader is gone: that one should answer its reads.
+      // Even a learner must notice that its leader is gone, or its forwarded reads would hang.
       leaderId !== null ||
       mayCampaign(state, config.id) ||
       asksForMembership(config, state),
     "minimum-election": leaderContact,
-    // A follower forwards reads again when it runs out.
+    // A follower forwards its reads again when the heartbeat timer runs out.
     heartbeat: role.kind === "leader" || (role.kind === "follower" && role.reads.length > 0),
     lease: reliesOnLease(role),
   };
@@ -124,7 +124,10 @@ export function reportOf<E extends { readonly kind: string }>(event: E) {
     : null;
 }
 
-/** The open transfers after a step: those that it began, and those from before but one reported. */
+/**
+ * The transfers that are open after a step: those that it began, and the earlier ones, except the
+ * one on which its event reports.
+ */
 function openTransfers({ host, event, effects }: KernelStep): readonly SnapshotTransfer[] {
   const report = reportOf(event);
   const begun = effects

@@ -8,7 +8,7 @@ import { charsOf } from "./logs.ts";
 import type { HostRecord, InFlightAppend, KernelStep } from "./property.ts";
 import { received } from "./steps.ts";
 
-/** The leader's own list. */
+/** The AppendEntries that the leader itself lists as in flight, for all its peers. */
 function listed({ role }: State): readonly InFlightAppend[] {
   const appends: InFlightAppend[] = [];
   for (const { id: peer, inFlight } of role.kind === "leader" ? role.peers : []) {
@@ -26,7 +26,9 @@ export function inFlightTo(
   return (host.inFlight ?? listed(state)).filter((it) => it.peer === peer);
 }
 
-/** The host's record after a step. It is left out if the leader's list says the same. */
+/**
+ * The field `inFlight` of the host's record after a step. Absent if it equals the leader's list.
+ */
 export function inFlightAfter(step: KernelStep): Pick<HostRecord, "inFlight"> {
   const { config, host, before, after } = step;
   if (after.role.kind !== "leader") return {};
@@ -46,7 +48,8 @@ export function inFlightAfter(step: KernelStep): Pick<HostRecord, "inFlight"> {
     const open = earlier.filter(
       (it) => it.peer === id && (!isAnswer || it.lastIndex > answer.matchIndex),
     );
-    // One too many is enough to tell, and keeps the states of a wrong kernel finite.
+    // One message beyond the limit is enough to show a violation. Dropping the older ones keeps the
+    // number of states finite, even for a kernel that ignores the limit.
     appends.push(...open.concat(sentTo(step, id)).slice(-config.maxInFlight - 1));
   }
   const isListed = appends.length === own.length && appends.every((it, i) => isSame(it, own[i]));

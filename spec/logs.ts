@@ -119,7 +119,7 @@ export function spanOf({ log, configurations }: State): LogSpan {
   return { base: { lastIndex, lastTerm: log.baseTerm, configuration }, entries: entriesOf(log) };
 }
 
-/** The entries that a step newly knows to be committed, as far as the log holds them after it. */
+/** The entries that the server commits in this step, except those that a snapshot has replaced. */
 export function committedBy({ before, after }: KernelStep): readonly Entry[] {
   const from = Math.max(before.commitIndex, baseIndex(after.log)) + 1;
   return entriesBetween(after.log, from, after.commitIndex);

@@ -43,7 +43,7 @@ function sameNames(a: readonly ServerId[], b: readonly ServerId[]): boolean {
 
 /** Whether `next` may follow `before` in a log. */
 function mayFollow(before: Configuration, next: Configuration): boolean {
-  // A server that is to join knows no configuration before the first that it is sent.
+  // A server that waits to join has no configuration, so any configuration may come first.
   if (before.voters.length === 0) return true;
   if (next.outgoingVoters.length === 0) return sameNames(before.voters, next.voters);
   return before.outgoingVoters.length === 0 && sameNames(before.voters, next.outgoingVoters);
@@ -66,7 +66,10 @@ function hasAnswered({ silentFor, isUnreachable }: Peer): boolean {
   return silentFor < 2 && !isUnreachable;
 }
 
-/** Whether a learner has all that is committed, or is past its round in a pipeline. */
+/**
+ * Whether a learner has all committed entries, or is in the mode `replicate` and has stored an
+ * entry beyond the end of its round of catching up.
+ */
 function keepsPace({ matchIndex, mode, roundEnd }: Peer, commitIndex: number): boolean {
   const hasFinished = roundEnd !== undefined && matchIndex > roundEnd;
   return matchIndex >= commitIndex || (hasFinished && mode === "replicate");

@@ -12,7 +12,8 @@ function peersOf({ role }: State): readonly Peer[] {
 /** Whether the host has reported `id` as lost, in this step or since its last answer. */
 function isLost(step: KernelStep, id: string): boolean {
   const { before, event } = step;
-  // The host reports on a snapshot by itself.
+  // While a snapshot is awaited, `peer-unreachable` does not count: the host reports the outcome of
+  // that transfer separately.
   const isAwaited = awaitedTransfers(before).some(({ peer }) => peer === id);
   if (event.kind === "peer-unreachable" && event.peer === id && !isAwaited) return true;
   const isFailure = event.kind === "snapshot-failed" && event.peer === id;

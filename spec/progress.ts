@@ -45,8 +45,8 @@ export type Goal = Named &
   (
     | { readonly over: "server"; readonly holds: (server: RunningServer) => boolean }
     /**
-     * Of every member of the configuration of the leader of the highest term beside that leader,
-     * and of that leader beside itself.
+     * A goal over a server and the leader of the highest term. It must hold for every member of
+     * that leader's configuration, and for the leader paired with itself.
      */
     | {
         readonly over: "server-leader";
@@ -74,8 +74,8 @@ export const quiescence: readonly Goal[] = [
     },
   },
   {
-    // By Log Matching, the last index and term say it of the whole log. An entry that is in no
-    // log any more was rejected: its proposer can know.
+    // By Log Matching, two logs with the same last index and term are equal. A proposal whose entry
+    // is in no log any more is decided too: it was rejected, and its proposer can know that.
     name: "Proposals Decided",
     rule: "Every log is the leader's, stored and committed whole: no proposal is pending.",
     over: "server-leader",

@@ -75,7 +75,7 @@ export interface CommittedEntry {
 /** The outcome of a client's read. */
 export interface ReadRecord {
   readonly read: string;
-  /** How many entries were committed when it was asked; 0 once it ended well. */
+  /** How many entries were committed when the read was asked. Reset to 0 once it has ended well. */
   readonly floor: number;
   /** `stale`: answered without something that was committed when it was asked. */
   readonly outcome: "pending" | "answered" | "stale" | "answered twice" | "rejected";
@@ -87,13 +87,13 @@ export interface ReadRecord {
 export interface CommittedHistory {
   /** The bootstrap configuration, which is in force before the first entry. */
   readonly founding: Configuration;
-  /** The first entry to be committed at index i + 1. */
+  /** Element `i` is the entry that was first committed at index `i + 1`. */
   readonly committed: readonly CommittedEntry[];
 }
 
 /** History variables in TLA+'s sense: a pure fold of the servers' observable steps. */
 export interface History extends CommittedHistory {
-  /** Who was elected in term i + 1, each name once, sorted. */
+  /** Element `i` lists the servers that were elected in term `i + 1`, each once, sorted. */
   readonly leaders: readonly (readonly ServerId[])[];
   /** The reads asked for, in the order of asking. */
   readonly reads: readonly ReadRecord[];

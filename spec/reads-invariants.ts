@@ -69,7 +69,10 @@ function pendingAt({ role }: State, id: ServerId): readonly ReadName[] {
   return role.kind === "leader" ? [...(role.reads.round?.reads ?? []), ...role.reads.waiting] : [];
 }
 
-/** The least and the most that a server may name as the index of its own client's `read`. */
+/**
+ * The lowest and the highest index at which the server may answer its own client's `read` in this
+ * step. Null if it may not answer: it does not lead, and the step brings no leader's answer.
+ */
 function indexesFor(step: KernelStep, read: string): readonly [number, number] | null {
   const { config, before, after } = step;
   if (before.role.kind === "leader") {

@@ -5,7 +5,10 @@ import { rejectedAfter } from "./contract/terms.ts";
 import { type AlwaysOver, invariant } from "./property.ts";
 import { SERVER } from "./violation-message.ts";
 
-/** Its name is narrower than its rule, because traces keep names. Reports print its title. */
+/**
+ * This property checks more than its name says. The name cannot change, because stored traces
+ * contain it. Reports print its title instead.
+ */
 export const requestsKeepTheContract: AlwaysOver<"step"> = invariant(
   "step",
   "What Is Rejected Is Not Taken",

@@ -25,7 +25,7 @@ function knows(log: LogSpan, index: number, term: number): boolean {
   return index === base.lastIndex ? base.lastTerm === term : entryAt(log, index)?.term === term;
 }
 
-/** The log that a disk holding `before` has once the step's write is done; `before` without one. */
+/** The log on a disk that held the log of `before`, once the step's write, if any, is done. */
 function written({ before, effects }: KernelStep): LogSpan {
   const log = spanOf(before);
   const write = effects.find((effect) => effect.kind === "persist");

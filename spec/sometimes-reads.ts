@@ -12,7 +12,7 @@ function isReady({ effects }: KernelStep): boolean {
   return effects.some(({ kind }) => kind === "read-ready");
 }
 
-/** Reads need rounds of heartbeats, which leave at once: of their own, not by the timer. */
+/** Reads do not need the bound `heartbeats`: a round sends its heartbeats without the timer. */
 const reading: Needs = { reads: 1, messages: 3 };
 const leasing: Needs = { reads: 2, messages: 2, leaseReads: true, checkQuorum: true };
 const transferring: Needs = { transfers: 1, messages: 3 };

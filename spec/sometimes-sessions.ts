@@ -20,7 +20,7 @@ const commandsIn = once((log: Log): readonly Numbered[] =>
   }),
 );
 
-/** Those that a server knows to be committed after a step. */
+/** The commands of sessions that the server knows to be committed after a step. */
 function committedCommands({ after }: KernelStep): readonly Numbered[] {
   return commandsIn(after.log).filter(({ index }) => index <= after.commitIndex);
 }

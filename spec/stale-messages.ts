@@ -5,7 +5,7 @@ import { sameData } from "./same-data.ts";
 import { received, sometimesStep } from "./steps.ts";
 import { SERVER } from "./violation-message.ts";
 
-/** A record, so that the compiler notices a kind that is missing. */
+/** All kinds of message. It is a record, so that the compiler notices a missing kind. */
 const KINDS: Readonly<Record<Message["kind"], true>> = {
   "pre-vote-request": true,
   "pre-vote-response": true,

@@ -64,7 +64,7 @@ function hadLeader({ before }: KernelStep): boolean {
   return before.role.kind === "leader" || before.leaderContact;
 }
 
-/** Whether a leader keeps the server from voting, if it has one: by CheckQuorum or a promise. */
+/** Whether the server must refuse votes while it has a leader: by CheckQuorum, or by a promise. */
 function isBoundToLeader({ config, before }: KernelStep): boolean {
   return config.checkQuorum || (before.leaderContact && before.leasePromise !== undefined);
 }
@@ -566,7 +566,10 @@ function indexesOf(entries: readonly Entry[]): string {
   return entries.length === 0 ? "nothing" : `index ${entries.map(({ index }) => index).join(", ")}`;
 }
 
-/** A rejection that a leader received in its term, and what it knew of the peer, and knows now. */
+/**
+ * The rejection that a leader receives in this step, with its record of the peer before (`was`) and
+ * after (`now`). Null unless the rejection comes from a peer, in the leader's own term.
+ */
 function rejectionIn(step: KernelStep) {
   const { before, after } = step;
   const message = received(step);

@@ -46,7 +46,7 @@ export function isIgnored(step: KernelStep, reason?: string): boolean {
   return step.effects.some(matches);
 }
 
-/** Whether a step took its message for one that no correct peer sends it. */
+/** Whether the kernel ignored the step's message as one that no correct peer can have sent. */
 export function isRefused(step: KernelStep): boolean {
   const reasons = [
     "malformed",
@@ -58,7 +58,7 @@ export function isRefused(step: KernelStep): boolean {
   return reasons.some((reason) => isIgnored(step, reason));
 }
 
-/** Whether a step took a message as one of the current leader. */
+/** Whether the step accepts an AppendEntries, a heartbeat or a snapshot as its leader's. */
 export function hearsLeader(step: KernelStep): boolean {
   const message = received(step);
   const isLeaders =

@@ -56,7 +56,10 @@ type Piece = { readonly text: string } & Partial<Omit<Witness, "sentence">>;
 /** The servers that replace `SERVER` and `OTHER` in a message: usually one each. */
 export type Subjects = readonly (readonly ServerId[])[];
 
-/** The step of an action, and its server unless the sentence names it; empty if not in `run`. */
+/**
+ * The words that say in which step of `run` an action happened, and for a commit or an answer also
+ * at which server. The text is empty if the action is not in `run`.
+ */
 function actionPiece(pastAction: PastAction, subjects: Subjects, run: Run): Piece {
   const isOfSubject = "server" in pastAction && typeof pastAction.server === "object";
   const server = isOfSubject ? (subjects[pastAction.server.subject]?.[0] ?? "") : null;

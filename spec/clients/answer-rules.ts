@@ -9,7 +9,7 @@ import { isCommitted, type Life } from "./life.ts";
 
 export type AnyAnswer = Answer<unknown, unknown>;
 
-/** Whether it `holds` of each answer to the watched request. */
+/** Whether `holds` is true of each of the `answers` that has the watched request's ticket. */
 export function ofWatched(
   { ticket }: Life,
   answers: Answers,
@@ -59,7 +59,10 @@ function isTransferred(id: ServerId, books: Books): boolean {
 
 const KINDS = ["applied", "readable", "done", "rejected", "displaced", "unknown"];
 
-/** For the answers of one call at server `id`. `unknown` says nothing. */
+/**
+ * The rules for the answers of one call of `stepHost` at server `id`. The answer `unknown` claims
+ * nothing about the request, so no rule here says when it is true.
+ */
 export function answerRules(
   life: Life,
   id: ServerId,
@@ -73,7 +76,8 @@ export function answerRules(
   const isInLog = isCommitted(life.log, index, term);
   const hasEntry = wasAccepted(books, "propose") || wasAccepted(books, "propose-configuration");
   return {
-    // For the prover, only what the caller gave has an identity.
+    // This is no tautology for the prover: there, `isSame` holds only of values that the caller
+    // gave. So the clause fails for a ticket that the core has made up.
     inventsNoTicket: each(answers, (it) => isSame(it.ticket, it.ticket)),
     answersWhatIsOpen: ofOwn((it) => kind !== "none" && !isAnswered && KINDS.includes(it.kind)),
     answersOnce: all(0, answers.length, (j) =>
@@ -107,7 +111,7 @@ export function answerRules(
   };
 }
 
-/** Which answers the watched request gets. For `reach`. */
+/** The kinds of answer that the watched request gets. `reach` shows that each can occur. */
 export function answered(life: Life, answers: Answers): Clauses {
   const has = (kind: string): boolean => !ofWatched(life, answers, (it) => it.kind !== kind);
   return {

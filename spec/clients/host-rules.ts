@@ -29,7 +29,10 @@ export function reportsItsMachine({ log }: Life, input: Input): boolean {
   return each(input.entries, ({ index, term }) => isCommitted(log, index, term));
 }
 
-/** Defines the ticket. The core cannot compare tickets, so it takes equal ones as different. */
+/**
+ * Defines the watched ticket: the caller passes it only once. This loses no generality: the core
+ * cannot compare tickets, so it treats two equal tickets as it treats two different ones.
+ */
 export function ticketIsNew({ ticket }: Life, books: Books, { input, position }: Call): boolean {
   const tickets = ticketsOf(input);
   const isOther = (k: number): boolean => !isSame(at(tickets, k), ticket);
@@ -51,7 +54,7 @@ export function callRules(
   };
 }
 
-/** The core makes these events. `timerRules` says when. */
+/** The kinds of event that the core may make itself. `timerRules` says when a timeout may come. */
 const OWN_EVENTS: readonly Event["kind"][] = [
   "election-timeout",
   "heartbeat-timeout",
@@ -92,7 +95,10 @@ export function eventRules(
   };
 }
 
-/** So the kernel gets the requests of an input in order, and accepts each at most once. */
+/**
+ * Whether `event` carries the next requests of `input`, after the `taken` that are decided. So the
+ * kernel gets the requests of an input in order, and accepts each at most once.
+ */
 function isNextRequest(input: Input, taken: number, event: Event): boolean {
   const areNext = (commands: readonly string[]): boolean =>
     input.kind === "propose" &&
@@ -122,7 +128,7 @@ function overtakes(effect: Effect): boolean {
   return effect.kind === "send" ? effect.early : effect.kind === "send-snapshot";
 }
 
-/** A write has its own rules. */
+/** Whether the effect must leave in its turn. A write is left out: see `actionRules`. */
 const keepsItsTurn = (it: Effect): boolean => !overtakes(it) && it.kind !== "persist";
 
 /** For the actions of a call, after which the books have these counts. */
@@ -215,7 +221,7 @@ export function actionRules(
   };
 }
 
-/** Callers read `host.kernel`. */
+/** Whether `host.kernel`, which callers may read, is the state that the kernel returned last. */
 export function showsItsKernel(books: Books, kernel: State): boolean {
   return isSame(kernel, books.state);
 }

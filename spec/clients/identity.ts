@@ -10,7 +10,7 @@ export function isNull(value: unknown): boolean {
   return value === null;
 }
 
-/** In a list of different objects. -1 if it is none of them. */
+/** The position of `object` in a list of distinct objects, or -1 if it is not there. */
 export function positionOf(list: readonly object[], object: object): number {
   return list.indexOf(object);
 }

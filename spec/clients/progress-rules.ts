@@ -33,7 +33,11 @@ export function sleepRules(timing: Timing, now: number, nextTick: number): Claus
   };
 }
 
-/** The core has timers of its own, and a server that yields its turn campaigns again. */
+/**
+ * Whether the core may drop an event instead of passing it to the kernel. It may drop an election
+ * timeout, because it has timers of its own. During the turns of an early election it may drop a
+ * granted pre-vote, because a server that yields its turn campaigns again.
+ */
 function mayDrop(books: Books, t: Moment, { event }: Extract<Input, { kind: "event" }>): boolean {
   const m = messageOf(event);
   if (m?.kind === "pre-vote-response") return m.voteGranted && isInTurns(books, t);
@@ -67,7 +71,10 @@ export function dutyRules(
   };
 }
 
-/** For the same books, and the answers of the call: when the watched request ends. */
+/**
+ * The rules for when the watched request must end, and when it may fail. They take the books before
+ * and after a call, and its answers.
+ */
 export function endRules(
   life: Life,
   before: Books,

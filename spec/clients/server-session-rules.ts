@@ -19,7 +19,10 @@ export interface Sender {
   readonly other: Header | null;
 }
 
-/** All that the table needs of senders: no attempt at this or an earlier command looks newer. */
+/**
+ * All that the table needs of senders: no attempt at the command that runs, or at an earlier
+ * command of its session, has a higher `since` than the attempt that runs.
+ */
 export function areInOrder(running: Header | null, other: Header | null): boolean {
   if (running === null || other === null || other.client !== running.client) return true;
   return other.sequence > running.sequence || other.since <= running.since;

@@ -60,7 +60,7 @@ export function sessionsOf(machine: Inner, options: SessionOptions): Outer {
   return withSessions(machine, options) as unknown as Outer;
 }
 
-/** The only reason for which `withSessions` may throw. */
+/** Whether `maxSessions` is invalid: the only reason for which `withSessions` may throw here. */
 function hasNoRoom({ maxSessions }: SessionOptions): boolean {
   return !Number.isSafeInteger(maxSessions) || maxSessions < 1;
 }

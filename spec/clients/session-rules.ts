@@ -46,7 +46,10 @@ export function isWatched({ client, sequence }: WatchedCommand, command: Session
   return command.kind === "command" && command.client === client && command.sequence === sequence;
 }
 
-/** Defines the watched command before the first one: `parseSessionCommand` gives no other. */
+/**
+ * The watched command before any command is applied. Its numbers begin at 1, because
+ * `parseSessionCommand` accepts no others.
+ */
 export function hasNotRun({ client, sequence, runs }: WatchedCommand): boolean {
   return client >= 1 && sequence >= 1 && runs === 0;
 }
@@ -93,7 +96,7 @@ export function passesItOn(
   );
 }
 
-/** `watched` counts this step too. */
+/** The rules for one call of the `apply` of sessions. `watched` already includes this call. */
 export function atMostOnce(step: SessionStep, watched: WatchedCommand): Clauses {
   const { maxSessions, s, command, n, response, calls } = step;
   const isIt = isWatched(watched, command);
@@ -213,7 +216,10 @@ function knowsItsOldest(table: PlainTable): boolean {
   return table.size === 0 || (sessions.length > 0 && table.oldest === at(sessions, 0).client);
 }
 
-/** No other goal may assume `isRestorable`, because `storedSessions` passes a part of a table. */
+/**
+ * A restorable state stays restorable. No other goal may assume `isRestorable`: `storedSessions`
+ * passes only a part of a table, so that goal would not cover it.
+ */
 export function staysRestorable(maxSessions: number, s: PlainSessions, n: PlainSessions): Clauses {
   const was = isRestorable(maxSessions, s);
   return {
@@ -223,7 +229,7 @@ export function staysRestorable(maxSessions: number, s: PlainSessions, n: PlainS
   };
 }
 
-/** For each call of its `check`. */
+/** For each call of the `check` of the machine inside: it gets the client's own command. */
 export function asksItsMachine(command: SessionCommand, asked: string): boolean {
   return command.kind === "command" && asked === command.command;
 }

@@ -57,7 +57,10 @@ export function toldOfProposal(
   };
 }
 
-/** The same for a read. So many entries were `committed` anywhere at a moment after it came. */
+/**
+ * What the answers of any later call of `stepHost` say of a read. `committed` is the number of
+ * entries that were committed anywhere, at some moment after the read came.
+ */
 export function toldOfRead(
   life: Life,
   committed: LogIndex,

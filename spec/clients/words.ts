@@ -24,24 +24,27 @@ function note<A extends unknown[]>(list: string[], formula: Formula<A>, args: A)
   if (list.length > 0) throw new EndOfTrial();
 }
 
-/** A premise. */
+/** A premise: the lemma may assume `formula` from here on. */
 export function given<A extends unknown[]>(formula: Formula<A>, ...args: A): void {
   note(trial.unmet, formula, args);
 }
 
-/** A goal. */
+/** A goal: the lemma must prove `formula` here. */
 export function show<A extends unknown[]>(formula: Formula<A>, ...args: A): void {
   note(trial.broken, formula, args);
 }
 
 let atThrow: (() => void) | null = null;
 
-/** A goal wherever the code throws from now on. */
+/** A goal that must hold wherever the code throws from here on: it says when a throw is allowed. */
 export function showAtThrow<A extends unknown[]>(formula: Formula<A>, ...args: A): void {
   atThrow = () => show(formula, ...args);
 }
 
-/** Situations. A case names some, and holds only if Node reaches them with true premises. */
+/**
+ * Guards against vacuous proofs. A case of the proof names some of these `situations`, and holds
+ * only if a run in Node reaches them with all premises true.
+ */
 export function reach<A extends unknown[]>(situations: (...args: A) => Clauses, ...args: A): void {
   const clauses = situations(...args);
   trial.reached.push(...Object.keys(clauses).filter((name) => clauses[name]));

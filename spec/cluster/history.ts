@@ -17,7 +17,10 @@ export function isCommittedAt(g: Committed, index: LogIndex, term: Term): boolea
   return index >= 1 && index <= g.lastCommitted && g.committed(index).term === term;
 }
 
-/** One place in the logs is watched, which may be any. At first it is not appended. */
+/**
+ * The one index and term that the proof follows. They are arbitrary, so the result holds for all.
+ * At first, no entry has been appended there.
+ */
 export interface Place {
   readonly index: LogIndex;
   readonly term: Term;

@@ -1,4 +1,7 @@
-/** How the state of a kernel stands to `tla/RaftHosts.tla`. The proof shows that this is kept. */
+/**
+ * How the state of a kernel relates to `tla/RaftHosts.tla`. The proof shows that each step keeps
+ * this relation.
+ */
 import type { Configuration, Entry, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
 import { at } from "../contract/logic.ts";
 import {

@@ -1,4 +1,4 @@
-/** That a live quorum has a server that can be elected. `quorate prove` proves this very text. */
+/** A live quorum has a server that can be elected. `quorate prove` proves this very text. */
 import type { Configuration, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
 import { at } from "../contract/logic.ts";
 import { base, type Clauses, each, isQuorum, last, latest, termAt } from "../contract/terms.ts";

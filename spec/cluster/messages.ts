@@ -29,7 +29,10 @@ function mayCommit(g: Core, term: Term, index: LogIndex): boolean {
   return index <= 0 || g.isCommitted(term, index);
 }
 
-/** Of other kinds of message nothing is asked here. They may even be made up. */
+/**
+ * Whether what `m` says is true of the cluster. Kinds of message that have no case here are not
+ * constrained by it, and may even be made up.
+ */
 export function isTrue(g: Core, m: Message): boolean {
   const { from, term } = m;
   switch (m.kind) {
@@ -116,7 +119,10 @@ export function hasEnded(g: Core, id: ServerId, write: Written): boolean {
   );
 }
 
-/** Of every other event nothing is asked. */
+/**
+ * Whether server `id` can get `event`: a message must be true, and a `persisted` must report a
+ * write that has ended. Other events are not constrained here.
+ */
 export function mayHappen(g: Core, id: ServerId, event: Event): boolean {
   if (event.kind === "message") return isTrue(g, event.message);
   return event.kind !== "persisted" || hasEnded(g, id, event);

@@ -34,7 +34,7 @@ export function startsApart(x: Joiner, id: ServerId, members: Configuration): bo
   return isAsSaid && (!x.isNew || excludes(members, x.id));
 }
 
-/** Assumed: so do the founding voters. */
+/** Assumed: a server that first started without voters is no founding voter. */
 export function isNoFounder(x: Joiner, founding: CoreEntry): boolean {
   return !x.isNew || !hasVoter(founding.config, x.id);
 }

@@ -2,7 +2,7 @@
 import type { Effect, PersistEffect, State } from "../../kernel/index.ts";
 import { type Clauses, keeps, last, sameBase } from "../contract/terms.ts";
 
-/** What a disk holds, but for its entries. A write has these fields of the disk after it. */
+/** A disk's term, vote, promise and last index. A write holds these fields as they are after it. */
 export type Summary = Pick<
   PersistEffect,
   "currentTerm" | "votedFor" | "leasePromise" | "lastIndex"

@@ -34,7 +34,7 @@ import type { Watch } from "./reads.ts";
 
 export type { Committed };
 
-/** At any time. */
+/** At any time: terms never fall along the committed log. */
 export function committedTerms(g: Committed): boolean {
   return all(1, g.lastCommitted + 1, (j) =>
     all(1, j, (i) => g.committed(i).term <= g.committed(j).term),
@@ -138,7 +138,7 @@ export function requesting(s: State, event: Event, n: State, isRejected: boolean
   };
 }
 
-/** The same, for the requests that append nothing. */
+/** For each step: a transfer or a campaign is rejected without effect, or else it begins. */
 export function operating(s: State, event: Event, n: State, isRejected: boolean): Clauses {
   const { kind } = n.role;
   const stays =
@@ -204,7 +204,9 @@ export function namesALeader(g: History, s: State, n: State, effect: Effect): bo
   return g.hasLed(effect.leaderId, s.currentTerm) || g.hasLed(effect.leaderId, n.currentTerm);
 }
 
-/** The same, for any state that a server was ever in. */
+/**
+ * For any state that a server was ever in: the server that it takes for leader has led its term.
+ */
 export function knowsALeader(g: History, { leaderId, currentTerm }: State): boolean {
   return leaderId === null || g.hasLed(leaderId, currentTerm);
 }

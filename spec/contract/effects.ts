@@ -36,7 +36,10 @@ export function effectRules(step: Step, effect: Effect): Clauses {
   };
 }
 
-/** These messages promise something, so each `waits` for the write (§3.8). */
+/**
+ * The rules for messages that promise something. Each must wait for the step's write, or a crash
+ * could undo what it has promised (§3.8).
+ */
 function promises({ s, event, n }: Step, out: Message | null, waits: boolean): Clauses {
   const m = messageOf(event);
   const lastTerm = (): Term => termAt(n, last(n));
@@ -74,7 +77,7 @@ function promises({ s, event, n }: Step, out: Message | null, waits: boolean): C
   };
 }
 
-/** These messages may leave before the write (§10.2.1). */
+/** The rules for a leader's messages, which may leave before the step's write (§10.2.1). */
 function ofLeader({ n, past }: Step, out: Message | null): Clauses {
   const isLeaders = leads(n) && out?.term === n.currentTerm;
   return {

@@ -30,7 +30,10 @@ export const relies = (s: State): boolean => hasLease(s) || roundOf(s)?.givesLea
 /** Whether a follower must refuse votes. */
 export const isBound = (s: State): boolean => s.leaderContact && s.leasePromise !== undefined;
 
-/** By the invariant, a leader of which this holds relies on no lease. */
+/**
+ * Whether the server leads and can take no lease in this term: leases are off, or it has sent a
+ * TimeoutNow. By the invariant, such a leader relies on no lease.
+ */
 export function hasGivenUp({ leaseReads, checkQuorum }: KernelConfig, { role }: State): boolean {
   return role.kind === "leader" && (role.sentTimeoutNow || !leaseReads || !checkQuorum);
 }
@@ -66,7 +69,10 @@ function ofHolder(step: Step, started: Started): Clauses {
   };
 }
 
-/** A host gives these two timeouts only once the promise has run out. */
+/**
+ * The rules for a server's promise to refuse votes. Either election timeout frees the server,
+ * because a host passes those events only once the promise has run out.
+ */
 function ofPromise({ s, event, n }: Step): Clauses {
   const m = messageOf(event);
   const isOver = event.kind === "election-timeout" || event.kind === "minimum-election-timeout";

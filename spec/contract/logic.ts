@@ -1,6 +1,6 @@
 /**
- * The words of the contract, as Node runs them. The prover does not read this file:
- * it gives each word its logical meaning. A range has `from` and lacks `to`.
+ * The quantifiers and accessors of the contract, as Node runs them. The prover does not read this
+ * file: it gives each function its logical meaning. A range includes `from` and excludes `to`.
  */
 import type { Entry, Log, LogIndex, ServerId } from "../../kernel/index.ts";
 import { at as elementAt } from "../../kernel/vector.ts";

@@ -114,7 +114,10 @@ export function follows(n: State, m: Message): boolean {
   return n.currentTerm === m.term && n.role.kind === "follower";
 }
 
-/** What is compacted was committed, so every leader has it. */
+/**
+ * Whether the log of `s` matches a leader's entry (`index`, `term`). An entry before the base
+ * always matches: it was committed, so every leader has it.
+ */
 function agrees(s: State, index: LogIndex, term: Term): boolean {
   return index < base(s) || has(s, index, term);
 }
@@ -238,7 +241,7 @@ function committedAsFollower({ config, s, event, n }: Step): boolean {
         commitIndex <= m.prevLogIndex + m.entries.length
       );
     case "heartbeat-request":
-      // Its commit index is true only of its addressee.
+      // A heartbeat has no consistency check, so its commit index is safe only for its addressee.
       return follows(n, m) && m.to === config.id && commitIndex <= m.leaderCommit;
     case "install-snapshot-request":
       return (

@@ -1,4 +1,4 @@
-/** What the other functions promise that a host calls. */
+/** The contracts of the functions other than `step` that a host calls, such as `recover`. */
 import type {
   Configuration,
   Durable,
@@ -28,7 +28,7 @@ export function holds(disk: Durable, s: State): boolean {
   );
 }
 
-/** If `recover` returns. `mayRefuseToStart` says when it need not. */
+/** What holds if `recover` returns. `mayRefuseToStart` says when it may throw instead. */
 export function recovered(disk: Durable, n: State, effects: readonly Effect[]): Clauses {
   const loads = base(n) > 0 ? 1 : 0;
   const isLoaded = (it: Effect): boolean =>
@@ -89,7 +89,7 @@ export function reported(
   };
 }
 
-/** Its type makes `tsc` demand each setting. */
+/** All settings but `id`. It is a record, so that the compiler notices a missing setting. */
 const SETTINGS: Readonly<Record<Exclude<keyof KernelConfig, "id">, true>> = {
   preVote: true,
   checkQuorum: true,

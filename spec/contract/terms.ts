@@ -117,7 +117,10 @@ export function isQuorum(members: Configuration, holds: (id: ServerId) => boolea
   );
 }
 
-/** Whether `d` needs a majority of the voters of `c`. Then their quorums meet. */
+/**
+ * Whether each quorum of `d` holds a majority of the voters of `c`. Then it shares a server with
+ * each quorum of `c`.
+ */
 export function areNear(c: Configuration, d: Configuration): boolean {
   return (
     sameNames(d.outgoingVoters, c.voters) ||
@@ -177,7 +180,7 @@ export function rejects(event: Event, effect: Effect): boolean {
   return effect.kind === "reject" && effect.request === event.kind;
 }
 
-/** Whether a step is rejected once it has `effect`. It is not before its first effect. */
+/** Whether a step counts as rejected after `effect`. Before its first effect, it does not. */
 export function rejectedAfter(event: Event, wasRejected: boolean, effect: Effect): boolean {
   return wasRejected || rejects(event, effect);
 }

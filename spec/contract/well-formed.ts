@@ -57,7 +57,10 @@ export function areInRange(id: ServerId, options: Partial<KernelConfig> | undefi
   );
 }
 
-/** The link shows this of each disk in a cluster. So if it asks too much, a condition fails. */
+/**
+ * Whether `recover` must accept `disk`. The proof of the cluster shows this of every disk, so a
+ * definition that demanded too much would make that proof fail.
+ */
 export function isSoundDisk(disk: Durable): boolean {
   const { currentTerm, entries } = disk;
   const { lastIndex, lastTerm, configuration } = disk.snapshot;
@@ -74,12 +77,12 @@ export function isSoundDisk(disk: Durable): boolean {
   );
 }
 
-/** A goal wherever `recover` throws. */
+/** When `recover` may throw. The prover shows that this holds wherever it does throw. */
 export function mayRefuseToStart(config: KernelConfig, disk: Durable): boolean {
   return !areInRange(config.id, config) || !isSoundDisk(disk);
 }
 
-/** A goal wherever `kernelConfig` throws. */
+/** When `kernelConfig` may throw. The prover shows that this holds wherever it does throw. */
 export function mayRefuseOptions(
   id: ServerId,
   options: Partial<KernelConfig> | undefined,

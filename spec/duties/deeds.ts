@@ -54,7 +54,10 @@ export function termSeen({ s, event }: Scene): Term {
   return m === null || isProposed ? s.currentTerm : Math.max(s.currentTerm, m.term);
 }
 
-/** The follower must accept this, and its answer raises `matchIndex`, whatever comes between. */
+/**
+ * Whether `m` is a *sure* message: the follower must accept it, and the answer raises the peer's
+ * `matchIndex`, whatever happens in between.
+ */
 function isSure({ matchIndex }: Peer, m: Message): boolean {
   if (m.kind === "install-snapshot-request") return m.snapshot.lastIndex > matchIndex;
   return (
@@ -62,7 +65,10 @@ function isSure({ matchIndex }: Peer, m: Message): boolean {
   );
 }
 
-/** Either answer to this lowers the rank. */
+/**
+ * Whether `m` is a *question*: an AppendEntries that lowers the peer's rank (see `isBelow`),
+ * whether the follower accepts or rejects it.
+ */
 function isQuestion(a: Peer, m: Message): boolean {
   if (m.kind !== "append-entries-request" || m.prevLogIndex !== a.nextIndex - 1) return false;
   return tier(a) === 1 || (tier(a) === 2 && m.prevLogIndex > a.matchIndex);

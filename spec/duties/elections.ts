@@ -37,7 +37,9 @@ function voterOf(scene: Scene): ServerId | null {
   return m !== null && isGrant(s, m) && isVoter(latest(s).configuration, m.from) ? m.from : null;
 }
 
-/** Of a server that does not lead. */
+/**
+ * The duties of a server that does not lead: to campaign, to count votes, and to win with enough.
+ */
 export function candidateDuties(move: Move): Clauses {
   const { config, s, event, n, watch, did } = move;
   if (leads(s)) return {};
@@ -85,7 +87,7 @@ export function candidateDuties(move: Move): Clauses {
   };
 }
 
-/** Of a server in any role. */
+/** The duties of a server in any role when it is asked for a vote, and for its leader contact. */
 export function voterDuties(move: Move): Clauses {
   const { config, s, event, n, did } = move;
   const m = arrived(move);
@@ -129,7 +131,10 @@ export function voterDuties(move: Move): Clauses {
   };
 }
 
-/** A server that campaigns without need may depose one leader after the other. */
+/**
+ * When a server must not campaign or raise its term. One that campaigned without need could depose
+ * one leader after the other.
+ */
 export function restraint(move: Move): Clauses {
   const { config, s, event, n, watch } = move;
   const { id } = config;

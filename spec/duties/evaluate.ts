@@ -49,7 +49,7 @@ export function neglectedDuties(scene: Scene, n: State, effects: readonly Effect
   ];
 }
 
-/** The same for `recover`. */
+/** The duties that `recover` neglects if it returns `n` with these effects. */
 export function neglectedAtStart(
   config: KernelConfig,
   n: State,

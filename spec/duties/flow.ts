@@ -33,7 +33,10 @@ export function flow({ id }: KernelConfig, s: State, watch: Watch, peer: Peer | 
   };
 }
 
-/** The duties speak of the first peer of a name. A second one must not count in its place. */
+/**
+ * Whether all `peers` with this name agree in `matchIndex` and `silentFor`. The duties speak of the
+ * first peer of a name, so a duplicate with other values must not count in its place.
+ */
 export function agreeWith(peers: readonly Peer[], { id, matchIndex, silentFor }: Peer): boolean {
   return each(
     peers,

@@ -28,12 +28,15 @@ interface Transition {
   readonly state: State;
 }
 
-/** No round so far had such an item. */
+/** Whether none of the items that the loop has handled so far satisfies `isIt`. */
 function notYet<Item>({ items, round }: Loop<Item>, isIt: (it: Item) => boolean): boolean {
   return !some(0, round, (k) => isIt(at(items, k)));
 }
 
-/** By `FUNCTION NUMBER`. Each gets the step, what that has done so far, and the loop. */
+/**
+ * The invariants of loops, each under the name of its function and the number of the loop in it.
+ * Each gets the step, what the step has done so far, and the loop.
+ */
 export const loops = {
   "sendHeartbeats 1": ({ event, watch }: Scene, did: Deeds, loop: Loop<Peer>) => ({
     beatIsDue:
@@ -109,7 +112,10 @@ function isKept(x: Peer, y: Peer): boolean {
   );
 }
 
-/** Lemmas at the return of a function. After the same two, they get its result and arguments. */
+/**
+ * Lemmas that hold when the named function returns. Each gets the step, what the step has done so
+ * far, the function's result, and then its arguments.
+ */
 export const lemmasAfter = {
   // Compaction keeps the last configuration but one, unless the last is committed.
   configurationsFrom(
@@ -160,5 +166,5 @@ export const lemmasAfter = {
   },
 };
 
-/** Lemmas at its call. */
+/** Lemmas that hold when the named function is called. There are none. */
 export const lemmasBefore = {};

@@ -63,7 +63,7 @@ export function hasSoundLists(m: Message): boolean {
   );
 }
 
-/** Nobody adopts the term of such a message. */
+/** Whether `out` is a PreVote message that only proposes a term. Nobody adopts such a term. */
 function proposesATerm(n: State, m: Message | null, out: Message): boolean {
   if (out.kind === "pre-vote-request") return out.term === n.currentTerm + 1;
   return out.kind === "pre-vote-response" && out.voteGranted && out.term === m?.term;
@@ -128,7 +128,7 @@ export function effectDuties(scene: Scene, n: State, effect: Effect): Clauses {
   };
 }
 
-/** Such a context of `leader` cannot be taken for a request for a promise. */
+/** Whether a heartbeat of `leader` with this context cannot be taken to ask for a lease promise. */
 export function isPlain(leader: ServerId, context: readonly ReadName[]): boolean {
   return context.length < 2 || at(context, context.length - 1).origin !== leader;
 }

@@ -40,7 +40,7 @@ function acknowledged(s: State, m: Message | null): LogIndex {
   return m?.kind === "append-entries-accepted" && m.matchIndex <= last(s) ? m.matchIndex : 0;
 }
 
-/** How far the event says that the leader itself has. */
+/** How far the event says that the leader has stored its own log. 0 if it says nothing of that. */
 function written({ s, event }: Move): LogIndex {
   const isOwn =
     event.kind === "persisted" && event.currentTerm >= 0 && event.lastTerm === s.currentTerm;
@@ -56,7 +56,7 @@ function isNews(s: State, a: Peer, r: Message | null): boolean {
   return r.prevLogIndex > a.matchIndex && (tier(a) === 2 || isProbed(r.prevLogIndex));
 }
 
-/** Towards the watched peer. */
+/** The duties of a leader towards the watched peer. */
 export function peerDuties(move: Move): Clauses {
   const { s, event, n, watch, peer: a, nextPeer: b, did } = move;
   const snapshotIsOwed = b === null || isSnapshotOwed(s, a, b, did.snapshot);
@@ -117,7 +117,7 @@ function completesQuorum(move: Move, durableIndex: LogIndex, peers: readonly Pee
   );
 }
 
-/** Of a leader as a whole. */
+/** The duties of a leader that concern no single peer: commits, stepping down, and transfers. */
 export function leaderDuties(move: Move): Clauses {
   const { config, s, event, n, watch } = move;
   if (s.role.kind !== "leader") return {};
@@ -170,7 +170,10 @@ export function leaderDuties(move: Move): Clauses {
   };
 }
 
-/** Of a server in any role, towards a leader. It has acknowledged the watched index. */
+/**
+ * The duties of a server in any role that gets a leader's heartbeat, entries or snapshot. The
+ * server has acknowledged the log up to `watch.index`.
+ */
 export function followerDuties(move: Move): Clauses {
   const { config, s, n, watch, did } = move;
   const m = arrived(move);
@@ -191,7 +194,10 @@ export function followerDuties(move: Move): Clauses {
   };
 }
 
-/** A caller may keep only its latest snapshot. It could then never send an earlier one. */
+/**
+ * The log must be compacted when the host reports a snapshot. A host may keep only its latest
+ * snapshot, and could not send an earlier one if the kernel still asked for it.
+ */
 export function compaction({ s, event, n }: Move): Clauses {
   if (event.kind !== "snapshot-taken") return {};
   const [{ configurations }, { lastIndex }] = [s, event];

@@ -16,7 +16,10 @@ import { all, at, first, some } from "../contract/logic.ts";
 import { forwardedBy, isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
 import { isQuorum, latest, messageOf, termAt } from "../contract/terms.ts";
 
-/** What the duties of a step speak of. They hold for every choice. */
+/**
+ * The server, read, index and live servers that the duties of a step speak of. They are arbitrary:
+ * the duties hold for every choice.
+ */
 export interface Watch {
   /** Another server. */
   readonly peer: ServerId;
@@ -160,13 +163,20 @@ export const readsIn = (event: Event): number =>
 export const hasRoom = ({ maxPendingReads }: KernelConfig, pending: number): boolean =>
   maxPendingReads === undefined || pending < maxPendingReads;
 
-/** A peer is best off if its next message follows `matchIndex`, and nothing holds that back. */
+/**
+ * The first part of a peer's rank, where lower is closer to progress. 0: a probe whose next message
+ * follows `matchIndex`, with nothing in flight. 1: any other probe. 2: a pipeline. 3: a snapshot is
+ * awaited.
+ */
 export function tier({ mode, inFlight, matchIndex, nextIndex }: Peer): number {
   if (mode === "probe") return nextIndex === matchIndex + 1 && inFlight.length === 0 ? 0 : 1;
   return mode === "replicate" ? 2 : 3;
 }
 
-/** The rank of a peer while `matchIndex` stands still. It ends, as `nextIndex` is above that. */
+/**
+ * Whether `b` has a lower rank than `a`, at the same `matchIndex`. The rank cannot fall for ever,
+ * because `nextIndex` stays above `matchIndex`.
+ */
 export function isBelow(b: Peer, a: Peer): boolean {
   return tier(b) < tier(a) || (tier(b) === 1 && tier(a) === 1 && b.nextIndex < a.nextIndex);
 }

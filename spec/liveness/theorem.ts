@@ -111,7 +111,10 @@ export function acceptance(scene: Scene, n: State): Clauses {
   };
 }
 
-/** For the result of `kernelConfig`. Else our own settings could refuse every request. */
+/**
+ * `kernelConfig` gives the limits and defences that its caller asked for, or these defaults.
+ * Without this rule, it could return limits under which the kernel refuses every request.
+ */
 export function limits(options: Partial<KernelConfig> | undefined, config: KernelConfig): Clauses {
   return {
     limitsAreTheCallers:

@@ -31,7 +31,7 @@ import {
   step,
 } from "./steps.ts";
 
-/** Takes it that the watched peer lags and stays a member. Returns it as it was. */
+/** Assumes that the watched peer lags and stays a member. Returns the peer as before the step. */
 function laggard(move: Move): Peer {
   const { config, s, n, watch, peer } = move;
   given(peerDuties, move);
@@ -141,7 +141,10 @@ export function staleLeaderYields(watch: Watch, a: Call, b: Call, c: Call): void
 
 // Entries are committed. The rank: how many voters of `up` lack the entry, as the leader knows.
 
-/** The last of them is the leader itself, or the watched peer. */
+/**
+ * The entry is committed when the last voter of `up` that lacked it has stored it. That voter is
+ * the leader itself (`isItself`), or else the watched peer.
+ */
 export function quorumCommits(watch: Watch, call: Call, event: Event, isItself: boolean): void {
   const move = step(call, event, watch);
   const [{ config, s, n, peer, nextPeer }, { index, up }] = [move, watch];

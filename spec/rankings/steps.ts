@@ -25,7 +25,7 @@ export interface Call {
   readonly effect: Effect;
 }
 
-/** Which steps a lemma is about. */
+/** Names the premises that say which steps a lemma is about. */
 export function situation(clauses: Clauses): Clauses {
   return clauses;
 }
@@ -55,7 +55,7 @@ export function step({ config, s, n, did }: Call, event: Event, watch: Watch): M
 /** The step, as the contract speaks of it. */
 export const contractOf = (move: Move): Step => ({ ...move, past: pastOf(move.n) });
 
-/** Takes what the contract says of the next term, log and commit index. */
+/** Assumes what the contract says of the next term, log and commit index. */
 export function keepsTheRules(move: Move): void {
   given(rules, contractOf(move));
 }

@@ -1,4 +1,7 @@
-/** How the state of the core stands to the books. It is proved, and so not trusted. */
+/**
+ * The invariant that relates the core's own state to the books. It is proved, so an auditor need
+ * not trust it.
+ */
 
 import type { Barrier } from "../../../host/barrier.ts";
 import type { Turns } from "../../../host/early-election.ts";
@@ -56,7 +59,10 @@ export function hostInvariant(life: Life, books: Books, host: Host): Clauses {
   };
 }
 
-/** `until` means nothing before the first turn. */
+/**
+ * Whether the core's turns for early elections end no later than the books allow. `until` does not
+ * matter while no turn is scheduled and the server has not yielded.
+ */
 export function endInTime(books: Books, { until, next, hasYielded, hasTimedOut }: Turns): boolean {
   if (hasTimedOut && !books.hasTimedOut) return false;
   return until <= books.turnsUntil || (next === null && !hasYielded);

@@ -92,7 +92,10 @@ function addEffects(
   };
 }
 
-/** Their kinds let the solver go from a position in the life to one in `effects`. */
+/**
+ * Whether `effects` are the effects of `life` from position `from` on. Comparing their kinds is
+ * redundant, but lets the solver go from a position in the life to one in `effects`.
+ */
 function areAt(life: Life, from: number, effects: readonly Effect[]): boolean {
   const isAt = (a: Effect, b: Effect): boolean => isSame(a, b) && a.kind === b.kind;
   return all(0, effects.length, (k) => isAt(at(effects, k), at(life.effects, from + k)));
@@ -260,7 +263,10 @@ function onTick(scene: Scene, { round, before: [was], now: [books, { host }] }: 
   };
 }
 
-/** The core looks at a transfer only at the end of a call. */
+/**
+ * The invariant in the middle of a call. `transferKnowsNoLeader` is waived there, because the core
+ * looks at a transfer only at the end of a call.
+ */
 function heldInACall(life: Life, t: Moment, was: Books, books: Books, host: Host): Clauses {
   return {
     ...hostInvariant(life, books, host),
