@@ -77,8 +77,8 @@ export function needsRelease({ queue, seen, durable }: Barrier): boolean {
 /**
  * Hands out the effects before the first write that is not durable, and the later effects that need
  * not wait for that write. If the write in flight began before the time `overdue`, no heartbeat
- * response or `apply` passes it. Otherwise a leader would keep counting on a follower whose disk
- * hangs.
+ * response or `apply` passes it. Without that limit, a leader would keep counting on a follower
+ * whose disk hangs.
  */
 export function release(barrier: Barrier, overdue: number): Released {
   const { queue, seen, begun, durable, passed, begunAt } = barrier;

@@ -18,7 +18,7 @@ import type { HostSettings, Timing } from "./settings.ts";
 export interface Turns {
   /** When this server campaigns next. Null if it waits for its timeout. */
   readonly next: number | null;
-  /** The time after which no further turn is scheduled. */
+  /** `nextRound` schedules no turn later than this time. See also `isInTurns`. */
   readonly until: number;
   /**
    * This server has voted, and that election may last until this time. Before then, a hint that a
@@ -26,8 +26,9 @@ export interface Turns {
    */
   readonly quietUntil: number | null;
   /**
-   * Since its last campaign began, this server has granted a pre-vote to a voter whose turn comes
-   * earlier, or has learned a later term from that voter. See `isYielded`.
+   * While it waited for its turn, this server has granted a pre-vote to a voter whose turn comes
+   * earlier, or has learned a later term from one without voting. Its next round of PreVote clears
+   * this. See `isYielded`.
    */
   readonly hasYielded: boolean;
   /** This server's last campaign began with its election timeout, not with the event `campaign`. */
@@ -60,9 +61,9 @@ function backsLease(config: KernelConfig, state: State): boolean {
 }
 
 /**
- * Whether `event` is a timeout that must be dropped, because a lease may rest on this server. The
- * kernel would take it as proof that its promise to refuse votes is over, and only the core's own
- * timer knows when that is.
+ * Whether the caller's `event` is a timeout that must be dropped, because a lease may rest on this
+ * server. The kernel would take it as proof that its promise to refuse votes is over, and only the
+ * core's own timer knows when that is.
  */
 export function breaksPromise(config: KernelConfig, state: State, { kind }: Event): boolean {
   const isTimeout = kind === "election-timeout" || kind === "minimum-election-timeout";
@@ -177,9 +178,9 @@ function comesBefore(state: State, one: ServerId, other: ServerId): boolean {
 }
 
 /**
- * Whether `event` is a granted pre-vote that this server drops, because it has yielded to a voter
- * with an earlier turn. On a slow link their turns overlap. If both counted their pre-votes, both
- * would start an election and split the vote.
+ * Whether `event` is a granted pre-vote, and this server has yielded to a voter with an earlier
+ * turn. It drops such a pre-vote while `isInTurns`. On a slow link their turns overlap. If both
+ * counted their pre-votes, both would start an election and split the vote.
  */
 export function isYielded({ hasYielded }: Turns, event: Event): boolean {
   if (!hasYielded || event.kind !== "message") return false;

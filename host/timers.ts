@@ -4,7 +4,7 @@ import type { Timing } from "./settings.ts";
 
 /**
  * The time and the random number that go with an input, in milliseconds. Read the clock after the
- * input has come: an older reading would make a lease too long and a promise too short.
+ * input has come: an older reading could miss the end of a lease, or make a promise too short.
  */
 export interface Clock {
   /** The time of a monotonic clock, such as `performance.now()`. */

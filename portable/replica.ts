@@ -54,7 +54,7 @@ export class Replica<S, R> {
 
   /**
    * Applies an entry, and tells the listeners if it is a command. If `isAwaited` is false, no
-   * request waits at this server, so the response is neither copied nor returned.
+   * request waits at this server, so the response is not returned, which saves a copy.
    */
   apply({ index, term, payload }: Entry, isAwaited: boolean): AppliedEntry<R | undefined> {
     let response: R | undefined;

@@ -241,8 +241,8 @@ function runFromSnapshot<S, R>(
 }
 
 /**
- * Detects a `snapshot` that changes the state. The other runs would miss it, because they all make
- * a snapshot at every command.
+ * Detects a `snapshot` that changes the state. The other runs could miss it, because they all make
+ * snapshots.
  */
 function runWithoutSnapshots<S, R>(
   machine: StateMachine<S, R>,

@@ -34,8 +34,9 @@ export function nextCommand(last: Header): Header {
 
 /**
  * The header of the next attempt at a command. `applied` is any committed index, and `since` rises
- * to it. But if an earlier attempt may still run (`isInDoubt`), the header stays as it is: with a
- * higher `since`, the command could run a second time after its session has expired.
+ * to it if it is lower. But if an earlier attempt may have run or may still run (`isInDoubt`), the
+ * header stays as it is: with a higher `since`, the command could run a second time after its
+ * session has expired.
  */
 export function nextAttempt(last: Header, isInDoubt: boolean, applied: LogIndex): Header {
   // If `since` fell, a late copy of an earlier command could open an expired session again.

@@ -76,8 +76,8 @@ export function answerRules(
   const isInLog = isCommitted(life.log, index, term);
   const hasEntry = wasAccepted(books, "propose") || wasAccepted(books, "propose-configuration");
   return {
-    // This is no tautology for the prover: there, `isSame` holds only of values that the caller
-    // gave. So the clause fails for a ticket that the core has made up.
+    // This is no tautology for the prover: there, the caller's tickets have an identity, but one
+    // that the core has made up has none, and so is not the same as itself.
     inventsNoTicket: each(answers, (it) => isSame(it.ticket, it.ticket)),
     answersWhatIsOpen: ofOwn((it) => kind !== "none" && !isAnswered && KINDS.includes(it.kind)),
     answersOnce: all(0, answers.length, (j) =>

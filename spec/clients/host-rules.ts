@@ -54,7 +54,7 @@ export function callRules(
   };
 }
 
-/** The kinds of event that the core may make itself. `timerRules` says when a timeout may come. */
+/** The events that the core may make itself. `timerRules` says when, for timeouts and campaigns. */
 const OWN_EVENTS: readonly Event["kind"][] = [
   "election-timeout",
   "heartbeat-timeout",
@@ -128,7 +128,7 @@ function overtakes(effect: Effect): boolean {
   return effect.kind === "send" ? effect.early : effect.kind === "send-snapshot";
 }
 
-/** Whether the effect must leave in its turn. A write is left out: see `actionRules`. */
+/** Such effects keep their order among the actions of a call. For a write, see `actionRules`. */
 const keepsItsTurn = (it: Effect): boolean => !overtakes(it) && it.kind !== "persist";
 
 /** For the actions of a call, after which the books have these counts. */

@@ -138,7 +138,10 @@ export function requesting(s: State, event: Event, n: State, isRejected: boolean
   };
 }
 
-/** For each step: a transfer or a campaign is rejected without effect, or else it begins. */
+/**
+ * For each step: a transfer or a campaign begins, unless it is rejected. Then the term, the role
+ * and the target of a transfer stay as they were.
+ */
 export function operating(s: State, event: Event, n: State, isRejected: boolean): Clauses {
   const { kind } = n.role;
   const stays =
