@@ -557,7 +557,8 @@ describe("LocalCluster", () => {
     const back = await cluster.start(id);
     await until(() => back.stale().length === 2);
     // The state is there at once, but the snapshot counts as installed only after a write.
-    expect(await until(() => back.counters()["snapshots_installed"])).toBe(1);
+    await until(() => back.counters()["snapshots_installed"]);
+    expect(back.counters()["snapshots_installed"]).toBe(1);
   });
 
   test("reads from the next leader if the first is cut off before it answers", async () => {
