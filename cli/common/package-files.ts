@@ -39,10 +39,10 @@ export const DATA = ["tla/*", "package.json"];
 export const BUILT_KERNEL = "dist/{kernel,state-machine}/*.js";
 /** The build: the command, the kernel that importers load, and all of its code. */
 export const BUILD = [
-  "dist/{cli,tree-sitter}/*.{js,gz}",
+  "dist/{cli,tree-sitter}/*.{js,gz,wasm}",
   BUILT_KERNEL,
   BUILT_HOST_CORE,
-  "dist/**/*.{js,gz}",
+  "dist/**/*.{js,gz,wasm}",
 ];
 
 /** SHA-256, by the pattern of the files. */
