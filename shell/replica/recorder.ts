@@ -133,7 +133,9 @@ export class Recorder<S, R> {
     if (this.#refusedAt === commitIndex) return false;
     this.#refusedAt = null;
     if (!this.#leads()) return false;
-    // An exhausted stack is recorded in any case: it would stop a server that knows no records.
+    // A leader that cannot judge still appends the verdicts that its paused replica waits for. A
+    // command that has exhausted the stack needs a verdict even in a term that records no outcomes,
+    // because that command may succeed on another server.
     if (occasion !== "paused" && !leadership.canJudge) return false;
     if (occasion === "last" && this.#led.opening === null) return false;
     const due = this.#replica.dueVerdicts(leadership, occasion);
