@@ -2,7 +2,11 @@
 import type { LogIndex, Message, State, Term } from "../../kernel/index.ts";
 import { base, each, has, last, leads } from "../contract/terms.ts";
 
-/** For a leader's message to `s` that is not stale. `s` has acknowledged `match` in that term. */
+/**
+ * Whether a leader's message, of no earlier term than `s`, is consistent with its receiver `s`. For
+ * example, it contradicts no entry that `s` has committed. `match` is the last index that `s` has
+ * acknowledged in the message's term.
+ */
 export function fitsItsReceiver(s: State, m: Message, match: LogIndex): boolean {
   const agrees = (index: LogIndex, term: Term): boolean => index < base(s) || has(s, index, term);
   const keeps = (index: LogIndex, term: Term): boolean =>
@@ -18,7 +22,7 @@ export function fitsItsReceiver(s: State, m: Message, match: LogIndex): boolean 
   );
 }
 
-/** For any message: no answer of a leader's term names an index beyond its log. */
+/** Whether `m`, if it answers the leader `s` in its term, names no index beyond the log of `s`. */
 export function fitsItsLeader(s: State, m: Message): boolean {
   if (!leads(s) || m.term !== s.currentTerm) return true;
   if (m.kind === "append-entries-accepted") return m.matchIndex <= last(s);

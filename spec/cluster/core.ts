@@ -8,13 +8,19 @@ import type { Voters } from "./voters.ts";
 export interface CoreEntry {
   readonly term: Term;
   readonly value: Payload;
-  /** The voters in force after it. */
+  /** The voters that are in force once this entry is in a log. */
   readonly config: Voters;
 }
 
-/** What the disks and the leaders of a cluster have done. It only grows. */
+/**
+ * The *core*: the record of what the disks and the leaders of a cluster have done so far. It only
+ * grows. The formulas of this folder call it `g`.
+ */
 export interface Core {
-  /** The last index in the log of the leader of `term`. Without one it is -1, but 0 in term 0. */
+  /**
+   * The last index in the log of the leader of `term`. If no server has led that term, it is -1,
+   * except that it is 0 for term 0.
+   */
   readonly last: (term: Term) => LogIndex;
   readonly entry: (term: Term, index: LogIndex) => CoreEntry;
   readonly hasLeader: (term: Term) => boolean;
@@ -37,7 +43,7 @@ export interface History {
 
 export type Committed = Pick<History, "committed" | "lastCommitted">;
 
-/** A server in `RaftHosts.tla`, with the indexes of that module. */
+/** What `RaftHosts.tla` keeps of one state of a server. Indexes are the kernel's plus one. */
 export interface View {
   readonly term: Term;
   readonly hasVoted: boolean;
@@ -45,8 +51,12 @@ export interface View {
   readonly last: number;
   readonly lastTerm: Term;
   readonly commit: number;
-  /** What the messages that wait for the write of this view say. */
+  /**
+   * What the messages that wait for this view's write assert: a request for votes ("ask"), a vote
+   * ("grant"), or an acknowledgement of entries ("take").
+   */
   readonly promise: "none" | "ask" | "grant" | "take";
+  /** For "take", the last index that may be acknowledged. For "grant", the candidate's last. */
   readonly upTo: number;
   readonly upToTerm: Term;
 }

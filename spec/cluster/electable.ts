@@ -7,7 +7,7 @@ export function isVoter({ voters, outgoingVoters }: Configuration, id: ServerId)
   return voters.includes(id) || outgoingVoters.includes(id);
 }
 
-/** False of a server that joins, until its log has a configuration. */
+/** Whether the server knows any voter. One that joins does not, until it gets a configuration. */
 export const knowsVoters = (s: State): boolean => latest(s).configuration.voters.length > 0;
 
 /** Whether `id` was a voter before the latest change, which is not known to be committed. */
@@ -30,8 +30,10 @@ export function campaigns(id: ServerId, s: State): boolean {
 }
 
 /**
- * Whether a server must begin to campaign when a candidate asks, whose log ends with this entry.
- * That log reaches as far as the server has committed, then diverges, and ends in an earlier term.
+ * Whether a server must begin to campaign when it is asked by a candidate whose log ends with this
+ * entry. That log reaches as far as the server has committed, then diverges, and ends in an earlier
+ * term than the server's. The server refuses its vote, so without a campaign of its own it could
+ * block every election.
  */
 export function mustJoinIn(s: State, lastLogIndex: LogIndex, lastLogTerm: Term): boolean {
   return (

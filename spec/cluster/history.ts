@@ -1,4 +1,4 @@
-/** The words of `requests.ts`, and what the induction keeps for it. */
+/** The definitions that `requests.ts` uses, and the invariants from which it follows. */
 import type {
   Configuration,
   Effect,
@@ -39,7 +39,10 @@ export function isPlaceRight(g: Core, { index, term, isAppended }: Place): boole
   return isAppended || !isInside || g.entry(term, index).term !== term;
 }
 
-/** One server and one index are watched, which may be any. Index 0 stands for the founding. */
+/**
+ * The one server and index that the proof follows, to ask whether the configuration at that index
+ * lists that server. Both are arbitrary. Index 0 stands for the founding configuration.
+ */
 export interface Seat {
   readonly id: ServerId;
   readonly index: LogIndex;
@@ -47,8 +50,9 @@ export interface Seat {
 }
 
 /**
- * Whether `index` is committed, and the configuration at `seat.index`, if it has the server, is not
- * in force there. So for all seats of a server: the members in force at `index` lack it.
+ * Whether `index` is committed, and `seat` does not make its server a member there. That is so if
+ * the entry at `seat.index` is no configuration that lists the server, comes after `index`, or is
+ * replaced by then. If this holds for all seats of a server, it is no member at `index`.
  */
 export function isVacant(g: Committed, seat: Seat, index: LogIndex): boolean {
   if (index > 0 && index > g.lastCommitted) return false;
@@ -62,7 +66,7 @@ function isSeated(g: Committed, { id, index, isFoundingVoter }: Seat): boolean {
   return value.kind === "configuration" && !excludes(value.configuration, id);
 }
 
-/** Of the members with which a server first starts. */
+/** Assumed of a server's first configuration: it has no voters, or lacks no founding voter. */
 export function hasTheFounders(seat: Seat, { voters }: Configuration): boolean {
   return voters.length === 0 || !seat.isFoundingVoter || voters.includes(seat.id);
 }
@@ -73,7 +77,10 @@ function lacksNoMember(g: Committed, seat: Seat, index: LogIndex, members: Confi
   return isBlank || !excludes(members, seat.id) || isVacant(g, seat, index);
 }
 
-/** For each state that a server was ever in. */
+/**
+ * Holds of each state that a server was ever in: its `leaderId` has led its term, and its snapshot
+ * leaves out no member.
+ */
 export function isInformed(g: History, seat: Seat, s: State): Clauses {
   return {
     leaderHasLed: s.leaderId === null || g.hasLed(s.leaderId, s.currentTerm),
@@ -81,7 +88,9 @@ export function isInformed(g: History, seat: Seat, s: State): Clauses {
   };
 }
 
-/** A lemma: the configuration that such a state has at a committed index leaves out no member. */
+/**
+ * A lemma: if `isInformed` holds of `s`, its configuration at a committed index lacks no member.
+ */
 export function listsEveryMember(g: Committed, seat: Seat, s: State, index: LogIndex): boolean {
   const { configurations, commitIndex } = s;
   const hasBegun = (k: number): boolean => at(configurations, k).index <= index;
@@ -94,7 +103,10 @@ export function listsEveryMember(g: Committed, seat: Seat, s: State, index: LogI
   return index > commitIndex || all(0, configurations.length, isRight);
 }
 
-/** What is true of a message after its step, and ever after. */
+/**
+ * Whether `m` tells the truth about who has led and who is a member. This holds from the step that
+ * returns `m` on.
+ */
 function informsRightly(g: History, seat: Seat, m: Message): boolean {
   switch (m.kind) {
     case "append-entries-request":

@@ -58,12 +58,15 @@ export function isEntry({ term, value }: CoreEntry, index: LogIndex, it: Entry):
   return sameEntry(it, { index, term, payload: value });
 }
 
-/** A server that joins knows no voters before the first change in its log, and has no quorum. */
+/**
+ * Whether `members` has the voters of this entry of the core. A configuration without voters passes
+ * too: a server that joins has one at first, and it has no quorum.
+ */
 export function areVoters({ config }: CoreEntry, members: Configuration): boolean {
   return members.voters.length === 0 || votersOf(members) === config;
 }
 
-/** A server's log is a piece of that of the leader of its last entry. */
+/** Holds of each state: its log is a piece of the log of the leader that made its last entry. */
 export function isLinked(g: Core, s: State): Clauses {
   const coreEntry = (index: LogIndex): CoreEntry => g.entry(lastTerm(s), index);
   const isInside = last(s) <= g.last(lastTerm(s));
@@ -75,7 +78,10 @@ export function isLinked(g: Core, s: State): Clauses {
   };
 }
 
-/** What stays true of each state that server `id` was ever in, beside `isLinked`. */
+/**
+ * Holds for good of each state that server `id` was ever in: if the server leads, or has committed
+ * an entry, the model has recorded that.
+ */
 export function wasReached(g: Core & History, id: ServerId, s: State): Clauses {
   const { commitIndex, currentTerm } = s;
   const isInside = commitIndex === 0 || commitIndex <= g.lastCommitted;

@@ -19,7 +19,10 @@ export const commitIndexOf = (g: History): LogIndex => Math.max(0, g.lastCommitt
 const commitOf = (g: Core & History): CoreEntry =>
   g.lastCommitted < 0 ? g.entry(0, 0) : g.committed(g.lastCommitted);
 
-/** The premise. Of the later configurations it needs only the latest one of the live server `w`. */
+/**
+ * The premise: the live servers are a quorum of the last committed configuration, and also of the
+ * latest configuration of the live server `w`, if that one is not committed yet.
+ */
 export function isLiveQuorum(g: Core & History, live: Live, w: ServerId): boolean {
   const isLive = (id: ServerId): boolean => live.names.includes(id);
   const { index, configuration } = latest(live.stateOf(w));
@@ -30,7 +33,10 @@ export function isLiveQuorum(g: Core & History, live: Live, w: ServerId): boolea
   );
 }
 
-/** A lemma about each live server: see `newcomers.ts`. */
+/**
+ * A lemma about each live server whose log begins without voters: it was no voter there. And until
+ * it knows voters, its log ends in no later term than the committed log. See `newcomers.ts`.
+ */
 export function joinedAsNewcomer(g: Core & History, id: ServerId, s: State): boolean {
   if (at(s.configurations, 0).configuration.voters.length > 0) return true;
   const wasVoter = hasVoter(g.entry(lastTerm(s), base(s)).config, id);
@@ -38,8 +44,9 @@ export function joinedAsNewcomer(g: Core & History, id: ServerId, s: State): boo
 }
 
 /**
- * For any two servers of a live quorum. If `w` has the best log of those that campaign, it gets its
- * votes, or one more server begins to campaign. So the number of those that do not is a rank.
+ * Holds for any two servers `w` and `v` of a live quorum. If `w` has the best log of those that
+ * campaign, and needs the vote of `v`, then either the log of `w` is good enough for `v`, or `v`
+ * must begin to campaign too. That can happen only once for each server.
  */
 export function electable({ names, stateOf }: Live, w: ServerId, v: ServerId): Clauses {
   const s = stateOf(w);
@@ -55,7 +62,10 @@ export function electable({ names, stateOf }: Live, w: ServerId, v: ServerId): C
   };
 }
 
-/** The induction keeps it: a change at `j` has voters, and follows the commit of any at `i`. */
+/**
+ * An invariant of each leader's log: a configuration at `j` has voters, and any earlier
+ * configuration at `i` is committed.
+ */
 export function changesAreSerial(g: Core, term: Term, i: LogIndex, j: LogIndex): boolean {
   if (j < 1 || j > g.last(term)) return true;
   const { value } = g.entry(term, j);
@@ -79,6 +89,6 @@ export function votersCampaign(g: Core & History, id: ServerId, s: State, i: Log
 export const isCurrent = (g: Core & History, term: Term, index: LogIndex): boolean =>
   term > commitOf(g).term || (term === commitOf(g).term && index >= commitIndexOf(g));
 
-/** The definition of `hasVoter`. */
+/** Defines `hasVoter` for the prover: `votersOf` loses no voter, and adds none. */
 export const keepsItsVoters = (members: Configuration, id: ServerId): boolean =>
   hasVoter(votersOf(members), id) === isVoter(members, id);

@@ -6,7 +6,7 @@ import type { Core } from "./core.ts";
 import { areVoters, lastTerm } from "./link.ts";
 import { votersOf } from "./voters.ts";
 
-/** What `votersOf` keeps of a configuration. Such configurations have the same quorums. */
+/** Whether `c` and `d` have the same voters in any order, and therefore the same quorums. */
 export function haveSameVoters(c: Configuration, d: Configuration): boolean {
   const areSame = (a: readonly ServerId[], b: readonly ServerId[]): boolean =>
     sameNames(a, b) || isReordered(a, b);
@@ -35,7 +35,7 @@ export function changesNameTheirVoters(g: Core, term: Term): boolean {
   });
 }
 
-/** For the log of each leader. */
+/** Holds of each leader's log: the voters change only at configuration entries, as those say. */
 export function votersFollowChanges(g: Core, term: Term): Clauses {
   return {
     changes: changesNameTheirVoters(g, term),
@@ -75,7 +75,9 @@ export function noChangeBetween(g: Core, s: State, k: number, index: LogIndex): 
   return all(indexAt(s, k) + 1, index + 1, (i) => !isChangeAt(g, lastTerm(s), i));
 }
 
-/** The configuration at `k` is that of the core at `index`, if it is in force there. */
+/**
+ * Whether the server's `k`th configuration, if in force at `index`, has the core's voters there.
+ */
 export function isInForce(g: Core, s: State, k: number, index: LogIndex): boolean {
   if (!isListed(s, k) || index < indexAt(s, k) || index > last(s)) return true;
   return (

@@ -100,7 +100,10 @@ export function isPromised(id: ServerId, b: View, m: Message): boolean {
   }
 }
 
-/** `g` is the core after the step, and `b` the view that it leaves. Only some messages wait. */
+/**
+ * Whether a message that `effect` sends is true when it leaves: either it is true already, or it
+ * waits for the write that makes it true. `g` is the core after the step, and `b` the new view.
+ */
 export function sendsTheTruth(g: Core, id: ServerId, b: View, effect: Effect): boolean {
   if (effect.kind !== "send" && effect.kind !== "send-snapshot") return true;
   const waits = effect.kind === "send" && !effect.early;
@@ -109,7 +112,10 @@ export function sendsTheTruth(g: Core, id: ServerId, b: View, effect: Effect): b
 
 type Written = Pick<PersistEffect, "currentTerm" | "lastIndex" | "lastTerm">;
 
-/** What is true of a write that has ended. So `persisted` may come at any later time, or twice. */
+/**
+ * Whether a `persisted` event reports a write that is durable. That stays true, so the event may
+ * come at any later time, or twice.
+ */
 export function hasEnded(g: Core, id: ServerId, write: Written): boolean {
   const { currentTerm, lastIndex, lastTerm } = write;
   return (

@@ -63,7 +63,7 @@ export function appendedAt(g: Core, s: State, n: State, index: LogIndex): CoreEn
   return { term: s.currentTerm, value: payload, config };
 }
 
-/** The core at `stage`, if it was `g` before the step. */
+/** The core at `stage` of a leader's step. `g` is the core before that step. */
 export function coreAt(g: Core, s: State, n: State, stage: Stage): Core {
   const own = s.currentTerm;
   const hasCommitted = stage.commit > s.commitIndex;
@@ -95,7 +95,10 @@ export function changesVoters(g: Core, s: State, n: State): boolean {
   return last(n) > last(s) && appendedAt(g, s, n, last(n)).config !== config;
 }
 
-/** How far the leader has committed when it appends. Only before a change must it commit first. */
+/**
+ * The leader's commit index in the model at the moment when it appends. That is the index from
+ * before the step, unless the voters change: the model must then take its `Commit` first.
+ */
 export function commitBefore(g: Core, s: State, n: State): LogIndex {
   const { index, configuration } = latest(s);
   const { commitIndex, currentTerm } = s;

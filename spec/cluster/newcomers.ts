@@ -21,14 +21,17 @@ import type { Committed, Core, CoreEntry, History } from "./core.ts";
 import { lastTerm } from "./link.ts";
 import { hasVoter } from "./voters.ts";
 
-/** One server is watched, which may be any of a live quorum. */
+/** The one server that the proof follows. It may be any server of a live quorum. */
 export interface Joiner {
   readonly id: ServerId;
   /** Whether it first started without voters. */
   readonly isNew: boolean;
 }
 
-/** Assumed of the first start of each server `id`: its `members` lack a new server. */
+/**
+ * Assumed of the `members` with which each server `id` first starts: they do not list `x` if `x` is
+ * new. And `x` is new exactly if its own first `members` have no voters.
+ */
 export function startsApart(x: Joiner, id: ServerId, members: Configuration): boolean {
   const isAsSaid = id !== x.id || x.isNew === (members.voters.length === 0);
   return isAsSaid && (!x.isNew || excludes(members, x.id));
@@ -45,7 +48,10 @@ export function commitTermOf(g: Committed): Term {
 
 const changes = ({ value }: CoreEntry): boolean => value.kind === "configuration";
 
-/** For the log of each leader, and each index `i`: a change at or after `i` bounds its term. */
+/**
+ * Holds of each leader's log: if a configuration stands at or after index `i`, the entry at `i` has
+ * no later term than the last committed entry.
+ */
 export function changesFollowCommits(g: Core, h: Committed, term: Term, i: LogIndex): boolean {
   return (
     i < 1 ||
@@ -54,13 +60,16 @@ export function changesFollowCommits(g: Core, h: Committed, term: Term, i: LogIn
   );
 }
 
-/** A snapshot at `index` names a new server only if it stands for a change. */
+/** A snapshot at `index` lists a new server only if it covers a committed configuration entry. */
 function wasAdded(g: Committed, x: Joiner, index: LogIndex, members: Configuration): boolean {
   if (!x.isNew || excludes(members, x.id)) return true;
   return index <= g.lastCommitted && some(1, index + 1, (i) => changes(g.committed(i)));
 }
 
-/** For each state that server `id` was ever in. */
+/**
+ * Holds of each state that server `id` was ever in. Above all, a new server without a configuration
+ * in its log has no entry of a later term than the last committed one.
+ */
 export function joinsInOrder(g: Committed, x: Joiner, id: ServerId, s: State): Clauses {
   const members = at(s.configurations, 0).configuration;
   const hasItsFirstBase = id === x.id && base(s) === 0;
@@ -72,7 +81,10 @@ export function joinsInOrder(g: Committed, x: Joiner, id: ServerId, s: State): C
   };
 }
 
-/** What is true of a message after its step, and ever after. */
+/**
+ * Holds for good of each message: entries for a new server come from a leader whose log has a
+ * configuration entry, and a snapshot satisfies `wasAdded`.
+ */
 export function followsAChange(g: Core & History, x: Joiner, m: Message): boolean {
   if (m.kind === "install-snapshot-request")
     return wasAdded(g, x, m.snapshot.lastIndex, m.snapshot.configuration);

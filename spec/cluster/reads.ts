@@ -1,6 +1,6 @@
 /**
- * Why reads are linearizable. One read is watched, which may be any. `tla/RaftReads.tla` notes
- * how the cluster stood just before it was asked: that is its moment.
+ * Why reads are linearizable. The proof follows one arbitrary read, the *watched* read.
+ * `tla/RaftReads.tla` records how the cluster stood just before that read was asked: its *moment*.
  */
 import type {
   Effect,
@@ -47,7 +47,10 @@ export function watchAfter(watch: Watch, id: ServerId, event: Event, n: State): 
   return { ...watch, wasAsked, isEarly };
 }
 
-/** For every leader and name. */
+/**
+ * Holds for every leader and name: an early name was asked, and is not the watched read. So a
+ * heartbeat from before the watched read cannot have carried that read's name.
+ */
 export function isWatchRight(watch: Watch, leader: ServerId, name: ReadName): boolean {
   return !watch.isEarly(leader, name) || (watch.wasAsked(name) && !sameRead(name, watch.read));
 }
@@ -56,7 +59,10 @@ function areEarly(watch: Watch, leader: ServerId, context: readonly ReadName[]):
   return each(namesIn(leader, context), (name) => watch.isEarly(leader, name));
 }
 
-/** For the memory of each server. */
+/**
+ * Holds of the present state of each server. Above all, a round with the watched read counts only
+ * servers that were in no later term than the leader's when that read was asked.
+ */
 export function areReadsLinked(watch: Watch, id: ServerId, s: State): Clauses {
   const { wasAsked, moment } = watch;
   const round = roundOf(s);
@@ -74,7 +80,10 @@ export function areReadsLinked(watch: Watch, id: ServerId, s: State): Clauses {
   };
 }
 
-/** If it is the watched read: whether `index` has all that was committed when it was asked. */
+/**
+ * Whether an answer at `index` covers all that was committed when the watched read was asked. It is
+ * true for any other read.
+ */
 export function isFresh({ read, moment }: Watch, name: ReadName, index: LogIndex): boolean {
   return !sameRead(name, read) || index >= moment.lastCommitted;
 }

@@ -41,7 +41,10 @@ export function committedTerms(g: Committed): boolean {
   );
 }
 
-/** For each effect of a step or of `recover`, at any time after that call. */
+/**
+ * Holds of each effect of a step or of `recover`, then and ever after: the state machine gets only
+ * committed entries and snapshots.
+ */
 export function givesCommitted(g: Committed, effect: Effect): boolean {
   if (effect.kind === "install-snapshot")
     return isCommittedAt(g, effect.snapshot.lastIndex, effect.snapshot.lastTerm);
@@ -56,7 +59,10 @@ export function givesCommitted(g: Committed, effect: Effect): boolean {
   return entries.length > 0 && all(0, entries.length, isRight);
 }
 
-/** For any state that a server was ever in, at any later time. */
+/**
+ * Holds for good of each state `n` that a server was in: if the committed entry at `index` has the
+ * term of the entry that `n` has there, the two are the same entry.
+ */
 export function isCommittedAsItIs(g: Committed, n: State, index: LogIndex): boolean {
   if (index <= base(n) || index > last(n)) return true;
   const own = entry(n, index);
@@ -68,7 +74,10 @@ function ofAppended(s: State, n: State, holds: (index: LogIndex) => boolean): bo
   return !leads(n) || all(last(s) + 1, last(n) + 1, holds);
 }
 
-/** For each step, with `g` as before it. So what it appends can commit only above all of `g`. */
+/**
+ * Holds of each step: no entry that it appends as a leader was committed before. `g` is the
+ * committed log before the step.
+ */
 export function appendsWhatIsNew(g: Committed, s: State, n: State): boolean {
   return ofAppended(s, n, (i) => !isCommittedAt(g, i, n.currentTerm));
 }
@@ -123,7 +132,10 @@ function isProposed(s: State, event: Event, k: number, payload: Payload): boolea
   );
 }
 
-/** For each step. `isRejected`: an effect of it `rejects` the event. An empty batch always is. */
+/**
+ * Holds of each step: a proposal is either rejected and leaves the log alone, or is appended whole
+ * by a leader. `isRejected`: an effect of the step `rejects` the event, as it must an empty batch.
+ */
 export function requesting(s: State, event: Event, n: State, isRejected: boolean): Clauses {
   const isTaken = isProposal(event) && !isRejected;
   const isOwn = (i: LogIndex): boolean =>
@@ -139,8 +151,8 @@ export function requesting(s: State, event: Event, n: State, isRejected: boolean
 }
 
 /**
- * For each step: a transfer or a campaign begins, unless it is rejected. Then the term, the role
- * and the target of a transfer stay as they were.
+ * Holds of each step: a requested transfer or campaign begins, unless it is rejected. After a
+ * rejection, the term, the role and the target of a transfer are as they were.
  */
 export function operating(s: State, event: Event, n: State, isRejected: boolean): Clauses {
   const { kind } = n.role;
@@ -165,7 +177,10 @@ export function compactsAtASnapshot(s: State, event: Event, n: State): boolean {
   );
 }
 
-/** For each effect of a step. `wasRejected`: one before it `rejects` the event. */
+/**
+ * Holds of each effect of a step: a `reject` names a read, or refuses the step's own event once, or
+ * reports that a transfer has timed out. `wasRejected`: an earlier effect `rejects` the event.
+ */
 export function refusing(
   s: State,
   event: Event,
@@ -181,7 +196,10 @@ export function refusing(
   return effect.request === "transfer-leadership" && !rejects(event, effect) && endsTransfer;
 }
 
-/** For each effect of a step to `n`. */
+/**
+ * Holds of each effect of a step to `n`: a snapshot is never sent as a plain message, without its
+ * bytes, and a TimeoutNow goes only to the target of the transfer.
+ */
 export function sending(n: State, effect: Effect): Clauses {
   const out = effect.kind === "send" ? effect.message : null;
   return {
@@ -191,7 +209,7 @@ export function sending(n: State, effect: Effect): Clauses {
   };
 }
 
-/** For each effect of a step of server `id`, with the reads that were asked up to that step. */
+/** Holds of each effect of server `id`: it answers or rejects only a read that was asked there. */
 export function answersWhatWasAsked(
   { wasAsked }: Pick<Watch, "wasAsked">,
   id: ServerId,
@@ -201,7 +219,7 @@ export function answersWhatWasAsked(
   return effect.read === null || wasAsked({ origin: id, read: effect.read });
 }
 
-/** For each effect of a step, at any time after it: whom a server names has led its term. */
+/** Holds for good of each `reject`: the leader that it names has led the term of `s` or of `n`. */
 export function namesALeader(g: History, s: State, n: State, effect: Effect): boolean {
   if (effect.kind !== "reject" || effect.leaderId === null) return true;
   return g.hasLed(effect.leaderId, s.currentTerm) || g.hasLed(effect.leaderId, n.currentTerm);

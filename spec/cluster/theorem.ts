@@ -30,7 +30,10 @@ function agreeUpTo(a: State, b: State, index: LogIndex): boolean {
   );
 }
 
-/** For any state that any server is or was in, and the present state of any server (Figure 3.2). */
+/**
+ * Four of the five safety properties of Raft (Figure 3.2). They hold between any state that any
+ * server is or was in, and the present state of any server.
+ */
 export function safety(earlier: Server, present: Server): Clauses {
   const [a, b] = [earlier.state, present.state];
   const [from, to] = [Math.max(base(a), base(b)), Math.min(last(a), last(b))];
@@ -44,7 +47,7 @@ export function safety(earlier: Server, present: Server): Clauses {
   };
 }
 
-/** For each step from `s` to `n`. */
+/** The fifth property, which holds of each step from `s` to `n`. */
 export function stepSafety(s: State, n: State): Clauses {
   return { leaderAppendOnly: !leads(s) || !leads(n) || keeps(s, n, last(s)) };
 }
@@ -68,8 +71,8 @@ export function application(n: State, applied: LogIndex, effect: Effect): Clause
 }
 
 /**
- * For each effect of server `id`, and any read. `committed` is the last index committed anywhere
- * when it was asked.
+ * Holds of each effect of server `id`: the answer to the read `name` is at `committed` or later,
+ * which is the last index that was committed anywhere when that read was asked.
  */
 export function reading(
   id: ServerId,

@@ -13,7 +13,7 @@ export function votersOf({ voters, outgoingVoters }: Configuration): Voters {
   return JSON.stringify([inOrder(voters), inOrder(outgoingVoters)]);
 }
 
-/** The prover takes it for any function that agrees with `isVoter`. */
+/** Whether `id` is among `voters`. The prover knows only that this agrees with `isVoter`. */
 export function hasVoter(voters: Voters, id: ServerId): boolean {
   return (JSON.parse(voters) as readonly (readonly ServerId[])[]).flat().includes(id);
 }

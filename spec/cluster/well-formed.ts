@@ -1,4 +1,4 @@
-/** What the induction keeps, so that no server refuses a message of a peer, or its own disk. */
+/** Invariants which ensure that no server refuses a peer's configuration, or its own disk. */
 import type { Event, State } from "../../kernel/index.ts";
 import { at } from "../contract/logic.ts";
 import { base, type Clauses, each, entry, inLog } from "../contract/terms.ts";
@@ -9,7 +9,7 @@ import {
   isSoundEntry,
 } from "../contract/well-formed.ts";
 
-/** For each state that a server was ever in. */
+/** Holds of each state that a server was ever in. */
 export function isWellFormed(s: State): Clauses {
   return {
     vote: s.votedFor !== "",
@@ -19,7 +19,7 @@ export function isWellFormed(s: State): Clauses {
   };
 }
 
-/** A lemma about such a state. */
+/** A lemma: in a well-formed state, each listed configuration has sound names. */
 export function listsSoundNames(s: State): boolean {
   return each(s.configurations, (it) => hasSoundNames(it.configuration));
 }

@@ -4,20 +4,20 @@ import { at } from "./logic.ts";
 import { follows, type Step, tookEntries } from "./rules.ts";
 import { areInLog, type Clauses, has, isBaseOf, last, leads, messageOf, termAt } from "./terms.ts";
 
-/** For each effect after the write. */
+/** The rules for each effect of a step, except the step's write, which `writeRules` covers. */
 export function effectRules(step: Step, effect: Effect): Clauses {
   const { config, s, event, n } = step;
   const m = messageOf(event);
   const out = effect.kind === "send" || effect.kind === "send-snapshot" ? effect.message : null;
   const waits = effect.kind === "send" && !effect.early;
   return {
-    // §3.8: half a write would forget a vote, or invent one.
+    // §3.8: a step has one write at most. A crash between two could forget a vote, or invent one.
     oneWrite: effect.kind !== "persist",
     // §3.3
     senderIsTrue: out === null || out.from === config.id,
     ...promises(step, out, waits),
     ...ofLeader(step, out),
-    // §3.5. Only progress needs it.
+    // §3.5. Only progress needs this rule: a rejection answers the AppendEntries of this step.
     rejectionNamesTheRequest:
       out?.kind !== "append-entries-rejected" ||
       (m?.kind === "append-entries-request" &&
@@ -88,7 +88,7 @@ function ofLeader({ n, past }: Step, out: Message | null): Clauses {
         has(n, out.prevLogIndex, out.prevLogTerm) &&
         areInLog(n, out.prevLogIndex + 1, out.entries) &&
         out.leaderCommit <= n.commitIndex),
-    // §3.5: a heartbeat has no consistency check.
+    // §3.5: a heartbeat has no consistency check, so it commits only what its addressee has stored.
     heartbeatCommitsOnlyWhatMatches:
       out?.kind !== "heartbeat-request" ||
       (isLeaders &&
@@ -116,7 +116,7 @@ export function orderRules(applied: LogIndex, effect: Effect): Clauses {
   };
 }
 
-/** After the last effect. */
+/** After a step's last effect, the state machine has been given every committed entry. */
 export function finalRules({ n }: Step, applied: LogIndex): Clauses {
   // §3.5
   return { appliesAllThatIsCommitted: applied === n.commitIndex };

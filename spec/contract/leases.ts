@@ -27,7 +27,7 @@ export function requestIn(m: Message | null): number | null {
 /** Whether a leader has a lease, or a round that may give one. */
 export const relies = (s: State): boolean => hasLease(s) || roundOf(s)?.givesLease === true;
 
-/** Whether a follower must refuse votes. */
+/** Whether the server's promise to a leader is in force, so that it must refuse votes. */
 export const isBound = (s: State): boolean => s.leaderContact && s.leasePromise !== undefined;
 
 /**
@@ -61,10 +61,12 @@ function ofHolder(step: Step, started: Started): Clauses {
     // §6.4.1
     leaseEndsWithItsTimer:
       !relies(n) || started.lease || (relies(s) && event.kind !== "lease-timeout"),
-    // §4.1, §6.4.1: its quorum need not meet those of the configuration after the next.
+    // §4.1, §6.4.1: a lease ends when the members change. The quorum that gave the lease need not
+    // overlap the quorums of the configuration after the next.
     leaseEndsAtAChange:
       !keepsLease || sameMembers(latest(s).configuration, latest(n).configuration),
-    // §3.10, §6.4.1: a TimeoutNow may arrive at any later time.
+    // §3.10, §6.4.1: a leader that has given up leases takes none while it leads, because its
+    // TimeoutNow may arrive at any later time and elect another leader.
     givingUpIsForTheTerm: !hasGivenUp(config, s) || !leads(n) || hasGivenUp(config, n),
   };
 }
@@ -95,7 +97,7 @@ function ofPromise({ s, event, n }: Step): Clauses {
   };
 }
 
-/** For each effect. `started` is of the whole step. */
+/** The rules of leases for each effect. `started` says which timers the whole step starts. */
 export function leaseEffectRules(step: Step, started: Started, effect: Effect): Clauses {
   const { config, event, n } = step;
   const m = messageOf(event);
@@ -128,14 +130,15 @@ export function leaseEffectRules(step: Step, started: Started, effect: Effect): 
   };
 }
 
-/** If `recover` returns. */
+/** What `recover` must do about a promise that it finds on the disk. */
 export function recoveredPromise(disk: Durable, n: State, effects: readonly Effect[]): Clauses {
   const ms = disk.leasePromise;
-  // With `some`, the solver would have no position to try.
+  // The first three positions are spelled out: with `some`, the solver would have none to try.
   const isHeld = (timer: Timer): boolean =>
     [0, 1, 2].some((k) => k < effects.length && heldAfter(timer, 0, at(effects, k)) >= (ms ?? 0));
   return {
-    // §6.4.1: it does not know how much of the promise has passed.
+    // §6.4.1: a restarted server does not know how much of its promise has passed, so it holds both
+    // election timers back for the whole time again.
     startsBound:
       ms === undefined || (n.leaderContact && isHeld("election") && isHeld("minimum-election")),
   };

@@ -7,7 +7,7 @@ import { at as elementAt } from "../../kernel/vector.ts";
 
 type Predicate = (position: number) => boolean;
 
-/** The first position at which `holds`. If there is none, the end of the range. */
+/** The first position in the range that satisfies `holds`, or else the end of the range. */
 export function first(from: number, to: number, holds: Predicate): number {
   let position = from;
   while (position < to && !holds(position)) position += 1;

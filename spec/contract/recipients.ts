@@ -1,9 +1,12 @@
-/** Entries reach only members. `id` is any server. `spec/cluster/newcomers.ts` needs this. */
+/**
+ * A leader sends entries only to members, which `spec/cluster/newcomers.ts` relies on. The clauses
+ * must hold for every server `id`.
+ */
 import type { Effect, ServerId, State } from "../../kernel/index.ts";
 import type { Step } from "./rules.ts";
 import { type Clauses, each, excludes, latest, messageOf, sameLog } from "./terms.ts";
 
-/** `recover` establishes it, and `step` keeps it. */
+/** A leader tracks no server outside its latest configuration. Every step keeps this true. */
 export function peerInvariant(s: State, id: ServerId): Clauses {
   const { role } = s;
   return {
@@ -15,7 +18,7 @@ export function peerInvariant(s: State, id: ServerId): Clauses {
   };
 }
 
-/** For each effect of a step to `n`. */
+/** The rule for each effect of a step that ends in the state `n`. */
 export function senderRules(n: State, id: ServerId, effect: Effect): Clauses {
   const out = effect.kind === "send" ? effect.message : null;
   return {

@@ -27,19 +27,22 @@ import {
   targetOf,
 } from "./terms.ts";
 
-/** For each effect. `wasRejected` is about the effects before it. */
+/** The rule for each effect. `wasRejected`: an earlier effect of this step rejected the event. */
 export function rejectionRules(event: Event, wasRejected: boolean, effect: Effect): Clauses {
-  // §6.1: each such `reject` is an answer to the one who asked.
+  // §6.1: a request is rejected once at most, because each `reject` is an answer to the caller.
   return { rejectsOnce: event.kind === "read" || !wasRejected || !rejects(event, effect) };
 }
 
-/** After the last effect. So a proposal is rejected exactly if it appends nothing. */
+/**
+ * The rules for the end of a step. They imply that a proposal is rejected exactly if it appends
+ * nothing.
+ */
 export function outcomeRules({ s, event, n }: Step, isRejected: boolean): Clauses {
   const staysLeader = leads(s) && leads(n) && n.currentTerm === s.currentTerm;
   return {
-    // §6.1: who is refused takes it that nothing happened.
+    // §6.1: a caller whose request is rejected concludes that nothing has happened.
     rejectedChangesNothing: event.kind === "read" || !isRejected || isUnchanged(s, n),
-    // §3.5, §6.1: a host waits for the last entry of the log.
+    // §3.5, §6.1: the host answers an accepted proposal by waiting for the last entry of the log.
     acceptedIsAppended:
       !isProposal(event) ||
       isRejected ||
@@ -69,7 +72,7 @@ function isUnchanged(s: State, n: State): boolean {
   );
 }
 
-/** The state changes as was asked. */
+/** The rules that tie a change of state to the event that asked for it. */
 export function requestRules(step: Step): Clauses {
   const { s, event, n } = step;
   return {
@@ -78,19 +81,19 @@ export function requestRules(step: Step): Clauses {
       event.kind !== "propose-configuration" ||
       last(n) === last(s) ||
       beginsChange(s, n, event.voters, event.learners),
-    // §4.3: a change ends with the members that it began with.
+    // §4.3: unasked, a leader only ends a joint configuration, with the members that were proposed.
     otherChangeLeavesTheJoint: event.kind === "propose-configuration" || onlyLeavesTheJoint(s, n),
-    // §5.1: the host has the bytes of no other snapshot.
+    // §5.1: the log is compacted only at the snapshot that the host took, whose bytes it has.
     compactsAtTheSnapshot:
       event.kind !== "snapshot-taken" ||
       base(n) === base(s) ||
       (base(n) === event.lastIndex && at(n.configurations, 0).configuration.voters.length > 0),
-    // §3.10, §6.2: a transfer is done once its target is `leaderId`.
+    // §3.10, §6.2: a false `leaderId` could report a transfer as done that has not happened.
     leaderIdIsTrue: n.leaderId === null || isKnownToLead(step, n.leaderId),
   };
 }
 
-/** The configuration that a leader has appended, if any. By `rules` it is the only new entry. */
+/** The configuration that a leader appends in this step, or null. It is the only new entry. */
 export function appendedMembers(s: State, n: State): Configuration | null {
   if (!leads(n) || last(n) <= last(s)) return null;
   const { payload } = entry(n, last(n));
@@ -141,13 +144,14 @@ function isKnownToLead({ config, s, event, n }: Step, id: ServerId): boolean {
   );
 }
 
-/** For each effect. */
+/** The rules for each effect that tells a client, an operator or a peer about a request. */
 export function noticeRules(step: Step, effect: Effect): Clauses {
   const { config, s, event, n } = step;
   const m = messageOf(event);
   const out = effect.kind === "send" ? effect.message : null;
   return {
-    // §3.10, §6.1: a `reject` names no request but a read.
+    // §3.10, §6.1: except for reads, a `reject` does not say which request it means. So it must
+    // refuse this step's event, or report that the running transfer has timed out.
     refusesOnlyANewRequest:
       effect.kind !== "reject" ||
       effect.request === "read" ||
@@ -164,12 +168,12 @@ export function noticeRules(step: Step, effect: Effect): Clauses {
       effect.leaderId === null ||
       effect.leaderId === s.leaderId ||
       effect.leaderId === n.leaderId,
-    // §3.10: else a refused transfer could happen.
+    // §3.10: a TimeoutNow to another server could carry out a transfer that was refused.
     timeoutNowGoesToTheTarget:
       out?.kind !== "timeout-now-request" || (out.to === targetOf(n) && out.term === n.currentTerm),
     // §5.1: only `send-snapshot` makes a host send the bytes.
     snapshotGoesWithItsBytes: out?.kind !== "install-snapshot-request",
-    // §4.2.2: an operator wipes a server that was removed.
+    // §4.2.2: only a committed removal is reported, because an operator may then wipe the server.
     removalIsCommitted:
       (out?.kind !== "pre-vote-response" && out?.kind !== "request-vote-response") ||
       out.removedAt === undefined ||

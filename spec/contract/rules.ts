@@ -67,7 +67,7 @@ export function rules(step: Step): Clauses {
       tookEntries(s, n, m) ||
       tookSnapshot(s, n, m) ||
       compacted(s, n, event),
-    // §3.5, §6.1: a host finds the index of each command by it.
+    // §3.5, §6.1: the host relies on this rule to compute the index of each proposed command.
     commandsAreAppendedWhole: last(n) === last(s) || tookCommands(s, n, event),
     // §4.1, §4.3
     membersChangeByTheRules:
@@ -154,7 +154,10 @@ function tookSnapshot(s: State, n: State, m: Message | null): boolean {
   );
 }
 
-/** An own snapshot replaces committed entries, and has the configuration in force there. */
+/**
+ * Whether the step compacts the log at the server's own snapshot. Only committed entries may go,
+ * and the new base must have the configuration that is in force at its index.
+ */
 function compacted(s: State, n: State, event: Event): boolean {
   const { configurations } = s;
   const isInForce = (k: number): boolean =>
@@ -171,7 +174,10 @@ function compacted(s: State, n: State, event: Event): boolean {
   );
 }
 
-/** ClientRequest and ProposeConfiguration. A change comes alone. */
+/**
+ * Whether a leader only appends entries of its own term. A configuration must be the step's only
+ * new entry. TLA+: ClientRequest and ProposeConfiguration.
+ */
 function appended(s: State, n: State): boolean {
   const isOwn = (i: LogIndex): boolean =>
     entry(n, i).term === n.currentTerm &&
@@ -208,7 +214,10 @@ function mayCommit(s: State, members: Configuration, index: LogIndex, past: Past
   );
 }
 
-/** A change follows the commit of the one before, and of an entry of the leader's term. */
+/**
+ * Whether a leader may append the new configuration. Its quorums must overlap those of the previous
+ * configuration, which must be committed, as must an entry of the leader's term.
+ */
 function changedMembers(s: State, n: State, past: Past): boolean {
   const { index, configuration } = latest(s);
   const own = first(

@@ -38,7 +38,7 @@ export function recovered(disk: Durable, n: State, effects: readonly Effect[]): 
     startsAsStored: holds(disk, n),
     // §3.8
     startsAsFollower: n.role.kind === "follower" && n.commitIndex === base(n),
-    // §6.2: `leaderIdIsTrue` trusts what a server knew before.
+    // §6.2: `leaderIdIsTrue` lets a step keep the previous `leaderId`, so the first must be right.
     startsWithoutLeader: n.leaderId === null,
     // §6.4
     startsWithoutReads: forwardedBy(n).length === 0,
@@ -129,7 +129,7 @@ export function configured(
   };
 }
 
-/** Of the constant `noConfiguration`. */
+/** What must hold of `noConfiguration`, the members with which a joining server starts. */
 export function ofNewcomer(members: Configuration): Clauses {
   return {
     // §4.4. The theorem does not need it: it assumes that a server joins without voters.

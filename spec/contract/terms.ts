@@ -1,4 +1,7 @@
-/** The notions of the contract. None calls the kernel: a bug there must not change them. */
+/**
+ * The definitions that the contract uses. None calls the kernel, so that a bug in the kernel cannot
+ * change what the contract means.
+ */
 import type {
   Configuration,
   ConfigurationAt,
@@ -26,6 +29,7 @@ export interface Past {
   readonly voted: (id: ServerId, term: Term) => boolean;
 }
 
+/** The last index that the snapshot covers, or 0. The log's entries begin after this base. */
 export const base = (s: State): LogIndex => s.log.entries.start;
 export const last = (s: State): LogIndex => s.log.entries.length;
 export const entry = (s: State, index: LogIndex): Entry => entryAt(s.log, index);
@@ -185,11 +189,12 @@ export function rejectedAfter(event: Event, wasRejected: boolean, effect: Effect
   return wasRejected || rejects(event, effect);
 }
 
-/** What the effects of one step do to the timers. */
+/** Which timers the effects of one step start, and for how long they hold them back. */
 export interface Started {
   readonly lease: boolean;
-  /** The greatest `atLeast` of that timer, or 0. */
+  /** The greatest `atLeast` with which the step starts the election timer, or 0. */
   readonly election: number;
+  /** The same for the minimum-election timer. */
   readonly minimum: number;
 }
 
@@ -212,7 +217,7 @@ export function isSameSet(a: readonly ServerId[], b: readonly ServerId[]): boole
   return each(a, (id) => b.includes(id)) && each(b, (id) => a.includes(id));
 }
 
-/** The server to which a leader hands over. */
+/** The target of the leadership transfer that is running, or null. */
 export const targetOf = ({ role }: State): ServerId | null =>
   role.kind === "leader" ? role.transferTo : null;
 

@@ -1,4 +1,7 @@
-/** Which values a step may make up. Others could keep a server from starting, or overflow. */
+/**
+ * Limits on the values that a step creates. A value outside them could keep the server from
+ * starting again, or overflow a number.
+ */
 import { requestIn } from "./leases.ts";
 import type { Step } from "./rules.ts";
 import { type Clauses, last, latest, leads, messageOf } from "./terms.ts";
@@ -10,7 +13,8 @@ export function valueRules({ config, s, event, n }: Step): Clauses {
   return {
     // §3.4
     voteHasAName: n.votedFor !== "" || s.votedFor === "" || config.id === "",
-    // §6.4.1: after a restart, the server waits for as long as it has stored.
+    // §6.4.1: a new promise is exactly as long as a leader asked for. An invented length would hold
+    // up elections, because a restarted server waits for as long as it has stored.
     promiseWasAskedFor:
       promise === 0 ||
       promise === s.leasePromise ||

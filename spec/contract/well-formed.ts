@@ -27,7 +27,10 @@ export function isSound(members: Configuration): boolean {
   return members.voters.length > 0 && hasSoundNames(members);
 }
 
-/** Of the members where a log begins. A server that waits to be added knows no voters. */
+/**
+ * Whether a log may begin at `index` with these members. Only at index 0 may there be no voters: a
+ * server that waits to be added knows none.
+ */
 export function isSoundBase(index: LogIndex, members: Configuration): boolean {
   return (index === 0 || members.voters.length > 0) && hasSoundNames(members);
 }
@@ -41,7 +44,7 @@ export function hasSoundChanges(m: Message): boolean {
   return m.kind !== "append-entries-request" || each(m.entries, isSoundEntry);
 }
 
-/** Whether there is a name, and each setting that is given has its documented range. */
+/** Whether `id` is not empty, and each setting that is given lies in its documented range. */
 export function areInRange(id: ServerId, options: Partial<KernelConfig> | undefined): boolean {
   const isFrom = (least: number, value: number | undefined): boolean => (value ?? least) >= least;
   return (

@@ -28,8 +28,9 @@ export interface Flush extends Pick<Books, "effects" | "done" | "passed" | "seen
 }
 
 /**
- * The effect at `position` waits for its turn. Its rank: the effects before it, then whether some
- * are unseen, and then whether the write before it has yet to begin.
+ * The effect at `position` is waiting in the host, and each flush brings it closer to leaving
+ * unless a write is under way. Its rank is, in this order: the number of effects before it, whether
+ * the host has yet to see some effects, and whether the write before it has yet to begin.
  */
 export function effectLeaves(
   life: Life,
@@ -63,7 +64,10 @@ export function effectLeaves(
   if (books.passed <= position && position < passed) show(handsOut, actions, index, term);
 }
 
-/** The caller reports each entry of the `actions` in `input`, and gets these `answers`. */
+/**
+ * Once the caller reports as applied the entries that `actions` gave it, the watched command gets
+ * its response. `input` is that report, and `answers` is what the host returns for it.
+ */
 export function commandIsAnswered(
   life: Life,
   id: ServerId,

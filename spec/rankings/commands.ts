@@ -23,7 +23,10 @@ import {
   step,
 } from "./steps.ts";
 
-/** A leader that has committed its whole log has room, so no limit stays reached by itself. */
+/**
+ * A leader in office appends a command that fits its limits. Once its whole log is committed it has
+ * room for any command that is not too long, so it cannot stay overloaded for ever.
+ */
 export function commandIsTaken(
   watch: Watch,
   call: Call,
@@ -72,7 +75,10 @@ export function entryIsNeverSetBack(watch: Watch, call: Call, event: Event): voi
   });
 }
 
-/** The step that appends (`a`) asks for a write, and its report (`b`) counts. */
+/**
+ * A leader comes to count its own copy of an entry. Step `a` appends the entry and asks for a
+ * write, and step `b` takes the report that the write is durable.
+ */
 export function leaderStoresEntry(
   watch: Watch,
   a: Call,
@@ -90,8 +96,9 @@ export function leaderStoresEntry(
 }
 
 /**
- * The effects of a step take the state machine from the old commit index to `end`. So one of them
- * passes the entry. Before that one, the machine has `applied` so many.
+ * A step that commits the watched entry also applies it. Its effects take the state machine from
+ * the old commit index to `end`, so one of them passes the entry. `applied` is the state machine's
+ * last index before that effect.
  */
 export function commitIsApplied(
   watch: Watch,

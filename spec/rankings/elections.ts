@@ -1,6 +1,7 @@
 /**
- * A leader is elected. The rank: the servers of `up` that do not campaign; the candidate's distance
- * from the highest term; whether it asks for pre-votes; and the voters of `up` that it lacks.
+ * A leader is elected. `up` lists the servers that stay up and connected. The rank is, in this
+ * order: how many of them do not campaign, how far the candidate is behind the highest term,
+ * whether it still asks for pre-votes, and how many voters of `up` it has not yet counted.
  */
 import type { Event, PersistEffect, ServerId, State, Term } from "../../kernel/index.ts";
 import { hasBounds } from "../clients/life.ts";
@@ -45,7 +46,10 @@ const hasWon = ({ s, n }: Call): boolean =>
 const awaitsAVote = ({ s, n }: Call, { up }: Watch): boolean =>
   !isQuorumIn(s, up) || lacksOneOf(s, up, (it) => isCounted(n, it));
 
-/** Whether the event is no start of a campaign, no message of a leader, and of no later term. */
+/**
+ * Whether the event leaves a campaign undisturbed: it starts no new campaign, is no message of a
+ * current leader, and tells of no later term.
+ */
 function isQuiet(s: State, event: Event): boolean {
   const m = messageOf(event);
   if (m === null) return event.kind !== "election-timeout" && event.kind !== "campaign";
@@ -87,7 +91,10 @@ function begin(watch: Watch, a: Call, event: Event): Move {
   return first;
 }
 
-/** An election begins (`a`), and its write ends (`b`). A single voter needs no more. */
+/**
+ * A candidate's own vote comes to count. Step `a` begins the election, and step `b` takes the
+ * report that its write is durable. A sole voter has then won.
+ */
 export function ownVoteIsStored(
   watch: Watch,
   a: Call,
@@ -141,7 +148,10 @@ export function haveBounds(states: readonly State[]): boolean {
   return each(states, (it) => hasBounds(it));
 }
 
-/** The servers that are up have these `states`. The candidate and its voter are two of them. */
+/**
+ * Some server that is up campaigns, and the one with the best log needs no server that is down.
+ * `states` has the state of each server of `up`. `id` is that candidate, and `peer` any voter.
+ */
 export function quorumHasFavourite(
   { up, peer }: Watch,
   states: readonly State[],
@@ -169,7 +179,10 @@ const hasNoLeader = (s: State): boolean => !leads(s) && !s.leaderContact;
 const hasAVote = (s: State, id: ServerId, term: Term): boolean =>
   s.currentTerm < term || (s.currentTerm === term && (s.votedFor === null || s.votedFor === id));
 
-/** The watched server campaigns for `term`. Only another campaign takes away a vote for it. */
+/**
+ * A server stays able to vote for the watched server in `term`, unless it campaigns itself, hears a
+ * leader or a later term, or votes for another candidate.
+ */
 export function voteIsKept(watch: Watch, call: Call, event: Event, term: Term): void {
   const [{ s, n }, m] = [call, messageOf(event)];
   const move = step(call, event, watch);

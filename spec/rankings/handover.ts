@@ -1,4 +1,7 @@
-/** A leader hands over when it is asked to, or is no voter. That lasts one election timeout. */
+/**
+ * A leader transfers leadership when it is asked to, or when it is no longer a voter. The attempt
+ * ends at the latest with the leader's next election timeout.
+ */
 import type { Event, Message } from "../../kernel/index.ts";
 import { given, show } from "../clients/words.ts";
 import { campaigns, isVoter } from "../cluster/electable.ts";
@@ -21,7 +24,10 @@ import {
   step,
 } from "./steps.ts";
 
-/** The answer of a voter commits an entry, and with it a configuration without the leader. */
+/**
+ * When a voter's answer commits a configuration in which the leader is no voter, the leader begins
+ * a transfer to a voter.
+ */
 export function outsiderHandsOver(watch: Watch, call: Call, message: Message): void {
   const { config, s, n } = call;
   given(officeDuties, step(call, { kind: "message", message }, watch));
@@ -47,7 +53,10 @@ export function handoverBegins(watch: Watch, call: Call): void {
   show(outcome, { begins: targetOf(n) === to, hasTime: did.election });
 }
 
-/** The log stands still, so the target catches up. Only a commit of that log puts off the end. */
+/**
+ * A transfer ends. The leader's log does not grow, except to leave a joint configuration, so the
+ * target can catch up. Only a commit restarts the election timer that ends the attempt.
+ */
 export function handoverEnds(watch: Watch, call: Call, event: Event): void {
   const { config, s, n, did } = call;
   const move = step(call, event, watch);
@@ -70,7 +79,10 @@ export function handoverEnds(watch: Watch, call: Call, event: Event): void {
   });
 }
 
-/** A heartbeat (`a`), its response (`b`), the TimeoutNow (`c`), and the election (`d`). */
+/**
+ * A target that has caught up campaigns. The leader sends a heartbeat (`a`), the target responds
+ * (`b`), the leader sends TimeoutNow (`c`), and the target begins an election (`d`).
+ */
 export function targetTakesOver(watch: Watch, a: Call, b: Call, c: Call, d: Call): void {
   const beat = step(a, BEAT, watch);
   given(peerDuties, beat);

@@ -1,4 +1,7 @@
-/** A leader stays until its surroundings end that, and no server disturbs it without a cause. */
+/**
+ * A leader stays in office until a cause outside it ends that, such as a later term. No server
+ * disturbs it without a cause.
+ */
 import type { Event, ServerId, Term } from "../../kernel/index.ts";
 import { given, show } from "../clients/words.ts";
 import { isEligible, isUpToDate } from "../cluster/electable.ts";
@@ -57,7 +60,10 @@ export function winnerTakesOffice(watch: Watch, call: Call, event: Event): void 
   });
 }
 
-/** Each clause of the situation names a way in which the surroundings end a leadership. */
+/**
+ * A leader keeps its term, unless a later term arrives, a transfer is asked for, or CheckQuorum
+ * finds no quorum. The clauses of `situation` rule out these three causes.
+ */
 export function leaderStaysInOffice(watch: Watch, call: Call, event: Event): void {
   const { config, s, n } = call;
   const move = step(call, event, watch);
@@ -83,7 +89,10 @@ export function leaderStaysInOffice(watch: Watch, call: Call, event: Event): voi
   if (isVoter || n.commitIndex === s.commitIndex) show(isInOffice, n);
 }
 
-/** One round trip restarts the timers of the follower, and counts at the leader's next timeout. */
+/**
+ * One heartbeat keeps a leader and its follower in their roles. The leader sends it (`a`), the
+ * follower restarts its timers (`b`), and the leader notes that it has heard the follower (`c`).
+ */
 export function heartbeatKeepsBoth(watch: Watch, a: Call, b: Call, c: Call): void {
   const beat = step(a, BEAT, watch);
   given(peerDuties, beat);
@@ -125,7 +134,10 @@ export function leaderKnowsWhoAnswered(watch: Watch, call: Call, event: Event): 
   });
 }
 
-/** Here `up` has the leader and all that it has heard, and is no quorum. */
+/**
+ * With CheckQuorum, a leader that has heard no quorum steps down at its election timeout. Here `up`
+ * includes the leader and every peer that it has heard.
+ */
 export function lonelyLeaderStepsDown(watch: Watch, call: Call): void {
   const [{ config, s, n }, { up }] = [call, watch];
   given(leaderDuties, step(call, TIMEOUT, watch));
@@ -154,7 +166,7 @@ export function followerStays(watch: Watch, call: Call, event: Event): void {
   });
 }
 
-/** Let no server and no message have a term above `top`. Only an election can change that. */
+/** If no server and no message has a term above `top`, only an election can bring a later term. */
 export function laterTermNeedsElection(watch: Watch, call: Call, event: Event, top: Term): void {
   const { config, s, n } = call;
   const [move, m] = [step(call, event, watch), messageOf(event)];
@@ -199,7 +211,10 @@ export function rivalIsRefused(watch: Watch, call: Call, event: Event): void {
   });
 }
 
-/** A promise holds back a campaign. None outlasts the `longest` timeout of a server with leases. */
+/**
+ * A promise holds back a campaign, so promises must be bounded. None is longer than `longest`, a
+ * bound on the `minimumElectionTimeout` of every server that has leases on.
+ */
 export function promisesAreBounded(watch: Watch, call: Call, event: Event, longest: number): void {
   const { config, s, n } = call;
   const move = step(call, event, watch);

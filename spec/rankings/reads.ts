@@ -1,6 +1,7 @@
 /**
- * Reads are answered. The rank: a read waits, or is in the round; that may give a lease, or not;
- * and then the voters of `up` that have not responded to it.
+ * Reads are answered. The rank of a read is, in this order: whether it still waits for a round,
+ * whether the running round may give a lease, and how many voters of `up` (the servers that stay up
+ * and connected) have not responded to that round.
  */
 import type { Event, KernelConfig, ReadName, State } from "../../kernel/index.ts";
 import { given, show } from "../clients/words.ts";
@@ -60,7 +61,10 @@ export function readIsAccepted(watch: Watch, call: Call): void {
   show(outcome, { isTaken: holds(n, watch.read) || did.readies, isNotRejected: !did.rejectsRead });
 }
 
-/** `host/` asks for one read at a time. So one that got no answer would hold up all others. */
+/**
+ * A server keeps each read of its own until it answers or rejects it. `host/` asks for one read at
+ * a time, so a lost read would hold up all others.
+ */
 export function readIsNotLost(watch: Watch, call: Call, event: Event): void {
   const [{ config, s, n, did }, { origin, read }] = [call, watch.read];
   const move = step(call, event, watch);
@@ -130,7 +134,10 @@ export function heartbeatConfirms(watch: Watch, a: Call, b: Call, c: Call): void
   });
 }
 
-/** A follower asks again (`a`), its leader takes the read (`b`), answers (`c`), and is heard. */
+/**
+ * A forwarded read is answered. The follower asks again (`a`), its leader takes the read (`b`) and
+ * answers (`c`), and the follower receives that answer (`d`).
+ */
 export function forwardingEnds(watch: Watch, a: Call, b: Call, c: Call, d: Call): void {
   const { origin, read } = watch.read;
   const holdsIt = ({ config, s }: Call): boolean =>

@@ -1,6 +1,7 @@
 /**
- * Followers catch up. The rank of a peer: the entries that it lacks, and then `isBelow`. While a
- * sure message is on its way, the rank is lower than all of those.
+ * Followers catch up. The rank of a peer is the number of entries that it lacks, and then the order
+ * of `isBelow`. A *sure* message is one that the peer must accept, and whose answer raises
+ * `matchIndex`. While one is on its way, the rank is lower than any other at that `matchIndex`.
  */
 import type { Effect, Event, Peer } from "../../kernel/index.ts";
 import { given, show } from "../clients/words.ts";
@@ -73,7 +74,11 @@ export function sureMessageGains(watch: Watch, a: Call, event: Event, b: Call, c
   show(gains, peer, end.nextPeer);
 }
 
-/** A heartbeat, its response, entries or a question, and their answer. */
+/**
+ * Two round trips lower the rank of a peer that lags. The leader sends a heartbeat (`a`), the peer
+ * responds (`b`), the leader sends an AppendEntries (`c`), the peer answers (`d`), and the leader
+ * takes that answer (`e`).
+ */
 export function heartbeatHelps(watch: Watch, a: Call, b: Call, c: Call, d: Call, e: Call): void {
   const beat = step(a, BEAT, watch);
   const peer = laggard(beat);
@@ -99,7 +104,10 @@ export function heartbeatHelps(watch: Watch, a: Call, b: Call, c: Call, d: Call,
   show(outcome, { rankFalls: isBetter(end, peer) });
 }
 
-/** A peer begins to wait for a snapshot. The host is asked for it, and either report helps. */
+/**
+ * When a peer begins to wait for a snapshot, the leader asks its host to send one (`a`). The host's
+ * report (`b`) lowers the peer's rank, whether the snapshot was sent or has failed.
+ */
 export function reportHelps(watch: Watch, a: Call, event: Event, b: Call, isSent: boolean): void {
   const first = step(a, event, watch);
   const { peer: was, nextPeer: peer } = first;

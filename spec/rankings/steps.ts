@@ -1,6 +1,8 @@
 /**
- * The steps that a ranking lemma joins. It knows only their duties, so a duty that is too weak
- * fails it. Each lemma says that no step raises a rank, or that some steps lower it.
+ * Helpers for the ranking lemmas. A *rank* measures how far a goal still is, and cannot fall for
+ * ever. Each lemma says that no step raises a rank, or that some steps lower it. `given` states a
+ * premise, and `show` a goal. A lemma knows a step only by its contract and its duties, not by the
+ * kernel's code, so a duty that is too weak makes the lemma fail.
  */
 import type { Effect, Event, KernelConfig, Message, Peer, State } from "../../kernel/index.ts";
 import { given, show } from "../clients/words.ts";
@@ -16,7 +18,10 @@ import { effectDuties } from "../duties/messages.ts";
 import { followerDuties } from "../duties/replication.ts";
 import { isOfLeader, sceneOf, sent, type Watch } from "../liveness/terms.ts";
 
-/** Any call of `step`, but for its event. `effect` is any of its effects. */
+/**
+ * An arbitrary call of `step`, without its event. It goes from `s` to `n`. `did` says which kinds
+ * of effects it gives, and `effect` is any one of its effects.
+ */
 export interface Call {
   readonly config: KernelConfig;
   readonly s: State;
@@ -73,7 +78,10 @@ export function effectOf(call: Call, move: Move, isOfKind: (did: Deeds) => boole
   return anyEffect(call, move);
 }
 
-/** The step that takes the message of `effect`. Its addressee has acknowledged `watch.index`. */
+/**
+ * The step in which `call` receives the message that `effect` sends. If that is a leader's message,
+ * the receiver has acknowledged `watch.index`.
+ */
 export function arrival(call: Call, effect: Effect, watch: Watch): Move {
   const message = sent(effect) as Message;
   show(outcome, { reachesItsAddressee: message.to === call.config.id });
@@ -85,7 +93,10 @@ export function arrival(call: Call, effect: Effect, watch: Watch): Move {
   return move;
 }
 
-/** The watched server takes the effect of a kind, which a leader has given, and answers. */
+/**
+ * The step in which the watched server receives a leader's message, and answers. The message is an
+ * effect of `move`, of the kind that `isOfKind` selects.
+ */
 export function answerTo(
   call: Call,
   move: Move,

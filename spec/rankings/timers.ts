@@ -1,4 +1,7 @@
-/** The early elections of `host/` run out. Then only timeouts and the caller begin a campaign. */
+/**
+ * `host/` may begin an *early election*, before a timeout. These lemmas show that it cannot do so
+ * for ever. Afterwards only timeouts and the caller begin a campaign.
+ */
 import type { Event, KernelConfig, State, Term } from "../../kernel/index.ts";
 import { type Books, type Input, isPassedOn } from "../clients/books.ts";
 import type { Life, Resets } from "../clients/life.ts";
@@ -32,9 +35,11 @@ export interface HostCall {
 }
 
 /**
- * There is no leader, and `top` is the last term that another server has begun. The rank: how far
- * this server is behind that term. Its own campaigns thus never pay for more early elections. Nor
- * do two servers pay for each other's: after an early election, each needs its own timeout again.
+ * While there is no leader, a server's time for early elections (`turnsUntil`) is renewed only
+ * finitely often. `top` is the last term that another server has begun, and the rank is how far
+ * this server is behind it. Once the server has forgotten its leader, each renewal lowers that
+ * rank, so its own campaigns earn none. Nor can two servers renew each other's time for ever: after
+ * an early election, each needs a timeout of its own again.
  */
 export function earlyElectionsRunOut(
   watch: Watch,
@@ -70,7 +75,11 @@ export function earlyElectionsRunOut(
   });
 }
 
-/** `event` is any that the call gives the kernel, and `after` has the books at its end. */
+/**
+ * Once the time for early elections is over, the host begins none and drops no message. It fires
+ * neither election timer before it is due, except to end contact with a leader that is reported
+ * down. `event` is any event that the call gives the kernel, and `after` has the books at its end.
+ */
 export function hostDisturbsNothing(
   life: Life,
   config: KernelConfig,
@@ -94,7 +103,10 @@ export function hostDisturbsNothing(
   });
 }
 
-/** A step starts these three timers. Two heartbeats are due before either of the others. */
+/**
+ * If a step starts the heartbeat timer and both election timers, neither election timer is due
+ * before two heartbeat intervals have passed.
+ */
 export function timersLeaveTime({ books, t, resets }: HostCall): void {
   given(isTiming, t);
   given(leavesTimeForAHeartbeat, t);
