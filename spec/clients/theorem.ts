@@ -34,7 +34,10 @@ function isItsEntry({ log }: Life, { event, n, offset }: Proposed, index: LogInd
   );
 }
 
-/** For the `answers` of any later call of `stepHost`, with `input`. */
+/**
+ * What the answer to a command or a membership change means for the committed log. This holds of
+ * the `answers` of any call of `stepHost` after the deciding step. `input` is that call's input.
+ */
 export function toldOfProposal(
   life: Life,
   proposed: Proposed,

@@ -25,7 +25,10 @@ import {
 import { type Move, termSeen } from "./deeds.ts";
 import { arrived } from "./messages.ts";
 
-/** Whose vote the event brings, if the server must count it. Its own counts once it is stored. */
+/**
+ * The server whose vote this event brings, if it must be counted. A candidate's own vote counts
+ * once it is stored.
+ */
 function voterOf(scene: Scene): ServerId | null {
   const { config, s, event } = scene;
   if (event.kind === "persisted") {
@@ -75,7 +78,7 @@ export function candidateDuties(move: Move): Clauses {
     refusalTeachesTerm: !isRefusal || n.currentTerm >= m.term,
     targetCampaigns:
       !isInvited || !isVoter(latest(s).configuration, id) || (beganElection && did.election),
-    // Only a leader changes what an election depends on.
+    // Until a leader appears, the log's end, the commit index and the members stay as they are.
     logWaitsForALeader:
       hearsLeader(move) ||
       leads(n) ||

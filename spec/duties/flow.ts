@@ -7,12 +7,15 @@ import { hasCommittedInTerm, peersOf, type Watch } from "../liveness/terms.ts";
 import { uncommittedChars } from "../liveness/theorem.ts";
 import { haveOrigins, isPlain } from "./messages.ts";
 
-/** `recover` throws for other settings. */
+/** Every step may assume this, because `recover` throws for an empty `id`. */
 export function hasAName({ id }: KernelConfig): boolean {
   return id !== "";
 }
 
-/** `recover` establishes it, and `step` keeps it. `peer` is the watched one. */
+/**
+ * The invariant that progress needs. `recover` establishes it, and `step` keeps it. `peer` is a
+ * leader's record of the watched server, or null.
+ */
 export function flow({ id }: KernelConfig, s: State, watch: Watch, peer: Peer | null): Clauses {
   const { role } = s;
   const [round, waiting] = [roundOf(s), waitingIn(s)];
@@ -44,7 +47,7 @@ export function agreeWith(peers: readonly Peer[], { id, matchIndex, silentFor }:
   );
 }
 
-/** A pipeline waits only for messages that are not acknowledged. */
+/** Whether each message that a pipeline counts as in flight is sent and not yet acknowledged. */
 export function flows({ mode, inFlight, matchIndex, nextIndex }: Peer): boolean {
   const isAmiss = (k: number): boolean =>
     at(inFlight, k).lastIndex <= matchIndex || at(inFlight, k).lastIndex >= nextIndex;

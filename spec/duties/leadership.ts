@@ -14,7 +14,7 @@ import {
 import { durableIn, hearsLeader, isJoint, isRemoved } from "../liveness/terms.ts";
 import type { Move } from "./deeds.ts";
 
-/** Of the step in which a server becomes leader. */
+/** The duties of the step in which a server becomes leader. */
 export function winnerDuties({ s, n, nextPeer, did }: Move): Clauses {
   if (leads(s) || !leads(n)) return {};
   return {
@@ -25,7 +25,7 @@ export function winnerDuties({ s, n, nextPeer, did }: Move): Clauses {
   };
 }
 
-/** Of a server that leads before and after the step. */
+/** The duties of a server that leads before and after the step. */
 export function officeDuties({ config, s, event, n, did }: Move): Clauses {
   if (!leads(s) || !leads(n)) return {};
   const [before, after] = [latest(s).configuration, latest(n).configuration];
@@ -55,7 +55,7 @@ export function officeDuties({ config, s, event, n, did }: Move): Clauses {
   };
 }
 
-/** Of a server that does not lead: when it gives up its leader. */
+/** When a server that does not lead may forget its leader, and when it must. */
 export function loyalty(move: Move): Clauses {
   const { s, event, n } = move;
   if (leads(s)) return {};

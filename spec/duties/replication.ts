@@ -26,7 +26,10 @@ import {
 import { fromPeer, type Move, termSeen } from "./deeds.ts";
 import { arrived, hasSoundLists } from "./messages.ts";
 
-/** A peer that waits for a snapshot did so before, or the host is asked for that very one now. */
+/**
+ * Whether a peer that waits for a snapshot will get one: it already waited for that snapshot, or
+ * this step asks the host for it (`didAsk`). `a` is the peer before the step, and `b` after it.
+ */
 export function isSnapshotOwed(s: State, a: Peer | null, b: Peer, didAsk: boolean): boolean {
   return (
     b.mode !== "snapshot" ||
@@ -47,7 +50,7 @@ function written({ s, event }: Move): LogIndex {
   return isOwn ? event.lastIndex : 0;
 }
 
-/** An answer that the leader must not ignore, though it raises no `matchIndex`. */
+/** Whether the answer `r` must lower the rank of peer `a`, though it raises no `matchIndex`. */
 function isNews(s: State, a: Peer, r: Message | null): boolean {
   const isProbed = (index: LogIndex): boolean => tier(a) === 1 && index === a.nextIndex - 1;
   if (r?.kind === "append-entries-accepted")

@@ -7,7 +7,10 @@ import { gives } from "../clients/books.ts";
 import { campaigns, isUpToDate, isVoter, mustJoinIn } from "../cluster/electable.ts";
 import { each, has, last, latest, leads, targetOf, termAt } from "../contract/terms.ts";
 
-/** Server `id` campaigns. If it needs `voter`, that has no better log, or has yet to join in. */
+/**
+ * Whether server `id` campaigns, and `voter`, whose state is `other`, cannot block it for good: its
+ * vote is not needed, or its log is no better, or it must begin to campaign itself.
+ */
 export function isFavourite(id: ServerId, s: State, voter: ServerId, other: State): boolean {
   const [index, term] = [last(s), termAt(s, last(s))];
   const isNeeded = isVoter(latest(s).configuration, voter);
@@ -40,7 +43,7 @@ export function gains(before: Peer | null, after: Peer | null): boolean {
   return before !== null && after !== null && after.matchIndex > before.matchIndex;
 }
 
-/** The step from `s` to `n` commits that entry. */
+/** The step from `s` to `n` commits the leader's own entry at `index`. */
 export function commits(s: State, n: State, index: LogIndex): boolean {
   return awaitsCommit(s, index) && leads(n) && n.commitIndex >= index;
 }
@@ -50,7 +53,7 @@ export function applies(effect: Effect, index: LogIndex, term: Term): boolean {
   return gives(effect, (it) => it.index === index && it.term === term);
 }
 
-/** `host/` gives such an effect to its caller. */
+/** One of the host's `actions` gives the entry of `index` and `term` to the state machine. */
 export function handsOut(actions: readonly Effect[], index: LogIndex, term: Term): boolean {
   return !each(actions, (it) => !applies(it, index, term));
 }

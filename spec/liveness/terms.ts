@@ -1,4 +1,7 @@
-/** The notions of the theorem of progress. None calls the kernel: a bug must not change them. */
+/**
+ * The definitions that the theorem of progress uses. None calls the kernel, so that a bug in the
+ * kernel cannot change what the theorem means.
+ */
 import type {
   Effect,
   Event,
@@ -84,7 +87,7 @@ export function hearsAnswer({ s, event, watch }: Scene): boolean {
   return isAnswer && m.from === watch.peer && m.term === s.currentTerm;
 }
 
-/** Whether some rule asks if this server has heard a leader lately. */
+/** Whether the server must remember that it has heard a leader lately (`leaderContact`). */
 export const tracksContact = ({ preVote, checkQuorum }: KernelConfig, s: State): boolean =>
   preVote || checkQuorum || s.leasePromise !== undefined;
 

@@ -31,7 +31,7 @@ export function startedBy(effect: Effect): Timers {
   };
 }
 
-/** The timers whose timeouts the arguments wait for. */
+/** The timers that must be running in `s`, because progress waits for their timeouts. */
 export function neededBy({ id }: KernelConfig, s: State): Timers {
   return {
     election: s.role.kind !== "follower" || s.leaderId !== null || campaigns(id, s),
@@ -58,7 +58,7 @@ export function timersRun(scene: Scene, n: State, started: Timers): Clauses {
     heartbeatTimerRuns: !now.heartbeat || started.heartbeat || (before.heartbeat && !isBeat),
     minimumTimerRuns: !now.minimum || started.minimum || (before.minimum && !isMinimum),
     leaseTimerRuns: !now.lease || started.lease || (before.lease && !isLease),
-    // A timer that is started again and again never fires.
+    // A timer is restarted only for a cause: one that is restarted again and again never fires.
     electionIsNotPutOff:
       !started.election ||
       isTimeout ||
@@ -154,7 +154,10 @@ export function keepPace(s: State, voters: readonly ServerId[]): boolean {
   return each(voters, (id) => isVoter(latest(s).configuration, id) || isPeer(s, id, keepsPace));
 }
 
-/** Unless it is forced, the old and the new quorum were heard, and new voters keep pace. */
+/**
+ * Whether the event proposes a membership change that the leader must accept. Unless it is forced,
+ * the leader must have heard an old and a new quorum, and new voters must keep pace.
+ */
 function isTimelyChange({ config, s, event, watch: { up } }: Scene): boolean {
   if (event.kind !== "propose-configuration") return false;
   const { voters, learners, force = false } = event;
