@@ -46,7 +46,8 @@ export function joinedAsNewcomer(g: Core & History, id: ServerId, s: State): boo
 /**
  * Holds for any two servers `w` and `v` of a live quorum. If `w` has the best log of those that
  * campaign, and needs the vote of `v`, then either the log of `w` is good enough for `v`, or `v`
- * must begin to campaign too. That can happen only once for each server.
+ * must begin to campaign too. So the number of servers that do not campaign is a rank: it falls
+ * until the log of `w` is good enough for all its live voters.
  */
 export function electable({ names, stateOf }: Live, w: ServerId, v: ServerId): Clauses {
   const s = stateOf(w);

@@ -67,8 +67,8 @@ function wasAdded(g: Committed, x: Joiner, index: LogIndex, members: Configurati
 }
 
 /**
- * Holds of each state that server `id` was ever in. Above all, a new server without a configuration
- * in its log has no entry of a later term than the last committed one.
+ * Holds of each state that server `id` was ever in. Above all, a new server that has neither a
+ * snapshot nor a configuration entry has no entry of a later term than the last committed one.
  */
 export function joinsInOrder(g: Committed, x: Joiner, id: ServerId, s: State): Clauses {
   const members = at(s.configurations, 0).configuration;

@@ -61,7 +61,7 @@ function areEarly(watch: Watch, leader: ServerId, context: readonly ReadName[]):
 
 /**
  * Holds of the present state of each server. Above all, a round with the watched read counts only
- * servers that were in no later term than the leader's when that read was asked.
+ * servers whose disks had no later term than the leader's when that read was asked.
  */
 export function areReadsLinked(watch: Watch, id: ServerId, s: State): Clauses {
   const { wasAsked, moment } = watch;

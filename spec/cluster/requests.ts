@@ -76,7 +76,7 @@ function ofAppended(s: State, n: State, holds: (index: LogIndex) => boolean): bo
 
 /**
  * Holds of each step: no entry that it appends as a leader was committed before. `g` is the
- * committed log before the step.
+ * committed log before the step, so a new entry can commit only at an index above all of `g`.
  */
 export function appendsWhatIsNew(g: Committed, s: State, n: State): boolean {
   return ofAppended(s, n, (i) => !isCommittedAt(g, i, n.currentTerm));
@@ -134,7 +134,8 @@ function isProposed(s: State, event: Event, k: number, payload: Payload): boolea
 
 /**
  * Holds of each step: a proposal is either rejected and leaves the log alone, or is appended whole
- * by a leader. `isRejected`: an effect of the step `rejects` the event, as it must an empty batch.
+ * by a leader. An empty batch is always rejected. `isRejected` says whether an effect of the step
+ * `rejects` the event.
  */
 export function requesting(s: State, event: Event, n: State, isRejected: boolean): Clauses {
   const isTaken = isProposal(event) && !isRejected;

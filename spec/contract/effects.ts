@@ -4,7 +4,7 @@ import { at } from "./logic.ts";
 import { follows, type Step, tookEntries } from "./rules.ts";
 import { areInLog, type Clauses, has, isBaseOf, last, leads, messageOf, termAt } from "./terms.ts";
 
-/** The rules for each effect of a step, except the step's write, which `writeRules` covers. */
+/** The rules for each effect of a step, except its write. That comes first: see `writeRules`. */
 export function effectRules(step: Step, effect: Effect): Clauses {
   const { config, s, event, n } = step;
   const m = messageOf(event);

@@ -130,7 +130,7 @@ export function leaseEffectRules(step: Step, started: Started, effect: Effect): 
   };
 }
 
-/** What `recover` must do about a promise that it finds on the disk. */
+/** What `recover`, if it returns, must do about a promise that it finds on the disk. */
 export function recoveredPromise(disk: Durable, n: State, effects: readonly Effect[]): Clauses {
   const ms = disk.leasePromise;
   // The first three positions are spelled out: with `some`, the solver would have none to try.

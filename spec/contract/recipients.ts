@@ -6,7 +6,10 @@ import type { Effect, ServerId, State } from "../../kernel/index.ts";
 import type { Step } from "./rules.ts";
 import { type Clauses, each, excludes, latest, messageOf, sameLog } from "./terms.ts";
 
-/** A leader tracks no server outside its latest configuration. Every step keeps this true. */
+/**
+ * A leader tracks no server outside its latest configuration. `recover` establishes this, and
+ * `step` keeps it.
+ */
 export function peerInvariant(s: State, id: ServerId): Clauses {
   const { role } = s;
   return {

@@ -93,7 +93,10 @@ export function requestRules(step: Step): Clauses {
   };
 }
 
-/** The configuration that a leader appends in this step, or null. It is the only new entry. */
+/**
+ * The configuration that a leader appends in this step, or null. Only the last entry is read,
+ * because `rules` demands that a configuration is the step's only new entry.
+ */
 export function appendedMembers(s: State, n: State): Configuration | null {
   if (!leads(n) || last(n) <= last(s)) return null;
   const { payload } = entry(n, last(n));

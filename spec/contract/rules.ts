@@ -215,8 +215,9 @@ function mayCommit(s: State, members: Configuration, index: LogIndex, past: Past
 }
 
 /**
- * Whether a leader may append the new configuration. Its quorums must overlap those of the previous
- * configuration, which must be committed, as must an entry of the leader's term.
+ * Whether a leader may append the new configuration. It must keep the previous voters, as its
+ * voters or as its outgoing voters, so that the quorums overlap. By the end of the step, the
+ * previous configuration and an entry of the leader's term must be committed.
  */
 function changedMembers(s: State, n: State, past: Past): boolean {
   const { index, configuration } = latest(s);

@@ -8,8 +8,8 @@ import { campaigns, isUpToDate, isVoter, mustJoinIn } from "../cluster/electable
 import { each, has, last, latest, leads, targetOf, termAt } from "../contract/terms.ts";
 
 /**
- * Whether server `id` campaigns, and `voter`, whose state is `other`, cannot block it for good: its
- * vote is not needed, or its log is no better, or it must begin to campaign itself.
+ * Whether server `id` campaigns, and one of three things holds of `voter`, whose state is `other`:
+ * its vote is not needed, its log is no better than that of `id`, or it must begin to campaign too.
  */
 export function isFavourite(id: ServerId, s: State, voter: ServerId, other: State): boolean {
   const [index, term] = [last(s), termAt(s, last(s))];

@@ -155,8 +155,9 @@ export function keepPace(s: State, voters: readonly ServerId[]): boolean {
 }
 
 /**
- * Whether the event proposes a membership change that the leader must accept. Unless it is forced,
- * the leader must have heard an old and a new quorum, and new voters must keep pace.
+ * Whether the event proposes a membership change that a leader must accept if it is not handing
+ * over. Unless the change is forced, the leader must have heard an old and a new quorum, and new
+ * voters must keep pace.
  */
 function isTimelyChange({ config, s, event, watch: { up } }: Scene): boolean {
   if (event.kind !== "propose-configuration") return false;

@@ -149,8 +149,9 @@ export function haveBounds(states: readonly State[]): boolean {
 }
 
 /**
- * Some server that is up campaigns, and the one with the best log needs no server that is down.
- * `states` has the state of each server of `up`. `id` is that candidate, and `peer` any voter.
+ * Some server that is up campaigns. Of those that do, the one with the best log needs no server
+ * that is down. `id` is that candidate, `peer` is any server of `up`, and `states` has the state of
+ * each server of `up`.
  */
 export function quorumHasFavourite(
   { up, peer }: Watch,

@@ -61,8 +61,9 @@ export function winnerTakesOffice(watch: Watch, call: Call, event: Event): void 
 }
 
 /**
- * A leader keeps its term, unless a later term arrives, a transfer is asked for, or CheckQuorum
- * finds no quorum. The clauses of `situation` rule out these three causes.
+ * A leader that is not handing over still leads after a step, unless a later term arrives, a
+ * transfer is asked for, or CheckQuorum finds no quorum. The clauses of `situation` rule out these
+ * three causes.
  */
 export function leaderStaysInOffice(watch: Watch, call: Call, event: Event): void {
   const { config, s, n } = call;

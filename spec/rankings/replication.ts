@@ -75,9 +75,9 @@ export function sureMessageGains(watch: Watch, a: Call, event: Event, b: Call, c
 }
 
 /**
- * Two round trips lower the rank of a peer that lags. The leader sends a heartbeat (`a`), the peer
- * responds (`b`), the leader sends an AppendEntries (`c`), the peer answers (`d`), and the leader
- * takes that answer (`e`).
+ * Two round trips lower the rank of a peer that lags and waits for no snapshot. The leader sends a
+ * heartbeat (`a`), the peer responds (`b`), the leader sends an AppendEntries (`c`), the peer
+ * answers (`d`), and the leader takes that answer (`e`).
  */
 export function heartbeatHelps(watch: Watch, a: Call, b: Call, c: Call, d: Call, e: Call): void {
   const beat = step(a, BEAT, watch);
