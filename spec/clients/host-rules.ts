@@ -41,7 +41,7 @@ export function ticketIsNew({ ticket }: Life, books: Books, { input, position }:
   );
 }
 
-/** For each call of the kernel's `step`. */
+/** Each call of the kernel's `step` gets the host's settings, and the kernel's last state. */
 export function callRules(
   settings: Settings,
   books: Books,
@@ -69,7 +69,10 @@ const OWN_EVENTS: readonly Event["kind"][] = [
   "transfer-leadership",
 ];
 
-/** For the event of each call of `step`. */
+/**
+ * The rules for each event that the core gives the kernel. Above all, `persisted` reports only a
+ * write that is durable, or the kernel would count an entry or a vote that a crash can undo.
+ */
 export function eventRules(
   life: Life,
   { run }: Settings,
@@ -128,10 +131,13 @@ function overtakes(effect: Effect): boolean {
   return effect.kind === "send" ? effect.early : effect.kind === "send-snapshot";
 }
 
-/** Such effects keep their order among the actions of a call. For a write, see `actionRules`. */
+/** Whether the effect must keep its order among a call's actions. For writes, see `actionRules`. */
 const keepsItsTurn = (it: Effect): boolean => !overtakes(it) && it.kind !== "persist";
 
-/** For the actions of a call, after which the books have these counts. */
+/**
+ * The rules for the order of a call's actions: no effect is invented or dropped, and none gets its
+ * turn before the writes ahead of it are durable. The counts are those after the call.
+ */
 export function turnRules(
   { effects }: Life,
   books: Books,
@@ -182,7 +188,11 @@ export function areAppends({ effects, stored }: Life, from: number, to: number):
   });
 }
 
-/** For the effects between `done` and `passed`, which are behind a write that is not durable. */
+/**
+ * When a heartbeat response or an `apply` may pass a write that is not yet durable. The writes that
+ * it passes must only append, applied entries must already be on the disk, and nothing more may
+ * pass once a write has taken longer than an election timeout.
+ */
 export function passRules(
   life: Life,
   books: Books,
@@ -203,7 +213,10 @@ export function passRules(
   };
 }
 
-/** For the actions of a call, and a write among them. */
+/**
+ * Only a flush returns actions. A write is the only action of its flush, and begins only while no
+ * other write is under way. It must do all that the writes merged into it would have done.
+ */
 export function actionRules(
   { stored }: Life,
   books: Books,
@@ -226,7 +239,7 @@ export function showsItsKernel(books: Books, kernel: State): boolean {
   return isSame(kernel, books.state);
 }
 
-/** For each call of `recover`. */
+/** Each call of `recover` gets the very settings and disk that the host was given. */
 export function recoverRules(
   settings: Settings,
   disk: Durable,
@@ -241,7 +254,10 @@ export function recoverRules(
 
 const TIMES = ["electionTimeout", "heartbeatInterval", "leaseDuration"] as const;
 
-/** `hostSettings` gave `made` for these arguments. */
+/**
+ * The settings that `hostSettings` has `made` are those that were `asked` for. The exception is
+ * that with leases, `minimumElectionTimeout` is the host's election timeout.
+ */
 export function settingsRules(asked: HostSettings, made: HostSettings): Clauses {
   const { config, timing } = made;
   const isKept = (key: keyof KernelConfig): boolean =>

@@ -1,11 +1,11 @@
-/** What only a specification may ask of a value. The prover has its own model of this file. */
+/** Tests of object identity, and sealed values. The prover has its own model of this file. */
 
 /** The very same value, and no copy. */
 export function isSame(a: unknown, b: unknown): boolean {
   return a === b;
 }
 
-/** For the prover, only a `null` that the code itself has put there. */
+/** Whether `value` is null. The prover accepts only a `null` that the code itself has put there. */
 export function isNull(value: unknown): boolean {
   return value === null;
 }

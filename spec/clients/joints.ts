@@ -24,13 +24,16 @@ import { committedOf, hasBounds, hasEffects, type Life, leadsTo, ofEffects } fro
 import { type Proposed, toldOfProposal, toldOfRead } from "./theorem.ts";
 import { given, reach, show } from "./words.ts";
 
-/** The invariant is weakest for the past in which everybody has stored and voted for everything. */
+/**
+ * The kernel's invariant implies `hasBounds`. The premise uses the `Past` in which every server has
+ * stored and voted for everything, because the invariant demands least there.
+ */
 export function bounded(config: KernelConfig, s: State): void {
   given(invariant, config, s, { stored: () => last(s), voted: () => true });
   show(hasBounds, s);
 }
 
-/** Whether a disk that holds `stored` holds `s`. */
+/** Whether `stored` has its bounds, and the same term, vote, promise and log as `s`. */
 export function storesTheSame(stored: State, s: State): boolean {
   const { currentTerm, votedFor, leasePromise } = stored;
   const hasItsVote = currentTerm === s.currentTerm && votedFor === s.votedFor;
@@ -104,12 +107,12 @@ export function proposalIsAnswered(
   reach(answered, life, answers);
 }
 
-/** Defines the case of a read. */
+/** A premise that selects the case in which the watched request is a read. */
 export function isRead(life: Life, { request, effects }: Books): boolean {
   return request.kind === "read" && hasEffects(life, 0, effects);
 }
 
-/** `reading` of each effect, for the round of the watched read. */
+/** Whether each answer of the kernel to the watched read's round is at `committed` or later. */
 export function roundIsFresh(
   { effects }: Life,
   id: ServerId,

@@ -15,7 +15,10 @@ function hasDue({ timers }: Books, now: number): boolean {
 
 const mayWrite = ({ begun, done, effects }: Books): boolean => begun === done && done < effects;
 
-/** For the results of `needsFlush` and `nextTick`. */
+/**
+ * `needsFlush` is true exactly if a flush has work to do, and no timer is due before `nextTick`.
+ * Otherwise a caller that waits for these two could leave work undone.
+ */
 export function wakeRules(books: Books, needsFlush: boolean, nextTick: number): Clauses {
   const { seen, effects, durable, done } = books;
   return {
@@ -24,7 +27,10 @@ export function wakeRules(books: Books, needsFlush: boolean, nextTick: number): 
   };
 }
 
-/** A caller may sleep until `nextTick`, while other inputs start timers. */
+/**
+ * `nextTick` is never further away than the shortest timer lasts. So a caller that sleeps until
+ * then misses no timer that another input starts meanwhile.
+ */
 export function sleepRules(timing: Timing, now: number, nextTick: number): Clauses {
   const isWithin = (ms: number): boolean => nextTick <= Math.floor(now) + ms;
   // An election timer lasts at least two heartbeat intervals.
@@ -44,7 +50,10 @@ function mayDrop(books: Books, t: Moment, { event }: Extract<Input, { kind: "eve
   return event.kind === "election-timeout" || event.kind === "minimum-election-timeout";
 }
 
-/** For the books before and after each call. */
+/**
+ * The work that each input obliges the core to do. For example, a tick fires every timer that is
+ * due. `before` and `after` are the books around the call.
+ */
 export function dutyRules(
   life: Life,
   before: Books,

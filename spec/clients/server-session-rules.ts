@@ -7,7 +7,10 @@ import { type Clauses, each } from "../contract/terms.ts";
 import { contentOf } from "./identity.ts";
 import type { PlainTable } from "./plain-table.ts";
 
-/** One session, between two attempts. Two attempts are watched, which are null until sent. */
+/**
+ * The sending side of a session, between two attempts. The proof watches two arbitrary attempts,
+ * `running` and `other`. Each is null until it is sent.
+ */
 export interface Sender {
   readonly last: Header;
   readonly isInDoubt: boolean;
@@ -51,7 +54,10 @@ export function endingIsTrue(runs: boolean, ending: Ending): boolean {
   return !runs || ending === "unknown";
 }
 
-/** For the first header `n` of a command, after the command `sequence` of that client. */
+/**
+ * The first header `n` of a command has a higher number than the client's previous command,
+ * `sequence`. Otherwise the table would skip the new command as a repetition.
+ */
 export function numberingRules(client: number, sequence: number, n: Header): Clauses {
   return {
     commandIsNew: n.client === client && n.sequence > sequence,
@@ -67,7 +73,11 @@ export function attemptRules(s: Sender, applied: LogIndex, n: Sender): Clauses {
   };
 }
 
-/** `runs`: the attempt that has failed, or an earlier one at its command, runs sooner or later. */
+/**
+ * The rules for what a sender does `next` after an attempt has failed. Above all, it never denies a
+ * command that runs. `runs` says whether this attempt, or an earlier one at the same command, runs
+ * sooner or later.
+ */
 export function retryRules(call: Call, ending: Ending, runs: boolean, next: Next): Clauses {
   const isHopeless = ending === "final" || !call.hasTime || call.isRemoved;
   return {
@@ -124,7 +134,10 @@ export function isAttemptAt(w: Tracked, header: Header): boolean {
 
 export type Verdict = "runs" | "repeated" | "expired";
 
-/** For an entry with `header`. `s` and `w` are from before it. */
+/**
+ * The rules for the table's `verdict` on an entry with `header`. Above all, the tracked command `w`
+ * runs at most once. `s` and `w` are as they were before that entry.
+ */
 export function admissionRules(
   s: PlainServerSessions,
   w: Tracked,
@@ -142,7 +155,10 @@ export function admissionRules(
   };
 }
 
-/** For a step of the table from `s` to `n`. `isFull`: it has more sessions than it may keep. */
+/**
+ * In a step of the table from `s` to `n`, `expiredUpTo` moves only if the table `isFull`, which
+ * means that it has more sessions than it may keep.
+ */
 export function expiryRules(
   s: PlainServerSessions,
   isFull: boolean,

@@ -81,7 +81,10 @@ function isClosed(table: PlainTable, client: number): boolean {
   return !some(0, sessions.length, (k) => at(sessions, k).client === client);
 }
 
-/** For each call of the machine inside, with `made`. The sessions were called with `asked`. */
+/**
+ * Whether the machine inside gets the client's own command, and the state, index and version
+ * unchanged. `asked` has what the sessions were given, and `made` what they pass to that machine.
+ */
 export function passesItOn(
   command: SessionCommand,
   asked: Omit<Application, "command">,
@@ -145,7 +148,10 @@ export interface Declared {
   readonly version?: number | undefined;
 }
 
-/** What a server reads of a machine, beside its functions. */
+/**
+ * Whether the wrapped machine `outer` declares sessions, and keeps the initial state, `isImmutable`
+ * and `version` of the machine `inner`.
+ */
 export function declaresTheSame(
   inner: Declared,
   outer: Declared & { readonly hasSessions?: unknown },
@@ -180,7 +186,7 @@ interface Restoration {
   readonly index: number | undefined;
 }
 
-/** For each call of the `afterRestore` of the machine inside. */
+/** The `afterRestore` of the machine inside is called at most once, with unchanged arguments. */
 export function restoresItsMachine(
   asked: Restoration,
   made: Restoration,
