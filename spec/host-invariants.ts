@@ -180,7 +180,9 @@ function campaigns(step: KernelStep): boolean {
   return isAsking || (isCause && isCandidate && changesRole(step));
 }
 
-/** Whether a leadership begins or ends, or a leader waits for its peers from now on. */
+/**
+ * Whether a leadership begins or ends, or a leader begins a transfer or has an election timeout.
+ */
 function leads({ event, before, after }: KernelStep): boolean {
   const [was, is] = [before.role, after.role];
   if (was.kind !== "leader" || is.kind !== "leader")

@@ -72,8 +72,8 @@ function sentTo({ effects }: KernelStep, peer: ServerId): readonly InFlightAppen
 }
 
 /**
- * Whether the leader may begin again with `peer`: after a rejection, the answer to a probe, a
- * broken connection, or with a snapshot. Other properties say where it goes on then.
+ * Whether the messages in flight to `peer` stop counting: after a rejection, the answer to a probe,
+ * a broken connection, or when a snapshot is sent. Other properties say what the leader sends next.
  */
 function showsLoss(step: KernelStep, peer: ServerId): boolean {
   const { before, event, effects } = step;

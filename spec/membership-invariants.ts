@@ -28,7 +28,7 @@ function isMajority(half: readonly ServerId[], members: readonly ServerId[]): bo
   return half.filter((id) => members.includes(id)).length * 2 > half.length;
 }
 
-/** Whether `members` are a majority of each half: what every decision needs. */
+/** Whether `members` are a majority of the voters, and also of any outgoing voters. */
 function isMajorityOfEach(configuration: Configuration, members: readonly ServerId[]): boolean {
   const { voters, outgoingVoters } = configuration;
   return (

@@ -136,7 +136,10 @@ export interface Views {
   readonly history: [history: History, wrap?: typeof withSessions];
   /** Every server beside the history. */
   readonly "server-history": [server: LogView, history: CommittedHistory];
-  /** The same, but only a majority of the last committed voters must pass, up or down. */
+  /**
+   * Like `server-history`, but the property need hold only for a majority of the voters of the last
+   * committed configuration. Servers that are down count too.
+   */
   readonly "quorum-history": [server: LogView, history: CommittedHistory];
 }
 

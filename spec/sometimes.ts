@@ -42,7 +42,7 @@ function isPersist(effect: Effect): boolean {
   return effect.kind === "persist";
 }
 
-/** One log must grow while another does not. */
+/** The bounds under which one log can grow while another does not. */
 const longer: Needs = { terms: 2, messages: 3 };
 
 export const sometimes: readonly Sometimes[] = [

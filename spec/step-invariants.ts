@@ -103,7 +103,7 @@ export const stepInvariants: readonly Always[] = [
       const applied = step.effects.flatMap((effect) =>
         effect.kind === "apply" ? effect.entries : [],
       );
-      // The state machine gets what a snapshot stands for with the snapshot.
+      // Entries that a snapshot replaces are left out: the state machine gets the snapshot.
       const committed = committedBy(step);
       const isEmpty = step.effects.some((it) => it.kind === "apply" && it.entries.length === 0);
       return (

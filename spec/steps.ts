@@ -27,7 +27,10 @@ export function sends(step: KernelStep): readonly SendEffect[] {
   return step.effects.filter((effect): effect is SendEffect => effect.kind === "send");
 }
 
-/** Whether the role changes, or begins anew: a second campaign may have the values of the first. */
+/**
+ * Whether the step changes the term or any field of the role, or asks for votes. The last is needed
+ * because a second campaign may leave the role with the same values as the first.
+ */
 export function changesRole(step: KernelStep): boolean {
   const { before, after } = step;
   const asksForVote = ({ message: { kind } }: SendEffect): boolean =>

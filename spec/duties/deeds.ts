@@ -1,4 +1,7 @@
-/** The kinds of effects that a step may owe. The prover keeps one truth value for each. */
+/**
+ * *Deeds* are the kinds of effects that a duty may demand of a step, such as a heartbeat to the
+ * watched peer. The prover keeps one truth value for each kind.
+ */
 import type { Effect, LogIndex, Message, Peer, State, Term } from "../../kernel/index.ts";
 import { roundOf } from "../contract/reads.ts";
 import { base, givesUp, last, messageOf, termAt } from "../contract/terms.ts";
@@ -12,7 +15,7 @@ type OfElections = "asksPreVote" | "asksVote" | "grants" | "tellsTerm";
 type OfReads = "serves" | "readies" | "rejectsRead" | "forwards";
 type Some<Kind extends string> = Readonly<Record<Kind, boolean>>;
 
-/** Of an effect: which kinds it is of. Of a step: whether some effect was of each kind. */
+/** For one effect: to which kinds it belongs. For a step: which kinds occur among its effects. */
 export type Deeds = Timers & Some<OfLeader | OfFollower | OfElections | OfReads>;
 
 export const KINDS: readonly (keyof Deeds)[] = [
@@ -25,7 +28,7 @@ export const KINDS: readonly (keyof Deeds)[] = [
 /** A call of `step` that has ended. */
 export interface Move extends Scene {
   readonly n: State;
-  /** What a leader then knows of the watched server. */
+  /** The leader's record of the watched server after the step, or null. */
   readonly nextPeer: Peer | null;
   readonly did: Deeds;
 }
@@ -74,7 +77,10 @@ function isQuestion(a: Peer, m: Message): boolean {
   return tier(a) === 1 || (tier(a) === 2 && m.prevLogIndex > a.matchIndex);
 }
 
-/** Whether a heartbeat commits all that it may, and carries a round that gives no lease. */
+/**
+ * Whether `m` is a heartbeat that lets peer `a` commit as much as it may. If a round of reads is
+ * running that gives no lease, the heartbeat must also carry that round's context.
+ */
 function isBeatFor(s: State, a: Peer, m: Message): boolean {
   const round = roundOf(s);
   return (

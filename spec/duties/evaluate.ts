@@ -28,7 +28,7 @@ export const DUTIES: readonly ((move: Move) => Clauses)[] = [
   followerReadDuties,
 ];
 
-/** The clauses that a step may assume besides those of the contract, and that are false. */
+/** The names of the assumptions of progress that this step does not meet. */
 export function unmetFlow({ config, s, watch, peer }: Scene): readonly string[] {
   return falseIn({ hasAName: hasAName(config) }, flow(config, s, watch, peer));
 }

@@ -1,4 +1,7 @@
-/** What the loops of the kernel do for progress. The prover shows each hint before it uses it. */
+/**
+ * Hints for the proof of progress: invariants of the kernel's loops, and lemmas about its
+ * functions. The prover shows each hint before it uses it.
+ */
 import type {
   Configurations,
   LeaderRole,
@@ -76,7 +79,10 @@ function answersAll({ config, watch: { read } }: Scene, did: Deeds, loop: Loop<R
 const isReady = ({ mode, inFlight, matchIndex, nextIndex }: Peer): boolean =>
   mode !== "snapshot" && nextIndex === matchIndex + 1 && inFlight.length === 0;
 
-/** For each loop that changes a leader's peers. */
+/**
+ * The invariant of each loop that changes a leader's peers. It compares the record of the watched
+ * peer `before` the loop with that record `now`.
+ */
 function ofPeers(scene: Scene, did: Deeds, before: State, now: State): Clauses {
   const [was, is] = [(before.role as LeaderRole).peers, (now.role as LeaderRole).peers];
   const k = first(0, was.length, (j) => at(was, j).id === scene.watch.peer);

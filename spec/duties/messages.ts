@@ -1,4 +1,4 @@
-/** Which messages a server must take, and that it sends no others. */
+/** Which messages are well-formed, so that a server must take them, and which it may send. */
 import type { Effect, Message, ReadName, ServerId, State } from "../../kernel/index.ts";
 import { isUpToDate } from "../cluster/electable.ts";
 import { requestIn } from "../contract/leases.ts";
@@ -93,7 +93,10 @@ function hasACause({ s, event }: Scene, out: Message): boolean {
   }
 }
 
-/** For each effect. That entries are those of the log is a clause of the contract. */
+/**
+ * The duties for each effect of a step to `n`. Above all, each message has a cause, and has numbers
+ * that its receiver accepts. The contract, not a duty, demands that sent entries are the log's.
+ */
 export function effectDuties(scene: Scene, n: State, effect: Effect): Clauses {
   const { config, s, event } = scene;
   const [m, out] = [messageOf(event), sent(effect)];
