@@ -42,7 +42,7 @@ const RANGES: Readonly<Record<keyof KernelConfig, Range>> = {
   maxCharsInFlight: limit(0),
   maxCommandChars: limit(0),
   maxUncommittedChars: limit(0),
-  // The first release had no such limit.
+  // Optional, because a configuration written for the first release lacks this limit.
   maxPendingReads: optional(limit(1)),
   leaseReads: SWITCH,
   pairReads: optional(SWITCH),

@@ -106,7 +106,7 @@ export function isName(value: unknown): boolean {
   return typeof value === "string" && value !== "";
 }
 
-/** Whether `value` has fields. */
+/** Whether `value` is an object, and not null, so that its fields can be read. */
 export function isRecord(value: unknown): value is Fields {
   return typeof value === "object" && value !== null;
 }

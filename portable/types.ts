@@ -64,7 +64,7 @@ export type OnLeader = (leaderId: string | null, term: number) => void;
 export interface Runtime {
   readonly step: typeof step;
   readonly recover: typeof recover;
-  /** Differs at each start. */
+  /** A name for this run of the server. It must differ at each start. */
   readonly run: string;
   now(): number;
   random(): number;

@@ -28,7 +28,10 @@ export const allTimers: readonly Timer[] = ["election", "minimum-election", "hea
 
 const TIMER_OF_EVENT = new Map(allTimers.map((timer) => [`${timer}-timeout`, timer]));
 
-/** The last entry of a state machine that was given a snapshot without bytes. */
+/**
+ * Stands in for the last applied index once the state machine was told to install the snapshot at
+ * index 0. That snapshot of a new cluster has no bytes, so no state can be restored from it.
+ */
 const UNUSABLE = -1;
 
 /** The record of a server that is down. */

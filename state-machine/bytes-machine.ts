@@ -25,7 +25,7 @@ export interface StoredBytesMachine<R, V = null>
   apply(command: Uint8Array, index: LogIndex, version: number): R;
 }
 
-/** The members that take no command. */
+/** The machine's members that take no command, and so need no conversion from text to bytes. */
 const PASSED_ON = [
   ...["snapshot", "snapshotParts", "restore", "afterRestore", "isImmutable"],
   ...[

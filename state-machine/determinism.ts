@@ -137,7 +137,8 @@ function runCopy<S, R>(
   try {
     runTwice(copy, commands);
   } catch (error) {
-    // The copy may be what is wrong. The next run shows it.
+    // A `ContractViolation` may be due to a faulty `restore`, which made the copy. So it is left to
+    // the next run, which begins with the machine's own initial state.
     if (!(error instanceof ContractViolation)) throw error;
   }
 }

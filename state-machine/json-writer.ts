@@ -58,7 +58,7 @@ export class JsonWriter {
     const { owner, names, position, separator } = open;
     const name = names?.[position] ?? position;
     const value = owner[name];
-    // A hole in an array is no gap, and is refused.
+    // A gap is a field or item that exists and is `undefined`. A hole in an array is refused.
     const isGap = value === undefined && name in owner;
     if (isGap) this.#noteGap(position, String(name));
     if (isGap && names !== null) return "";

@@ -20,7 +20,10 @@ export interface Call {
 }
 
 export interface Next {
-  /** Only after `deny` may the caller hear that nothing happened. */
+  /**
+   * `deny`: give up, and tell the caller that nothing happened. `doubt`: give up, and tell the
+   * caller that the outcome is unknown, because some attempt may have taken effect.
+   */
   readonly action: "retry" | "deny" | "doubt";
   readonly isInDoubt: boolean;
 }

@@ -6,9 +6,15 @@ import type { LogIndex } from "../kernel/types.ts";
  * given only committed commands, each once, unless a crash has lost it or its failure.
  */
 export interface StoredMachine<R, V = null> {
-  /** As `StateMachine.version`. */
+  /**
+   * A whole number, which you raise when `apply` is to behave otherwise. It comes into force once
+   * all members have it. Keep the behaviour of lower versions, because the log is replayed.
+   */
   readonly version?: number | undefined;
-  /** As `StateMachine.hasSessions`. Set it if `apply` is that of `storedSessions`. */
+  /**
+   * Set this if `apply` is that of `storedSessions`. A server stops at a command whose leader
+   * differed in this field, because it would apply that command otherwise. Null allows any log.
+   */
   readonly hasSessions?: boolean | null | undefined;
   /**
    * Called once, first. Resolves with the index of the last command that the state includes: 0 if
@@ -16,7 +22,10 @@ export interface StoredMachine<R, V = null> {
    * on, also through an `install`, and gives it back, is refused beside any other log.
    */
   open(owner: string): Promise<LogIndex | OpenedMachine>;
-  /** As `StateMachine.check`. */
+  /**
+   * Returns what is wrong with a command, or null if nothing is. The leader calls this before it
+   * proposes the command, and refuses a bad one.
+   */
   check?(command: string): string | null;
   /**
    * Applies a command, and stores `index` with its effects: a crash leaves both or neither. They
@@ -55,7 +64,11 @@ export interface StoredMachine<R, V = null> {
   readonly rangeDigests?: RangeDigests | undefined;
   /** What `read` and `stale` give, such as a connection that cannot write. */
   view?(): V;
-  /** As `StateMachine.afterRestore`. It stores `index` as `apply` does. */
+  /**
+   * Called before the first new command of a cluster that was restored from a backup. Raise
+   * counters such as fencing tokens above `floor`, the time of the restore in microseconds since
+   * 1970. Store `index` as `apply` does.
+   */
   afterRestore?(floor: number, index: LogIndex): void;
   /** Called last, when the server has stopped. */
   close?(): void | Promise<void>;

@@ -27,7 +27,7 @@ export interface Differences {
   dropped?: Part;
   /** The Maps and Sets that have come back as empty Maps and Sets. They may be caches. */
   readonly emptied: Part[];
-  /** One object has come back as two. */
+  /** Names two paths that led to one object, but lead to different ones in the restored state. */
   split?: string;
 }
 

@@ -35,20 +35,26 @@ export interface SchemaIssue {
 export interface TypedMachineOptions<S, R, I, O> {
   readonly command: CommandSchema<I, O>;
   readonly initial: S;
-  /** As `StateMachine.isImmutable`. */
+  /** A promise that `apply` never changes the state that it is given. */
   readonly isImmutable?: boolean | undefined;
-  /** As `StateMachine.version`. */
+  /** Raise this whole number when `apply` is to behave otherwise: see `StateMachine.version`. */
   readonly version?: number | undefined;
-  /** As `StateMachine.apply`, with what the schema made of the command. */
+  /** Applies one committed command, as `StateMachine.apply` does, but gets the schema's output. */
   readonly apply: (state: S, command: O, index: LogIndex, version?: number) => Applied<S, R>;
-  /** As `StateMachine.check`, with what the schema made of the command. */
+  /**
+   * Gets the schema's output before the leader proposes the command. Returns a text that says what
+   * is wrong, to refuse the command, or else null.
+   */
   readonly check?: (command: O) => string | null;
   /** Without these two, the state must be plain JSON. Its fields may be `undefined`. */
   readonly snapshot?: (state: S) => string;
   readonly restore?: (text: string) => S;
-  /** As `StateMachine.snapshotParts`. With it, `snapshot` may be left out. */
+  /** The text of a snapshot in parts, for a large state. With this, `snapshot` may be left out. */
   readonly snapshotParts?: (state: S) => Iterable<string>;
-  /** As `StateMachine.afterRestore`. */
+  /**
+   * Returns the state with which a cluster begins after the restore of a backup. Raise counters
+   * such as fencing tokens above `floor`, the time of the restore in microseconds since 1970.
+   */
   readonly afterRestore?: (state: S, floor: number) => S;
 }
 

@@ -152,7 +152,7 @@ export interface ImageHealth {
 export interface MachineDisk<S> {
   /** The log may be compacted behind a snapshot without an image. */
   readonly canSkipImage: boolean;
-  /** As `StoredMachine.storesOnlySuccesses`. */
+  /** The machine promises that a command that throws leaves its stored index unchanged. */
   readonly storesOnlySuccesses: boolean;
   readonly images: ImageHealth;
   readonly view: () => S;

@@ -34,7 +34,7 @@ export interface SnapshotsHost extends Pick<DriverIo, "snapshotFiles"> {
   readonly count: (name: string) => void;
   readonly policy: SnapshotPolicy;
   readonly canSkipImage: boolean;
-  /** As `ImageHealth.mayServe`. */
+  /** Whether `peer` may get an image of the machine now. If absent, every peer may. */
   readonly mayServe?: (peer: ServerId) => boolean;
   /** Begins to store the machine's present state. */
   readonly save: (snapshot: Snapshot, isForPeer: boolean) => void;

@@ -117,7 +117,10 @@ export class AddressBook {
     if (this.#replicated.size > 0) this.publish();
   }
 
-  /** Gives the transport all addresses. */
+  /**
+   * Gives the transport the configured and the learnt addresses. Once the log has any addresses,
+   * those of removed servers are left out.
+   */
   publish(): void {
     const all = new Map(this.#configured);
     const own = this.#admission?.ownId() ?? this.#id;

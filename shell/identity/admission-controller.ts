@@ -69,7 +69,10 @@ export interface AdmissionHost {
    * cluster, so it skips the bootstrap and takes part at once.
    */
   readonly isChecked: boolean;
-  /** As `Transport.takesLaterIds`. */
+  /**
+   * Whether the transport supports later ids such as `n2~directory:2`, which a name gets when it
+   * returns with a new directory.
+   */
   readonly takesLaterIds?: boolean;
   /** This server's configured address. */
   readonly address?: string | undefined;
@@ -143,7 +146,7 @@ export class AdmissionController implements PeerAdmission {
     this.#report();
   }
 
-  /** What identity says about the participation of this server. */
+  /** The reasons, if any, that the identity checks have to limit this server's participation. */
   get facts(): readonly Fact[] {
     return [
       factOf("excluded", awaitsId(this.#self) ? null : exclusionOf(this.#self)),
@@ -470,7 +473,7 @@ export class AdmissionController implements PeerAdmission {
   }
 
   #confirmSnapshot(peer: ServerId, { identity }: Credentials): void {
-    // A handshake has no `votersHash`.
+    // A partial introduction comes from a handshake, and lacks the `votersHash` to compare.
     if (this.#unconfirmed === null || identity === undefined || identity.isPartial) return;
     this.#unconfirmed.met(peer, identity);
     if (!this.#unconfirmed.isConfirmed) return;

@@ -47,7 +47,10 @@ export function isUnknownVoter({ stored, snapshotVoters }: Server, id: ServerId)
   return mayBeVoter && directoryOf(stored, id) === undefined;
 }
 
-/** `Introduction.mustHear` for `peer`. */
+/**
+ * The voters that a blank `peer` must hear before it joins: all but this server and `peer`. Each
+ * comes with the directory that this server knows of it, or "" if it knows none.
+ */
 export function votersToHear({ id, stored, configuration }: Server, peer: ServerId): MustHear {
   const voters = otherMembers(configuration, id).filter(
     (it) => it !== peer && isVoter(configuration, it),

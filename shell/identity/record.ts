@@ -13,7 +13,7 @@ const PREFIX = "quorate-identity/1 ";
  */
 export const SESSION_PREFIX: string = `${PREFIX}session `;
 
-/** Enough for a thousand members. */
+/** The characters allowed for an identity record: enough to list a thousand members. */
 export const MAX_RECORD_CHARS: number = 1 << 17;
 
 export interface IdentityRecord {

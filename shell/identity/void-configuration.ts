@@ -93,7 +93,7 @@ const RETRY_MS = 5000;
  */
 export class UnconfirmedSnapshot {
   readonly #snapshot: Snapshot;
-  /** The other voters that have not said that this server is one. */
+  /** The snapshot's other voters that have not yet confirmed that this server is a voter. */
   readonly #awaited: Set<ServerId>;
   #isConfirmed = false;
   #isRefuted = false;

@@ -33,7 +33,7 @@ export interface Judge {
   readonly isPrompt: boolean;
   /** All replicas run these commands with the margin of `stack-margin.ts`. */
   readonly hasStackMargin?: boolean;
-  /** The rules of `strictness.ts` hold for these commands. */
+  /** This leader refuses some SQL that 0.2.0 applies: see `strictness.ts`. */
   readonly isStrict?: boolean | undefined;
   /** Whether its machine has client sessions. Releases before 0.4.0 do not say. */
   readonly hasSessions?: boolean | undefined;
@@ -44,13 +44,13 @@ export interface Failure {
   readonly message: string;
   /** The command ran out of stack or memory, so no other replica can repeat how far it got. */
   readonly isExhausted: boolean;
-  /** The command has failed by a `StrictRefusal`. */
+  /** The command has failed by a rule that 0.2.0 lacks, so with a `StrictRefusal`. */
   readonly isStrict?: boolean | undefined;
 }
 
 /** A leader has applied the entries `upTo` an index, so no later leader decides any of them. */
 export interface Verdict {
-  /** Each command after this entry has succeeded, unless a verdict has its failure. */
+  /** Each command after this entry, up to `upTo`, has succeeded unless a verdict says it failed. */
   readonly after: LogIndex;
   readonly upTo: LogIndex;
   /** How the command at `upTo` has failed; absent if it has not. */
@@ -82,7 +82,10 @@ export interface Opening {
   readonly isInSnapshots: boolean;
 }
 
-/** A part of a state on disk: see `RangeDigests`. */
+/**
+ * A part of a state on disk that is hashed at once. `scheme` names the way of hashing, and `from`
+ * says where the part begins: see `RangeDigests`.
+ */
 export interface Range {
   readonly scheme: string;
   readonly from: string;

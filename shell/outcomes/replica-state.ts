@@ -26,7 +26,7 @@ export interface ReplicaSettings extends SessionSettings {
    * in the plain format that earlier releases read.
    */
   readonly mayLackLedger?: boolean;
-  /** As `StoredMachine.storesOnlySuccesses`. */
+  /** A machine on disk promises that a command that throws leaves its stored index unchanged. */
   readonly storesOnlySuccesses?: boolean | undefined;
   /**
    * Whether a snapshot of `state` seems to have all its data. If absent, every snapshot is trusted.

@@ -84,7 +84,10 @@ export class Replica<S, R> {
     return this.state.at;
   }
 
-  /** As `at`, with the successes that still wait for their verdict. */
+  /**
+   * The state after the last command that has succeeded here and still waits for its verdict. If
+   * there is no such command, this is `at`.
+   */
   get reached(): Restored<S> {
     const { at, held } = this.state;
     const last = held.findLast(({ step }) => step.outcome?.failure === null);
@@ -313,7 +316,7 @@ export class Replica<S, R> {
     held[held.length - 1] = { ...last, step };
   }
 
-  /** Null if the entry has no command. */
+  /** What is known of the outcome of the entry's command. Null if the entry has no command. */
   #standing(entry: Entry, leadership: Leadership): Standing | null {
     if (commandOf(entry) === null) return null;
     const { index, term } = entry;

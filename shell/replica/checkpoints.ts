@@ -17,9 +17,9 @@ const RANGE_REST_FACTOR = 4;
 export interface Digested {
   readonly index: LogIndex;
   readonly digest: string | null;
-  /** The time that it took from the event loop. */
+  /** For how long making the digest has occupied the event loop. */
   readonly ms: number;
-  /** Of a range: as `RangeDigest.next`. */
+  /** If only one range of the state was hashed: where the next one begins; "" after the last. */
   readonly next?: string;
 }
 

@@ -6,7 +6,7 @@
 import { type Configuration, isQuorum, type LogIndex, type ServerId } from "../../kernel/index.ts";
 import type { CheckpointReport } from "../interfaces/replica-report.ts";
 
-/** Digests that a replica keeps and reports. */
+/** How many of its latest digests a replica keeps and reports. */
 export const MAX_DIGESTS = 8;
 
 /** Hashes of the state at checkpoints, the oldest first. */

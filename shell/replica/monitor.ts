@@ -139,7 +139,10 @@ export class Monitor<S, R> {
     return heard === undefined || heard.report?.outcomes?.canJudge === true;
   }
 
-  /** As `Leadership.needsExactResponses`. */
+  /**
+   * Whether a member is known to run a release before 0.5.0, whose `withSessions` fails a command
+   * if the response has an `undefined` field. The leader must then fail that command too.
+   */
   needsExactResponses(state: State): boolean {
     for (const [peer, { report }] of this.#heard) {
       if (!report?.dropsUndefined && isMember(configurationOf(state), peer)) return true;

@@ -14,7 +14,7 @@ import type { StoredReplica } from "./stored-replica.ts";
  */
 const MOST_THROWS = 3;
 
-/** A report has room only for short texts. */
+/** Hashes `text`, because a report to the peers has room only for short texts. */
 const short = (text: string): string => textOf(createHash("sha256").update(text));
 
 /** Null if the machine has no `rangeDigests`. */

@@ -25,7 +25,7 @@ export interface OpenedImage {
   readonly rest: AsyncIterable<Uint8Array>;
 }
 
-/** No first line is longer, even with a full table of sessions. */
+/** A bound on the bytes of a snapshot's first line. Even a full table of sessions fits. */
 const MAX_PREAMBLE = 1 << 20;
 
 const opened = new WeakMap<object, StoredReplica<unknown, unknown>>();

@@ -49,7 +49,10 @@ export function sameView(a: View, b: View): boolean {
   );
 }
 
-/** The `Past` of the contract of server `self`. */
+/**
+ * The history of the cluster that the contract of server `self` refers to, read from the core `g`:
+ * how far each server has stored each leader's log, and who has voted for `self` in which term.
+ */
 export function pastOf(g: Core, self: ServerId): Past {
   return { stored: g.stored, voted: (id, term) => g.voted(id, term, self) };
 }
