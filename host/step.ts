@@ -19,6 +19,22 @@ type Stepping<T> = KernelInput<T> | { readonly kind: "flush" };
 /**
  * The next state of a server after `input`, with actions and answers. `host` itself never changes.
  * Throws `InvariantError` if the caller reports what cannot have happened.
+ * @example
+ * ```ts
+ * import { hostSettings, needsFlush, startHost, stepHost } from "quorate/host";
+ * import { initialDurable, kernelConfig } from "quorate/kernel";
+ *
+ * const settings = hostSettings(kernelConfig("n1"), crypto.randomUUID());
+ * const stored = initialDurable({ voters: ["n1"], outgoingVoters: [], learners: [] });
+ * const clock = (now: number) => ({ now, wall: now, jitterMs: 0 });
+ * let host = startHost(settings, stored, clock(0));
+ * host = stepHost(settings, host, { kind: "tick" }, clock(400)).host; // the election timer fires
+ * while (needsFlush(host)) {
+ *   const flushed = stepHost(settings, host, { kind: "flush" }, clock(400));
+ *   host = flushed.host;
+ *   for (const action of flushed.actions) console.log(action.kind); // persist
+ * }
+ * ```
  */
 export function stepHost<T, R>(
   settings: HostSettings,

@@ -101,6 +101,17 @@ function assertIntervals<Input, Output>(history: History<Input, Output>): void {
  * another as the model says (Herlihy and Wing, 1990).
  * @throws RangeError for an operation that ends before it starts, or has no times.
  * @throws TypeError for a value that cannot be compared, or a change that cannot be undone.
+ * @example
+ * ```ts
+ * import { checkLinearizability, register } from "quorate/linearizability";
+ *
+ * // The write got no response, so it may have taken effect.
+ * const { verdict } = checkLinearizability(register, [
+ *   { process: "a", input: { kind: "write", value: "x" }, invoked: 1, response: null },
+ *   { process: "b", input: { kind: "read" }, invoked: 2, response: { at: 3, output: "x" } },
+ * ]);
+ * console.log(verdict); // linearizable
+ * ```
  */
 export function checkLinearizability<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -8,7 +8,11 @@ import type { Protocol } from "./protocol/protocol.ts";
  * What a client reports in `seen`: that it begins an operation, or has its answer. If it can have
  * several open calls, as after a timeout or a crash, it gives each call and its answer an `id`.
  * @example
- * const facts: ClientFact<RegisterInput, Data>[] = [{ call: { kind: "read" } }, { answer: 7 }];
+ * ```ts
+ * import type { ClientFact } from "quorate/model-checker";
+ *
+ * const facts: ClientFact<"read", number>[] = [{ call: "read" }, { answer: 7 }];
+ * ```
  */
 export type ClientFact<Input, Output> = ({ readonly call: Input } | { readonly answer: Output }) & {
   readonly id?: string | number;
@@ -37,10 +41,15 @@ interface History {
  * take effect at any later time, or never. The check is incomplete if no call is ever answered.
  * @throws ProtocolError if the protocol has a `history` of its own.
  * @example
- * // `store` is a Protocol<Process, Message, Input, ClientFact<RegisterInput, Data>>.
- * // In `step`: return { next, sent, seen: [{ call: { kind: "write", value: 1 } }] };
+ * ```ts
+ * import { type Data, type RegisterInput, register } from "quorate/linearizability";
+ * import { type ClientFact, type Protocol, withLinearizability } from "quorate/model-checker";
+ *
+ * // In its `step`: return { next, sent, seen: [{ call: { kind: "write", value: 1 } }] };
  * // And later: return { next, seen: [{ answer: null }] };
+ * declare const store: Protocol<number, string, string, ClientFact<RegisterInput, Data>>;
  * export const protocol = withLinearizability(register, store);
+ * ```
  */
 export function withLinearizability<State, Input, Output, P, M, I = string, V = P>(
   model: Model<State, Input, Output>,

@@ -10,7 +10,28 @@ import { settingsOf } from "./settings.ts";
 import { StoredLog } from "./stored-log.ts";
 import type { RunningServer, ServerOptions, Status } from "./types.ts";
 
-/** Starts one server. With a wrong option, machine or store, it rejects and writes nothing. */
+/**
+ * Starts one server. With a wrong option, machine or store, it rejects and writes nothing.
+ * @example
+ * ```ts
+ * import { type Store, startServer } from "quorate/portable";
+ *
+ * let texts: readonly string[] = []; // a real store makes each write atomic and durable
+ * const store: Store = {
+ *   load: () => texts,
+ *   append: (more) => (texts = [...texts, ...more]),
+ *   replace: (all) => (texts = all),
+ * };
+ * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
+ * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const create = ["a"]; // the founding voters: pass them only at the very first start
+ * const server = await startServer({ id: "a", cluster: "sum", create, machine, store, send() {} });
+ * await server.ready();
+ * await server.propose("5");
+ * console.log(await server.read()); // 5
+ * await server.stop();
+ * ```
+ */
 export async function startServer<S, R>(
   options: ServerOptions<S, R>,
 ): Promise<RunningServer<S, R>> {

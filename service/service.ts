@@ -115,6 +115,19 @@ export interface ServiceCertificates {
 /**
  * Runs a server until the scope closes. A leader first transfers leadership. Fails if the storage
  * cannot be trusted, or if the server cannot listen. Throws RangeError for bad options.
+ * @example
+ * ```ts
+ * import { Effect } from "effect";
+ * import { runService, type ServiceOptions } from "quorate/service";
+ *
+ * declare const options: ServiceOptions; // this server's name, directory and addresses
+ * const serve = Effect.gen(function* () {
+ *   const { api, failed } = yield* runService(options);
+ *   console.log(`clients connect to ${api.url}`);
+ *   console.error(yield* failed); // waits until the server stops
+ * });
+ * await Effect.runPromise(Effect.scoped(serve));
+ * ```
  */
 export const runService = Effect.fnUntraced(function* (
   options: ServiceOptions,

@@ -143,6 +143,17 @@ export function clusterProperty<S, R, I, O extends JsonLike<O>>(
 /**
  * The property that a cluster with this machine works, whatever goes wrong. It checks the same as
  * `simulate`, and throws the same `SimulationError`.
+ * @example
+ * ```ts
+ * import * as fc from "fast-check";
+ * import { clusterProperty } from "quorate/simulator/fast-check";
+ *
+ * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
+ * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const commands = fc.nat(9).map(String);
+ * const property = clusterProperty(machine, { commands, invariant: (sum) => sum >= 0 });
+ * await fc.assert(property, { numRuns: 10 });
+ * ```
  */
 export function clusterProperty<S, R>(
   machine: StateMachine<S, R> | DatabaseMachine<S>,

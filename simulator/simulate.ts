@@ -88,6 +88,18 @@ export function simulate<S, R, I, O extends JsonLike<O>>(
  * what happened. Throws `SimulationError` if replicas or clients disagree, if an acknowledged
  * command is lost or counts twice, or if your invariant breaks. Throws RangeError for bad options,
  * and TypeError for what is no state machine.
+ * @example
+ * ```ts
+ * import { simulate } from "quorate/simulator";
+ *
+ * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
+ * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * simulate(machine, {
+ *   runs: 10,
+ *   commands: (random) => String(Math.floor(random() * 10)),
+ *   invariant: (sum) => sum >= 0,
+ * });
+ * ```
  */
 export function simulate<S, R>(
   machine: StateMachine<S, R> | DatabaseMachine<S>,

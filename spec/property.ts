@@ -158,6 +158,18 @@ export type Always = { readonly [Over in keyof Views]: AlwaysOver<Over> }[keyof 
 /**
  * Declares a safety property. `predicate` returns true, or false through the tag `fail`. Checkers
  * call `holds` for every view, and `why` once, for the view that fails.
+ * @example
+ * ```ts
+ * import { invariant, SERVER } from "quorate/spec";
+ *
+ * export const shortLogs = invariant(
+ *   "server",
+ *   "Short Logs",
+ *   "No server stores more than two entries.",
+ *   (fail, { durable: { entries } }) =>
+ *     entries.length <= 2 || fail`${SERVER} has stored ${entries.length} entries`,
+ * );
+ * ```
  */
 export function invariant<Over extends keyof Views>(
   over: Over,

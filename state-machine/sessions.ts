@@ -62,6 +62,20 @@ type Step<S, R> = Applied<Sessions<S>, SessionResponse<R>>;
  * in the snapshot, so they must be plain JSON: otherwise `apply` throws TypeError. Throws
  * RangeError if `maxSessions` is not a whole number from 1 on. A cluster must have sessions from
  * its first command on: a server whose log has earlier commands refuses to serve.
+ * @example
+ * ```ts
+ * import { openSession, sessionCommand, withSessions } from "quorate/state-machine";
+ *
+ * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
+ * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const once = withSessions(machine, { maxSessions: 1000 });
+ * const { state, response } = once.apply(once.initial, openSession, 1);
+ * if (response.kind !== "opened") throw new Error("could not open a session");
+ * const deposit = sessionCommand(response.client, 1, "100");
+ * const first = once.apply(state, deposit, 2);
+ * const retried = once.apply(first.state, deposit, 3);
+ * console.log(retried.state.machine); // 100
+ * ```
  */
 export function withSessions<S, R extends JsonLike<R>>(
   machine: StateMachine<S, R>,

@@ -12,9 +12,15 @@ import { ProtocolViolation } from "./violation.ts";
  * @throws ProtocolViolation with the counterexample in its message.
  * @throws Error if the check was vacuous, or did not finish.
  * @example
+ * ```ts
+ * import { assertProtocol, type Protocol } from "quorate/model-checker";
+ * import { test } from "vitest";
+ *
+ * declare const protocol: Protocol<number, string>; // your protocol
  * test("no order is charged twice", { timeout: 60_000 }, async () => {
  *   await assertProtocol(protocol, { crashes: 1 }, { maxSeconds: 50 });
  * });
+ * ```
  */
 export async function assertProtocol<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,

@@ -37,6 +37,19 @@ export type { ProtocolResult };
  * Visits every state that `protocol` can reach within `bounds`, and evaluates every property.
  * @throws ProtocolError where the protocol or its bounds are invalid, or where a function of the
  * protocol is not deterministic.
+ * @example
+ * ```ts
+ * import { checkProtocol, type Protocol } from "quorate/model-checker";
+ *
+ * const counters: Protocol<number, never> = {
+ *   processes: { a: 0, b: 0 },
+ *   inputs: (_name, count) => (count < 3 ? ["add"] : []),
+ *   step: (_name, count) => ({ next: count + 1 }),
+ *   always: { "at most three": { over: "process", holds: (count) => count <= 3 } },
+ * };
+ * const { verdict, distinct } = await checkProtocol(counters);
+ * console.log(verdict, distinct); // exhausted 16
+ * ```
  */
 export async function checkProtocol<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,

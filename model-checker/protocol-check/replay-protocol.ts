@@ -42,7 +42,13 @@ export interface ReplayResult {
  * @throws ProtocolViolation if a property is still violated.
  * @throws Error if any other step cannot happen, because the trace then tests nothing.
  * @example
+ * ```ts
+ * import { readFileSync } from "node:fs";
+ * import { type Protocol, replayProtocol } from "quorate/model-checker";
+ *
+ * declare const protocol: Protocol<number, string>; // your protocol
  * replayProtocol(protocol, readFileSync("charged-twice.json", "utf8"));
+ * ```
  */
 export function replayProtocol<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,

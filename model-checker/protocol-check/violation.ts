@@ -32,10 +32,16 @@ export function violationLines(
 /**
  * A protocol violates a property. The message has the counterexample.
  * @example
- * await assertProtocol(protocol, bounds).catch((error) => {
+ * ```ts
+ * import { writeFileSync } from "node:fs";
+ * import { assertProtocol, type Protocol, ProtocolViolation } from "quorate/model-checker";
+ *
+ * declare const protocol: Protocol<number, string>; // your protocol
+ * await assertProtocol(protocol).catch((error) => {
  *   if (error instanceof ProtocolViolation) writeFileSync("bug.json", error.traceText());
  *   throw error;
  * });
+ * ```
  */
 export class ProtocolViolation extends Error {
   override readonly name = "ProtocolViolation";

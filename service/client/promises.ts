@@ -16,7 +16,20 @@ export interface PromiseClient extends Promised<Client> {
   readonly close: () => Promise<void>;
 }
 
-/** A client whose calls are promises. Throws RangeError for bad endpoints. */
+/**
+ * Makes a client of the key-value service whose calls return promises. A call rejects with `Failed`
+ * if it did not take effect, and with `Unknown` if it may have. Throws RangeError for bad
+ * endpoints.
+ * @example
+ * ```ts
+ * import { makePromiseClient } from "quorate/client";
+ *
+ * const client = makePromiseClient({ endpoints: ["http://127.0.0.1:8101"] });
+ * await client.put("greeting", "hello");
+ * console.log((await client.get("greeting"))?.value); // hello
+ * await client.close();
+ * ```
+ */
 export function makePromiseClient(options: ClientOptions): PromiseClient {
   const scope = Effect.runSync(Scope.make());
   const client = Effect.runSync(makeClient(options).pipe(Scope.provide(scope)));

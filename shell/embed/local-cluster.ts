@@ -31,7 +31,23 @@ export interface LocalClusterOptions<S, R> {
   readonly digest?: ((state: S) => string) | false;
 }
 
-/** A cluster whose servers store everything in memory, which survives their crashes. */
+/**
+ * A cluster in one process, for testing an application. Its servers store everything in memory,
+ * which survives their crashes.
+ * @example
+ * ```ts
+ * import { LocalCluster } from "quorate/shell";
+ *
+ * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
+ * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const cluster = new LocalCluster({ ids: ["a", "b", "c"], stateMachine: machine });
+ * await cluster.startAll();
+ * await cluster.propose("5");
+ * await cluster.crash((await cluster.leader()).status().id);
+ * console.log(await cluster.read()); // 5
+ * await cluster.stop();
+ * ```
+ */
 export class LocalCluster<S, R> {
   readonly network = new LocalNetwork();
   private readonly options: LocalClusterOptions<S, R>;

@@ -85,7 +85,22 @@ export async function startServer<R, V, I, O extends JsonLike<O>>(
 export async function startServer<R, V = null>(
   options: SimpleOptions<StoredMachine<R, V>> | WithStoredMachine<StartOptions<V, R>, R, V>,
 ): Promise<EmbeddedServer<V, R>>;
-/** Starts a server on a directory and TCP, or with a storage and a transport of your choice. */
+/**
+ * Starts a server on a directory and TCP, or with a storage and a transport of your choice.
+ * @example
+ * ```ts
+ * import { startServer } from "quorate/shell";
+ *
+ * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
+ * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const members = { n1: "127.0.0.1:0" }; // any free port; list three servers to survive a crash
+ * const server = await startServer({ id: "n1", cluster: "shop", members, dataDir: "n1", machine });
+ * await server.ready();
+ * await server.propose("5"); // resolves once a majority has the command on disk
+ * console.log(await server.read()); // 5
+ * await server.stop();
+ * ```
+ */
 export async function startServer<S, R>(
   options: SimpleOptions<StateMachine<S, R>> | StartOptions<S, R>,
 ): Promise<EmbeddedServer<S, R>>;

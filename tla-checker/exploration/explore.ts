@@ -97,7 +97,18 @@ export interface ExploreOptions {
 /** Seconds between two calls of `onProgress`; signal handlers run then too. */
 export const TURN_SECONDS = 0.2;
 
-/** Visits every state of `model`. An evaluation error is reported as a violation. */
+/**
+ * Visits every state of `model`. An evaluation error is reported as a violation.
+ * @example
+ * ```ts
+ * import { explore, loadFile, show } from "quorate/tla-checker";
+ *
+ * const model = await loadFile("Counter.tla", "Counter.cfg");
+ * const { verdict, violation } = await explore(model, { maxSeconds: 60 });
+ * console.log(verdict);
+ * for (const { state } of violation?.trace ?? []) console.log(state.map(show));
+ * ```
+ */
 export async function explore(model: TlaModel, options: ExploreOptions = {}): Promise<TlaResult> {
   if (model.lastingGoals.length === 0 || model.fingerprint === model.plainFingerprint) {
     return new Exploration(model, options).run();

@@ -40,6 +40,14 @@ export { validateCheckOptions, validateProperties } from "./check-options.ts";
  * Visits every state within the bounds and evaluates every property of `spec/`. Throws `RangeError`
  * for options that are invalid or cannot be checked exhaustively, and `ProtocolError` for a kernel
  * that is not pure. One that depends on server names is checked without symmetry.
+ * @example
+ * ```ts
+ * import { check } from "quorate/model-checker";
+ *
+ * const bounds = { proposals: 0, crashes: 0, log: 2, messages: 3 };
+ * const { verdict, unreached } = await check({ bounds });
+ * console.log(verdict, unreached); // exhausted []
+ * ```
  */
 export async function check(request: CheckRequest): Promise<CheckResult> {
   const options = optionsOf(request);

@@ -29,6 +29,15 @@ export type KernelProperty = PropertyOf<Plan> & { coverage(): Coverage };
  * The property that `kernel` keeps every safety property after every step of a random schedule, and
  * that the cluster converges once faults stop. A failing run throws a shrunk `KernelViolation`.
  * @throws RangeError for an impossible option, and TypeError for an incomplete kernel.
+ * @example
+ * ```ts
+ * import * as fc from "fast-check";
+ * import { kernelProperty, realKernel } from "quorate/testing";
+ *
+ * const property = kernelProperty(realKernel); // or { ...realKernel, step: yourStep }
+ * await fc.assert(property, { numRuns: 20 });
+ * console.log(property.coverage().summary);
+ * ```
  */
 export function kernelProperty(
   kernel: Kernel,

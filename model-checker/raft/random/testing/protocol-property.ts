@@ -18,9 +18,17 @@ import { refuseUnknown, requireCount } from "./options.ts";
  * `eventually`, and `coverage()` tells which witnesses the runs have missed.
  * @throws ProtocolError if the protocol is invalid, or has no invariant.
  * @example
+ * ```ts
+ * import * as fc from "fast-check";
+ * import type { Protocol } from "quorate/model-checker";
+ * import { protocolProperty } from "quorate/testing";
+ * import { expect } from "vitest";
+ *
+ * declare const protocol: Protocol<number, string>; // your protocol
  * const property = protocolProperty(protocol, { crashes: 3 });
  * await fc.assert(property, { numRuns: 10_000 });
  * expect(property.coverage()).toMatchObject({ unreached: [], gaps: [] });
+ * ```
  */
 export function protocolProperty<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
