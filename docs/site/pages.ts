@@ -16,6 +16,9 @@ export interface Page {
 const BLOCK_OF_CODE = /^(```[\s\S]*?^```$)/m;
 const LINK = /(?<!!)\[([^\]]*)\]\(([^)\s]+)\)/g;
 
+/** This text says how to build the API reference. The site has the reference, so links lead there. */
+const ABOUT_REFERENCE = "docs/api.md";
+
 /** The text `path` for the site: its links lead to pages. Pictures stay where they are. */
 export function pageOfText(path: string, text: string): Page {
   const linked: string[] = [];
@@ -26,6 +29,7 @@ export function pageOfText(path: string, text: string): Page {
       const [file = "", anchor] = new URL(link, `file:///${path}`).href.slice(8).split("#");
       // The reference also names what comes from packages.
       if (file.includes("node_modules/")) return label;
+      if (file === ABOUT_REFERENCE) return `[${label}](/api/index.html)`;
       linked.push(file);
       const page = pageOf(file).replace(/\.md$/, ".html");
       return `[${label}](/${page}${anchor === undefined ? "" : `#${anchor}`})`;

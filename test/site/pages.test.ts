@@ -33,6 +33,11 @@ describe("links on the site", () => {
     });
   });
 
+  it("lead from the manual to the API reference itself", () => {
+    const { text } = pageOfText("docs/README.md", read("docs/README.md") ?? "");
+    expect(text).toContain("[API reference](/api/index.html)");
+  });
+
   it("are found to be dead, to work in one folder only, and to load files from elsewhere", () => {
     const page = `<a href="b.html#x"></a> <a class="c" href="b.html#y"></a> <a href="c.html"></a>
       <a href="https://raft.github.io"></a> <a href="/b.html"></a> <a href="./"></a>
