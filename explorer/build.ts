@@ -67,6 +67,7 @@ export async function buildPage(home?: string): Promise<string> {
     outdir: "out",
     bundle: true,
     minify: true,
+    charset: "utf8",
     write: false,
     format: "iife",
     target: "es2023",

@@ -11,6 +11,7 @@ import { UnfitBugError, withBug } from "../model-checker/raft/catalog/bugs/patch
 import { readSpecification } from "../model-checker/raft/conformance/conformance.ts";
 import { type Packed, packed } from "./model/packed.ts";
 import { rules } from "./model/rules.ts";
+import { sharedModules } from "./model/shared-modules.ts";
 import { type Splice, spliceOf } from "./model/splice.ts";
 
 const SCRIPTS = new URL("../test/scripts/", import.meta.url);
@@ -122,7 +123,8 @@ function importedSources(): readonly (readonly [string, string])[] {
   for (const path of paths) {
     const text = [...new Set(variants.map((it) => it.get(path)))].join();
     for (const [, name = ""] of text.matchAll(/ from "(\.[^"]+)"/g)) {
-      paths.add(posix.join(path, "..", name));
+      const imported = posix.join(path, "..", name);
+      if (!(imported in sharedModules)) paths.add(imported);
     }
   }
   return [...sources].filter(([path]) => paths.has(path));
@@ -137,7 +139,9 @@ export const patches: Readonly<Record<string, readonly Splice[]>> = await mapped
   async (variant) => {
     const changed = [...variant].filter(([path, text]) => text !== sources.get(path));
     const splices = changed.map(async ([path, text]) => {
-      return spliceOf(path, modules[path] as string, await compiled(text));
+      const before = modules[path];
+      if (before === undefined) throw new Error(`a seeded bug changes ${path}, which is shared`);
+      return spliceOf(path, before, await compiled(text));
     });
     return Promise.all(splices);
   },

@@ -1,6 +1,7 @@
 /** The real kernel, or one with a seeded bug, which is loaded on first use. */
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import { entries, modules, patches } from "../content.ts";
+import { sharedModules } from "./shared-modules.ts";
 import { spliced } from "./splice.ts";
 
 const loaded = new Map<string, Kernel>();
@@ -22,8 +23,8 @@ export function kernelWith(bug: string | null): Kernel {
 function kernelOf(texts: Readonly<Record<string, string>>): Kernel {
   const started = new Map<string, { readonly exports: object }>();
   const load = (path: string): object => {
-    const known = started.get(path);
-    if (known !== undefined) return known.exports;
+    const known = sharedModules[path] ?? started.get(path)?.exports;
+    if (known !== undefined) return known;
     const module = { exports: {} };
     started.set(path, module);
     const require = (name: string) => load(new URL(name, `file:///${path}`).pathname.slice(1));
