@@ -29,7 +29,7 @@ import { completed } from "../search/slices.ts";
 import { ClonedSharing } from "./cloned-sharing.ts";
 import { type HiddenEffects, SKEWS, watching } from "./hidden-effects.ts";
 import { KeyOrders } from "./key-orders.ts";
-import { keyOrdersIn, MemberOrders, ORDER_NOTES } from "./member-orders.ts";
+import { isAlike, keyOrdersIn, MemberOrders, ORDER_NOTES } from "./member-orders.ts";
 import { PermutationSampler } from "./permutation-sampler.ts";
 import { UnfrozenArguments } from "./unfrozen-arguments.ts";
 
@@ -178,27 +178,23 @@ export class ContractChecks {
     effects: HiddenEffects,
   ): A {
     const read = new Set<Fields>();
-    let outcome: () => A;
-    try {
-      const result = watchingOrder(read, () => this.invokeOnce(fn, args, effects));
-      outcome = () => result;
-    } catch (error) {
-      // A step that throws in this order may do something else in another.
-      if (error instanceof ProtocolError) throw error;
-      outcome = () => {
-        throw error;
-      };
-    }
+    const outcome = outcomeOf(() => watchingOrder(read, () => this.invokeOnce(fn, args, effects)));
+    // A step that throws in this order may do something else in another, so it is repeated too.
+    if ("error" in outcome && outcome.error instanceof ProtocolError) throw outcome.error;
     let expected: string | undefined;
     const verdict = this.memberOrders.test(fn.title, args, read, (other) => {
       const its: HiddenEffects = {};
-      const found = watching(its, () => visibleText(fn, () => fn.call(other)));
+      const again = watching(its, () => outcomeOf(() => fn.call(other)));
+      if (its.deferred !== undefined || its.read !== effects.read) return false;
+      // Most results are identical, and that is much cheaper to see than their texts are to make.
+      if ("result" in again && "result" in outcome && isAlike(again.result, outcome.result))
+        return true;
       expected ??= visibleText(fn, outcome);
-      return found === expected && its.deferred === undefined && its.read === effects.read;
+      return visibleText(fn, again) === expected;
     });
     if (verdict !== "independent")
       this.fail(fn.title, args, ORDER_NOTES[verdict], MemberOrderError);
-    return outcome();
+    return resultOf(outcome);
   }
 
   /**
@@ -406,15 +402,30 @@ function resultText<Q extends object, A>(fn: UserFunction<Q, A>, args: Q): strin
  * As `resultText`, with all that a later call could see of the result. That includes the order of
  * keys, into which `Object.fromEntries` turns the order of a Map.
  */
-function visibleText<Q extends object, A>(fn: UserFunction<Q, A>, call: () => A): string {
+function visibleText<Q extends object, A>(fn: UserFunction<Q, A>, outcome: Outcome<A>): string {
   try {
-    const result = call();
+    const result = resultOf(outcome);
     const { data, text } = fn.visiblePartOf?.(result) ?? { data: result, text: "" };
     return fn.textOf(result, same) + keyOrdersIn(data) + text;
   } catch (error) {
     const result = fn.resultOfThrow?.(error);
     return result === undefined ? `an error (${messageOf(error)})` : fn.textOf(result, same);
   }
+}
+
+type Outcome<A> = { readonly result: A } | { readonly error: unknown };
+
+function outcomeOf<A>(work: () => A): Outcome<A> {
+  try {
+    return { result: work() };
+  } catch (error) {
+    return { error };
+  }
+}
+
+function resultOf<A>(outcome: Outcome<A>): A {
+  if ("error" in outcome) throw outcome.error;
+  return outcome.result;
 }
 
 function throws(work: () => void): boolean {

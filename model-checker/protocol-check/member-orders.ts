@@ -138,7 +138,7 @@ function withOrders<Q>(
     const copy: Fields = {};
     for (const key of order) setField(copy, key, null);
     // The inner collections come in their original sequence, as in `collectionsIn`.
-    for (const key of keys) setField(copy, key, copyOf(value[key], key === MEMBERS));
+    for (const key of keys) copy[key] = copyOf(value[key], key === MEMBERS);
     if (isMembers) sources.set(copy, value);
     return copy;
   };
@@ -150,4 +150,23 @@ export function keyOrdersIn(value: unknown, isMembers = false): string {
   if (!isObject(value)) return "";
   const keys = isMembers ? Object.keys(value).sort() : Object.keys(value);
   return `{${keys.map((key) => JSON.stringify(key) + keyOrdersIn(value[key], key === MEMBERS))}}`;
+}
+
+/**
+ * True only if both are plain data and identical, down to the order of their keys. Packed members
+ * may have different orders. The `detail` of a step may be any value, so it is not looked into.
+ */
+export function isAlike(a: unknown, b: unknown, isMembers = false): boolean {
+  if (Object.is(a, b)) return true;
+  if (!isObject(a) || !isObject(b)) return false;
+  const prototype = Array.isArray(a) ? Array.prototype : Object.prototype;
+  if (Object.getPrototypeOf(a) !== prototype || Object.getPrototypeOf(b) !== prototype)
+    return false;
+  const [keys, others] = [Object.keys(a), Object.keys(b)];
+  if (keys.length !== others.length || (Array.isArray(a) && a.length !== b["length"])) return false;
+  return keys.every(
+    (key, at) =>
+      (isMembers ? Object.hasOwn(b, key) : key === others[at]) &&
+      (key === "detail" ? Object.is(a[key], b[key]) : isAlike(a[key], b[key], key === MEMBERS)),
+  );
 }
