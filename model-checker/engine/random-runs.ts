@@ -3,8 +3,9 @@ import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
 import { minimised } from "../search/delta-debugging.ts";
 import type { AnyProtocol } from "./auxiliary-state.ts";
+import { causesOf } from "./causes.ts";
 import { actionsOf, type Planned, planOf } from "./plan.ts";
-import { type Path, type Reached, SavedStates } from "./saved-states.ts";
+import { type Path, type Reached, type Saved, SavedStates, type Step } from "./saved-states.ts";
 import { equalSpeeds, randomSpeeds, type Scheduler, withPartitions } from "./schedulers.ts";
 import type { Task } from "./task.ts";
 import { type Candidate, Walker, type WalkState, type WalkStep } from "./walker.ts";
@@ -17,11 +18,14 @@ const FROM_SAVED = [
   withPartitions(equalSpeeds),
 ];
 /** The share of the runs that go on from saved states, where that is allowed. */
-const SAVED_SHARE = 0.6;
+const SAVED_SHARE = 0.8;
 /** Such a run takes at most so many steps from one saved state, and then chooses another. */
 const STEPS_FROM_SAVED = 10;
-
-type Step = Path["last"];
+/**
+ * How often it keeps only the causes of the saved situation. Otherwise it keeps all steps, because
+ * a bug may need two processes that have got far without hearing of each other.
+ */
+const TRIMMED_SHARE = 0.8;
 
 interface Failure {
   readonly property: string;
@@ -34,6 +38,7 @@ export class RandomRuns {
   /** Steps taken, without those of shrinking. */
   steps = 0;
   private readonly walker: Walker;
+  private readonly start: Reached;
   private readonly saved: SavedStates | null;
   /** A property over steps is evaluated on every step of a visited state, taken or not. */
   private readonly triesAllSteps: boolean;
@@ -42,7 +47,9 @@ export class RandomRuns {
   constructor(protocol: AnyProtocol, bounds: ProtocolBounds, savesStates = false) {
     this.task = planOf(protocol, bounds, { symmetry: false, isSafetyOnly: true });
     this.walker = new Walker(this.task, bounds);
-    this.saved = savesStates ? new SavedStates(this.task.transitions.auxiliary) : null;
+    const sent = this.task.initial.map(() => []);
+    this.start = { state: this.walker.first, path: null, depth: 0, sent };
+    this.saved = savesStates ? new SavedStates() : null;
     const properties = [protocol.always, protocol.sometimes ?? {}].flatMap(Object.values);
     this.triesAllSteps = properties.some(({ over }) => over === "step");
   }
@@ -66,14 +73,10 @@ export class RandomRuns {
   }
 
   private begin(random: () => number, length: number): Failure | null {
-    const state = this.walker.first;
-    const property = this.violationIn(state);
+    const property = this.violationIn(this.start.state);
     if (property !== null) return { property, path: null };
     const scheduler = this.schedulerAmong(FROM_THE_START, random);
-    return this.walk({ state, path: null, depth: 0 }, scheduler, random, {
-      steps: length,
-      mostDepth: length,
-    });
+    return this.walk(this.start, scheduler, random, { steps: length, mostDepth: length });
   }
 
   private goOn(saved: SavedStates, random: () => number, length: number): Failure | null {
@@ -83,12 +86,53 @@ export class RandomRuns {
       const before = this.steps;
       const scheduler = this.schedulerAmong(FROM_SAVED, random);
       const steps = Math.min(left, STEPS_FROM_SAVED);
-      const failure = this.walk(from, scheduler, random, { steps, mostDepth: length });
+      const failure =
+        this.trim(from) ??
+        this.walk(origin(from, random), scheduler, random, { steps, mostDepth: length });
       if (failure !== null) return failure;
       // A saved state may have no step.
       left -= Math.max(1, this.steps - before);
     }
     return null;
+  }
+
+  /**
+   * Sets `saved.trimmed`, by taking only the causes of the last step. The run stays whole if those
+   * steps cannot happen without the others, as when the network would be too full.
+   */
+  private trim(saved: Saved): Failure | null {
+    const { path, depth } = saved.reached;
+    if (saved.trimmed !== null || path === null) return null;
+    saved.trimmed = saved.reached;
+    const causes = causesOf(path, this.task.moves);
+    if (causes.length === depth) return null;
+    let reached = this.start;
+    for (const { candidate } of causes) {
+      const { state } = reached;
+      const same = this.walker.candidatesIn(state).filter((it) => it.label === candidate.label);
+      const step = this.firstPossible(state, same);
+      if (step === null) return null;
+      reached = this.after(reached, step);
+      const property = this.violatedBy(step) ?? this.newViolationIn(step.next, state);
+      if (property !== null) return { property, path: reached.path };
+    }
+    saved.trimmed = reached;
+    return null;
+  }
+
+  private after({ path, depth, sent }: Reached, { next, ...last }: WalkStep): Reached {
+    const { actor, kind } = last.candidate;
+    const known = sent[actor] as readonly number[];
+    const isNoted = this.saved !== null && kind !== "lose";
+    const fresh = isNoted
+      ? this.task.moves.sentBy(last.slot).filter((it) => !known.includes(it))
+      : [];
+    return {
+      state: next,
+      path: { last, before: path },
+      depth: depth + 1,
+      sent: fresh.length === 0 ? sent : sent.with(actor, [...known, ...fresh]),
+    };
   }
 
   private schedulerAmong(makers: typeof FROM_SAVED, random: () => number): Scheduler {
@@ -104,18 +148,17 @@ export class RandomRuns {
   ): Failure | null {
     const lastDepth = Math.min(from.depth + steps, mostDepth);
     for (let reached = from; reached.depth < lastDepth; ) {
-      const { state, path, depth } = reached;
+      const { state, sent } = reached;
       const step = this.choose(state, scheduler, random);
       if (step === null) return null;
-      const { candidate, slot, removed, triggered, next } = step;
-      const last = { candidate, slot, removed, triggered };
+      const { candidate, next } = step;
       this.steps++;
       scheduler.took(candidate);
-      reached = { state: next, path: { last, before: path }, depth: depth + 1 };
+      reached = this.after(reached, step);
       const property = this.violatedBy(step) ?? this.newViolationIn(next, state);
       if (property !== null) return { property, path: reached.path };
       const { actor } = candidate;
-      const isNew = next.processes[actor] !== state.processes[actor];
+      const isNew = next.processes[actor] !== state.processes[actor] || reached.sent !== sent;
       if (isNew && reached.depth < mostDepth) this.saved?.note(reached, actor, random);
     }
     return null;
@@ -192,6 +235,10 @@ export class RandomRuns {
     }
     return null;
   }
+}
+
+function origin({ reached, trimmed }: Saved, random: () => number): Reached {
+  return trimmed !== null && random() < TRIMMED_SHARE ? trimmed : reached;
 }
 
 /** An index of `weights`, with a probability in proportion to its weight. */

@@ -2,13 +2,13 @@
  * States that random runs have reached, from which later runs go on, as in a coverage-guided
  * fuzzer. Without them, a rare situation that one run has reached would be thrown away.
  */
-import { Interned } from "../search/interned.ts";
-import type { AuxiliaryStates } from "./auxiliary-state.ts";
 import type { WalkState, WalkStep } from "./walker.ts";
+
+export type Step = Omit<WalkStep, "next">;
 
 /** The steps of a run, the last one first. Runs that begin alike share those links. */
 export interface Path {
-  readonly last: Omit<WalkStep, "next">;
+  readonly last: Step;
   readonly before: Path | null;
 }
 
@@ -17,63 +17,71 @@ export interface Reached {
   readonly state: WalkState;
   readonly path: Path | null;
   readonly depth: number;
+  /** By process: the different packets that it has sent on the way. */
+  readonly sent: readonly (readonly number[])[];
 }
 
-/** The saved state for one *situation*: a local state of one process, and the budgets used. */
-interface Saved {
+/**
+ * The saved state for one *situation*: a local state of one process, and the messages that this
+ * process has sent. The messages matter because a process may have forgotten what it has promised,
+ * as after a crash.
+ */
+export interface Saved {
+  /** A hash. If two situations share one, then only one of them is saved. */
   readonly situation: number;
   reached: Reached;
+  /** `reached` with only the steps that caused the situation. Null until a run needs it. */
+  trimmed: Reached | null;
   /** How often runs have come into this situation, and how often they have gone on from it. */
   arrivals: number;
   departures: number;
 }
 
 /** Bounds the memory. Beyond so many, a new situation replaces a random one. */
-const MOST_SAVED = 20_000;
-/** More than the tables of a run ever hold, so that a situation is one number. */
-const LOCAL_STATES = 2 ** 22;
+const MOST_SAVED = 50_000;
 /** Of so many random situations, a run goes on from the one that runs have seen least often. */
-const RIVALS = 16;
+const RIVALS = 64;
 
 export class SavedStates {
   private readonly all: Saved[] = [];
   private readonly bySituation = new Map<number, Saved>();
-  private readonly auxiliary: AuxiliaryStates;
-  private readonly budgets = new Interned<unknown>();
-  /** By auxiliary state: the id of its used budgets. */
-  private readonly budgetIds: (number | undefined)[] = [];
 
-  constructor(auxiliary: AuxiliaryStates) {
-    this.auxiliary = auxiliary;
-  }
-
-  /** Notes a state in which the process at `actor` has just changed. */
+  /** Notes a state in which the process at `actor` has just changed, or sent something new. */
   note(reached: Reached, actor: number, random: () => number): void {
-    const { processes, auxiliary } = reached.state;
-    this.budgetIds[auxiliary] ??= this.budgets.intern(
-      this.auxiliary.components.valueOf(auxiliary).spent,
-    );
-    const situation = this.budgetIds[auxiliary] * LOCAL_STATES + (processes[actor] as number);
+    // The sign keeps the id of a local state apart from that of a packet.
+    let situation = mixed(-2 - (reached.state.processes[actor] as number));
+    // A sum, so that the order of the messages makes no difference.
+    for (const packet of reached.sent[actor] ?? []) situation = (situation + mixed(packet)) | 0;
     const known = this.bySituation.get(situation);
     if (known !== undefined) {
       // So each state that has had this situation is equally likely to be the saved one.
-      if (random() * ++known.arrivals < 1) known.reached = reached;
+      if (random() * ++known.arrivals < 1) Object.assign(known, { reached, trimmed: null });
       return;
     }
     const at = this.all.length < MOST_SAVED ? this.all.length : Math.floor(random() * MOST_SAVED);
     this.bySituation.delete(this.all[at]?.situation ?? -1);
-    this.all[at] = { situation, reached, arrivals: 1, departures: 0 };
+    this.all[at] = { situation, reached, trimmed: null, arrivals: 1, departures: 0 };
     this.bySituation.set(situation, this.all[at]);
   }
 
   /** A state to go on from; undefined if none is saved yet. */
-  choose(random: () => number): Reached | undefined {
+  choose(random: () => number): Saved | undefined {
     if (this.all.length === 0) return undefined;
     const draw = (): Saved => this.all[Math.floor(random() * this.all.length)] as Saved;
-    const rivals = Array.from({ length: RIVALS }, draw);
     const visits = ({ arrivals, departures }: Saved): number => arrivals + departures;
-    const chosen = rivals.reduce((best, it) => (visits(it) < visits(best) ? it : best));
+    let chosen = draw();
+    for (let drawn = 1; drawn < RIVALS; drawn++) {
+      const rival = draw();
+      if (visits(rival) < visits(chosen)) chosen = rival;
+    }
     chosen.departures++;
-    return chosen.reached;
+    return chosen;
   }
+}
+
+/** Spreads small numbers over 32 bits. */
+function mixed(id: number): number {
+  const once = Math.imul(id + 1, 0x9e3779b1);
+  const twice = Math.imul(once ^ (once >>> 15), 0x85ebca6b);
+  return twice ^ (twice >>> 13);
 }

@@ -67,6 +67,37 @@ it("runs go on from saved states, and a seed repeats the whole check", async () 
   expect(await check()).toMatchObject({ violation, runs, steps });
 });
 
+it("a saved run keeps only the steps that caused its situation", async () => {
+  // Each turn of another dial uses up one that the lock needs.
+  const others = Object.fromEntries([1, 2, 3, 4, 5, 6].map((it) => [`other${it}`, 0]));
+  const crowded: AnyProtocol = {
+    processes: { lock: 0, ...others },
+    inputs: () => ["turn"],
+    step: (name, turns: number) => ({ next: name === "lock" ? turns + 1 : 1 - turns }),
+    always: { closed: { over: "process", holds: (turns) => turns !== 40 } },
+  };
+  const options = { seed: 1, runs: 300, steps: 50 };
+  const { violation } = await checkRandomly(crowded, { inputs: { turn: 40 } }, options);
+  expect(violation?.steps).toHaveLength(40);
+});
+
+it("a process that has sent something new is in a new situation, though it keeps nothing", async () => {
+  // Each round leaves one more message in flight that would end the relay.
+  const relay: AnyProtocol = {
+    processes: { a: "running" },
+    packets: [{ from: "a", to: "a", message: 1 }],
+    step(_name, phase, event) {
+      const round = Object(event).message;
+      if (phase !== "running") return null;
+      if (round < 0 || round === 20) return { next: round < 0 ? "ended" : "through" };
+      return { next: phase, sent: [round + 1, -round].map((message) => ({ to: "a", message })) };
+    },
+    always: { short: { over: "process", holds: (phase) => phase !== "through" } },
+  };
+  const { violation } = await checkRandomly(relay, {}, { seed: 1, runs: 300, steps: 50 });
+  expect(violation?.steps).toHaveLength(20);
+});
+
 it("no run goes deeper than its length, also from a saved state", async () => {
   const { verdict } = await checkRandomly(lock, {}, { seed: 1, runs: 2000, steps: 13 });
   expect(verdict).toBe("tested");
