@@ -1,7 +1,7 @@
 /**
  * `npm run bench:protocols -- FOLDER`: CPU time and peak memory of checks of protocols, beside
  * those of another checkout, which must be built, of `--no-reduce`, and of Spin if it is installed.
- * Each figure is one run, so use a quiet machine.
+ * Each figure is the median of three runs, in which the two sides take turns. Use a quiet machine.
  */
 import { execFileSync } from "node:child_process";
 import { cpus } from "node:os";
@@ -18,6 +18,7 @@ interface Cost {
 }
 
 const HERE = resolve(import.meta.dirname, "../..");
+const ROUNDS = 3;
 const IN_BOTH: readonly Workload[] = [
   "ABD",
   "Paxos",
@@ -58,7 +59,22 @@ function mainCheck(root: string): Cost {
   return costOf(root, "--import", reporter, "cli/main.ts", "check");
 }
 
-function rowOf(name: string, other: Cost, ours: Cost): string[] {
+/** Its memory is not measured. Its time is NaN if Spin is not installed. */
+function spinCost(): Cost {
+  const seconds = spinFigures(PARTICIPANTS)?.processorSeconds ?? Number.NaN;
+  return { verdict: "exhausted", seconds, megabytes: Number.NaN };
+}
+
+/** The runs of median time. The sides take turns, because a machine's speed drifts. */
+function medians(other: () => Cost, ours: () => Cost): readonly [Cost, Cost] {
+  const rounds = Array.from({ length: ROUNDS }, () => [other(), ours()] as const);
+  const medianOf = (side: 0 | 1): Cost =>
+    rounds.map((it) => it[side]).sort((a, b) => a.seconds - b.seconds)[ROUNDS >> 1] as Cost;
+  return [medianOf(0), medianOf(1)];
+}
+
+function rowOf(name: string, runOther: () => Cost, runOurs: () => Cost): string[] {
+  const [other, ours] = medians(runOther, runOurs);
   const isCut = other.verdict === "limit";
   if (!isCut && other.verdict !== ours.verdict) throw new Error(`${name}: the verdicts differ`);
   const ratio = (of: "seconds" | "megabytes"): string =>
@@ -81,19 +97,30 @@ console.log(`Node ${process.version}, ${cpus()[0]?.model ?? "unknown"}`);
 print(
   "Beside --no-reduce, which is stopped at twice our time:",
   MODELS.map((name) => {
-    const ours = workload(HERE, name);
-    return rowOf(name, workload(HERE, name, String(2 * ours.seconds)), ours);
+    const ours = (): Cost => workload(HERE, name);
+    const limit = String(2 * ours().seconds);
+    return rowOf(name, () => workload(HERE, name, limit), ours);
   }),
 );
 print(`Beside ${folder}:`, [
-  ...IN_BOTH.map((name) => rowOf(name, workload(resolve(folder), name), workload(HERE, name))),
-  rowOf("npm run check", mainCheck(folder), mainCheck(HERE)),
+  ...IN_BOTH.map((name) =>
+    rowOf(
+      name,
+      () => workload(resolve(folder), name),
+      () => workload(HERE, name),
+    ),
+  ),
+  rowOf(
+    "npm run check",
+    () => mainCheck(folder),
+    () => mainCheck(HERE),
+  ),
 ]);
-const spin = spinFigures(PARTICIPANTS)?.processorSeconds;
 const againstSpin = IN_SPIN.map((name) => {
-  const { verdict, seconds } = workload(HERE, name);
-  const ratio = spin === undefined ? "" : (seconds / spin).toFixed(2);
-  return [name, verdict, spin?.toFixed(1) ?? "not installed", seconds.toFixed(1), ratio];
+  const [spin, { verdict, seconds }] = medians(spinCost, () => workload(HERE, name));
+  if (Number.isNaN(spin.seconds)) return [name, verdict, "not installed", seconds.toFixed(1), ""];
+  const ratio = (seconds / spin.seconds).toFixed(2);
+  return [name, verdict, spin.seconds.toFixed(1), seconds.toFixed(1), ratio];
 });
 const lines = tableLines([["", "", "its CPU s", "our CPU s", "time"], ...againstSpin], {
   words: 2,
