@@ -202,7 +202,10 @@ export class PlantedHost implements HostUnderTest {
 type List = readonly string[];
 
 /** The driver of `quorate/shell` on the environment of the kit. */
-export function driverHost(env: HostEnvironment): HostUnderTest {
+export function driverHost(
+  env: HostEnvironment,
+  shown: "served" | "stale" = "served",
+): HostUnderTest {
   const fileOf = ({ lastIndex }: kernel.Snapshot) => `snapshot-${lastIndex}`;
   const restoredOf = (it: kernel.Snapshot) => {
     const state: List = JSON.parse(env.disk.read(fileOf(it)) ?? "");
@@ -233,6 +236,8 @@ export function driverHost(env: HostEnvironment): HostUnderTest {
   };
   const durable = load(env);
   const restored = durable.snapshot.lastIndex === 0 ? null : restoredOf(durable.snapshot);
+  /** The state that reads and `onApplied` get. `stale()` gets `machineState`. */
+  let served = restored?.state ?? [];
   const driver: Driver<List, null> = new Driver<List, null>(
     {
       config: kernel.kernelConfig(env.id),
@@ -245,7 +250,9 @@ export function driverHost(env: HostEnvironment): HostUnderTest {
       timing: defaultTiming,
       snapshots: { every: 4, trailing: 1, expansion: 0.1, maxLogChars: 1 << 26 },
       maxRequests: 100,
-      onApplied: () => {},
+      onApplied: (state) => {
+        served = state;
+      },
       code: env,
     },
     io,
@@ -258,7 +265,7 @@ export function driverHost(env: HostEnvironment): HostUnderTest {
     (outcome: Effects.Effect<A, unknown>) =>
       Effects.runSync(Effects.match(outcome, { onSuccess: callback, onFailure: () => {} }));
   return {
-    commands: () => driver.machineState,
+    commands: () => (shown === "stale" ? driver.machineState : served),
     receive: (message, snapshot = "") => {
       if (message.kind !== "install-snapshot-request") {
         return handle({ kind: "event", event: { kind: "message", message } });

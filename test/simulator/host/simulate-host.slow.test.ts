@@ -88,6 +88,13 @@ it.each<[string, StartHost]>([
   expect(Object.keys(counts)).toEqual(expect.arrayContaining(wanted));
 });
 
+it("our driver shows a leader's snapshot to stale() one write early, as docs/limits.md says", () => {
+  const options = { seed: 1, runs: 30, shrink: false };
+  expect(() => simulateHost((env) => driverHost(env, "stale"), options)).toThrow(
+    /^Persist Before Apply: .*installs a snapshot of entry/s,
+  );
+});
+
 it("a failure is shrunk, and its token replays it", () => {
   const first = failureOf("send-before-write", { seed: 1 });
   expect(first?.message).toContain("This run has 0 commands and 0 faults");
