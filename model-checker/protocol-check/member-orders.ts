@@ -135,7 +135,7 @@ function withOrders<Q>(
     if (Array.isArray(value)) return value.map((item) => copyOf(item, false));
     const keys = Object.keys(value);
     const order = isMembers && keys.length > 1 ? (orders[position++] as readonly string[]) : keys;
-    const copy: Fields = {};
+    const copy: Record<string, unknown> = {};
     for (const key of order) setField(copy, key, null);
     // The inner collections come in their original sequence, as in `collectionsIn`.
     for (const key of keys) copy[key] = copyOf(value[key], key === MEMBERS);
