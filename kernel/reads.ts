@@ -205,7 +205,7 @@ function hasTooMany({ config }: Transition, reads: LeaderReads, name: ReadName):
   return others.length >= mostPending(config);
 }
 
-/** A host written for the first release does not set `maxPendingReads`, and has no limit. */
+/** A host written before `maxPendingReads` existed does not set it, and has no limit. */
 function mostPending({ maxPendingReads = Number.POSITIVE_INFINITY }: KernelConfig): number {
   return maxPendingReads;
 }

@@ -42,7 +42,7 @@ const RANGES: Readonly<Record<keyof KernelConfig, Range>> = {
   maxCharsInFlight: limit(0),
   maxCommandChars: limit(0),
   maxUncommittedChars: limit(0),
-  // Optional, because a configuration written for the first release lacks this limit.
+  // Optional, so that a host written before this limit existed keeps working.
   maxPendingReads: optional(limit(1)),
   leaseReads: SWITCH,
   pairReads: optional(SWITCH),

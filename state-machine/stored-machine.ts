@@ -24,7 +24,8 @@ export interface StoredMachine<R, V = null> {
   open(owner: string): Promise<LogIndex | OpenedMachine>;
   /**
    * Returns what is wrong with a command, or null if nothing is. The leader calls this before it
-   * proposes the command, and refuses a bad one.
+   * proposes the command, and refuses a bad one. `apply` may still get a bad command that an older
+   * version let in.
    */
   check?(command: string): string | null;
   /**

@@ -43,13 +43,17 @@ export interface TypedMachineOptions<S, R, I, O> {
   readonly apply: (state: S, command: O, index: LogIndex, version?: number) => Applied<S, R>;
   /**
    * Gets the schema's output before the leader proposes the command. Returns a text that says what
-   * is wrong, to refuse the command, or else null.
+   * is wrong, to refuse the command, or else null. `apply` may still get a bad command that an
+   * older version let in.
    */
   readonly check?: (command: O) => string | null;
   /** Without these two, the state must be plain JSON. Its fields may be `undefined`. */
   readonly snapshot?: (state: S) => string;
   readonly restore?: (text: string) => S;
-  /** The text of a snapshot in parts, for a large state. With this, `snapshot` may be left out. */
+  /**
+   * The text of a snapshot in parts, for a large state. The server does other work between parts,
+   * so keep each below a few thousand characters. With this, `snapshot` may be left out.
+   */
   readonly snapshotParts?: (state: S) => Iterable<string>;
   /**
    * Returns the state with which a cluster begins after the restore of a backup. Raise counters

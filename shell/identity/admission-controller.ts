@@ -71,7 +71,7 @@ export interface AdmissionHost {
   readonly isChecked: boolean;
   /**
    * Whether the transport supports later ids such as `n2~directory:2`, which a name gets when it
-   * returns with a new directory.
+   * returns with a new directory. Such a transport uses `ownId`, and reaches that id as `n2`.
    */
   readonly takesLaterIds?: boolean;
   /** This server's configured address. */

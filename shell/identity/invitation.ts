@@ -48,8 +48,9 @@ export function isUnknownVoter({ stored, snapshotVoters }: Server, id: ServerId)
 }
 
 /**
- * The voters that a blank `peer` must hear before it joins: all but this server and `peer`. Each
- * comes with the directory that this server knows of it, or "" if it knows none.
+ * After a restore, this server may not know whether the id `peer` has voted. These are the voters
+ * that a blank `peer` must then hear before it joins: all but this server and `peer`. Each comes
+ * with the directory that this server knows of it, or with "", which accepts any directory.
  */
 export function votersToHear({ id, stored, configuration }: Server, peer: ServerId): MustHear {
   const voters = otherMembers(configuration, id).filter(

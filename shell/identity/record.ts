@@ -13,7 +13,10 @@ const PREFIX = "quorate-identity/1 ";
  */
 export const SESSION_PREFIX: string = `${PREFIX}session `;
 
-/** The characters allowed for an identity record: enough to list a thousand members. */
+/**
+ * Room for an identity record of a thousand members. A server raises a lower limit on the length of
+ * commands to this in its kernel, so that such a record fits.
+ */
 export const MAX_RECORD_CHARS: number = 1 << 17;
 
 export interface IdentityRecord {

@@ -44,7 +44,7 @@ export interface Step<S, R> {
   readonly range?: Range | undefined;
   /** The command has failed for lack of stack or memory. */
   readonly isExhausted?: boolean;
-  /** The command has failed by a rule that 0.2.0 lacks, so with a `StrictRefusal`. */
+  /** The command has failed with a `StrictRefusal`: it breaks a rule that release 0.2.0 lacks. */
   readonly isStrict?: boolean;
   readonly halt?: Halt;
 }

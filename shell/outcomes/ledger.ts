@@ -44,7 +44,7 @@ export interface Failure {
   readonly message: string;
   /** The command ran out of stack or memory, so no other replica can repeat how far it got. */
   readonly isExhausted: boolean;
-  /** The command has failed by a rule that 0.2.0 lacks, so with a `StrictRefusal`. */
+  /** The command has failed with a `StrictRefusal`: it breaks a rule that release 0.2.0 lacks. */
   readonly isStrict?: boolean | undefined;
 }
 
@@ -83,8 +83,8 @@ export interface Opening {
 }
 
 /**
- * A part of a state on disk that is hashed at once. `scheme` names the way of hashing, and `from`
- * says where the part begins: see `RangeDigests`.
+ * A part of a state on disk that gets a digest of its own. `scheme` names the way of hashing, and
+ * `from` says where the part begins: see `RangeDigests`.
  */
 export interface Range {
   readonly scheme: string;

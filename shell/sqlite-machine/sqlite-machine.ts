@@ -43,18 +43,30 @@ export interface SqliteMachineOptions<R, C = string> {
    * no rows elsewhere, and are checked at its end. The answer must be the same on all servers.
    */
   readonly isMigration?: (command: C, version: number) => boolean;
-  /** As `StateMachine.check`. */
+  /**
+   * Returns what is wrong with a command, or null if nothing is. The leader calls this before it
+   * proposes the command, and refuses a bad one. `apply` may still get a bad command that an older
+   * version let in.
+   */
   readonly check?: (command: C) => string | null;
-  /** As `StateMachine.version`. */
+  /**
+   * A whole number, which you raise when `apply` is to behave otherwise. It comes into force once
+   * all members have it, and `apply` is given the version in force. Keep the behaviour of lower
+   * versions, because the log is replayed.
+   */
   readonly version?: number;
-  /** As `StateMachine.afterRestore`, in a transaction. */
+  /**
+   * Runs in a transaction, before the first new command of a cluster that was restored from a
+   * backup. Clients may hold numbers, such as fencing tokens, that were issued after the backup.
+   * Raise such counters above `floor`, the time of the restore in microseconds since 1970.
+   */
   readonly afterRestore?: (db: DatabaseSync, floor: number) => void;
 }
 
 type TypedOptions<R, I, O> = SqliteMachineOptions<R, O> & { readonly command: CommandSchema<I, O> };
 
 interface Encoding<I> {
-  /** As `TypedMachine.encode`. */
+  /** The text of a command. Throws TypeError if the schema refuses it, and says what is wrong. */
   encode(command: I): string;
 }
 

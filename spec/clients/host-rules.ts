@@ -135,8 +135,10 @@ function overtakes(effect: Effect): boolean {
 const keepsItsTurn = (it: Effect): boolean => !overtakes(it) && it.kind !== "persist";
 
 /**
- * The rules for the order of a call's actions: no effect is invented or dropped, and none gets its
- * turn before the writes ahead of it are durable. The counts are those after the call.
+ * The rules for the order of a call's actions: no effect is invented or dropped, and an effect
+ * waits until the writes ahead of it are durable. There are two exceptions. Early messages and
+ * snapshots for peers leave at once, and `passRules` says when a heartbeat response or an `apply`
+ * may pass a write. The counts are those after the call.
  */
 export function turnRules(
   { effects }: Life,
@@ -190,8 +192,8 @@ export function areAppends({ effects, stored }: Life, from: number, to: number):
 
 /**
  * When a heartbeat response or an `apply` may pass a write that is not yet durable. The writes that
- * it passes must only append, applied entries must already be on the disk, and nothing more may
- * pass once a write has taken longer than an election timeout.
+ * it passes must only append, and applied entries must already be on the disk. Nothing more may
+ * pass while a write has been under way for longer than an election timeout.
  */
 export function passRules(
   life: Life,

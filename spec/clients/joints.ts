@@ -112,7 +112,7 @@ export function isRead(life: Life, { request, effects }: Books): boolean {
   return request.kind === "read" && hasEffects(life, 0, effects);
 }
 
-/** Whether each answer of the kernel to the watched read's round is at `committed` or later. */
+/** Whether each `read-ready` for the watched read's round has an index of at least `committed`. */
 export function roundIsFresh(
   { effects }: Life,
   id: ServerId,
