@@ -15,7 +15,7 @@
  *
  * Version 2 adds one or both of two lines after `property`. `properties end-to-end`: a replay
  * evaluates only these. `kernel 2`: the revision of the kernel that the digests are of. A trace
- * without either is written as version 1.
+ * without either, and without a bound in `LATER_BOUNDS`, is written as version 1.
  */
 import { KERNEL_REVISION } from "../../../kernel/index.ts";
 import { always, FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
