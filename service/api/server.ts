@@ -186,7 +186,9 @@ export function serveApi(options: OwnOptions): Effect.Effect<ServedApi, ApiError
       ),
       (it) => close(it, connections, Math.min(IDLE_MS, options.handoverMs ?? 0)),
     );
-    const bound = yield* Effect.mapError(listen(http, { host, port }), cannotListen);
+    // Any server can answer a client, so workers of `node:cluster` may share this port.
+    const listening = listen(http, { host, port }, { exclusive: false });
+    const bound = yield* Effect.mapError(listening, cannotListen);
     const scheme = options.tls === undefined ? "http" : "https";
     const name = bound.family === "IPv6" ? `[${bound.address}]` : bound.address;
     return {

@@ -335,15 +335,21 @@ function refusalToStart(message: string, systemCode?: string): TransportError {
   return new TransportError({ ...tagged({ message, code: "cannot-start" }), systemCode });
 }
 
-/** Makes `server` listen, and gives its address. */
+/**
+ * Makes `server` listen, and gives its address. Workers of `node:cluster` share a port unless it is
+ * `exclusive`. The port for peers must be, or two servers could run under one name and address.
+ */
 export function listen(
   server: Server,
   { host, port }: TransportOptions["listen"],
+  { exclusive = true }: { readonly exclusive?: boolean } = {},
 ): Effect.Effect<AddressInfo, Error> {
   return Effect.callback((resume) => {
     // Once it listens, an error concerns a single connection, and is ignored.
     server.on("error", (error) => resume(Effect.fail(error)));
-    server.listen({ host, port }, () => resume(Effect.succeed(server.address() as AddressInfo)));
+    server.listen({ host, port, exclusive }, () =>
+      resume(Effect.succeed(server.address() as AddressInfo)),
+    );
   });
 }
 

@@ -1,0 +1,37 @@
+/** Workers of `node:cluster` share the ports on which they listen, unless they ask not to. */
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { newFolder } from "../../tools/folders.ts";
+import { freePort } from "../../tools/free-port.ts";
+
+/** Starts a worker for each port, one after the other. Each says whether its server works. */
+function answersOfWorkers(ports: readonly number[]): readonly string[] {
+  const cwd = newFolder();
+  const program = `
+    import cluster from "node:cluster";
+    import { once } from "node:events";
+    import { startServer } from "${new URL("../../../shell/index.ts", import.meta.url)}";
+    if (cluster.isPrimary) {
+      for (const port of [${ports}]) console.log(...(await once(cluster.fork({ port }), "message")).slice(0, 1));
+      process.exit();
+    } else {
+      process.on("disconnect", () => process.exit());
+      const machine = { initial: 0, apply: (n) => ({ state: n + 1, response: "works" }), snapshot: String, restore: Number };
+      const members = { n1: "127.0.0.1:" + process.env.port };
+      const started = startServer({ id: "n1", cluster: "c", members, dataDir: "data" + cluster.worker.id, machine });
+      process.send(await started.then((it) => it.session().propose("up"), (error) => error.message));
+    }`;
+  writeFileSync(join(cwd, "main.mjs"), program);
+  return execFileSync(process.execPath, ["main.mjs"], { cwd, encoding: "utf8" }).trim().split("\n");
+}
+
+it("workers with ports of their own each run a server", async () => {
+  expect(answersOfWorkers([await freePort(), await freePort()])).toEqual(["works", "works"]);
+});
+
+it("a second worker cannot start the same server in another directory", async () => {
+  const port = await freePort();
+  expect(answersOfWorkers([port, port])).toEqual(["works", expect.stringContaining("EADDRINUSE")]);
+});
