@@ -184,8 +184,11 @@ function breaking(
 /**
  * The longest list of each search, and how often it unrolls loops. The condition of a loop or a
  * lemma may fail though the contract holds, so some searches run the case without hints.
+ *
+ * A search that gives up under one seed often succeeds at once under another. So the last ones
+ * spend what is left of the budget on a small search, with a number added to the seed.
  */
-const SEARCHES: readonly (readonly [size: number, rounds: number | null])[] = [
+const SEARCHES: readonly (readonly [size: number, rounds: number | null, added?: number])[] = [
   [1, 1],
   [2, null],
   [3, 1],
@@ -194,6 +197,10 @@ const SEARCHES: readonly (readonly [size: number, rounds: number | null])[] = [
   [3, 3],
   [5, null],
   [7, null],
+  [3, 1, 1],
+  [3, 1, 2],
+  [3, 1, 3],
+  [3, 1, 4],
 ];
 
 /** The labels of the conditions that are not proved, by their positions. */
@@ -216,10 +223,10 @@ function refute(
   open: Open,
   budget: Budget,
 ): Refutation | null {
-  // One hard question must not take the whole budget.
-  const brief = { ...prover, steps: prover.steps / 4 };
-  for (const [size, rounds] of SEARCHES) {
+  for (const [size, rounds, added = 0] of SEARCHES) {
     if (budget.left <= 0) break;
+    // One hard question must not take the whole budget.
+    const brief = { ...prover, steps: prover.steps / 4, seed: prover.seed + added };
     try {
       const run = new Execution(rounds);
       // Nested loops unroll exponentially, and the solver counts none of that work.
