@@ -1,6 +1,7 @@
 /**
- * The end-to-end properties, which any Raft implementation must satisfy. Step rules and conformance
- * restate our design, so they share its flaws. These properties do not.
+ * The end-to-end properties, which any Raft implementation must satisfy. Our rules about single
+ * steps, and the comparison with `tla/Raft.tla`, restate our design, so they share its flaws. These
+ * properties do not.
  */
 import { committedEntriesAreDurable } from "./durability.ts";
 import { entryAt, entryName, sameEntry, spanOf } from "./logs.ts";

@@ -89,7 +89,8 @@ export function isInformed(g: History, seat: Seat, s: State): Clauses {
 }
 
 /**
- * A lemma: if `isInformed` holds of `s`, its configuration at a committed index lacks no member.
+ * A lemma: if `isInformed` holds of `s`, its configuration at a committed index lacks no member,
+ * unless it is the empty configuration with which a joining server begins.
  */
 export function listsEveryMember(g: Committed, seat: Seat, s: State, index: LogIndex): boolean {
   const { configurations, commitIndex } = s;

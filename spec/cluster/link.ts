@@ -62,8 +62,9 @@ export function isEntry({ term, value }: CoreEntry, index: LogIndex, it: Entry):
 }
 
 /**
- * Whether `members` has the voters of this entry of the core. A configuration without voters passes
- * too: a server that joins has one at first, and it has no quorum.
+ * Whether `members` has the voters of this entry of the core, the abstract record of what disks and
+ * leaders have done (`core.ts`). A configuration without voters passes too: a server that joins has
+ * one at first, and it has no quorum.
  */
 export function areVoters({ config }: CoreEntry, members: Configuration): boolean {
   return members.voters.length === 0 || votersOf(members) === config;
