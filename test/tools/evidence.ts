@@ -9,6 +9,7 @@ import { hashesOf, KERNEL, ROOT } from "../../cli/common/package-files.ts";
 import type { Report, ReportedPart } from "../../cli/verify/report.ts";
 import { COMMON_SITUATIONS } from "../../cli/verify/scope-checks.ts";
 import { scopeBounds } from "../../cli/verify/scope-parts.ts";
+import { counted } from "../../lib/text/format.ts";
 import { type Bounds, type Scope, scopes, serverNames } from "../../model-checker/index.ts";
 import { shipped } from "../../model-checker/raft/catalog/scopes/scope.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
@@ -51,7 +52,7 @@ function condensed(witnesses: readonly string[]) {
   return [
     ...witnesses.filter((it) => ![...pairs, ...staleInEveryRole(stale)].includes(it)),
     ...(stale.length > 0 ? [`stale in every role: ${stale.join(", ")}`] : []),
-    ...(pairs.length > 0 ? [`${pairs.length} pairs of features`] : []),
+    ...(pairs.length > 0 ? [`${counted(pairs.length, "pair")} of features`] : []),
   ];
 }
 
