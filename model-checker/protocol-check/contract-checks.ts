@@ -7,6 +7,7 @@
 import { randomIntegers } from "../../lib/tables/random-numbers.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { textOf } from "../protocol/format-counterexample.ts";
+import { type Outcome, outcomeOf, resultOf } from "../protocol/outcome.ts";
 import {
   AsymmetryError,
   copyOf,
@@ -413,28 +414,8 @@ function visibleText<Q extends object, A>(fn: UserFunction<Q, A>, outcome: Outco
   }
 }
 
-type Outcome<A> = { readonly result: A } | { readonly error: unknown };
-
-function outcomeOf<A>(work: () => A): Outcome<A> {
-  try {
-    return { result: work() };
-  } catch (error) {
-    return { error };
-  }
-}
-
-function resultOf<A>(outcome: Outcome<A>): A {
-  if ("error" in outcome) throw outcome.error;
-  return outcome.result;
-}
-
 function throws(work: () => void): boolean {
-  try {
-    work();
-    return false;
-  } catch {
-    return true;
-  }
+  return "error" in outcomeOf(work);
 }
 
 export function messageOf(error: unknown): string {

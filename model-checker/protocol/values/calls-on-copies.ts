@@ -1,5 +1,6 @@
 /** Calls a user's function on fresh copies, and tests that they are as good as the originals. */
 import { isEqual } from "../../search/canonical.ts";
+import { type Outcome, outcomeOf, resultOf } from "../outcome.ts";
 import { InexactCopyError, lockOf, ProtocolError } from "../plain-data.ts";
 import { type Codec, isIdentical, objectsIn, pack } from "./pack.ts";
 import { contentOf, type Fields, SHARED } from "./packed.ts";
@@ -19,8 +20,6 @@ const COMMON_BYTES = "whose bytes another view or process has too: copy them wit
 const COMMON_OBJECT =
   "which is one object in two places: another process or `restart` has it too. Create one for " +
   "each, or make it a process of its own";
-
-type Outcome<T> = { readonly result: T } | { readonly error: unknown };
 
 interface Call<T> {
   readonly outcome: Outcome<T>;
@@ -54,8 +53,7 @@ export class CallsOnCopies {
     this.refuseChangedConstants(call);
     if (this.count < FIRST || this.count % ONE_IN === 0) this.compareWithOriginals(work, call);
     else this.count += 1;
-    if ("error" in outcome) throw outcome.error;
-    return outcome.result;
+    return resultOf(outcome);
   }
 
   private attempt<T>(work: (copies: Copies) => T, substitute?: Substitute): Call<T> {
@@ -71,11 +69,7 @@ export class CallsOnCopies {
       },
       pack: (value, where) => pack(codec, value, where, where === "next" ? ofStep : options),
     };
-    try {
-      return { outcome: { result: work(copies) }, unpacker, args };
-    } catch (error) {
-      return { outcome: { error }, unpacker, args };
-    }
+    return { outcome: outcomeOf(() => work(copies)), unpacker, args };
   }
 
   /** After `state.queue = EMPTY`, a real `state.queue.push` changes `EMPTY` for later steps. */
