@@ -1,5 +1,6 @@
 /** Permutations of process names, and their action on plain data. */
 import { encode } from "../search/canonical.ts";
+import { type Fields, setField } from "./values/packed.ts";
 
 /** Maps each name to its image. Names that are missing are fixed. */
 export type NamePermutation = ReadonlyMap<string, string>;
@@ -104,10 +105,17 @@ export function renamed<T>(value: T, names: NamePermutation): T {
 function rename(value: unknown, names: NamePermutation): unknown {
   if (typeof value === "string") return names.get(value) ?? value;
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map((item) => rename(item, names));
-  return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [names.get(key) ?? key, rename(item, names)]),
-  );
+  // The search and its contract checks rename very often, and loops are much faster here than
+  // `map` on a frozen array or `Object.fromEntries`.
+  if (Array.isArray(value)) {
+    const items: unknown[] = [];
+    for (let i = 0; i < value.length; i++) items.push(rename(value[i], names));
+    return items;
+  }
+  const fields = {};
+  for (const key of Object.keys(value))
+    setField(fields, names.get(key) ?? key, rename((value as Fields)[key], names));
+  return fields;
 }
 
 /** The canonical text of a value under a permutation, cached by object. */
