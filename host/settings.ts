@@ -19,11 +19,15 @@ export interface Timing {
    * twice this, so that two servers rarely campaign at the same time (§3.4).
    */
   readonly electionTimeout: number;
-  /** How often a leader sends heartbeats. At most half of the election timeout. */
+  /**
+   * How often a leader sends heartbeats. At most half of the election timeout. If you leave it out,
+   * a server takes a fifth of `electionTimeout`.
+   */
   readonly heartbeatInterval: number;
   /**
    * How long a lease lasts (§6.4.1). Only used with `leaseReads`. No server's clock may then run
-   * more than `electionTimeout / leaseDuration` times as fast as the leader's: 4/3 by default.
+   * more than `electionTimeout / leaseDuration` times as fast as the leader's. If you leave it
+   * out, a server takes three quarters of `electionTimeout`, so that ratio is 4/3.
    */
   readonly leaseDuration: number;
 }
