@@ -50,7 +50,7 @@ export function gapsAndNotesOf(
       ...(mostUnsent >= 0
         ? [`Steps that need more room than bounds.messages gives (${messages}) did not happen`]
         : []),
-      ...(stoppedBy === null ? [] : notesOnStop(checked, bounds, search)),
+      ...(stoppedBy === null ? notesOnKeyOrder(checked) : notesOnStop(checked, bounds, search)),
     ],
   };
 }
@@ -110,6 +110,16 @@ function noteOnGrowth({ packet: { from, to, message }, isCovered }: UnboundedGro
   return isCovered
     ? `${what}. \`always\` holds on the network "unordered-duplicating", which covers them all`
     : `${what}: limit bounds.messages or bounds.inputs, or set bounds.mergeEqual`;
+}
+
+/** The premise that a verdict rests on if a record had too many keys to try every order. */
+function notesOnKeyOrder({ contracts }: CheckedProtocol): readonly string[] {
+  const keys = contracts.keyOrders.partlyTried;
+  if (keys === null) return [];
+  return [
+    `The keys of { ${listed(keys)} } can come in many orders, and only some were tried. ` +
+      "The verdict holds if no result depends on that order, so sort what Object.keys gives",
+  ];
 }
 
 /** Why a search may not have ended, and what its count means. */

@@ -4,7 +4,7 @@
  * tried.
  */
 import { permutationsOf } from "../protocol/symmetry.ts";
-import { MEMBERS } from "../protocol/values/packed.ts";
+import { KEYS, MARKERS, MEMBERS } from "../protocol/values/packed.ts";
 
 type Order = readonly string[];
 
@@ -24,6 +24,17 @@ export class KeyOrders {
   /** Whether any object has had two orders. */
   get areSeveral(): boolean {
     return this.movable.size > 0;
+  }
+
+  /**
+   * The keys of a record that has too many orders to try them all, or null. A packed record with
+   * `KEYS` does not count, because each of its orders is a state of its own.
+   */
+  get partlyTried(): Order | null {
+    const isPartly = (keys: Order): boolean =>
+      keys.length > FEW_KEYS && !keys.includes(KEYS) && this.canSwap(keys);
+    const keys = [...this.bySet.values()].flat().find(isPartly);
+    return keys?.filter((key) => !MARKERS.has(key)) ?? null;
   }
 
   /** Notes every object in `value`, which is plain data. */
@@ -69,11 +80,15 @@ export class KeyOrders {
     if (known !== undefined) return known;
     const seen = this.bySet.get(set);
     if (seen === undefined) return [keys];
-    const canSwap = keys.filter((key) => this.movable.has(key)).length > 1;
+    const canSwap = this.canSwap(keys);
     const withReversed = seen.length > 1 ? seen : [keys, keys.toReversed()];
     const orders = !canSwap ? seen : keys.length <= FEW_KEYS ? permutationsOf(keys) : withReversed;
     this.toTry.set(set, orders);
     return orders;
+  }
+
+  private canSwap(keys: Order): boolean {
+    return keys.filter((key) => this.movable.has(key)).length > 1;
   }
 }
 

@@ -26,7 +26,8 @@ describe("a protocol that does not depend on an order", () => {
   it("has as many states with a Set as with a record", async () => {
     const count = async (votes: "record" | "Set", symmetry: boolean) => {
       const result = await checkProtocol(twoPhaseCommit(4, votes), NETWORK, { symmetry });
-      expect(result).toMatchObject({ verdict: "exhausted", notes: [] });
+      const notes = votes === "Set" ? [] : [expect.stringMatching(/^The keys of \{ p1, p2/)];
+      expect(result).toMatchObject({ verdict: "exhausted", notes });
       return result.distinct;
     };
     expect([await count("Set", false), await count("Set", true)]).toEqual([
@@ -305,5 +306,40 @@ describe("symmetry", () => {
     });
     // Only the number of ones counts in each set: of two, two and four processes.
     expect(result).toMatchObject({ verdict: "exhausted", distinct: 3 * 3 * 5 });
+  });
+});
+
+describe("a record whose keys come in any order", () => {
+  const recording = (names: string) =>
+    checkProtocol({
+      processes: { p: {} },
+      inputs: () => [...names],
+      step: (_name, record, event) => ({
+        next: { ...Object(record), [Object(event).input]: true },
+      }),
+      always: { fine: { over: "process", holds: () => true } },
+    } as AnyProtocol);
+
+  it("gets no note if every order was tried", async () => {
+    expect(await recording("abc")).toMatchObject({ distinct: 2 ** 3, notes: [] });
+  });
+
+  it("gets a note if it has too many orders to try", async () => {
+    const { verdict, distinct, notes } = await recording("abcd");
+    expect([verdict, distinct]).toEqual(["exhausted", 2 ** 4]);
+    expect(notes).toEqual([expect.stringMatching(/^The keys of \{ a, b, c, d \}.*only some/)]);
+  });
+
+  it("gets no note if the search keeps every order as a state", async () => {
+    const { verdict, distinct, notes } = await checkProtocol({
+      processes: { p: { record: {} } },
+      inputs: () => [..."abcd"],
+      step(_name, state, event) {
+        const record = { ...Object(state).record, [Object(event).input]: true };
+        return { next: { record, first: Object.keys(record)[0] } };
+      },
+      always: { fine: { over: "process", holds: () => true } },
+    } as AnyProtocol);
+    expect([verdict, distinct, notes]).toEqual(["exhausted", 1 + 4 + 12 + 24 + 24, []]);
   });
 });
