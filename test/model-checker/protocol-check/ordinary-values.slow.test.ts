@@ -104,7 +104,12 @@ test("symmetry, reductions and random runs agree with the reference search", asy
       const { distinct } = explore(publicModel(ordinary, bounds, options.symmetry));
       expect(distinct).toBe(oracle.distinct);
       // If the protocol ignores who sent a message, the order of the senders makes no new state.
-      const keepsOrders = result.notes.some((it) => it.startsWith("Each order of a Set"));
+      // Two kinds of bounds count equal messages, so a search under them keeps every order.
+      const { mergeEqual, byzantine = [], messages } = bounds;
+      const keepsOrders =
+        mergeEqual ||
+        (byzantine.length > 0 && messages !== undefined) ||
+        result.notes.some((it) => it.startsWith("Each order of a Set"));
       const twin = referenceModel(plainTwin(protocol, !keepsOrders), bounds, options.symmetry);
       expect(result.distinct).toBe(keepsOrders ? oracle.distinct : explore(twin).distinct);
     }),
