@@ -95,7 +95,7 @@ export class ContractChecks {
   /** Errors for malformed results, by the violation that the search reports for them. */
   readonly malformed = new Map<string, ProtocolError>();
   /** The caller records here all data that becomes part of a state. */
-  readonly keyOrders = new KeyOrders();
+  readonly keyOrders: KeyOrders;
   readonly clonedSharing = new ClonedSharing();
   private readonly reorderings: (() => void)[] = [];
   /** If not, the order of keys cannot hide a state. */
@@ -125,6 +125,7 @@ export class ContractChecks {
     this.memberOrder = codec?.memberOrder ?? "kept";
     this.names = mergesStates ? Object.keys(protocol.processes) : [];
     this.permutations = permutations;
+    this.keyOrders = new KeyOrders(permutations);
     this.sampler = new PermutationSampler(permutations);
     this.rename = protocol.rename?.bind(protocol) ?? renamed;
     this.onCall = onCall;

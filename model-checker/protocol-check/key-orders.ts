@@ -2,26 +2,42 @@
  * Objects that differ only in the order of their keys are one state to a search. That is sound only
  * if no function depends on the order. This file notes which orders can occur, so that they are
  * tried.
+ *
+ * With symmetry, the search may only ever make `{ a, b }`, and let it stand for the run in which
+ * `b` came first. So interchangeable names count as one key when orders are compared, and any two
+ * of them in a record can swap.
  */
-import { permutationsOf } from "../protocol/symmetry.ts";
+import { type NamePermutation, permutationsOf } from "../protocol/symmetry.ts";
 import { KEYS, MARKERS, MEMBERS } from "../protocol/values/packed.ts";
 
 type Order = readonly string[];
 
 /** Of so many keys, every order is tried if any two of them can swap. */
 const FEW_KEYS = 3;
+/** Stands for each interchangeable name. */
+const ANY_NAME = "<any name>";
 
 export class KeyOrders {
+  private readonly interchangeable: ReadonlySet<string>;
   /** The orders that were seen, by the sorted keys. */
   private readonly bySet = new Map<string, Order[]>();
+  /** As `bySet`, but only the first order, and with `ANY_NAME` for interchangeable names. */
+  private readonly byPattern = new Map<string, Order>();
   private readonly known = new Set<string>();
   private readonly noted = new WeakSet<object>();
-  /** The keys that have stood in two places among the same other keys. */
+  /** The keys of patterns that can stand in two places among the same other keys. */
   private readonly movable = new Set<string>();
   /** The results of `ordersOf`, by the sorted keys. */
   private readonly toTry = new Map<string, readonly Order[]>();
 
-  /** Whether any object has had two orders. */
+  /** `permutations` are those under which the search merges states. */
+  constructor(permutations: readonly NamePermutation[]) {
+    this.interchangeable = new Set(
+      permutations.flatMap((names) => [...names.keys()].filter((it) => names.get(it) !== it)),
+    );
+  }
+
+  /** Whether any object can have two orders. */
   get areSeveral(): boolean {
     return this.movable.size > 0;
   }
@@ -46,9 +62,12 @@ export class KeyOrders {
       this.note(key === MEMBERS ? Object.values(part) : part);
     const keys = Array.isArray(value) ? [] : Object.keys(value);
     if (keys.length < 2 || this.known.size === this.known.add(JSON.stringify(keys)).size) return;
-    const orders = [...(this.bySet.get(setOf(keys)) ?? []), keys];
-    this.bySet.set(setOf(keys), orders);
-    for (const [at, key] of keys.entries()) if (orders[0]?.[at] !== key) this.movable.add(key);
+    this.bySet.set(setOf(keys), [...(this.bySet.get(setOf(keys)) ?? []), keys]);
+    const pattern = this.patternOf(keys);
+    const first = this.byPattern.get(setOf(pattern)) ?? pattern;
+    this.byPattern.set(setOf(pattern), first);
+    for (const [at, key] of pattern.entries())
+      if (first[at] !== key || pattern.indexOf(key) !== at) this.movable.add(key);
     this.toTry.clear();
   }
 
@@ -78,18 +97,29 @@ export class KeyOrders {
     const set = setOf(keys);
     const known = this.toTry.get(set);
     if (known !== undefined) return known;
-    const seen = this.bySet.get(set);
-    if (seen === undefined) return [keys];
-    const canSwap = this.canSwap(keys);
-    const withReversed = seen.length > 1 ? seen : [keys, keys.toReversed()];
-    const orders = !canSwap ? seen : keys.length <= FEW_KEYS ? permutationsOf(keys) : withReversed;
+    if (!this.byPattern.has(setOf(this.patternOf(keys)))) return [keys];
+    // A record that the search has made by renaming was not noted under its own keys.
+    let orders: readonly Order[] = this.bySet.get(set) ?? [keys];
+    if (this.canSwap(keys)) {
+      if (keys.length <= FEW_KEYS) orders = permutationsOf(keys);
+      // Reversal alone would leave the middle key in its place.
+      else if (orders.length === 1) orders = [keys, keys.toReversed(), rotated(keys)];
+    }
     this.toTry.set(set, orders);
     return orders;
   }
 
   private canSwap(keys: Order): boolean {
-    return keys.filter((key) => this.movable.has(key)).length > 1;
+    return this.patternOf(keys).filter((key) => this.movable.has(key)).length > 1;
   }
+
+  private patternOf(keys: Order): Order {
+    return keys.map((key) => (this.interchangeable.has(key) ? ANY_NAME : key));
+  }
+}
+
+function rotated(keys: Order): Order {
+  return [...keys.slice(1), ...keys.slice(0, 1)];
 }
 
 function setOf(keys: Order): string {

@@ -330,6 +330,38 @@ describe("a record whose keys come in any order", () => {
     expect(notes).toEqual([expect.stringMatching(/^The keys of \{ a, b, c, d \}.*only some/)]);
   });
 
+  // All voters are alike while they vote, so a search with symmetry sees one order of the votes.
+  it.each([3, 4, 5])("shows a dependence on the middle one of %i symmetric names", async (size) => {
+    const names = [..."abcde"].slice(0, size);
+    type Manager = { votes: object; first: string | null };
+    const protocol = {
+      processes: {
+        manager: { votes: {}, first: null },
+        ...Object.fromEntries(names.map((name) => [name, "vote"])),
+      },
+      inputs: (_name, state) => (state === "vote" || state === "answer" ? [state] : []),
+      step(name, state: Manager, event) {
+        if (event.kind === "input") return { next: "idle", sent: toAll(["manager"], event.input) };
+        if (name !== "manager") return { next: "answer" };
+        if (event.message === "answer")
+          return { next: { ...state, first: state.first ?? event.from } };
+        const votes = { ...state.votes, [event.from]: true };
+        const asked = Object.keys(votes).length === size ? names : [];
+        return { next: { ...state, votes }, sent: toAll(asked, "ask") };
+      },
+      always: {
+        "the middle voter does not answer first": {
+          over: "process",
+          holds: ({ votes = {}, first }: Manager) =>
+            !first || Object.keys(votes)[size >> 1] !== first,
+        },
+      },
+      symmetry: [names],
+    } as AnyProtocol;
+    const { violation } = await checkProtocol(protocol);
+    expect(violation?.steps).toHaveLength(2 * size + 3);
+  });
+
   it("gets no note if the search keeps every order as a state", async () => {
     const { verdict, distinct, notes } = await checkProtocol({
       processes: { p: { record: {} } },
