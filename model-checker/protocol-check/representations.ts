@@ -12,6 +12,7 @@ import {
 } from "../protocol/plain-data.ts";
 import { mapSteps } from "../protocol/values/map-values.ts";
 import { OrderCensus } from "../protocol/values/members.ts";
+import { restoreTags } from "../protocol/values/order-reads.ts";
 import { Codec, type MemberOrder } from "../protocol/values/pack.ts";
 import { PackedProtocol } from "../protocol/values/packed-protocol.ts";
 import type { AnyViolation } from "./result.ts";
@@ -102,6 +103,8 @@ export async function searchRepresented<R extends Result>(
         isSymmetric = false;
         notes.push(`${SYMMETRY_OFF}: ${(error as Error).message}`);
       } else throw error;
+    } finally {
+      restoreTags();
     }
   }
 }

@@ -2,6 +2,7 @@
  * Notices when a call of the user's code can see the order of a Set or a Map, as it does with
  * `[...votes]`. For that, the methods of `Set.prototype` and `Map.prototype` are replaced by traps
  * until the current synchronous work ends. A trap notes its collection, and calls the real method.
+ * One more trap, on `Symbol.toStringTag`, stays until the search calls `restoreTags`.
  */
 import { mapEntries, memberOf, setValues } from "./members.ts";
 import { type Fields, isObject } from "./packed.ts";
@@ -28,6 +29,10 @@ interface Call {
   readonly read: Set<Fields>;
 }
 
+const PROTOTYPES = [Set.prototype, Map.prototype];
+
+/** The original tag of each prototype whose tag is now a trap. */
+const originalTags = new Map<object, PropertyDescriptor>();
 let call: Call | null = null;
 /** `refused` if a trap could not be set, as when the prototypes are frozen. */
 let traps: "absent" | "installed" | "refused" = "absent";
@@ -41,6 +46,7 @@ export function watchOrder(copy: object, members: Fields): void {
 /** Runs `work`, and adds to `read` the packed members of each copy whose order it could see. */
 export function watchingOrder<T>(read: Set<Fields>, work: () => T): T {
   if (traps === "absent") installForThisTurn();
+  if (originalTags.size < PROTOTYPES.length) trapTags();
   const outer = call;
   call = { copies: new Map(), read };
   try {
@@ -48,6 +54,34 @@ export function watchingOrder<T>(read: Set<Fields>, work: () => T): T {
   } finally {
     call = outer;
   }
+}
+
+/**
+ * `util.inspect` iterates with methods that Node has saved, but it asks for the tag first. Each
+ * change of a field into a getter makes V8 discard all compiled code that uses a Set or a Map, so
+ * these traps are not set anew in each turn.
+ */
+function trapTags(): void {
+  for (const prototype of PROTOTYPES) {
+    if (originalTags.has(prototype)) continue;
+    const original = Object.getOwnPropertyDescriptor(prototype, Symbol.toStringTag) ?? {};
+    const tag = prototype[Symbol.toStringTag];
+    const isTrapped = Reflect.defineProperty(prototype, Symbol.toStringTag, {
+      get() {
+        noteRead(this);
+        return tag;
+      },
+    });
+    if (isTrapped) originalTags.set(prototype, original);
+    else traps = "refused";
+  }
+}
+
+/** Removes the traps on the tags. Another search that is still running sets them again. */
+export function restoreTags(): void {
+  for (const [prototype, original] of originalTags)
+    Reflect.defineProperty(prototype, Symbol.toStringTag, original);
+  originalTags.clear();
 }
 
 /**
@@ -77,27 +111,18 @@ function noteAllRead(): void {
 function installForThisTurn(): void {
   const undo: (() => void)[] = [];
   traps = "installed";
-  const replace = (owner: object, name: PropertyKey, by: PropertyDescriptor): void => {
+  const trap = (owner: object, name: PropertyKey, note: Note): void => {
     const original = Object.getOwnPropertyDescriptor(owner, name) as PropertyDescriptor;
-    if (!Reflect.defineProperty(owner, name, by)) traps = "refused";
+    const value = noting(Reflect.get(owner, name), note);
+    if (!Reflect.defineProperty(owner, name, { value })) traps = "refused";
     else undo.push(() => Reflect.defineProperty(owner, name, original));
   };
-  const trap = (owner: object, name: PropertyKey, note: Note): void =>
-    replace(owner, name, { value: noting(Reflect.get(owner, name), note) });
 
-  for (const prototype of [Set.prototype, Map.prototype]) {
+  for (const prototype of PROTOTYPES) {
     for (const name of Reflect.ownKeys(prototype)) {
       const { value } = Object.getOwnPropertyDescriptor(prototype, name) as PropertyDescriptor;
       if (typeof value === "function" && !BLIND.includes(name)) trap(prototype, name, noteMethod);
     }
-    // `util.inspect` iterates with methods that Node has saved, but it asks for the tag first.
-    const tag = prototype[Symbol.toStringTag];
-    replace(prototype, Symbol.toStringTag, {
-      get() {
-        noteRead(this);
-        return tag;
-      },
-    });
   }
   if (v8 !== undefined) trap(v8.Serializer.prototype, "writeValue", noteAllRead);
   if ("structuredClone" in globalThis) trap(globalThis, "structuredClone", noteClone);
