@@ -75,7 +75,7 @@ export class CallsOnCopies {
   /** After `state.queue = EMPTY`, a real `state.queue.push` changes `EMPTY` for later steps. */
   private refuseChangedConstants(call: Call<unknown>): void {
     const { originals, constants } = this.codec;
-    for (const [copy, packed] of call.unpacker.sources) {
+    for (const [copy, packed] of call.unpacker.made) {
       if (!constants.has(originals.get(packed) as object)) continue;
       if (!this.hasChanged(copy, call.unpacker)) continue;
       throw new ProtocolError(
@@ -105,7 +105,7 @@ export class CallsOnCopies {
    */
   private compareWithOriginals<T>(work: (copies: Copies) => T, call: Call<T>): void {
     const { originals } = this.codec;
-    const copies = [...call.unpacker.sources].filter(([, packed]) => originals.has(packed));
+    const copies = call.unpacker.made.filter(([, packed]) => originals.has(packed));
     // A call that freezes its copies must not freeze the originals.
     if (copies.length === 0 || call.unpacker.hasNewLocks) return;
     this.count += 1;

@@ -31,6 +31,8 @@ export type Substitute = (copy: object, packed: object) => object;
 export class Unpacker {
   /** Each object that was made, with its packed form. */
   readonly sources = new Map<object, object>();
+  /** The entries of `sources`. To iterate over a Map during a call would run a slow trap. */
+  readonly made: (readonly [copy: object, packed: object])[] = [];
   /** Those that belong to no single process. */
   readonly common: object[] = [];
   private readonly locks = new Map<object, Lock | null>();
@@ -52,7 +54,7 @@ export class Unpacker {
 
   /** Whether a copy was frozen or sealed after it was made. */
   get hasNewLocks(): boolean {
-    return [...this.sources.keys()].some((it) => lockOf(it) !== (this.locks.get(it) ?? null));
+    return this.made.some(([it]) => lockOf(it) !== (this.locks.get(it) ?? null));
   }
 
   private valueOf(packed: unknown, lock?: Lock): unknown {
@@ -68,6 +70,7 @@ export class Unpacker {
     }
     const value = this.substitute?.(copy, packed) ?? copy;
     this.sources.set(value, packed);
+    this.made.push([value, packed]);
     return value;
   }
 
@@ -117,10 +120,12 @@ export class Unpacker {
 
   private collectionOf(members: Fields, prototype: object | null): object {
     const keys = Object.keys(members);
-    const copy =
-      prototype === Set.prototype
-        ? new Set(keys.map(memberOf))
-        : new Map(keys.map((key) => [memberOf(key), this.valueOf(members[key])]));
+    // Once traps have replaced the iterators, V8 fills a collection much faster in a loop.
+    const copy = prototype === Set.prototype ? new Set() : new Map();
+    for (const key of keys) {
+      if (copy instanceof Set) copy.add(memberOf(key));
+      else copy.set(memberOf(key), this.valueOf(members[key]));
+    }
     if (keys.length > 1) watchOrder(copy, members);
     return copy;
   }
