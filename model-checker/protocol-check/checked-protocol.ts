@@ -97,7 +97,7 @@ export class CheckedProtocol {
   private functions(): Partial<AnyProtocol> {
     const { given, contracts } = this;
     const { inputs, byzantineMessages, history } = given;
-    const noted = (data: unknown): unknown => {
+    const noted = <T>(data: T): T => {
       contracts.keyOrders.note(data);
       return data;
     };
@@ -125,7 +125,9 @@ export class CheckedProtocol {
       ...(given.restart && {
         restart: (name, process) => noted(contracts.invoke(restart, { name, process })),
       }),
-      ...(byzantineMessages && { byzantineMessages: (name) => contracts.invoke(forged, { name }) }),
+      ...(byzantineMessages && {
+        byzantineMessages: (name) => noted(contracts.invoke(forged, { name })),
+      }),
       ...(history && {
         history: {
           initial: history.initial,

@@ -63,13 +63,12 @@ export interface UserFunction<Q extends object, Result> {
 const FIRST = 2000;
 /** The first calls are repeated under all permutations, until that makes so many repetitions. */
 const MOST_EXHAUSTIVE = 10_000;
-/** So many are repeated under one permutation. Later calls are sampled. */
+/** So many are repeated under one permutation, and in other orders of their keys. */
 const MANY = 50_000;
+/** Later calls are sampled. */
 const ONE_IN = 16;
 /** So many are repeated at the end. */
 const MOST_KEPT = 1000;
-/** The first `MANY` are then repeated with so many of the key orders that the search merged. */
-const MOST_ORDERS = 6;
 
 const CHANGES = "it changes a frozen object, or one that is not among its arguments";
 /** Writing to a frozen object throws one of these, except in sloppy mode. */
@@ -107,6 +106,7 @@ export class ContractChecks {
   private readonly names: readonly string[];
   private readonly permutations: readonly NamePermutation[];
   private readonly rename: <T>(value: T, names: NamePermutation) => T;
+  private readonly hasOwnRename: boolean;
   private readonly onCall: ((what: string | null) => void) | undefined;
   private readonly calls = new Map<string, number>();
   private readonly kept: (() => void)[] = [];
@@ -128,6 +128,7 @@ export class ContractChecks {
     this.keyOrders = new KeyOrders(permutations);
     this.sampler = new PermutationSampler(permutations);
     this.rename = protocol.rename?.bind(protocol) ?? renamed;
+    this.hasOwnRename = protocol.rename !== undefined;
     this.onCall = onCall;
   }
 
@@ -257,11 +258,9 @@ export class ContractChecks {
   /** Repeats a call with the keys of one argument in other orders. */
   private checkKeyOrder<Q extends object, A>(fn: UserFunction<Q, A>, args: Q, result: A): void {
     for (const [part, value] of Object.entries(args)) {
-      const orders = Math.min(this.keyOrders.mostIn(value), MOST_ORDERS);
-      if (orders === 1) continue;
-      const tried = new Set([JSON.stringify(value)]);
-      for (let nth = 0; nth < orders; nth++) {
-        const other = this.keyOrders.reordered(value, nth);
+      let tried: Set<string> | undefined;
+      for (const other of this.keyOrders.reorderingsOf(value)) {
+        tried ??= new Set([JSON.stringify(value)]);
         if (tried.size === tried.add(JSON.stringify(other)).size) continue;
         const text = fn.textOf(result, same);
         const again = resultText(fn, { ...args, [part]: other });
@@ -369,7 +368,10 @@ export class ContractChecks {
   ): void {
     const rename: Rename = (value) => this.rename(value, names);
     const expected = fn.textOf(result, rename);
-    const found = resultText(fn, rename(args));
+    const image = rename(args);
+    // Only its images show which keys the user's own `rename` can swap, such as "vote of a".
+    if (this.hasOwnRename) this.keyOrders.note(image);
+    const found = resultText(fn, image);
     if (found === expected) return;
     const moved = [...names].filter(([from, to]) => from !== to).map(([from]) => from);
     const what =

@@ -8,12 +8,14 @@
  * of them in a record can swap.
  */
 import { type NamePermutation, permutationsOf } from "../protocol/symmetry.ts";
-import { KEYS, MARKERS, MEMBERS } from "../protocol/values/packed.ts";
+import { type Fields, KEYS, MARKERS, MEMBERS, setField } from "../protocol/values/packed.ts";
 
 type Order = readonly string[];
 
 /** Of so many keys, every order is tried if any two of them can swap. */
 const FEW_KEYS = 3;
+/** A value is tried in so many orders of all its records, and with so many records changed alone. */
+const MOST_ORDERS = 6;
 /** Stands for each interchangeable name. */
 const ANY_NAME = "<any name>";
 
@@ -48,9 +50,9 @@ export class KeyOrders {
    */
   get partlyTried(): Order | null {
     const isPartly = (keys: Order): boolean =>
-      keys.length > FEW_KEYS && !keys.includes(KEYS) && this.canSwap(keys);
+      fieldsIn(keys).length > FEW_KEYS && !keys.includes(KEYS) && this.canSwap(keys);
     const keys = [...this.bySet.values()].flat().find(isPartly);
-    return keys?.filter((key) => !MARKERS.has(key)) ?? null;
+    return keys === undefined ? null : fieldsIn(keys);
   }
 
   /** Notes every object in `value`, which is plain data. */
@@ -71,22 +73,41 @@ export class KeyOrders {
     this.toTry.clear();
   }
 
-  /** A copy of `value` in which each object has the `nth` of the orders to try for its keys. */
-  reordered(value: unknown, nth: number): unknown {
-    if (typeof value !== "object" || value === null) return value;
-    if (Array.isArray(value)) return value.map((item) => this.reordered(item, nth));
-    const orders = this.ordersOf(Object.keys(value));
-    const fields = value as Readonly<Record<string, unknown>>;
-    const keys = orders[nth % orders.length] as Order;
-    return Object.fromEntries(keys.map((key) => [key, this.reordered(fields[key], nth)]));
+  /** Copies of `value` in the orders to try. Some may equal `value`, or each other. */
+  *reorderingsOf(value: unknown): Generator<unknown> {
+    const counts = this.orderCountsIn(value);
+    for (let nth = 0; nth < MOST_ORDERS && counts.some((count) => count > nth); nth++)
+      yield this.reordered(value, (_, orders) => orders[nth % orders.length] as Order);
+    if (counts.length < 2) return;
+    // Records with equal keys have had equal orders so far, but a function may compare the two.
+    for (let alone = 0; alone < Math.min(counts.length, MOST_ORDERS); alone++) {
+      let position = 0;
+      yield this.reordered(value, (keys) => (position++ === alone ? rotated(keys) : keys));
+    }
   }
 
-  /** The most orders to try for any one object in `value`. */
-  mostIn(value: unknown): number {
-    if (typeof value !== "object" || value === null) return 1;
-    let most = Array.isArray(value) ? 1 : this.ordersOf(Object.keys(value)).length;
-    for (const part of Object.values(value)) most = Math.max(most, this.mostIn(part));
-    return most;
+  /** A copy of `value` in which each record with several orders has the one that is chosen. */
+  private reordered(
+    value: unknown,
+    choose: (keys: Order, orders: readonly Order[]) => Order,
+  ): unknown {
+    if (typeof value !== "object" || value === null) return value;
+    if (Array.isArray(value)) return value.map((item) => this.reordered(item, choose));
+    const keys = Object.keys(value);
+    const orders = this.ordersOf(keys);
+    const copy = {};
+    for (const key of orders.length > 1 ? choose(keys, orders) : keys)
+      setField(copy, key, this.reordered((value as Fields)[key], choose));
+    return copy;
+  }
+
+  /** For each record in `value` that has several orders to try: how many. */
+  private orderCountsIn(value: unknown, counts: number[] = []): number[] {
+    if (typeof value !== "object" || value === null) return counts;
+    const count = Array.isArray(value) ? 1 : this.ordersOf(Object.keys(value)).length;
+    if (count > 1) counts.push(count);
+    for (const part of Object.values(value)) this.orderCountsIn(part, counts);
+    return counts;
   }
 
   /**
@@ -94,19 +115,23 @@ export class KeyOrders {
    * too, the search makes only `{ a, b, c }` of it, and never `{ b, a, c }`.
    */
   private ordersOf(keys: Order): readonly Order[] {
+    if (!this.canSwap(keys)) return [keys];
     const set = setOf(keys);
-    const known = this.toTry.get(set);
-    if (known !== undefined) return known;
-    if (!this.byPattern.has(setOf(this.patternOf(keys)))) return [keys];
-    // A record that the search has made by renaming was not noted under its own keys.
-    let orders: readonly Order[] = this.bySet.get(set) ?? [keys];
-    if (this.canSwap(keys)) {
-      if (keys.length <= FEW_KEYS) orders = permutationsOf(keys);
-      // Reversal alone would leave the middle key in its place.
-      else if (orders.length === 1) orders = [keys, keys.toReversed(), rotated(keys)];
-    }
+    const orders = this.toTry.get(set) ?? this.chooseOrders(keys);
     this.toTry.set(set, orders);
     return orders;
+  }
+
+  private chooseOrders(keys: Order): readonly Order[] {
+    if (!this.byPattern.has(setOf(this.patternOf(keys)))) return [keys];
+    const fields = fieldsIn(keys);
+    const markers = keys.filter((key) => MARKERS.has(key));
+    if (fields.length <= FEW_KEYS)
+      return permutationsOf(fields).map((order) => [...markers, ...order]);
+    // A record that the search has made by renaming was not noted under its own keys.
+    const seen = this.bySet.get(setOf(keys)) ?? [];
+    // Reversal alone would leave the middle key in its place.
+    return seen.length > 1 ? seen : [keys, keys.toReversed(), rotated(keys)];
   }
 
   private canSwap(keys: Order): boolean {
@@ -118,8 +143,14 @@ export class KeyOrders {
   }
 }
 
+/** The keys that the user's code sees. A packed object has markers too, such as its class. */
+function fieldsIn(keys: Order): Order {
+  return keys.filter((key) => !MARKERS.has(key));
+}
+
+/** The last key comes first, so every field changes its place. */
 function rotated(keys: Order): Order {
-  return [...keys.slice(1), ...keys.slice(0, 1)];
+  return [...keys.slice(-1), ...keys.slice(0, -1)];
 }
 
 function setOf(keys: Order): string {

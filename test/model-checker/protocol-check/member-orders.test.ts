@@ -6,6 +6,7 @@ import { describe, expect, it } from "vitest";
 import { NETWORK, twoPhaseCommit } from "../../../bench/two-phase-commit.ts";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
 import { checkProtocol, replayProtocol, toAll } from "../../../model-checker/index.ts";
+import { renamed } from "../../../model-checker/protocol/symmetry.ts";
 import { formatProtocolTrace } from "../../../model-checker/protocol-check/trace-file.ts";
 
 type Votes = Set<string>;
@@ -331,12 +332,22 @@ describe("a record whose keys come in any order", () => {
   });
 
   // All voters are alike while they vote, so a search with symmetry sees one order of the votes.
-  it.each([3, 4, 5])("shows a dependence on the middle one of %i symmetric names", async (size) => {
+  class Ballots {}
+  const withTexts = (value: unknown, names: ReadonlyMap<string, string>) =>
+    renamed(value, new Map([...names, ...[...names].map(([a, b]) => [`of ${a}`, `of ${b}`])]));
+  it.each([
+    ["three names", 3, {}],
+    ["four names", 4, {}],
+    ["five names", 5, {}],
+    ["three fields of a class", 3, { empty: () => new Ballots() }],
+    ["three texts that `rename` knows", 3, { prefix: "of ", rename: withTexts }],
+  ])("shows a dependence on the middle one of %s with symmetry", async (_, size, variant) => {
+    const { empty = () => ({}), prefix = "", ...more } = Object(variant);
     const names = [..."abcde"].slice(0, size);
     type Manager = { votes: object; first: string | null };
     const protocol = {
       processes: {
-        manager: { votes: {}, first: null },
+        manager: { votes: empty(), first: null },
         ...Object.fromEntries(names.map((name) => [name, "vote"])),
       },
       inputs: (_name, state) => (state === "vote" || state === "answer" ? [state] : []),
@@ -345,7 +356,7 @@ describe("a record whose keys come in any order", () => {
         if (name !== "manager") return { next: "answer" };
         if (event.message === "answer")
           return { next: { ...state, first: state.first ?? event.from } };
-        const votes = { ...state.votes, [event.from]: true };
+        const votes = Object.assign(empty(), state.votes, { [prefix + event.from]: true });
         const asked = Object.keys(votes).length === size ? names : [];
         return { next: { ...state, votes }, sent: toAll(asked, "ask") };
       },
@@ -353,13 +364,50 @@ describe("a record whose keys come in any order", () => {
         "the middle voter does not answer first": {
           over: "process",
           holds: ({ votes = {}, first }: Manager) =>
-            !first || Object.keys(votes)[size >> 1] !== first,
+            !first || Object.keys(votes)[size >> 1] !== prefix + first,
         },
       },
       symmetry: [names],
+      ...more,
     } as AnyProtocol;
     const { violation } = await checkProtocol(protocol);
     expect(violation?.steps).toHaveLength(2 * size + 3);
+  });
+
+  it("shows a dependence on whether another record has the same order", async () => {
+    type Pair = Record<"x" | "y", object>;
+    const { violation } = await checkProtocol({
+      processes: { p: { x: {}, y: {} } },
+      inputs: () => ["xa", "xb", "ya", "yb"],
+      step(_name, pair: Pair, event) {
+        const [record, key]: ["x" | "y", string] = Object(event).input;
+        return { next: { ...pair, [record]: { ...pair[record], [key]: true } } };
+      },
+      always: {
+        "in one order": {
+          over: "process",
+          holds: ({ x, y }: Pair) => [...Object.keys(x), ...Object.keys(y)].join("") !== "abba",
+        },
+      },
+    } as AnyProtocol);
+    expect(violation?.steps).toHaveLength(4);
+  });
+
+  it("shows a dependence on its order in a Byzantine message", async () => {
+    const forged = [
+      { a: 1, b: 1 },
+      { b: 1, a: 1 },
+    ];
+    const { violation } = await checkProtocol(
+      {
+        processes: { liar: "", p: "" },
+        byzantineMessages: () => forged.map((message) => ({ to: "p", message })),
+        step: (_name, _state, event) => ({ next: Object.keys(Object(event).message)[0] }),
+        always: { "b is not first": { over: "process", holds: (first) => first !== "b" } },
+      } as AnyProtocol,
+      { byzantine: ["liar"] },
+    );
+    expect(violation?.property).toBe("b is not first");
   });
 
   it("gets no note if the search keeps every order as a state", async () => {
