@@ -14,7 +14,7 @@ type Order = readonly string[];
 
 /** Of so many keys, every order is tried if any two of them can swap. */
 const FEW_KEYS = 3;
-/** A value is tried in so many orders of all its records, and with so many records changed alone. */
+/** A value gets so many orders of all its records, and so many of them are changed alone. */
 const MOST_ORDERS = 6;
 /** Stands for each interchangeable name. */
 const ANY_NAME = "<any name>";
