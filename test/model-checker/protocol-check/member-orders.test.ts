@@ -333,8 +333,10 @@ describe("a record whose keys come in any order", () => {
 
   // All voters are alike while they vote, so a search with symmetry sees one order of the votes.
   class Ballots {}
-  const withTexts = (value: unknown, names: ReadonlyMap<string, string>) =>
-    renamed(value, new Map([...names, ...[...names].map(([a, b]) => [`of ${a}`, `of ${b}`])]));
+  const withTexts = (value: unknown, names: ReadonlyMap<string, string>) => {
+    const texts = [...names].map(([from, to]) => [`of ${from}`, `of ${to}`] as const);
+    return renamed(value, new Map([...names, ...texts]));
+  };
   it.each([
     ["three names", 3, {}],
     ["four names", 4, {}],
