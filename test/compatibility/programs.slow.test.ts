@@ -6,6 +6,7 @@ import { promisify } from "node:util";
 import { build } from "esbuild";
 import { explore } from "quorate/model-checker";
 import { describe, expect, it } from "vitest";
+import { freePort } from "../tools/free-port.ts";
 import { RELEASES_FOLDER } from "./releases.ts";
 
 const folder = join(RELEASES_FOLDER, "beb1454/examples");
@@ -75,7 +76,8 @@ it("serve --json reports a failure to start as beb1454 did", async () => {
   const main = join(import.meta.dirname, "../../cli/main.ts");
   // A file is no data directory.
   const place = ["--id", "n1", "--data-dir", import.meta.filename, "--insecure"];
-  const members = ["--members", "n1=127.0.0.1:9101@http://127.0.0.1:8101"];
+  const port = await freePort();
+  const members = ["--members", `n1=127.0.0.1:${port + 1000}@http://127.0.0.1:${port}`];
   const args = [main, "serve", "--json", ...place, ...members];
   const { code, stdout, stderr } = await promisify(execFile)(process.execPath, args).catch(
     (it) => it,

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { makeDirectory } from "../../../shell/storage/files.ts";
 import { newFolder } from "../../tools/folders.ts";
+import { freePort } from "../../tools/free-port.ts";
 
 it("makes what is missing of a path, for whom it says", () => {
   const folder = newFolder();
@@ -30,13 +31,17 @@ it("says why where something is in the way", () => {
 // In processes: one that never gives up would not be ended by a test's own timeout.
 it.runIf(existsSync("/proc/self"))("ends where a directory takes no others", async () => {
   const main = fileURLToPath(new URL("../../../cli/main.ts", import.meta.url));
-  const members = "n1=127.0.0.1:9@http://127.0.0.1:10";
-  const serve = ["serve", "--insecure", "--id", "n1", "--members", members];
+  // The three programs run at once, and a server may listen before it makes its directories.
+  const serve = async () => {
+    const port = await freePort();
+    const members = `n1=127.0.0.1:${port + 1000}@http://127.0.0.1:${port}`;
+    return ["serve", "--insecure", "--id", "n1", "--members", members];
+  };
   const data = join(newFolder(), "n1");
   const ends = [
-    [...serve, "--data-dir", "/proc/quorate/n1"],
-    [...serve, "--data-dir", data, "--journal", "/proc/quorate/n1"],
-    ["cluster", "--data-dir", "/proc/quorate/n1"],
+    [...(await serve()), "--data-dir", "/proc/quorate/n1"],
+    [...(await serve()), "--data-dir", data, "--journal", "/proc/quorate/n1"],
+    ["cluster", "--port", String(await freePort()), "--data-dir", "/proc/quorate/n1"],
   ].map(async (args) => {
     const child = spawn(process.execPath, [main, ...args], {
       stdio: ["ignore", "ignore", "pipe"],
