@@ -43,8 +43,8 @@ interface Run {
   readonly output: string[];
   /** All steps so far: they tell when things were done. */
   readonly steps: WorldStep[];
-  /** Told of every step, for tests that look at more than a script says. */
-  readonly observe: (outcome: WorldStep) => void;
+  /** Told of every step and the world before it, for tests that check more than a script does. */
+  readonly observe: (outcome: WorldStep, before: World) => void;
 }
 
 /** The script with the output that its commands have now. Throws where it is wrong. */
@@ -111,7 +111,7 @@ function runAction(run: Run, action: Action, isEchoed: boolean): void {
   run.output.push(...lines.map((line) => (isEchoed ? `  ${line}` : line)));
   if ("refused" in outcome) return;
   run.world = outcome.world;
-  run.observe(outcome);
+  run.observe(outcome, before);
   run.steps.push(outcome);
   const violation = violationOf(outcome);
   if (violation === null) return;

@@ -1,4 +1,6 @@
 /** What the hosts of a cluster really did, in order: in the simulator, or in the model checker. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   type Durable,
   type Effect,
@@ -21,6 +23,7 @@ import { runPlan } from "../../../simulator/run.ts";
 import type { Bugs, KernelCode } from "../../../simulator/system-under-test.ts";
 import type { KernelStep } from "../../../spec/index.ts";
 import { counter } from "../../simulator/machines.ts";
+import { runScript } from "../../tools/script.ts";
 
 export interface Call {
   readonly config: KernelConfig;
@@ -78,9 +81,7 @@ export function modelled(plan: Plan, kernel: Kernel = realKernel) {
   let world = plan.core % 2 === 0 ? run.world : withOtherOrders(run.world);
   run.world = world;
   playChoices(run, plan);
-  const events = world.processes.map((it, k) =>
-    recovery(kernel, world.configs[k] as KernelConfig, it),
-  );
+  const events = recoveries(kernel, world);
   for (const action of run.actions) {
     const outcome = perform(world, action);
     if ("refused" in outcome) throw new Error(outcome.refused);
@@ -90,6 +91,18 @@ export function modelled(plan: Plan, kernel: Kernel = realKernel) {
     world = outcome.world;
   }
   return { events, violation: run.violation };
+}
+
+/** The events of a script in `test/scripts/` whose servers start empty. */
+export function scripted(name: string): readonly HostEvent[] {
+  const text = readFileSync(join(import.meta.dirname, "../../scripts", `${name}.txt`), "utf8");
+  const events: HostEvent[] = [];
+  runScript(text, ({ steps, serverSteps }, before) => {
+    if (events.length === 0) events.push(...recoveries(realKernel, before));
+    const calls = [...steps];
+    for (const it of serverSteps) events.push(...eventsOf(realKernel, it, calls));
+  });
+  return events;
 }
 
 /**
@@ -104,6 +117,10 @@ function withOtherOrders(world: World): World {
     return start(world.kernel, world.configs[k] as KernelConfig, disk).process;
   });
   return { ...world, processes };
+}
+
+function recoveries(kernel: Kernel, { processes, configs }: World): HostEvent[] {
+  return processes.map((it, k) => recovery(kernel, configs[k] as KernelConfig, it));
 }
 
 function recovery(kernel: Kernel, config: KernelConfig, process: Process): HostEvent {

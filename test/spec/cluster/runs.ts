@@ -91,7 +91,6 @@ export const SITUATIONS = {
   simulator: [...ANYWHERE, "several writes end at once"],
   model: [
     ...ANYWHERE,
-    "Commit-Change-Commit",
     "a commit before the own write",
     "founders in another order",
     "a server without founders gets a change",

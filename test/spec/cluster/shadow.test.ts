@@ -1,6 +1,6 @@
 /** Real runs are behaviours of `tla/RaftHosts.tla`, and keep the invariant of the cluster's proof. */
 import { expect, it } from "vitest";
-import { modelled, simulated } from "./host-events.ts";
+import { modelled, scripted, simulated } from "./host-events.ts";
 import {
   failuresOf,
   leasePlan,
@@ -32,6 +32,13 @@ it("the model checker's cluster keeps the modules' invariants after every event"
   const outcomes = runs.map((events) => shadow(events, { every: 1 }));
   expect(failuresOf(outcomes)).toEqual([]);
   expect(outcomes.flatMap(({ reached }) => [...reached])).toContain("Commit");
+});
+
+// Fewer than one random schedule in a hundred has such a step, so a script leads there.
+it("a step that commits, changes the members and commits again keeps the invariant", () => {
+  const outcome = shadow(scripted("membership-commits-twice"), { every: 1 });
+  expect(failuresOf([outcome])).toEqual([]);
+  expect(outcome.reached).toContain("Commit-Change-Commit");
 });
 
 it("a host that sends before its write sends what is not true", () => {
