@@ -12,7 +12,6 @@ import {
 } from "../protocol/plain-data.ts";
 import { mapSteps } from "../protocol/values/map-values.ts";
 import { OrderCensus } from "../protocol/values/members.ts";
-import { restoreTags } from "../protocol/values/order-reads.ts";
 import { Codec, type MemberOrder } from "../protocol/values/pack.ts";
 import { PackedProtocol } from "../protocol/values/packed-protocol.ts";
 import type { AnyViolation } from "./result.ts";
@@ -103,8 +102,6 @@ export async function searchRepresented<R extends Result>(
         isSymmetric = false;
         notes.push(`${SYMMETRY_OFF}: ${(error as Error).message}`);
       } else throw error;
-    } finally {
-      restoreTags();
     }
   }
 }

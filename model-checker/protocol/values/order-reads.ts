@@ -2,7 +2,6 @@
  * Notices when a call of the user's code can see the order of a Set or a Map, as it does with
  * `[...votes]`. For that, the methods of `Set.prototype` and `Map.prototype` are replaced by traps
  * until the current synchronous work ends. A trap notes its collection, and calls the real method.
- * One more trap, on `Symbol.toStringTag`, stays until the search calls `restoreTags`.
  */
 import { mapEntries, memberOf, setValues } from "./members.ts";
 import { type Fields, isObject } from "./packed.ts";
@@ -29,10 +28,6 @@ interface Call {
   readonly read: Set<Fields>;
 }
 
-const PROTOTYPES = [Set.prototype, Map.prototype];
-
-/** The original tag of each prototype whose tag is now a trap. */
-const originalTags = new Map<object, PropertyDescriptor>();
 let call: Call | null = null;
 /** `refused` if a trap could not be set, as when the prototypes are frozen. */
 let traps: "absent" | "installed" | "refused" = "absent";
@@ -46,7 +41,6 @@ export function watchOrder(copy: object, members: Fields): void {
 /** Runs `work`, and adds to `read` the packed members of each copy whose order it could see. */
 export function watchingOrder<T>(read: Set<Fields>, work: () => T): T {
   if (traps === "absent") installForThisTurn();
-  if (originalTags.size < PROTOTYPES.length) trapTags();
   const outer = call;
   call = { copies: new Map(), read };
   try {
@@ -54,34 +48,6 @@ export function watchingOrder<T>(read: Set<Fields>, work: () => T): T {
   } finally {
     call = outer;
   }
-}
-
-/**
- * `util.inspect` iterates with methods that Node has saved, but it asks for the tag first. Each
- * change of a field into a getter makes V8 discard all compiled code that uses a Set or a Map, so
- * these traps are not set anew in each turn.
- */
-function trapTags(): void {
-  for (const prototype of PROTOTYPES) {
-    if (originalTags.has(prototype)) continue;
-    const original = Object.getOwnPropertyDescriptor(prototype, Symbol.toStringTag) ?? {};
-    const tag = prototype[Symbol.toStringTag];
-    const isTrapped = Reflect.defineProperty(prototype, Symbol.toStringTag, {
-      get() {
-        noteRead(this);
-        return tag;
-      },
-    });
-    if (isTrapped) originalTags.set(prototype, original);
-    else traps = "refused";
-  }
-}
-
-/** Removes the traps on the tags. Another search that is still running sets them again. */
-export function restoreTags(): void {
-  for (const [prototype, original] of originalTags)
-    Reflect.defineProperty(prototype, Symbol.toStringTag, original);
-  originalTags.clear();
 }
 
 /**
@@ -118,7 +84,7 @@ function installForThisTurn(): void {
     else undo.push(() => Reflect.defineProperty(owner, name, original));
   };
 
-  for (const prototype of PROTOTYPES) {
+  for (const prototype of [Set.prototype, Map.prototype]) {
     for (const name of Reflect.ownKeys(prototype)) {
       const { value } = Object.getOwnPropertyDescriptor(prototype, name) as PropertyDescriptor;
       if (typeof value === "function" && !BLIND.includes(name)) trap(prototype, name, noteMethod);
