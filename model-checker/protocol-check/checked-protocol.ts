@@ -88,7 +88,8 @@ export class CheckedProtocol {
       if (error instanceof ProtocolError) throw error;
       throw new ProtocolError(
         "a property was violated, but not in the replay of its steps. Does a function use " +
-          `a clock or a variable outside of its arguments? If not, please report it (${error})`,
+          "a clock or a variable outside of its arguments, or do two inputs differ only in the " +
+          `order of their keys? If not, please report it (${error})`,
       );
     }
   }
