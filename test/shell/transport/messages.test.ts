@@ -2,6 +2,7 @@
 
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
+import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
 import { closeAll, connected, heartbeat, hello, open, plain, raw, termsOf } from "./network.ts";
 
@@ -34,12 +35,13 @@ describe("messages over plain TCP", () => {
 
   it("a peer that ends is reported, and reached again when it is back", async () => {
     const a = await open(plain("n1"));
-    let b = await open(plain("n2"));
+    const listen = { host: "127.0.0.1", port: await freePort() };
+    let b = await open(plain("n2", { listen }));
     await connected(a, b);
     await b.close();
     await until(() => a.received.length === 1);
     expect(a.received).toEqual([{ kind: "peer-unreachable", peer: "n2" }]);
-    b = await open(plain("n2", { listen: { host: "127.0.0.1", port: b.port } }));
+    b = await open(plain("n2", { listen }));
     await until(() => a.counters()["outbound"] === 1);
     a.transport.send(heartbeat("n1", "n2", 3));
     await until(() => b.received.length === 1);
@@ -47,15 +49,13 @@ describe("messages over plain TCP", () => {
   });
 
   it("a peer that is heard of is dialled at once, however long the wait was to be", async () => {
-    let b = await open(plain("n2"));
-    const { port } = b;
-    await b.close();
+    const port = await freePort();
     // The first attempt fails: the next would come in five minutes, long after this test is over.
     const limits = { backoffMs: 600_000, maxBackoffMs: 600_000 };
     const a = await open(plain("n1", { limits }));
     a.transport.setPeers(new Map([["n2", `127.0.0.1:${port}`]]));
     await until(() => a.counters()["handshake_failures_connect"] === 1);
-    b = await open(plain("n2", { listen: { host: "127.0.0.1", port } }));
+    const b = await open(plain("n2", { listen: { host: "127.0.0.1", port } }));
     b.transport.setPeers(new Map([["n1", `127.0.0.1:${a.port}`]]));
     await until(() => a.counters()["outbound"] === 1);
   });
