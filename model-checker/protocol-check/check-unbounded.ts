@@ -172,14 +172,18 @@ export async function verifyProtocolCertificate<P, M, I, F, H, V>(
   const given = normalizeProtocol(protocol as unknown as AnyProtocol);
   validateProtocol(given, normalizeBounds(givenBounds));
   const { protocol: whole, ...rest } = represent(given, certificate?.representation ?? "plain");
-  const isAsymmetric = rest.packed !== null && certificate.permutations?.length === 1;
+  // In these two cases, the search that made the certificate may have given up the symmetry.
+  const mayLackSymmetry = rest.packed !== null || given.rename !== undefined;
+  const isAsymmetric = mayLackSymmetry && certificate?.permutations?.length === 1;
   const plain = isAsymmetric ? withoutSymmetry(whole) : whole;
   if (rest.packed !== null && namesUnknownClass(certificate, rest.packed)) {
     // A file holds only the names of classes. The search meets the classes, and decides nothing.
     await checkRepresented({ protocol: plain, ...rest }, givenBounds, new Run(options), options);
   }
   const { checked, bounds } = validated(plain, givenBounds, options);
-  const result = await runVerification(checked.protocol, bounds, certificate, options);
+  // The verifier tests `rename` for a loss by itself, because the certificate may be at fault.
+  const verified = { ...checked.protocol, ...(plain.rename && { rename: plain.rename }) };
+  const result = await runVerification(verified, bounds, certificate, options);
   if (result.verdict === "accepted") await checked.contracts.recheck();
   return result;
 }

@@ -13,6 +13,7 @@ import type {
 import { budgetOf, kindOf, referenceModel, symmetriesOf } from "../protocol/reference-model.ts";
 import { encode } from "../search/canonical.ts";
 import { CheckedProperties } from "./checked-properties.ts";
+import { withOwnErrors, withoutLoss } from "./checked-rename.ts";
 import { ContractChecks, type Rename, type UserFunction } from "./contract-checks.ts";
 import type { AnyViolation } from "./result.ts";
 import {
@@ -67,14 +68,18 @@ export class CheckedProtocol {
     validateProtocol(given, bounds);
     freezeInitialValues(given);
     this.bounds = bounds;
+    // Only the parts of states are tested for a loss. The contract checks also rename lists of
+    // inputs, which a healthy `rename` may sort.
+    const rename = given.rename && withoutLoss(withOwnErrors(given.rename.bind(given)));
+    const renaming = { ...given, ...(rename && { rename }) };
     // The first is the identity.
-    const [, ...permutations] = symmetriesOf(given, bounds, options.symmetry ?? true);
+    const [, ...permutations] = symmetriesOf(renaming, bounds, options.symmetry ?? true);
     this.permutationCount = permutations.length;
     this.given = given;
     this.isFifo = bounds.network === "fifo";
     this.contracts = new ContractChecks(given, permutations, options.onCall, options.mergesStates);
     this.properties = new CheckedProperties(given, this.contracts);
-    this.protocol = { ...given, ...this.functions(), ...this.properties.wrapped() };
+    this.protocol = { ...renaming, ...this.functions(), ...this.properties.wrapped() };
   }
 
   /** Replays a counterexample of the engine in the reference model. */

@@ -16,6 +16,7 @@ import {
   MemberOrderError,
   NotPlainError,
   ProtocolError,
+  RenameError,
 } from "../protocol/plain-data.ts";
 import type { ProtocolEvent } from "../protocol/protocol.ts";
 import { THROWN } from "../protocol/reference-model.ts";
@@ -27,6 +28,7 @@ import type { Fields } from "../protocol/values/packed.ts";
 import { codecOf } from "../protocol/values/packed-protocol.ts";
 import { isEqual } from "../search/canonical.ts";
 import { completed } from "../search/slices.ts";
+import { withOwnErrors } from "./checked-rename.ts";
 import { ClonedSharing } from "./cloned-sharing.ts";
 import { type HiddenEffects, SKEWS, watching } from "./hidden-effects.ts";
 import { KeyOrders } from "./key-orders.ts";
@@ -127,7 +129,7 @@ export class ContractChecks {
     this.permutations = permutations;
     this.keyOrders = new KeyOrders(permutations);
     this.sampler = new PermutationSampler(permutations);
-    this.rename = protocol.rename?.bind(protocol) ?? renamed;
+    this.rename = protocol.rename ? withOwnErrors(protocol.rename.bind(protocol)) : renamed;
     this.hasOwnRename = protocol.rename !== undefined;
     this.onCall = onCall;
   }
@@ -366,7 +368,13 @@ export class ContractChecks {
     result: A,
     names: NamePermutation,
   ): void {
-    const rename: Rename = (value) => this.rename(value, names);
+    const rename: Rename = (value) => {
+      try {
+        return this.rename(value, names);
+      } catch (error) {
+        return this.fail(fn.title, args, messageOf(error), RenameError, error);
+      }
+    };
     const expected = fn.textOf(result, rename);
     const image = rename(args);
     // Only its images show which keys the user's own `rename` can swap, such as "vote of a".
@@ -377,7 +385,8 @@ export class ContractChecks {
     const what =
       `protocol.symmetry says that ${moved.join(" and ")} are interchangeable, but then this ` +
       `returns ${found}, not ${expected}. Leave out \`symmetry\`, or neither compare names ` +
-      "with < nor sort them";
+      "with < nor sort them" +
+      (this.hasOwnRename ? ". Or protocol.rename misses a name" : "");
     this.fail(fn.title, args, what, AsymmetryError);
   }
 

@@ -9,6 +9,7 @@ import {
   KeyOrderError,
   MemberOrderError,
   NotPlainError,
+  RenameError,
 } from "../protocol/plain-data.ts";
 import { mapSteps } from "../protocol/values/map-values.ts";
 import { OrderCensus } from "../protocol/values/members.ts";
@@ -97,11 +98,16 @@ export async function searchRepresented<R extends Result>(
         notes.push(`Each order of a Set or Map is a state: ${(error as Error).message}`);
       } else if (representation !== "ordered" && isCausedBy(error, KeyOrderError)) {
         representation = "ordered";
-      } else if (representation !== "plain" && isSymmetric && isCausedBy(error, AsymmetryError)) {
-        // Where orders are kept, even `new Set(names)` tells the names apart.
+      } else if (isSymmetric && rulesOutSymmetry(error, representation)) {
         isSymmetric = false;
         notes.push(`${SYMMETRY_OFF}: ${(error as Error).message}`);
       } else throw error;
     }
   }
+}
+
+function rulesOutSymmetry(error: unknown, representation: Representation): boolean {
+  if (isCausedBy(error, RenameError)) return true;
+  // Where orders are kept, even `new Set(names)` tells the names apart.
+  return representation !== "plain" && isCausedBy(error, AsymmetryError);
 }

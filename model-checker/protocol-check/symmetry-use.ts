@@ -11,7 +11,6 @@ const HOW_TO_KEEP_IT =
   "Give interchangeable processes the same initial state. Keep names in a Set or as the keys of " +
   "an object, or compute a list of peers in `step`: an array in the state tells them apart by " +
   "its order. Let no entry of bounds.inputs contain such a name";
-const RENAME = "Check that protocol.rename changes only names, and keeps each Set, Map and class";
 
 export interface SymmetryUse {
   /** The protocol with the symmetry sets that the search is to use. */
@@ -34,8 +33,7 @@ export function symmetryUseOf(
     notesFor(permutationCount) {
       if (permutationCount === 0 && orderCount(groups) > 1) {
         const why = "the initial state or the bounds tell all names apart";
-        const advice = given.rename === undefined ? HOW_TO_KEEP_IT : `${HOW_TO_KEEP_IT}. ${RENAME}`;
-        return [`${SYMMETRY_OFF}: ${why}. ${advice}`];
+        return [`${SYMMETRY_OFF}: ${why}. ${HOW_TO_KEEP_IT}`];
       }
       return isSplit ? ["The symmetry sets are too large, and were split into smaller ones"] : [];
     },

@@ -134,8 +134,6 @@ export function symmetriesOf<P, M, I, F, H, V>(
     textOfState(beginning, bounds.network, textAfter(names, protocol.rename?.bind(protocol)));
   const all = namePermutations(symmetry ? (protocol.symmetry ?? []) : [], bounds.byzantine);
   const text = textAs(new Map());
-  // A `rename` that changes a value when no name moves has lost something, such as a Set's members.
-  if (textAs(all[0] as NamePermutation) !== text) return [new Map()];
   // A budget for an input that is, or holds, a name sets that process apart.
   const budgets = Object.keys(bounds.inputs ?? {});
   const isLimited = (name: string): boolean =>

@@ -3,7 +3,7 @@
  * copies of its arguments, which the user's function may change, and packs the result.
  */
 import { isEqual } from "../../search/canonical.ts";
-import { AsymmetryError, ProtocolError } from "../plain-data.ts";
+import { ProtocolError, RenameError } from "../plain-data.ts";
 import type { ByzantineMessage, Protocol, Reaction, TakenStep } from "../protocol.ts";
 import { CallsOnCopies, type Copies } from "./calls-on-copies.ts";
 import { markCommonObjects } from "./common-objects.ts";
@@ -167,7 +167,7 @@ export class PackedProtocol {
   /** `value` is a structure of the engine with packed values in it, whose roots are unknown. */
   private renamed<T>(value: T, names: ReadonlyMap<string, string>): T {
     if (!isEqual(value, contentOf(value))) {
-      throw new AsymmetryError("protocol.rename cannot keep shared objects and the order of keys");
+      throw new RenameError("protocol.rename cannot keep shared objects and the order of keys");
     }
     return contentOf(
       pack(this.codec, this.given.rename?.(this.unpack(value), names), "rename"),

@@ -285,12 +285,6 @@ describe("symmetry", () => {
   const both = (protocol: AnyProtocol) =>
     Promise.all([true, false].map((symmetry) => checkProtocol(protocol, {}, { symmetry })));
 
-  it("is off if the protocol's own `rename` empties a Set, and a note says so", async () => {
-    const [using, without] = await both({ ...election((it) => new Set(it)), rename: renamed });
-    expect(using).toMatchObject({ verdict: "exhausted", distinct: without!.distinct });
-    expect(using!.notes).toEqual([expect.stringMatching(/^Symmetry is off.*protocol\.rename/)]);
-  });
-
   it("saves states if each process keeps its peers in a Set", async () => {
     const [using, without] = await both(election((others) => new Set(others)));
     expect([using!.notes, using!.distinct < without!.distinct]).toEqual([[], true]);

@@ -141,7 +141,8 @@ describe("the verifier rests on nothing that it was not given", () => {
       {
         format: "quorate-certificate",
         version: 1,
-        permutations: [[]],
+        // With a single permutation, the verifier would not call `rename` at all.
+        permutations: [[], []],
         initial: [0, 0],
         boxes: [{ auxiliary: 0, states: [0], inboxes: [0, 0], successors: [] }],
         stateSets: [[0]],

@@ -1,0 +1,35 @@
+/**
+ * The contract of a protocol's own `rename`. A search identifies a state by its renamed copies. So
+ * if `rename` drops something, as a trip through JSON drops the members of a Set, then different
+ * states count as one, and a violation can stay hidden.
+ */
+import { textOf } from "../protocol/format-counterexample.ts";
+import { RenameError } from "../protocol/plain-data.ts";
+import { encode, isEqual } from "../search/canonical.ts";
+import type { Rename } from "../search/intern-table.ts";
+
+/** `rename`, with each exception as a `RenameError`, so that it is not taken for that of a step. */
+export function withOwnErrors(rename: Rename): Rename {
+  return (value, names) => {
+    try {
+      return names.size === 0 ? value : rename(value, names);
+    } catch (cause) {
+      if (cause instanceof RenameError) throw cause;
+      const why = cause instanceof Error ? cause.message : String(cause);
+      throw new RenameError(`protocol.rename throws: ${why}`, { cause });
+    }
+  };
+}
+
+/** `rename`, which throws a `RenameError` if the inverse permutation does not restore the value. */
+export function withoutLoss(rename: Rename): Rename {
+  return (value, names) => {
+    const image = rename(value, names);
+    const back = rename(image, new Map(Array.from(names, ([from, to]) => [to, from])));
+    if (isEqual(back, value) || encode(back) === encode(value)) return image;
+    throw new RenameError(
+      "protocol.rename must change only names, and keep each field, Set, Map and class. But a " +
+        `value that is renamed back and forth changes from ${textOf(value)} to ${textOf(back)}`,
+    );
+  };
+}
