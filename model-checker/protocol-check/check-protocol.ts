@@ -124,7 +124,11 @@ async function checkPlain(
 ): Promise<AnyResult> {
   const overrun = new Overrun(run, options);
   const { protocol, notesFor } = symmetryUseOf(given, bounds, options);
-  const checked = new CheckedProtocol(protocol, bounds, { ...options, onCall: overrun.onCall });
+  const checked = new CheckedProtocol(protocol, bounds, {
+    ...options,
+    keepsSymmetry: options.checkpoint !== undefined,
+    onCall: overrun.onCall,
+  });
   // This refuses bounds that the engine would misread.
   referenceModel(checked.protocol, bounds, false);
   const { exact = false } = options;

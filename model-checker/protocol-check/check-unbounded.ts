@@ -17,7 +17,7 @@ import type { Partitioning } from "../unbounded/partitioning.ts";
 import { type CertificateResult, runVerification } from "../unbounded/run-verification.ts";
 import type { AnyAction } from "../unbounded/shrink-run.ts";
 import type { ProtocolResult } from "./check-protocol.ts";
-import { CheckedProtocol } from "./checked-protocol.ts";
+import { CheckedProtocol, type ContractOptions } from "./checked-protocol.ts";
 import { gapsIn, refusalNotes } from "./gaps-and-notes.ts";
 import {
   type Represented,
@@ -180,10 +180,9 @@ export async function verifyProtocolCertificate<P, M, I, F, H, V>(
     // A file holds only the names of classes. The search meets the classes, and decides nothing.
     await checkRepresented({ protocol: plain, ...rest }, givenBounds, new Run(options), options);
   }
-  const { checked, bounds } = validated(plain, givenBounds, options);
   // The verifier tests `rename` for a loss by itself, because the certificate may be at fault.
-  const verified = { ...checked.protocol, ...(plain.rename && { rename: plain.rename }) };
-  const result = await runVerification(verified, bounds, certificate, options);
+  const { checked, bounds } = validated(plain, givenBounds, { ...options, keepsSymmetry: true });
+  const result = await runVerification(checked.protocol, bounds, certificate, options);
   if (result.verdict === "accepted") await checked.contracts.recheck();
   return result;
 }
@@ -198,7 +197,7 @@ function namesUnknownClass(value: unknown, packed: PackedProtocol): boolean {
 function validated(
   protocol: AnyProtocol,
   givenBounds: ProtocolBounds,
-  options: Pick<UnboundedOptions<never, never>, "symmetry" | "onCall">,
+  options: ContractOptions,
 ): { readonly checked: CheckedProtocol; readonly bounds: ProtocolBounds } {
   const given = normalizeBounds(givenBounds);
   const { loss: _, duplications: __, mergeEqual: ___, messages: ____, ...kept } = given;

@@ -2,7 +2,7 @@
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { type Planned, replayed } from "../engine/plan.ts";
-import { deepFreeze, ProtocolError } from "../protocol/plain-data.ts";
+import { deepFreeze, ProtocolError, RenameError } from "../protocol/plain-data.ts";
 import type {
   ByzantineMessage,
   ProtocolBounds,
@@ -13,7 +13,7 @@ import type {
 import { budgetOf, kindOf, referenceModel, symmetriesOf } from "../protocol/reference-model.ts";
 import { encode } from "../search/canonical.ts";
 import { CheckedProperties } from "./checked-properties.ts";
-import { withOwnErrors, withoutLoss } from "./checked-rename.ts";
+import { withOwnErrors, withTestedImages } from "./checked-rename.ts";
 import { ContractChecks, type Rename, type UserFunction } from "./contract-checks.ts";
 import type { AnyViolation } from "./result.ts";
 import {
@@ -39,6 +39,11 @@ export interface ContractOptions {
   readonly symmetry?: boolean;
   /** Whether states count as one that differ only in the order of keys. Default: true. */
   readonly mergesStates?: boolean;
+  /**
+   * The search cannot give up its symmetry, because a checkpoint or a certificate depends on it.
+   * A fault of `rename` is then recorded in `renameFault`, and not thrown.
+   */
+  readonly keepsSymmetry?: boolean;
   /** Called with the name of each function before it runs, and with null after it returns. */
   readonly onCall?: (what: string | null) => void;
 }
@@ -58,6 +63,8 @@ export class CheckedProtocol {
   readonly permutationCount: number;
   /** The local state that `step` returned last. */
   latest: Local | null = null;
+  /** Why the protocol's own `rename` may have merged different states, or null. */
+  renameFault: string | null = null;
 
   private readonly given: AnyProtocol;
   private readonly bounds: ProtocolBounds;
@@ -68,10 +75,7 @@ export class CheckedProtocol {
     validateProtocol(given, bounds);
     freezeInitialValues(given);
     this.bounds = bounds;
-    // Only the parts of states are tested for a loss. The contract checks also rename lists of
-    // inputs, which a healthy `rename` may sort.
-    const rename = given.rename && withoutLoss(withOwnErrors(given.rename.bind(given)));
-    const renaming = { ...given, ...(rename && { rename }) };
+    const renaming = this.withTestedRename(given, options);
     // The first is the identity.
     const [, ...permutations] = symmetriesOf(renaming, bounds, options.symmetry ?? true);
     this.permutationCount = permutations.length;
@@ -97,6 +101,21 @@ export class CheckedProtocol {
           `order of their keys? If not, please report it (${error})`,
       );
     }
+  }
+
+  /**
+   * Only the search's own calls of `rename` are tested for a loss. The contract checks also rename
+   * lists of inputs, which a healthy `rename` may sort.
+   */
+  private withTestedRename(given: AnyProtocol, options: ContractOptions): AnyProtocol {
+    const { rename, ...others } = given;
+    if (rename === undefined || given.symmetry === undefined || options.symmetry === false)
+      return others;
+    const onFault = (why: string): void => {
+      if (!options.keepsSymmetry) throw new RenameError(why);
+      this.renameFault ??= why;
+    };
+    return { ...others, rename: withTestedImages(withOwnErrors(rename.bind(given)), onFault) };
   }
 
   /** The wrapped functions other than properties. */

@@ -12,7 +12,7 @@ import type { Rename } from "../search/intern-table.ts";
 export function withOwnErrors(rename: Rename): Rename {
   return (value, names) => {
     try {
-      return names.size === 0 ? value : rename(value, names);
+      return rename(value, names);
     } catch (cause) {
       if (cause instanceof RenameError) throw cause;
       const why = cause instanceof Error ? cause.message : String(cause);
@@ -21,15 +21,25 @@ export function withOwnErrors(rename: Rename): Rename {
   };
 }
 
-/** `rename`, which throws a `RenameError` if the inverse permutation does not restore the value. */
-export function withoutLoss(rename: Rename): Rename {
+/** The fields in which the search keeps the name of a process, beside its state or a message. */
+const NAME_FIELDS = ["name", "from", "to"];
+
+/** `rename`, which calls `onFault` with the reason if an image does not stand for its value. */
+export function withTestedImages(rename: Rename, onFault: (why: string) => void): Rename {
   return (value, names) => {
     const image = rename(value, names);
     const back = rename(image, new Map(Array.from(names, ([from, to]) => [to, from])));
-    if (isEqual(back, value) || encode(back) === encode(value)) return image;
-    throw new RenameError(
-      "protocol.rename must change only names, and keep each field, Set, Map and class. But a " +
-        `value that is renamed back and forth changes from ${textOf(value)} to ${textOf(back)}`,
-    );
+    if (!isEqual(back, value) && encode(back) !== encode(value)) {
+      onFault(
+        "protocol.rename must change only names, and keep each field, Set, Map and class. But a " +
+          `value that is renamed back and forth changes from ${textOf(value)} to ${textOf(back)}`,
+      );
+    }
+    for (const field of NAME_FIELDS) {
+      const wanted = names.get(Object(value)[field]);
+      if (wanted === undefined || Object(image)[field] === wanted) continue;
+      onFault(`protocol.rename must change the field "${field}" of ${textOf(value)} to ${wanted}`);
+    }
+    return image;
   };
 }

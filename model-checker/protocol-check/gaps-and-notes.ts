@@ -75,7 +75,7 @@ export function unusedBudgetIn({ inputs }: CheckedProtocol, bounds: ProtocolBoun
 
 /** Signs of a vacuous check. `isStuck`: no step is possible at all. */
 export function gapsIn(
-  { properties, protocol, inputs }: CheckedProtocol,
+  { properties, protocol, inputs, renameFault }: CheckedProtocol,
   bounds: ProtocolBounds,
   isStuck: boolean,
 ): readonly string[] {
@@ -89,6 +89,7 @@ export function gapsIn(
     ...(isStuck ? ["nothing ever happens"] : []),
     ...unevaluated.map((name) => `"${name}" was never evaluated`),
     ...unknown.map((kind) => `bounds.inputs limits ${kind}, which is no input of any process`),
+    ...(renameFault === null ? [] : [`${renameFault}. Fix that, or check without symmetry`]),
   ];
 }
 

@@ -14,7 +14,7 @@ export class KeyOrderError extends ProtocolError {}
 export class MemberOrderError extends ProtocolError {}
 /** A function tells interchangeable processes apart. */
 export class AsymmetryError extends ProtocolError {}
-/** The protocol's own `rename` throws, or changes more than names. */
+/** The protocol's own `rename` throws, misses a name, or changes more than names. */
 export class RenameError extends ProtocolError {}
 /** A function tells a copy from its original. */
 export class InexactCopyError extends ProtocolError {}

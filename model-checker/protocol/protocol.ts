@@ -160,7 +160,8 @@ export interface Protocol<
    * Applies a permutation of names to `value`. Default: replaces every string and key that is a
    * name, and keeps the order of arrays. Override it if that breaks a canonical form, such as a
    * sorted array of names. Applying two permutations in turn must equal applying their composition.
-   * If it throws, or loses a part of a state, the search uses no symmetry, and a note says why.
+   * If it loses or reorders a part of a state, the search uses no symmetry. A search with a
+   * checkpoint keeps the symmetry, and reports that in its `gaps`.
    */
   rename?<T>(value: T, names: ReadonlyMap<string, string>): T;
 }

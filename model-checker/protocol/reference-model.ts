@@ -134,6 +134,8 @@ export function symmetriesOf<P, M, I, F, H, V>(
     textOfState(beginning, bounds.network, textAfter(names, protocol.rename?.bind(protocol)));
   const all = namePermutations(symmetry ? (protocol.symmetry ?? []) : [], bounds.byzantine);
   const text = textAs(new Map());
+  // Under a faulty `rename`, even the identity may change the state. But no group may be empty.
+  if (textAs(all[0] as NamePermutation) !== text) return [new Map()];
   // A budget for an input that is, or holds, a name sets that process apart.
   const budgets = Object.keys(bounds.inputs ?? {});
   const isLimited = (name: string): boolean =>

@@ -54,6 +54,7 @@ describe("symmetry is off, and no step is blamed, if rename", () => {
   it.each([
     ["throws", voting(() => 1n), "BigInt"],
     ["cannot keep a frozen constant", voting(() => FROZEN), "shared objects"],
+    ["changes no name", voting(() => "yes", { rename: (it: unknown) => it }), 'field "name"'],
     [
       "empties a Set of the initial state",
       voting(() => "yes", {
@@ -70,6 +71,16 @@ describe("symmetry is off, and no step is blamed, if rename", () => {
       notes: [expect.stringMatching(`^Symmetry is off.*protocol.rename.*${why}`)],
     });
   });
+});
+
+it("a search with a checkpoint keeps its symmetry, and reports a loss as a gap", async () => {
+  const processes = { manager: { voters: [], limits: new Set([1]) }, a: "new", b: "new" };
+  const protocol = voting(() => "yes", { processes });
+  const checkpoint = { isUsed: false, read: () => new Int32Array(0), write: () => {} };
+  const { verdict, gaps, distinct } = await checkProtocol(protocol, {}, { checkpoint });
+  expect([verdict, gaps]).toEqual(["exhausted", [expect.stringMatching(/back and forth/)]]);
+  const without = await checkProtocol(protocol, {}, { checkpoint, symmetry: false });
+  expect([without.gaps, distinct < without.distinct]).toEqual([[], true]);
 });
 
 it("a certificate is accepted if its search has given up the symmetry for rename", async () => {

@@ -130,6 +130,7 @@ describe("the verifier rests on nothing that it was not given", () => {
   it("does not let a sorting rename turn a dead state into the initial one", async () => {
     const protocol: Protocol<readonly number[], never> = {
       processes: { a: [1, 2] },
+      symmetry: [["a"]],
       rename: (it) => (Array.isArray(it) ? (it.toSorted() as typeof it) : it),
       inputs: (_name, state) => (state[0] === 1 ? ["go"] : []),
       step: () => ({ next: [] }),
