@@ -30,14 +30,18 @@ export async function open(
     opening.onerror = () => reject(opening.error);
   });
 
+  // Each transaction locks all stores, so only one runs at a time. If Chromium is killed while two
+  // are half written, it takes the database for corrupt at its next start, and deletes it.
+  const all = ["cluster", ...names];
   /** With "strict", a transaction completes only when it is on disk. */
   const transact = <A>(name: string, work: (texts: IDBObjectStore) => A): Promise<A> =>
     new Promise((resolve, reject) => {
-      const transaction = opening.result.transaction(name, "readwrite", { durability: "strict" });
+      const transaction = opening.result.transaction(all, "readwrite", { durability: "strict" });
       transaction.onabort = () => reject(transaction.error);
       try {
         const result = work(transaction.objectStore(name));
         transaction.oncomplete = () => resolve(result);
+        transaction.commit(); // so that the other tabs need not wait if this one freezes now
       } catch (error) {
         reject(error);
         transaction.abort(); // or the first half would be committed

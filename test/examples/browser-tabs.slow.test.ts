@@ -57,10 +57,13 @@ it.skipIf(!hasChromium)("its history is linearizable when a tab or the browser d
   await open(victim);
   await clients.progress();
 
-  await kill(context);
-  context = await launchProfile(join(cwd, "profile"));
-  for (const id of NAMES) await open(id);
-  await clients.progress();
+  // If tabs write at the same time, only some kills make Chromium delete the database.
+  for (let kills = 0; kills < 6; kills++) {
+    await kill(context);
+    context = await launchProfile(join(cwd, "profile"));
+    for (const id of NAMES) await open(id);
+    await clients.progress();
+  }
   const notes = await clients.check();
 
   const leader = clients.leader();
