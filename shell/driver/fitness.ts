@@ -39,9 +39,14 @@ export class Fitness<S, R> {
    */
   listenTo(id: ServerId): () => boolean {
     const { lastHeard, now: since } = this.#shared;
+    const hasReported = this.listenForReport(id);
+    return () => lastHeard.silentMs(id, since) < 0 && (!this.#reports(id) || hasReported());
+  }
+
+  /** Returns a function that says whether `id` has sent a report since this call. */
+  listenForReport(id: ServerId): () => boolean {
     const before = this.#monitor.heard(id);
-    const hasReported = (): boolean => !this.#reports(id) || this.#monitor.heard(id) !== before;
-    return () => lastHeard.silentMs(id, since) < 0 && hasReported();
+    return () => this.#monitor.heard(id) !== before;
   }
 
   /** Why the member `id` cannot serve, by its last report; null if it can, or sends no reports. */

@@ -182,10 +182,12 @@ function lagOf<S, R>(
   { driver }: MembershipParts<S, R>,
   id: ServerId,
   { reason, detail }: Pick<Lag, "reason" | "detail">,
+  trustsReport = true,
 ): Lag {
   const { peers, lastIndex } = driver.status;
   const peer = peers.find((it) => it.id === id);
-  const { matchIndex = 0, appliedIndex = 0, hasDiverged = false } = peer ?? {};
+  const { matchIndex = 0, appliedIndex = 0 } = peer ?? {};
+  const hasDiverged = trustsReport && peer?.hasDiverged === true;
   const takesSnapshot = peer !== undefined && driver.requests.timeouts.takesSnapshot(peer);
   // No entry that it applies can make up for its release.
   const applied = driver.fitness.isTooOld(id) ? {} : { appliedIndex };
@@ -205,13 +207,16 @@ const whyNotServing = Effect.fnUntraced(function* <S, R>(
   const { fitness, route } = parts.driver;
   if (id === route.id) return null;
   const hasSpoken = fitness.listenTo(id);
+  const hasReported = fitness.listenForReport(id);
   for (let ms = 0; !hasSpoken() && ms < parts.electionTimeout; ms += RETRY_MS) {
     yield* Effect.sleep(RETRY_MS);
   }
   const advice = "start it if it is down, and read its status";
   const detail = hasSpoken() ? fitness.flawOf(id) : `${id} is a member, but is silent: ${advice}`;
   if (detail === null) return null;
-  return lagOf(parts, id, { reason: hasSpoken() ? "not-caught-up" : "silent", detail });
+  // A report from before the wait may be that of a directory that has been replaced since.
+  const reason = hasSpoken() ? "not-caught-up" : "silent";
+  return lagOf(parts, id, { reason, detail }, hasReported());
 });
 
 /** No failure is definite after something was `done`. */

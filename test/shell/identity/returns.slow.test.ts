@@ -1,6 +1,6 @@
 /** A name returns with an empty directory, and a membership call succeeds only if the server serves. */
 import { readFileSync } from "node:fs";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import type { Message } from "../../../kernel/index.ts";
 import { successorsOf } from "../../../shell/driver/health.ts";
 import { inspectStorage, LocalCluster } from "../../../shell/index.ts";
@@ -116,6 +116,24 @@ it("a learner returns as a learner, and only once it serves", async () => {
   await replace();
   expect(site.server("n3").stale()).toBeGreaterThan(0);
   expect(await membersOf(site)).toEqual([["n1", "n2"], ["n3"]]);
+});
+
+it("a learner is not judged by the last report of its earlier directory", async () => {
+  const machine = { ...sum, version: 1 };
+  const site = await Site.serving(THREE, { machine });
+  await until(() => site.server("n1").status().machineVersion === 1);
+  await site.atLeader((it) => it.changeMembers({ voters: ["n1", "n2"], learners: ["n3"] }));
+  await site.start(["n3"], { disk: "second", machine: sum });
+  await expect(bringBack(site, "n3")).rejects.toThrow("the state machine of n3 has stopped");
+
+  // The leader reads its clock only now and then, so the report may still look recent when the
+  // call has waited in vain for a new one. Here that clock stands still for a second.
+  const clock = vi.spyOn(process.hrtime, "bigint").mockReturnValue(process.hrtime.bigint());
+  onTestFinished(() => clock.mockRestore());
+  await site.start(["n3"], { disk: "third", machine });
+  setTimeout(() => clock.mockRestore(), 1000);
+  await bringBack(site, "n3");
+  expect(site.server("n3").stale()).toBeGreaterThan(0);
 });
 
 it("a return does not undo a removal", async () => {
