@@ -124,7 +124,7 @@ const attemptAt = Effect.fnUntraced(function* <S, R>(
   if (!isNew && isReturn && !isAt(parts, id, address)) {
     const advice = "it needs no replacement. To move it, restart it with the new address";
     const detail = `${id} still runs at ${addresses.addressOf(id)}: ${advice}`;
-    return { ...lagOf(parts, id, { reason: "malformed", detail }), isUnchanged: true };
+    return { ...(yield* lagOf(parts, id, { reason: "malformed", detail })), isUnchanged: true };
   }
   const isKnown = isAdded || addresses.replicated(id) === address;
   if (!isKnown) yield* replicate(parts, members, id, address);
@@ -174,20 +174,20 @@ const finish = Effect.fnUntraced(function* <S, R>(
   }
   return yield* Effect.catch(Effect.as(changed, null), (error) => {
     const isLag = error._tag === "Refused" && ["silent", "not-caught-up"].includes(error.reason);
-    return isLag ? Effect.succeed(lagOf(parts, voter, error)) : Effect.fail(error);
+    return isLag ? lagOf(parts, voter, error) : Effect.fail(error);
   });
 });
 
-function lagOf<S, R>(
-  { driver }: MembershipParts<S, R>,
+const lagOf = Effect.fnUntraced(function* <S, R>(
+  parts: MembershipParts<S, R>,
   id: ServerId,
   { reason, detail }: Pick<Lag, "reason" | "detail">,
-  trustsReport = true,
-): Lag {
+): Effect.fn.Return<Lag> {
+  const { driver } = parts;
+  const hasDiverged = yield* confirmsDivergence(parts, id);
   const { peers, lastIndex } = driver.status;
   const peer = peers.find((it) => it.id === id);
   const { matchIndex = 0, appliedIndex = 0 } = peer ?? {};
-  const hasDiverged = trustsReport && peer?.hasDiverged === true;
   const takesSnapshot = peer !== undefined && driver.requests.timeouts.takesSnapshot(peer);
   // No entry that it applies can make up for its release.
   const applied = driver.fitness.isTooOld(id) ? {} : { appliedIndex };
@@ -197,7 +197,22 @@ function lagOf<S, R>(
     : driver.fitness.snapshotFailureOf(id, matchIndex);
   if (why !== null) return { reason: "not-caught-up", detail: nameOf(why), ...progress };
   return { reason, ...(detail && { detail: nameOf(detail) }), ...progress };
-}
+});
+
+/**
+ * A divergence ends the call, so a new report must confirm it. The last report of `id` may come
+ * from a data directory that has been replaced by a healthy one since.
+ */
+const confirmsDivergence = Effect.fnUntraced(function* <S, R>(
+  parts: MembershipParts<S, R>,
+  id: ServerId,
+): Effect.fn.Return<boolean> {
+  const { driver } = parts;
+  const hasDiverged = (): boolean =>
+    driver.status.peers.some((it) => it.id === id && it.hasDiverged);
+  if (!hasDiverged()) return false;
+  return (yield* waitFor(parts, driver.fitness.listenForReport(id))) && hasDiverged();
+});
 
 /** That it is a member already is not enough: it may have lost its disk a moment ago. */
 const whyNotServing = Effect.fnUntraced(function* <S, R>(
@@ -206,17 +221,22 @@ const whyNotServing = Effect.fnUntraced(function* <S, R>(
 ): Effect.fn.Return<Lag | null> {
   const { fitness, route } = parts.driver;
   if (id === route.id) return null;
-  const hasSpoken = fitness.listenTo(id);
-  const hasReported = fitness.listenForReport(id);
-  for (let ms = 0; !hasSpoken() && ms < parts.electionTimeout; ms += RETRY_MS) {
+  const hasSpoken = yield* waitFor(parts, fitness.listenTo(id));
+  const advice = "start it if it is down, and read its status";
+  const detail = hasSpoken ? fitness.flawOf(id) : `${id} is a member, but is silent: ${advice}`;
+  if (detail === null) return null;
+  return yield* lagOf(parts, id, { reason: hasSpoken ? "not-caught-up" : "silent", detail });
+});
+
+/** Whether `hasHappened` becomes true within an election timeout. */
+const waitFor = Effect.fnUntraced(function* <S, R>(
+  { electionTimeout }: MembershipParts<S, R>,
+  hasHappened: () => boolean,
+): Effect.fn.Return<boolean> {
+  for (let ms = 0; !hasHappened() && ms < electionTimeout; ms += RETRY_MS) {
     yield* Effect.sleep(RETRY_MS);
   }
-  const advice = "start it if it is down, and read its status";
-  const detail = hasSpoken() ? fitness.flawOf(id) : `${id} is a member, but is silent: ${advice}`;
-  if (detail === null) return null;
-  // A report from before the wait may be that of a directory that has been replaced since.
-  const reason = hasSpoken() ? "not-caught-up" : "silent";
-  return lagOf(parts, id, { reason, detail }, hasReported());
+  return hasHappened();
 });
 
 /** No failure is definite after something was `done`. */

@@ -118,11 +118,12 @@ it("a learner returns as a learner, and only once it serves", async () => {
   expect(await membersOf(site)).toEqual([["n1", "n2"], ["n3"]]);
 });
 
-it("a learner is not judged by the last report of its earlier directory", async () => {
+it.each(["learner", "voter"])("a %s is not judged by its earlier directory", async (role) => {
   const machine = { ...sum, version: 1 };
   const site = await Site.serving(THREE, { machine });
   await until(() => site.server("n1").status().machineVersion === 1);
-  await site.atLeader((it) => it.changeMembers({ voters: ["n1", "n2"], learners: ["n3"] }));
+  if (role === "learner")
+    await site.atLeader((it) => it.changeMembers({ voters: ["n1", "n2"], learners: ["n3"] }));
   await site.start(["n3"], { disk: "second", machine: sum });
   await expect(bringBack(site, "n3")).rejects.toThrow("the state machine of n3 has stopped");
 
