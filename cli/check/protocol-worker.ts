@@ -2,6 +2,7 @@
 
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import { normalizeProtocol } from "../../model-checker/protocol/deprecated-spellings.ts";
+import { messageOf } from "../../model-checker/protocol/outcome.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import { mapSteps } from "../../model-checker/protocol/values/map-values.ts";
 import { packContent } from "../../model-checker/protocol/values/pack.ts";
@@ -14,7 +15,6 @@ import {
   type UnboundedProtocolResult,
   verifyProtocolCertificate,
 } from "../../model-checker/protocol-check/check-unbounded.ts";
-import { messageOf } from "../../model-checker/protocol-check/contract-checks.ts";
 import type {
   ProtocolOptions,
   ProtocolStatus,

@@ -1,11 +1,12 @@
 /** The properties and the view of a protocol, wrapped in contract checks. */
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
+import { messageOf } from "../protocol/outcome.ts";
 import { deepFreeze, ProtocolError } from "../protocol/plain-data.ts";
 import type { Property, TakenStep } from "../protocol/protocol.ts";
 import { meansFalse } from "../protocol/throwing-properties.ts";
 import { encode, isEqual } from "../search/canonical.ts";
-import { type ContractChecks, messageOf, type UserFunction } from "./contract-checks.ts";
+import type { ContractChecks, UserFunction } from "./contract-checks.ts";
 
 type AnyProperty = Property<unknown, unknown, unknown, unknown, unknown, unknown>;
 type Holds = (...values: readonly unknown[]) => boolean;

@@ -4,6 +4,7 @@
  * states count as one, and a violation can stay hidden.
  */
 import { textOf } from "../protocol/format-counterexample.ts";
+import { messageOf } from "../protocol/outcome.ts";
 import { RenameError } from "../protocol/plain-data.ts";
 import { encode, isEqual } from "../search/canonical.ts";
 import type { Rename } from "../search/intern-table.ts";
@@ -15,8 +16,7 @@ export function withOwnErrors(rename: Rename): Rename {
       return rename(value, names);
     } catch (cause) {
       if (cause instanceof RenameError) throw cause;
-      const why = cause instanceof Error ? cause.message : String(cause);
-      throw new RenameError(`protocol.rename throws: ${why}`, { cause });
+      throw new RenameError(`protocol.rename throws: ${messageOf(cause)}`, { cause });
     }
   };
 }

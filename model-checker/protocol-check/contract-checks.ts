@@ -7,7 +7,7 @@
 import { randomIntegers } from "../../lib/tables/random-numbers.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { textOf } from "../protocol/format-counterexample.ts";
-import { type Outcome, outcomeOf, resultOf } from "../protocol/outcome.ts";
+import { messageOf, type Outcome, outcomeOf, resultOf } from "../protocol/outcome.ts";
 import {
   AsymmetryError,
   copyOf,
@@ -428,10 +428,6 @@ function visibleText<Q extends object, A>(fn: UserFunction<Q, A>, outcome: Outco
 
 function throws(work: () => void): boolean {
   return "error" in outcomeOf(work);
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** The function, and the process that it is called for. */

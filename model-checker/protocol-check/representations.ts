@@ -90,7 +90,9 @@ export async function searchRepresented<R extends Result>(
       if (representation === "plain" && isCausedBy(error, NotPlainError)) {
         representation = "packed";
       } else if (options.hasCheckpoint) {
-        throw error;
+        if (!isCausedBy(error, RenameError)) throw error;
+        const why = `${(error as Error).message}. Fix that, or check without symmetry`;
+        throw new RenameError(why, { cause: error });
       } else if (memberOrder instanceof OrderCensus && isCausedBy(error, MemberOrderError)) {
         memberOrder = "merged";
       } else if (memberOrder === "merged" && isCausedBy(error, MemberOrderError)) {

@@ -83,6 +83,16 @@ it("a search with a checkpoint keeps its symmetry, and reports a loss as a gap",
   expect([without.gaps, distinct < without.distinct]).toEqual([[], true]);
 });
 
+it("a search with a checkpoint says what to do if rename throws", async () => {
+  const protocol = voting(() => 1n);
+  const checkpoint = { isUsed: false, read: () => new Int32Array(0), write: () => {} };
+  await expect(checkProtocol(protocol, {}, { checkpoint })).rejects.toThrow(
+    /protocol.rename throws.*BigInt.*check without symmetry/,
+  );
+  const { verdict } = await checkProtocol(protocol, {}, { checkpoint, symmetry: false });
+  expect(verdict).toBe("exhausted");
+});
+
 it("a certificate is accepted if its search has given up the symmetry for rename", async () => {
   const protocol = voting(() => "yes", { rename: () => "nothing" });
   const { certificate, notes } = await checkProtocolUnbounded(protocol, {});
