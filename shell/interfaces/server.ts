@@ -196,8 +196,9 @@ export interface MemberOptions {
   /** Another member may have this address too, as when two servers swap theirs. */
   readonly mayShareAddress?: boolean;
   /**
-   * No attempt begins after so many milliseconds. By default a call waits 20 election timeouts for
-   * a leader (at least 10 s), and three times as long for a new server that makes no progress.
+   * No attempt begins after so many milliseconds, but the last one may still wait for the server to
+   * answer. By default a call waits 20 election timeouts for a leader (at least 10 s), and three
+   * times as long for a new server that makes no progress.
    */
   readonly waitMs?: number;
 }
@@ -213,7 +214,10 @@ export type MemberChange = Effect.Effect<void, RequestError>;
 export interface Membership<A = MemberChange, O = MemberOptions> {
   /** Replicates the address, adds a learner, and promotes it once it serves. */
   readonly addMember: (id: ServerId, address: string, options?: O) => A;
-  /** Makes a learner a voter, once it has applied the log and its machine is sound. */
+  /**
+   * Makes a learner a voter, once it has stored the log, has applied it up to the entry that added
+   * it, and reports no fault of its state machine.
+   */
   readonly promoteMember: (id: ServerId, options?: O) => A;
   /** Removes a voter or a learner. Its name can return with an empty directory. */
   readonly removeMember: (id: ServerId, options?: O) => A;
