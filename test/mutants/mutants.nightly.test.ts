@@ -16,7 +16,7 @@ it("the quick trials detect at least half of the mutants drawn at random", async
   const sources = kernelSources();
   const drawn = sampled(allMutations(sources), SAMPLE.size, SAMPLE.seed);
   const killed = new Set<unknown>();
-  await testAll(drawn, { threads: 1, isThorough: false }, ({ mutation, answer }) => {
+  await testAll(drawn, { processes: 1, isThorough: false }, ({ mutation, answer }) => {
     if (answer?.killedBy) killed.add(mutation);
   });
   const diffs = drawn.filter((it) => !killed.has(it)).map((it) => diffOf(sources, it));

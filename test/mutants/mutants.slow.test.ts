@@ -35,7 +35,7 @@ describe("a mutation", () => {
 describe("the mutant tester", () => {
   const answerTo = async (mutation: Mutation, limits: Partial<TestOptions>) => {
     const answers: MutantResult["answer"][] = [];
-    const options = { threads: 1, isThorough: false, ...limits };
+    const options = { processes: 1, isThorough: false, ...limits };
     await testAll([mutation], options, ({ answer }) => answers.push(answer));
     return answers;
   };
@@ -46,14 +46,17 @@ describe("the mutant tester", () => {
     expect(answer?.killedBy?.fault).toBe("It does not end");
   });
 
-  it("counts a mutant that fills the heap as a survivor, and goes on", () => {
-    const after = "for (const list = []; ; ) list.push(new Array(10_000).fill(0.5));";
+  it.each([
+    ["many small arrays", "new Array(10_000).fill(0.5)"],
+    ["a few large arrays", "new Array(5_000_000).fill(0.5)"],
+  ])("counts a mutant that fills the heap with %s as a survivor, and goes on", (_, item) => {
+    const after = `for (const list = []; ; ) list.push(${item});`;
     const mutations = [{ path: "kernel/heartbeat.ts", start: 0, end: 0, after }, wrongMajority];
     const program = `import("${new URL("./run.ts", import.meta.url)}").then(({ testAll }) =>
-      testAll(${JSON.stringify(mutations)}, { threads: 1, isThorough: false }, ({ answer }) =>
+      testAll(${JSON.stringify(mutations)}, { processes: 1, isThorough: false }, ({ answer }) =>
         console.log(answer.killedBy ? "killed" : "survived")));`;
     const args = ["--max-old-space-size=300", "--eval", program];
-    expect(`${execFileSync(process.execPath, args)}`).toBe("survived\nkilled\n");
+    expect(`${execFileSync(process.execPath, args, { stdio: "pipe" })}`).toBe("survived\nkilled\n");
   });
 
   it("gives up a mutant that takes too much work", async () => {
@@ -63,7 +66,7 @@ describe("the mutant tester", () => {
 
 it("the trials detect a quorum that is too small, and nothing in an equivalent mutant", async () => {
   const verdicts = new Map<Mutation, MutantResult["answer"]>();
-  await testAll([wrongMajority, equivalent], { threads: 1, isThorough: false }, (it) => {
+  await testAll([wrongMajority, equivalent], { processes: 1, isThorough: false }, (it) => {
     verdicts.set(it.mutation, it.answer);
   });
   expect(verdicts.get(wrongMajority)?.killedBy).toBeTruthy();

@@ -3,14 +3,13 @@
  * kernel with one small change. `fuzzKernel` or `fuzzSteps` must notice it; unit tests do not
  * count. Prints each mutant that survives, as a diff.
  */
-import { once } from "node:events";
+import { type ChildProcess, fork } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { Worker } from "node:worker_threads";
 import { kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { sampled } from "../tools/seed.ts";
 import { allMutations, diffOf, type Mutation } from "./mutations.ts";
-import type { Answer, WorkerData } from "./worker.ts";
+import type { Answer, Progress, Task } from "./worker.ts";
 
 const HELP = `npm run mutants -- [--random N] [--seed S] [--file NAME] [--json]
 
@@ -31,7 +30,7 @@ export interface MutantResult {
 /** How to test mutants. */
 export interface TestOptions {
   /** How many are tested at once. */
-  readonly threads: number;
+  readonly processes: number;
   /** Without it there are only a few runs. */
   readonly isThorough: boolean;
   /** After so many seconds without a call of a kernel, a mutant is in a loop without an end. */
@@ -47,57 +46,54 @@ const MAX_CALLS = 50_000_000;
 const undecided: Answer = { killedBy: null };
 const endless: Answer = { killedBy: { trial: "all trials", fault: "It does not end" } };
 
-/** A thread that tests one mutant after another. It starts with the first. */
-class TestThread {
+/**
+ * A process that tests one mutant after another. It starts with the first. A thread would not do:
+ * if a mutant fills the heap of a thread, Node may abort the whole process.
+ */
+class TestProcess {
   readonly #options: TestOptions;
-  readonly #calls = new Int32Array(new SharedArrayBuffer(4));
-  #worker: Worker | null = null;
+  #child: ChildProcess | null = null;
 
   constructor(options: TestOptions) {
     this.#options = options;
   }
 
   async test(mutation: Mutation): Promise<MutantResult> {
-    const { isThorough } = this.#options;
-    const workerData: WorkerData = { isThorough, calls: this.#calls };
-    this.#worker ??= new Worker(new URL("./worker.ts", import.meta.url), { workerData });
-    Atomics.store(this.#calls, 0, 0);
-    const cancellation = new AbortController();
-    const watch = setInterval(this.#watch(cancellation), 1000);
-    this.#worker.postMessage(mutation);
-    let answer: Answer;
-    try {
-      [answer] = (await once(this.#worker, "message", cancellation)) as [Answer];
-    } catch (error) {
-      // An endless loop may fill the heap first. But so might a check, so it counts as no kill.
-      const { code } = error as NodeJS.ErrnoException;
-      if (code === "ERR_WORKER_OUT_OF_MEMORY") cancellation.abort(undecided);
-      if (!cancellation.signal.aborted) throw error;
-      answer = cancellation.signal.reason;
-      // Only its end stops a thread that is in a loop.
-      await this.end();
-    } finally {
-      clearInterval(watch);
-    }
-    return { mutation, answer, calls: Atomics.load(this.#calls, 0) };
-  }
-
-  async end(): Promise<void> {
-    await this.#worker?.terminate();
-    this.#worker = null;
-  }
-
-  /** The watchdog, called every second: it aborts a mutant that exceeds a limit. */
-  #watch(cancellation: AbortController): () => void {
-    const { maxSilence = MAX_SILENCE, maxCalls = MAX_CALLS } = this.#options;
-    let [known, silence] = [0, 0];
-    return () => {
-      const calls = Atomics.load(this.#calls, 0);
-      silence = calls === known ? silence + 1 : 0;
-      known = calls;
-      if (silence >= maxSilence) cancellation.abort(endless);
-      else if (calls > maxCalls) cancellation.abort(undecided);
+    const { isThorough, maxSilence = MAX_SILENCE, maxCalls = MAX_CALLS } = this.#options;
+    this.#child ??= fork(new URL("./worker.ts", import.meta.url));
+    const child = this.#child;
+    const { promise, resolve, reject } = Promise.withResolvers<Answer>();
+    const giveUp = (answer: Answer): void => {
+      this.end();
+      resolve(answer);
     };
+    const silence = setTimeout(giveUp, 1000 * maxSilence, endless);
+    let calls = 0;
+    child.on("message", (progress: Progress) => {
+      calls = progress.calls;
+      silence.refresh();
+      if (calls > maxCalls) giveUp(undecided);
+      else if (progress.answer !== undefined) resolve(progress.answer);
+    });
+    child.on("exit", (code, signal) => {
+      // An endless loop may fill the heap first. But so might a check, so it counts as no kill.
+      if (signal !== null) giveUp(undecided);
+      else reject(new Error(`the process that tests mutants has failed with exit code ${code}`));
+    });
+    child.send({ mutation, isThorough } satisfies Task);
+    try {
+      const answer = await promise;
+      return { mutation, answer, calls };
+    } finally {
+      clearTimeout(silence);
+      child.removeAllListeners("message").removeAllListeners("exit");
+    }
+  }
+
+  /** Only a signal stops a process that is in a loop. */
+  end(): void {
+    this.#child?.kill("SIGKILL");
+    this.#child = null;
   }
 }
 
@@ -109,14 +105,14 @@ export async function testAll(
 ): Promise<void> {
   const queue = [...mutations];
   const work = async (): Promise<void> => {
-    const thread = new TestThread(options);
+    const tester = new TestProcess(options);
     for (let mutation = queue.shift(); mutation !== undefined; mutation = queue.shift()) {
-      onResult(await thread.test(mutation));
+      onResult(await tester.test(mutation));
     }
-    await thread.end();
+    tester.end();
   };
-  const { threads } = options;
-  await Promise.all(Array.from({ length: Math.min(threads, mutations.length) }, work));
+  const { processes } = options;
+  await Promise.all(Array.from({ length: Math.min(processes, mutations.length) }, work));
 }
 
 function wholeNumber(name: string, text: string): number {
@@ -144,7 +140,7 @@ async function main(): Promise<void> {
   const drawn = sampled(all, count, wholeNumber("seed", values.seed));
   const survivors: MutantResult[] = [];
   let killed = 0;
-  const options = { threads: availableParallelism(), isThorough: true };
+  const options = { processes: availableParallelism(), isThorough: true };
   await testAll(drawn, options, (result) => {
     const { mutation, answer } = result;
     if (values.json) console.log(JSON.stringify({ ...result, diff: diffOf(sources, mutation) }));

@@ -1,5 +1,4 @@
-/** Tests mutants in a thread of its own, one after another, and counts the calls of kernels. */
-import { parentPort, workerData } from "node:worker_threads";
+/** Tests mutants in a process of its own, one after another, and counts the calls of kernels. */
 import { kernelFrom, kernelSources } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { type Kernel, realKernel } from "../../model-checker/raft/model/kernel.ts";
 import { fuzzKernel, fuzzSteps } from "../../model-checker/raft/random/testing/index.ts";
@@ -14,26 +13,39 @@ interface Verdict {
 export type Answer = Verdict | null;
 
 /** The worker's input. */
-export interface WorkerData {
+export interface Task {
+  readonly mutation: Mutation;
   readonly isThorough: boolean;
-  /** How often a kernel was called, mutant or not. It shows others that the thread goes on. */
-  readonly calls: Int32Array<SharedArrayBuffer>;
 }
 
-const { isThorough, calls } = workerData as WorkerData;
+/** A message of the worker. It shows that the test of a mutant goes on, or has ended. */
+export interface Progress {
+  /** How often a kernel was called for this task, mutant or not. */
+  readonly calls: number;
+  /** Only the last message of a task has it. */
+  readonly answer?: Answer;
+}
+
 const sources = kernelSources();
 
 /** Most mutants fail early, so a few runs of both kinds come first. */
-const ROUNDS = [
-  { schedules: 15, steps: 4, seed: 1 },
-  ...(isThorough ? [{ schedules: 100, steps: 20, seed: 2 }] : []),
-];
+const QUICK = { schedules: 15, steps: 4, seed: 1 };
+const THOROUGH = { schedules: 100, steps: 20, seed: 2 };
+
+const PROGRESS_MS = 100;
+let [calls, reportedAt] = [0, 0];
+
+function report(progress: Progress): void {
+  reportedAt = performance.now();
+  process.send?.(progress);
+}
 
 /** The same kernel. Each call counts when it begins. */
 function counted(kernel: Kernel): Kernel {
   const count = <Given extends unknown[], T>(ask: (...given: Given) => T) => {
     return (...given: Given): T => {
-      Atomics.add(calls, 0, 1);
+      calls += 1;
+      if (performance.now() - reportedAt > PROGRESS_MS) report({ calls });
       return ask(...given);
     };
   };
@@ -46,8 +58,8 @@ function counted(kernel: Kernel): Kernel {
 }
 
 /** The verdict of the test kit that users have. */
-async function fuzz(kernel: Kernel): Promise<Verdict> {
-  for (const { schedules, steps, seed } of ROUNDS) {
+async function fuzz(kernel: Kernel, isThorough: boolean): Promise<Verdict> {
+  for (const { schedules, steps, seed } of isThorough ? [QUICK, THOROUGH] : [QUICK]) {
     const ofRun = fuzzKernel(kernel, { runs: schedules, seed, servers: [3, 5], shrink: false });
     const { violation } = ofRun.violation ? ofRun : await fuzzSteps(kernel, { runs: steps, seed });
     const trial = ofRun.violation ? "schedules" : "steps";
@@ -58,7 +70,7 @@ async function fuzz(kernel: Kernel): Promise<Verdict> {
 
 let control: Promise<Verdict> | undefined;
 
-async function testMutation(mutation: Mutation): Promise<Answer> {
+async function testMutation({ mutation, isThorough }: Task): Promise<Answer> {
   let kernel: Kernel;
   try {
     kernel = await kernelFrom(withMutation(sources, mutation), JSON.stringify(mutation));
@@ -66,15 +78,17 @@ async function testMutation(mutation: Mutation): Promise<Answer> {
     return null;
   }
   // Checks that fail every kernel would kill every mutant.
-  control ??= fuzz(counted(realKernel));
+  control ??= fuzz(counted(realKernel), isThorough);
   const { killedBy } = await control;
   if (killedBy !== null) throw new Error(`the real kernel violates ${killedBy.fault}`);
   // A mutant may leave a log that no check can read.
-  return fuzz(counted(kernel)).catch((error) => {
+  return fuzz(counted(kernel), isThorough).catch((error) => {
     return { killedBy: { trial: "all trials", fault: `A check throws: ${error}` } };
   });
 }
 
-parentPort?.on("message", (mutation: Mutation) => {
-  void testMutation(mutation).then((answer) => parentPort?.postMessage(answer));
+process.on("message", async (task: Task) => {
+  calls = 0;
+  const answer = await testMutation(task);
+  report({ calls, answer });
 });
