@@ -1,5 +1,5 @@
 /**
- * `npm run bench:adapter -- [--seed N] [--sample N] [--assertions] [BUG...]`: the CPU time in which
+ * `npm run bench -- adapter [--seed N] [--sample N] [--assertions] [BUG...]`: the CPU time in which
  * `check --adapter --random`, without other flags, finds each seeded bug that harms safety. The
  * kernel runs behind its example adapter, in a process of its own, and by default without its
  * assertions. The time is that of both processes up to the first violation, before shrinking.

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:against -- COMMIT`: the model checker of this tree against that of an earlier
+ * `npm run bench -- against COMMIT`: the model checker of this tree against that of an earlier
  * commit, and against Spin if it is installed. The two take turns, and the median round counts.
  *
  *   COMMIT        from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
@@ -70,7 +70,7 @@ const { positionals, values } = parseArgs({
 });
 const [other, rounds] = [positionals[0], Number(values.rounds)];
 if (other === undefined || positionals.length > 1 || !Number.isInteger(rounds) || rounds < 1) {
-  console.error("usage: npm run bench:against -- COMMIT|FOLDER [--rounds N]");
+  console.error("usage: npm run bench -- against COMMIT|FOLDER [--rounds N]");
   process.exit(2);
 }
 const scratch = mkdtempSync(join(tmpdir(), "quorate-against-"));

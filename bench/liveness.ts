@@ -1,5 +1,5 @@
 /**
- * `npm run bench:liveness [-- NAME...]`: the processor time of `quorate tla check`, as it is
+ * `npm run bench -- liveness [NAME...]`: the processor time of `quorate tla check`, as it is
  * packaged, against TLC with one worker, on liveness models of github.com/tlaplus/Examples. Each
  * figure is the median of whole runs, start-up included. The two tools take turns.
  */

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:log -- [CHECKOUT]`: the disk space of a log, and the time to open it, at two
+ * `npm run bench -- log [CHECKOUT]`: the disk space of a log, and the time to open it, at two
  * lengths. CHECKOUT is a built clone to compare with.
  */
 import { mkdtempDisposableSync } from "node:fs";

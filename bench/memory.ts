@@ -1,9 +1,9 @@
 /**
- * `npm run bench:memory` tests the rule of "Size the memory" in docs/operating.md: three servers
+ * `npm run bench -- memory` tests the rule of "Size the memory" in docs/operating.md: three servers
  * get the memory that it asks for. It fails if one aborts or exceeds it, and prints their warnings.
  *
- *   npm run bench:memory                              10 and 100 MB of data
- *   npm run bench:memory -- --megabytes 100 --times 10
+ *   npm run bench -- memory                           10 and 100 MB of data
+ *   npm run bench -- memory --megabytes 100 --times 10
  *
  * `--times` replaces the rule's factor. `--value-bytes` is the size of each value.
  */

@@ -1,7 +1,7 @@
 /**
  * For how long do calls stop after an ordinary fault? docs/benchmarks.md has the figures.
  *
- *     npm run bench:outages -- [--voters 3|5] [--call write|batch|read] [--times N]
+ *     npm run bench -- outages [--voters 3|5] [--call write|batch|read] [--times N]
  *       [--rows killed,frozen,stopped,restarted,silent,overload]
  *       [--of service,embedded,bundled,etcd] [--checkout DIRECTORY]
  *

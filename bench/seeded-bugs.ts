@@ -1,5 +1,5 @@
 /**
- * `npm run bench:bugs -- [--seed N] [--seconds S] [--budget S] [BUG...]`: the CPU time in which
+ * `npm run bench -- bugs [--seed N] [--seconds S] [--budget S] [BUG...]`: the CPU time in which
  * `kernelProperty` finds each seeded bug that harms safety, without shrinking. Figure 8 comes first
  * and the others in a seeded order, so that the bugs which fit into the budget are a random sample.
  */

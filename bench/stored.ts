@@ -1,10 +1,10 @@
 /**
- * `npm run bench:stored`: three processes replicate a SQLite database at the default timing. They
+ * `npm run bench -- stored`: three processes replicate a SQLite database at the default timing. They
  * load it, a follower restarts, and a fourth server joins, while small writes go on.
  *
- *   npm run bench:stored                        200 and 2,000 MB
- *   npm run bench:stored -- --megabytes 200 --kills
- *   npm run bench:stored -- --inserts --against DIR
+ *   npm run bench -- stored                        200 and 2,000 MB
+ *   npm run bench -- stored --megabytes 200 --kills
+ *   npm run bench -- stored --inserts --against DIR
  *
  * `--inserts` only counts small inserts a second, in turns with the built checkout in `--against`.
  * `--pass` also waits for a whole pass of digests.

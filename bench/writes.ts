@@ -1,5 +1,5 @@
 /**
- * `npm run bench:writes -- COMMIT`: durable writes of 256 bytes on three processes, in this tree,
+ * `npm run bench -- writes COMMIT`: durable writes of 256 bytes on three processes, in this tree,
  * in an earlier commit, in a peer, and in etcd. They take turns, and the median round counts. It
  * takes about 40 minutes.
  *
@@ -447,7 +447,7 @@ if (
     `[--peer COMMAND] [--only ${Object.keys(PARTS).join("|")}] [--trip MS] [--fsync MS] ` +
     "[--node=FLAGS] [--ours=FLAGS] [--in-flight N,N] " +
     "[--rate N] [--rounds N] [--starts N] [--seconds N] [--warm-up N]";
-  console.error(`usage: npm run bench:writes -- COMMIT|FOLDER ${flags}`);
+  console.error(`usage: npm run bench -- writes COMMIT|FOLDER ${flags}`);
   process.exit(2);
 }
 if ((values.only ?? "service") === "service" && !isInstalled("wrk")) {

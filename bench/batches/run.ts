@@ -1,5 +1,5 @@
 /**
- * `npm run bench:batches`: entries that three servers in memory commit in a second of CPU time,
+ * `npm run bench -- batches`: entries that three servers in memory commit in a second of CPU time,
  * against etcd's Raft library. That needs Go, and the library under GOPATH: on Debian,
  * `apt-get install golang-go golang-etcd-server-dev`. Rounds take turns, and the median counts.
  * For another version, give a program that works as `etcd.go` does: `-- PROGRAM`.

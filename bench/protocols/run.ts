@@ -1,5 +1,5 @@
 /**
- * `npm run bench:protocols -- FOLDER`: CPU time and peak memory of checks of protocols, beside
+ * `npm run bench -- protocols FOLDER`: CPU time and peak memory of checks of protocols, beside
  * those of another checkout, which must be built, of `--no-reduce`, and of Spin if it is installed.
  * Each figure is the median of three runs, in which the two sides take turns. Use a quiet machine.
  */
@@ -90,7 +90,7 @@ function print(title: string, rows: readonly string[][]): void {
 
 const [folder, ...others] = process.argv.slice(2);
 if (folder === undefined || others.length > 0) {
-  console.error("usage: npm run bench:protocols -- FOLDER");
+  console.error("usage: npm run bench -- protocols FOLDER");
   process.exit(2);
 }
 console.log(`Node ${process.version}, ${cpus()[0]?.model ?? "unknown"}`);

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:shell-bugs -- [--runs N] [--minutes N] [--seed S] [NAME...]`: how soon the runs of
+ * `npm run bench -- shell-bugs [--runs N] [--minutes N] [--seed S] [NAME...]`: how soon the runs of
  * `quorate simulate` find each harmful edit of the shell. A name is that of an edit or of its file.
  * Each edit is made in a copy of the sources, where failures are not shrunk.
  */

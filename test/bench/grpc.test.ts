@@ -1,4 +1,4 @@
-/** The gRPC load of `npm run bench:writes` speaks HTTP/2, and counts what it says it counts. */
+/** The gRPC load of `npm run bench -- writes` speaks HTTP/2, and counts what it says it counts. */
 import { once } from "node:events";
 import { createServer } from "node:http2";
 import type { AddressInfo } from "node:net";

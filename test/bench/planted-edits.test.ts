@@ -1,4 +1,4 @@
-/** Only nightly tests run these edits. One that no longer fits its file must show at once. */
+/** Only experiments run these edits. One that no longer fits its file must show at once. */
 import { expect, it } from "vitest";
 import { edited } from "../../bench/planted-edit.ts";
 import { proofEdits } from "../../bench/proof-edits/run.ts";

@@ -7,7 +7,7 @@ import { INSTANCES, NIGHTLY, rowOf } from "./link.ts";
 
 const configsOf = (cases: readonly { config: string }[]) => cases.map(({ config }) => config);
 
-/** These run in the slow tier. The others take up to minutes each. */
+/** These are quick to check. The others take up to minutes each. */
 const SMALL = [
   ...configsOf(raftCases().filter(({ generated }) => (generated ?? 0) <= 60_000)),
   ...configsOf(livenessCases().filter(({ nightly }) => !nightly)),

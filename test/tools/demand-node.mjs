@@ -1,4 +1,4 @@
-// Loaded before any TypeScript, in plain JavaScript: an old Node would only say that it does not
+// Runs before any TypeScript, in plain JavaScript: an old Node would only say that it does not
 // know the extension .ts.
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 

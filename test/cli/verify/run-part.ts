@@ -1,6 +1,6 @@
 /**
  * Each part of `quorate verify --full` runs in one test, which may demand more of it. So the
- * nightly tier needs no second run of the same searches.
+ * experiments need no second run of the same searches.
  */
 import { expect } from "vitest";
 import type { Context, Part } from "../../../cli/verify/part.ts";

@@ -10,7 +10,7 @@ const witnessesOf = (config: string): readonly string[] =>
   parseConfig(config, read(config)).witnesses.map(({ name }) => name);
 
 describe("the link holds, and every witness is reached", () => {
-  // The nightly test takes the longer detours.
+  // An experiment takes the longer detours.
   it("one event away from the run in which all features meet", async () => {
     const config = "RaftImplementsCoreAllFeatures.cfg";
     const { verdict, violation } = await exploreEdited(

@@ -1,4 +1,4 @@
-/** A core that breaks a lease or stalls gets no proof. The nightly tier has costlier ones. */
+/** A core that breaks a lease or stalls gets no proof. These edits are cheap to refute. */
 import { afterAll, it } from "vitest";
 import { close } from "./chain.ts";
 import { type Edit, expectNoProof } from "./host-edits.ts";

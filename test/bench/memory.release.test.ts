@@ -1,4 +1,4 @@
-/** The rule of "Size the memory" in docs/operating.md. `npm run bench:memory` tries more data. */
+/** The rule of "Size the memory" in docs/operating.md. `npm run bench -- memory` tries more data. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";

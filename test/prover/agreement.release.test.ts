@@ -6,7 +6,7 @@ import { expectAgreement } from "./agreement.ts";
 const z3 = await loadZ3();
 afterAll(z3.close);
 
-/** A case of each role, and of each other function. The nightly test takes all. */
+/** A case of each role, and of each other function. A longer test takes all. */
 const SAMPLE =
   /^(append-entries-request to follower|request-vote-response to candidate|election-timeout to pre-candidate|heartbeat-response to leader|propose to leader|recover|durableAfter)$/;
 

@@ -1,4 +1,4 @@
-/** The load of `npm run bench:writes` counts what it says it counts. */
+/** The load of `npm run bench -- writes` counts what it says it counts. */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, it } from "vitest";

@@ -36,7 +36,7 @@ describe("the cluster's invariant holds", () => {
   it("in the adversary's schedules", () => {
     const outcomes = plans.map((plan) => {
       const { events } = modelled(plan);
-      // In a long run, one evaluation takes seconds. The nightly test makes more of them.
+      // In a long run, one evaluation takes seconds. A longer experiment makes more of them.
       const every = Math.max(40, Math.ceil(events.length / 3));
       return shadow(events, { every: events.length < 50 ? 1 : every });
     });

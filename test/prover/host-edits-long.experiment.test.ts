@@ -1,4 +1,4 @@
-/** A core that breaks a lease or stalls gets no proof. The slow tier has cheaper ones. */
+/** A core that breaks a lease or stalls gets no proof. These edits are costly to refute. */
 import { afterAll, it } from "vitest";
 import { close } from "./chain.ts";
 import { type Edit, expectNoProof } from "./host-edits.ts";
