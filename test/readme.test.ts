@@ -58,24 +58,22 @@ describe("README.md", () => {
 
 describe("the map of the source", () => {
   test("says what each folder is for", () => {
-    const named = rowsUnder(read("CONTRIBUTING.md"), "Folder").flatMap(([names = ""]) =>
+    const named = rowsUnder(read("docs/source.md"), "Folder").flatMap(([names = ""]) =>
       [...names.matchAll(/`([\w-]+)\/`/g)].map(([, name]) => name as string),
     );
     expect(named.sort()).toEqual([...FOLDERS, "tla", "deploy"].sort());
   });
 
   test("names sources that exist", () => {
-    const rows = rowsUnder(read("CONTRIBUTING.md"), "Technique");
+    const rows = rowsUnder(read("docs/source.md"), "Technique");
     const paths = rows.flatMap(([, sources = ""]) => sources.replaceAll("`", "").split(", "));
     expect(paths.length).toBeGreaterThan(5);
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   });
-});
 
-describe("CONTRIBUTING.md", () => {
   test("says why each dependency is there", () => {
     const { dependencies, devDependencies } = JSON.parse(read("package.json"));
-    const listed = rowsUnder(read("CONTRIBUTING.md"), "Package").flatMap(([names = ""]) =>
+    const listed = rowsUnder(read("docs/source.md"), "Package").flatMap(([names = ""]) =>
       [...names.matchAll(/`([^`]+)`/g)].map(([, name]) => name as string),
     );
     expect(listed.sort()).toEqual(Object.keys({ ...dependencies, ...devDependencies }).sort());

@@ -9,7 +9,8 @@ import { type LogFunction, throttled } from "../interfaces/log.ts";
  * The bytes of heap that a server needs for each byte of its snapshot. A character can take two
  * bytes. So the state takes twice the snapshot's size, and a leader's log up to ten times (see
  * `slowestFollower`). A start needs twice its size more, for the text. `npm run bench -- memory`
- * tests this number. `deploy/alerts.yaml` has it too, and `docs/operating.md` doubles it for all memory.
+ * tests this number. `deploy/alerts.yaml` has it too, and `docs/operating.md` doubles it for all
+ * memory.
  */
 export const HEAP_PER_SNAPSHOT_BYTE = 15;
 
