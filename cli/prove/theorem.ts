@@ -98,7 +98,9 @@ export const THEOREM = {
       "A leader can be elected":
         "3. Some live server campaigns, and has a log for which a live quorum would vote. Once " +
         "early elections have run out and no voter waits for an old leader, it wins by its " +
-        "second campaign if it is undisturbed: no other server campaigns or leads meanwhile.",
+        "second campaign if it is undisturbed. That means that meanwhile no other server " +
+        "campaigns or leads, no delayed message of another campaign or of an old leader " +
+        "arrives, and it and its live voters hear of later terms only from each other.",
       "A leader stays":
         "4. A voter that wins takes commands, and leads until it hears no quorum for an election " +
         "timeout, meets a later term, or is asked to hand over or to leave. Followers that hear " +
@@ -151,7 +153,10 @@ export function theoremLines(): readonly string[] {
 }
 
 /** Of any host of the kernel. */
-export const ASSUMED: readonly string[] = Object.values(ASSUMPTIONS);
+export const ASSUMED: readonly string[] = [
+  ...Object.values(ASSUMPTIONS),
+  ASSUMPTIONS_WITH_HOST.numbers,
+];
 export const ASSUMED_WITH_HOST: readonly string[] = Object.values(ASSUMPTIONS_WITH_HOST);
 export const ASSUMED_FOR_PROGRESS: readonly string[] = Object.values(ASSUMPTIONS_OF_PROGRESS);
 export const ASSUMED_WITHOUT_HOST: readonly string[] = ASSUMED.filter(
@@ -178,5 +183,4 @@ export const TRUSTED: readonly string[] = [
     "proved. It is tested, not proved, that our server keeps the assumptions around them, as on " +
     "forwarding and snapshots, and that it returns the right response.",
   "Arguments have their declared types, numbers are integers, and no array has a hole.",
-  "A cluster takes too few steps and commands to count a term or an index up to 2^53.",
 ];

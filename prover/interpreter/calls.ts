@@ -167,6 +167,7 @@ function mutate(node: CallExpression, name: string, cell: Cell, scope: Scope): V
   const args = arrayLiteral(node.arguments, scope);
   scope.interpreter.visit(node, scope);
   if (!cell.isOwner || cell.readers > 0) refuse(`${name} on a collection that may have an alias`);
+  cell.mutations += 1;
   const items = (): readonly Value[] => args.items ?? refuse("a spread of any number of arguments");
   if (name === "add" || name === "delete") {
     if (!statements.has(node)) refuse(`the result of ${name}`);

@@ -136,6 +136,7 @@ export class LemmaRun {
     run.attempt(() => {
       const result = this.program.function(file, name)(...Object.values(args));
       if (lemma.mustThrow) run.fail("it accepts what it must refuse");
+      run.noteStored(result, "result", file);
       if (lemma.result) run.require(lemma.result.fits(result), "the next state has its type");
       return undefined;
     });
@@ -192,7 +193,7 @@ export class LemmaRun {
       const result = declared(...args);
       if (run.mode !== "code") return result;
       run.require(shape.fits(result), `the result of ${name} has its type`);
-      const any = shape.any(run.newName(name), run.bound);
+      const any = run.standIn(shape.any(run.newName(name), run.bound), () => [result]);
       const callable = this.#hint(name);
       if (callable === undefined) return any;
       const hint = { file, name: `hint of ${name}`, callable };

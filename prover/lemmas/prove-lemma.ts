@@ -9,6 +9,7 @@ import {
   type Prover,
   type Refutation,
   refused,
+  refusedForRounding,
   SEARCH_ATTEMPTS,
 } from "../raft/prove-case.ts";
 import type { Budget, Model } from "../smt/search.ts";
@@ -41,6 +42,8 @@ export async function proveLemma(prover: Prover, title: string, lemma: Lemma): P
   }
   const options = { ...prover, title, topics: TOPICS, mostOpen: 1 };
   const { open, ...spent } = discharge(prover.z3, run, options);
+  const rounding = open.length === 0 ? refusedForRounding(title, run) : null;
+  if (rounding !== null) return rounding;
   const result = {
     ...emptyResult(title),
     ...spent,

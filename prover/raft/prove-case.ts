@@ -8,9 +8,11 @@ import type { Sources } from "../interpreter/syntax.ts";
 import type { Budget, Model } from "../smt/search.ts";
 import { forgetTerms, InexactNumber, TooLarge, TRUE, withTermLimit } from "../smt/terms.ts";
 import { concrete } from "../symbolic/concrete.ts";
+import { refuseRounding } from "../symbolic/exactness.ts";
 import { type Condition, Execution } from "../symbolic/execution.ts";
 import { rec, Unsupported, type Value } from "../symbolic/values.ts";
 import type { Case } from "./cases.ts";
+import { INPUT_BOUNDS } from "./input-bounds.ts";
 import { Subject } from "./subject.ts";
 import { TOPICS } from "./topics.ts";
 
@@ -112,6 +114,19 @@ export function refused(title: string, { place }: Execution, error: unknown): Ca
   return { ...emptyResult(title), verdict: "refused", refusal };
 }
 
+/**
+ * The refusal of a run in which JavaScript might round, or null. It is asked only of a run whose
+ * conditions hold, because a refutation in Node is true in any case, and tells more.
+ */
+export function refusedForRounding(title: string, run: Execution): CaseResult | null {
+  try {
+    refuseRounding(run, INPUT_BOUNDS);
+    return null;
+  } catch (error) {
+    return refused(title, run, error);
+  }
+}
+
 export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
   const { z3, sources, steps } = prover;
   const run = new Execution();
@@ -143,7 +158,8 @@ export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
   };
   // A witness that breaks the contract would show a fault of the prover. It is a refutation too.
   const witness = open.length > 0 ? null : witnessOf(prover, kernel, explored);
-  if (witness?.broken.length === 0) return { ...counted, verdict: "proved" };
+  if (witness?.broken.length === 0)
+    return refusedForRounding(it.title, run) ?? { ...counted, verdict: "proved" };
   const positions = new Map(open.map((one) => [run.conditions.indexOf(one), one.label]));
   const refutation =
     open.length > 0 ? (found ?? refute(prover, kernel, it, positions, budget)) : witness;

@@ -82,23 +82,28 @@ function search(run: Execution, array: Arr, test: (element: Value, k: Term) => V
   const k = run.fresh("Int", "trial");
   const cells = [...run.trial(() => holds(k)).keys()];
   if (cells.length > 0 && known !== null) return unrolled(0) as Term;
-  const forget = (): void => {
-    for (const cell of cells) {
+  const forget = (): readonly Value[] =>
+    cells.map((cell) => {
       if (typeOf(run.read(cell)) !== "Int") refuse("a callback that changes more than numbers");
-      run.write(cell, run.fresh("Int", "some"));
-    }
-  };
+      return run.read(run.write(cell, run.fresh("Int", "some")));
+    });
+  let during: readonly Value[] = [];
+  // `first` refuses a change of any cell that the trial has missed.
   const found = first(run, ZERO, length, (position) => {
     const before = cells.map((cell) => run.read(cell));
-    forget();
+    during = forget();
     const result = holds(position);
     for (const [at, cell] of cells.entries()) {
-      run.expect(run.read(cell), "Int");
+      const after = run.expect(run.read(cell), "Int");
+      run.standIn(during[at], () => [before[at], after], {
+        position,
+        element: () => array.at(position),
+      });
       run.write(cell, before[at]);
     }
     return result;
   });
-  forget();
+  for (const [at, it] of forget().entries()) run.standIn(it, () => [during[at]]);
   return found;
 }
 
@@ -209,14 +214,23 @@ function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
   if (known !== null) return result;
   if (typeOf(start) !== "Int") refuse("reduce over anything but integers");
   const { offset, length } = array;
+  let accumulator = ZERO;
   const gainAt = (position: Term): Term => {
     const [before, k] = [run.fresh("Int"), sub(position, offset)];
-    return sub(run.expect(f(before, array.at(k), k), "Int"), before);
+    accumulator = before;
+    const after = run.expect(f(before, array.at(k), k), "Int");
+    run.standIn(before, () => [start, after], { position, element: () => array.at(k) });
+    return sub(after, before);
   };
-  if (run.binders.length === 0)
-    return add(start as Term, sum(run, offset, add(offset, length), gainAt));
-  run.bind(offset, add(offset, length), gainAt);
-  return run.fresh("Int", "sum");
+  if (run.binders.length > 0) {
+    run.bind(offset, add(offset, length), gainAt);
+    return run.standIn(run.fresh("Int", "sum"), () => [accumulator]);
+  }
+  const earlier = run.sums.length;
+  const gains = sum(run, offset, add(offset, length), gainAt);
+  for (const { upTo } of run.sums.slice(earlier))
+    run.notes.push({ kind: "prefix sums", upTo, accumulator });
+  return add(start as Term, gains);
 }
 
 /** Integers in order. Of the element at `m` only its rank is known. */
@@ -227,7 +241,8 @@ function sortedNumbers(run: Execution, array: Arr, compare: Callable): Arr {
   if (difference !== sub(x, y) && difference !== sub(y, x)) refuse("sort in this order");
   const isAhead = (a: Term, b: Term): Term => (difference === sub(x, y) ? lt(a, b) : lt(b, a));
   const { length } = array;
-  const { at } = run.bind(ZERO, length, (k) => run.expect(array.at(k), "Int"));
+  const { at, body } = run.bind(ZERO, length, (k) => run.expect(array.at(k), "Int"));
+  for (const it of [x, y]) run.standIn(it, () => [body]);
   if (run.binders.length > 0) refuse("sort inside a callback");
   const elements = new Map<Term, Term>();
   return new Arr(length, (m) => {
@@ -238,6 +253,7 @@ function sortedNumbers(run: Execution, array: Arr, compare: Callable): Arr {
       run.fresh("Int", "place"),
     ];
     elements.set(m, value);
+    run.standIn(value, () => [body]);
     const ahead = count(run, length, (k) => isAhead(at(k) as Term, value), "other");
     const notBehind = count(run, length, (k) => not(isAhead(value, at(k) as Term)), "rank");
     const isElement = and(within(ZERO, place, length), eq(value, at(place) as Term));

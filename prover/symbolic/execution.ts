@@ -19,6 +19,7 @@ import {
   within,
   ZERO,
 } from "../smt/terms.ts";
+import type { Note, Round, StandIn } from "./provenance.ts";
 import {
   type Arr,
   casesOf,
@@ -49,6 +50,8 @@ export class Cell {
   isOwner = false;
   /** How many operations are reading that array or set now. */
   readers = 0;
+  /** How often that array or set was changed in place, on any path. */
+  mutations = 0;
 
   constructor(role: Cell["role"] = "variable") {
     this.role = role;
@@ -146,6 +149,7 @@ export class Execution {
   readonly outputs: Output[] = [];
   readonly counts: Count[] = [];
   readonly sums: Sum[] = [];
+  readonly notes: Note[] = [];
   /** The results of `first` in formulas. */
   readonly searches = new Map<string, Term>();
   /** One switch for each arbitrary round of a loop. */
@@ -205,6 +209,17 @@ export class Execution {
   /** A new symbol, which may differ for each position that the code runs for. */
   fresh(sort: Sort, stem = "x"): Term {
     return app(this.newName(stem), sort, this.bound);
+  }
+
+  /** Notes for which values the new `symbols` stand, and returns them. See `StandIn`. */
+  standIn<T extends Value>(symbols: T, sources: StandIn["sources"], round?: Round): T {
+    this.notes.push({ kind: "stand-in", symbols, sources, ...(round && { round }) });
+    return symbols;
+  }
+
+  /** See `Stored`. */
+  noteStored(value: Value, path: string, place = this.place): void {
+    this.notes.push({ kind: "stored", value, path, place });
   }
 
   #closed(t: Term): Term {
@@ -379,7 +394,7 @@ export class Execution {
 
   /** Runs `run`, which must change nothing, once for all positions with `from <= k < to`. */
   bind(from: Term, to: Term, run: (k: Term) => Value): Bound {
-    const v = variable();
+    const v = this.standIn(variable(), () => [from, to]);
     const before = this.point;
     this.binders.push({ v, from, to });
     this.#enter(within(from, v, to));
@@ -395,7 +410,7 @@ export class Execution {
   trial(run: () => Value): ReadonlyMap<Cell, Value> {
     const { point } = this;
     const lists = [this.facts, this.conditions, this.outputs, this.counts, this.allRounds];
-    const all: unknown[][] = [...lists, this.sums, this.#definedness];
+    const all: unknown[][] = [...lists, this.sums, this.notes, this.#definedness];
     const lengths = all.map(({ length }) => length);
     this.#trials += 1;
     const end = this.attempt(run);

@@ -49,7 +49,7 @@ export function first(run: Execution, from: Term, to: Term, holds: (k: Term) => 
   const key = [from, to, substitute(body, v, app("position", "Int"))].map(({ id }) => id).join();
   const isShared = run.mode !== "code" && run.binders.length === 0 && !run.isInTrial;
   const known = isShared ? run.searches.get(key) : undefined;
-  const found = known ?? run.fresh("Int", "first");
+  const found = known ?? run.standIn(run.fresh("Int", "first"), () => [from, to]);
   run.learn(le(from, found));
   if (known !== undefined) return known;
   if (isShared) run.searches.set(key, found);

@@ -41,7 +41,7 @@ it("the page has the theorem that the command prints", () => {
     "## Assumptions",
     "The theorem assumes this of a program that runs on host/:",
     list(ASSUMED_WITH_HOST),
-    "A host that calls the kernel itself gets the first table of properties. It must keep the assumptions above on names, founding voters, messages and snapshots, and these:",
+    "A host that calls the kernel itself gets the first table of properties. It must keep the assumptions above on names, founding voters, messages, snapshots and numbers, and these:",
     list(ASSUMED_WITHOUT_HOST),
     "Progress also needs this:",
     list(ASSUMED_FOR_PROGRESS),

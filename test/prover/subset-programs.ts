@@ -10,7 +10,7 @@ export interface Arguments {
   readonly r: { readonly p: number; readonly q?: number; readonly o: { p: number } | null };
 }
 
-/** No array that a program searches, and no loop, is longer. */
+/** With `anyArguments`, no array that a program searches, and no loop, is longer. */
 export const LONGEST = 4;
 
 const small = fc.integer({ min: -3, max: 4 });
@@ -24,6 +24,19 @@ export const anyArguments: fc.Arbitrary<Arguments> = fc.record({
     { p: small, q: small, o: fc.option(fc.record({ p: small })) },
     { requiredKeys: ["p", "o"] },
   ),
+});
+
+const large = fc
+  .tuple(fc.integer({ min: 38, max: 52 }), fc.constantFrom(1, 1, 1, -1), small)
+  .map(([bits, sign, offset]) => sign * 2 ** bits + offset);
+
+/** For loops with more rounds than the prover has trials, and for numbers near 2^53. */
+export const largeArguments: fc.Arbitrary<Arguments> = fc.record({
+  a: large,
+  b: fc.integer({ min: 0, max: 12 }),
+  xs: fc.oneof(...[small, large].map((it) => fc.array(it, { minLength: 4, maxLength: 12 }))),
+  ns: fc.constant([]),
+  r: fc.record({ p: small, o: fc.constant(null) }),
 });
 
 /** In a rule, `#X` stands for a text of the kind `X`. The first list of a kind ends a recursion. */
@@ -105,11 +118,45 @@ const GRAMMAR: Readonly<Record<string, readonly [leaves: string[], rules: string
     ["x += 1;", "if (e > a) break;", "if (e < b) continue;", "if (e === b) return [e, x];"],
     ["#S", "if (#B) break;", "if (#B) continue;", "if (#B) { #S break; }", "if (#B) return [e];"],
   ],
+  // Integers that may grow. Each calculation passes its result through `seen`.
+  G: [
+    ["a", "x", "x", "y", "e", "1", "o.p", "(list[0] ?? 0)", "(list.at(-1) ?? 0)"],
+    [
+      ...["seen(#G + #G)", "seen(#G + #G)", "seen(#G - #G)", "seen(#G * 3)", "seen(#G * -64)"],
+      ...["Math.floor(#G / 2)", "(#G % 7)", "Math.max(#G, #G)", "Math.min(#G, #G)", "Math.abs(#G)"],
+      ...["(e > b ? #G : #G)", "xs.reduce((x, e) => #G, #G)", "(xs.map((e) => #G)[1] ?? 0)"],
+      ...[
+        "(xs.find((e) => #G > 0) ?? 0)",
+        "((e) => #G)(#G)",
+        "(seen(seen(a * 512) + b) > 0 ? 1 : 0)",
+      ],
+    ],
+  ],
+  // Statements that keep such integers.
+  K: [
+    ["x = #G;", "x = seen(x + #G);", "y = #G;", "o = { p: #G };", "list = [...list, #G];"],
+    [
+      ...["for (const e of xs) { #K #K }", "for (let e = 0; e < b; e++) { #K }", "{ #K #K }"],
+      ...["{ let n = 0; while (n < b) { n += 1; #K } }", "xs.forEach((e) => { #K });"],
+      ...["xs.some((e) => { x = #G; return false; });", "if (e > 0) { #K } else { #K }"],
+      ...["for (const e of xs) { #K if (e === 3) break; }", "x = seen(x + #G);", "y = #G;"],
+      "x = xs.toSorted((m, n) => seen(m - n))[0] ?? 0;",
+    ],
+  ],
+  // What a loop does only in a late round, which trials may not reach.
+  D: [
+    [
+      ...["kept = out;", "kept = { list: out }.list;", "kept = ((it) => it)(out);"],
+      ...["kept = (() => out)();", "kept = b < 0 ? [0] : out;", "kept = [...out];"],
+      ...["kept = out.slice(1);", "x += 1;", "y = 1;", "x = null;", "break;", "kept = [e];"],
+    ],
+    ["for (const e of xs) { #D }", "if (b >= 0) { #D }"],
+  ],
 };
 
 function textOf(kind: string, depth: number): fc.Arbitrary<string> {
   const [leaves, rules] = GRAMMAR[kind] as (typeof GRAMMAR)[string];
-  const leaf = fc.constantFrom(...leaves);
+  const leaf = fc.constantFrom(...leaves).chain((it) => filled(it, 1));
   if (depth === 0) return leaf;
   const inner = fc.constantFrom(...rules).chain((rule) => filled(rule, depth - 1));
   return fc.oneof({ arbitrary: leaf, weight: 1 }, { arbitrary: inner, weight: depth * 2 });
@@ -127,4 +174,18 @@ export function anyBody(depth: number): fc.Arbitrary<string> {
   const start = 'let x = a, y = 0; const e = b, out = [], seen = new Set(ns); seen.delete("v");';
   const values = "const values = [#I, #B ? 1 : 0];";
   return filled(`${start} #S #F #S ${values} return [x, y, ...values, ...out];`, depth);
+}
+
+/** A body whose numbers may pass 2^53. It needs a function `seen`, which returns its argument. */
+export function anyGrowingBody(depth: number): fc.Arbitrary<string> {
+  const start = "let x = a, y = 1, o = { p: b }, list = [b]; const e = b;";
+  return filled(`${start} #K return [x, y, #G];`, depth);
+}
+
+/** A body with a loop that changes its behaviour in the third round. */
+export function anyLateBody(depth: number): fc.Arbitrary<string> {
+  const start = "let x = 0, y = 0, kept = [0], phase = null; const out = [0];";
+  const push = "const size = kept.length; out.push(1); if (kept.length !== size) y = 1;";
+  const late = 'kept = [b]; if (phase === "late") { #D } phase = phase === null ? 0 : "late";';
+  return filled(`${start} for (const e of xs) { x += 1; ${push} ${late} } return [x, y];`, depth);
 }

@@ -5,6 +5,8 @@ import type { Z3Package } from "../../lib/z3.ts";
 import { discharge } from "../../prover/discharge.ts";
 import { findInputs, toBreak } from "../../prover/inputs.ts";
 import { Program } from "../../prover/interpreter/program.ts";
+import { INPUT_BOUNDS } from "../../prover/raft/input-bounds.ts";
+import { isRefusal } from "../../prover/raft/prove-case.ts";
 import {
   and,
   bool,
@@ -19,16 +21,10 @@ import {
   TRUE,
 } from "../../prover/smt/terms.ts";
 import { concrete } from "../../prover/symbolic/concrete.ts";
+import { refuseRounding } from "../../prover/symbolic/exactness.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { array, integer, names, nullable, optional, record } from "../../prover/symbolic/shapes.ts";
-import {
-  ABSENT,
-  Arr,
-  casesOf,
-  Rec,
-  Unsupported,
-  type Value,
-} from "../../prover/symbolic/values.ts";
+import { ABSENT, Arr, casesOf, Rec, type Value } from "../../prover/symbolic/values.ts";
 import { SEED } from "../tools/seed.ts";
 import { type Arguments, anyArguments, anyBody, LONGEST } from "./subset-programs.ts";
 
@@ -72,7 +68,7 @@ function is(value: Value, real: unknown): Term {
 }
 
 /** `top` comes before the function, in its module. */
-function inNode(body: string, args: Arguments, top: string): unknown {
+export function inNode(body: string, args: Arguments, top: string): unknown {
   const f = new Function(`"use strict"; ${top}; return (${PARAMETERS}) => { ${body} };`)();
   try {
     return f(args);
@@ -98,6 +94,21 @@ export function explore(
   return run.attempt(() => program.function("f.js", "f")(symbols));
 }
 
+/** Refuses a run that could round, for arguments that are no larger than these. */
+export function demandExact(run: Execution, { a, b, xs, r }: Arguments): void {
+  const values = { a: [a], b: [b], xs: [xs.length], "xs[]": xs, "r.p": [r.p], "r.q": [r.q ?? 0] };
+  const bounds = new Map(
+    Object.entries({ ...values, "r.o.p": [r.o?.p ?? 0] }).map(([name, all]) => [
+      `given.${name}`,
+      Math.max(0, ...all.map(Math.abs)),
+    ]),
+  );
+  refuseRounding(run, { ...INPUT_BOUNDS, of: (name) => bounds.get(name) });
+}
+
+/** Else a refusal for rounding could hide a false proof that has another cause. */
+const canRound = ({ a }: Arguments): boolean => Math.abs(a) > 2 ** 32;
+
 /** `compared`: all of the program's own conditions hold, so its result was put to the test. */
 export type Outcome = "compared" | "throws" | "undecided" | "refused";
 
@@ -107,6 +118,8 @@ export function checkProof(z3: Z3Package, body: string, args: Arguments, top = "
   const end = explore(run, body, args, top);
   if (real !== THROWS && end !== null) run.require(not(is(end.value, real)), "it differs");
   const { open } = discharge(z3, run, { topics: [], steps: 100_000, seed: 0, mostOpen: 1 });
+  // As in the real proof, rounding is looked for once all conditions hold.
+  if (open.length === 0 && canRound(args)) demandExact(run, args);
   expect(open, `a false proof: Node gives ${String(real)}`).toHaveLength(1);
   return real === THROWS ? "throws" : open[0]?.label === "it differs" ? "compared" : "undecided";
 }
@@ -129,24 +142,33 @@ export function checkUnrolled(z3: Z3Package, body: string, args: Arguments): Out
   return "compared";
 }
 
-/** Checks random programs, and that most of them were compared. */
+interface Sample {
+  readonly depth: number;
+  readonly numRuns: number;
+  readonly bodies?: typeof anyBody;
+  readonly inputs?: typeof anyArguments;
+  /** More than this share must be compared. */
+  readonly share?: number;
+}
+
+/** Checks random programs, and that enough of them were compared. */
 export function checkPrograms(
   check: (body: string, args: Arguments) => Outcome,
-  { depth, numRuns }: { readonly depth: number; readonly numRuns: number },
+  { depth, numRuns, bodies = anyBody, inputs = anyArguments, share = 1 / 2 }: Sample,
 ): void {
   const outcomes: Outcome[] = [];
   const agrees = (body: string, args: Arguments): void => {
     try {
       outcomes.push(check(body, args));
     } catch (error) {
-      if (!(error instanceof Unsupported)) throw error;
+      if (!isRefusal(error)) throw error;
       outcomes.push("refused");
     }
   };
-  fc.assert(fc.property(anyBody(depth), anyArguments, agrees), {
+  fc.assert(fc.property(bodies(depth), inputs, agrees), {
     numRuns,
     seed: SEED,
     endOnFailure: true,
   });
-  expect(outcomes.filter((it) => it === "compared").length).toBeGreaterThan(numRuns / 2);
+  expect(outcomes.filter((it) => it === "compared").length).toBeGreaterThan(numRuns * share);
 }

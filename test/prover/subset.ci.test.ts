@@ -11,7 +11,7 @@ import { app, FALSE, forgetTerms } from "../../prover/smt/terms.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { limit, optional } from "../../prover/symbolic/shapes.ts";
 import { INFINITY, isType, truthy, Unsupported } from "../../prover/symbolic/values.ts";
-import type { Arguments } from "./subset-programs.ts";
+import { type Arguments, anyGrowingBody, anyLateBody, largeArguments } from "./subset-programs.ts";
 import { checkPrograms, checkProof, checkUnrolled, explore } from "./subset-runs.ts";
 
 const z3 = await loadZ3();
@@ -26,6 +26,17 @@ describe("random programs", () => {
 
   test("no proof excludes Node's result", () => {
     checkPrograms((body, args) => checkProof(z3, body, args), { depth: 2, numRuns: 8 });
+  });
+
+  test("nor does one with a loop that changes its behaviour late", () => {
+    // Many of these programs are meant to be refused.
+    const sample = { bodies: anyLateBody, inputs: largeArguments, share: 1 / 8 };
+    checkPrograms((body, args) => checkProof(z3, body, args), { ...sample, depth: 1, numRuns: 50 });
+  });
+
+  test("nor does one with large numbers", () => {
+    const sample = { bodies: anyGrowingBody, inputs: largeArguments, depth: 1, numRuns: 50 };
+    checkPrograms((body, args) => checkProof(z3, body, args, "const seen = (n) => n"), sample);
   });
 });
 

@@ -1,0 +1,76 @@
+/**
+ * How far from zero each integer may be that proved code is given, and why. The assumption
+ * `numbers` of the theorem says the same in words. An integer that is not listed, such as the
+ * number of a client, may be any safe one.
+ */
+import type { InputBounds } from "../symbolic/exactness.ts";
+
+/** Terms, indexes, counts, limits, and clocks in milliseconds. */
+const COUNT = 2 ** 44;
+const DURATION = 2 ** 36;
+/** It leaves room for a sum of a few counts. */
+const STORED = 2 ** 48;
+/** After the restore of a backup, sessions are numbered from the time in microseconds. */
+const SESSION = 2 ** 52;
+
+/** The fields by their paths, their bound, and the most that a call may store in them. */
+type Row = readonly [paths: RegExp, given: number, stored?: number];
+
+const FROM_THE_SURROUNDINGS: readonly Row[] = [
+  [/(\bevent|^input|^entry)\.(term|index|lastTerm|lastIndex|appliedIndex|count)$/, COUNT],
+  [/^(index|attempt\.applied)$/, COUNT],
+  [/\.max(EntriesPerMessage|CharsPerMessage|InFlight|CharsInFlight)$/, COUNT],
+  [/\.max(UncommittedChars|PendingReads)$/, COUNT],
+  // The symbol of a time counts quarters of a millisecond.
+  [/^(now|clock\.(now|wall|jitterMs))$/, 4 * COUNT],
+  [/\.(electionTimeout|minimumElectionTimeout|heartbeatInterval|leaseDuration)$/, DURATION],
+  [/\.(voters|outgoingVoters)$/, 2 ** 16],
+  [/^floor$/, SESSION],
+];
+
+/** Proved clauses tie these to the terms, indexes and times that have really occurred. */
+const TIED: readonly Row[] = [
+  // `valueRules`, and `invariant`. For the peers inside a loop, `arePeersRight`.
+  [/\.(currentTerm|baseTerm|commitIndex|durableIndex|matchIndex|nextIndex)$/, COUNT],
+  [/\.(entries|configurations)\[\]\.(term|index)$/, COUNT],
+  // `writeRules` and `effectRules`.
+  [/\b(snapshot|write|effect)\.(lastTerm|lastIndex|replaceFrom)$/, COUNT],
+  // `effectRules`, `termIsReal`, `conflictIsInTheLog` and `numbersAreWellFormed`.
+  [/\.message\.(term|prevLogIndex|prevLogTerm|leaderCommit|conflictIndex|conflictTerm)$/, COUNT],
+  // `promiseWasAskedFor`, and the duties of timers.
+  [/\.(leasePromise|atLeast)$/, DURATION],
+  // `hostInvariant`, by which these agree with the books.
+  [/\bhost\.(barrier\.(seen|begun|durable|passed\.count)|reads\.rounds)$/, COUNT],
+  [/\bhost\.timers\.\w+\.deadline$/, 4 * COUNT],
+  // A vector begins at an index, and grows by one for each element.
+  [/\.(start|length)$/, COUNT],
+];
+
+/** One call adds only so much to these. That many calls keep them in bounds is not proved. */
+const RUNNING_TOTALS: readonly Row[] = [
+  [/\.uncommittedChars$/, STORED, STORED + 4 * COUNT],
+  [/\.inFlight\[\]\.chars$/, 2 * COUNT, 2 * COUNT],
+  // A call may put it off by one turn for each voter.
+  [/\bhost\.turns\.next$/, STORED, STORED + 12 * COUNT],
+  [/\.(opened|skipped)$/, SESSION, SESSION + 2 ** 40],
+  [/\.last\.sequence$/, COUNT, COUNT + 1],
+];
+
+/** All other numbers of states, messages and effects, by induction over the calls. */
+const OTHERS: Row = [/\b(role|message|effect|host)\.|^peers\[\]/, STORED, STORED];
+
+const ROWS = [...FROM_THE_SURROUNDINGS, ...TIED, ...RUNNING_TOTALS, OTHERS];
+
+function rowOf(name: string): Row | undefined {
+  // Of the symbols that a run makes up, only the peers inside a loop count as an input.
+  const path = name.replace(/^peers!\d+/, "peers");
+  return path.includes("!") ? undefined : ROWS.find(([paths]) => paths.test(path));
+}
+
+export const INPUT_BOUNDS: InputBounds = {
+  of: (name) => rowOf(name)?.[1],
+  mostStored: (path) => rowOf(path)?.[2],
+  isTotal: (name) => name.endsWith(".inFlight[].chars"),
+  position: COUNT,
+  characters: 2 ** 40,
+};

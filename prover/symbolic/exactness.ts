@@ -1,0 +1,221 @@
+/**
+ * The solver's integers have no end, but JavaScript rounds from 2^53 on. So a proof counts only if
+ * no calculation can get that far. This file bounds the absolute value of each result, from the
+ * bounds of the inputs. It needs no solver, and ignores the conditions of branches.
+ *
+ * A symbol of which nothing is known may be any safe integer, since all earlier results were exact.
+ * Code may compare and copy such a number, but cannot even add 1 to it.
+ */
+import { chars, num, summandsOf, type Term, variable } from "../smt/terms.ts";
+import type { Execution } from "./execution.ts";
+import type { Round } from "./provenance.ts";
+import { integersOf, LONGEST_ARRAY, StandIns } from "./stand-ins.ts";
+import { Arr, CONTENT, casesOf, IDENTITY, isOfFamily, Rec, refuse, type Value } from "./values.ts";
+
+/** What is assumed of the inputs. A name is that of a symbol, as a shape makes it. */
+export interface InputBounds {
+  /** Of an integer, or of the length of a list of names. */
+  readonly of: (name: string) => number | undefined;
+  /** Of a position in a vector. */
+  readonly position: number;
+  /** Of the lengths of all strings in one list, together. */
+  readonly characters: number;
+  /** Whether the bound of this field holds even of its sum over a list. */
+  readonly isTotal: (name: string) => boolean;
+  /** The most that a call may leave in this field, for a later call to read. */
+  readonly mostStored: (name: string) => number | undefined;
+}
+
+const ANY = Number.MAX_SAFE_INTEGER;
+/** The symbols for a length of an array or a string, or for a position in one. */
+const LENGTHS = /^(len|pos|chars|count\d+|(kept|source|fields)!\d+|pattern!\S+ groups)$/;
+
+/** Symbols that depend on each other, because loops feed their values back. */
+interface Cycle {
+  readonly names: ReadonlySet<string>;
+  /** The round, if there is just one such loop. */
+  readonly round: Round | undefined;
+  readonly known: Map<Term, Growth>;
+}
+
+/**
+ * Let x be at least `least`, and at least each value that the symbols of a cycle have had so far.
+ * Then a term is at most `factor * x + gain`, plus sizes that come to `sizes` over all rounds.
+ */
+interface Growth {
+  readonly least: number;
+  readonly factor: number;
+  readonly gain: number;
+  readonly sizes: number;
+}
+
+const constant = (gain: number): Growth => ({ least: 0, factor: 0, gain, sizes: 0 });
+
+function scaled({ least, factor, gain, sizes }: Growth, by: number): Growth {
+  return { least, factor: factor * by, gain: gain * by, sizes: sizes * by };
+}
+
+function plus(a: Growth, b: Growth): Growth {
+  return {
+    least: Math.max(a.least, b.least),
+    factor: a.factor + b.factor,
+    gain: a.gain + b.gain,
+    sizes: a.sizes + b.sizes,
+  };
+}
+
+/** A higher factor makes up for the gain, once x is large enough. */
+function withFactor(it: Growth, factor: number): Growth {
+  if (it.factor >= factor) return it;
+  return { ...it, least: Math.max(it.least, it.gain / (factor - it.factor)), factor, gain: 0 };
+}
+
+function either(one: Growth, other: Growth): Growth {
+  const [a, b] = [withFactor(one, other.factor), withFactor(other, one.factor)];
+  return { ...plus(a, b), factor: a.factor, gain: Math.max(a.gain, b.gain) };
+}
+
+/** Whether `t` is `value`, or a field of it at any depth. */
+function isPartOf(t: Term, value: Value): boolean {
+  return casesOf(value).some(([, it]) =>
+    it instanceof Rec ? it.keys.some((key) => isPartOf(t, it.raw(key))) : it === t,
+  );
+}
+
+/** Whether `t` is read from another element of a list in each round. */
+function isOfEachElement(t: Term, { position, element }: Round): boolean {
+  // A term that was made before the round is the same in all rounds.
+  const isFixed = ({ id }: Term): boolean => id < position.id;
+  const moves = (index: Term): boolean => {
+    const [moving, ...others] = summandsOf(index)[1].filter(([it]) => !isFixed(it));
+    return moving?.[0] === position && others.length === 0;
+  };
+  if (element !== null && !isFixed(t) && isPartOf(t, element())) return true;
+  if (t.data === "elem") return isFixed(t.arg(0)) && moves(t.arg(1));
+  return `${t.data}`.includes("[]") && t.args.some(moves);
+}
+
+class Magnitudes {
+  readonly #inputs: InputBounds;
+  readonly #standIns: StandIns;
+  readonly #symbols = new Map<string, number>();
+  readonly #noCycle: Cycle = { names: new Set(), round: undefined, known: new Map() };
+
+  constructor(run: Execution, inputs: InputBounds) {
+    this.#inputs = inputs;
+    this.#standIns = new StandIns(run.notes, inputs.position);
+  }
+
+  of(t: Term): number {
+    return this.#growthOf(t, this.#noCycle).gain;
+  }
+
+  #growthOf(t: Term, cycle: Cycle): Growth {
+    const growth = cycle.known.get(t) ?? this.#newGrowthOf(t, cycle);
+    cycle.known.set(t, growth);
+    return growth;
+  }
+
+  #newGrowthOf(t: Term, cycle: Cycle): Growth {
+    const of = (it: Term): Growth => this.#growthOf(it, cycle);
+    if (t.op === "ite") return either(of(t.arg(1)), of(t.arg(2)));
+    if (t.op === "div") return plus(scaled(of(t.arg(0)), 1 / (t.data as number)), constant(1));
+    if (t.op === "const" || t.op === "sum") {
+      const [offset, summands] = summandsOf(t);
+      const parts = summands.map(([it, factor]) => scaled(of(it), Math.abs(factor)));
+      return parts.reduce(plus, constant(Math.abs(offset)));
+    }
+    const name = t.data as string;
+    if (cycle.names.has(name)) return { ...constant(0), factor: 1 };
+    if (this.#standIns.has(name)) return constant(this.#ofStandIn(name));
+    const text = name === "chars" ? t.arg(0) : null;
+    const isSize = text !== null || this.#inputs.isTotal(name);
+    const bound = this.#inputs.of(name) ?? ANY;
+    if (isSize && cycle.round !== undefined && isOfEachElement(text ?? t, cycle.round))
+      return { ...constant(0), sizes: text === null ? bound : this.#inputs.characters };
+    if (text?.op === "ite") return either(of(chars(text.arg(1))), of(chars(text.arg(2))));
+    if (name === "len") return constant(this.#ofLength(t.arg(0)));
+    return constant(LENGTHS.test(name) ? LONGEST_ARRAY : bound);
+  }
+
+  #ofLength(list: Term): number {
+    return Math.min(this.#inputs.of(`${list.data}`) ?? ANY, LONGEST_ARRAY);
+  }
+
+  #ofStandIn(name: string): number {
+    const known = this.#symbols.get(name);
+    if (known !== undefined) return known;
+    // The number of a loop's rounds may depend on this very symbol.
+    this.#symbols.set(name, ANY);
+    const names = this.#standIns.cycleOf(name);
+    const bound =
+      names.length === 0
+        ? Math.max(0, ...this.#standIns.sourcesOf(name).map((it) => this.of(it)))
+        : this.#ofCycle(names);
+    for (const it of [name, ...names]) this.#symbols.set(it, bound);
+    return bound;
+  }
+
+  /** By induction: each round raises the largest of these symbols by at most all their gains. */
+  #ofCycle(names: readonly string[]): number {
+    const rounds = names.flatMap((it) => this.#standIns.roundOf(it) ?? []);
+    const loops = [...new Map(rounds.map((it) => [it.position, it])).values()];
+    const round = loops.length === 1 ? loops[0] : undefined;
+    const cycle: Cycle = { names: new Set(names), round, known: new Map() };
+    const growths = names.map((name) =>
+      this.#standIns
+        .sourcesOf(name)
+        .map((it) => withFactor(this.#growthOf(it, cycle), 1))
+        .reduce(either),
+    );
+    if (loops.length === 0 || growths.some(({ factor }) => factor > 1)) return ANY;
+    const { least, gain, sizes } = growths.reduce(plus);
+    if (gain === 0) return least + sizes;
+    return least + sizes + loops.reduce((all, it) => all * (this.#mostRounds(it) + 1), gain);
+  }
+
+  #mostRounds({ position, element }: Round): number {
+    return element !== null ? Math.min(this.of(position), LONGEST_ARRAY) : this.of(position);
+  }
+}
+
+/** Calls `visit` for each integer in `value`, with the name that a shape would give it. */
+function forEachInteger(
+  run: Execution,
+  [value, path]: readonly [Value, string],
+  longest: number,
+  visit: (integer: Term, path: string) => void,
+): void {
+  for (const it of integersOf([value])) visit(it, path);
+  for (const [, it] of casesOf(value)) {
+    if (it instanceof Arr) {
+      const k = run.standIn(variable(), () => [num(longest)]);
+      forEachInteger(run, [it.at(k), `${path}[]`], longest, visit);
+    }
+    // A member of a family is an input that the code has passed on unchanged.
+    if (!(it instanceof Rec) || isOfFamily(it)) continue;
+    for (const key of it.keys.filter((one) => !one.startsWith(IDENTITY)))
+      forEachInteger(run, [it.raw(key), key === CONTENT ? path : `${path}.${key}`], longest, visit);
+  }
+}
+
+/** @throws Unsupported, and moves the place of the finished `run` to the code in question. */
+export function refuseRounding(run: Execution, inputs: InputBounds): void {
+  const magnitudes = new Magnitudes(run, inputs);
+  for (const note of run.notes) {
+    if (!("place" in note)) continue;
+    const demand = (value: Value, most: number, what: string): void => {
+      if (integersOf([value]).every((it) => magnitudes.of(it) <= most)) return;
+      run.place = note.place;
+      refuse(what);
+    };
+    if (note.kind === "stored") {
+      forEachInteger(run, [note.value, note.path], inputs.position, (it, path) => {
+        const most = inputs.mostStored(path);
+        if (most !== undefined) demand(it, most, `a number that could be too large for ${path}`);
+      });
+    } else if (note.kind === "result") {
+      demand(note.value, ANY, "a calculation that could reach 2^53, where JavaScript rounds,");
+    } else demand(note.value, inputs.position + 1, "a vector that could begin beyond every index");
+  }
+}

@@ -1,0 +1,110 @@
+/** Edits of the real code that the prover's model of JavaScript would get wrong. */
+import { afterAll, expect, test } from "vitest";
+import { loadZ3 } from "../../lib/z3.ts";
+import { HOST_LEMMAS } from "../../prover/lemmas/host-cases.ts";
+import { LemmaRun } from "../../prover/lemmas/lemma.ts";
+import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
+import { SESSION_LEMMAS } from "../../prover/lemmas/session-cases.ts";
+import { CASES } from "../../prover/raft/cases.ts";
+import { explore, proveCase, refusedForRounding } from "../../prover/raft/prove-case.ts";
+import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
+import { Execution } from "../../prover/symbolic/execution.ts";
+
+const z3 = await loadZ3();
+afterAll(z3.close);
+
+function proverWith(file: string, find: string, replace: string, added = "") {
+  const sources = new Map(sourcesOf());
+  expect(sources.get(file)).toContain(find);
+  sources.set(file, sources.get(file)!.replace(find, replace) + added);
+  return { z3, sources, load: () => kernelOf(sources, "the kernel"), steps: 4_000_000, seed: 0 };
+}
+
+const titled = <T extends { title: string }>(all: readonly T[], title: string) =>
+  all.find((it) => it.title === title)!;
+const VOTE = titled(CASES, "request-vote-request to follower");
+
+test("a kernel that votes twice, through an alias in the fourth round of a loop", async () => {
+  const added = `function changesUnseen(names) {
+    const seen = [0];
+    let kept = [0], phase = null, hasChanged = false;
+    for (const _ of names) {
+      const size = kept.length;
+      seen.push(1);
+      if (kept.length !== size) hasChanged = true;
+      kept = phase === "late" ? seen : [0];
+      phase = phase === null ? 0 : "late";
+    }
+    return hasChanged;
+  }`;
+  const find = "votedFor === null || votedFor === message.from";
+  const replace = `${find} || changesUnseen(configurationOf(t.state).voters)`;
+  const { refusal } = await proveCase(proverWith("kernel/election.ts", find, replace, added), VOTE);
+  expect(refusal?.reason).toContain("a second name");
+});
+
+test("a kernel that packs a term and an index into one number", async () => {
+  const added = `function isAsNew(log, index, term) {
+    const span = 2 ** 48;
+    if (index >= span || lastIndex(log) >= span) return isLogUpToDate(log, index, term);
+    return term * span + index >= lastTerm(log) * span + lastIndex(log);
+  }`;
+  const prover = proverWith("kernel/election.ts", "isLogUpToDate(log,", "isAsNew(log,", added);
+  const { refusal } = await proveCase(prover, VOTE);
+  expect(refusal?.reason).toContain("could reach 2^53");
+  expect(refusal?.place).toMatch(/^kernel\/election\.ts:\d+$/);
+});
+
+test("sessions that calculate with their numbers as if those were small", async () => {
+  const find = "counter + MARGIN";
+  const prover = proverWith("state-machine/continued-above.ts", find, `counter * 8 - 7 * ${find}`);
+  const { refusal } = await proveLemma(
+    prover,
+    "",
+    titled(SESSION_LEMMAS, "the restore of a backup"),
+  );
+  expect(refusal?.reason).toContain("could reach 2^53");
+});
+
+test.each([
+  [
+    "kernel/commit.ts",
+    "leader.uncommittedChars -",
+    "2 * $&",
+    "persisted to leader",
+    "state.role.uncommittedChars",
+  ],
+  [
+    "kernel/replication.ts",
+    "lastIndex: last",
+    "$& * 32",
+    "propose to leader",
+    "inFlight[].lastIndex",
+  ],
+  [
+    "kernel/pre-vote.ts",
+    "lastLogIndex:",
+    "$& 32 *",
+    "election-timeout to follower",
+    "effect.message.lastLogIndex",
+  ],
+])("a large number that %s leaves for a later step", (file, find, replace, title, field) => {
+  const { sources } = proverWith(file, find, replace);
+  const { run } = explore(sources, titled(CASES, title), new Execution());
+  expect(refusedForRounding(title, run)?.refusal?.reason).toContain(field);
+});
+
+test.each([
+  ["host/early-election.ts", "until: start", "$& * 32", "takes hint", "host.turns.until"],
+  [
+    "host/queue.ts",
+    "? emptyQueue",
+    "? emptyVector(queue.length * 2)",
+    "takes serve-reads",
+    "a vector",
+  ],
+])("a large number that %s leaves for a later input", (file, find, replace, title, what) => {
+  const { sources } = proverWith(file, find, replace);
+  const { run } = new LemmaRun(sources, titled(HOST_LEMMAS, title), new Execution());
+  expect(refusedForRounding(title, run)?.refusal?.reason).toContain(what);
+});
