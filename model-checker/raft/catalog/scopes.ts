@@ -8,6 +8,7 @@ import { readScopes } from "./scopes/reads.ts";
 import { replicationScopes } from "./scopes/replication.ts";
 import type { Scope } from "./scopes/scope.ts";
 import { serverScopes } from "./scopes/server.ts";
+import { serverPairScopes } from "./scopes/server-pairs.ts";
 import { snapshotScopes } from "./scopes/snapshots.ts";
 import { staleMessageScopes } from "./scopes/stale-messages.ts";
 import { storageScopes } from "./scopes/storage.ts";
@@ -18,6 +19,7 @@ export type { Scope };
 export const scopes: readonly Scope[] = [
   ...coreScopes,
   ...serverScopes,
+  ...serverPairScopes,
   ...electionScopes,
   ...replicationScopes,
   ...storageScopes,

@@ -164,4 +164,30 @@ export const leases: readonly Bug[] = [
     within: "a lease and a lagging target",
     breaks: "A Lease Needs A Leader That Stays",
   },
+  {
+    name: "heartbeat-extends-lease",
+    about: "a leader extends its lease when it sends heartbeats, although nobody may answer them",
+    find: `export function onHeartbeatTimeout(t: Transition): void {`,
+    replace: `export function onHeartbeatTimeout(t: Transition): void {
+  if (leaderRole(t.state)?.reads.lease) resetTimer(t, "lease");`,
+    harms: "safety",
+    within: "leases",
+    breaks: "A Lease Starts With Its Round",
+    unspecified: "when a timer is started",
+  },
+  {
+    name: "removed-leader-keeps-lease",
+    about: "a leader keeps its lease when it hands over because it was removed",
+    find: `  updateLeader(t, { transferTo: to });
+  endLease(t);`,
+    replace: `  updateLeader(t, { transferTo: to });`,
+    also: [
+      { find: `  beginTransfer(t, to);`, replace: `  beginTransfer(t, to);\n  endLease(t);` },
+      // Without this change, an assertion would stop the leader.
+      { find: `leader.transferTo === null || !lease`, replace: `true` },
+    ],
+    harms: "safety",
+    within: "leases and the leader removed",
+    breaks: "A Lease Needs A Leader That Stays",
+  },
 ];

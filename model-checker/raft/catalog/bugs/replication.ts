@@ -410,4 +410,36 @@ export const replication: readonly Bug[] = [
     breaks: "A Rejection Leads To Where The Logs May Agree",
     unspecified: "nextIndex",
   },
+  {
+    name: "rejected-batch-half-appended",
+    about:
+      "a leader appends the commands of a batch that fit its limit, and rejects the whole batch",
+    find: `return reject(t, request, "overloaded");`,
+    replace: `{
+      if (payloads.length > 0) appendAllAsLeader(t, [...payloads]);
+      return reject(t, request, "overloaded");
+    }`,
+    harms: "safety",
+    outOfReach:
+      "The harm is a command that is applied twice, because the host proposes it again after " +
+      "the rejection. The model records no answers to proposals.",
+    within: "batches",
+    breaks: "Proposals Are Taken Within Limits",
+  },
+  {
+    name: "disconnection-acknowledges-entries",
+    about: "when a connection breaks, a leader counts the entries in flight as acknowledged",
+    find: `  const nextIndex = peer.mode === "probe" ? peer.nextIndex : peer.matchIndex + 1;`,
+    replace: `  const { nextIndex } = peer;
+  const matchIndex = peer.mode === "probe" ? peer.matchIndex : nextIndex - 1;`,
+    also: [
+      {
+        find: `nextIndex, inFlight: [], isUnreachable: true`,
+        replace: `matchIndex, nextIndex, inFlight: [], isUnreachable: true`,
+      },
+    ],
+    harms: "safety",
+    within: "limits",
+    breaks: "A Broken Connection Loses What Was In Flight",
+  },
 ];

@@ -295,6 +295,7 @@ const all = {
   },
   "leases without quorum checks": { ...leases, messages: 3, checkQuorum: false },
   "leases and one member less": { ...leases, terms: 1, log: 4, changes: ["n1!"] },
+  "leases and the leader removed": { ...leases, servers: 2, terms: 1, log: 3, changes: ["n2!"] },
   transfers,
   "transfers and proposals": { ...transfers, heartbeats: false, campaigns: 1, proposals: 1 },
   "a transfer and a late proposal": { ...plain, transfers: 1, proposals: 1, loss: true },

@@ -1,8 +1,8 @@
 /**
- * The other scopes of the slow tier. The proof rules out a violation of safety in them. It does not
+ * The other representative scopes. The proof rules out a violation of safety in them. It does not
  * cover their conformance to `tla/Raft.tla`, for which they are the evidence.
  */
 import { testScopes } from "./matrix.ts";
-import { IN_RELEASE, IN_SLOW_TIER } from "./slow-tier.ts";
+import { IN_RELEASE, REPRESENTATIVE } from "./selection.ts";
 
-testScopes((scope) => IN_SLOW_TIER.includes(scope) && !IN_RELEASE.includes(scope));
+testScopes((scope) => REPRESENTATIVE.includes(scope) && !IN_RELEASE.includes(scope));

@@ -1,4 +1,5 @@
-/** The scope that CI exhausts beside the main one. */
+/** The scopes that CI exhausts beside the main one. */
 import { testScopes } from "./matrix.ts";
+import { IN_CI } from "./selection.ts";
 
-testScopes(({ name }) => name === "server");
+testScopes((scope) => IN_CI.includes(scope));

@@ -1,5 +1,5 @@
-/** The scopes outside the slow tier. */
+/** The scopes that are large, or add no situation to the representative ones. */
 import { testScopes } from "./matrix.ts";
-import { IN_SLOW_TIER } from "./slow-tier.ts";
+import { REPRESENTATIVE } from "./selection.ts";
 
-testScopes((scope) => !IN_SLOW_TIER.includes(scope));
+testScopes((scope) => !REPRESENTATIVE.includes(scope));

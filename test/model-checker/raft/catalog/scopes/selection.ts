@@ -1,4 +1,4 @@
-/** The scopes of the slow tier. `slow-tier.release.test.ts` shows that these reach and catch all. */
+/** Which scopes CI exhausts, which the release check, and which only an experiment. */
 import { type Scope, scopes } from "../../../../../model-checker/index.ts";
 
 /**
@@ -12,11 +12,23 @@ const REDUNDANT: readonly string[] = [
   ...["membership", "membership-replace", "membership-replace-all", "membership-rollback"],
 ];
 
-export const IN_SLOW_TIER: readonly Scope[] = scopes.filter(
+/** `selection.release.test.ts` shows that these reach every witness of the other scopes too. */
+export const REPRESENTATIVE: readonly Scope[] = scopes.filter(
   ({ name, isLong }) => !isLong && !REDUNDANT.includes(name),
 );
 
 /** The headline result, the settings of our servers, and progress, whose proof ends on paper. */
-export const IN_RELEASE: readonly Scope[] = IN_SLOW_TIER.filter(
+export const IN_RELEASE: readonly Scope[] = REPRESENTATIVE.filter(
   ({ name, progress, fair }) => /^(default$|server)/.test(name) || progress || fair,
+);
+
+/** CI exhausts these beside the main scope, which is part of `npm test`. */
+export const IN_CI: readonly Scope[] = IN_RELEASE.filter(({ name }) =>
+  [
+    "server",
+    "server-flow",
+    "server-heartbeat",
+    "server-lease-removal",
+    "server-members-snapshot",
+  ].includes(name),
 );

@@ -1,8 +1,8 @@
-/** The scopes outside the slow tier have no feature, witness or canary that it lacks. */
+/** The representative scopes reach every witness, and a release catches every canary. */
 import { expect, test } from "vitest";
 import { check, scopeNamed, scopeOptions, scopes } from "../../../../../model-checker/index.ts";
 import { judgeCanary } from "../../../../../model-checker/raft/check/canary.ts";
-import { IN_RELEASE, IN_SLOW_TIER } from "./slow-tier.ts";
+import { IN_RELEASE, REPRESENTATIVE } from "./selection.ts";
 
 /** Witnesses that a scope reaches, although it does not declare them. */
 const ALSO_REACHED: Record<string, string[]> = {
@@ -23,8 +23,8 @@ test("a release exhausts every scope on progress, whose proof ends on paper", ()
   expect(unproved.filter((it) => !IN_RELEASE.includes(it)).map(({ name }) => name)).toEqual([]);
 });
 
-test("a scope of the slow tier has each witness of the others", () => {
-  const reached = IN_SLOW_TIER.flatMap((it) => [
+test("a representative scope has each witness of the others", () => {
+  const reached = REPRESENTATIVE.flatMap((it) => [
     ...(it.witnesses ?? []),
     ...(ALSO_REACHED[it.name] ?? []),
   ]);
@@ -39,7 +39,7 @@ test.each(Object.entries(ALSO_REACHED))("%s also reaches %j", async (name, witne
 });
 
 const caught = IN_RELEASE.flatMap(({ canaries = [] }) => canaries);
-const others = [...IN_SLOW_TIER, ...scopes]
+const others = [...REPRESENTATIVE, ...scopes]
   .flatMap((scope) => (scope.canaries ?? []).map((bug) => ({ scope, bug })))
   .filter((it, _, all) => !caught.includes(it.bug) && it === all.find(({ bug }) => bug === it.bug));
 
