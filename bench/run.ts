@@ -21,6 +21,7 @@ const BENCHMARKS = new Map<string, Benchmark>([
   ["proof-edits", { file: "proof-edits/run.ts" }],
   ["protocols", { file: "protocols/run.ts", needsBuild: true }],
   ["shell-bugs", { file: "shell-bugs/run.ts" }],
+  ["snapshot", { file: "snapshot.ts" }],
   ["stored", { file: "stored.ts", needsBuild: true }],
   ["writes", { file: "writes.ts", needsBuild: true }],
 ]);

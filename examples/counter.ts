@@ -3,16 +3,14 @@
 import { LocalCluster } from "quorate/shell";
 import {
   openSession,
-  type StateMachine,
   sessionCommand,
+  type TextMachineOptions,
   withSessions,
 } from "quorate/state-machine";
 
-const counter: StateMachine<number, number> = {
+const counter: TextMachineOptions<number, number> = {
   initial: 0,
   apply: (count) => ({ state: count + 1, response: count + 1 }),
-  snapshot: (count) => String(count),
-  restore: Number,
 };
 
 // Thanks to sessions, a command that is sent twice counts once (§6.3).

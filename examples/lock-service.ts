@@ -1,7 +1,7 @@
 /** A replicated lock service. When the leader dies, everybody keeps their place in the queue. */
 
 import { LocalCluster } from "quorate/shell";
-import { continuedAbove, SnapshotError, type StateMachine } from "quorate/state-machine";
+import { continuedAbove, type TextMachineOptions } from "quorate/state-machine";
 
 /**
  * The first in the queue owns the lock. Each owner gets a higher fencing token. The protected
@@ -45,7 +45,7 @@ function positionOf(locks: Locks, { lock, owner }: Command): Response {
   return queue[0] === owner ? { token } : { before: queue.indexOf(owner) };
 }
 
-const lockMachine: StateMachine<Locks, Response> = {
+const lockMachine: TextMachineOptions<Locks, Response> = {
   initial: { lastToken: 0, byName: {} },
   apply: (locks, text) => {
     // Only `ask` below makes commands. A service for others would check them here.
@@ -54,11 +54,6 @@ const lockMachine: StateMachine<Locks, Response> = {
     return { state, response: positionOf(state, command) };
   },
   afterRestore: (locks, floor) => ({ ...locks, lastToken: continuedAbove(locks.lastToken, floor) }),
-  snapshot: (locks) => JSON.stringify(locks),
-  restore: (text) => {
-    if (!text.startsWith("{")) throw new SnapshotError(`not locks: ${text}`);
-    return JSON.parse(text) as Locks;
-  },
 };
 
 const cluster = new LocalCluster({ ids: ["n1", "n2", "n3"], stateMachine: lockMachine });

@@ -1,6 +1,6 @@
 /** A rate limiter with a subtle bug. The simulator finds it, and shows that the repair holds. */
 import { type SimulateOptions, SimulationError, simulate } from "quorate/simulator";
-import { SnapshotError, type StateMachine } from "quorate/state-machine";
+import type { TextMachineOptions } from "quorate/state-machine";
 
 /** The token bucket of each user, and when it was last filled. */
 type Buckets = Readonly<Record<string, { readonly tokens: number; readonly at: number }>>;
@@ -13,7 +13,7 @@ const BURST = 3;
  * `later` gives the time that counts, from that of the command and of the one before.
  */
 function limiterWith(later: (now: number, before: number) => number) {
-  const machine: StateMachine<Buckets, boolean> = {
+  const machine: TextMachineOptions<Buckets, boolean> = {
     initial: {},
     apply: (buckets, command) => {
       const [user = "", time] = command.split(" ");
@@ -23,14 +23,6 @@ function limiterWith(later: (now: number, before: number) => number) {
       const isAllowed = filled >= 1;
       const left = isAllowed ? filled - 1 : filled;
       return { state: { ...buckets, [user]: { tokens: left, at: now } }, response: isAllowed };
-    },
-    snapshot: (buckets) => JSON.stringify(buckets),
-    restore: (text) => {
-      try {
-        return JSON.parse(text);
-      } catch (error) {
-        throw new SnapshotError(`not a snapshot of buckets: ${error}`);
-      }
     },
   };
   return machine;
@@ -43,7 +35,7 @@ const options: SimulateOptions<Buckets, boolean> = {
 };
 
 /** The failure of a limiter, or null. */
-function failureOf(limiter: StateMachine<Buckets, boolean>): SimulationError | null {
+function failureOf(limiter: TextMachineOptions<Buckets, boolean>): SimulationError | null {
   try {
     simulate(limiter, options);
     return null;

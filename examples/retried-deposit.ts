@@ -2,24 +2,18 @@
 import {
   checkDeterminism,
   openSession,
-  SnapshotError,
-  type StateMachine,
   sessionCommand,
+  type TextMachineOptions,
   withSessions,
 } from "quorate/state-machine";
 
 /** A command is the amount to pay in. The response is the balance after it. */
-const account: StateMachine<number, string> = {
+const account: TextMachineOptions<number, string> = {
   initial: 0,
   apply: (balance, command) => {
     if (!/^[1-9][0-9]{0,8}$/.test(command)) return { state: balance, response: "not an amount" };
     const state = balance + Number(command);
     return { state, response: `balance ${state}` };
-  },
-  snapshot: (balance) => String(balance),
-  restore: (text) => {
-    if (!/^(?:0|[1-9][0-9]*)$/.test(text)) throw new SnapshotError(`not a balance: ${text}`);
-    return Number(text);
   },
 };
 

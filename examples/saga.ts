@@ -11,7 +11,7 @@ import {
   Refused,
   Stopped,
 } from "quorate/shell";
-import { SnapshotError, type StateMachine } from "quorate/state-machine";
+import type { TextMachineOptions } from "quorate/state-machine";
 
 const steps = ["flight", "hotel", "car"] as const;
 
@@ -47,18 +47,13 @@ function after(saga: Saga, { kind, at }: { readonly kind: Outcome; readonly at: 
   return kind === "failed" ? { ...saga, direction: "backward" } : saga;
 }
 
-const sagaMachine: StateMachine<Sagas, Saga> = {
+const sagaMachine: TextMachineOptions<Sagas, Saga> = {
   initial: {},
   apply: (sagas, text) => {
     const command = JSON.parse(text) as Command;
     const saga = sagas[command.trip] ?? { done: 0, direction: "forward" };
     const response = command.kind === "begin" ? saga : after(saga, command);
     return { state: { ...sagas, [command.trip]: response }, response };
-  },
-  snapshot: (sagas) => JSON.stringify(sagas),
-  restore: (text) => {
-    if (!text.startsWith("{")) throw new SnapshotError(`not sagas: ${text}`);
-    return JSON.parse(text) as Sagas;
   },
 };
 

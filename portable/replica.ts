@@ -1,12 +1,14 @@
 /** The program's state machine on this server: its state, its snapshots and its listeners. */
+
 import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
+import { adviceOnSnapshots } from "../state-machine/default-snapshot.ts";
 import { SnapshotCheck } from "../state-machine/snapshot-check.ts";
 import { SnapshotTrials } from "../state-machine/snapshot-trials.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
 import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
 import { versionOf } from "../state-machine/version.ts";
-import { innerMachines } from "../state-machine/wrapped-initial.ts";
+import { convertedFrom, innerMachines } from "../state-machine/wrapped-initial.ts";
 import { explained, messageOf } from "./errors.ts";
 import type { Settings } from "./settings.ts";
 import type { AppliedEvent } from "./types.ts";
@@ -158,8 +160,11 @@ function assertSupported<S, R>(machine: StateMachine<S, R>): void {
     throw new TypeError("machine: one on disk or with a version needs quorate/shell");
   if (command === "bytes" || command?.["~standard"])
     throw new TypeError("machine: wrap it in typedMachine or bytesMachine");
-  if (initial === undefined || [apply, snapshot, restore].some((it) => typeof it !== "function"))
-    throw new TypeError("machine: expected { initial, apply, snapshot, restore }");
+  if (initial === undefined || typeof apply !== "function")
+    throw new TypeError("machine: expected { initial, apply }");
+  if (typeof snapshot === "function" && typeof restore === "function") return;
+  const advice = adviceOnSnapshots(convertedFrom.get(machine) ?? machine);
+  throw new TypeError(`machine: expected \`snapshot\` and \`restore\`. ${advice}`);
 }
 
 function trialsOf<S, R>(

@@ -1,6 +1,8 @@
 /** Starts a server from its store, and turns the calls of a program into inputs of its loop. */
+
 import { baseIndex, configurationOf, lastIndex } from "../kernel/index.ts";
-import type { StateMachine } from "../state-machine/state-machine.ts";
+import { withDefaultSnapshot } from "../state-machine/default-snapshot.ts";
+import type { StateMachine, TextMachineOptions } from "../state-machine/state-machine.ts";
 import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
 import { Loop } from "./loop.ts";
 import { Readiness } from "./readiness.ts";
@@ -23,7 +25,7 @@ import type { RunningServer, ServerOptions, Status } from "./types.ts";
  *   replace: (all) => (texts = all),
  * };
  * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
- * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const machine = { initial: 0, apply };
  * const create = ["a"]; // the founding voters: pass them only at the very first start
  * const server = await startServer({ id: "a", cluster: "sum", create, machine, store, send() {} });
  * await server.ready();
@@ -33,10 +35,11 @@ import type { RunningServer, ServerOptions, Status } from "./types.ts";
  * ```
  */
 export async function startServer<S, R>(
-  options: ServerOptions<S, R>,
+  options: ServerOptions<S, R, TextMachineOptions<S, R>>,
 ): Promise<RunningServer<S, R>> {
   const settings = settingsOf(options);
-  const { id, machine, store, create } = options;
+  const { id, store, create } = options;
+  const machine = withDefaultSnapshot(options.machine);
   const replica = new Replica(settings, machine);
   const log = new StoredLog(settings, store);
   const { durable, image } = await log.load(create);

@@ -1,7 +1,9 @@
 /** Checks the options of a server, and fills in their defaults. */
+
 import { type HostSettings, hostSettings } from "../host/index.ts";
 import { kernelConfig, recover, step } from "../kernel/index.ts";
 import { assertCheckSnapshots, type CheckSnapshots } from "../state-machine/snapshot-check.ts";
+import type { TextMachineOptions } from "../state-machine/state-machine.ts";
 import type { OnLeader, Runtime, ServerOptions } from "./types.ts";
 
 export interface Settings {
@@ -39,7 +41,7 @@ function demand(isRight: boolean, name: string, what: string): void {
   if (!isRight) throw new RangeError(`${name}: expected ${what}`);
 }
 
-export function settingsOf<S, R>(options: ServerOptions<S, R>): Settings {
+export function settingsOf<S, R>(options: ServerOptions<S, R, TextMachineOptions<S, R>>): Settings {
   const { id, cluster, create = [], machine, store, send, timing, snapshots, ...more } = options;
   const { runtime = realRuntime(), checkSnapshots = true, onLeader = () => {}, ...limits } = more;
   const { maxRequests = 10_000, maxTextBytes = 60_000, ...others } = limits;

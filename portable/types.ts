@@ -15,8 +15,8 @@ export interface Store {
   replace(texts: readonly string[]): unknown;
 }
 
-/** The argument of `startServer`. */
-export interface ServerOptions<S, R> {
+/** The argument of `startServer`. For a machine without `snapshot`, `M` is `TextMachineOptions`. */
+export interface ServerOptions<S, R, M = StateMachine<S, R>> {
   /** A name that no other server of the cluster has, or ever had. */
   readonly id: string;
   /** The same on all servers. Stores and messages of other clusters are refused. */
@@ -26,7 +26,7 @@ export interface ServerOptions<S, R> {
    * the same on each of them. For a server that you will add later, it is `[]`.
    */
   readonly create?: readonly string[] | undefined;
-  readonly machine: StateMachine<S, R>;
+  readonly machine: M;
   readonly store: Store;
   /**
    * Brings `text` to `receive` of the server `to`. It may lose, repeat or reorder texts, and fail.

@@ -1,4 +1,5 @@
 /** Simulations of a machine in any form, as simulations of one in memory with text commands. */
+
 import type { Model } from "../linearizability/index.ts";
 import { unlessThrows } from "../shell/interfaces/error-message.ts";
 import {
@@ -6,6 +7,7 @@ import {
   type TextMachine,
   textMachineOf,
 } from "../state-machine/command-codec.ts";
+import { withDefaultSnapshot } from "../state-machine/default-snapshot.ts";
 import { isOfEffect3 } from "../state-machine/effect-3.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { isStoredMachine } from "../state-machine/stored-machine.ts";
@@ -30,7 +32,7 @@ function isEncoding(machine: unknown): machine is object {
 function simulatedFormOf<S, R>(given: unknown): TextMachine<S, R> {
   const { machine, codec } = isEncoding(given)
     ? textMachineOf<S, R>(given)
-    : { machine: given as StateMachine<S, R>, codec: null };
+    : { machine: withDefaultSnapshot(given as StateMachine<S, R>), codec: null };
   return { machine: isStoredMachine(given) ? (inMemory(given) as typeof machine) : machine, codec };
 }
 

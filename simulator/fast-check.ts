@@ -6,10 +6,10 @@
  */
 import * as fc from "fast-check";
 import type {
-  BytesMachine,
+  BytesMachineOptions,
   CommandSchema,
   JsonLike,
-  StateMachine,
+  TextMachineOptions,
   TypedMachineOptions,
 } from "../state-machine/index.ts";
 import { assertKnownOptions } from "../state-machine/known-options.ts";
@@ -130,7 +130,7 @@ function withDeployments(
 
 /** The property for a machine of bytes. */
 export function clusterProperty<S, R>(
-  machine: BytesMachine<S, R> | (DatabaseMachine<S> & { readonly command: "bytes" }),
+  machine: BytesMachineOptions<S, R> | (DatabaseMachine<S> & { readonly command: "bytes" }),
   options: TypedPropertyOptions<S, R, Uint8Array>,
 ): ClusterProperty;
 /** The property for a machine with typed commands. */
@@ -149,14 +149,14 @@ export function clusterProperty<S, R, I, O extends JsonLike<O>>(
  * import { clusterProperty } from "quorate/simulator/fast-check";
  *
  * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
- * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const machine = { initial: 0, apply };
  * const commands = fc.nat(9).map(String);
  * const property = clusterProperty(machine, { commands, invariant: (sum) => sum >= 0 });
  * await fc.assert(property, { numRuns: 10 });
  * ```
  */
 export function clusterProperty<S, R>(
-  machine: StateMachine<S, R> | DatabaseMachine<S>,
+  machine: TextMachineOptions<S, R> | DatabaseMachine<S>,
   options: PropertyOptions<S, R>,
 ): ClusterProperty;
 export function clusterProperty(

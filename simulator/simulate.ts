@@ -1,10 +1,10 @@
 /** `simulate`: many runs of a cluster with your own state machine, and a shrunk failure. */
 import type { Model } from "../linearizability/index.ts";
 import type {
-  BytesMachine,
+  BytesMachineOptions,
   CommandSchema,
   JsonLike,
-  StateMachine,
+  TextMachineOptions,
   TypedMachineOptions,
 } from "../state-machine/index.ts";
 import { assertKnownOptions } from "../state-machine/known-options.ts";
@@ -32,7 +32,12 @@ import type { SystemUnderTest } from "./system-under-test.ts";
 export interface SimulateOptions<S, R>
   extends ClusterOptions,
     DepthOptions,
-    Omit<SystemUnderTest<S, R>, "machine"> {
+    Omit<SystemUnderTest<S, R>, "machine" | "upgradeFrom"> {
+  /**
+   * The release of the machine that runs today. Servers begin with it, are upgraded and rolled back
+   * among the other faults, and end with the new one. Its state may be of another type.
+   */
+  readonly upgradeFrom?: TextMachineOptions<unknown, unknown> | undefined;
   /**
    * The commands to choose from, or a function that makes one. `now` is the client's time in
    * milliseconds, for commands that contain a time. Now and then it jumps by minutes or days.
@@ -73,7 +78,7 @@ const SEED_STRIDE = 0x9e3779b1;
 
 /** Simulates a machine of bytes, as `startServer` takes it. A trace shows commands as base64. */
 export function simulate<S, R>(
-  machine: BytesMachine<S, R> | (DatabaseMachine<S> & { readonly command: "bytes" }),
+  machine: BytesMachineOptions<S, R> | (DatabaseMachine<S> & { readonly command: "bytes" }),
   options: TypedSimulateOptions<S, R, Uint8Array>,
 ): Simulation;
 /** Simulates a machine with typed commands, as `startServer` takes it. */
@@ -93,7 +98,7 @@ export function simulate<S, R, I, O extends JsonLike<O>>(
  * import { simulate } from "quorate/simulator";
  *
  * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
- * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const machine = { initial: 0, apply };
  * simulate(machine, {
  *   runs: 10,
  *   commands: (random) => String(Math.floor(random() * 10)),
@@ -102,7 +107,7 @@ export function simulate<S, R, I, O extends JsonLike<O>>(
  * ```
  */
 export function simulate<S, R>(
-  machine: StateMachine<S, R> | DatabaseMachine<S>,
+  machine: TextMachineOptions<S, R> | DatabaseMachine<S>,
   options: SimulateOptions<S, R>,
 ): Simulation;
 export function simulate<S, R>(machine: object, given: { readonly commands: unknown }): Simulation {

@@ -2,10 +2,13 @@
  * State machines whose commands are bytes. The log holds them as base64, which is well-formed text
  * and has no space, so no command can pass for a record of the server or of a session.
  */
+
 import type { LogIndex } from "../kernel/types.ts";
 import { fromBase64, isBase64, toBase64 } from "./base64.ts";
+import { defaultsFor } from "./default-snapshot.ts";
+import { defaultSnapshot } from "./json-snapshot.ts";
 import { inheritSource } from "./source.ts";
-import type { Applied, StateMachine } from "./state-machine.ts";
+import type { Applied, StateMachine, WithoutSnapshots } from "./state-machine.ts";
 import { isStoredMachine, type StoredMachine } from "./stored-machine.ts";
 import type { TypedMachine } from "./typed-machine.ts";
 import { convertedFrom } from "./wrapped-initial.ts";
@@ -16,6 +19,9 @@ export interface BytesMachine<S, R> extends Omit<StateMachine<S, R>, "apply" | "
   check?(command: Uint8Array): string | null;
   apply(state: S, command: Uint8Array, index: LogIndex, version?: number): Applied<S, R>;
 }
+
+/** A machine of bytes. It has both `snapshot` and `restore`, or neither. */
+export type BytesMachineOptions<S, R> = BytesMachine<S, R> | WithoutSnapshots<BytesMachine<S, R>>;
 
 /** A `StoredMachine` whose `apply` and `check` get bytes. */
 export interface StoredBytesMachine<R, V = null>
@@ -44,7 +50,7 @@ const PASSED_ON = [
 const NOT_BYTES = "the command is not base64, so it is not one of a machine of bytes";
 
 /** The same machine over text commands, for the general options, Effect and `withSessions`. */
-export function bytesMachine<S, R>(own: BytesMachine<S, R>): TypedMachine<S, R, Uint8Array>;
+export function bytesMachine<S, R>(own: BytesMachineOptions<S, R>): TypedMachine<S, R, Uint8Array>;
 export function bytesMachine<R, V>(
   own: StoredBytesMachine<R, V>,
 ): StoredMachine<R, V> & { encode(command: Uint8Array): string };
@@ -52,7 +58,7 @@ export function bytesMachine(own: object): object {
   const parts = own as Readonly<Record<string, unknown>>;
   const bound = (name: string): unknown => {
     const part = parts[name];
-    return typeof part === "function" ? part.bind(own) : part;
+    return typeof part === "function" && part !== defaultSnapshot ? part.bind(own) : part;
   };
   const passed = PASSED_ON.filter((name) => name in own).map((name) => [name, bound(name)]);
   const check = bound("check") as BytesMachine<never, never>["check"];
@@ -63,6 +69,7 @@ export function bytesMachine(own: object): object {
   };
   const machine = {
     ...Object.fromEntries(passed),
+    ...defaultsFor(own),
     ...("initial" in own && { initial: own.initial }),
     version: parts["version"],
     apply: decoding(bound("apply"), isStoredMachine(own) ? 0 : 1),

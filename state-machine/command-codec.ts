@@ -1,7 +1,9 @@
 /**
  * Converts each form of machine that a server or the simulator takes into one with text commands.
  */
+
 import { type BytesMachine, bytesMachine, decodeBytes } from "./bytes-machine.ts";
+import { withDefaultSnapshot } from "./default-snapshot.ts";
 import type { Json } from "./json.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { isStoredMachine } from "./stored-machine.ts";
@@ -39,7 +41,8 @@ function overText<S, R>(own: BytesMachine<S, R>): TypedMachine<S, R, Uint8Array>
 
 /** Throws TypeError if `command` is neither a schema nor "bytes". A stored machine stays one. */
 export function textMachineOf<S, R>(given: object): TextMachine<S, R> {
-  if (!("command" in given)) return { machine: given as StateMachine<S, R>, codec: null };
+  if (!("command" in given))
+    return { machine: withDefaultSnapshot(given as StateMachine<S, R>), codec: null };
   const isBytes = given.command === "bytes";
   if (!isBytes && isStoredMachine(given)) {
     assertSchema(given.command);

@@ -3,6 +3,7 @@
  * do instead.
  */
 
+import { adviceOnSnapshots } from "./default-snapshot.ts";
 import { callPure } from "./purity.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import { innermostApply } from "./source.ts";
@@ -14,6 +15,7 @@ import { textOf } from "./text-of.ts";
 import { differencesOf } from "./type-loss.ts";
 import { silenceIfPromise } from "./unhandled-rejection.ts";
 import { versionOf } from "./version.ts";
+import { convertedFrom } from "./wrapped-initial.ts";
 
 /** Thrown by `withContractChecks`. The message says which function is wrong, and how. */
 export class ContractError extends Error {}
@@ -39,7 +41,7 @@ export const RETURN_NEW =
 
 /** Validates the shape of a machine. Returns the error, or null. */
 export function validateMachine(machine: StateMachine<unknown, unknown>): string | null {
-  const form = "{ initial, apply, snapshot, restore }";
+  const form = "{ initial, apply }";
   if (typeof machine !== "object" || machine === null) {
     return `the state machine is ${kindOf(machine)}. Give an object: ${form}`;
   }
@@ -51,10 +53,10 @@ export function validateMachine(machine: StateMachine<unknown, unknown>): string
       if (Object(own).constructor.name !== "AsyncFunction") continue;
       return `\`${name}\` is async. ${ADVICE[name]}`;
     }
-    const isTyped = "command" in machine;
-    return `the state machine has no function \`${name}\`. ${
-      isTyped ? "`typedMachine` makes one of yours" : `It needs ${form}`
-    }`;
+    const lack = `the state machine has no function \`${name}\``;
+    if ("command" in machine) return `${lack}. \`typedMachine\` makes one of yours`;
+    if (name === "apply") return `${lack}. It needs ${form}`;
+    return `${lack}. ${adviceOnSnapshots(convertedFrom.get(machine) ?? machine)}`;
   }
   const { initial } = machine;
   if (initial !== undefined && typeof initial !== "function" && !silenceIfPromise(initial))

@@ -3,6 +3,7 @@
  * the same commands, and some start from a snapshot. They diverge if a machine reads anything
  * besides its state and the command, or forgets something in its snapshot.
  */
+
 import {
   assertSameTypes,
   ContractError,
@@ -11,11 +12,12 @@ import {
   validateMachine,
   withContractChecks,
 } from "./contract.ts";
+import { withDefaultSnapshot } from "./default-snapshot.ts";
 import { assertKnownOptions } from "./known-options.ts";
 import { withPurityChecks } from "./purity.ts";
 import { roundTrip } from "./round-trip.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
-import type { Applied, StateMachine } from "./state-machine.ts";
+import type { Applied, StateMachine, TextMachineOptions } from "./state-machine.ts";
 import { textOf } from "./text-of.ts";
 import { versionOf, versionsUpTo } from "./version.ts";
 
@@ -58,7 +60,7 @@ class ContractViolation extends Difference {}
  * it faster. Throws RangeError for options and commands that make no sense.
  */
 export function checkDeterminism<S, R>(
-  machine: StateMachine<S, R>,
+  given: TextMachineOptions<S, R>,
   commands: readonly string[],
   options: DeterminismOptions = {},
 ): string | null {
@@ -71,6 +73,7 @@ export function checkDeterminism<S, R>(
       throw new RangeError(`cuts: ${cut} is no whole number from 0 to ${commands.length}`);
     }
   }
+  const machine = withDefaultSnapshot(given);
   const error = validateMachine(machine);
   if (error !== null) return error;
   const own = versionOf(machine);

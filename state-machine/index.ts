@@ -3,10 +3,16 @@
  * once, and `checkDeterminism` tests your machine.
  * @module quorate/state-machine
  */
-export { type BytesMachine, bytesMachine, type StoredBytesMachine } from "./bytes-machine.ts";
+export {
+  type BytesMachine,
+  type BytesMachineOptions,
+  bytesMachine,
+  type StoredBytesMachine,
+} from "./bytes-machine.ts";
 export { continuedAbove } from "./continued-above.ts";
 export * from "./determinism.ts";
 export type { Json, JsonLike, JsonPart } from "./json.ts";
+export { defaultSnapshot, restoreJson as defaultRestore } from "./json-snapshot.ts";
 export type { AnyMachine, CommandOf, MachineWith } from "./machine-forms.ts";
 export * from "./session-command.ts";
 export type { Sessions } from "./session-snapshot.ts";

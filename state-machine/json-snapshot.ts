@@ -1,11 +1,19 @@
 /**
- * The snapshot of a typed machine that has no `snapshot` of its own.
+ * The snapshot of a machine that has no `snapshot` of its own.
  *
  * JSON drops a field that is `undefined`. A server that restores such a text would then differ from
  * the others, in `Object.keys`, in a spread, and in the order of its keys once the field is set.
  * Yet the text must stay JSON: earlier releases parse it, and so does a `restore` that a program
  * adds later. So a list of these fields follows, written in the whitespace that JSON ignores.
+ *
+ * A state with a Map, a Date or another value of `json-kinds.ts` gets a last line, with one letter
+ * for each object and array of the text. So none of the program's keys and texts needs an escape.
+ * Earlier releases refuse this form, because it is not JSON.
+ *
+ *   {"due":["tea",[86400000]]}
+ *   quorate-values/1 -MD;
  */
+import { revived } from "./json-kinds.ts";
 import { type Fields, type Gap, JsonWriter, type Level } from "./json-writer.ts";
 import { SnapshotError } from "./state-machine.ts";
 
@@ -14,18 +22,50 @@ const DIGITS = " \t\n\r";
 /** The list begins with this. `JSON.stringify` writes none of its characters. */
 const MARK = "\r\t\r\t";
 
-/** Throws TypeError unless `state` is plain JSON, apart from parts that are `undefined`. */
-export function jsonSnapshot(state: unknown): string {
-  return [...jsonSnapshotParts(state)].join("");
+/** No JSON text contains this. */
+const LAST_LINE = "\nquorate-values/";
+const LAST_LINE_V1 = `${LAST_LINE}1 `;
+const END = ";";
+
+/**
+ * The default snapshot of `state`. Throws TypeError at a part that it cannot keep, such as an
+ * instance of a class. You need it only beside a `restore` of your own.
+ * @example
+ * ```ts
+ * import { defaultRestore, defaultSnapshot } from "quorate/state-machine";
+ *
+ * const old = defaultSnapshot({ stock: new Map([["tea", 5]]) });
+ * const restore = (text: string) => ({ sold: 0, ...(defaultRestore(text) as object) });
+ * console.log(restore(old).sold); // 0
+ * ```
+ */
+export function defaultSnapshot(state: unknown): string {
+  return [...jsonSnapshotParts(state, true)].join("");
 }
 
-export function* jsonSnapshotParts(state: unknown): Generator<string> {
-  const writer = new JsonWriter();
-  yield* writer.parts(state);
-  if (writer.levels.every(({ gaps }) => gaps.size === 0)) return;
+/**
+ * The method `snapshot` of a machine that has named none. If that machine has its own `restore`,
+ * which may know only JSON, the state must be plain JSON. Otherwise no restart could read it.
+ */
+export function jsonSnapshot(this: unknown, state: unknown): string {
+  const { restore = restoreJson } = Object(this);
+  return [...jsonSnapshotParts(state, restore === restoreJson)].join("");
+}
+
+export function* jsonSnapshotParts(state: unknown, allowsStandIns: boolean): Generator<string> {
+  const writer = new JsonWriter(allowsStandIns);
+  yield* writer.inventory.paced(writer.parts(state));
+  if (writer.levels.some(({ gaps }) => gaps.size > 0)) yield* gapParts(writer.levels);
+  if (writer.inventory.isPlain) return;
+  yield LAST_LINE_V1;
+  yield* writer.inventory.paced(writer.inventory.letters());
+  yield END;
+}
+
+function* gapParts(levels: readonly Level[]): Generator<string> {
   yield MARK;
   let separator = "[";
-  for (const gap of takeGaps(writer.levels)) {
+  for (const gap of takeGaps(levels)) {
     yield toWhitespace(separator);
     for (const part of new JsonWriter().parts(gap)) yield toWhitespace(part);
     separator = ",";
@@ -49,8 +89,21 @@ function* takeGaps(levels: readonly Level[]): Generator<Gap> {
   }
 }
 
-/** The state of `jsonSnapshot`, or of any JSON text. Throws SnapshotError for another text. */
+/** The state of a default snapshot, or of any JSON text. Throws SnapshotError for another text. */
 export function restoreJson(text: string): unknown {
+  const at = text.endsWith(END) ? text.lastIndexOf(LAST_LINE) : -1;
+  if (at < 0) return parseWithGaps(text);
+  if (!text.startsWith(LAST_LINE_V1, at))
+    throw new SnapshotError("the snapshot is of a later release of quorate");
+  const parsed = parseWithGaps(text.slice(0, at));
+  try {
+    return revived(parsed, text.slice(at + LAST_LINE_V1.length, -END.length));
+  } catch (error) {
+    throw new SnapshotError(`the snapshot is damaged: ${(error as Error).message}`);
+  }
+}
+
+function parseWithGaps(text: string): unknown {
   try {
     const state: unknown = JSON.parse(text);
     const end = text.trimEnd().length;

@@ -1,5 +1,10 @@
-/** Writes the text of `JSON.stringify` in parts, and checks on its way that nothing is lost. */
-import { isPlain, validateJson } from "./json.ts";
+/**
+ * Writes the text of `JSON.stringify` in parts, with a stand-in for each value that JSON lacks. It
+ * checks on its way that nothing is lost.
+ */
+import { validateJson } from "./json.ts";
+import { Inventory, OWN_FUNCTIONS, refusal } from "./json-inventory.ts";
+import { type Kind, kindOf, PLAIN } from "./json-kinds.ts";
 
 const PART_CHARS = 1 << 13;
 /** Deeper than `JSON.stringify` gets on Node's default stack. */
@@ -21,7 +26,11 @@ export interface Level {
 /** An object or array whose text has begun. */
 interface Open {
   readonly owner: Fields;
-  /** Null for an array. */
+  /** Its number in the inventory. */
+  readonly number: number;
+  /** The items that a stand-in has left. Undefined for an ordinary object or array. */
+  readonly items: Iterator<unknown> | undefined;
+  /** Null for an array or a stand-in. */
   readonly names: readonly string[] | null;
   readonly length: number;
   /** The position of the field that is being written. -1 before the first field. */
@@ -32,9 +41,15 @@ interface Open {
 /** Writes one value. The value must not change until its last part has been taken. */
 export class JsonWriter {
   readonly levels: Level[] = [];
+  readonly inventory: Inventory = new Inventory();
   readonly #path: Open[] = [];
+  readonly #allowsStandIns: boolean;
 
-  /** Throws TypeError unless `value` is plain JSON, apart from parts that are `undefined`. */
+  constructor(allowsStandIns = false) {
+    this.#allowsStandIns = allowsStandIns;
+  }
+
+  /** Throws TypeError at a part of `value` that it cannot keep, such as a function. */
   *parts(value: unknown): Generator<string> {
     yield this.#begin(value);
     while (this.#path.length > 0) yield this.#nextPart();
@@ -44,8 +59,10 @@ export class JsonWriter {
     let text = "";
     while (this.#path.length > 0 && text.length < PART_CHARS) {
       const open = this.#path.at(-1) as Open;
-      if (++open.position < open.length) {
-        text += this.#field(open);
+      const item = open.items?.next();
+      open.position++;
+      if (item ? !item.done : open.position < open.length) {
+        text += this.#field(open, item);
       } else {
         this.#path.pop();
         text += open.names === null ? "]" : "}";
@@ -54,12 +71,12 @@ export class JsonWriter {
     return text;
   }
 
-  #field(open: Open): string {
+  #field(open: Open, item: IteratorResult<unknown> | undefined): string {
     const { owner, names, position, separator } = open;
     const name = names?.[position] ?? position;
-    const value = owner[name];
+    const value = item ? item.value : owner[name];
     // A gap is a field or item that exists and is `undefined`. A hole in an array is refused.
-    const isGap = value === undefined && name in owner;
+    const isGap = value === undefined && (item !== undefined || name in owner);
     if (isGap) this.#noteGap(position, String(name));
     if (isGap && names !== null) return "";
     open.separator = ",";
@@ -69,28 +86,53 @@ export class JsonWriter {
 
   /** The opening bracket of an object or array, or the whole text of another value. */
   #begin(value: unknown): string {
-    if (!isContainer(value)) return this.#whole(value);
+    if (typeof value === "string") return JSON.stringify(value);
+    // `JSON.stringify` writes 0, but `JSON.parse` reads the sign.
+    if (Object.is(value, -0)) return "-0";
+    if (value === null || typeof value === "boolean" || Number.isFinite(value))
+      return JSON.stringify(value);
+    const kind = kindOf(value);
+    if (kind === undefined) return this.#whole(value);
+    if (kind === PLAIN || this.#allowsStandIns) return this.#open(value as Fields, kind);
+    const advice = "Pass `snapshot: defaultSnapshot`, and let your `restore` call `defaultRestore`";
+    throw refusal(
+      `${this.#describe(value)}, but your own \`restore\` expects plain JSON. ${advice}`,
+    );
+  }
+
+  #open(owner: Fields, kind: Kind): string {
     const depth = this.#path.length;
     if (depth === MAX_DEPTH) throw new RangeError("it is nested too deeply, or contains itself");
     this.levels[depth] ??= { count: 0, gaps: new Map() };
     this.levels[depth].count++;
+    const items = kind.itemsOf?.(owner as never)[Symbol.iterator]();
     // Listing the keys cannot be spread over several parts: even `for in` lists all keys before it
     // gives the first.
-    const names = Array.isArray(value) ? null : Object.keys(value);
-    const { length } = names ?? (value as unknown[]);
-    this.#path.push({ owner: value as Fields, names, length, position: -1, separator: "" });
+    const names = items || Array.isArray(owner) ? null : Object.keys(owner);
+    const length = items ? 0 : ((names ?? owner).length as number);
+    const number = this.#list(owner, kind, length);
+    this.#path.push({ owner, number, items, names, length, position: -1, separator: "" });
     return names === null ? "[" : "{";
   }
 
+  #list(value: unknown, kind: Kind, size: number): number {
+    const open = this.#path.at(-1);
+    return this.inventory.add(value, kind, open?.number ?? -1, open?.position ?? 0, size);
+  }
+
+  /** Of the values without a kind, only plain data with a hidden `toJSON` is written. */
   #whole(value: unknown): string {
-    // `JSON.stringify` writes 0, but `JSON.parse` reads the sign.
-    if (Object.is(value, -0)) return "-0";
-    if (validateJson(value, "undefined-parts") === null) return JSON.stringify(value) ?? "null";
-    const steps = this.#path.map(({ names, position }) =>
-      names === null ? `[${position}]` : `.${names[position]}`,
-    );
-    const error = validateJson(value, "undefined-parts", steps.join(""));
-    throw new TypeError(`it is not plain JSON: ${error}`);
+    if (validateJson(value, "undefined-parts") !== null) {
+      const kept = "plain objects, arrays, Map, Set, Date, bigint and Uint8Array";
+      throw refusal(`${this.#describe(value)}. Use ${kept}, or ${OWN_FUNCTIONS}`);
+    }
+    this.#list(value, PLAIN, 0);
+    return JSON.stringify(value) ?? "null";
+  }
+
+  #describe(value: unknown): string {
+    const open = this.#path.at(-1);
+    return `${this.inventory.pathAt(open?.number ?? -1, open?.position ?? 0)} is ${nameOf(value)}`;
   }
 
   #noteGap(position: number, name: string): void {
@@ -102,8 +144,11 @@ export class JsonWriter {
   }
 }
 
-function isContainer(value: unknown): value is object {
-  if (typeof value !== "object" || value === null) return false;
-  if (typeof (value as Fields)["toJSON"] === "function") return false;
-  return Array.isArray(value) || isPlain(value, "undefined-parts");
+function nameOf(value: unknown): string {
+  if (value === undefined) return "missing";
+  if (typeof value === "number") return String(value);
+  if (typeof value !== "object" || value === null) return `a ${typeof value}`;
+  if (Object.hasOwn(value, "toJSON")) return "an object with a method `toJSON`";
+  const name: unknown = Object.getPrototypeOf(value)?.constructor?.name;
+  return name && name !== "Object" ? `an instance of ${name}` : "not a plain object";
 }

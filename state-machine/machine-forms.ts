@@ -1,16 +1,16 @@
 /** The types of all forms of a machine: in memory or stored; with texts, values or bytes. */
-import type { BytesMachine, StoredBytesMachine } from "./bytes-machine.ts";
+import type { BytesMachine, BytesMachineOptions, StoredBytesMachine } from "./bytes-machine.ts";
 import type { Json, JsonLike } from "./json.ts";
-import type { StateMachine } from "./state-machine.ts";
+import type { StateMachine, TextMachineOptions, WithoutSnapshots } from "./state-machine.ts";
 import type { StoredMachine } from "./stored-machine.ts";
 import type { CommandSchema, StoredTypedMachine, TypedMachineOptions } from "./typed-machine.ts";
 
 /** Any machine that `startServer` takes. Reads give an `S`. */
 export type AnyMachine<S, R, I, O> =
-  | StateMachine<S, R>
+  | TextMachineOptions<S, R>
   | TypedMachineOptions<S, R, I, O>
   | StoredMachine<R, S>
-  | BytesMachine<S, R>
+  | BytesMachineOptions<S, R>
   | StoredBytesMachine<R, S>;
 
 /**
@@ -22,14 +22,19 @@ export type MachineWith<K, C, S> = [
 ] extends [never]
   ? "command" extends K
     ? [C] extends [string]
-      ? BytesMachine<S, unknown>
+      ? SnapshotsWith<K, BytesMachine<S, unknown>>
       : TypedMachineOptions<S, unknown, unknown, CommandOf<C>>
-    : StateMachine<S, unknown>
+    : SnapshotsWith<K, StateMachine<S, unknown>>
   : "command" extends K
     ? [C] extends [string]
       ? StoredBytesMachine<unknown, S>
       : StoredTypedMachine<unknown, S, unknown, CommandOf<C>>
     : StoredMachine<unknown, S>;
+
+/** A machine that has one of the functions for snapshots is meant to have the others too. */
+type SnapshotsWith<K, M> = [Extract<K, "snapshot" | "snapshotParts" | "restore">] extends [never]
+  ? WithoutSnapshots<M>
+  : M;
 
 /** What the schema `C` makes of a command. `Json` if that is no JSON, so that `C` does not fit. */
 export type CommandOf<C> =

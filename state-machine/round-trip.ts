@@ -8,7 +8,9 @@ import { isObject, isOfPlainData, type Part, type Survey, surveyOf } from "./sta
 import { type Differences, differencesOf, nameOf } from "./type-loss.ts";
 import { silenceIfPromise } from "./unhandled-rejection.ts";
 
-export const ADVICE = "Let `snapshot` and `restore` keep it, for example with the library devalue";
+export const ADVICE: string =
+  "Let `snapshot` and `restore` keep it. " +
+  "`defaultSnapshot` and `defaultRestore` keep Map, Set, Date and bigint";
 export const OTHER_SHAPE =
   "`restore` only parses JSON, which does not undo this `snapshot`. Give one that does";
 

@@ -8,6 +8,7 @@
  * Each session is [client, sequence number, response]. The least recently used one comes first.
  * After the restore of a backup, `"skipped":N` follows `opened`. Earlier releases refuse that form.
  */
+import { withDefaultSnapshot } from "./default-snapshot.ts";
 import type { Json } from "./json.ts";
 import {
   emptySessionTable,
@@ -17,7 +18,7 @@ import {
   useSession,
 } from "./session-table.ts";
 import { differsAt, endOfCharacter, snapshotParts } from "./snapshot-parts.ts";
-import { SnapshotError, type StateMachine } from "./state-machine.ts";
+import { SnapshotError, type StateMachine, type TextMachineOptions } from "./state-machine.ts";
 
 const SLICE = 1 << 16;
 
@@ -35,11 +36,12 @@ export interface Sessions<S> {
   readonly table: SessionTable;
 }
 
-/** How `machine` with sessions around it writes and reads its snapshots. */
+/** How a machine with sessions around it writes and reads its snapshots. */
 export function sessionSnapshots<S>(
-  machine: StateMachine<S, unknown>,
+  given: TextMachineOptions<S, unknown>,
   maxSessions: number,
 ): Pick<StateMachine<Sessions<S>, unknown>, "snapshot" | "snapshotParts" | "restore"> {
+  const machine = withDefaultSnapshot(given);
   const parts = (state: Sessions<S>): Iterable<string> =>
     sessionsParts(state, snapshotParts(machine, state.machine), maxSessions);
   return {

@@ -35,7 +35,7 @@ import {
   withoutSession,
 } from "./session-table.ts";
 import { inheritSource } from "./source.ts";
-import type { Applied, StateMachine } from "./state-machine.ts";
+import type { Applied, StateMachine, TextMachineOptions } from "./state-machine.ts";
 import { innerMachines } from "./wrapped-initial.ts";
 
 /** The response to a command of a session. `R` is the response of the machine inside. */
@@ -67,7 +67,7 @@ type Step<S, R> = Applied<Sessions<S>, SessionResponse<R>>;
  * import { openSession, sessionCommand, withSessions } from "quorate/state-machine";
  *
  * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
- * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const machine = { initial: 0, apply };
  * const once = withSessions(machine, { maxSessions: 1000 });
  * const { state, response } = once.apply(once.initial, openSession, 1);
  * if (response.kind !== "opened") throw new Error("could not open a session");
@@ -78,7 +78,7 @@ type Step<S, R> = Applied<Sessions<S>, SessionResponse<R>>;
  * ```
  */
 export function withSessions<S, R extends JsonLike<R>>(
-  machine: StateMachine<S, R>,
+  machine: TextMachineOptions<S, R>,
   options: SessionOptions,
 ): StateMachine<Sessions<S>, SessionResponse<R>> {
   if (options === undefined || options === null) {
@@ -114,7 +114,7 @@ export function withSessions<S, R extends JsonLike<R>>(
     },
     ...sessionSnapshots(machine, maxSessions),
   };
-  innerMachines.set(sessions.initial, machine as StateMachine<unknown, unknown>);
+  innerMachines.set(sessions.initial, machine as TextMachineOptions<unknown, unknown>);
   return inheritSource(sessions, machine);
 }
 
@@ -138,7 +138,7 @@ function withRoom(table: SessionTable, maxSessions: number): SessionTable {
 }
 
 function applyOnce<S, R extends JsonLike<R>>(
-  machine: StateMachine<S, R>,
+  machine: TextMachineOptions<S, R>,
   state: Sessions<S>,
   command: { readonly client: number; readonly sequence: number; readonly command: string },
   index: LogIndex,

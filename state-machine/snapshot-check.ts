@@ -7,7 +7,7 @@
  * snapshot's text. So it knows what a restart would get only if `restore` is `JSON.parse`. It
  * refuses a snapshot when the loss is certain, and otherwise reports its doubt.
  */
-import { jsonSnapshot, restoreJson } from "./json-snapshot.ts";
+import { defaultSnapshot, jsonSnapshot, restoreJson } from "./json-snapshot.ts";
 import { ADVICE, isOtherShape, OTHER_SHAPE, roundTrip } from "./round-trip.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import type { StateMachine } from "./state-machine.ts";
@@ -140,9 +140,11 @@ export class SnapshotCheck<S> {
     if (split !== undefined) this.#doubtSharing(split);
   }
 
-  /** The default snapshot throws at everything that it cannot keep, except a shared object. */
+  /** The default throws at all that it cannot keep, except a shared object in plain JSON. */
   get #isDefault(): boolean {
-    return this.#own.snapshot === jsonSnapshot && this.#own.restore === restoreJson;
+    const { snapshot, restore } = this.#own;
+    if (snapshot === jsonSnapshot) return restore === restoreJson;
+    return snapshot === defaultSnapshot && !this.#restoreOnlyParses;
   }
 
   #survey(state: S): Survey {
@@ -190,7 +192,10 @@ export class SnapshotCheck<S> {
     if (text === undefined) return;
     if (isObject(survey.state) && ONLY_OBJECT_TAGS.test(text))
       throw new TypeError(`\`snapshot\` writes the state as ${text.slice(0, 40)}. ${ADVICE}`);
-    if (this.#restoreOnlyParses) return this.#inspectRestored(survey, parsed(text));
+    if (this.#restoreOnlyParses) {
+      const parse = ownRestoreOf(this.#own) === restoreJson ? restoreJson : JSON.parse;
+      return this.#inspectRestored(survey, parsed(text, parse));
+    }
     if (!survey.hasFilledCollection || !text.includes("{}")) return;
     const dropped = droppedIn(survey, parsed(text));
     if (dropped === undefined) return;
@@ -275,6 +280,7 @@ function isBuiltInParser(restore: unknown): boolean {
 
 function restoreOnlyParses(machine: Machine): boolean {
   const restore = ownRestoreOf(machine);
+  if (machine.snapshot === defaultSnapshot && restore === restoreJson) return false;
   return isBuiltInParser(restore) || ONLY_PARSES.test(String(restore).replace(/\s/g, ""));
 }
 
@@ -294,10 +300,10 @@ function writtenEmpty(part: Part): string {
   return `\`snapshot\` writes ${nameOf(part)} as {}, although it has entries`;
 }
 
-/** Undefined if `text` is not JSON. */
-function parsed(text: string): unknown {
+/** Undefined if `parse` refuses `text`. */
+function parsed(text: string, parse: (text: string) => unknown = JSON.parse): unknown {
   try {
-    return JSON.parse(text);
+    return parse(text);
   } catch {
     return undefined;
   }

@@ -2,16 +2,18 @@
  * Snapshots in parts. Making one can take long, and must not block the server meanwhile. With
  * immutable states, commands go on too (thesis §5.1.1).
  */
-import { jsonSnapshot, jsonSnapshotParts } from "./json-snapshot.ts";
+import { defaultSnapshot, jsonSnapshot, jsonSnapshotParts, restoreJson } from "./json-snapshot.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 /** The snapshot of `state` in parts, or in one part if the machine has only its own `snapshot`. */
 export function snapshotParts<S>(machine: StateMachine<S, unknown>, state: S): Iterable<string> {
   const own = machine.snapshotParts?.(state);
+  if (own !== undefined && own !== null) return own;
   // The default parts are chosen here, and are not a member of a typed machine. Such a member would
   // be copied into `{ ...typed, snapshot }`, and be used instead of that new `snapshot`.
-  const isDefault = machine.snapshot === jsonSnapshot;
-  return own ?? (isDefault ? jsonSnapshotParts(state) : [machine.snapshot(state)]);
+  if (machine.snapshot === defaultSnapshot) return jsonSnapshotParts(state, true);
+  if (machine.snapshot !== jsonSnapshot) return [machine.snapshot(state)];
+  return jsonSnapshotParts(state, machine.restore === restoreJson);
 }
 
 /** The first position where `text` differs from the joined `parts`, or -1 if they are equal. */

@@ -43,8 +43,8 @@ export interface StateMachine<S, R> {
    */
   apply(state: S, command: string, index: LogIndex, version?: number): Applied<S, R>;
   /**
-   * The whole state as text: everything that a later response may depend on. The text must have no
-   * lone surrogates, because it is stored as UTF-8. `JSON.stringify` escapes them.
+   * The whole state as text: everything that a later response or read may depend on. The text must
+   * have no lone surrogates, because it is stored as UTF-8. `JSON.stringify` escapes them.
    */
   snapshot(state: S): string;
   /**
@@ -62,6 +62,28 @@ export interface StateMachine<S, R> {
    */
   afterRestore?(state: S, floor: number, index?: LogIndex): S;
 }
+
+/**
+ * The machine `M` without functions for snapshots. It gets the default snapshot, which keeps plain
+ * objects, arrays, Map, Set, Date, bigint, Uint8Array and all numbers. It keeps no classes, and no
+ * identity: let each object be in one place of the state.
+ */
+export type WithoutSnapshots<M> = Omit<M, SnapshotMember> & {
+  readonly [K in keyof M & SnapshotMember]?: M[K] & NeedsBoth;
+};
+
+type SnapshotMember = "snapshot" | "snapshotParts" | "restore";
+
+/**
+ * No function has this type. With `never` in its place, TypeScript would not know the type of
+ * `text` in `{ ...machine, restore: (text) => ... }`.
+ */
+interface NeedsBoth {
+  readonly "give both snapshot and restore, or neither": never;
+}
+
+/** A machine with text commands. It has both `snapshot` and `restore`, or neither. */
+export type TextMachineOptions<S, R> = StateMachine<S, R> | WithoutSnapshots<StateMachine<S, R>>;
 
 /** The result of a command. */
 export interface Applied<S, R> {

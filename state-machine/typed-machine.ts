@@ -6,7 +6,7 @@
 import type { LogIndex } from "../kernel/types.ts";
 import { isOfEffect3 } from "./effect-3.ts";
 import { type JsonLike, plainText } from "./json.ts";
-import { jsonSnapshot, restoreJson } from "./json-snapshot.ts";
+import { defaultSnapshot, jsonSnapshot, restoreJson } from "./json-snapshot.ts";
 import { inheritSource } from "./source.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import type { StoredMachine } from "./stored-machine.ts";
@@ -47,7 +47,7 @@ export interface TypedMachineOptions<S, R, I, O> {
    * older version let in.
    */
   readonly check?: (command: O) => string | null;
-  /** Without these two, the state must be plain JSON. Its fields may be `undefined`. */
+  /** Without these two, the machine gets the default snapshot: see `WithoutSnapshots`. */
   readonly snapshot?: (state: S) => string;
   readonly restore?: (text: string) => S;
   /**
@@ -100,7 +100,8 @@ export function typedMachine<S, R, I, O extends JsonLike<O>>(
     apply: (state, text, index, version) =>
       apply.call(options, state, JSON.parse(text) as O, index, version),
     ...(check && { check: (text: string) => checked(text, (it: O) => check.call(options, it)) }),
-    snapshot: snapshot?.bind(options) ?? whole,
+    // A bound copy of the default would not be recognised, and so not be written in parts.
+    snapshot: snapshot === defaultSnapshot ? snapshot : (snapshot?.bind(options) ?? whole),
     ...(snapshotParts && { snapshotParts: snapshotParts.bind(options) }),
     ...(afterRestore && { afterRestore: afterRestore.bind(options) }),
     restore: restore?.bind(options) ?? (restoreJson as (text: string) => S),

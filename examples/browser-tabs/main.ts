@@ -17,8 +17,6 @@ async function start(): Promise<Notes> {
     machine: {
       initial: [],
       apply: (notes: string[], note) => ({ state: notes, response: notes.push(note) - 1 }),
-      snapshot: JSON.stringify,
-      restore: JSON.parse,
     },
     send: (to, text) => channel.postMessage({ to, text }),
     timing: { electionTimeout: 2000 }, // the timers of a hidden tab fire only once a second

@@ -40,8 +40,6 @@ server = await startServer({
   machine: {
     initial: [],
     apply: (list: string[], command) => ({ state: list, response: list.push(command) - 1 }),
-    snapshot: JSON.stringify,
-    restore: JSON.parse,
   },
   store: storeIn(directory),
   send,

@@ -2,7 +2,7 @@
  * A task board for a group of agents, any of which may crash at any time. A task is claimed by one
  * agent, taken over when that agent is silent, and finished once. Its result survives.
  */
-import { continuedAbove, SnapshotError, type StateMachine } from "quorate/state-machine";
+import { continuedAbove, type TextMachineOptions } from "quorate/state-machine";
 
 export interface Task {
   readonly name: string;
@@ -98,7 +98,7 @@ function apply(before: Board, command: Command): { state: Board; response: Answe
   return { state: { ...board, tasks }, response };
 }
 
-export const taskBoard: StateMachine<Board, Answer> = {
+export const taskBoard: TextMachineOptions<Board, Answer> = {
   initial: { tasks: [], time: 0, clock: 0 },
   // Only `agent.ts` makes commands. A service for others would check them here.
   apply: (board, text) => apply(board, JSON.parse(text) as Command),
@@ -106,9 +106,4 @@ export const taskBoard: StateMachine<Board, Answer> = {
     ...board,
     claimFloor: continuedAbove(board.claimFloor ?? 0, floor),
   }),
-  snapshot: (board) => JSON.stringify(board),
-  restore: (text) => {
-    if (!text.startsWith('{"tasks":')) throw new SnapshotError(`not a task board: ${text}`);
-    return JSON.parse(text) as Board;
-  },
 };

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { SimulationError, simulate } from "quorate/simulator";
-import type { StateMachine } from "quorate/state-machine";
+import type { TextMachineOptions } from "quorate/state-machine";
 import { type Answer, type Board, type Command, type Request, taskBoard } from "./board.ts";
 
 /** What an agent may send at any time. It may be late, and not know that it lost its task. */
@@ -36,7 +36,7 @@ function invariant(board: Board, before: Board): void {
 const options = { commands, invariant, seed: 1, length: 60 };
 
 /** A bug that is easy to write: this board takes a result from whoever brings one. */
-const unfencedBoard: StateMachine<Board, Answer> = {
+const unfencedBoard: TextMachineOptions<Board, Answer> = {
   ...taskBoard,
   apply: (board, text, index) => {
     const command = JSON.parse(text) as Command;

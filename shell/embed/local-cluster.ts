@@ -5,7 +5,7 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type { Message, ServerId } from "../../kernel/index.ts";
-import type { StateMachine } from "../../state-machine/index.ts";
+import type { StateMachine, TextMachineOptions } from "../../state-machine/index.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../interfaces/server.ts";
 import type { Storage } from "../interfaces/services.ts";
@@ -20,10 +20,10 @@ import { startServer } from "./start-server.ts";
 /** In milliseconds. */
 const POLL_INTERVAL = 5;
 
-export interface LocalClusterOptions<S, R> {
+export interface LocalClusterOptions<S, R, M = StateMachine<S, R>> {
   /** The names of its servers. */
   readonly ids: readonly ServerId[];
-  readonly stateMachine: StateMachine<S, R>;
+  readonly stateMachine: M;
   readonly timing?: Partial<Timing>;
   /** As the option of `startServer`. */
   readonly forwardProposals?: boolean;
@@ -39,7 +39,7 @@ export interface LocalClusterOptions<S, R> {
  * import { LocalCluster } from "quorate/shell";
  *
  * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
- * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const machine = { initial: 0, apply };
  * const cluster = new LocalCluster({ ids: ["a", "b", "c"], stateMachine: machine });
  * await cluster.startAll();
  * await cluster.propose("5");
@@ -50,12 +50,12 @@ export interface LocalClusterOptions<S, R> {
  */
 export class LocalCluster<S, R> {
   readonly network = new LocalNetwork();
-  private readonly options: LocalClusterOptions<S, R>;
+  private readonly options: LocalClusterOptions<S, R, TextMachineOptions<S, R>>;
   private readonly storages: ReadonlyMap<ServerId, Storage["Service"]>;
   private readonly running = new Map<ServerId, EmbeddedServer<S, R>>();
 
   /** No server runs yet: call `start` or `startAll`. */
-  constructor(options: LocalClusterOptions<S, R>) {
+  constructor(options: LocalClusterOptions<S, R, TextMachineOptions<S, R>>) {
     this.options = options;
     const bootstrap = { voters: options.ids, outgoingVoters: [], learners: [] };
     this.storages = new Map(options.ids.map((id) => [id, memoryStorage(bootstrap)]));

@@ -25,7 +25,7 @@ import {
 import { tcpTransport } from "../transport/transport.ts";
 
 /** A server, and the services that it needs. */
-export interface StartOptions<S, R> extends ServerOptions<S, R> {
+export interface StartOptions<S, R, M = StateMachine<S, R>> extends ServerOptions<S, R, M> {
   /** A layer, which closes with the server; or a storage that outlives it, for a restart. */
   readonly storage: Layer.Layer<Storage, StorageError> | Storage["Service"];
   readonly transport: Layer.Layer<Transport, TransportError>;
@@ -77,7 +77,7 @@ export function checkSimple(options: unknown): void {
     throw new TypeError('members: expected an object such as { n1: "10.0.0.1:9101" }');
   }
   if (typeof machine === "object" && machine !== null) return;
-  throw new TypeError("machine: expected a state machine: { initial, apply, snapshot, restore }");
+  throw new TypeError("machine: expected a state machine: { initial, apply }");
 }
 
 /** Converts to the general form. Throws RangeError if `id` has no valid address. */

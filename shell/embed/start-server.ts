@@ -11,13 +11,14 @@ import type { CommandCodec } from "../../state-machine/command-codec.ts";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import { assertNoEffect3 } from "../../state-machine/effect-3.ts";
 import type {
-  BytesMachine,
+  BytesMachineOptions,
   JsonLike,
   MachineWith,
   StateMachine,
   StoredBytesMachine,
   StoredMachine,
   StoredTypedMachine,
+  TextMachineOptions,
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
@@ -62,7 +63,7 @@ export type OptionsWith<N extends string, K extends string, C, S, R> = [N] exten
 
 /** Starts a server on a directory and TCP, whose commands are bytes. */
 export async function startServer<S, R>(
-  options: SimpleOptions<BytesMachine<S, R>>,
+  options: SimpleOptions<BytesMachineOptions<S, R>>,
 ): Promise<EmbeddedServer<S, R, Uint8Array, Uint8Array>>;
 /** Starts a server whose commands are bytes, and whose machine keeps its state on disk. */
 export async function startServer<R, V = null>(
@@ -92,7 +93,7 @@ export async function startServer<R, V = null>(
  * import { startServer } from "quorate/shell";
  *
  * const apply = (sum: number, add: string) => ({ state: sum + Number(add), response: null });
- * const machine = { initial: 0, apply, snapshot: String, restore: Number };
+ * const machine = { initial: 0, apply };
  * const members = { n1: "127.0.0.1:0" }; // any free port; list three servers to survive a crash
  * const server = await startServer({ id: "n1", cluster: "shop", members, dataDir: "n1", machine });
  * await server.ready();
@@ -102,7 +103,7 @@ export async function startServer<R, V = null>(
  * ```
  */
 export async function startServer<S, R>(
-  options: SimpleOptions<StateMachine<S, R>> | StartOptions<S, R>,
+  options: SimpleOptions<TextMachineOptions<S, R>> | StartOptions<S, R, TextMachineOptions<S, R>>,
 ): Promise<EmbeddedServer<S, R>>;
 /**
  * Starts a server, which runs until `stop` or `crash`, or until its storage fails. Rejects with
@@ -215,7 +216,9 @@ async function start<S, R, A = string>(
  */
 export function serverLayer<Self, S, R>(
   key: Context.Key<Self, Server<S, R> | RunningServer<S, R>>,
-  options: ServerOptions<S, R> | WithStoredMachine<ServerOptions<S, R>, R, S>,
+  options:
+    | ServerOptions<S, R, TextMachineOptions<S, R>>
+    | WithStoredMachine<ServerOptions<S, R>, R, S>,
 ): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
   assertNoEffect3({ key });
   warnOfUnknownOptions(options, "layer");

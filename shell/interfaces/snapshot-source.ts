@@ -61,6 +61,14 @@ export async function* untilAborted(
 /** Characters or bytes of a chunk: about two milliseconds of work. */
 export const CHUNK = 1 << 18;
 
+/**
+ * Whether a chunk of `chars` characters ends early, at `part`. The default snapshot yields an empty
+ * part after work that has given little text, so that such work causes no long pause.
+ */
+export function endsChunk(part: string, chars: number): boolean {
+  return part === "" && chars >= CHUNK / 32;
+}
+
 /** The maximum size of a snapshot: it is read as one string, and Node limits their length. */
 export const MAX_SNAPSHOT_BYTES: number = constants.MAX_STRING_LENGTH;
 
@@ -86,8 +94,8 @@ export function* chunksOfText(parts: Iterable<string>): Generator<Uint8Array> {
     // A promise would be stored as "[object Promise]", and the log be dropped for it.
     if (typeof part !== "string") throw new TypeError(`expected a text, got ${typeof part}`);
     text += part;
-    while (text.length >= CHUNK) {
-      const end = endOfCharacter(text, CHUNK);
+    while (text.length >= CHUNK || endsChunk(part, text.length)) {
+      const end = endOfCharacter(text, Math.min(CHUNK, text.length));
       yield bytesOf(text.slice(0, end));
       text = text.slice(end);
     }

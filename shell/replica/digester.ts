@@ -9,7 +9,7 @@ import { innerMachines } from "../../state-machine/wrapped-initial.ts";
 import { digest } from "../interfaces/checksum.ts";
 import { messageOf, unlessThrows } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
-import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
+import { CHUNK, endsChunk, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import { peekInitial } from "../outcomes/state-copies.ts";
 import type { Digested, Digesting } from "./checkpoints.ts";
@@ -200,7 +200,7 @@ class TextHash {
   /** Returns whether that was the last slice. Throws if the parts are no text, or have no end. */
   takeSlice(): boolean {
     this.#parts ??= this.#text()[Symbol.iterator]();
-    for (const end = this.#chars + CHUNK; this.#chars < end; ) {
+    for (const start = this.#chars; this.#chars < start + CHUNK; ) {
       const { value, done } = this.#parts.next();
       if (done) return true;
       if (typeof value !== "string") {
@@ -211,6 +211,7 @@ class TextHash {
       // By code units, because a part may end within a surrogate pair.
       this.#hash.update(value, "utf16le");
       this.#chars += Math.max(1, value.length);
+      if (endsChunk(value, this.#chars - start)) break;
     }
     if (this.#chars > MAX_SNAPSHOT_BYTES) throw new RangeError("the text is too long");
     return false;

@@ -11,7 +11,8 @@ import {
   type ServerId,
   transferOf,
 } from "../../kernel/index.ts";
-import type { StateMachine, StoredMachine } from "../../state-machine/index.ts";
+import { withDefaultSnapshot } from "../../state-machine/default-snapshot.ts";
+import type { StateMachine, StoredMachine, TextMachineOptions } from "../../state-machine/index.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { DriverIo, Input, Restoring } from "../driver/driver-io.ts";
@@ -255,13 +256,14 @@ export interface ServerMachine<S, R> {
 /** Brings a server's machine to where its storage begins, whether it is in memory or on disk. */
 export function serverMachineOf<S, R>(
   id: ServerId,
-  given: StateMachine<S, R> | StoredMachine<R, S>,
+  given: TextMachineOptions<S, R> | StoredMachine<R, S>,
   storage: typeof Storage.Service,
   runtime: Runtime<S, R>,
 ): ServerMachine<S, R> {
   if (!isStoredMachine(given)) {
-    const open = (durable: Durable) => restoring(storage, given, durable, runtime.snapshotSize);
-    return { machine: given, stored: null, open };
+    const machine = withDefaultSnapshot(given);
+    const open = (durable: Durable) => restoring(storage, machine, durable, runtime.snapshotSize);
+    return { machine, stored: null, open };
   }
   const stored = new StoredHost(given as StoredMachine<R, S>, storage, runtime);
   const owner = (): string =>

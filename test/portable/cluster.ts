@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { recover, step } from "../../kernel/index.ts";
 import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { type RunningServer, type ServerOptions, startServer } from "../../portable/index.ts";
-import type { StateMachine } from "../../state-machine/index.ts";
+import type { StateMachine, TextMachineOptions } from "../../state-machine/index.ts";
 
 export const list: StateMachine<string[], number> = {
   initial: [],
@@ -27,11 +27,17 @@ export class Cluster<S, R> {
   travelMs = (_from: string, _to: string, _text: string): number | null => 1;
   /** Whether `send` returns a promise of the arrival. */
   tellsArrival = false;
-  readonly #options: Partial<ServerOptions<S, R>> & { machine: StateMachine<S, R> };
+  readonly #options: Omit<Partial<ServerOptions<S, R>>, "machine"> & {
+    machine: TextMachineOptions<S, R>;
+  };
   readonly #timers: { time: number; work: (() => void) | null }[] = [];
   #starts = 0;
 
-  constructor(machine: StateMachine<S, R>, options: Partial<ServerOptions<S, R>> = {}, seed = 1) {
+  constructor(
+    machine: TextMachineOptions<S, R>,
+    options: Partial<ServerOptions<S, R>> = {},
+    seed = 1,
+  ) {
     this.#options = { machine, ...options };
     this.random = randomNumbers(seed);
   }

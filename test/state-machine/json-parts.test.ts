@@ -37,9 +37,9 @@ it("undefined fields are listed breadth first, each with all its owners", () => 
   expect(partsOf(state).join("")).toBe(`${JSON.stringify(state)}\r\t\r\t${digits.join("")}`);
 });
 
-it("what JSON would change is refused with its place, and so is a cycle", () => {
-  for (const bad of [Number.NaN, new Map(), new Date(), Array(1), String, Object.create(null)])
-    expect(() => partsOf({ list: [0, { bad }] })).toThrow("JSON: at .list[1].bad");
+it("what no snapshot keeps is refused with its place, and so is a cycle", () => {
+  for (const bad of [/a/, new WeakMap(), Symbol(), Array(1), String])
+    expect(() => partsOf({ list: [0, { bad }] })).toThrow("state.list[1].bad");
   const cycle: unknown[] = [];
   cycle.push(cycle);
   expect(() => partsOf(cycle)).toThrow("contains itself");

@@ -122,6 +122,8 @@ ${settings("TransportLimits", defaultLimits)}
 
 If \`apply\` changes its state in place and then throws, [that change stays](failures.md).
 
+This table shows the type \`StateMachine\`. You can leave out both \`snapshot\` and \`restore\` to get [the default snapshot](embedding.md#keep-maps-and-dates). The type \`TextMachineOptions\` allows that.
+
 ${options(membersOf("StateMachine"))}
 
 ### sqliteMachine

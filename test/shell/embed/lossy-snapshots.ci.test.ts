@@ -70,18 +70,18 @@ it("a Map under JSON.stringify keeps its log, gets no backup, and is whole once 
 });
 
 const due = (it: { due: unknown }, name: string) => {
-  it.due = name === "date" ? new Date(0) : name === "set" ? new Set([1]) : name;
+  it.due = { date: new Date(0), set: new Set([1]), pattern: /a/ }[name] ?? name;
 };
 
 it.each([
-  ["date", {}],
+  ["pattern", {}],
   ["set", json],
 ])("the alarm comes with the first %s that is lost, and goes with it", async (lost, codec) => {
   const server = await site().start(changing({ due: null }, due, codec));
   for (let n = 0; n < 70; n++) await server.session().propose(`${n}`);
   expect(server.status().alarms).toBeUndefined();
   await server.propose(lost);
-  await until(() => server.status().alarms?.[0]?.includes("at .due"));
+  await until(() => server.status().alarms?.[0]?.includes(".due"));
   await server.propose("text");
   await until(() => server.status().alarms === undefined);
 });
@@ -153,11 +153,11 @@ it("a round trip refuses what the default check cannot see, and its alarm stays"
 });
 
 it("a large state raises the alarm at its snapshot, until one succeeds", async () => {
-  const last = (it: number[], name: string) => it.splice(-1, 1, Number(name));
+  const last = (it: unknown[], name: string) => it.splice(-1, 1, Number(name) || Symbol(name));
   const server = await site().start(changing(Array(50_000).fill(0), last));
-  await server.session().propose("NaN");
-  await expect(server.takeSnapshot()).rejects.toThrow("NaN");
-  expect(server.status().alarms).toEqual([expect.stringContaining("at [49999]: NaN")]);
+  await server.session().propose("x");
+  await expect(server.takeSnapshot()).rejects.toThrow("a symbol");
+  expect(server.status().alarms).toEqual([expect.stringContaining("state[49999] is a symbol")]);
   await server.propose("1");
   await server.takeSnapshot();
   expect(server.status().alarms).toBeUndefined();

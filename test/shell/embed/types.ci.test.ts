@@ -36,6 +36,14 @@ const FORMS: Record<string, readonly [machine: string, server: string]> = {
     `{ initial: 0, apply: (n, it) => ({ state: n + 1, response: it.trim() }), ${TEXTS} }`,
     "number, string",
   ],
+  "plain, default snapshot": [
+    "{ initial: new Set<string>(), apply: (all, it) => ({ state: all.add(it), response: all.size }) }",
+    "Set<string>, number",
+  ],
+  "bytes, default snapshot": [
+    '{ command: "bytes", initial: 0, apply: (n, it) => ({ state: n, response: it.byteLength }) }',
+    "number, number, Uint8Array, Uint8Array",
+  ],
   typed: [
     `{ ${TYPED}, initial: 0, apply: (n, it) => ({ state: n + it.by, response: it }) }`,
     "number, Add, Add, Add",

@@ -1,0 +1,153 @@
+/**
+ * The kinds of values that the default snapshot keeps beyond JSON. Each is written as a JSON array,
+ * its *stand-in*, and a letter at the end of the snapshot says what that array stands for.
+ * Snapshots hold these letters and stand-ins, so a change of either needs a new version.
+ */
+import { fromBase64, toBase64 } from "./base64.ts";
+import { isPlain } from "./json.ts";
+
+export interface Kind<V = never, StandIn = never> {
+  readonly letter: string;
+  /** The items of the stand-in. Absent if the value is written with its own fields or items. */
+  readonly itemsOf?: (value: V) => Iterable<unknown>;
+  readonly revive: (standIn: StandIn) => unknown;
+}
+
+interface BufferClass {
+  readonly prototype: object;
+  from(memory: ArrayBufferLike): Uint8Array;
+}
+
+/** Browsers lack it. */
+const NodeBuffer = (globalThis as { readonly Buffer?: BufferClass }).Buffer;
+/** A multiple of 3, so that the pieces of base64 can be joined. */
+const PIECE_BYTES = 6144;
+
+/** An object or array of plain JSON. */
+export const PLAIN: Kind = { letter: "-", revive: (it) => it };
+
+const WITHOUT_PROTOTYPE: Kind = { letter: "O", revive: (it) => Object.setPrototypeOf(it, null) };
+
+/** Keys and values take turns in the stand-in. */
+export const MAP: Kind<Map<unknown, unknown>, unknown[]> = {
+  letter: "M",
+  *itemsOf(map) {
+    for (const [key, value] of map) {
+      yield key;
+      yield value;
+    }
+  },
+  revive(items) {
+    const map = new Map<unknown, unknown>();
+    for (let at = 0; at < items.length; at += 2) map.set(items[at], items[at + 1]);
+    return map;
+  },
+};
+
+export const SET: Kind<Set<unknown>, unknown[]> = {
+  letter: "S",
+  itemsOf: (set) => set,
+  revive: (items) => new Set(items),
+};
+
+const DATE: Kind<Date, [number]> = {
+  letter: "D",
+  itemsOf: (date) => [date.getTime()],
+  revive: ([time]) => new Date(time),
+};
+
+const BIGINT: Kind<bigint, [string]> = {
+  letter: "I",
+  itemsOf: (it) => [String(it)],
+  revive: ([text]) => BigInt(text),
+};
+
+const NOT_FINITE: Kind<number, [string]> = {
+  letter: "N",
+  itemsOf: (it) => [String(it)],
+  revive: ([text]) => Number(text),
+};
+
+const BYTES: Kind<Uint8Array, string[]> = { letter: "U", itemsOf: piecesOf, revive: bytesOf };
+
+const BUFFER: Kind<Uint8Array, string[]> = {
+  letter: "B",
+  itemsOf: piecesOf,
+  revive(pieces) {
+    if (NodeBuffer === undefined) throw new TypeError("it has a Buffer, which this runtime lacks");
+    return NodeBuffer.from(bytesOf(pieces).buffer);
+  },
+};
+
+function* piecesOf(bytes: Uint8Array): Generator<string> {
+  for (let at = 0; at < bytes.length; at += PIECE_BYTES)
+    yield toBase64(bytes.subarray(at, at + PIECE_BYTES));
+}
+
+function bytesOf(pieces: readonly string[]): Uint8Array {
+  const bytes = fromBase64(pieces.join(""));
+  if (bytes === null) throw new TypeError("it has bytes that are not base64");
+  return bytes;
+}
+
+const KINDS = [PLAIN, WITHOUT_PROTOTYPE, MAP, SET, DATE, BIGINT, NOT_FINITE, BYTES, BUFFER];
+const BY_LETTER = new Map<string | undefined, Kind>(KINDS.map((it) => [it.letter, it]));
+const BY_CLASS_NAME = new Map<string, Kind>(
+  Object.entries({ Map: MAP, Set: SET, Date: DATE, Uint8Array: BYTES }),
+);
+const BY_PROTOTYPE = new Map<unknown, Kind>([
+  [null, WITHOUT_PROTOTYPE],
+  [Map.prototype, MAP],
+  [Set.prototype, SET],
+  [Date.prototype, DATE],
+  [Uint8Array.prototype, BYTES],
+  [NodeBuffer?.prototype, BUFFER],
+]);
+
+/** The kind of a value that is no primitive of JSON. Undefined if no snapshot can keep it. */
+export function kindOf(value: unknown): Kind | undefined {
+  if (typeof value === "bigint") return BIGINT;
+  if (typeof value === "number") return NOT_FINITE;
+  if (typeof value !== "object" || value === null) return undefined;
+  if (Array.isArray(value) || isPlain(value, "undefined-parts"))
+    return typeof (value as { toJSON?: unknown }).toJSON === "function" ? undefined : PLAIN;
+  const prototype = Object.getPrototypeOf(value);
+  return BY_PROTOTYPE.get(prototype) ?? kindInOtherRealm(prototype);
+}
+
+/** Under Jest, for example, `structuredClone` returns a Map of another realm. */
+function kindInOtherRealm(prototype: object): Kind | undefined {
+  const maker = prototype.constructor;
+  const isBuiltIn = maker?.prototype === prototype && String(maker).includes("[native code]");
+  return isBuiltIn ? BY_CLASS_NAME.get(maker.name) : undefined;
+}
+
+type Fields = Record<string | number, unknown>;
+type Place = readonly [owner: Fields, key: string | number];
+
+/**
+ * Replaces the stand-ins in `parsed`. `letters` has one letter for each of its objects and arrays,
+ * in the order in which they begin in the text.
+ */
+export function revived(parsed: unknown, letters: string): unknown {
+  const root = { parsed };
+  const standIns: (readonly [Place, Kind])[] = [];
+  const pending: Place[] = [[root, "parsed"]];
+  let count = 0;
+  for (let place = pending.pop(); place !== undefined; place = pending.pop()) {
+    const kind = BY_LETTER.get(letters[count++]);
+    const value = place[0][place[1]] as Fields;
+    if (kind === undefined || (kind.itemsOf && !Array.isArray(value)))
+      throw new TypeError(`letter ${count} of its last line does not fit its value`);
+    if (kind !== PLAIN) standIns.push([place, kind]);
+    const keys = Array.isArray(value) ? [...value.keys()] : Object.keys(value);
+    for (const key of keys.reverse()) {
+      if (typeof value[key] === "object" && value[key] !== null) pending.push([value, key]);
+    }
+  }
+  if (count !== letters.length) throw new TypeError("its last line has too many letters");
+  // In reverse order, the keys and values of a Map are revived before the Map takes them.
+  for (const [[owner, key], kind] of standIns.reverse())
+    owner[key] = kind.revive(owner[key] as never);
+  return root.parsed;
+}
