@@ -18,6 +18,7 @@ const BENCHMARKS = new Map<string, Benchmark>([
   ["log", { file: "log.ts" }],
   ["memory", { file: "memory.ts", needsBuild: true }],
   ["outages", { file: "outages.ts", needsBuild: true }],
+  ["promotion", { file: "promotion.ts", needsBuild: true }],
   ["proof-edits", { file: "proof-edits/run.ts" }],
   ["protocols", { file: "protocols/run.ts", needsBuild: true }],
   ["shell-bugs", { file: "shell-bugs/run.ts" }],

@@ -1,6 +1,7 @@
 /**
  * Whether a peer is able to serve. The kernel knows only what a learner has stored, and not what it
- * has applied. By itself it would let all voters be replaced by servers that cannot apply the log.
+ * has applied. By itself it would let all voters be replaced by servers that cannot apply the log,
+ * or that compute another state from it.
  */
 import {
   baseIndex,
@@ -51,15 +52,39 @@ export class Fitness<S, R> {
 
   /** Why the member `id` cannot serve, by its last report; null if it can, or sends no reports. */
   flawOf(id: ServerId): string | null {
-    const { state, options } = this.#shared;
-    if (id === options.config.id || !this.#reports(id)) return null;
+    if (id === this.#shared.options.config.id || !this.#reports(id)) return null;
     const { health = "sound", confirmed = 0 } = this.#monitor.heard(id)?.report ?? {};
     if (health !== "sound") return `the state machine of ${id} has stopped or diverged`;
     if (this.isTooOld(id))
       return `${id} must run release 0.5.0 or a later one, because a name has returned`;
-    const added = state.configurations.find((it) => isMember(it.configuration, id))?.index ?? 0;
-    if (confirmed >= added) return null;
-    return `${id} has applied ${confirmed} entries, and needs ${added} to serve`;
+    if (this.differs(id))
+      return `the state of ${id} differs from the leader's, so one of them runs the wrong code`;
+    const needed = this.#neededBy(id);
+    if (confirmed >= needed) return null;
+    return `${id} has applied ${confirmed} entries, and needs ${needed} to serve`;
+  }
+
+  /** Whether `id` is a learner whose digest differs from this server's. A quorum judges voters. */
+  differs(id: ServerId): boolean {
+    const isLearner = !isVoter(configurationOf(this.#shared.state), id);
+    return isLearner && this.#monitor.evidenceOn(id, 0) === "differs";
+  }
+
+  /** A restart may bring other code, so each run of a server must apply the log that it found. */
+  #neededBy(id: ServerId): LogIndex {
+    const { configurations, commitIndex } = this.#shared.state;
+    const added = configurations.find((it) => isMember(it.configuration, id))?.index ?? 0;
+    const found = this.#monitor.heard(id)?.foundIndex ?? commitIndex;
+    return Math.max(added, Math.min(found, commitIndex));
+  }
+
+  /** Why the learner `id` must not vote yet. If only a comparison is missing, this asks for one. */
+  #whyNoVote(id: ServerId): string | null {
+    const flaw = this.flawOf(id);
+    if (flaw !== null || this.#monitor.evidenceOn(id, this.#neededBy(id)) !== "missing")
+      return flaw;
+    this.#monitor.awaitDigestOf(id);
+    return `${id} has applied the log, and waits until its state is compared with the leader's`;
   }
 
   /** Why a peer that answers has not got the snapshot that it needs; null if no transfer failed. */
@@ -82,10 +107,13 @@ export class Fitness<S, R> {
   objectionTo(change: Extract<Event, { kind: "propose-configuration" }>): string | null {
     const { state, options } = this.#shared;
     const promoted = change.voters.filter((id) => !isVoter(configurationOf(state), id));
-    const flaw = change.force ? null : promoted.map((id) => this.flawOf(id)).find(Boolean);
+    const flaw = change.force ? null : promoted.map((id) => this.#whyNoVote(id)).find(Boolean);
     if (!flaw) return null;
     const { effects } = step(options.config, state, change);
-    return effects.some(({ kind }) => kind === "reject") ? null : flaw;
+    const reason = effects.find((it) => it.kind === "reject")?.reason;
+    // A learner may fall a few entries behind while it hashes its state, but that is not the cause.
+    const isHashing = reason === "not-caught-up" && promoted.every((id) => !this.flawOf(id));
+    return reason === undefined || isHashing ? flaw : null;
   }
 
   #reports(id: ServerId): boolean {

@@ -42,6 +42,8 @@ export interface Step<S, R> {
   readonly mark?: "checkpoint" | "unrecorded";
   /** For a checkpoint: the part of the state to hash, if the leader has named one. */
   readonly range?: Range | undefined;
+  /** For a checkpoint: the runs of servers that must not put off its digest. */
+  readonly urgentFor?: readonly string[] | undefined;
   /** The command has failed for lack of stack or memory. */
   readonly isExhausted?: boolean;
   /** The command has failed with a `StrictRefusal`: it breaks a rule that release 0.2.0 lacks. */
@@ -166,7 +168,9 @@ function applyRecord<S, R>(own: number, at: Restored<S>, entry: Entry): Step<S, 
     return { at, halt: { what, needs, code: "wrong-release" } };
   }
   if (record.kind === "checkpoint")
-    return record.verdict ? { at } : { at, mark: "checkpoint", range: record.range };
+    return record.verdict
+      ? { at }
+      : { at, mark: "checkpoint", range: record.range, urgentFor: record.urgentFor };
   if (record.kind === "failure") return failedStep(at, record.command, record.message);
   if (record.kind === "sessions")
     return { at: { ...at, ledger: { ...at.ledger, sessions: at.ledger.sessions ?? noSessions } } };

@@ -101,7 +101,13 @@ export type LedgerRecord =
    * With a `verdict`, this record only carries that verdict. Without one, each replica takes a
    * digest of its state here, or of one `range` of it.
    */
-  | { readonly kind: "checkpoint"; readonly verdict?: Verdict; readonly range?: Range };
+  | {
+      readonly kind: "checkpoint";
+      readonly verdict?: Verdict;
+      readonly range?: Range;
+      /** A promotion waits for the digests of these runs of servers. Absent before 0.8.0. */
+      readonly urgentFor?: readonly string[];
+    };
 
 /** What the records up to some entry have fixed. It is part of the replicated state. */
 export interface Ledger extends Omit<Opening, "kind"> {

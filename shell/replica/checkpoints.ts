@@ -3,7 +3,7 @@ import type { LogIndex } from "../../kernel/index.ts";
 import type { CheckpointReport } from "../interfaces/replica-report.ts";
 import type { Restored, Step } from "../outcomes/apply-entry.ts";
 import type { Range } from "../outcomes/ledger.ts";
-import { type DigestList, MAX_DIGESTS } from "./digests.ts";
+import { type DigestList, lastCompared, MAX_DIGESTS } from "./digests.ts";
 
 /** After a digest, the next waits so many times as long as it took. */
 const REST_FACTOR = 50;
@@ -30,6 +30,8 @@ export interface Digesting<S> {
   readonly isBinding: boolean;
   /** The check has ended, because its digests took too long. */
   readonly hasEnded?: boolean;
+  /** The last digest has thrown, so there may never be one to compare. */
+  readonly hasThrown?: boolean;
   /** Each digest covers one range of the state. A *pass* is a series that covers them all. */
   readonly hasRanges?: true;
   /** Begins a digest. Its result is later passed to `Checkpoints.digested`. */
@@ -42,7 +44,12 @@ interface Due<S> {
   readonly at: Restored<S>;
   /** Null if the leader has named no range of this scheme: then the first one is a whole pass. */
   readonly from: string | null;
+  /** A promotion waits for this digest, so it needs no rest before it. */
+  readonly isUrgent: boolean;
 }
+
+/** What the digests of a peer say about its state. */
+export type Evidence = "equal" | "differs" | "missing";
 
 export class Checkpoints<S> {
   readonly #digesting: Digesting<S> | null;
@@ -61,6 +68,10 @@ export class Checkpoints<S> {
   #next = "";
   /** Whether the state may have changed since the last pass began, so that another is needed. */
   #hasChanged: boolean;
+  /** The last command or snapshot that may have changed the state. */
+  #changedAt: LogIndex;
+  /** Whether the last digest that has begun was urgent. */
+  #wasUrgent = false;
   /** The last checkpoint that was applied. */
   last: LogIndex = 0;
 
@@ -74,17 +85,24 @@ export class Checkpoints<S> {
     this.#digesting = digesting;
     this.#leastRest = leastRest;
     this.#hasChanged = start > 0;
+    this.#changedAt = start;
   }
 
-  applied({ at, outcome, mark, range }: Step<S, unknown>): void {
-    if (outcome !== undefined) this.#hasChanged = true;
+  applied({ at, outcome, mark, range }: Step<S, unknown>, isUrgent = false): void {
+    if (outcome !== undefined) {
+      this.#hasChanged = true;
+      this.#changedAt = at.index;
+    }
     if (mark !== "checkpoint") return;
     this.last = at.index;
+    // The leader has a digest at the urgent checkpoint, but may skip this one.
+    if (this.#due?.isUrgent && !isUrgent) return;
     this.#skip();
     const isOwn = range?.scheme === this.#digesting?.scheme() && typeof range?.from === "string";
     const from = isOwn ? range.from : null;
     if (!from) this.#hasChanged = false;
-    this.#due = this.#digesting && { at, from };
+    this.#due = this.#digesting && { at, from, isUrgent };
+    if (isUrgent && !this.#wasUrgent) this.abandon();
   }
 
   #skip(): void {
@@ -105,13 +123,14 @@ export class Checkpoints<S> {
     return { scheme, from: differsAt === undefined ? this.#next : this.rangeAt(differsAt) };
   }
 
-  /** `restore` is about to run, and may overwrite the state that a digest is still reading. */
+  /** Ends the running digest, because an urgent one waits, or `restore` may overwrite its state. */
   abandon(): void {
     this.#digesting?.abandon?.();
   }
 
   /** A snapshot has replaced the state. */
-  installed(): void {
+  installed(index: LogIndex): void {
+    this.#changedAt = index;
     this.#own = [];
     this.#due = null;
     this.#hasChanged = true;
@@ -126,8 +145,15 @@ export class Checkpoints<S> {
     // The command will change the state, so the digest must begin now or be skipped. Allow it to
     // begin a little early, because the leader's rest has ended a little before this replica's.
     this.work(now + (this.#digesting?.hasRanges ? 0 : this.#leastRest / 2));
-    this.#skip();
+    if (!this.#due?.isUrgent) this.#skip();
     return this.#restsUntil !== Number.POSITIVE_INFINITY;
+  }
+
+  /** Compares a peer's digests with these. A match counts if it covers the commands `upTo`. */
+  evidenceIn(theirs: DigestList, upTo: LogIndex): Evidence {
+    const { index = 0, isEqual = true } = lastCompared(this.#own, theirs) ?? {};
+    if (!isEqual) return "differs";
+    return index >= Math.min(upTo, this.#changedAt) ? "equal" : "missing";
   }
 
   isRested(now: number): boolean {
@@ -137,7 +163,9 @@ export class Checkpoints<S> {
   /** Begins the digest of the latest checkpoint, if it is time to. */
   work(now: number): void {
     const due = this.#due;
-    if (due === null || now < this.#skipsUntil) return;
+    const isBusy = this.#skipsUntil === Number.POSITIVE_INFINITY;
+    if (due === null || (due.isUrgent ? isBusy : now < this.#skipsUntil)) return;
+    this.#wasUrgent = due.isUrgent;
     this.#due = null;
     if (!this.#digesting?.scheme() || this.#digesting.hasEnded) return;
     this.#restsUntil = Number.POSITIVE_INFINITY;

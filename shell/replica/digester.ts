@@ -35,6 +35,7 @@ const initialDigests = new WeakMap<object, string | null>();
 export class Digester<S> implements Digesting<S> {
   readonly isBinding: boolean;
   hasEnded = false;
+  hasThrown = false;
   readonly #options: DigesterOptions<S>;
   readonly #scheme: string;
   /**
@@ -142,12 +143,14 @@ export class Digester<S> implements Digesting<S> {
   #takeSlice(text: TextHash): string | null | undefined {
     try {
       if (!text.takeSlice()) return undefined;
+      this.hasThrown = false;
       const control = this.#control;
       this.#isUnstable =
         control === null ? this.#isImpure : this.#digestOf(control.state) !== control.digest;
       if (!this.#isUnstable) return text.digest();
       this.#warn("one state gives different texts, as with a timestamp or a mutated state");
     } catch (error) {
+      this.hasThrown = true;
       this.#warn(messageOf(error));
     }
     return null;

@@ -66,6 +66,15 @@ export function compareDigests(
   return { incomparable, differing, decided: null };
 }
 
+/** The last checkpoint at which both replicas took a digest; null if there is none. */
+export function lastCompared(
+  own: DigestList,
+  theirs: DigestList,
+): { readonly index: LogIndex; readonly isEqual: boolean } | null {
+  const last = own.findLast(([index]) => digestAt(theirs, index) !== undefined);
+  return last ? { index: last[0], isEqual: last[1] === digestAt(theirs, last[0]) } : null;
+}
+
 function digestAt(digests: DigestList, index: LogIndex): string | undefined {
   return digests.find(([at]) => at === index)?.[1];
 }

@@ -7,6 +7,7 @@ import {
   configurationOf,
   isMember,
   type LogIndex,
+  lastIndex,
   otherMembers,
   type ServerId,
   type State,
@@ -19,7 +20,7 @@ import { type Range, SESSIONS_FORMAT } from "../outcomes/ledger.ts";
 import type { Replica } from "../outcomes/replica.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import { AnnouncedPauses } from "./announced-pauses.ts";
-import { Checkpoints, type Digesting } from "./checkpoints.ts";
+import { Checkpoints, type Digesting, type Evidence } from "./checkpoints.ts";
 import { compareDigests } from "./digests.ts";
 
 /** The most failures that an earlier release puts into one report. */
@@ -54,6 +55,8 @@ export interface Heard {
   /** Null if the peer runs a release without reports. */
   readonly report: ReplicaReport | null;
   readonly at: number;
+  /** The end of this server's log when it first heard the present run of the peer. */
+  readonly foundIndex: LogIndex;
 }
 
 export class Monitor<S, R> {
@@ -62,6 +65,10 @@ export class Monitor<S, R> {
   readonly #replica: Replica<S, R>;
   readonly #host: MonitorHost<S>;
   readonly #heard = new Map<ServerId, Heard>();
+  /** The learners whose promotions wait for a digest. */
+  readonly #awaited = new Set<ServerId>();
+  /** The run of each peer for which this server has last cut its rest short. */
+  readonly #hurriedFor = new Map<ServerId, string>();
   #comparedAt = Number.NEGATIVE_INFINITY;
   #reportedAt = Number.NEGATIVE_INFINITY;
   #reportedHalt: string | null = null;
@@ -154,6 +161,18 @@ export class Monitor<S, R> {
     return this.#heard.get(peer);
   }
 
+  /**
+   * Whether the state of `peer` equals this one after the commands `upTo`. Null if no digest could
+   * tell. Only the program's own digest can, because snapshots may differ for equal states.
+   */
+  evidenceOn(peer: ServerId, upTo: LogIndex): Evidence | null {
+    const theirs = this.#heard.get(peer)?.report?.checkpoints;
+    const { digesting, canJudge } = this.#host;
+    if (!digesting?.isBinding || digesting.hasThrown || !canJudge()) return null;
+    if (theirs === undefined || theirs.scheme !== digesting.scheme()) return null;
+    return this.checkpoints.evidenceIn(theirs.digests, upTo);
+  }
+
   /** The report of `peer`, if it is at most an election timeout old. */
   recent(peer: ServerId, now: number): ReplicaReport | null {
     const heard = this.#heard.get(peer);
@@ -164,7 +183,10 @@ export class Monitor<S, R> {
     const isTrusted = peer === state.leaderId || isMember(configurationOf(state), peer);
     if (report?.outcomes && isTrusted) this.#replica.noticed(report.outcomes);
     if (report?.outcomes?.isBrief) return;
-    this.#heard.set(peer, { report, at: now });
+    const last = this.#heard.get(peer);
+    const isSameRun = last !== undefined && last.report?.run === report?.run;
+    const foundIndex = isSameRun ? last.foundIndex : lastIndex(state.log);
+    this.#heard.set(peer, { report, at: now, foundIndex });
     this.pauses.note(peer, isTrusted && report?.mayPause === true, now);
     if (report?.failures.length) this.#host.send(peer, this.#report(now, report.failures));
   }
@@ -185,14 +207,15 @@ export class Monitor<S, R> {
   }
 
   applied(step: Step<S, R>): void {
-    this.checkpoints.applied(step);
+    const { urgentFor } = step;
+    this.checkpoints.applied(step, Array.isArray(urgentFor) && urgentFor.includes(this.#host.run));
     if (!step.outcome?.failure) return;
     if (this.#failed.push(step.at.index) > MAX_REPORTED) this.#failed.shift();
     if (step.mark === "unrecorded") this.#unrecordedAt = step.at.index;
   }
 
   installed(): void {
-    this.checkpoints.installed();
+    this.checkpoints.installed(this.#replica.at.index);
     this.#start = this.#replica.at.index;
     this.#outvotedAt = null;
     this.#unrecordedAt = 0;
@@ -210,6 +233,32 @@ export class Monitor<S, R> {
     if (!isDue || !recordsOutcomes || ledger.index < this.#unrecordedAt) return false;
     this.#unrecordedAt = 0;
     return true;
+  }
+
+  /** A promotion waits until the state of `peer` has been compared with this one. */
+  awaitDigestOf(peer: ServerId): void {
+    this.#awaited.add(peer);
+  }
+
+  /**
+   * The runs of the servers that a leader should now ask for an urgent digest; empty if there are
+   * none. A large state needs a rest of minutes between digests, which is too long for a promotion.
+   * The leader skips its rest once for each run of a learner, so repeated calls cannot overload it.
+   */
+  takeUrgentRuns(proposed: LogIndex, now: number): readonly string[] {
+    if (proposed > this.checkpoints.last) return [];
+    const runs: string[] = [];
+    for (const peer of this.#awaited) {
+      const run = this.recent(peer, now)?.run;
+      const isRepeat = run === this.#hurriedFor.get(peer);
+      if (run === undefined || (isRepeat && !this.checkpoints.isRested(now))) continue;
+      const text = `waits to promote ${peer} until both have hashed their states`;
+      if (!isRepeat) this.#host.log("info", "digest", text, { peers: [peer] });
+      this.#hurriedFor.set(peer, run);
+      runs.push(run);
+    }
+    this.#awaited.clear();
+    return runs.length === 0 ? runs : [this.#host.run, ...runs];
   }
 
   /** Whether a leader that proposed its last checkpoint as entry `proposed` should add another. */

@@ -174,12 +174,16 @@ export class Recorder<S, R> {
       (wanted.isInSnapshots && opening?.isInSnapshots === false) ||
       (opening !== null && JSON.stringify(wanted.judge) !== JSON.stringify(opening.judge));
     if (isChanged) this.#open(wanted);
-    if (!this.#monitor.wantsCheckpoint(this.#host.state(), checkpoint, now)) return;
-    if (this.#propose(this.#checkpoint())) this.#led.checkpoint = this.#led.record;
+    const urgentFor = this.#monitor.takeUrgentRuns(checkpoint, now);
+    const isDue =
+      urgentFor.length > 0 || this.#monitor.wantsCheckpoint(this.#host.state(), checkpoint, now);
+    if (isDue && this.#propose(this.#checkpoint(urgentFor)))
+      this.#led.checkpoint = this.#led.record;
   }
 
-  #checkpoint(): LedgerRecord {
+  #checkpoint(urgentFor: readonly string[]): LedgerRecord {
     const kind = "checkpoint";
+    if (urgentFor.length > 0 && this.#canCarry({ kind, urgentFor })) return { kind, urgentFor };
     const range = this.#monitor.nextRange((it) => this.#canCarry({ kind, range: it }));
     return range !== null ? { kind, range } : { kind };
   }

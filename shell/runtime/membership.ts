@@ -172,6 +172,11 @@ const finish = Effect.fnUntraced(function* <S, R>(
     const isUnderWay = isAdded || (isChecked && isLaterId(id) && parts.driver.fitness.answers(id));
     return lag && { ...lag, isUnchanged: !(isUnderWay && learner) };
   }
+  // A good report may be that of an earlier run, if the learner has only just been restarted.
+  const { fitness } = parts.driver;
+  const needsNews = !force && fitness.answers(voter) && fitness.flawOf(voter) === null;
+  if (needsNews && !(yield* waitFor(parts, fitness.listenTo(voter))))
+    return yield* lagOf(parts, voter, { reason: "silent" });
   return yield* Effect.catch(Effect.as(changed, null), (error) => {
     const isLag = error._tag === "Refused" && ["silent", "not-caught-up"].includes(error.reason);
     return isLag ? lagOf(parts, voter, error) : Effect.fail(error);
@@ -209,7 +214,7 @@ const confirmsDivergence = Effect.fnUntraced(function* <S, R>(
 ): Effect.fn.Return<boolean> {
   const { driver } = parts;
   const hasDiverged = (): boolean =>
-    driver.status.peers.some((it) => it.id === id && it.hasDiverged);
+    driver.fitness.differs(id) || driver.status.peers.some((it) => it.id === id && it.hasDiverged);
   if (!hasDiverged()) return false;
   return (yield* waitFor(parts, driver.fitness.listenForReport(id))) && hasDiverged();
 });
