@@ -88,6 +88,22 @@ groups:
           summary: "{{ $labels.instance }} stores {{ $value | humanize1024 }}B"
           description: A server stops when its disk is full.
 
+      - alert: QuorateDirectoryGone
+        expr: quorate_storage_bytes{part="log"} == 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The data directory of {{ $labels.instance }} was deleted or moved"
+          description: Take a backup now. The server stops at its next snapshot.
+
+      - alert: QuorateDataLimit
+        expr: quorate_data_bytes / quorate_data_limit_bytes > 0.8
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the data allowed"
+          description: >-
+            At the limit, writes that add data are refused. Delete keys, or raise the memory and
+            --max-data-bytes.
+
       - alert: QuorateHeap
         # The heap shrinks at each snapshot, so its peak counts.
         expr: max_over_time(quorate_heap_live_bytes[15m]) / quorate_heap_limit_bytes > 0.5

@@ -23,6 +23,7 @@ x-server: &server
   <<: *image
   restart: unless-stopped
   stop_grace_period: 1m
+  mem_limit: 2g
   depends_on:
     certs: { condition: service_completed_successfully }
   configs: [tokens.json]
@@ -39,6 +40,8 @@ x-settings: &settings
   QUORATE_CLIENT_LISTEN: 0.0.0.0:8101
   QUORATE_PEER_CA: /certs/ca.pem
   QUORATE_TOKENS: /tokens.json
+  # It fits mem_limit. Change both together: see "Size the memory" in docs/operating.md.
+  QUORATE_MAX_DATA_BYTES: "50000000"
   # For those who ask from inside the container.
   QUORATE_CA: /certs/ca.pem
   QUORATE_ENDPOINTS: https://n1:8101,https://n2:8101,https://n3:8101

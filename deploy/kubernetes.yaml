@@ -92,6 +92,8 @@ spec:
                 quorate-2=quorate-2.quorate-peers:9101@https://quorate-2.quorate-peers:8101
             # Make it "true" once the cluster runs. Then empty volumes never create a second one.
             - { name: QUORATE_JOIN, value: "false" }
+            # It fits the memory below. Change both together.
+            - { name: QUORATE_MAX_DATA_BYTES, value: "50000000" }
             # For commands that you run inside a pod.
             - { name: QUORATE_CA, value: /secret/ca.pem }
             - name: QUORATE_ENDPOINTS
@@ -115,7 +117,8 @@ spec:
             timeoutSeconds: 2
           resources:
             # All keys and values are in memory: see "Size the memory" in docs/operating.md.
-            requests: { cpu: 250m, memory: 512Mi }
+            requests: { cpu: 250m, memory: 2Gi }
+            limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }

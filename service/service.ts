@@ -28,6 +28,7 @@ import { PeerRequests, type TlsOptions, TransportCertificates } from "../shell/t
 import { snapshotParts } from "../state-machine/index.ts";
 import { announceAddress, maintainAddressBook } from "./address-book.ts";
 import type { Token } from "./api/auth.ts";
+import { DataLimit } from "./api/data-limit.ts";
 import type { KeyValueServer } from "./api/handler.ts";
 import {
   type ApiError,
@@ -67,6 +68,11 @@ export interface ServiceOptions {
   /** The directory of the journal, for an audit; null for none. */
   readonly journalDir: string | null;
   readonly timing?: Partial<Timing>;
+  /**
+   * As the leader, this server refuses a write that would take the data beyond this size: that of a
+   * backup, plus 100 bytes for each key. By default there is no limit.
+   */
+  readonly maxDataBytes?: number | undefined;
   /** Receives the log. */
   readonly logger?: Logger;
   readonly api: Omit<
@@ -132,12 +138,13 @@ export interface ServiceCertificates {
 export const runService = Effect.fnUntraced(function* (
   options: ServiceOptions,
 ): Effect.fn.Return<Service, StorageError | TransportError | ApiError | JournalError, Scope.Scope> {
-  const { id, cluster, members } = options;
+  const { id, cluster, members, maxDataBytes } = options;
+  const dataLimit = maxDataBytes === undefined ? undefined : new DataLimit(maxDataBytes);
   const events = new RecentEvents();
   const logger = events.before(options.logger ?? processLogger);
   const context = yield* servicesOf(options);
   const run = Effect.gen(function* () {
-    const server = yield* startReplica(options, logger);
+    const server = yield* startReplica(options, logger, dataLimit);
     const registry = memberOf(yield* Storage, "peerRegistry");
     const isRemoved = (it: ServerId): boolean => registry?.isRemoved(it) ?? false;
     const peers = yield* PeerRequests;
@@ -159,6 +166,7 @@ export const runService = Effect.fnUntraced(function* (
       ...options.api,
       server,
       cluster,
+      dataLimit,
       knownAddresses: members,
       peers,
       events: () => events.latest,
@@ -206,7 +214,11 @@ const servicesOf = Effect.fnUntraced(function* (options: ServiceOptions) {
 });
 
 /** Starts the Raft server. It also dials the book's addresses: 0.3.0 has stored no others. */
-const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logger: Logger) {
+const startReplica = Effect.fnUntraced(function* (
+  options: ServiceOptions,
+  logger: Logger,
+  dataLimit: DataLimit | undefined,
+) {
   const { id, members } = options;
   let onApplied = (_: ClusterState<KeyValueState>): void => {};
   const stateMachine = serviceMachine();
@@ -222,11 +234,13 @@ const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logge
     logger,
   });
   let book: ReadonlyMap<ServerId, Address> | null = null;
-  onApplied = ({ addresses }) => {
+  onApplied = (state) => {
+    dataLimit?.applied(state);
+    const { addresses } = state;
     if (addresses !== book) server.setPeers(peersOf(id, [...addresses, ...members]));
     book = addresses;
   };
-  // The snapshot at which it starts may have addresses already.
+  // The snapshot at which it starts may have keys and addresses already.
   onApplied(yield* server.stale);
   return server;
 });

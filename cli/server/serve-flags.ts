@@ -67,6 +67,11 @@ export const SETTINGS: readonly Setting[] = [
     about: "Accept N requests at once before that limit applies (default: those of a second)",
   },
   {
+    name: "max-data-bytes",
+    metavar: "N",
+    about: "Refuse writes that take the keys and values beyond N bytes (default: no limit)",
+  },
+  {
     name: "journal",
     metavar: "DIR",
     about: "Record what this server does in this directory, for quorate audit",

@@ -202,6 +202,7 @@ class Settings {
       journalDir: this.#optional("journal"),
       leaseReads: this.#switch("lease-reads"),
       timing: this.#timing(),
+      maxDataBytes: this.#number("max-data-bytes") ?? undefined,
       api: {
         listen: clientListen,
         tokens,

@@ -1,7 +1,9 @@
 /** `POST /v1/batch`: independent writes in one request. Each has its own session and outcome. */
+
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import { submitOf } from "../../shell/interfaces/internals.ts";
+import type { Outcome } from "./data-limit.ts";
 import {
   type Answer,
   type ApiContext,
@@ -11,7 +13,7 @@ import {
 } from "./handler.ts";
 import { type AnswerTo, MAX_BATCH, type Operation, operations } from "./operations.ts";
 import { Problem, problemDetails, problemIn } from "./problem.ts";
-import { proposalOf, putOperation, type Written, writtenIn } from "./writes.ts";
+import { type Proposal, proposalOf, putOperation, type Written, writtenIn } from "./writes.ts";
 
 export type Results = AnswerTo<typeof operations.keys.batch>;
 export type Result = Results["results"][number];
@@ -36,7 +38,7 @@ function commandsIn({ commands }: Fields): readonly Fields[] | Problem {
   return at < 0 ? commands : malformed(`commands[${at}]: expected an object of single values`);
 }
 
-function proposalIn(context: ApiContext, given: Fields): string | Problem {
+function proposalIn(context: ApiContext, given: Fields): Proposal | Problem {
   const { op, idempotencyKey, ...fields } = given;
   if (op !== "put" && op !== "delete" && op !== "increment") {
     return new Problem({ code: "malformed", detail: "op: expected put, delete or increment" });
@@ -59,7 +61,8 @@ export function batch(context: ApiContext, request: ApiRequest): Answer<Results>
   }
   const commands = commandsIn(request.body);
   if (commands instanceof Problem) return Effect.fail(commands);
-  const submit = submitOf(context.server.propose);
+  const { server, dataLimit } = context;
+  const submit = submitOf(server.propose);
   const answered = Effect.callback<readonly (Written | Problem)[]>((resume) => {
     const outcomes = new Array<Written | Problem>(commands.length);
     let open = commands.length;
@@ -68,18 +71,21 @@ export function batch(context: ApiContext, request: ApiRequest): Answer<Results>
       if (--open === 0) resume(Effect.succeed(outcomes));
     };
     for (const [at, command] of commands.entries()) {
-      const text = proposalIn(context, command);
-      if (text instanceof Problem) {
-        settle(at, text);
+      const proposal = proposalIn(context, command);
+      if (proposal instanceof Problem) {
+        settle(at, proposal);
         continue;
       }
-      submit(text, (exit) => {
+      const onExit = (exit: Outcome): void => {
         if (Exit.isSuccess(exit)) settle(at, writtenIn(exit.value));
         else settle(at, problemIn(exit.cause, operations.keys.batch));
-      });
+      };
+      if (dataLimit) dataLimit.submit(server, proposal, onExit);
+      else submit(proposal.text, onExit);
     }
   });
-  return Effect.map(answered, (all) => ({ results: all.map((it) => resultOf(context, it)) }));
+  const whenReady = dataLimit ? Effect.andThen(dataLimit.ready(server), answered) : answered;
+  return Effect.map(whenReady, (all) => ({ results: all.map((it) => resultOf(context, it)) }));
 }
 
 /**

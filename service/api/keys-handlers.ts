@@ -117,9 +117,11 @@ function list(context: ApiContext, request: ApiRequest): Answer<AnswerTo<Keys["l
 
 /** Proposes a command, in the session that the request names, if it names one. */
 function write(context: ApiContext, request: ApiRequest, command: unknown): Answer<Written> {
-  const text = proposalOf(command, request.idempotencyKey, context.keyValueLimits);
-  if (text instanceof Problem) return Effect.fail(text);
-  return Effect.flatMap(context.server.propose(text), (response) => {
+  const { server, dataLimit, keyValueLimits } = context;
+  const proposal = proposalOf(command, request.idempotencyKey, keyValueLimits);
+  if (proposal instanceof Problem) return Effect.fail(proposal);
+  const proposed = dataLimit ? dataLimit.propose(server, proposal) : server.propose(proposal.text);
+  return Effect.flatMap(proposed, (response) => {
     const outcome = writtenIn(response);
     return outcome instanceof Problem ? Effect.fail(outcome) : Effect.succeed(outcome);
   });

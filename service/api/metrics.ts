@@ -1,7 +1,9 @@
 /** What the service adds to the metrics of its server: requests, files and the process. */
+
 import { Durations, Exposition } from "../../shell/metrics/exposition.ts";
 import { addResources } from "../../shell/metrics/server-metrics.ts";
 import type { DiskUsage } from "../../shell/storage/inspect.ts";
+import type { DataLimit } from "./data-limit.ts";
 
 interface Answered {
   readonly byStatus: Map<number, number>;
@@ -39,6 +41,8 @@ export class HttpMetrics {
 
 export interface MetricSources {
   readonly http: HttpMetrics;
+  /** Undefined if the size of the data has no limit. */
+  readonly dataLimit?: DataLimit | undefined;
   /** The disk space that the storage uses; null if it is not known. */
   readonly disk: () => DiskUsage | null;
   /** When the first certificate of this server expires, in milliseconds; null if it has none. */
@@ -50,6 +54,11 @@ export function serviceMetrics(context: MetricSources, ofServer = ""): string {
   // The server does not know the certificate for clients.
   addResources(out, context);
   context.http.addTo(out);
+  if (context.dataLimit) {
+    const { bytes, maxBytes } = context.dataLimit;
+    out.gauge("quorate_data_bytes", bytes, "The size of the keys and values");
+    out.gauge("quorate_data_limit_bytes", maxBytes, "The size beyond which writes are refused");
+  }
   const { rss, heapUsed } = process.memoryUsage();
   out.gauge("process_resident_memory_bytes", rss, "Resident memory");
   out.gauge("quorate_heap_used_bytes", heapUsed, "JavaScript's heap in use");

@@ -50,6 +50,7 @@ export const PROBLEMS = {
   stopped: { status: 503, title: "The server takes no part in the cluster" },
   "timed-out": { status: 504, title: "The read was not answered in time" },
   "outcome-unknown": { status: 504, title: "The request may have taken effect, or still may" },
+  "data-limit": { status: 507, title: "The data has reached its size limit" },
   internal: { status: 500, title: "The server has a bug" },
 } as const satisfies Readonly<Record<string, ProblemKind>>;
 

@@ -114,7 +114,7 @@ export interface ApiOptions {
   readonly expiry?: ApiContext["expiry"];
 }
 
-type OwnOptions = ApiOptions & Pick<ApiContext, "server">;
+type OwnOptions = ApiOptions & Pick<ApiContext, "server" | "dataLimit">;
 
 /** A running API. */
 export interface ServedApi {
@@ -133,6 +133,9 @@ export interface ServedApi {
 
 /** The API cannot start with these options. */
 export class ApiError extends Schema.TaggedError<ApiError>()("ApiError", socketFields) {}
+
+/** Any server can answer a client, so workers of `node:cluster` may share the port for clients. */
+const SHARED = { exclusive: false };
 
 const cannotListen = ({ message, code }: NodeJS.ErrnoException): ApiError =>
   new ApiError({ message, code: "cannot-start", systemCode: code });
@@ -158,7 +161,7 @@ export function checkApi(
 ): Effect.Effect<void, ApiError, Scope.Scope> {
   return Effect.andThen(
     checkOptions(options),
-    Effect.mapError(holdPort(options.listen), cannotListen),
+    Effect.mapError(holdPort(options.listen, SHARED), cannotListen),
   );
 }
 
@@ -186,8 +189,7 @@ export function serveApi(options: OwnOptions): Effect.Effect<ServedApi, ApiError
       ),
       (it) => close(it, connections, Math.min(IDLE_MS, options.handoverMs ?? 0)),
     );
-    // Any server can answer a client, so workers of `node:cluster` may share this port.
-    const listening = listen(http, { host, port }, { exclusive: false });
+    const listening = listen(http, { host, port }, SHARED);
     const bound = yield* Effect.mapError(listening, cannotListen);
     const scheme = options.tls === undefined ? "http" : "https";
     const name = bound.family === "IPv6" ? `[${bound.address}]` : bound.address;
@@ -231,6 +233,7 @@ function dispatchOf(
       server,
       cluster: options.cluster ?? "quorate",
       keyValueLimits: options.keyValueLimits ?? keyValueLimits,
+      dataLimit: options.dataLimit,
       knownAddresses,
       peers: options.peers ?? null,
       leases: options.leases ?? false,

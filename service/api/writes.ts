@@ -2,7 +2,11 @@
 import { sessionCommand } from "../../state-machine/index.ts";
 import { bareCommand, type ClusterResponse } from "../machines/cluster.ts";
 import type { KeyValueResponse } from "../machines/key-value.ts";
-import { type KeyValueLimits, validateCommand } from "../machines/key-value-command.ts";
+import {
+  type KeyValueCommand,
+  type KeyValueLimits,
+  validateCommand,
+} from "../machines/key-value-command.ts";
 import type { AnswerTo, operations } from "./operations.ts";
 import { Problem, type ProblemCode } from "./problem.ts";
 
@@ -17,16 +21,24 @@ export function putOperation(fields: Readonly<Record<string, unknown>>): string 
   return isPlain ? "put" : "compare-and-set";
 }
 
-/** The text to propose, in the session that `idempotencyKey` names, if there is one. */
+/** A valid write, and its text for the log. */
+export interface Proposal {
+  readonly text: string;
+  readonly command: KeyValueCommand;
+  readonly session?: { readonly client: number; readonly sequence: number };
+}
+
+/** The write to propose, in the session that `idempotencyKey` names, if there is one. */
 export function proposalOf(
-  command: unknown,
+  given: unknown,
   idempotencyKey: unknown,
   limits: KeyValueLimits,
-): string | Problem {
-  const error = validateCommand(command, limits);
+): Proposal | Problem {
+  const error = validateCommand(given, limits);
   if (error !== null) return new Problem({ code: "malformed", detail: error });
+  const command = given as KeyValueCommand;
   const text = JSON.stringify(command);
-  if (idempotencyKey === undefined) return bareCommand(text);
+  if (idempotencyKey === undefined) return { text: bareCommand(text), command };
   const key = typeof idempotencyKey === "string" ? idempotencyKey : "";
   const parts = /^([1-9][0-9]{0,15})\.([1-9][0-9]{0,15})$/.exec(key);
   const client = Number(parts?.[1]);
@@ -35,7 +47,7 @@ export function proposalOf(
     const detail = "Idempotency-Key: expected CLIENT.SEQUENCE, whole numbers from 1";
     return new Problem({ code: "malformed", detail });
   }
-  return sessionCommand(client, sequence, text);
+  return { text: sessionCommand(client, sequence, text), command, session: { client, sequence } };
 }
 
 const REFUSALS: Readonly<Record<string, ProblemCode>> = {

@@ -112,6 +112,8 @@ export interface DriverIo {
   readonly isReadingFor?: (peer: ServerId) => boolean;
   /** Why the last snapshot for a peer did not arrive, or was refused there. */
   readonly transferFailures?: ReadonlyMap<ServerId, string>;
+  /** As `Storage.lostFile`. */
+  readonly lostFile?: () => string | null;
   readonly write: (write: PersistEffect, isLeader?: boolean) => void;
   /** `parts` are the snapshot's text at this moment, after `preamble`. They are made lazily. */
   readonly saveSnapshot: (

@@ -111,6 +111,11 @@ export class Storage extends Context.Service<
     readonly owner?: Owner;
     /** The bytes of its files, for the metrics; null if they are not known. */
     readonly diskUsage?: () => { readonly log: number; readonly snapshots: number } | null;
+    /**
+     * A file that the next start needs, and that was deleted or replaced while the storage is open;
+     * null if there is none. The server asks once a second, and raises an alarm.
+     */
+    readonly lostFile?: () => string | null;
     /** What is durable now. Called once, before anything is written. */
     readonly load: Effect.Effect<Durable, StorageError>;
     /**

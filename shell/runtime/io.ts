@@ -89,6 +89,7 @@ export function driverIoOf<S, R>(
       whenStored(read, (result) => ({ kind: "snapshot-read", snapshot, result }));
     },
     transferFailures,
+    lostFile: () => storage.lostFile?.() ?? null,
     isReadingFor: (peer) => reads.has(peer),
     quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
     send: (message) => transport.send(needNoCopies.has(transport.send) ? message : copyOf(message)),

@@ -56,6 +56,7 @@ export function openStorage(
     withAliases<Storage["Service"]>({
       owner: { cluster: options.cluster, server: options.server },
       diskUsage: () => diskUsage(options.directory),
+      lostFile: () => store.lostFile(),
       load: loadOf(store),
       write: writeOf(store),
       saveSnapshot: (snapshot, chunks) =>

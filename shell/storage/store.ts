@@ -3,7 +3,7 @@
  * unknown, so every later call fails too.
  */
 
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import {
@@ -15,6 +15,7 @@ import {
   type ServerId,
   type Snapshot,
 } from "../../kernel/index.ts";
+import { unlessThrows } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import { type SnapshotFiles, StorageError } from "../interfaces/services.ts";
 import {
@@ -149,6 +150,8 @@ export class Store {
   readonly directory: string;
   readonly peerRegistry: ReturnType<typeof openPeerRegistry>;
   readonly #locked: LockedDatabase;
+  /** Tells the open database from a copy that has taken its place. */
+  readonly #inode: number;
   /** Null until `recover`. */
   #writers: Writers | null = null;
   #recordRun = (): void => {};
@@ -191,6 +194,7 @@ export class Store {
   private constructor(locked: LockedDatabase, directory: string, opened: Closable[]) {
     this.directory = directory;
     this.#locked = locked;
+    this.#inode = statSync(databasePath(directory)).ino;
     this.#opened = opened;
     this.#found = replay(locked.database, directory);
     this.#meta = this.#found.meta;
@@ -279,6 +283,21 @@ export class Store {
     } catch (error) {
       throw this.#poisoned(error, log.path);
     }
+  }
+
+  /** A write to an open file succeeds even after `rm -rf`, so this looks for files by name. */
+  lostFile(): string | null {
+    const database = databasePath(this.directory);
+    const isLost = (path: string): boolean => {
+      const found = statSync(path, { throwIfNoEntry: false });
+      return found === undefined || (path === database && found.ino !== this.#inode);
+    };
+    const { snapshot } = this.#meta;
+    const needed = [database];
+    if (this.#writers !== null) needed.push(this.#writers.log.path);
+    if (snapshot.lastIndex > 0) needed.push(snapshotPath(this.directory, snapshot));
+    // Another error of `stat` does not show that the file is gone.
+    return needed.find((path) => unlessThrows(() => isLost(path))) ?? null;
   }
 
   #validate(write: PersistEffect): void {

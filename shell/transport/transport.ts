@@ -356,10 +356,11 @@ export function listen(
 /** Fails as `listen` would. It serves nobody, and frees the port when the scope closes. */
 export function holdPort(
   address: TransportOptions["listen"],
+  sharing: { readonly exclusive?: boolean } = {},
 ): Effect.Effect<void, Error, Scope.Scope> {
   return Effect.suspend(() => {
     const server = createServer((socket) => socket.on("error", () => {}).destroy());
     const close = Effect.callback<void>((resume) => void server.close(() => resume(Effect.void)));
-    return Effect.acquireRelease(Effect.asVoid(listen(server, address)), () => close);
+    return Effect.acquireRelease(Effect.asVoid(listen(server, address, sharing)), () => close);
   });
 }

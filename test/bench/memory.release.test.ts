@@ -1,7 +1,9 @@
 /** The rule of "Size the memory" in docs/operating.md. `npm run bench -- memory` tries more data. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { floodTrial } from "../../bench/memory/flood.ts";
 import { memoryTrial } from "../../bench/memory/trial.ts";
 import { HEAP_PER_SNAPSHOT_BYTE } from "../../shell/metrics/snapshot-size.ts";
 import { freePort } from "../tools/free-port.ts";
@@ -34,3 +36,14 @@ it.each([1, 10])(
     }
   },
 );
+
+it("servers with the manual's memory survive 64 clients that write ten times their limit", async () => {
+  const [dataBytes, valueBytes, port] = [30e6, 100_000, await freePort()];
+  const memoryBytes = memoryByTheManual(dataBytes);
+  const ports = [0, 1, 2, 1000, 1001, 1002].map((offset) => port + offset);
+  const options = { main: join(ROOT, "cli/main.ts"), dataBytes, valueBytes, memoryBytes, ports };
+  const { keys, refusals, data, resident } = await floodTrial(options);
+  expect([keys.length, refusals.length]).toEqual([299, 2701]);
+  expect(data).toBeLessThanOrEqual(dataBytes);
+  expect(resident).toBeLessThan(memoryBytes);
+});

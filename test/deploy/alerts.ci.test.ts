@@ -66,7 +66,10 @@ async function record() {
   const services = new Map<string, Service>();
   const stops = new Map<string, () => Promise<void>>();
   const start = async (id: string) => {
-    const { service, stop } = await runStoppable(id, members, { dataDir: join(folder, id) });
+    const { service, stop } = await runStoppable(id, members, {
+      dataDir: join(folder, id),
+      maxDataBytes: 1000,
+    });
     services.set(id, service);
     stops.set(id, stop);
   };
@@ -161,6 +164,8 @@ const FAULTS: readonly [fault: string, alert: string, scrapes: () => Scrape[]][]
   ["the loss of all targets", "NoLeader", () => [real.healthy, ...minutes(1, {})]],
   ["a removed server that stays", "InTrouble", () => minutes(10, real.removed)],
   ["an alarm", "Alarm", () => changed(/alarms/, () => 1)],
+  ["a deleted directory", "DirectoryGone", () => changed(/storage_bytes/, () => 0)],
+  ["data near its limit", "DataLimit", () => changed(/quorate_data_bytes/, () => 900)],
   ["a slow follower", "Lag", () => changed(/peer_lag/, () => 20_000)],
   [
     "an election each minute",

@@ -226,8 +226,12 @@ it("the manual's embedded server gives Prometheus every metric that the alerts a
   expect(response.headers.get("content-type")).toBe("text/plain; version=0.0.4");
   const printed = new Set((await response.text()).match(/^\w+/gm));
   const asked = new Set(read("alerts.yaml").match(/quorate_\w+/g));
-  // It has no peers.
-  expect([...asked].filter((it) => !printed.has(it))).toEqual(["quorate_peer_lag_entries"]);
+  // It has no peers, and only the key-value service has a limit on its data.
+  expect([...asked].filter((it) => !printed.has(it))).toEqual([
+    "quorate_peer_lag_entries",
+    "quorate_data_bytes",
+    "quorate_data_limit_bytes",
+  ]);
 });
 
 it.each(["ci", "nightly"])("the workflow %s has the history of earlier releases", (name) => {

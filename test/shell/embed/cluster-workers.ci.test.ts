@@ -35,3 +35,30 @@ it("a second worker cannot start the same server in another directory", async ()
   const port = await freePort();
   expect(answersOfWorkers([port, port])).toEqual(["works", expect.stringContaining("EADDRINUSE")]);
 });
+
+it("workers that run members of the key-value service can share its port for clients", async () => {
+  const [cwd, ports] = [newFolder(), [await freePort(), await freePort(), await freePort()]];
+  const program = `
+    import cluster from "node:cluster";
+    import { once } from "node:events";
+    import * as Effect from "${import.meta.resolve("effect/Effect")}";
+    import { runService } from "${new URL("../../../service/index.ts", import.meta.url)}";
+    if (cluster.isPrimary) {
+      for (const _ of [1, 2]) console.log((await once(cluster.fork(), "message"))[0]);
+      process.exit();
+    }
+    process.on("disconnect", () => process.exit());
+    const [host, ports, own] = ["127.0.0.1", [${ports}], cluster.worker.id];
+    const client = "http://" + host + ":" + ports[0];
+    const started = runService({
+      id: "n" + own, cluster: "c", dataDir: "data" + own, join: false,
+      members: new Map([1, 2].map((n) => ["n" + n, { peer: host + ":" + ports[n], client }])),
+      peerListen: { host, port: ports[own] }, api: { listen: { host, port: ports[0] } },
+      peerTls: null, insecure: "loopback", leaseReads: false, journalDir: null,
+    });
+    const served = Effect.flatMap(started, ({ failed }) => (process.send("listens"), failed));
+    await Effect.runPromise(Effect.scoped(served)).catch((error) => process.send(error.message));`;
+  writeFileSync(join(cwd, "main.mjs"), program);
+  const said = execFileSync(process.execPath, ["main.mjs"], { cwd, encoding: "utf8" });
+  expect(said).toBe("listens\nlistens\n");
+});

@@ -1,0 +1,95 @@
+/** 64 clients try to write ten times as much data as `--max-data-bytes` allows. */
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failed, makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
+import { cleanUp, makeTempDirectory } from "../shell/process.ts";
+import { ServerProcess } from "./process.ts";
+import type { TrialOptions } from "./trial.ts";
+
+const CLIENTS = 64;
+
+export interface Flood {
+  /** The keys that were accepted. */
+  readonly keys: string[];
+  /** How long each refusal took, in milliseconds. */
+  readonly refusals: number[];
+  /** The highest figures of any server, in bytes. */
+  readonly data: number;
+  readonly live: number;
+  readonly resident: number;
+}
+
+/** Throws if a server ends, if a write fails for another reason, or if deletes make no room. */
+export async function floodTrial(options: TrialOptions): Promise<Flood> {
+  const servers = serversOf(options);
+  const endpoints = servers.map(({ url }) => url);
+  const clients = Array.from({ length: CLIENTS }, () =>
+    makePromiseClient({ endpoints, deadline: 120_000 }),
+  );
+  try {
+    for (const server of servers) server.start();
+    const flooded = flood(clients, options);
+    let [data, result] = [0, null as Awaited<typeof flooded> | null];
+    while (result === null) {
+      result = await Promise.race([flooded, sleep(200, null)]);
+      for (const server of servers) {
+        await server.sample();
+        data = Math.max(data, await server.metric("data_bytes"));
+        if (server.failure !== null) throw new Error(server.failure);
+      }
+    }
+    const peaks = servers.map((it) => it.takePeaks());
+    const live = Math.max(...peaks.map((it) => it.live));
+    return { ...result, data, live, resident: Math.max(...peaks.map((it) => it.resident)) };
+  } finally {
+    await Promise.all(clients.map((it) => it.close()));
+    await Promise.all(servers.map((it) => it.kill()));
+    await cleanUp();
+  }
+}
+
+function serversOf({ main, dataBytes, memoryBytes, ports }: TrialOptions): ServerProcess[] {
+  const folder = makeTempDirectory();
+  const ids = ["n1", "n2", "n3"];
+  const urlOf = (at: number): string => `http://127.0.0.1:${ports[at + 3]}`;
+  const members = ids.map((id, at) => `${id}=127.0.0.1:${ports[at]}@${urlOf(at)}`).join();
+  const heap = Math.floor(memoryBytes / 2 / 2 ** 20);
+  return ids.map(
+    (id, at) =>
+      new ServerProcess(id, urlOf(at), [
+        ...[`--max-old-space-size=${heap}`, "--max-semi-space-size=16", main, "serve"],
+        ...["--id", id, "--data-dir", join(folder, id), "--insecure", "--members", members],
+        ...["--election-timeout", "5000", "--max-data-bytes", String(dataBytes)],
+      ]),
+  );
+}
+
+async function flood(
+  clients: readonly PromiseClient[],
+  { dataBytes, valueBytes }: TrialOptions,
+): Promise<Pick<Flood, "keys" | "refusals">> {
+  const [keys, refusals]: [string[], number[]] = [[], []];
+  // With the `€`, V8 needs two bytes for each character.
+  const value = "€".padEnd(valueBytes - 2, "x");
+  let puts = 0;
+  const write = async (client: PromiseClient): Promise<void> => {
+    while (puts * valueBytes < 10 * dataBytes) {
+      const [key, began] = [`key ${puts++}`, performance.now()];
+      try {
+        await client.put(key, value);
+        keys.push(key);
+      } catch (error) {
+        if (!(error instanceof Failed && error.code === "data-limit")) throw error;
+        refusals.push(performance.now() - began);
+      }
+    }
+  };
+  // Each client finds the leader and opens its session, before any time is measured.
+  await Promise.all(clients.map((it) => it.delete("key")));
+  await Promise.all(clients.map(write));
+  for (const [at, key] of keys.slice(0, CLIENTS).entries()) {
+    await clients[at]?.delete(key);
+    await clients[at]?.put(key.toUpperCase(), value);
+  }
+  return { keys, refusals };
+}

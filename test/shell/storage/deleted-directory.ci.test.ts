@@ -1,0 +1,62 @@
+/** A server whose files are deleted says so while a backup from its memory is still possible. */
+import { cpSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { backupServer, restoreDirectory, startServer } from "../../../shell/index.ts";
+import { newFolder } from "../../tools/folders.ts";
+import { until } from "../../tools/until.ts";
+import { owned, sum } from "../embed/servers.ts";
+
+async function running() {
+  const [folder, errors] = [newFolder(), [] as string[]];
+  const optionsOf = (cluster: string) => ({
+    ...{ id: "n1", cluster, members: { n1: "127.0.0.1:0" }, dataDir: join(folder, cluster) },
+    machine: sum,
+    logger: { info() {}, warn() {}, error: (text: string) => void errors.push(text) },
+  });
+  const server = owned(await startServer(optionsOf("old")));
+  await server.session().propose("1");
+  await server.takeSnapshot();
+  expect(server.status().alarms).toBeUndefined();
+  return { server, errors, optionsOf, data: join(folder, "old"), other: join(folder, "other") };
+}
+
+const recursive = { recursive: true };
+
+it.each<[string, (data: string) => void]>([
+  ["is deleted", (data) => rmSync(data, recursive)],
+  ["loses its snapshots", (data) => rmSync(join(data, "snapshots"), recursive)],
+  [
+    "is replaced by a copy",
+    (data) => {
+      renameSync(data, `${data}.moved`);
+      cpSync(`${data}.moved`, data, recursive);
+    },
+  ],
+])("if its directory %s, an idle server asks for a backup, which saves all", async (_, harm) => {
+  const { server, errors, optionsOf, data, other } = await running();
+  harm(data);
+  await until(() => server.status().alarms);
+  const said = [expect.stringMatching(/take a backup now.*\[wrong-directory\]$/)];
+  expect(server.status().alarms).toEqual(said);
+  expect(await server.propose("2")).toBe(3);
+  await backupServer(other, server, optionsOf("old"));
+  await restoreDirectory(other, optionsOf("new"));
+  expect(
+    await owned(await startServer(optionsOf("new")))
+      .session()
+      .propose("4"),
+  ).toBe(7);
+  expect(errors).toEqual(said);
+});
+
+it("the alarm ends when a directory is moved back", async () => {
+  const { server, data, other } = await running();
+  renameSync(data, other);
+  await until(() => server.status().alarms);
+  // The alert QuorateDirectoryGone looks for this.
+  expect(server.metrics()).toContain('quorate_storage_bytes{part="log"} 0\n');
+  renameSync(other, data);
+  await until(() => server.status().alarms === undefined);
+  expect(await server.propose("2")).toBe(3);
+});
