@@ -47,6 +47,10 @@ export class Loop<S, R> {
   #hangsAt = Number.POSITIVE_INFINITY;
   /** Whether a write has ended that `host/` has not yet heard of. */
   #isWritten = false;
+  /** A peer has said that this server was removed, and no leader has been heard since. */
+  #isToldOfRemoval = false;
+  /** Whether this run has seen a committed configuration with this server. */
+  #wasMember = false;
 
   constructor(
     settings: Settings,
@@ -77,6 +81,28 @@ export class Loop<S, R> {
   get trouble(): string | undefined {
     if (this.stopped) return this.stopped.message;
     return this.#settings.runtime.now() > this.#hangsAt ? "a write of the store hangs" : undefined;
+  }
+
+  /**
+   * Peers tell a server of its removal when it asks for votes. A leader that has removed itself
+   * asks for none, but has the change in its own log. A new server also finds configurations
+   * without its name there, so only a former member can conclude that it was removed.
+   */
+  get isRemoved(): boolean {
+    const state = this.host.kernel;
+    const { index, configuration } = kernel.latestConfiguration(state);
+    const isOut = index <= state.commitIndex && !kernel.isMember(configuration, this.#settings.id);
+    return this.#isToldOfRemoval || (this.#wasMember && isOut);
+  }
+
+  /** Empty unless this server leads. */
+  get peers(): readonly kernel.Peer[] {
+    const { role } = this.host.kernel;
+    return role.kind === "leader" && !this.stopped ? role.peers : [];
+  }
+
+  campaign(): void {
+    if (!this.trouble) this.#soon(() => this.#tell({ kind: "campaign" }));
   }
 
   receive(text: string): void {
@@ -148,6 +174,7 @@ export class Loop<S, R> {
       this.#clock(),
     );
     this.host = host;
+    this.#noteMembership(host.kernel);
     for (const answer of answers) this.#requests.settle(answer, host.kernel.leaderId);
     for (const action of actions) this.#perform(action);
   }
@@ -175,6 +202,7 @@ export class Loop<S, R> {
       this.#replica.install(action.snapshot.lastIndex, this.#imageOf(action.snapshot));
       this.#step({ kind: "installed", ...action.snapshot });
     }
+    if (action.kind === "removed") this.#isToldOfRemoval = true;
     if (action.kind === "ignored" && LOSSES.includes(action.reason))
       throw new Error("a store has lost committed entries, or is an old copy");
   }
@@ -241,14 +269,16 @@ export class Loop<S, R> {
         (isAlive ? this.#replica.growth < MAX_GROWTH : !this.#replica.needsSnapshot)
       );
     };
-    if (this.#peers().some(isAwaited)) return;
+    if (this.peers.some(isAwaited)) return;
     this.#taken = null;
     this.#tell({ kind: "snapshot-taken", lastIndex });
   }
 
-  #peers(): readonly kernel.Peer[] {
-    const { role } = this.host.kernel;
-    return role.kind === "leader" ? role.peers : [];
+  #noteMembership({ leaderId, configurations, commitIndex }: kernel.State): void {
+    if (leaderId !== null) this.#isToldOfRemoval = false;
+    this.#wasMember ||= configurations.some(
+      (it) => it.index <= commitIndex && kernel.isMember(it.configuration, this.#settings.id),
+    );
   }
 
   /** Only leases would need the wall clock. */
@@ -277,7 +307,7 @@ export class Loop<S, R> {
       () => new Refused("timed-out"),
     );
     this.#step({ kind: "abandon-reads", count });
-    this.network.tidy(this.#peers());
+    this.network.tidy(this.peers);
   }
 
   readonly #fail = (cause: unknown, what = ""): void => {

@@ -65,6 +65,7 @@ export async function startServer<S, R>(
     },
     read: async <V>(part?: (state: S) => V) => loop.read(() => stale(part)),
     ready: (call) => readiness.wait(call?.signal),
+    campaign: () => loop.campaign(),
     async changeMembers(wanted) {
       const { voters, learners = [], ...others } = Object(wanted);
       if (![voters, learners].every(Array.isArray) || Object.keys(others).length > 0)
@@ -114,6 +115,14 @@ function statusOf<S, R>(
     lastIndex: lastIndex(state.log),
     snapshotIndex: baseIndex(state.log),
     configuration: structuredClone(configurationOf(state)),
+    followers: loop.peers
+      .filter((peer) => peer.id !== id)
+      .map((peer) => ({
+        id: peer.id,
+        matchIndex: peer.matchIndex,
+        isSilent: peer.silentFor === 2,
+      })),
+    isRemoved: loop.isRemoved,
     trouble: loop.trouble,
     alarms: [loop.network.alarm, loop.announcer.alarm, readiness.alarm, ...replica.alarms].filter(
       (it) => it !== undefined,

@@ -110,6 +110,11 @@ export interface RunningServer<S, R> extends Server<S, R> {
    * if that aborts. It has no time limit, but after five seconds an alarm says what it waits for.
    */
   ready(options?: { readonly signal?: Signal | undefined }): Promise<void>;
+  /**
+   * Starts an election now, unless this server leads, hears a leader or is no voter. Call it on one
+   * server of a new cluster, which otherwise has no leader for one or two election timeouts.
+   */
+  campaign(): void;
 }
 
 /** The part of an `AbortSignal` that the server uses. ES2022 alone does not declare that class. */
@@ -136,7 +141,16 @@ export type AppliedEvent<R> =
     }
   | { readonly kind: "gap"; readonly index: number };
 
-/** A server at one moment. */
+/** What a leader knows of another member, which may be a learner. */
+export interface Follower {
+  readonly id: string;
+  /** It has stored the log up to this entry. */
+  readonly matchIndex: number;
+  /** It has not answered for a whole election timeout, or never in this term. */
+  readonly isSilent: boolean;
+}
+
+/** A server at one moment. A real server sets the optional fields too, but a mock need not. */
 export interface Status {
   readonly id: string;
   readonly role: Role["kind"] | "stopped";
@@ -148,6 +162,10 @@ export interface Status {
   /** The log begins after this entry. */
   readonly snapshotIndex: number;
   readonly configuration: Configuration;
+  /** The other members, if this server leads. Otherwise it is empty. */
+  readonly followers?: readonly Follower[];
+  /** Whether this server has learned that it was removed. A removed learner may never learn it. */
+  readonly isRemoved?: boolean;
   /** Why this server does not take part, if it does not. */
   readonly trouble: string | undefined;
   /** What needs your attention although the server runs, such as the last text that it refused. */
