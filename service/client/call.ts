@@ -213,12 +213,14 @@ class Call {
       return verdict;
     }
     this.#isAnswered = true;
-    if (isResult(verdict)) {
+    // A full cluster may give no other answers. They must still show who leads, and how fast it is.
+    const isFull = verdict.kind === "refused" && verdict.code === "data-limit";
+    if (isResult(verdict) || isFull) {
       for (const { url } of overtaken) endpoints.failed(url, now);
       failover?.answered(to, overtaken.length > 0, now);
     }
     endpoints.answered(to.url);
-    if (verdict.kind === "success" && this.#repeat !== "harmless") {
+    if ((verdict.kind === "success" || isFull) && this.#repeat !== "harmless") {
       endpoints.leads(attempt.leader ?? to.url);
     }
     return verdict;

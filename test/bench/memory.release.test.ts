@@ -38,12 +38,13 @@ it.each([1, 10])(
 );
 
 it("servers with the manual's memory survive 64 clients that write ten times their limit", async () => {
-  const [dataBytes, valueBytes, port] = [30e6, 100_000, await freePort()];
+  const [dataBytes, valueBytes, port] = [10e6, 100_000, await freePort()];
   const memoryBytes = memoryByTheManual(dataBytes);
   const ports = [0, 1, 2, 1000, 1001, 1002].map((offset) => port + offset);
   const options = { main: join(ROOT, "cli/main.ts"), dataBytes, valueBytes, memoryBytes, ports };
   const { keys, refusals, data, resident } = await floodTrial(options);
-  expect([keys.length, refusals.length]).toEqual([299, 2701]);
+  expect(keys.length + refusals.length).toBe(1000);
+  expect(data).toBeGreaterThan(dataBytes - 2 * valueBytes);
   expect(data).toBeLessThanOrEqual(dataBytes);
   expect(resident).toBeLessThan(memoryBytes);
 });

@@ -1,8 +1,10 @@
 /** With `maxDataBytes`, the leader refuses writes that add data. */
+
 import { readFileSync } from "node:fs";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
 import type { Service } from "../../service/service.ts";
+import { until } from "../tools/until.ts";
 import {
   cleanUp,
   clientOf,
@@ -38,6 +40,11 @@ async function sizeAt({ api }: Service) {
   return Number(/^quorate_data_bytes (\d+)/m.exec(metrics)?.[1]);
 }
 
+async function refusalsAt({ api }: Service) {
+  const metrics = await (await fetch(`${api.url}/metrics`)).text();
+  return Number(/status="507"\} (\d+)/.exec(metrics)?.[1]);
+}
+
 async function alone(maxDataBytes: number, dataDir = newFolder()) {
   const started = await runStoppable("n1", { n1: await freeAddress() }, { maxDataBytes, dataDir });
   return { ...started, client: clientOf([started.service], 60_000) };
@@ -56,6 +63,13 @@ it("concurrent writes at all servers fill the limit exactly, and a new leader ke
   expect(statuses.toSorted()).toEqual([...Array(10).fill(200), ...Array(50).fill(507)]);
   await client.transfer(all[1].server.id);
   await expect(client.put("new", "")).rejects.toMatchObject(FULL);
+  // A client that gets only refusals learns from them who leads.
+  const late = clientOf([all[2], all[0], all[1]], 60_000);
+  await until(async () => {
+    const before = await refusalsAt(all[1]);
+    await expect(late.put("new", "")).rejects.toThrow("delete keys");
+    return (await refusalsAt(all[1])) > before;
+  });
   await client.delete(`${statuses.indexOf(200) + 10}`);
   const batched = await Promise.allSettled([..."abcdefgh"].map((it) => client.put(it + it, VALUE)));
   expect(batched.filter((it) => it.status === "fulfilled")).toHaveLength(1);
