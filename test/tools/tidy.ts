@@ -96,8 +96,8 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   linearizability: ["formats"],
   service: ["machines", "api", "client"],
   simulator: ["host", "stored", "drivers", "world", "servers"],
-  spec: ["contract", "cluster", "clients", "liveness", "duties", "rankings"],
-  prover: ["smt", "symbolic", "interpreter", "argument", "raft", "lemmas", "cluster"],
+  spec: ["contract", "cluster", "induction", "clients", "liveness", "duties", "rankings"],
+  prover: ["smt", "symbolic", "interpreter", "argument", "raft", "lemmas", "cluster", "induction"],
   shell: [
     "participation",
     "interfaces",

@@ -1,0 +1,98 @@
+/** In the simulator, both servers do only what the statement allows. */
+import { afterEach, expect, it, vi } from "vitest";
+import { type Message, recover, step } from "../../../kernel/index.ts";
+import { FRAME, FRAME_OVERHEAD } from "../../../shell/transport/frames.ts";
+import { HostRun } from "../../../simulator/host/run.ts";
+import { type StrictHostEnvironment, simulateHost } from "../../../simulator/index.ts";
+import { allFaults, drawPlan } from "../../../simulator/plan.ts";
+import { runPlan } from "../../../simulator/run.ts";
+import { KernelWatch } from "../../../simulator/servers/kernel-watch.ts";
+import type { KernelCode } from "../../../simulator/system-under-test.ts";
+import { framesOf } from "../../../simulator/world/network.ts";
+import { currentProcess } from "../../../simulator/world/process.ts";
+import { startPortable } from "../../portable/kit.ts";
+import { counter } from "../../simulator/machines.ts";
+import { Replay } from "./replay.ts";
+import { MILESTONES, votersNamed } from "./walk.ts";
+
+type Call = (replay: Replay) => void;
+
+afterEach(() => void vi.restoreAllMocks());
+
+/** The kernel, which also records each call. A server would catch an error of the replay. */
+function recording(kernel: KernelCode, record: (call: Call) => void): KernelCode {
+  return {
+    recover(config, disk) {
+      const copy = structuredClone(disk);
+      record((replay) => replay.recovers(config, copy));
+      return kernel.recover(config, disk);
+    },
+    step(config, state, event) {
+      record((replay) => replay.steps(config, state, event));
+      return kernel.step(config, state, event);
+    },
+  };
+}
+
+function reachedBy(runs: readonly (readonly Call[])[]): string[] {
+  return runs.flatMap((calls) => {
+    const replay = new Replay(votersNamed("n1", "n2", "n3"));
+    for (const call of calls) call(replay);
+    return [...replay.walk.reached];
+  });
+}
+
+/** `hasty` plants a bug: the server takes each message of the kernel for an early one. */
+function runOfFullServers(seed: number, hasty = false): Call[] {
+  const calls: Call[] = [];
+  const record = (call: Call) => currentProcess().isAlive && calls.push(call);
+  vi.spyOn(KernelWatch.prototype, "sends").mockImplementation((bytes) => {
+    for (const frame of framesOf(bytes)) {
+      if (frame.type !== FRAME.message) continue;
+      const message = JSON.parse(frame.bytes.toString("utf8", FRAME_OVERHEAD));
+      calls.push((replay) => replay.sends(message));
+    }
+  });
+  const hastyStep: typeof step = (...args) => {
+    const { state, effects } = step(...args);
+    return {
+      state,
+      effects: effects.map((it) => (it.kind === "send" ? { ...it, early: true } : it)),
+    };
+  };
+  const kernel = recording({ recover, step: hasty ? hastyStep : step }, record);
+  const settings = { servers: 3, clients: 2, commands: ["up"], length: 12, faults: allFaults };
+  const plan = { ...drawPlan(settings, seed), incidents: [] };
+  const { finding } = runPlan({ machine: counter, bugs: { kernel } }, plan);
+  if (!hasty) expect(finding).toBeNull();
+  return calls;
+}
+
+it("runs of the full server are runs of the statement", () => {
+  const runs = Array.from({ length: 5 }, (_, seed) => runOfFullServers(seed));
+  expect(reachedBy(runs)).toEqual(expect.arrayContaining(MILESTONES));
+});
+
+it("the run of a server that sends before it writes is not", () => {
+  expect(() => reachedBy([runOfFullServers(1, true)])).toThrow("the statement forbids to send");
+});
+
+it("runs of the portable server are runs of the statement", async () => {
+  const runs: Call[][] = [];
+  const { run } = HostRun.prototype;
+  vi.spyOn(HostRun.prototype, "run").mockImplementation(function (this: HostRun) {
+    runs.push([]);
+    return run.call(this);
+  });
+  const start = (env: StrictHostEnvironment) => {
+    // A probe is a start on a copy of a disk, outside the cluster.
+    const calls = env.run === "probe" ? [] : runs.at(-1)!;
+    const send = (message: Message) => {
+      calls.push((replay) => replay.sends(message));
+      env.send(message);
+    };
+    return startPortable({ ...env, ...recording(env, (call) => calls.push(call)), send });
+  };
+  await simulateHost(start, { seed: 1, runs: 6, servers: 3, strict: true });
+  expect(reachedBy(runs)).toEqual(expect.arrayContaining(MILESTONES));
+});
