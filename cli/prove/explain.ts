@@ -6,7 +6,7 @@ import { isPremise, type Line } from "../../prover/argument/argument.ts";
 import { KEPT_BY_HOST } from "../../prover/argument/formulas.ts";
 import { type Argued, Graph, type Node } from "../../prover/argument/graph.ts";
 import type { Ground } from "../../prover/argument/grounds.ts";
-import { CHAIN, type Texts } from "../../prover/cluster/chain.ts";
+import { CHAIN, type Texts } from "../../prover/chain.ts";
 import { InexactNumber } from "../../prover/smt/terms.ts";
 import { Unsupported } from "../../prover/symbolic/values.ts";
 import { ALL_ASSUMPTIONS } from "../../spec/assumptions.ts";
@@ -65,6 +65,8 @@ function groundWords(ground: Ground, cases: Readonly<Record<string, readonly str
     }
     case "side":
       return `one side of a split, where this is ${ground.isTaken}. Another case has the other`;
+    case "rule":
+      return `by the rule of induction: ${ground.reason}`;
     case "definition":
       return "a definition: it says which values the case is about";
     case "assumed": {

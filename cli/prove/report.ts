@@ -4,7 +4,7 @@ import { counted, wrapped } from "../../lib/text/format.ts";
 import { TESTED_Z3 } from "../../lib/z3.ts";
 import { CONCLUSIONS } from "../../prover/argument/formulas.ts";
 import { Graph } from "../../prover/argument/graph.ts";
-import { CHAIN, type LinkName } from "../../prover/cluster/chain.ts";
+import { CHAIN, type LinkName } from "../../prover/chain.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { paintVerdict, STOPPED } from "../common/judge.ts";
@@ -56,6 +56,7 @@ export const EXIT_CODES: Readonly<Record<Verdict, number>> = {
 
 const LINKS: Readonly<Record<LinkName, string>> = {
   kernel: "The kernel's source keeps the contract of one server",
+  induction: "Every run of spec/induction/cluster.ts is safe",
   link: "The contract allows only steps of RaftHosts.tla",
   RaftHosts: "RaftHosts.tla refines the abstract model, RaftCore.tla",
   RaftCore: "RaftCore.tla is safe",
@@ -175,6 +176,7 @@ function conclusionLines(): readonly string[] {
 function adviceFor(link: LinkName | undefined): string {
   if (link === "kernel")
     return "A changed loop may need a hint in prover/raft/hints.ts or spec/duties/hints.ts.";
+  if (link === "induction") return "The contract or spec/induction/proof/ may be too weak.";
   if (link === "progress") return "A clause of spec/duties/ may be too weak.";
   if (link === "host") return "A changed loop may need a hint in spec/clients/invariants/loops.ts.";
   if (link === "sessions") return "spec/clients/README.md has the rules of sessions.";

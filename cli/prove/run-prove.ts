@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { UnfitBugError, withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
-import { CHAIN } from "../../prover/cluster/chain.ts";
+import { CHAIN } from "../../prover/chain.ts";
 import { Modules } from "../../prover/cluster/modules.ts";
 import { SourceRefused } from "../../prover/interpreter/folder.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";

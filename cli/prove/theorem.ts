@@ -1,4 +1,4 @@
-/** The theorem of `spec/cluster/` and `spec/clients/` in plain words, with all that it assumes. */
+/** The theorem of `spec/` in plain words, with all that it assumes. */
 
 import { wrapped } from "../../lib/text/format.ts";
 import {
@@ -57,6 +57,21 @@ export const THEOREM = {
       "The kernel answers a read with an index, up to which the host must apply the log first. " +
       "No entry beyond that index was committed anywhere when the read was asked. That also " +
       "holds with leases.",
+  },
+  checkedByMachine: {
+    about:
+      "A machine checks these from the first state on, for every run that " +
+      "spec/induction/cluster.ts allows:",
+    properties: [
+      "Election Safety",
+      "Leader Append-Only",
+      "Log Matching",
+      "Leader Completeness",
+      "State Machine Safety",
+    ],
+    others:
+      "For the rest of the theorem, a machine checks each step, and arguments on paper join the " +
+      "steps.",
   },
   clients: {
     about: "If its servers run on host/, the cluster also has these properties.",
@@ -128,6 +143,9 @@ export const THEOREM = {
     "on paper.",
 } as const;
 
+const { about: whole, properties: checked, others } = THEOREM.checkedByMachine;
+export const CHECKED_BY_MACHINE = `${whole} ${checked.join(", ")}. ${others}`;
+
 const NAME_COLUMN = 27;
 
 function rowsOf(properties: Readonly<Record<string, string>>): readonly string[] {
@@ -144,6 +162,7 @@ export function theoremLines(): readonly string[] {
     rowsOf(TERMS),
     wrapped(`Theorem. ${about}`, 0, 96),
     rowsOf(properties),
+    wrapped(CHECKED_BY_MACHINE, 0, 96),
     [clients.about],
     rowsOf(clients.properties),
     wrapped(progress.about, 0, 96),
@@ -166,10 +185,13 @@ export const ASSUMED_WITHOUT_HOST: readonly string[] = ASSUMED.filter(
 export const NOT_PROVED: readonly string[] = Object.values(NOT_PROVED_OF_CODE);
 
 export const TRUSTED: readonly string[] = [
-  "The code in spec/cluster/, spec/clients/, spec/liveness/ and spec/rankings/ states the same " +
-    "theorem as its English text.",
-  "Three arguments are on paper, in the READMEs of the first three folders: the inductions that " +
-    "join the conditions, the step to linearizability, and the step from ranks to progress.",
+  "The code in spec/induction/cluster.ts, spec/cluster/, spec/clients/, spec/liveness/ and " +
+    "spec/rankings/ states the same theorem as its English text.",
+  "The rule of induction in prover/induction/ is right. spec/induction/README.md lists what it " +
+    "leaves unchecked.",
+  "For what spec/induction/cluster.ts does not state, three arguments are on paper, in the " +
+    "READMEs of spec/cluster/, spec/clients/ and spec/liveness/: the inductions that join the " +
+    "conditions, the step to linearizability, and the step from ranks to progress.",
   "That code and those arguments rely on definitions in spec/contract/, spec/duties/ and tla/, " +
     "such as what a disk holds and when a lease is due. prover/README.md lists them, and the " +
     "prover refuses any other text of them.",

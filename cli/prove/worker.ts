@@ -1,6 +1,6 @@
 /** A process that decides cases of the proof, one at a time. */
 import { loadZ3, SolverMissing } from "../../lib/z3.ts";
-import { CHAIN, type ChainCase, type LinkName } from "../../prover/cluster/chain.ts";
+import { CHAIN, type ChainCase, type LinkName } from "../../prover/chain.ts";
 import { Modules } from "../../prover/cluster/modules.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";

@@ -32,7 +32,8 @@ export const LINKS = {
       "A connected quorum elects a leader, catches followers up and finishes requests.",
     limits:
       "Any number of servers, terms, entries and messages, for hosts that keep its assumptions. " +
-      "The last step of progress, from a falling rank to its goal, is on paper.",
+      "A machine checks the induction for spec/induction/cluster.ts. The other inductions are on " +
+      "paper, and so is the last step of progress, from a falling rank to its goal.",
     assumptions: [],
     hasBug: true,
     page: "docs/theorem.md",

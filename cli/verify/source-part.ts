@@ -10,7 +10,9 @@ export const THEOREM_PART = "source/kernel";
 interface Proved {
   readonly verdict: string;
   readonly summary: string;
-  readonly theorem: object | null;
+  readonly theorem: {
+    readonly checkedByMachine?: { readonly properties: readonly string[] };
+  } | null;
   readonly conditions: number;
   readonly assumed: readonly string[];
   readonly assumedWithHost: readonly string[];
@@ -41,6 +43,7 @@ export function sourceParts(variant: Variant): readonly Part[] {
       const counts = `${counted(cases.length, "case")}, ${grouped(conditions)} conditions.`;
       return outcome(result, `${data.summary} ${counts}`, {
         findings: {
+          "Checked by machine from the first state on": theorem?.checkedByMachine?.properties ?? [],
           "Assumed of hosts": data.assumed,
           "Assumed of those that run on host/": data.assumedWithHost,
           "Assumed for progress": data.assumedForProgress,

@@ -68,6 +68,7 @@ export class Graph {
         return Object.hasOwn(ALL_ASSUMPTIONS, ground.assumption)
           ? {}
           : { "printed assumption": [] };
+      case "rule":
       case "definition":
         return {};
     }

@@ -22,6 +22,8 @@ export type Ground =
   | { readonly kind: "side"; readonly split: string; readonly isTaken: boolean }
   /** It says what the fresh values of this case stand for. */
   | { readonly kind: "definition" }
+  /** The rule of `induction/` grants it, and has made all that this needs a goal. */
+  | { readonly kind: "rule"; readonly reason: string }
   /** The theorem is printed with this assumption. */
   | { readonly kind: "assumed"; readonly assumption: Assumption };
 
@@ -34,6 +36,7 @@ export const DEFINITION: Ground = { kind: "definition" };
 export const hypothesis = (induction: string): Ground => ({ kind: "hypothesis", induction });
 export const earlier = (...as: readonly Name[]): Ground => ({ kind: "earlier", as });
 export const side = (split: string, isTaken: boolean): Ground => ({ kind: "side", split, isTaken });
+export const byRule = (reason: string): Ground => ({ kind: "rule", reason });
 export const assumed = (assumption: Assumption): Ground => ({ kind: "assumed", assumption });
 
 /** The induction of `spec/cluster/README.md`. */

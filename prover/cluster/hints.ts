@@ -8,7 +8,6 @@ import type { Callable, Rec, Value } from "../symbolic/values.ts";
 import type { Link } from "./link.ts";
 import type { Server } from "./premises.ts";
 import { anyMoment, type Cluster } from "./states.ts";
-import type { Instances } from "./tla-reader.ts";
 import { anyInt, anyName, partOf, recordOf, termOf } from "./values.ts";
 
 /** Which conditions get which costly facts at first. */
@@ -80,16 +79,6 @@ export function recallMessage(link: Link, now: Cluster, kind: string, event: Rec
   if (kind !== "append-entries-request" && kind !== "install-snapshot-request") return;
   const instances = { Term: [n.lastTerm, link.field(event, "message", "term")] };
   link.recall(["LeaderLogsMatch", "LeaderLogsComeFromLeaders"], { now, instances });
-}
-
-/** Of a state `a` that server `id` was in, and the memory `b`. */
-export function recallTwoStates(link: Link, now: Cluster, id: Term, a: Server, b: Server): void {
-  const recall = (names: string[], instances: Instances): void =>
-    link.recall(names, { now, instances });
-  recall(["ElectionSafety"], { Server: [id, link.id], Term: [b.term] });
-  recall(["LeaderLogsMatch"], { Term: [a.lastTerm, b.lastTerm] });
-  recall(["LeadersHaveTheCommitted"], { Term: [a.term, b.term], Index: [a.commit] });
-  recall(["LeadersAreAtTheirEnd", "ServersKnow", "CommittedIsALeadersLog"], { Term: [b.term] });
 }
 
 /** The four lemmas of `RaftReads.tla`. */

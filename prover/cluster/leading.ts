@@ -13,7 +13,6 @@ import {
   plainView,
   viewAt,
 } from "../../spec/cluster/moves.ts";
-import { stepSafety } from "../../spec/cluster/theorem.ts";
 import {
   by,
   conjunction,
@@ -99,7 +98,6 @@ const keepsTheLink: LinkCase = {
   explore(link) {
     const { s, n, step, now } = leaderStep(link, anyInt("out.leaderCommit"));
     link.given(link.show(that(isLinked, n.core, n.state)), ABOVE);
-    link.show(that(stepSafety, s.state, n.state));
     // For any leader's log and any two indexes, from one instance of the same before the step.
     const t = anyInt("t");
     const i = anyInt("i");

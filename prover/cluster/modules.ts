@@ -127,6 +127,17 @@ export class Modules {
     throw new TlaError(`the link uses ${name}, which no proof of the modules shows`, body.at);
   }
 
+  /** @throws TlaError unless `name` is proved of all reachable states or steps of `RaftHosts`. */
+  assertHoldsOfHosts(name: string, of: "states" | "steps"): void {
+    const [core, hosts] = this.#proofs.slice(0, 2).map(provedBy);
+    const lists =
+      of === "steps"
+        ? [hosts?.stepProperties]
+        : [core?.invariants, core?.lemmas, hosts?.invariants, hosts?.lemmas];
+    if (lists.some((it) => it?.includes(name))) return;
+    throw new TlaError(`no proof shows ${name} of the ${of} of RaftHosts`, this.bodyOf(name).at);
+  }
+
   /** @throws TlaError unless `action` is a step of `HostNext` for all values of `bounds`. */
   assertIsStep(bounds: readonly (readonly [string, Expression])[], action: Expression): void {
     const next = this.bodyOf("HostNext");

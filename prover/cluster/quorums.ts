@@ -67,9 +67,11 @@ export class Quorums {
   readonly isQuorum = (voters: Term, given: Callable): Term => {
     const run = this.#run;
     const v = variable("Str");
-    const before = run.symbols;
+    const before = run.symbols + run.facts.length;
     const body = truthy(given(v));
-    if (run.binders.length > 0 || run.symbols !== before) refuse("a quorum of this set");
+    // A symbol that the set makes, such as a count, would have one value for all names.
+    if (run.binders.length > 0 || run.symbols + run.facts.length > before)
+      refuse("a quorum of this set");
     const isMember = (name: Term): Term => substitute(body, v, name);
     const holds = app(`isQuorum${isMember(app("name", "Str")).id}`, "Bool", [voters]);
     if (this.#uses.some((it) => it.holds === holds)) return holds;

@@ -1,19 +1,18 @@
 /** The cases that draw `spec/cluster/theorem.ts` from the invariant of the cluster. */
 import { wasReached } from "../../spec/cluster/link.ts";
-import { application, safety, stepSafety } from "../../spec/cluster/theorem.ts";
+import { application } from "../../spec/cluster/theorem.ts";
 import { effectRules, finalRules, orderRules } from "../../spec/contract/effects.ts";
 import { appliedAfter } from "../../spec/contract/terms.ts";
 import { by, named, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
-import { assumed, BY_STEP, DEFINITION, proved } from "../argument/grounds.ts";
+import { assumed, BY_STEP, DEFINITION } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import { eq, lt, not, ONE, str, within, ZERO } from "../smt/terms.ts";
-import { rec } from "../symbolic/values.ts";
-import { recallServer, recallTwoStates } from "./hints.ts";
+import { eq, lt, ONE, str, within, ZERO } from "../smt/terms.ts";
+import { recallServer } from "./hints.ts";
 import type { LinkCase } from "./link.ts";
-import { anyEarlierState, anyServer, anyStart, anyStep } from "./premises.ts";
+import { anyServer, anyStart, anyStep } from "./premises.ts";
 import { anyCore } from "./states.ts";
-import { any, anyEvent, anyInt, anyName } from "./values.ts";
+import { any, anyEvent, anyInt } from "./values.ts";
 
 const reached: LinkCase = {
   title: "a memory has only what the cluster has committed",
@@ -23,21 +22,6 @@ const reached: LinkCase = {
     recallServer(link, now, s);
     link.recall(["LeadersAreAtTheirEnd", "MemoriesCommitOneSequence"], { now });
     link.show(that(wasReached, s.core, link.id, s.state));
-  },
-};
-
-const twoStates: LinkCase = {
-  title: "the four properties of two states",
-  explore(link) {
-    const b = anyServer(link);
-    const id = anyName("earlier");
-    const a = anyEarlierState(link, b.core, "a", id);
-    link.given(that(wasReached, a.core, id, a.state), proved());
-    link.given(that(wasReached, b.core, link.id, b.state), proved(reached.title));
-    recallTwoStates(link, b.inMemory("g"), id, a, b);
-    const past = named("a", rec({ id, state: a.state }));
-    const present = named("s", rec({ id: link.id, state: b.state }));
-    link.show(that(safety, past, present));
   },
 };
 
@@ -51,9 +35,6 @@ const applies: LinkCase = {
     link.show(sentence("the next step goes on where this one ends", eq(applied, n.commit)), {
       from: [by(that(finalRules, step, applied), BY_STEP)],
     });
-    link.where(sentence("it does not end as a leader", not(n.leads)), () =>
-      link.show(that(stepSafety, s.state, n.state)),
-    );
     link.given(that(effectRules, step, effect), BY_STEP);
     link.given(that(orderRules, applied, effect), BY_STEP, assumed("order"), assumed("snapshots"));
     link.show(that(application, n.state, applied, effect));
@@ -82,4 +63,4 @@ const loads: LinkCase = {
   },
 };
 
-export const SAFETY_CASES: readonly LinkCase[] = [reached, twoStates, applies, loads];
+export const SAFETY_CASES: readonly LinkCase[] = [reached, applies, loads];

@@ -13,6 +13,17 @@ import { Cell } from "../symbolic/execution.ts";
 import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts";
 import { DUTY_HINTS, type Observer, type Subject } from "./subject.ts";
 
+/**
+ * The invariant of the duties. The goals of safety have it among their premises, so it must be one
+ * formula of the state before and after a step, whatever `spec/duties/` says.
+ */
+function flowOf(subject: Subject, state: Value): Formula {
+  const { config, watch } = subject;
+  const peer = subject.value("claim", that(peerIn, state, (watch as Rec).raw("peer")));
+  subject.show(sentence("peerIn is defined", peer.isDefined));
+  return that(flow, config, state, watch, peer.value);
+}
+
 export class Duties implements Observer {
   readonly #subject: Subject;
   readonly #scene: Rec;
@@ -24,7 +35,7 @@ export class Duties implements Observer {
     this.#subject = subject;
     this.#scene = named("scene", this.#record(that(sceneOf, config, s, event, watch)));
     subject.given(that(hasAName, config), proved());
-    subject.given(that(flow, config, s, watch, this.#scene.raw("peer")), BEFORE);
+    subject.given(flowOf(subject, s), BEFORE);
     this.#flags = new Map(KINDS.map((key) => [key, run.write(new Cell("flag"), FALSE)]));
   }
 
@@ -59,10 +70,9 @@ export class Duties implements Observer {
 
   judge(n: Value): void {
     const [subject, scene, did] = [this.#subject, this.#scene, this.#did];
-    const { config, watch } = subject;
     const move = named("move", this.#record(that(moveOf, scene, n, did)));
     subject.countsAs = "duty";
-    subject.show(that(flow, config, n, watch, move.raw("nextPeer")));
+    subject.show(flowOf(subject, n));
     subject.show(that(timersRun, scene, n, named("did", did)));
     subject.show(that(acceptance, scene, n));
     for (const duties of DUTIES) subject.show(that(duties, move));
@@ -72,9 +82,8 @@ export class Duties implements Observer {
 
 /** The base of the induction on duties. */
 export function judgeStart(subject: Subject, n: Value, effects: Value): void {
-  const { config, watch } = subject;
+  const { config } = subject;
   subject.show(that(hasAName, config));
-  const { value: peer } = subject.value("claim", that(peerIn, n, (watch as Rec).raw("peer")));
-  subject.show(that(flow, config, n, watch, peer), { baseOf: RUN });
+  subject.show(flowOf(subject, n), { baseOf: RUN });
   subject.show(that(timersStart, config, n, effects));
 }

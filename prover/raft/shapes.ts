@@ -76,6 +76,11 @@ function entryAfter(
   );
 }
 
+/** Whether each entry has the index that follows from its position, after the index `previous`. */
+export function hasNoGap({ length, at }: Arr, previous: Term): Term {
+  return every(ZERO, length, (k) => same((at(k) as Rec).raw("index"), add(previous, k, ONE)));
+}
+
 /** Entries without a gap after the integer named `previous`. Those with a gap have own cases. */
 function entriesAfter(previous: string): Shape<readonly Entry[]> {
   const any = (name: string): Value =>

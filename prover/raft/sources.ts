@@ -31,13 +31,16 @@ export const CLUSTER = [
   "well-formed",
 ].map((name) => `spec/cluster/${name}.ts`);
 
-/** Duties and lemmas, and the modules that only Node reads when it replays a lemma. */
+/** Duties, lemmas and the induction, with the modules of theirs that only Node reads. */
 function lemmaFiles(): readonly string[] {
   const filesIn = (folder: string): readonly string[] =>
     readdirSync(join(ROOT, folder)).flatMap((it) => (it.endsWith(".ts") ? `${folder}/${it}` : []));
   return [
     ...["spec/clients", "spec/duties", "spec/liveness", "spec/rankings"].flatMap(filesIn),
     ...filesIn("spec/clients/invariants"),
+    ...filesIn("spec/induction/proof"),
+    "spec/induction/cluster.ts",
+    "spec/induction/primitives.ts",
     "spec/contract/logic.ts",
     "spec/cluster/voters.ts",
   ];

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
-import { CHAIN, type ChainCase, type ChainProver } from "../../prover/cluster/chain.ts";
+import { CHAIN, type ChainCase, type ChainProver } from "../../prover/chain.ts";
 import { Modules } from "../../prover/cluster/modules.ts";
 import type { PinnedDefinitions } from "../../prover/cluster/pinned.ts";
 import { discharge } from "../../prover/discharge.ts";

@@ -13,7 +13,7 @@ import { withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { isPremise } from "../../prover/argument/argument.ts";
 import { concernOf } from "../../prover/argument/concerns.ts";
 import { Graph } from "../../prover/argument/graph.ts";
-import { CHAIN } from "../../prover/cluster/chain.ts";
+import { CHAIN } from "../../prover/chain.ts";
 import { problemOf } from "../../prover/discharge.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
 import { TRUE } from "../../prover/smt/terms.ts";

@@ -6,12 +6,13 @@ import {
   ASSUMED_FOR_PROGRESS,
   ASSUMED_WITH_HOST,
   ASSUMED_WITHOUT_HOST,
+  CHECKED_BY_MACHINE,
   NOT_PROVED,
   TERMS,
   THEOREM,
   TRUSTED as TRUSTED_ITEMS,
 } from "../../cli/prove/theorem.ts";
-import { CHAIN } from "../../prover/cluster/chain.ts";
+import { CHAIN } from "../../prover/chain.ts";
 import { PINNED, PINNED_DEFINITIONS } from "../../prover/cluster/pinned.ts";
 import { rowsUnder } from "../tools/pages.ts";
 
@@ -33,6 +34,7 @@ it("the page has the theorem that the command prints", () => {
     "## Properties",
     THEOREM.about,
     table(THEOREM.properties),
+    CHECKED_BY_MACHINE,
     THEOREM.clients.about,
     table(THEOREM.clients.properties),
     THEOREM.progress.about,
@@ -129,14 +131,15 @@ it("the ledger says of each duty outside the statement who needs it", () => {
   expect(unassigned).toEqual([]);
 });
 
-it("the inductions use every case beyond the kernel, and name no other", () => {
+it("the arguments on paper use every case beyond the kernel and the rule, and name no other", () => {
   const pages = ["cluster", "clients", "liveness"]
     .map((it) => read(`spec/${it}/README.md`))
     .join("");
   const named = [...pages.matchAll(/"([^"]+)"/g)].map(([, it = ""]) => it.replaceAll("\n", " "));
   expect(named.filter((it) => !CHAIN.some(({ title }) => title.includes(it)))).toEqual([]);
   const unused = CHAIN.filter(
-    ({ link, title }) => link !== "kernel" && !named.some((it) => title.includes(it)),
+    ({ link, title }) =>
+      link !== "kernel" && link !== "induction" && !named.some((it) => title.includes(it)),
   );
   expect(unused.map(({ title }) => title)).toEqual([]);
 });

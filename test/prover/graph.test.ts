@@ -16,7 +16,7 @@ import {
   proved,
   side,
 } from "../../prover/argument/grounds.ts";
-import { CHAIN } from "../../prover/cluster/chain.ts";
+import { CHAIN } from "../../prover/chain.ts";
 import { emptyResult } from "../../prover/raft/prove-case.ts";
 import { app, implies } from "../../prover/smt/terms.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";

@@ -1,8 +1,8 @@
 /** Tampering with a joint of the proof must cost the theorem. */
 
 import { afterAll, describe, expect, it } from "vitest";
+import { exploreLink } from "../../prover/chain.ts";
 import { LINK_CASES } from "../../prover/cluster/cases.ts";
-import { exploreLink } from "../../prover/cluster/chain.ts";
 import { changedSource } from "../../prover/cluster/pinned.ts";
 import { discharge } from "../../prover/discharge.ts";
 import { FALSE } from "../../prover/smt/terms.ts";

@@ -1,7 +1,7 @@
 /** The proof that a live quorum has an electable server needs each rule and each premise. */
 import { afterAll, expect, it } from "vitest";
+import { exploreLink } from "../../prover/chain.ts";
 import { LINK_CASES } from "../../prover/cluster/cases.ts";
-import { exploreLink } from "../../prover/cluster/chain.ts";
 import { TOPICS } from "../../prover/cluster/hints.ts";
 import { discharge } from "../../prover/discharge.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";

@@ -13,12 +13,10 @@ it("each trusted source is as pinned, so that the proof does not refuse this tre
   expect(changedSource(sources)).toBeNull();
 });
 
-it("all that the proof reads of spec/ is pinned, except for hints", () => {
-  expect(unpinned(sources.keys()).filter((it) => it.startsWith("spec/"))).toEqual([
-    "spec/clients/invariants/core.ts",
-    "spec/clients/invariants/loops.ts",
-    "spec/duties/hints.ts",
-  ]);
+it("all that the proof reads of spec/ is pinned, except for hints and the proof itself", () => {
+  expect(unpinned(sources.keys()).filter((it) => /^spec\/(?!induction\/proof\/)/.test(it))).toEqual(
+    ["spec/clients/invariants/core.ts", "spec/clients/invariants/loops.ts", "spec/duties/hints.ts"],
+  );
 });
 
 it("the trusted code of sessions imports only pinned or proved code", () => {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { conclusionOf } from "../../cli/prove/confirm-report.ts";
 import { fileOf } from "../../cli/prove/smt-folder.ts";
 import { conditionsIn } from "../../cli/prove/smt-queries.ts";
-import { CHAIN } from "../../prover/cluster/chain.ts";
+import { CHAIN } from "../../prover/chain.ts";
 
 const queriesIn = (script: string) =>
   [...conditionsIn(script)].map((it) => [

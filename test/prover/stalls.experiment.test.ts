@@ -1,7 +1,7 @@
 /** Edits that stop a cluster by making a premise of progress false. None gets the theorem. */
 import { afterAll, expect, it } from "vitest";
 import { Graph } from "../../prover/argument/graph.ts";
-import { CHAIN } from "../../prover/cluster/chain.ts";
+import { CHAIN } from "../../prover/chain.ts";
 import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
 import { RANKING_LEMMAS } from "../../prover/lemmas/ranking-cases.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";

@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import { ROOT } from "../../cli/common/package-files.ts";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
-import { CHAIN, type LinkName } from "../../prover/cluster/chain.ts";
+import { CHAIN, type LinkName } from "../../prover/chain.ts";
 import { TOPICS as OF_LINK } from "../../prover/cluster/hints.ts";
 import { Modules } from "../../prover/cluster/modules.ts";
 import { Problems, problemOf, type Topic } from "../../prover/discharge.ts";
@@ -206,7 +206,7 @@ function leastOf(title: string, run: Execution, topics: readonly Topic[], labels
 
 function topicsOf(link: LinkName): readonly Topic[] {
   if (link === "kernel") return OF_KERNEL;
-  return link === "link" ? OF_LINK : OF_LEMMAS;
+  return link === "link" || link === "induction" ? OF_LINK : OF_LEMMAS;
 }
 
 /** A whole title selects only its case. */

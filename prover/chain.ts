@@ -1,20 +1,27 @@
 /** The whole proof, as cases that can be decided apart. The theorem holds if all are proved. */
 
-import { premisesOf } from "../../tla-checker/proof/module-proof.ts";
-import { prove } from "../../tla-checker/proof/prove.ts";
-import type { Solver } from "../../tla-checker/proof/solver.ts";
-import { vacuityOf } from "../../tla-checker/proof/vacuity.ts";
-import { TlaError } from "../../tla-checker/syntax/tree.ts";
-import type { Line } from "../argument/argument.ts";
-import { discharge } from "../discharge.ts";
-import { HOST_LEMMAS } from "../lemmas/host-cases.ts";
-import { JOINT_LEMMAS } from "../lemmas/joint-cases.ts";
-import { type Lemma, LemmaRun } from "../lemmas/lemma.ts";
-import { proveLemma } from "../lemmas/prove-lemma.ts";
-import { RANKING_LEMMAS } from "../lemmas/ranking-cases.ts";
-import { SERVER_SESSION_LEMMAS } from "../lemmas/server-session-cases.ts";
-import { SESSION_LEMMAS } from "../lemmas/session-cases.ts";
-import { CASES } from "../raft/cases.ts";
+import { premisesOf } from "../tla-checker/proof/module-proof.ts";
+import { prove } from "../tla-checker/proof/prove.ts";
+import type { Solver } from "../tla-checker/proof/solver.ts";
+import { vacuityOf } from "../tla-checker/proof/vacuity.ts";
+import { TlaError } from "../tla-checker/syntax/tree.ts";
+import type { Line } from "./argument/argument.ts";
+import { LINK_CASES } from "./cluster/cases.ts";
+import { TOPICS } from "./cluster/hints.ts";
+import { Link, type LinkCase } from "./cluster/link.ts";
+import { type ModuleName, type Modules, readModule } from "./cluster/modules.ts";
+import { changedSource, type PINNED } from "./cluster/pinned.ts";
+import { discharge } from "./discharge.ts";
+import { LEMMAS } from "./induction/lemmas.ts";
+import { type Obligation, obligationsFor } from "./induction/rule.ts";
+import { HOST_LEMMAS } from "./lemmas/host-cases.ts";
+import { JOINT_LEMMAS } from "./lemmas/joint-cases.ts";
+import { type Lemma, LemmaRun } from "./lemmas/lemma.ts";
+import { proveLemma } from "./lemmas/prove-lemma.ts";
+import { RANKING_LEMMAS } from "./lemmas/ranking-cases.ts";
+import { SERVER_SESSION_LEMMAS } from "./lemmas/server-session-cases.ts";
+import { SESSION_LEMMAS } from "./lemmas/session-cases.ts";
+import { CASES } from "./raft/cases.ts";
 import {
   type CaseResult,
   emptyResult,
@@ -22,14 +29,9 @@ import {
   type Prover,
   proveCase,
   refused,
-} from "../raft/prove-case.ts";
-import { forgetTerms } from "../smt/terms.ts";
-import { Execution } from "../symbolic/execution.ts";
-import { LINK_CASES } from "./cases.ts";
-import { TOPICS } from "./hints.ts";
-import { Link, type LinkCase } from "./link.ts";
-import { type ModuleName, type Modules, readModule } from "./modules.ts";
-import { changedSource, type PINNED } from "./pinned.ts";
+} from "./raft/prove-case.ts";
+import { forgetTerms } from "./smt/terms.ts";
+import { Execution } from "./symbolic/execution.ts";
 
 export interface ChainProver extends Prover {
   /** The folder with the modules of TLA+. */
@@ -44,6 +46,7 @@ export interface ChainProver extends Prover {
 
 export type LinkName =
   | "kernel"
+  | "induction"
   | "link"
   | ModuleName
   | "host"
@@ -83,12 +86,15 @@ function unpinned({ sources, pins }: ChainProver, title: string): CaseResult | n
   return refusal && { ...emptyResult(title), verdict: "refused", refusal };
 }
 
-async function decideLink(prover: ChainProver, title: string, it: LinkCase): Promise<CaseResult> {
+async function decideLink(
+  prover: ChainProver,
+  title: string,
+  argue: ChainCase["argue"],
+): Promise<CaseResult> {
   const run = new Execution();
-  const modules = await prover.modules();
   let lines: readonly Line[];
   try {
-    lines = exploreLink(prover, modules, it, run);
+    lines = await argue(prover, run);
   } catch (error) {
     return refused(title, run, error);
   }
@@ -186,6 +192,16 @@ function lemmaCases(link: LinkName, lemmas: readonly Lemma[]): readonly ChainCas
   }));
 }
 
+/** A case about the contract and the modules. It does not read the kernel, and refutes nothing. */
+function clusterCase(link: LinkName, { title, explore }: Obligation): ChainCase {
+  const argue: ChainCase["argue"] = async ({ sources, modules }, run = new Execution()) =>
+    explore(sources, await modules(), run);
+  return caseOf(link, `${link}: ${title}`, (prover, it) => decideLink(prover, it, argue), argue);
+}
+
+export const inductionCases = (lemmas: readonly string[]): readonly ChainCase[] =>
+  obligationsFor(lemmas).map((it) => clusterCase("induction", it));
+
 export const CHAIN: readonly ChainCase[] = [
   ...CASES.map((it) => ({
     ...caseOf(
@@ -201,13 +217,12 @@ export const CHAIN: readonly ChainCase[] = [
   ...lemmaCases("host", HOST_LEMMAS),
   ...lemmaCases("clients", JOINT_LEMMAS),
   ...lemmaCases("progress", RANKING_LEMMAS),
+  ...inductionCases(LEMMAS),
   ...LINK_CASES.map((it) =>
-    caseOf(
-      "link",
-      `link: ${it.title}`,
-      (prover, title) => decideLink(prover, title, it),
-      async (texts, run = new Execution()) => exploreLink(texts, await texts.modules(), it, run),
-    ),
+    clusterCase("link", {
+      title: it.title,
+      explore: (sources, modules, run) => exploreLink({ sources }, modules, it, run),
+    }),
   ),
   ...(["RaftHosts", "RaftCore", "RaftReads"] as const).flatMap((name) =>
     Array.from({ length: SHARES[name] }, (_, index) =>

@@ -1,0 +1,165 @@
+/**
+ * The kernel as the induction sees it: uninterpreted functions, of which a proof can learn only
+ * what the kernel's cases have shown. `raft/calls.ts` has the formulas for both sides.
+ */
+import { bootstrapped } from "../../spec/contract/storage.ts";
+import { type Premise, sentence } from "../argument/argument.ts";
+import { that } from "../argument/formulas.ts";
+import { BY_STEP, byRule, proved } from "../argument/grounds.ts";
+import { listOf, recordOf } from "../cluster/values.ts";
+import { DURABLE_AFTER, RECOVER, STEP } from "../raft/calls.ts";
+import { hasNoGap } from "../raft/shapes.ts";
+import {
+  and,
+  app,
+  eq,
+  implies,
+  ite,
+  lt,
+  ONE,
+  str,
+  sub,
+  type Term,
+  within,
+  ZERO,
+} from "../smt/terms.ts";
+import { type Callable, merge, rec, refuse, type Value } from "../symbolic/values.ts";
+import { call, EFFECTS, type Kind } from "./kinds.ts";
+import type { Exports, Reasoning } from "./reasoning.ts";
+
+const RESULT: Kind = { state: "State", effects: EFFECTS };
+const SIGNATURES = {
+  step: ["Config State Event", RESULT],
+  recover: ["Config Disk", RESULT],
+  durableAfter: ["Disk Effect", "Disk"],
+  initialDurable: ["Members", "Disk"],
+} as const;
+
+type Name = keyof typeof SIGNATURES;
+const NAMES = Object.keys(SIGNATURES) as Name[];
+const BY_CASES = byRule("the kernel's cases show it from premises that are goals here");
+
+export class Kernel {
+  /** In place of `kernel/index.ts`. Where a real call would throw, its result is arbitrary. */
+  readonly functions: Readonly<Record<Name, Callable>>;
+  readonly #reasoning: Reasoning;
+  readonly #calls: Term[] = [];
+
+  constructor(reasoning: Reasoning) {
+    this.#reasoning = reasoning;
+    const functionOf =
+      (name: Name): Callable =>
+      (...args) => {
+        this.#calls.push(implies(reasoning.run.path, this.returns(name, ...args)));
+        return call(reasoning.kinds.any(SIGNATURES[name], name), ...args);
+      };
+    this.functions = Object.fromEntries(NAMES.map((it) => [it, functionOf(it)])) as never;
+  }
+
+  /** Whether the real call returns a value of its type. */
+  returns(name: Name, ...args: Value[]): Term {
+    return app(`${name} returns`, "Bool", this.#reasoning.kinds.termsOf(SIGNATURES[name][0], args));
+  }
+
+  /** Whether all calls so far return. */
+  get allReturn(): Term {
+    return and(...this.#calls);
+  }
+
+  get tactics(): Exports {
+    const reasoning = this.#reasoning;
+    const typed = (kinds: string, work: (args: Value[]) => void): Callable =>
+      reasoning.tactic((...args) => work(reasoning.kinds.castAll(kinds, args)));
+    return {
+      returns: (f, ...args) => {
+        const name = NAMES.find((it) => this.functions[it] === f);
+        return this.returns(name ?? refuse("this as a function of the kernel"), ...args);
+      },
+      isDutiful: (...args) => this.#isDutiful(...args),
+      byStep: typed("Model Config State Event Int", (args) => this.#byStep(args)),
+      byRecover: typed("Model Config Disk", (args) => this.#byRecover(args)),
+      byWrite: typed("Model Config State State Disk Effect", (args) => this.#byWrite(args)),
+      byInitialDurable: typed("Members", ([members]) => {
+        const disk = this.functions.initialDurable(members);
+        reasoning.grant(that(bootstrapped, members, disk), proved("initialDurable"));
+      }),
+    };
+  }
+
+  /**
+   * Stands for the two premises that `raft/duties.ts` adds to the cases of `step`. Whatever they
+   * say, the cases show that `recover` establishes them and that `step` keeps them.
+   */
+  #isDutiful(...args: Value[]): Term {
+    return app("isDutiful", "Bool", this.#reasoning.kinds.termsOf("Config State", args));
+  }
+
+  /** The contract is proved for every `Past`, so also for the one that a model records. */
+  #pastOf(model: Value, config: Value): Value {
+    const self = recordOf(config).raw("id");
+    return rec({
+      stored: recordOf(model).raw("stored"),
+      voted: (id, term) => call(recordOf(model).raw("voted"), id, term, self),
+    });
+  }
+
+  #demand(name: Name, premises: readonly Premise[]): void {
+    for (const { claim } of premises) this.#reasoning.show(claim, `${name} needs ${claim.name}`);
+  }
+
+  #isWrite(effect: Value): Term {
+    return eq(this.#reasoning.link.field(effect, "kind"), str("persist"));
+  }
+
+  #byStep([model, config, s, event, chosen]: Value[]): void {
+    const reasoning = this.#reasoning;
+    const past = this.#pastOf(model, config);
+    this.#demand("step", STEP.premises(config, s, event, past));
+    reasoning.show(sentence("step needs isDutiful", this.#isDutiful(config, s)));
+
+    const result = recordOf(this.functions.step(config, s, event));
+    const n = result.raw("state");
+    const { length, at } = listOf(result.raw("effects"));
+    const step = rec({ config, s, event, n, past });
+    const hasWrite = and(lt(ZERO, length), this.#isWrite(at(ZERO)));
+    reasoning.grant(sentence("step returns", this.returns("step", config, s, event)), BY_CASES);
+    reasoning.grant(sentence("isDutiful", this.#isDutiful(config, n)), BY_CASES);
+    for (const goal of STEP.goals(step)) reasoning.grant(goal, BY_STEP);
+    reasoning.grant(STEP.ofWrite(step, merge(hasWrite, at(ZERO), null)), BY_STEP);
+
+    const position = chosen as Term;
+    const first = ite(hasWrite, ONE, ZERO);
+    reasoning.link.where(sentence("it is no write", within(first, position, length)), () => {
+      reasoning.grant(STEP.ofEffect(step, at(position)), BY_STEP);
+    });
+  }
+
+  #byRecover([model, config, disk]: Value[]): void {
+    const reasoning = this.#reasoning;
+    reasoning.show(sentence("recover returns", this.returns("recover", config, disk)));
+    const result = recordOf(this.functions.recover(config, disk));
+    const n = result.raw("state");
+    const past = this.#pastOf(model, config);
+    reasoning.grant(sentence("isDutiful", this.#isDutiful(config, n)), BY_CASES);
+    for (const goal of RECOVER.goals(config, disk, n, result.raw("effects"), past))
+      reasoning.grant(goal, proved("recover"));
+  }
+
+  #byWrite([model, config, s, n, disk, write]: Value[]): void {
+    const reasoning = this.#reasoning;
+    const { run, link } = reasoning;
+    const demandNoGap = (of: Value, previous: Term): void => {
+      const entries = run.expect(recordOf(of).raw("entries"), "Arr");
+      reasoning.show(sentence("durableAfter needs no gap", hasNoGap(entries, previous)));
+    };
+    reasoning.show(sentence("durableAfter needs a write", this.#isWrite(write)));
+    demandNoGap(disk, link.field(disk, "snapshot", "lastIndex"));
+    demandNoGap(write, sub(link.field(write, "replaceFrom"), ONE));
+    this.#demand("durableAfter", DURABLE_AFTER.premises(config, s, n, this.#pastOf(model, config)));
+
+    const result = this.functions.durableAfter(disk, write);
+    const returns = this.returns("durableAfter", disk, write);
+    reasoning.grant(sentence("durableAfter returns", returns), BY_CASES);
+    reasoning.grant(DURABLE_AFTER.goal(s, n, disk, write, result), proved("durableAfter"));
+  }
+}

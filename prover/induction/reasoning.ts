@@ -1,0 +1,116 @@
+/** What all tactics share: the run of one obligation, and the ways to show and learn a formula. */
+import type { Claim, Formula } from "../argument/argument.ts";
+import type { Ground } from "../argument/grounds.ts";
+import { Link } from "../cluster/link.ts";
+import type { Modules } from "../cluster/modules.ts";
+import type { Clause } from "../interpreter/clauses.ts";
+import { changedNames, loopsOf, parseModule, type Sources } from "../interpreter/syntax.ts";
+import { TRUE } from "../smt/terms.ts";
+import type { Execution } from "../symbolic/execution.ts";
+import { type Callable, refuse, type Value } from "../symbolic/values.ts";
+import { call, Kinds } from "./kinds.ts";
+
+export const STATEMENT = "spec/induction/cluster.ts";
+export const PRIMITIVES = "spec/induction/primitives.ts";
+export const PROOF = "spec/induction/proof/index.ts";
+
+const READ = /^spec\/(contract|cluster|induction)\//;
+const MODELLED = ["spec/contract/logic.ts", "spec/cluster/voters.ts", PRIMITIVES];
+
+/** The exports of a module whose text the interpreter does not read. */
+export type Exports = Readonly<Record<string, Value>>;
+
+/** The call of a function of the proof or the statement, under a name for reports. */
+export function formula(name: string, f: Value, args: readonly Value[], file = PROOF): Formula {
+  return { file, name, args, callable: (...values) => call(f, ...values) };
+}
+
+/**
+ * The files that the induction may read. None may assign a variable: a function could then answer
+ * differently each time, and a formula would not mean the same where it is shown and learnt.
+ */
+function pureSources(run: Execution, sources: Sources): Sources {
+  const read = [...sources].filter(([file]) => READ.test(file) && !MODELLED.includes(file));
+  for (const [file, text] of read) {
+    run.place = file;
+    const module = parseModule(file, text);
+    const [changed] = changedNames(module);
+    if (changed !== undefined) refuse(`in the induction, a change of the variable ${changed}`);
+    if (loopsOf(module).length > 0) refuse("in the induction, a loop");
+  }
+  return new Map(read);
+}
+
+export class Reasoning {
+  readonly run: Execution;
+  readonly modules: Modules;
+  readonly kinds: Kinds;
+  readonly link: Link;
+  #isLoaded = false;
+
+  constructor(run: Execution, sources: Sources, modules: Modules) {
+    this.run = run;
+    this.modules = modules;
+    this.kinds = new Kinds(run);
+    // The kernel's cases read `isQuorum` and `areNear` as they are written, and the link replaces
+    // them. The two agree only for well-typed arguments, so even a premise must show that.
+    const checked =
+      (replacement: Callable): Callable =>
+      (...args) =>
+        this.defined(() => replacement(...args));
+    this.link = new Link(run, pureSources(run, sources), modules, false, checked);
+  }
+
+  /** The contract is loaded by now, so it cannot import any of these models. */
+  load(models: Readonly<Record<string, Exports>>): void {
+    this.link.load([STATEMENT, PROOF], models);
+    this.#isLoaded = true;
+  }
+
+  /** Sets a goal. Each conjunct is a condition, because the solver is steadier with small ones. */
+  show(claim: Claim, name = claim.name): void {
+    const { place } = this.run;
+    const clauses = this.link.evaluate(claim, "claim").clauses.flatMap(([label, holds]) => {
+      const words = label === name ? `${place} ${name}` : `${place} ${name} ${label}`;
+      return (holds.op === "and" ? holds.args : [holds]).map((it): Clause => [words, it]);
+    });
+    this.link.show({ file: null, name, clauses });
+  }
+
+  /** Learns a formula on the present path. */
+  grant(claim: Claim, ground: Ground): void {
+    this.link.given(claim, ground);
+  }
+
+  /** Shows that an expression has a value, and returns it. */
+  defined(expression: () => Value): Value {
+    const { value, isDefined } = this.run.formula("claim", expression);
+    this.run.require(isDefined, `${this.run.place} a value is defined`);
+    return value === undefined ? refuse("an expression without a value") : value;
+  }
+
+  /** A function that states facts or goals. Under a quantifier or in a formula, it is refused. */
+  tactic(work: (...args: Value[]) => unknown): Callable {
+    return (...args) => {
+      if (!this.#isLoaded || !this.#isInPlainCode) refuse("a tactic in this place");
+      return work(...args) as Value;
+    };
+  }
+
+  /** Predicates and lemmas are constants of modules, so they are the same in every obligation. */
+  assertMayDeclare(): void {
+    if (this.#isLoaded || !this.#isInPlainCode || this.run.path !== TRUE)
+      refuse("a predicate or a lemma that is no constant of its module");
+  }
+
+  get #isInPlainCode(): boolean {
+    const { mode, binders, rounds, isInTrial, isRepeating } = this.run;
+    return mode === "code" && binders.length + rounds.length === 0 && !isInTrial && !isRepeating;
+  }
+
+  /** The name under which the proof exports a value. */
+  nameOf(value: Value): string | undefined {
+    const { program } = this.link;
+    return program.exportedNames(PROOF).find((it) => program.exported(PROOF, it) === value);
+  }
+}

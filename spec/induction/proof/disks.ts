@@ -1,0 +1,156 @@
+/** How the model follows a write and a restart. */
+import {
+  type Durable,
+  type Effect,
+  type KernelConfig,
+  recover,
+  type ServerId,
+  type State,
+} from "../../../kernel/index.ts";
+import { areVoters } from "../../cluster/link.ts";
+import { plainView } from "../../cluster/moves.ts";
+import { at } from "../../contract/logic.ts";
+import { canRecover } from "../primitives.ts";
+import {
+  byRecover,
+  fold,
+  type Lemma,
+  lemma,
+  type Model,
+  predicate,
+  take,
+  unfold,
+  value,
+} from "../tactics.ts";
+import { chains, keepsLogs, know, linkStays, stands } from "./growth.ts";
+import {
+  AppendOnly,
+  Holds,
+  Inv,
+  inMemory,
+  Keeps,
+  Linked,
+  mirrors,
+  moved,
+  sound,
+  Usable,
+  Voters,
+  within,
+} from "./predicates.ts";
+
+/** The model ends each view up to position `to`: a second inner induction. */
+export const endsViews: Lemma<"Model Name Int", "Model"> = lemma({
+  takes: "Model Name Int",
+  gives: "Model",
+  rank: (g, id, to) => to - g.done(id),
+  given: (g, id, to) => Voters(g) && g.done(id) <= to && to <= g.now(id),
+  shows: (g, id, to, h) =>
+    moved(g, h, id, g.now(id)) &&
+    h.done(id) === to &&
+    h.now(id) === g.now(id) &&
+    h.role(id) === g.role(id),
+  proof: (g, id, to) => {
+    stands(g, id, g.now(id));
+    if (g.done(id) === to) return g;
+    const next = take("WritesCanEnd", g, id);
+    keepsLogs(g, next, id, g.now(id));
+    const h = endsViews(next, id, to);
+    chains(g, next, h, id, g.now(id), g.now(id));
+    return h;
+  },
+});
+
+const isQuiet = (effects: readonly Effect[], j: number): boolean =>
+  !within(j, effects) ||
+  at(effects, j).kind === "reset-timer" ||
+  at(effects, j).kind === "install-snapshot";
+
+/** A start neither writes nor sends. */
+export const Quiet = predicate({
+  takes: "Config Disk",
+  all: "Int",
+  body: (c, disk, j) => isQuiet(recover(c, disk).effects, j),
+});
+
+function recovers(g: Model, c: KernelConfig, disk: Durable): State {
+  const n = recover(c, disk).state;
+  byRecover(g, c, disk);
+  fold(Usable, c);
+  fold(Inv, g, c, n);
+  fold(Holds, disk, n);
+  fold(Quiet, c, disk);
+  return n;
+}
+
+/** No write of the server has ended. */
+export const isBlank = (g: Model, id: ServerId, disk: Durable): boolean => {
+  const [view, { lastIndex, lastTerm, configuration }] = [g.view(id, 0), disk.snapshot];
+  return (
+    disk.currentTerm === 0 &&
+    disk.votedFor === null &&
+    disk.entries.length === 0 &&
+    lastIndex === 0 &&
+    lastTerm === 0 &&
+    g.last(0) >= 0 &&
+    g.entry(0, 0).term === 0 &&
+    areVoters(g.entry(0, 0), configuration) &&
+    g.done(id) === 0 &&
+    view.term === 0 &&
+    !view.hasVoted &&
+    view.last === 1 &&
+    view.lastTerm === 0 &&
+    view.commit === 1
+  );
+};
+
+/** The model takes `Crash`, and then a `Step` to the state that `recover` returns. */
+export const restarts = lemma({
+  takes: "Model Config State Config Disk Bool",
+  gives: "Model",
+  given: (g, old, s, c, disk, isFirst) =>
+    Voters(g) &&
+    g.done(c.id) >= 0 &&
+    canRecover(c, disk) &&
+    (isFirst
+      ? isBlank(g, c.id, disk)
+      : sound(g, old, s) && mirrors(g, c.id, g.done(c.id), s) && Holds(disk, s)),
+  shows: (g, _old, s, c, disk, isFirst, h) => {
+    const n = recover(c, disk).state;
+    return {
+      model:
+        moved(g, h, c.id, g.done(c.id)) &&
+        h.done(c.id) === g.done(c.id) &&
+        h.now(c.id) === g.done(c.id) + 1,
+      state:
+        sound(h, c, n) && inMemory(h, c.id, n) && Usable(c) && Quiet(c, disk) && Holds(disk, n),
+      chain: isFirst || (Keeps(s, n) && AppendOnly(s, n)),
+    };
+  },
+  proof: (g, old, s, c, disk, isFirst) => {
+    const n = recovers(g, c, disk);
+    if (!isFirst) {
+      know(g, old, s);
+      unfold(Holds, disk, s);
+      fold(AppendOnly, s, n);
+      fold(Keeps, s, n, (other) => {
+        if (!Holds(other, s)) return;
+        unfold(Holds, other, s);
+        fold(Holds, other, n);
+      });
+    }
+    fold(Linked, g, n);
+    const down = take("ServersCanCrash", g, c.id);
+    keepsLogs(g, down, c.id, g.done(c.id));
+    const h = take(
+      "ServersCanStep",
+      down,
+      c.id,
+      value(() => plainView(n)),
+      "follower",
+    );
+    keepsLogs(down, h, c.id, g.done(c.id));
+    chains(g, down, h, c.id, g.done(c.id), g.done(c.id));
+    linkStays(g, h, c, n);
+    return h;
+  },
+});

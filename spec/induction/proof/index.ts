@@ -1,0 +1,10 @@
+/** The proof of `../cluster.ts`. Nothing here is trusted: a mistake makes a condition fail. */
+
+export * from "./disks.ts";
+export * from "./events.ts";
+export * from "./growth.ts";
+export * from "./invariant.ts";
+export * from "./leaders.ts";
+export * from "./predicates.ts";
+export * from "./stages.ts";
+export * from "./steps.ts";

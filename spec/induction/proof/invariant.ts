@@ -1,0 +1,152 @@
+/** The inductive invariant of a cluster. */
+import type { KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
+import { roleOf } from "../../cluster/link.ts";
+import { hasEnded } from "../../cluster/messages.ts";
+import type { Clauses } from "../../contract/terms.ts";
+import { type Cluster, writeOf } from "../cluster.ts";
+import { type Model, unfold } from "../tactics.ts";
+import { isBlank } from "./disks.ts";
+import { growsAt, stateStays, toldStays } from "./growth.ts";
+import {
+  AppendOnly,
+  carries,
+  Grows,
+  Holds,
+  Kept,
+  messageAt,
+  mirrors,
+  Reached,
+  sendsAt,
+  sendsRight,
+  sound,
+  Told,
+  Usable,
+  Voters,
+} from "./predicates.ts";
+
+export interface Ghost {
+  readonly g: Model;
+  /** Where the view of each turn is in the model's queue. A turn may add no view, or many. */
+  readonly position: (id: ServerId, turn: number) => number;
+}
+
+/** The invariant holds for all of these. `k` and `l` are turns, and `j` is an effect of `k`. */
+export interface Probe {
+  readonly id: ServerId;
+  readonly k: number;
+  readonly l: number;
+  readonly j: number;
+  readonly message: Message;
+  readonly config: KernelConfig;
+  readonly state: State;
+}
+
+/** Learns the invariant of the cluster before the event, for one probe. */
+export type Hypothesis = (probe: Probe) => void;
+
+/** The ghost of the next cluster, and the proof of its invariant for an arbitrary probe. */
+export interface Choice {
+  readonly ghost: Ghost;
+  readonly check: (probe: Probe) => void;
+}
+
+export const GHOST = { g: "Model", position: ["Name Int", "Int"] };
+
+export const PROBE = {
+  id: "Name",
+  k: "Int",
+  l: "Int",
+  j: "Int",
+  message: "Message",
+  config: "Config",
+  state: "State",
+};
+
+export function invariant(
+  cluster: Cluster,
+  { g, position }: Ghost,
+  { id, k, l, j, message, config, state }: Probe,
+): Clauses {
+  const [now, done, turn] = [cluster.lastTurn(id), cluster.lastDurable(id), cluster.turn(id, k)];
+  const [isTurn, write, before] = [
+    k >= 0 && k <= now,
+    writeOf(turn),
+    cluster.turn(id, k - 1).state,
+  ];
+  return {
+    queue:
+      -1 <= done &&
+      done <= now &&
+      (now >= 0 || !cluster.isUp(id)) &&
+      g.now(id) === position(id, now) &&
+      g.done(id) === position(id, done),
+    order:
+      k < -1 || l < k || l > now || (0 <= position(id, k) && position(id, k) <= position(id, l)),
+    role: now < 0 || g.role(id) === roleOf(cluster.turn(id, now).state),
+    turn:
+      !isTurn ||
+      (turn.config.id === id && Usable(turn.config) && cluster.wasIn(turn.config, turn.state)),
+    view: !isTurn || mirrors(g, id, position(id, k), turn.state),
+    effects: !isTurn || sendsRight(g, id, position(id, k), turn.effects, j),
+    chain:
+      !isTurn || k === 0 || (carries(before, turn.state, write) && AppendOnly(before, turn.state)),
+    ended: k < 0 || k > done || write === null || hasEnded(g, id, write),
+    disk:
+      done < 0
+        ? isBlank(g, id, cluster.disk(id))
+        : Holds(cluster.disk(id), cluster.turn(id, done).state),
+    start:
+      done >= 0 ||
+      now < 0 ||
+      (writeOf(cluster.turn(id, 0)) === null && Holds(cluster.disk(id), cluster.turn(id, 0).state)),
+    states:
+      !cluster.wasIn(config, state) || (sound(g, config, state) && Reached(g, config.id, state)),
+    messages: !cluster.wasSent(message) || Told(g, message),
+    voters: Voters(g),
+  };
+}
+
+/** The hypothesis, for turn `k` of `id` and its state. */
+export function ofTurn(
+  cluster: Cluster,
+  before: Hypothesis,
+  id: ServerId,
+  k: number,
+  l: number,
+  j: number,
+  message: Message,
+): void {
+  const { config, state } = cluster.turn(id, k);
+  before({ id, k, l, j, message, config, state });
+}
+
+/** All that the probe names is still true in `h`. */
+export function carry(
+  cluster: Cluster,
+  before: Hypothesis,
+  { g, position }: Ghost,
+  h: Model,
+  id: ServerId,
+  to: number,
+  probe: Probe,
+): void {
+  const { id: p, k, j, message, config, state } = probe;
+  before(probe);
+  before({ ...probe, l: cluster.lastTurn(p) });
+  before({ ...probe, l: cluster.lastDurable(p) });
+  before({ ...probe, l: k });
+  unfold(Kept, g, h, id, to, p, position(p, k));
+  unfold(Kept, g, h, id, to, p, 0);
+  growsAt(g, h, 0);
+  if (cluster.wasIn(config, state)) stateStays(g, h, config, state);
+  if (cluster.wasSent(message)) toldStays(g, h, message);
+  const { effects } = cluster.turn(p, k);
+  if (sendsAt(effects, j) && Told(g, messageAt(effects, j))) toldStays(g, h, messageAt(effects, j));
+  const write = writeOf(cluster.turn(p, k));
+  if (write !== null) unfold(Grows, g, h, p, p, write.lastTerm, 0, 0);
+}
+
+export const withPosition =
+  (position: Ghost["position"], id: ServerId, k: number, to: number): Ghost["position"] =>
+  (p, j) =>
+    p === id && j === k ? to : position(p, j);

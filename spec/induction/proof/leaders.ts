@@ -1,0 +1,240 @@
+/** A leader's step: perhaps `Elect` or `Commit`, an action for each entry, perhaps `Commit`. */
+import { type Event, type KernelConfig, type State, step } from "../../../kernel/index.ts";
+import { appendedAt, changesVoters, commitBefore } from "../../cluster/moves.ts";
+import { base, entry, last, leads } from "../../contract/terms.ts";
+import { writeOf } from "../cluster.ts";
+import {
+  ALL,
+  effect,
+  fold,
+  type Lemma,
+  lemma,
+  type Model,
+  returns,
+  take,
+  unfold,
+  value,
+} from "../tactics.ts";
+import { chains, inForce, keepsLogs, know, recallServer, stands, tip } from "./growth.ts";
+import {
+  Allowed,
+  AppendOnly,
+  after,
+  carries,
+  Grows,
+  heard,
+  LatestInForce,
+  messageAt,
+  pushed,
+  ready,
+  Sends,
+  sendsAt,
+  Told,
+  Usable,
+} from "./predicates.ts";
+import { appended, atTheEnd, Before, knowLeader, knowQuorums, leading, Midway } from "./stages.ts";
+import {
+  afterStep,
+  brings,
+  kernelSteps,
+  knowStep,
+  onEntries,
+  onHeartbeat,
+  onOther,
+  onSnapshot,
+  onVoteRequest,
+  recallRequest,
+} from "./steps.ts";
+
+/** A candidate takes `Elect`, which appends its first entry. A leader does nothing yet. */
+export const begins = lemma({
+  takes: "Model Config State Event Int",
+  gives: "Model",
+  given: (g, c, s, e, before) => leading(g, c, s, e) && Before(g, c, s, e, before),
+  shows: (g, c, s, e, before, h) => ({
+    stage:
+      pushed(g, h, c.id) && Midway(g, h, c, s, e, leads(s) ? last(s) : last(s) + 1, s.commitIndex),
+    order:
+      s.commitIndex <= before &&
+      before <= after(c, s, e).commitIndex &&
+      last(s) <= last(after(c, s, e)),
+    elected: leads(s) || (before === s.commitIndex && last(s) < last(after(c, s, e))),
+  }),
+  proof: (g, c, s, e, before) => {
+    knowLeader(g, c, s, e);
+    unfold(Before, g, c, s, e, before);
+    if (leads(s)) {
+      stands(g, c.id, g.now(c.id));
+      fold(Midway, g, g, c, s, e, last(s), s.commitIndex);
+      return g;
+    }
+    const added = value(() => entry(after(c, s, e), last(s) + 1).payload);
+    const h = take("CandidatesCanLead", g, c.id, (p) => g.voted(p, s.currentTerm, c.id), added);
+    appended(g, h, c, s, tip(s), last(s));
+    fold(Midway, g, h, c, s, e, last(s) + 1, s.commitIndex);
+    return h;
+  },
+});
+
+/** The leader takes `Commit`, either before or after it appends. */
+export const commits = lemma({
+  takes: "Model Model Config State Event Int Int Int Int",
+  gives: "Model",
+  given: (g, h, c, s, e, before, end, from, to) =>
+    leading(g, c, s, e) &&
+    Before(g, c, s, e, before) &&
+    pushed(g, h, c.id) &&
+    Midway(g, h, c, s, e, end, from) &&
+    from <= to &&
+    ((end === last(s) && from === s.commitIndex && to === before) ||
+      (end === last(after(c, s, e)) && from === before && to === after(c, s, e).commitIndex)),
+  shows: (g, _h, c, s, e, _before, end, _from, to, next) =>
+    pushed(g, next, c.id) && Midway(g, next, c, s, e, end, to),
+  proof: (g, h, c, s, e, before, end, from, to) => {
+    if (from === to) return h;
+    const [n, own] = [after(c, s, e), s.currentTerm];
+    knowLeader(g, c, s, e);
+    knowQuorums(g, own);
+    unfold(Before, g, c, s, e, before);
+    unfold(Midway, g, h, c, s, e, end, from);
+    unfold(Grows, g, h, ALL, "", own, 0, 0);
+    if (end === last(n)) {
+      atTheEnd(g, h, c, s, e, from);
+      inForce(h, c, n);
+      unfold(LatestInForce, h, n);
+    }
+    const next = take("LeadersCanCommit", h, c.id, to, (p) => to <= g.stored(p, own));
+    keepsLogs(h, next, c.id, h.now(c.id));
+    chains(g, h, next, c.id, g.now(c.id), h.now(c.id));
+    effect(next, "", { Term: [own] });
+    fold(Midway, g, next, c, s, e, end, to);
+    return next;
+  },
+});
+
+const midway = (
+  g: Model,
+  h: Model,
+  c: KernelConfig,
+  s: State,
+  e: Event,
+  before: number,
+  end: number,
+): boolean =>
+  leading(g, c, s, e) &&
+  Before(g, c, s, e, before) &&
+  pushed(g, h, c.id) &&
+  Midway(g, h, c, s, e, end, before) &&
+  (leads(s) || end > last(s));
+
+/** The leader takes `Change` or `Submit` for its next entry. */
+export const appendsOne = lemma({
+  takes: "Model Model Config State Event Int Int",
+  gives: "Model",
+  given: (g, h, c, s, e, before, end) =>
+    midway(g, h, c, s, e, before, end) && end < last(after(c, s, e)),
+  shows: (g, _h, c, s, e, before, end, next) =>
+    pushed(g, next, c.id) && Midway(g, next, c, s, e, end + 1, before),
+  proof: (g, h, c, s, e, before, end) => {
+    const n = after(c, s, e);
+    knowLeader(g, c, s, e);
+    knowQuorums(g, s.currentTerm);
+    unfold(Before, g, c, s, e, before);
+    unfold(Midway, g, h, c, s, e, end, before);
+    const added = value(() => appendedAt(g, s, n, end + 1));
+    const arrives = (next: Model): Model => {
+      appended(h, next, c, s, s.currentTerm, end);
+      chains(g, h, next, c.id, g.now(c.id), h.now(c.id));
+      fold(Midway, g, next, c, s, e, end + 1, before);
+      return next;
+    };
+    if (value(() => changesVoters(g, s, n)))
+      return arrives(take("LeadersCanChange", h, c.id, added.value, added.config));
+    return arrives(take("LeadersCanAppend", h, c.id, added.value));
+  },
+});
+
+/** The inner induction over the entries. */
+export const appendsAll: Lemma<"Model Model Config State Event Int Int", "Model"> = lemma({
+  takes: "Model Model Config State Event Int Int",
+  gives: "Model",
+  rank: (_g, _h, c, s, e, _before, end) => last(after(c, s, e)) - end,
+  given: (g, h, c, s, e, before, end) =>
+    midway(g, h, c, s, e, before, end) && end <= last(after(c, s, e)),
+  shows: (g, _h, c, s, e, before, _end, next) =>
+    pushed(g, next, c.id) && Midway(g, next, c, s, e, last(after(c, s, e)), before),
+  proof: (g, h, c, s, e, before, end) =>
+    end === last(after(c, s, e))
+      ? h
+      : appendsAll(g, appendsOne(g, h, c, s, e, before, end), c, s, e, before, end + 1),
+});
+
+export const leaderSends = lemma({
+  takes: "Model Model Config State Event",
+  given: (g, h, c, s, e) =>
+    leading(g, c, s, e) &&
+    Allowed(g, c, s, e) &&
+    heard(g, c.id, e) &&
+    Grows(g, h) &&
+    ready(h, c, after(c, s, e)),
+  shows: (_g, h, c, s, e) => Sends(h, c, s, e),
+  proof: (g, h, c, s, e) => {
+    const { state: n, effects } = step(c, s, e);
+    fold(Sends, h, c, s, e, (j) => {
+      if (!sendsAt(effects, j)) return;
+      const m = messageAt(effects, j);
+      unfold(Allowed, g, c, s, e, j);
+      know(h, c, n);
+      recallServer(h, c, n, [], ["leaderCommit" in m ? m.leaderCommit : base(n)]);
+      unfold(Grows, g, h, m.to, "", n.currentTerm, 0, 0);
+      // A leader could vote only for itself, and its own request names an earlier log.
+      if (brings("request-vote-request")(e)) {
+        unfold(Told, g, e.message);
+        recallRequest(g, e.message);
+      }
+      fold(Told, h, m);
+    });
+  },
+});
+
+export const leaderStep = lemma({
+  takes: "Model Config State Event",
+  gives: "Model",
+  given: (g, c, s, e) => leading(g, c, s, e) && Allowed(g, c, s, e) && heard(g, c.id, e),
+  shows: afterStep,
+  proof: (g, c, s, e) => {
+    const n = after(c, s, e);
+    knowStep(g, c, s, e);
+    const before = value(() => commitBefore(g, s, n));
+    fold(Before, g, c, s, e, before);
+    const begun = begins(g, c, s, e, before);
+    const first = leads(s)
+      ? commits(g, begun, c, s, e, before, last(s), s.commitIndex, before)
+      : begun;
+    const full = appendsAll(g, first, c, s, e, before, leads(s) ? last(s) : last(s) + 1);
+    const h = commits(g, full, c, s, e, before, last(n), before, n.commitIndex);
+    atTheEnd(g, h, c, s, e, n.commitIndex);
+    leaderSends(g, h, c, s, e);
+    return h;
+  },
+});
+
+/** The model can follow each step of the kernel. */
+export const anyStep = lemma({
+  takes: "Model Config State Event",
+  gives: "Model",
+  given: (g, c, s, e) => ready(g, c, s) && Usable(c) && heard(g, c.id, e),
+  shows: (g, c, s, e, h) =>
+    returns(step, c, s, e) &&
+    afterStep(g, c, s, e, h) &&
+    AppendOnly(s, after(c, s, e)) &&
+    carries(s, after(c, s, e), writeOf(step(c, s, e))),
+  proof: (g, c, s, e) => {
+    kernelSteps(g, c, s, e);
+    if (leads(after(c, s, e))) return leaderStep(g, c, s, e);
+    if (brings("request-vote-request")(e)) return onVoteRequest(g, c, s, e);
+    if (brings("append-entries-request")(e)) return onEntries(g, c, s, e);
+    if (brings("install-snapshot-request")(e)) return onSnapshot(g, c, s, e);
+    return brings("heartbeat-request")(e) ? onHeartbeat(g, c, s, e) : onOther(g, c, s, e);
+  },
+});

@@ -1,0 +1,136 @@
+/** A leader's step is several actions of the model. These are the stages between them. */
+import type { Event, KernelConfig, State } from "../../../kernel/index.ts";
+import { isEntry, lastTerm, sameView } from "../../cluster/link.ts";
+import { appendedAt, commitBefore, viewAt } from "../../cluster/moves.ts";
+import { votersOf } from "../../cluster/voters.ts";
+import { all } from "../../contract/logic.ts";
+import { base, entry, last, leads } from "../../contract/terms.ts";
+import { isSame } from "../primitives.ts";
+import { ALL, effect, fold, lemma, type Model, predicate, recall, unfold } from "../tactics.ts";
+import { framed, growsAt, inForce, invStays, recallServer } from "./growth.ts";
+import {
+  after,
+  Grows,
+  InForce,
+  inMemory,
+  LatestInForce,
+  Linked,
+  sound,
+  stepping,
+  Voters,
+} from "./predicates.ts";
+import { knowStep } from "./steps.ts";
+
+export const leading = (g: Model, c: KernelConfig, s: State, e: Event): boolean =>
+  stepping(g, c, s, e) && leads(after(c, s, e));
+
+/** In `h`, the leader has appended up to `end` and committed up to `commit`. */
+export const Midway = predicate({
+  takes: "Model Model Config State Event Int Int",
+  body: (g, h, c, s, e, end, commit) => {
+    const [n, own, view] = [after(c, s, e), s.currentTerm, h.view(c.id, h.now(c.id))];
+    return {
+      range:
+        last(s) <= end && end <= last(n) && h.last(own) === end && h.entry(own, end).term === own,
+      view: h.role(c.id) === "leader" && sameView(view, viewAt(s, { last: end, commit }, view)),
+      old: all(0, last(s) + 1, (i) => isSame(h.entry(own, i), g.entry(lastTerm(s), i))),
+      added: all(
+        last(s) + 1,
+        Math.min(end, last(n)) + 1,
+        (i) =>
+          isEntry(h.entry(own, i), i, entry(n, i)) &&
+          h.entry(own, i).config === appendedAt(g, s, n, i).config,
+      ),
+    };
+  },
+});
+
+/** `i` is the commit index with which the model's leader appends. */
+export const Before = predicate({
+  takes: "Model Config State Event Int",
+  body: (g, c, s, e, i) => i === commitBefore(g, s, after(c, s, e)),
+});
+
+/** No server has stored more of a term's log than its leader has. */
+export const NotBeyond = predicate({
+  takes: "Model Int",
+  all: "Name",
+  body: (g, t, p) => g.stored(p, t) <= Math.max(0, g.last(t)),
+});
+
+/** The log of term `own` in `h` is that of term `from` up to `end`, and one entry more. */
+export const Appended = predicate({
+  takes: "Model Model Int Int Int",
+  all: "Int",
+  body: (g, h, own, from, end, t) => {
+    const { value, config } = h.entry(own, end + 1);
+    return {
+      range: own >= 0 && from >= 0 && end >= 0 && end <= g.last(from) && h.last(own) === end + 1,
+      old: all(0, end + 1, (i) => isSame(h.entry(own, i), g.entry(from, i))),
+      others: t < 0 || t === own || h.last(t) === g.last(t),
+      voters:
+        config ===
+        (value.kind === "configuration"
+          ? votersOf(value.configuration)
+          : g.entry(from, end).config),
+    };
+  },
+});
+
+export const votersFollow = lemma({
+  takes: "Model Model Int Int Int",
+  given: (g, h, own, from, end) => Voters(g) && Grows(g, h) && Appended(g, h, own, from, end),
+  shows: (_g, h) => Voters(h),
+  proof: (g, h, own, from, end) =>
+    fold(Voters, h, (t, i, j) => {
+      unfold(Appended, g, h, own, from, end, t);
+      if (t === own) return unfold(Voters, g, from, i, Math.min(j, end));
+      growsAt(g, h, t);
+      unfold(Voters, g, t, i, j);
+    }),
+});
+
+export function knowLeader(g: Model, c: KernelConfig, s: State, e: Event): void {
+  knowStep(g, c, s, e);
+  recallServer(g, c, s, [], [after(c, s, e).commitIndex]);
+  inForce(g, c, s);
+  unfold(LatestInForce, g, s);
+}
+
+export function knowQuorums(g: Model, t: number): void {
+  fold(NotBeyond, g, t, (p) =>
+    recall("StoredEntriesWereSent", g, { Server: [p], Term: [t], Index: [g.stored(p, t)] }),
+  );
+  unfold(NotBeyond, g, t, ALL);
+}
+
+export function appended(
+  g: Model,
+  h: Model,
+  c: KernelConfig,
+  s: State,
+  from: number,
+  end: number,
+): void {
+  framed(g, h, c.id, g.now(c.id));
+  fold(Appended, g, h, s.currentTerm, from, end, (t) => effect(h, "", { Term: [t] }));
+  votersFollow(g, h, s.currentTerm, from, end);
+}
+
+/** Compaction is a step of its own, in which the model does nothing. */
+export const atTheEnd = lemma({
+  takes: "Model Model Config State Event Int",
+  given: (g, h, c, s, e, commit) =>
+    leading(g, c, s, e) && Grows(g, h) && Midway(g, h, c, s, e, last(after(c, s, e)), commit),
+  shows: (_g, h, c, s, e, commit) =>
+    sound(h, c, after(c, s, e)) &&
+    (commit !== after(c, s, e).commitIndex || h.now(c.id) < 0 || inMemory(h, c.id, after(c, s, e))),
+  proof: (g, h, c, s, e, commit) => {
+    const n = after(c, s, e);
+    invStays(g, h, c, n);
+    knowLeader(g, c, s, e);
+    unfold(InForce, g, s, ALL, base(n));
+    unfold(Midway, g, h, c, s, e, last(n), commit);
+    fold(Linked, h, n);
+  },
+});

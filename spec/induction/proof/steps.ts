@@ -1,0 +1,197 @@
+/** A call of `step`, and how the model follows one that does not end as a leader. */
+import {
+  durableAfter,
+  type Event,
+  type KernelConfig,
+  type Message,
+  type State,
+  step,
+} from "../../../kernel/index.ts";
+import { roleOf } from "../../cluster/link.ts";
+import { nextView } from "../../cluster/moves.ts";
+import { at } from "../../contract/logic.ts";
+import { base, leads } from "../../contract/terms.ts";
+import { writeOf } from "../cluster.ts";
+import {
+  ALL,
+  byStep,
+  byWrite,
+  fold,
+  type Lemma,
+  lemma,
+  type Model,
+  recall,
+  returns,
+  take,
+  unfold,
+  value,
+} from "../tactics.ts";
+import { inForce, keepsLogs, know, linkStays, recallServer, tip } from "./growth.ts";
+import {
+  Allowed,
+  AppendOnly,
+  after,
+  carries,
+  Holds,
+  heard,
+  InForce,
+  Inv,
+  inMemory,
+  Keeps,
+  Linked,
+  messageAt,
+  pushed,
+  ready,
+  Sends,
+  Stepped,
+  sendsAt,
+  sound,
+  stepping,
+  Told,
+  Usable,
+  Writes,
+  waits,
+} from "./predicates.ts";
+
+/** A cluster gives `step` what the contract assumes, so the step keeps the contract. */
+export const kernelSteps = lemma({
+  takes: "Model Config State Event",
+  given: (g, c, s, e) => ready(g, c, s) && Usable(c) && heard(g, c.id, e),
+  shows: (g, c, s, e) =>
+    returns(step, c, s, e) &&
+    stepping(g, c, s, e) &&
+    Allowed(g, c, s, e) &&
+    AppendOnly(s, after(c, s, e)) &&
+    carries(s, after(c, s, e), writeOf(step(c, s, e))),
+  proof: (g, c, s, e) => {
+    const [n, write] = [after(c, s, e), writeOf(step(c, s, e))];
+    know(g, c, s);
+    unfold(Usable, c);
+    if (e.kind === "message") unfold(Told, g, e.message);
+    recallServer(g, c, s, [], e.kind === "persisted" ? [e.lastIndex] : [0]);
+    fold(Allowed, g, c, s, e, (j) => byStep(g, c, s, e, j));
+    fold(Stepped, g, c, s, e);
+    fold(Inv, g, c, n);
+    fold(AppendOnly, s, n);
+    if (write === null) {
+      fold(Keeps, s, n, (disk) => {
+        if (!Holds(disk, s)) return;
+        unfold(Holds, disk, s);
+        fold(Holds, disk, n);
+      });
+    } else {
+      fold(Writes, s, n, write, (disk) => {
+        if (!Holds(disk, s)) return;
+        unfold(Holds, disk, s);
+        byWrite(g, c, s, n, disk, write);
+        fold(Holds, durableAfter(disk, write), n);
+      });
+    }
+  },
+});
+
+export function knowStep(g: Model, c: KernelConfig, s: State, e: Event): void {
+  know(g, c, s);
+  unfold(Stepped, g, c, s, e);
+  unfold(Inv, g, c, after(c, s, e));
+}
+
+export function recallRequest(g: Model, m: Message & { kind: "request-vote-request" }): void {
+  recall("RequestsAreOfLaterTerms", g, {
+    Server: [m.from],
+    Term: [m.term, m.lastLogTerm],
+    Index: [m.lastLogIndex],
+  });
+}
+
+/** `h` is the model after the step. */
+export const afterStep = (g: Model, c: KernelConfig, s: State, e: Event, h: Model): boolean =>
+  pushed(g, h, c.id) &&
+  inMemory(h, c.id, after(c, s, e)) &&
+  sound(h, c, after(c, s, e)) &&
+  Sends(h, c, s, e);
+
+/** A step that does not end as a leader, for the events of which `isOfKind` holds. */
+const followerStep = <E extends Event>(
+  isOfKind: (e: Event) => e is E,
+  hints: (g: Model, c: KernelConfig, s: State, e: E, n: State) => void,
+): Lemma<"Model Config State Event", "Model"> =>
+  lemma({
+    takes: "Model Config State Event",
+    gives: "Model",
+    given: (g, c, s, e) =>
+      isOfKind(e) &&
+      stepping(g, c, s, e) &&
+      Allowed(g, c, s, e) &&
+      heard(g, c.id, e) &&
+      !leads(after(c, s, e)),
+    shows: afterStep,
+    proof: (g, c, s, e) => {
+      const { state: n, effects } = step(c, s, e);
+      knowStep(g, c, s, e);
+      if (e.kind === "message") unfold(Told, g, e.message);
+      hints(g, c, s, e as E, n);
+      const b = value(() => nextView(s, e, n));
+      const h = take("ServersCanStep", g, c.id, b, roleOf(n));
+      fold(Linked, g, n);
+      keepsLogs(g, h, c.id, g.now(c.id));
+      linkStays(g, h, c, n);
+      fold(Sends, h, c, s, e, (j) => {
+        if (!sendsAt(effects, j) || waits(c.id, b, at(effects, j))) return;
+        unfold(Allowed, g, c, s, e, j);
+        fold(Told, h, messageAt(effects, j));
+      });
+      return h;
+    },
+  });
+
+export const brings =
+  <Kind extends Message["kind"]>(kind: Kind) =>
+  (e: Event): e is { kind: "message"; message: Message & { kind: Kind } } =>
+    e.kind === "message" && e.message.kind === kind;
+
+function recallLeader(
+  g: Model,
+  c: KernelConfig,
+  s: State,
+  m: Message,
+  n: State,
+  index: number,
+): void {
+  recallServer(g, c, s, [m.term], [n.commitIndex, index]);
+  recall("LeaderLogsMatch LeaderLogsComeFromLeaders", g, { Term: [tip(n), m.term] });
+}
+
+export const onVoteRequest = followerStep(brings("request-vote-request"), (g, c, s, e, n) => {
+  recallServer(g, c, s, [e.message.term], [n.commitIndex]);
+  recallRequest(g, e.message);
+});
+
+export const onEntries = followerStep(brings("append-entries-request"), (g, c, s, e, n) =>
+  recallLeader(g, c, s, e.message, n, e.message.leaderCommit),
+);
+
+export const onSnapshot = followerStep(brings("install-snapshot-request"), (g, c, s, e, n) =>
+  recallLeader(g, c, s, e.message, n, e.message.snapshot.lastIndex),
+);
+
+export const onHeartbeat = followerStep(brings("heartbeat-request"), (g, c, s, e, n) =>
+  recallServer(g, c, s, [e.message.term], [n.commitIndex, e.message.leaderCommit]),
+);
+
+/** These have lemmas of their own, which keeps each condition small. */
+const APART = [
+  "request-vote-request",
+  "append-entries-request",
+  "install-snapshot-request",
+  "heartbeat-request",
+] as const;
+
+export const onOther = followerStep(
+  (e): e is Event => !APART.some((it) => brings(it)(e)),
+  (g, c, s, _e, n) => {
+    recallServer(g, c, s, [], [n.commitIndex]);
+    inForce(g, c, s);
+    unfold(InForce, g, s, ALL, base(n));
+  },
+);

@@ -1,0 +1,163 @@
+/**
+ * The tactics: the only ways in which the code of `proof/` can learn a fact. This file has their
+ * types. Node never runs a proof: the symbolic interpreter does, and `prover/induction/` gives it
+ * these functions. To *show* a formula is to make it a condition for the solver.
+ */
+import type {
+  Configuration,
+  Durable,
+  Effect,
+  Event,
+  KernelConfig,
+  Message,
+  Payload,
+  ServerId,
+  State,
+} from "../../kernel/index.ts";
+import type { Core, History, HostRole, View } from "../cluster/core.ts";
+import type { Clauses } from "../contract/terms.ts";
+
+/** A reachable state of `tla/RaftHosts.tla`. */
+export interface Model extends Core, History {
+  /** The queue of a server has the views from `done`, its disk, to `now`, its memory. */
+  readonly view: (id: ServerId, position: number) => View;
+  readonly done: (id: ServerId) => number;
+  readonly now: (id: ServerId) => number;
+  readonly role: (id: ServerId) => HostRole;
+}
+
+/** The interpreter sees no types, so a proof names the *kind* of each parameter. */
+interface Kinds {
+  Name: string;
+  Int: number;
+  Bool: boolean;
+  Config: KernelConfig;
+  State: State;
+  Event: Event;
+  Effect: Effect;
+  Message: Message;
+  Disk: Durable;
+  Members: Configuration;
+  Model: Model;
+}
+
+/** The values for a list of kinds, such as "Model Name Int". */
+export type Values<List extends string> = List extends `${infer First} ${infer Rest}`
+  ? [Kinds[First & keyof Kinds], ...Values<Rest>]
+  : List extends ""
+    ? []
+    : [Kinds[List & keyof Kinds]];
+
+export type Formula = boolean | Clauses;
+
+export interface Predicate<Takes extends string, All extends string> {
+  (...args: Values<Takes>): boolean;
+  /** For the compiler only. */
+  readonly kinds?: [Takes, All];
+}
+
+/**
+ * An opaque name for: `body` holds for all values of the kinds `all`, which follow those of
+ * `takes`. The body may use only predicates that were declared before.
+ */
+export declare function predicate<Takes extends string, All extends string = "">(of: {
+  takes: Takes;
+  all?: All;
+  body: NoInfer<(...args: [...Values<Takes>, ...Values<All>]) => Formula>;
+}): Predicate<Takes, All>;
+
+/** Shows the body for arbitrary values of `all`, which `proof` gets, and learns the predicate. */
+export declare function fold<Takes extends string, All extends string>(
+  predicate: Predicate<Takes, All>,
+  ...args: [...Values<Takes>, proof?: (...all: Values<All>) => void]
+): void;
+
+/** Shows the predicate, and learns its body for the given values of `all`. */
+export declare function unfold<Takes extends string, All extends string>(
+  predicate: Predicate<Takes, All>,
+  ...args: [...Values<Takes>, ...Values<All>]
+): void;
+
+/** In `unfold`, it stands for every name or every integer. */
+export declare const ALL: never;
+
+export type Lemma<Takes extends string, Gives extends string> = (
+  ...args: Values<Takes>
+) => Gives extends "Model" ? Model : unknown;
+
+/**
+ * A call of a lemma shows `given`, and learns `shows`. With `gives`, the lemma says that such a
+ * state exists, and the call returns it. A proof may call the lemmas that come before its own in
+ * `prover/induction/lemmas.ts`, and its own lemma with a lower `rank` that is not negative.
+ */
+export declare function lemma<Takes extends string, Gives extends "Model" | "" = "">(of: {
+  takes: Takes;
+  gives?: Gives;
+  rank?: NoInfer<(...args: Values<Takes>) => number>;
+  given: NoInfer<(...args: Values<Takes>) => Formula>;
+  shows: NoInfer<(...args: [...Values<Takes>, ...Values<Gives>]) => Formula>;
+  proof: NoInfer<Lemma<Takes, Gives>>;
+}): Lemma<Takes, Gives>;
+
+/** Shows a formula, and learns it. */
+export declare function have(formula: () => Formula): void;
+
+/** Shows that an expression is defined, and returns its value. */
+export declare function value<T>(expression: () => T): T;
+
+/** A value of which nothing is known. */
+export declare function any<Kind extends keyof Kinds>(kind: Kind): Kinds[Kind];
+
+/** The values for which a "for all" of TLA+ is learnt, by its set. Indexes are the kernel's. */
+export interface Instances {
+  readonly Server?: readonly ServerId[];
+  readonly Term?: readonly number[];
+  readonly Index?: readonly number[];
+  readonly Nat?: readonly number[];
+}
+
+/** Returns the first state of the model, and learns `HostInit` of it. */
+export declare function firstModel(instances: Instances): Model;
+
+/** Learns proved invariants and lemmas of the TLA+ modules. Spaces separate their names. */
+export declare function recall(names: string, model: Model, instances: Instances): void;
+
+/** Shows the guard of a lemma `guard => ENABLED (action /\ effect)`, and returns the next state. */
+export declare function take(
+  lemma: string,
+  model: Model,
+  ...args: (string | number | View | Payload | ((id: ServerId) => boolean))[]
+): Model;
+
+/** Learns the effect of the `take` that returned `next`, and the named properties of all steps. */
+export declare function effect(next: Model, names: string, instances: Instances): void;
+
+/** Whether this call of the kernel returns a value of its type. */
+export declare function returns<Args extends unknown[]>(
+  call: (...args: Args) => unknown,
+  ...args: Args
+): boolean;
+
+/** Whether the state has the invariant of the duties, which the cases of `step` also assume. */
+export declare function isDutiful(config: KernelConfig, state: State): boolean;
+
+// Each of these shows the premises of a call of the kernel, and learns its contract.
+
+/** `position` chooses the effect whose rules are learnt. */
+export declare function byStep(
+  model: Model,
+  config: KernelConfig,
+  state: State,
+  event: Event,
+  position: number,
+): void;
+export declare function byRecover(model: Model, config: KernelConfig, disk: Durable): void;
+export declare function byWrite(
+  model: Model,
+  config: KernelConfig,
+  state: State,
+  next: State,
+  disk: Durable,
+  write: Effect,
+): void;
+export declare function byInitialDurable(members: Configuration): void;

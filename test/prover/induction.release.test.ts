@@ -1,0 +1,302 @@
+/** The proof and the contract need no trust: each planted fault leaves an obligation unproved. */
+import { afterAll, expect, it } from "vitest";
+import { inductionCases } from "../../prover/chain.ts";
+import { LEMMAS } from "../../prover/induction/lemmas.ts";
+import type { Sources } from "../../prover/interpreter/syntax.ts";
+import { close, edited, prover, real } from "./chain.ts";
+
+afterAll(close);
+
+/** "proved", "open: " and a condition, or "refused: " and the reason. The pins are off. */
+async function outcomeOf(title: string, sources: Sources) {
+  const cases = inductionCases([...LEMMAS, "bad", "other"]);
+  const { decide } = cases.find((it) => it.title === `induction: ${title}`)!;
+  const { verdict, open, refusal } = await decide({ ...prover, sources, steps: 1e6, pins: {} });
+  if (verdict === "proved") return verdict;
+  return refusal === null ? `open: ${open[0]}` : `refused: ${refusal.reason}`;
+}
+
+type Fault = [what: string, title: string, find: string, replace: string, outcome?: RegExp];
+
+const FAULTS: Record<string, Fault[]> = {
+  "spec/induction/cluster.ts": [
+    [
+      "a further event",
+      "the properties",
+      "  crash: (",
+      "  wipe: (it) => it,\n  crash: (",
+      /event wipe/,
+    ],
+    [
+      "a further parameter",
+      "the event crash",
+      "crash: (cluster: Cluster, id: ServerId",
+      "crash: (cluster, id, wipes",
+      /other parameters/,
+    ],
+    [
+      "a further field",
+      "the first cluster",
+      "isUp: () => false,",
+      "isUp: () => false, isEvil: true,",
+      /field isEvil/,
+    ],
+    [
+      "a crash swaps the disk",
+      "the event crash",
+      "id, false)",
+      'id, false), disk: () => cluster.disk("other")',
+    ],
+    [
+      "a vote leaves before its write",
+      "the event send",
+      "if (waits",
+      'if (message.kind !== "request-vote-response" && waits',
+    ],
+    [
+      "an acknowledgement leaves before its write",
+      "the event send",
+      "if (waits",
+      'if (message.kind !== "append-entries-accepted" && waits',
+    ],
+    [
+      "a write is reported before it is durable",
+      "the event step",
+      "reported > cluster.lastDurable",
+      "reported > cluster.lastTurn",
+    ],
+    ["a message is made up", "the event step", "cluster.wasSent(event.message)", "true"],
+    [
+      "a step from an old state",
+      "the event step",
+      "config, state } = cluster.turn(id, cluster.lastTurn",
+      "config, state } = cluster.turn(id, cluster.lastDurable",
+    ],
+    [
+      "a write does not reach the disk",
+      "the event write",
+      "disk: updated(cluster.disk, id, disk),",
+      "",
+    ],
+    ["a restart under another name", "the event start", " || config.id !== id", ""],
+    ["other founders", "the first cluster", "votersOf(members(id)) === votersOf(founders)", "true"],
+  ],
+  "spec/cluster/theorem.ts": [
+    ["a false property", "lemma twoStates", "b.currentTerm < a.currentTerm || ", ""],
+  ],
+  "spec/contract/rules.ts": [
+    ["two votes in a term", "lemma onVoteRequest", "oneVotePerTerm:", "oneVotePerTerm: true ||"],
+    [
+      "Figure 8",
+      "lemma commits",
+      "termAt(s, index) === s.currentTerm &&\n    isQuorum",
+      "isQuorum",
+    ],
+    ["no quorum of votes", "lemma begins", "|| wasElected()", '|| s.role.kind === "candidate"'],
+    [
+      "any change of members",
+      "lemma appendsOne",
+      "areNear(configuration, latest(n).configuration) &&",
+      "",
+    ],
+    [
+      "a quorum of half a configuration",
+      "lemma kernelSteps",
+      "termNeverFalls:",
+      "odd: leads(s) ? !isQuorum({ voters: [] }, () => true) : false, termNeverFalls:",
+      /without a value/,
+    ],
+    [
+      "a contract that calls the kernel",
+      "the properties",
+      "import { all,",
+      'import { step } from "../../kernel/index.ts"; import { all,',
+      /import of kernel/,
+    ],
+  ],
+  "spec/contract/effects.ts": [
+    ["an early vote", "lemma onVoteRequest", "isOfTerm = waits && ", "isOfTerm = "],
+  ],
+  "spec/contract/invariant.ts": [
+    [
+      "it assumes more of an event",
+      "lemma kernelSteps",
+      "acknowledgementWasGiven:",
+      'isNoCampaign: event.kind !== "campaign", acknowledgementWasGiven:',
+      /open.*isNoCampaign/,
+    ],
+  ],
+  "spec/induction/proof/predicates.ts": [
+    [
+      "a premise without a source",
+      "the event step",
+      "Voters(g) && inMemory",
+      "Voters(g) && s.commitIndex > 0 && inMemory",
+    ],
+    [
+      "a step without the premises of the duties",
+      "lemma kernelSteps",
+      "isDutiful(c, s)",
+      "true",
+      /open.*isDutiful/,
+    ],
+  ],
+  "spec/induction/proof/steps.ts": [
+    ["swapped states", "lemma kernelSteps", "byWrite(g, c, s, n,", "byWrite(g, c, n, s,"],
+    [
+      "a view whose vote is a number",
+      "lemma onHeartbeat",
+      "c.id, b, roleOf(n)",
+      "c.id, { ...b, vote: 5 }, roleOf(n)",
+      /ends early/,
+    ],
+  ],
+  "spec/induction/proof/leaders.ts": [
+    [
+      "a call of the kernel that may throw",
+      "the event step",
+      "returns(step, c, s, e) &&",
+      "",
+      /open.*kernel returns/,
+    ],
+    ["swapped kinds", "lemma anyStep", "kernelSteps(g, c, s,", "kernelSteps(g, s, c,", /no Config/],
+    [
+      "a set that throws",
+      "lemma begins",
+      "(p) => g.voted(p, s.currentTerm, c.id)",
+      '(p) => { if (p === "a") throw new Error(); return g.voted(p, s.currentTerm, c.id); }',
+      /outside its quantifier/,
+    ],
+  ],
+  "spec/induction/proof/invariant.ts": [
+    ["swapped states of the model", "the event step", "stateStays(g, h,", "stateStays(h, g,"],
+    ["a clause missing from the invariant", "the event step", "voters: Voters(g),", ""],
+    [
+      "two fields of the ghost with one symbol",
+      "the properties",
+      "GHOST = {",
+      'GHOST = { a: { b: "Int" }, "a.b": "Int",',
+      /such a name/,
+    ],
+    [
+      "a function in the probe",
+      "the properties",
+      "PROBE = {",
+      'PROBE = { f: ["Int", "Int"],',
+      /no constant/,
+    ],
+  ],
+  "spec/induction/proof/events.ts": [
+    ["an event without a proof", "the event crash", "  crash: (", "  other: (", /without a proof/],
+    ["a new message without a proof", "the event send", "if (!Told(g, m)) fold(Told, g, m);", ""],
+    [
+      "a ghost that depends on the probe",
+      "the event crash",
+      "  crash: (",
+      "  crash: (_, ghost) => { let k = 0; return { ghost: { ...ghost, position: () => k }, check: (it) => { k = it.k; } }; }, other: (",
+      /change of the variable k/,
+    ],
+  ],
+};
+
+for (const [file, faults] of Object.entries(FAULTS)) {
+  for (const [what, title, find, replace, outcome = /^open/] of faults) {
+    it(`${file} is not proved with this fault: ${what}`, async () => {
+      expect(await outcomeOf(title, edited(file, find, replace))).toMatch(outcome);
+    });
+  }
+}
+
+/** A lemma of `g` and `i` that claims `false`, unless `more` replaces that claim. */
+const lemma = (proof: string, more = "", name = "bad") =>
+  `export const ${name} = lemma({ takes: "Model Int", given: () => true, shows: () => false,
+     proof: (g, i) => { ${proof} }, ${more} });`;
+
+const appends = (payload: string) =>
+  lemma(
+    `effect(take("LeadersCanAppend", g, "a", ${payload}), "", {})`,
+    'given: (g) => g.role("a") === "leader"',
+  );
+
+function outcomeOfLemma(text: string) {
+  const file = "spec/induction/proof/index.ts";
+  const imports = `
+    import { all, at, count, first } from "../../contract/logic.ts";
+    import { isQuorum } from "../../contract/terms.ts";
+    import { isSame } from "../primitives.ts";
+    import { ALL, any, effect, fold, have, lemma, predicate, recall, take, unfold, value } from "../tactics.ts";`;
+  return outcomeOf("lemma bad", new Map(real).set(file, real.get(file) + imports + text));
+}
+
+it("a true lemma is proved in the same setting, by induction", async () => {
+  const claim = "rank: (g, i) => i, given: (g, i) => i >= 0, shows: (g, i) => i + i >= i";
+  expect(await outcomeOfLemma(lemma("if (i > 0) bad(g, i - 1)", claim))).toBe("proved");
+});
+
+it.each<[string, string, RegExp]>([
+  ["uses itself", lemma("bad(g, i)"), /rests on itself/],
+  ["keeps its rank", lemma("bad(g, i)", "rank: (g, i) => i"), /open.*rank falls/],
+  ["lowers its rank for ever", lemma("bad(g, i - 1)", "rank: (g, i) => i"), /open.*rank falls/],
+  [
+    "uses a lemma that uses it",
+    lemma("other(g, i)") + lemma("bad(g, i)", "", "other"),
+    /a later one/,
+  ],
+  [
+    "uses a lemma without an obligation",
+    lemma("", "", "free") + lemma("free(g, i)"),
+    /lemmas.ts lacks/,
+  ],
+  [
+    "uses a predicate that denies itself",
+    'const Liar = predicate({ takes: "", body: () => !Liar() });' +
+      lemma("Liar() ? unfold(Liar) : fold(Liar)"),
+    /rests on itself/,
+  ],
+  [
+    "declares a predicate",
+    lemma('predicate({ takes: "", body: () => i > 0 })'),
+    /no constant of its module/,
+  ],
+  [
+    "searches under ALL",
+    'const P = predicate({ takes: "", all: "Int", body: (k) => first(k, k + 1, () => true) === k });' +
+      lemma("fold(P); unfold(P, ALL)"),
+    /ALL in this formula/,
+  ],
+  ["throws", lemma("throw new Error()"), /ends early/],
+  ["never ends", lemma("while (true) {}"), /a loop/],
+  ["has a tactic in a formula", lemma("value(() => have(() => false))"), /tactic in this place/],
+  [
+    "has a tactic under a quantifier",
+    lemma("all(0, i, () => have(() => false))"),
+    /tactic in this place/,
+  ],
+  ["recalls what the modules do not prove", lemma('recall("HostInit", g, {})'), /no proof shows/],
+  ["recalls a lemma about leases", lemma('recall("PromisesLast", g, {})'), /no proof shows/],
+  ["learns the effect of no action", lemma('effect(g, "CoreGrows", {})'), /no action gave/],
+  [
+    "takes an action without its guard",
+    lemma('take("WritesCanEnd", g, "a")', "shows: () => true"),
+    /open.*its guard/,
+  ],
+  ["appends what is no payload", appends('{ kind: "other" }'), /open.*has its type/],
+  [
+    "reads outside a list",
+    appends('{ kind: "command", command: value(() => at([], 0)) }'),
+    /open.*is defined/,
+  ],
+  [
+    "ends a path by an argument of another type",
+    lemma("if (i > 0) g.last(null)", "shows: (g, i) => i <= 0"),
+    /open.*no integer/,
+  ],
+  ["compares values of two kinds", lemma('isSame(g, any("State"))'), /no Model/],
+  [
+    "counts inside a quorum",
+    lemma('isQuorum(any("Members"), (p) => count(i, () => p === "a") > 0)'),
+    /quorum of this set/,
+  ],
+])("a lemma is not proved if it %s", async (_, text, outcome) => {
+  expect(await outcomeOfLemma(text)).toMatch(outcome);
+});
