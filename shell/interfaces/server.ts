@@ -62,6 +62,8 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
     const { reason, detail } = this;
     // Only the detail knows what is too large: a command or a snapshot.
     if (reason === "too-large" && detail !== undefined) return detail;
+    // Such a learner may have all entries, and a later try may not help.
+    if (reason === "not-caught-up" && detail !== undefined) return detail;
     return detail === undefined ? REFUSALS[reason] : `${REFUSALS[reason]}: ${detail}`;
   }
 }
