@@ -29,7 +29,7 @@ const INEXPRESSIBLE = [
   // They harm only leases.
   ...["heartbeats-do-not-renew-contact", "higher-term-ends-leader-contact"],
   // A proposal has one command.
-  ...["batch-loses-last-command", "batch-writes-last-entry"],
+  ...["batch-loses-last-command", "batch-writes-last-entry", "rejected-batch-half-appended"],
   // An event ends with its writes, so no message arrives during one.
   ...["commit-before-durable", "one-write-counts-for-all", "answer-overtakes-term"],
 ];
