@@ -11,24 +11,37 @@ interface Process {
   readonly state: "working" | "prepared" | "committed" | "aborted";
   readonly votes?: Votes;
 }
-type Votes = Readonly<Record<string, true>> | Set<string>;
+type Votes = Readonly<Record<string, boolean>> | Set<string>;
 type Message = "prepared" | "committed" | "aborted";
 
-const sizeOf = (votes: Votes): number =>
-  votes instanceof Set ? votes.size : Object.keys(votes).length;
-const plus = (votes: Votes, name: string): Votes =>
-  votes instanceof Set ? votes.add(name) : { ...votes, [name]: true };
+/**
+ * Where the manager keeps its votes. A whole record has a key for each participant from the start.
+ * It has only one order, as a sorted Set has.
+ */
+type Collection = "record" | "whole record" | "Set" | "sorted Set";
 
-/** The manager keeps its votes in a record or in a Set. */
+const sizeOf = (votes: Votes): number =>
+  votes instanceof Set ? votes.size : Object.values(votes).filter(Boolean).length;
+
+function noVotes(votesIn: Collection, names: readonly string[]): Votes {
+  if (votesIn === "whole record") return Object.fromEntries(names.map((name) => [name, false]));
+  return votesIn === "record" ? {} : new Set();
+}
+
+function plus(votes: Votes, name: string, votesIn: Collection): Votes {
+  if (!(votes instanceof Set)) return { ...votes, [name]: true };
+  return votesIn === "Set" ? votes.add(name) : new Set([...votes, name].sort());
+}
+
 export function twoPhaseCommit(
   count: number,
-  votesIn: "record" | "Set" = "record",
+  votesIn: Collection = "whole record",
 ): Protocol<Process, Message> {
   const names = Array.from({ length: count }, (_, i) => `p${i + 1}`);
   const start = { state: "working" } as const;
   return {
     processes: {
-      manager: { ...start, votes: votesIn === "Set" ? new Set() : {} },
+      manager: { ...start, votes: noVotes(votesIn, names) },
       ...Object.fromEntries(names.map((name) => [name, start])),
     },
     inputs(name, { state, votes = {} }) {
@@ -44,7 +57,7 @@ export function twoPhaseCommit(
       }
       if (event.message !== "prepared") return { next: { state: event.message } };
       if (process.state !== "working") return { next: process };
-      return { next: { ...process, votes: plus(process.votes ?? {}, event.from) } };
+      return { next: { ...process, votes: plus(process.votes ?? {}, event.from, votesIn) } };
     },
     always: {
       "all decide alike": {

@@ -106,6 +106,13 @@ export const parameters = {
   maxStates: limitFlag("max-states", "N", "Stop after at least this many distinct states"),
   maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop after this time"),
   maxMemory: limitFlag("max-memory", "GIB", "Stop at this much memory"),
+  maxMergedCalls: limitFlag(
+    "max-merged-calls",
+    "N",
+    "Try the orders and permutations that a protocol's search has merged in at most N calls. " +
+      'If that is not enough, the verdict is "Tested"',
+  ),
+  requireVerified: switchFlag("require-verified", 'Fail if a protocol\'s verdict is only "Tested"'),
   conform: toggleFlag(
     "conform",
     "Check refinement: every step is one of tla/Raft.tla (most scopes: on)",

@@ -56,6 +56,7 @@ const SEARCH = [
   "maxStates",
   ...LIMITS,
 ] as const;
+const MERGING = ["maxMergedCalls", "requireVerified"] as const;
 const DEMANDS = ["conform", "progress", "fair"] as const;
 /** What is checked, and from which state. */
 const SUBJECT = ["scope", "bug", "kernel", "from", "properties"] as const;
@@ -147,7 +148,7 @@ const MODES: readonly [Mode, ...Mode[]] = [
   {
     about: "A protocol of your own. The file exports its other bounds, such as the network",
     when: ["file"],
-    takes: ["messages", "crashes", "duplications", ...SEARCH, "trace"],
+    takes: ["messages", "crashes", "duplications", ...SEARCH, ...MERGING, "trace"],
     tolerates: { bug: "" },
     run: (input, session) => runProtocolCheck(protocolSettings(input, session)),
   },
@@ -167,7 +168,7 @@ const MODES: readonly [Mode, ...Mode[]] = [
   {
     about: "Its safety for any number of messages, duplicates, losses and crashes",
     when: ["file", "unbounded"],
-    takes: ["crashes", "noSymmetry", "maxStates", ...LIMITS, "certificate"],
+    takes: ["crashes", "noSymmetry", "maxStates", ...LIMITS, ...MERGING, "certificate"],
     tolerates: { bug: "" },
     run: (input, session) =>
       runUnboundedProtocol(input.certificate ?? null, protocolSettings(input, session)),
@@ -175,7 +176,7 @@ const MODES: readonly [Mode, ...Mode[]] = [
   {
     about: "The same by a saved invariant",
     when: ["file", "verifyCertificate"],
-    takes: ["crashes", "noSymmetry", ...LIMITS],
+    takes: ["crashes", "noSymmetry", ...LIMITS, ...MERGING],
     tolerates: { bug: "", unbounded: true },
     run: (input, session) =>
       runProtocolVerifier(certificateIn(input), protocolSettings(input, session)),

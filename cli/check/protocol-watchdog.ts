@@ -1,7 +1,8 @@
 import { counted } from "../../lib/text/format.ts";
+import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import type { ProgressHandle } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { progressLine } from "../common/progress.ts";
+import { duration, progressLine } from "../common/progress.ts";
 import { Worker, WorkerExited } from "../common/workers.ts";
 import type { ProtocolOutcome, ProtocolProgress, ProtocolRequest } from "./protocol-worker.ts";
 import { boxesLine } from "./unbounded-report.ts";
@@ -26,6 +27,7 @@ export async function checkWithWatchdog(
   const onProgress = (it: ProtocolProgress): void => {
     if ("name" in it) functions.set(it.number, it.name);
     else if (isRandom) show(counted(it.status.distinct, "run"));
+    else if (it.status.mergedCalls !== undefined) show(mergingLine(it.status));
     else if (request.mode !== "bounded") show(boxesLine(it.status));
     else show(`${progressLine(it.status)}  ${it.status.hint ?? ""}`.trimEnd());
   };
@@ -57,4 +59,8 @@ export async function checkWithWatchdog(
     clearInterval(watchdog);
     void worker.end();
   }
+}
+
+function mergingLine({ mergedCalls = 0, seconds }: CheckStatus): string {
+  return `trying orders and permutations: ${counted(mergedCalls, "call")}  ${duration(seconds)}`;
 }

@@ -138,7 +138,13 @@ export function settingsForAll(input: Input, session: Session): AllSettings {
 }
 
 export function protocolSettings(input: Input, session: Session): ProtocolSettings {
-  const options = { ...searchOptions(input), reduce: !input.noReduce };
+  const { requireVerified, maxMergedCalls } = input;
+  const options = {
+    ...searchOptions(input),
+    reduce: !input.noReduce,
+    requireVerified,
+    ...(maxMergedCalls !== undefined && { maxMergedCalls }),
+  };
   const bounds: Pick<Partial<Bounds>, "messages" | "duplications" | "crashes"> = givenBounds(
     input.bounds,
   );

@@ -6,7 +6,7 @@ import { type Findings, type Judgement, judge } from "../common/judge.ts";
 import { duration, grouped, memory } from "../common/progress.ts";
 
 /** What the verdict of one kind of subject adds to the outcome. */
-interface Details extends Pick<Findings, "violation" | "gaps" | "hasBug"> {
+interface Details extends Pick<Findings, "violation" | "gaps" | "hasBug" | "isOnlyTested"> {
   readonly hasCrashes: boolean;
   readonly properties: string;
 }
@@ -30,13 +30,17 @@ export function judgeUnbounded(outcome: UnboundedOutcome, details: Details): Jud
   });
 }
 
-export function judgeCertificate(result: CertificateResult, hasCrashes: boolean): Judgement {
+export function judgeCertificate(
+  result: CertificateResult,
+  hasCrashes: boolean,
+  merging: Pick<Findings, "gaps" | "isOnlyTested"> = { gaps: [] },
+): Judgement {
   const { verdict, reason, stoppedBy } = result;
   const soFar = "the certificate is not checked to its end";
   return judge({
     violation: verdict === "rejected" ? `Rejected: ${reason}` : null,
     stop: verdict === "limit" ? { by: stoppedBy ?? "interrupted", soFar } : null,
-    gaps: [],
+    ...merging,
     holds: `the certificate is inductive and implies safety for ${anyNumberOf(hasCrashes)}`,
     pass: "Accepted",
   });

@@ -37,8 +37,12 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   serve: { ...SERVING, 1: "an address to listen on is busy, or not there yet: start it again" },
   check: {
     ...INTERRUPTED,
-    0: "every property holds in every state within the bounds, or in every run of --random",
-    1: 'a property is violated, a "sometimes" property is unreached, or a certificate is rejected',
+    0:
+      "every property holds in every state within the bounds or, " +
+      'after "Tested", in all that was tried',
+    1:
+      'a property is violated, a "sometimes" property is unreached, ' +
+      "a certificate is rejected, or --require-verified is not met",
     2: "bad usage or input, or an adapter error",
     3: `${LIMIT}, or --unbounded is inconclusive`,
   },

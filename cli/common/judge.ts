@@ -17,6 +17,8 @@ export const STOPPED = {
   inconclusive: "Inconclusive",
 } as const;
 
+const ONLY_TESTED = "no property is violated in the orders and permutations that were tried";
+
 const EXIT_CODES = {
   violated: EXIT.violated,
   stopped: EXIT.limit,
@@ -37,6 +39,8 @@ export interface Findings {
   readonly holds: string;
   /** How a pass is called, if not `Verified`. */
   readonly pass?: string;
+  /** Whether `holds` is known only for some of the orders and permutations that were merged. */
+  readonly isOnlyTested?: boolean;
 }
 
 export interface Judgement {
@@ -49,7 +53,9 @@ export interface Judgement {
 }
 
 export function judge(findings: Findings): Judgement {
-  const { violation, stop, gaps, hasBug, holds, pass = "Verified" } = findings;
+  const { violation, stop, gaps, hasBug, isOnlyTested } = findings;
+  const pass = isOnlyTested ? "Tested" : (findings.pass ?? "Verified");
+  const holds = isOnlyTested ? ONLY_TESTED : findings.holds;
   const of = (kind: Judgement["kind"], verdict: string, looksLike = kind): Judgement => ({
     kind,
     verdict,

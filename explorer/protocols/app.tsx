@@ -273,7 +273,11 @@ function statusText(): string {
       if (!status.isAll)
         return `No violation in ${grouped(status.distinct)} states. There are more.`;
       const caveats = status.caveats.map((lack) => ` But ${lack}.`).join("");
-      const verdict = `Every property holds in all ${grouped(status.distinct)} states.`;
+      const states = `${grouped(status.distinct)} states`;
+      const verdict =
+        status.untried === null
+          ? `Every property holds in all ${states}.`
+          : `Tested: no violation in ${states}. ${status.untried.join(". ")}.`;
       return `${verdict} ${limits()}${caveats}`;
     }
   }

@@ -19,6 +19,8 @@ export type ProtocolReport =
       readonly kind: "none";
       readonly distinct: number;
       readonly isAll: boolean;
+      /** If the verdict is only "Tested": the notes, which say how to get "Verified". */
+      readonly untried: readonly string[] | null;
       /** Caveats, such as unreached `sometimes` properties. */
       readonly caveats: readonly string[];
     };
@@ -36,7 +38,8 @@ export function searchProtocol(
     const { violation, distinct, verdict, unreached, gaps } = result;
     if (violation === null) {
       const caveats = [...gaps, ...unreached.map((name) => `unreached witness: ${name}`)];
-      return { kind: "none", distinct, isAll: verdict === "exhausted", caveats };
+      const untried = result.strength === "tested" ? result.notes : null;
+      return { kind: "none", distinct, isAll: verdict === "exhausted", untried, caveats };
     }
     const actions = violation.steps.map(({ action }) => mapPayload(action, packContent));
     return { kind: "found", property: violation.property, actions };

@@ -34,6 +34,22 @@ export class Tuples {
     return id;
   }
 
+  lengthOf(id: number): number {
+    return (this.starts.data[id + 1] as number) - (this.starts.data[id] as number);
+  }
+
+  /** One number of a tuple. */
+  at(id: number, place: number): number {
+    return this.contents.data[(this.starts.data[id] as number) + place] as number;
+  }
+
+  /** A copy of a tuple, from the place `start` on. */
+  listOf(id: number, start = 0): number[] {
+    const list: number[] = [];
+    for (let place = start; place < this.lengthOf(id); place++) list.push(this.at(id, place));
+    return list;
+  }
+
   private tuple(id: number): Int32Array {
     const [start, end] = [this.starts.data[id] as number, this.starts.data[id + 1] as number];
     return this.contents.data.subarray(start, end);

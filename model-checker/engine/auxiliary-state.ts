@@ -35,6 +35,8 @@ export class AuxiliaryStates {
   /** The history id, by auxiliary state. */
   readonly historyOf = new Int32List();
   private readonly changes = new Interned<Change>();
+  /** Most changes have no facts. By their budget. */
+  private readonly withoutFacts = new Map<string | null, number>();
   private readonly changeImages = new PairTable();
   private readonly next = new PairTable();
   /** Every result of `after` so far, as triples: before, change, after. */
@@ -69,11 +71,12 @@ export class AuxiliaryStates {
   changeOf(budget: string | null, name: string, seen: readonly unknown[]): number {
     const isLimited = budget !== null && this.limitOf(budget) !== undefined;
     const facts = this.protocol.history === undefined ? [] : seen;
-    return this.changes.intern({
-      budget: isLimited ? budget : null,
-      name: facts.length === 0 ? "" : name,
-      seen: facts,
-    });
+    const used = isLimited ? budget : null;
+    if (facts.length > 0) return this.changes.intern({ budget: used, name, seen: facts });
+    if (!this.withoutFacts.has(used)) {
+      this.withoutFacts.set(used, this.changes.intern({ budget: used, name: "", seen: [] }));
+    }
+    return this.withoutFacts.get(used) as number;
   }
 
   /** `change` under permutation `r`. */

@@ -38,7 +38,9 @@ export class Network {
       if (!senders.includes(from)) senders.push(from);
       const receiver = names.indexOf(to);
       this.receivers.push(receiver);
-      this.signatures.push(this.quotable.get(signed({ from, message })) ?? -1);
+      this.signatures.push(
+        this.quotable.size === 0 ? -1 : (this.quotable.get(signed({ from, message })) ?? -1),
+      );
       this.links.push(senders.indexOf(from) * names.length + receiver);
       this.ranks.push(rank);
     });

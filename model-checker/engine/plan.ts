@@ -4,7 +4,7 @@ import type { ProtocolState, Visit } from "../protocol/evaluate-properties.ts";
 import type { Packet, ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
 import { hasLossSteps, mergesEqual, symmetriesOf } from "../protocol/reference-model.ts";
 import { permutationOf } from "../protocol/symmetry.ts";
-import { encode } from "../search/canonical.ts";
+import { encode, isIdentical } from "../search/canonical.ts";
 import type { Model } from "../search/reference-search.ts";
 import type { AnyProtocol } from "./auxiliary-state.ts";
 import { ACTOR, ARRIVES, LOSS, NONE, TO, WIDTH } from "./layout.ts";
@@ -92,6 +92,9 @@ export function actionsOf(task: Task, path: readonly Edge[]): readonly Planned[]
   return path.map((edge) => ({ action: actionOf(edge), packets: edge.packets.map(packetOf) }));
 }
 
+/** A counterexample of the engine is no run of the reference model. */
+export class ReplayError extends Error {}
+
 /** A replayed counterexample. */
 export interface Replayed<P, M, I, H> {
   readonly property: string;
@@ -124,13 +127,16 @@ export function replayed<P, M, I, H>(
     const text = encode(action);
     const isSurplus = ({ kind: _, ...packet }: ProtocolAction<M, I>): boolean =>
       copiesOf(packet, visit.state.packets) > copiesOf(packet, packets);
-    while (!take((it) => encode(it) === text)) {
+    const isEqual = (it: unknown): boolean => encode(it) === text;
+    // Two inputs of one state may differ only in the order of their keys.
+    const isThatInput = (it: unknown): boolean => isIdentical(it, action);
+    while (!((action.kind === "input" && take(isThatInput)) || take(isEqual))) {
       if (take((it) => it.kind === "lose" && isSurplus(it))) continue;
-      throw new Error(`the engine and the reference model differ at ${text}`);
+      throw new ReplayError(`the engine and the reference model differ at ${text}`);
     }
   }
   if (visit.violated === null)
-    throw new Error("the engine and the reference model differ at the end");
+    throw new ReplayError("the engine and the reference model differ at the end");
   return { property: visit.violated, steps };
 }
 

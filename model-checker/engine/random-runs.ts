@@ -46,6 +46,10 @@ export class RandomRuns {
   /** Without `savesStates`, a run depends only on its seed, and on no earlier run. */
   constructor(protocol: AnyProtocol, bounds: ProtocolBounds, savesStates = false) {
     this.task = planOf(protocol, bounds, { symmetry: false, isSafetyOnly: true });
+    const { processes, network, auxiliary } = this.task.transitions;
+    // A run needs no fingerprints.
+    for (const table of [processes, network.components, auxiliary.components])
+      table.hasKeys = false;
     this.walker = new Walker(this.task, bounds);
     const sent = this.task.initial.map(() => []);
     this.start = { state: this.walker.first, path: null, depth: 0, sent };

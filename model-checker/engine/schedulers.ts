@@ -39,7 +39,9 @@ export const randomSpeeds: SchedulerMaker = (random) => {
   const speeds = new Map<number, number>();
   return {
     speedOf({ label, isRare }) {
-      const speed = speeds.get(label) ?? Math.exp(-spread * random()) * (isRare ? rarity : 1);
+      const known = speeds.get(label);
+      if (known !== undefined) return known;
+      const speed = Math.exp(-spread * random()) * (isRare ? rarity : 1);
       speeds.set(label, speed);
       return speed;
     },

@@ -74,6 +74,9 @@ export class Walker {
   private readonly own: (readonly Own[] | undefined)[] = [];
   /** By packet. */
   private readonly ofPacket: (readonly Candidate[] | undefined)[] = [];
+  /** By packet or link: the latest call of `candidatesIn` that has met it. */
+  private readonly metAt: number[] = [];
+  private listings = 0;
 
   constructor(task: Task, bounds: ProtocolBounds) {
     const { transitions, initial, packets } = task;
@@ -94,15 +97,14 @@ export class Walker {
     const { transitions, rules } = this.task;
     const found: Candidate[] = [];
     const { links, receivers } = transitions.network;
-    /**
-     * Only the first packet of each FIFO link can arrive, and one copy stands for all equal ones.
-     */
-    const met: number[] = [];
+    const { metAt } = this;
+    const now = ++this.listings;
+    // Only the first packet of each FIFO link can arrive, and one copy stands for all equal ones.
     for (const packet of packets) {
       const key = rules.isFifo ? (links.data[packet] as number) : packet;
       // A packet for a Byzantine process only stays to be quoted.
-      if (receivers.data[packet] === NONE || met.includes(key)) continue;
-      if (!rules.isSet) met.push(key);
+      if (receivers.data[packet] === NONE || metAt[key] === now) continue;
+      metAt[key] = now;
       for (const candidate of this.candidatesFor(packet)) found.push(candidate);
     }
     for (let actor = 0; actor < processes.length; actor++) {

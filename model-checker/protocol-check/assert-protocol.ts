@@ -8,7 +8,8 @@ import type { ProtocolOptions } from "./options.ts";
 import { ProtocolViolation } from "./violation.ts";
 
 /**
- * Runs `checkProtocol`, and rejects unless every property is verified.
+ * Runs `checkProtocol`, and rejects unless the check passes. A check that is only "tested" passes
+ * too, unless you set `requireVerified`.
  * @throws ProtocolViolation with the counterexample in its message.
  * @throws Error if the check was vacuous, or did not finish.
  * @example
@@ -18,7 +19,7 @@ import { ProtocolViolation } from "./violation.ts";
  *
  * declare const protocol: Protocol<number, string>; // your protocol
  * test("no order is charged twice", { timeout: 60_000 }, async () => {
- *   await assertProtocol(protocol, { crashes: 1 }, { maxSeconds: 50 });
+ *   await assertProtocol(protocol, { crashes: 1 }, { maxSeconds: 50, requireVerified: true });
  * });
  * ```
  */

@@ -3,9 +3,13 @@
  * if `rename` drops something, as a trip through JSON drops the members of a Set, then different
  * states count as one, and a violation can stay hidden.
  */
+
+import { CRASHES, DUPLICATIONS } from "../engine/auxiliary-state.ts";
 import { textOf } from "../protocol/format-counterexample.ts";
 import { messageOf } from "../protocol/outcome.ts";
 import { RenameError } from "../protocol/plain-data.ts";
+import { type NamePermutation, renamed } from "../protocol/symmetry.ts";
+import { isObject } from "../protocol/values/packed.ts";
 import { encode, isEqual } from "../search/canonical.ts";
 import type { Rename } from "../search/intern-table.ts";
 
@@ -24,8 +28,30 @@ export function withOwnErrors(rename: Rename): Rename {
 /** The fields in which the search keeps the name of a process, beside its state or a message. */
 const NAME_FIELDS = ["name", "from", "to"];
 
+/** The search's own records around the user's values, each with the field that holds the value. */
+const ENVELOPES = [
+  { payload: "process", others: ["name"] },
+  { payload: "message", others: ["from", "to", "rank"] },
+  { payload: "history", others: ["spent"] },
+];
+
+/**
+ * A process with such a name is interchangeable with no other: renaming it would rename a field.
+ */
+export const RESERVED_NAMES: readonly string[] = [
+  ...ENVELOPES.flatMap(({ payload, others }) => [payload, ...others]),
+  ...["kind", "input", "crash", CRASHES, DUPLICATIONS],
+];
+
+/** Whether the merging is confirmed for this image of a value. */
+type IsImage = (value: unknown, names: NamePermutation, image: unknown) => boolean;
+
 /** `rename`, which calls `onFault` with the reason if an image does not stand for its value. */
-export function withTestedImages(rename: Rename, onFault: (why: string) => void): Rename {
+export function withTestedImages(
+  rename: Rename,
+  isImage: IsImage,
+  onFault: (why: string) => void,
+): Rename {
   return (value, names) => {
     const image = rename(value, names);
     const back = rename(image, new Map(Array.from(names, ([from, to]) => [to, from])));
@@ -40,6 +66,29 @@ export function withTestedImages(rename: Rename, onFault: (why: string) => void)
       if (wanted === undefined || Object(image)[field] === wanted) continue;
       onFault(`protocol.rename must change the field "${field}" of ${textOf(value)} to ${wanted}`);
     }
+    if (!isImage(value, names, image) || !isRenamedByParts(value, names, image, isImage)) {
+      onFault(
+        "protocol.rename must treat equal values alike, wherever they stand, and two " +
+          `permutations in turn like their composition. It does not for ${textOf(value)}`,
+      );
+    }
     return image;
   };
+}
+
+function isRenamedByParts(
+  value: unknown,
+  names: NamePermutation,
+  image: unknown,
+  isImage: IsImage,
+): boolean {
+  if (!isObject(value)) return true;
+  return ENVELOPES.every(({ payload, others }) => {
+    const rest = Object.keys(value).filter((field) => field !== payload);
+    const isEnvelope =
+      payload in value && rest.length > 0 && rest.every((it) => others.includes(it));
+    if (!isEnvelope) return true;
+    const isKept = (it: string): boolean => isEqual(renamed(value[it], names), Object(image)[it]);
+    return rest.every(isKept) && isImage(value[payload], names, Object(image)[payload]);
+  });
 }

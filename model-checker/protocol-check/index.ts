@@ -18,4 +18,5 @@ export * from "./check-unbounded.ts";
 export type { ProtocolOptions, ProtocolStatus } from "./options.ts";
 export { referenceModel } from "./ordinary-reference-model.ts";
 export { replayProtocol } from "./replay-protocol.ts";
+export type { MergingOptions, Strength } from "./strength.ts";
 export { ProtocolViolation } from "./violation.ts";

@@ -3,6 +3,7 @@ import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import type { SearchOptions, Tuning } from "../engine/protocol-search.ts";
 import type { Limits } from "../search/run-search.ts";
 import type { CheckStatus } from "../search/verdict.ts";
+import type { MergingOptions } from "./strength.ts";
 
 /** How far a check has come. */
 export interface ProtocolStatus extends CheckStatus {
@@ -11,7 +12,10 @@ export interface ProtocolStatus extends CheckStatus {
 }
 
 /** How to check, and when to stop. */
-export interface ProtocolOptions extends Omit<Limits, "onProgress">, Omit<SearchOptions, Tuning> {
+export interface ProtocolOptions
+  extends Omit<Limits, "onProgress">,
+    Omit<SearchOptions, Tuning>,
+    MergingOptions {
   /** Called a few times a second. */
   readonly onProgress?: (status: ProtocolStatus) => void;
   /** Called with the name of each function before it runs, and with null after it returns. */
@@ -19,7 +23,9 @@ export interface ProtocolOptions extends Omit<Limits, "onProgress">, Omit<Search
 }
 
 /** The options that `check` takes, too. */
-export const SEARCH_OPTIONS: Readonly<Record<Exclude<keyof ProtocolOptions, "onCall">, true>> = {
+export const SEARCH_OPTIONS: Readonly<
+  Record<Exclude<keyof ProtocolOptions, "onCall" | keyof MergingOptions>, true>
+> = {
   reduce: true,
   symmetry: true,
   exact: true,
@@ -34,7 +40,26 @@ export const SEARCH_OPTIONS: Readonly<Record<Exclude<keyof ProtocolOptions, "onC
   signal: true,
 };
 
-/** Throws RangeError if an option is given that does not exist. */
-export function validateOptions(options: object): void {
-  assertKnownOptions("options", options, { ...SEARCH_OPTIONS, onCall: true });
+const OF_PROTOCOLS = { onCall: true, requireVerified: true, maxMergedCalls: true } as const;
+
+/**
+ * @throws RangeError for an option that is invalid, or neither among `others` nor one of every
+ * check.
+ */
+export function validateOptions(
+  options: MergingOptions,
+  others: Readonly<Record<string, true>> = SEARCH_OPTIONS,
+): void {
+  assertKnownOptions("options", options, { ...others, ...OF_PROTOCOLS });
+  const { maxMergedCalls = 1, requireVerified = false } = options;
+  if (typeof maxMergedCalls !== "number" || !(maxMergedCalls >= 1)) {
+    throw new RangeError(
+      `options.maxMergedCalls: expected a number from 1, found ${maxMergedCalls}`,
+    );
+  }
+  if (typeof requireVerified !== "boolean") {
+    throw new RangeError(
+      `options.requireVerified: expected true or false, found ${requireVerified}`,
+    );
+  }
 }

@@ -42,7 +42,7 @@ export function referenceModel<P, M, I, F, H, V>(
 
 function needsCopies(protocol: AnyProtocol, bounds: ProtocolBounds): boolean {
   try {
-    const checked = new CheckedProtocol(protocol, bounds, { symmetry: false, mergesStates: false });
+    const checked = new CheckedProtocol(protocol, bounds, {});
     const { violation } = explore(plainModel(checked.protocol, bounds, false), SAMPLED_STATES);
     checked.contracts.throwIfBroken(violation?.property ?? null);
     return false;

@@ -1,17 +1,17 @@
 /** Random runs of a user's protocol, for bounds that are too large to search. */
 import { randomIntegers } from "../../lib/tables/random-numbers.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
-import { RandomRuns } from "../engine/random-runs.ts";
 import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
+import { isCausedBy, NotPlainError } from "../protocol/plain-data.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
-import { referenceModel } from "../protocol/reference-model.ts";
-import { mapSteps } from "../protocol/values/map-values.ts";
-import { PackedProtocol } from "../protocol/values/packed-protocol.ts";
+import { mapPayload, mapRecord } from "../protocol/values/map-values.ts";
+import { ValueTable } from "../protocol/values/value-table.ts";
 import { type Limits, Run } from "../search/run-search.ts";
+import { inSlices } from "../search/slices.ts";
 import type { StopReason } from "../search/verdict.ts";
-import { CheckedProtocol, type ContractOptions } from "./checked-protocol.ts";
+import type { CheckedProtocol, ContractOptions } from "./checked-protocol.ts";
 import { gapsIn, refusalNotes } from "./gaps-and-notes.ts";
-import { withoutSymmetry } from "./representations.ts";
+import { RandomRunner, type RunnerOptions } from "./random-runner.ts";
 import type { AnyViolation } from "./result.ts";
 import { validateProtocol } from "./validate-protocol.ts";
 
@@ -19,8 +19,6 @@ export const DEFAULT_STEPS = 200;
 /** The first runs are short: where a counter grows, one long run costs as much as dozens. */
 const MOST_SHORT_RUNS = 200;
 const SHORT_STEPS = 25;
-/** Beyond so many moves and histories the tables begin anew, so that memory stays bounded. */
-const MOST_MEMOISED = 300_000;
 
 /** What random runs of a protocol have covered. */
 export interface ProtocolCoverage {
@@ -38,10 +36,9 @@ export interface ProtocolCoverage {
 /** Makes one run at a time. */
 export class RandomCheck {
   readonly bounds: ProtocolBounds;
-  readonly checked: CheckedProtocol;
-  private readonly packed: PackedProtocol;
-  private readonly savesStates: boolean;
-  private engine: RandomRuns;
+  private readonly given: AnyProtocol;
+  private readonly options: RunnerOptions;
+  private runner: RandomRunner;
   private unreached: readonly string[];
   private runs = 0;
   private steps = 0;
@@ -51,42 +48,68 @@ export class RandomCheck {
    * alone then does not repeat it.
    * @throws ProtocolError if the protocol or its bounds are invalid.
    */
-  constructor(
-    protocol: AnyProtocol,
-    bounds: ProtocolBounds,
-    { savesStates = false, ...options }: ContractOptions & { readonly savesStates?: boolean } = {},
-  ) {
-    this.savesStates = savesStates;
+  constructor(protocol: AnyProtocol, bounds: ProtocolBounds, options: RunnerOptions = {}) {
     const given = normalizeProtocol(protocol);
     this.bounds = normalizeBounds(bounds);
     validateProtocol(given, this.bounds);
-    // No states are counted here, so the most exact representation costs little.
-    this.packed = new PackedProtocol(given, true);
-    const plain = withoutSymmetry(this.packed.protocol);
-    this.checked = new CheckedProtocol(plain, this.bounds, { ...options, mergesStates: false });
-    // This refuses bounds that the engine would misread.
-    referenceModel(this.checked.protocol, this.bounds, false);
-    this.engine = new RandomRuns(this.checked.protocol, this.bounds, savesStates);
+    this.given = given;
+    this.options = options;
+    this.runner = this.plainRunner() ?? new RandomRunner(given, this.bounds, options, "ordered");
     this.unreached = Object.keys(given.sometimes ?? {});
+  }
+
+  get checked(): CheckedProtocol {
+    return this.runner.checked;
   }
 
   /** The shrunk counterexample of the run with this seed, or null. */
   run(seed: number, length: number): AnyViolation | null {
-    const { engine, checked } = this;
-    const { evaluator, moves, auxiliary } = engine.task.transitions;
-    const before = engine.steps;
-    const found = engine.run(seed, length);
-    checked.contracts.throwIfBroken(found?.property ?? null);
-    this.runs += 1;
-    this.steps += engine.steps - before;
-    const unreached = this.unreached.length > 0 ? evaluator.unreached() : [];
-    this.unreached = this.unreached.filter((name) => unreached.includes(name));
-    if (moves.length + auxiliary.known.length > MOST_MEMOISED) {
-      this.engine = new RandomRuns(checked.protocol, this.bounds, this.savesStates);
+    try {
+      const { runner } = this;
+      const { steps, path } = runner.run(seed, length);
+      const violation = path && runner.replay(path);
+      this.runs += 1;
+      this.steps += steps;
+      const unreached = this.unreached.length > 0 ? runner.unreached() : [];
+      this.unreached = this.unreached.filter((name) => unreached.includes(name));
+      return violation;
+    } catch (error) {
+      this.goOnWithCopies(error);
+      return this.run(seed, length);
     }
-    if (found === null) return null;
-    const violation = checked.replay(found.path);
-    return { ...violation, steps: mapSteps(violation.steps, this.packed.unpack) };
+  }
+
+  /** Repeats some calls, to test that the functions are deterministic. */
+  recheck(): Promise<void> {
+    return this.checked.contracts.recheck().catch((error) => this.goOnWithCopies(error));
+  }
+
+  /** @throws `error`, unless it only says that the protocol needs copies of its values. */
+  private goOnWithCopies(error: unknown): void {
+    const { checked, packed } = this.runner;
+    if (packed !== null || !isCausedBy(error, NotPlainError)) throw error;
+    this.runner = new RandomRunner(this.given, this.bounds, this.options, "ordered");
+    this.runner.checked.addCoverageOf(checked);
+  }
+
+  /**
+   * Null if the protocol needs copies. Plain values are frozen, and a program that changes its
+   * states in place may still need its initial ones. So a trial run on copies of those comes first.
+   */
+  private plainRunner(): RandomRunner | null {
+    const { given, bounds, options } = this;
+    // A quote is matched with a message by content, which the number of a message does not show.
+    if ((bounds.byzantine ?? []).length > 0) return null;
+    try {
+      new RandomRunner(withCopiedInitialValues(given), bounds, options, "plain").run(
+        0,
+        SHORT_STEPS,
+      );
+      return new RandomRunner(given, bounds, options, "plain");
+    } catch (error) {
+      if (isCausedBy(error, NotPlainError)) return null;
+      throw error;
+    }
   }
 
   get coverage(): ProtocolCoverage {
@@ -98,6 +121,21 @@ export class RandomCheck {
     ];
     return { runs, steps, unreached, notEvaluated: Object.keys(eventually), gaps };
   }
+}
+
+/** @throws NotPlainError unless they are plain data. */
+function withCopiedInitialValues(given: AnyProtocol): AnyProtocol {
+  const { processes, packets = [], history } = given;
+  const table = new ValueTable();
+  const copy = (value: unknown): unknown => table.copyOf(table.variantOf(value));
+  return {
+    ...given,
+    processes: mapRecord(processes, copy),
+    packets: packets.map((it) => mapPayload(it, copy)),
+    ...(history && {
+      history: { initial: copy(history.initial), after: history.after.bind(history) },
+    }),
+  };
 }
 
 export interface RandomOptions {
@@ -137,8 +175,8 @@ export async function checkRandomly(
     }
     return null;
   }
-  const end = await run.finish(work(), counts);
-  await check.checked.contracts.recheck();
+  const end = await run.finish(inSlices(work()), counts);
+  await check.recheck();
   const violation = "value" in end ? end.value : null;
   return {
     verdict: violation === null ? "tested" : "violated",

@@ -11,7 +11,7 @@ import { budgetOf, countOf, referenceModel, THROWN } from "../protocol/reference
 import { mapSteps } from "../protocol/values/map-values.ts";
 import { contentOf } from "../protocol/values/packed.ts";
 import { PackedProtocol } from "../protocol/values/packed-protocol.ts";
-import { encode, isEqual } from "../search/canonical.ts";
+import { encode, isEqual, isIdentical } from "../search/canonical.ts";
 import { LivelockSearch } from "../search/livelocks.ts";
 import type { Model } from "../search/reference-search.ts";
 import { CheckedProtocol } from "./checked-protocol.ts";
@@ -73,7 +73,12 @@ export function replayTrace(
   text: string,
   onCall: (what: string | null) => void = () => {},
 ): ReplayResult {
-  return followTrace(given, parseProtocolTrace(text), onCall);
+  const trace = parseProtocolTrace(text);
+  const result = followTrace(given, trace, onCall);
+  if (result.violation !== null) return result;
+  // A trace does not say whether its search told messages apart by the order of their keys.
+  const ordered = followTrace(given, trace, onCall, true);
+  return ordered.violation === null ? result : ordered;
 }
 
 /** As `replayTrace`. Sets and Maps keep their order here, as they do in the user's program. */
@@ -81,6 +86,7 @@ export function followTrace(
   given: AnyProtocol,
   trace: ProtocolTrace,
   onCall: (what: string | null) => void = () => {},
+  keepsKeyOrder = false,
 ): ReplayResult {
   const { property, again } = trace;
   const [normal, bounds] = [normalizeProtocol(given), normalizeBounds(trace.bounds)];
@@ -89,9 +95,8 @@ export function followTrace(
   if (!Object.hasOwn(properties, property) && !property.startsWith(THROWN)) {
     throw new ProtocolError(`the trace violates "${property}", but there is no such property`);
   }
-  const packed = new PackedProtocol(normal);
-  const options = { onCall, mergesStates: false };
-  const checked = new CheckedProtocol(withoutSymmetry(packed.protocol), bounds, options);
+  const packed = new PackedProtocol(normal, keepsKeyOrder);
+  const checked = new CheckedProtocol(withoutSymmetry(packed.protocol), bounds, { onCall });
   const [protocol, network] =
     trace.version === 2
       ? withOptionalDuplicates(checked.protocol, bounds)
@@ -122,14 +127,30 @@ function follow(
   for (const [i, wanted] of actions.entries()) {
     const visit = visits[i];
     if (visit?.violated !== null) break;
-    for (const [action, next] of model.steps(visit)) {
-      if (!isEqual(contentOf(action), wanted)) continue;
-      visits.push(next);
-      steps.push({ action, state: next.state });
-      break;
-    }
+    const step = stepFor(wanted, model, visit);
+    if (step === undefined) break;
+    const [action, next] = step;
+    visits.push(next);
+    steps.push({ action, state: next.state });
   }
   return { visits, steps };
+}
+
+/** Among equal actions, one with the same order of keys is preferred. */
+function stepFor(
+  wanted: Action,
+  model: AnyModel,
+  visit: AnyVisit,
+): readonly [Action, AnyVisit] | undefined {
+  const payloadOf = (it: Action): unknown => Object(it).message ?? Object(it).input;
+  let equal: readonly [Action, AnyVisit] | undefined;
+  for (const step of model.steps(visit)) {
+    const action = contentOf(step[0]);
+    if (!isEqual(action, wanted)) continue;
+    if (isIdentical(payloadOf(action), payloadOf(wanted))) return step;
+    equal ??= step;
+  }
+  return equal;
 }
 
 /** Whether a fair run can stay among the states of `cycle`, and never reach the goal. */

@@ -2,11 +2,17 @@
 import type { ProtocolState } from "../protocol/evaluate-properties.ts";
 import type { ProtocolAction } from "../protocol/protocol.ts";
 import type { ProtocolStopReason, Verdict } from "../search/verdict.ts";
+import type { Strength } from "./strength.ts";
 
 /** The outcome of a check. */
 export interface ProtocolResult<Process, Message, Input = string, History = null> {
-  /** `exhausted`: every state within the bounds was visited, and every property holds. */
+  /** `exhausted`: the search has ended, and found no violation. `strength` says what that shows. */
   readonly verdict: Verdict;
+  /**
+   * Whether a search that has ended without a violation is "verified", or only "tested". Null after
+   * any other search, and in the place of "verified" if there are `gaps` or `unreached` witnesses.
+   */
+  readonly strength: Strength | null;
   /** Why not everything was visited, where the verdict is `limit`. */
   readonly stoppedBy: ProtocolStopReason | null;
   /** Whether the search left out states that `reduce: false` would visit and count. */

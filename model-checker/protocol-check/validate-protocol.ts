@@ -11,6 +11,8 @@ const MOST_IN_QUORUM = 31;
 
 const anything: Shape = () => {};
 const someFunction = typed("a function", (value) => typeof value === "function");
+const someList = typed("a list", Array.isArray);
+const someRecord = typed("an object", isRecord);
 const someText = typed("a text", (value) => typeof value === "string");
 const yesOrNo = typed("true or false", (value) => typeof value === "boolean");
 const count = typed(
@@ -159,7 +161,7 @@ function oneOf(...texts: readonly string[]): Shape {
 
 function listOf(shape: Shape): Shape {
   return (value, where) => {
-    typed("a list", Array.isArray)(value, where);
+    someList(value, where);
     for (const [i, item] of (value as readonly unknown[]).entries()) shape(item, `${where}[${i}]`);
   };
 }
@@ -171,7 +173,7 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
 /** An object with any fields. */
 function recordOf(shape: Shape): Shape {
   return (value, where) => {
-    typed("an object", isRecord)(value, where);
+    someRecord(value, where);
     const prototype = Object.getPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null) {
       throw new ProtocolError(
@@ -190,15 +192,16 @@ function record(
   optional: Readonly<Record<string, Shape>> = {},
 ): Shape {
   const all = { ...needed, ...optional };
+  const fields = Object.entries(all);
   return (value, where) => {
-    typed("an object", isRecord)(value, where);
+    someRecord(value, where);
     const found = value as Readonly<Record<string, unknown>>;
     for (const name of Object.keys(found)) {
       if (Object.hasOwn(all, name)) continue;
-      const fields = Object.keys(all).join(", ");
-      throw new ProtocolError(`${where}: there is no ${name}; there are ${fields}`);
+      const known = Object.keys(all).join(", ");
+      throw new ProtocolError(`${where}: there is no ${name}; there are ${known}`);
     }
-    for (const [name, shape] of Object.entries(all)) {
+    for (const [name, shape] of fields) {
       if (found[name] !== undefined || Object.hasOwn(needed, name)) {
         if (found[name] === undefined) throw new ProtocolError(`${where}.${name} is missing`);
         shape(found[name], `${where}.${name}`);

@@ -1,6 +1,20 @@
 /** The global states of a protocol, and the evaluation of its properties without a cache. */
 import type { Packet, Property, Protocol, TakenStep } from "./protocol.ts";
 
+/** The parameters of `holds`, by the kind of property. */
+export const PARAMETERS_OF_HOLDS: Readonly<
+  Record<Property<never, never>["over"], readonly string[]>
+> = {
+  step: ["step"],
+  process: ["process", "name"],
+  pair: ["one", "other"],
+  history: ["history"],
+  "process-history": ["process", "history"],
+  quorum: ["process", "history"],
+  processes: ["processes"],
+  all: ["processes", "history"],
+};
+
 /** A global state. */
 export interface ProtocolState<Process, Message, History> {
   readonly processes: Readonly<Record<string, Process>>;

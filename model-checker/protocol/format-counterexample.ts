@@ -183,3 +183,25 @@ function instanceText(packed: Fields): string {
   ];
   return `${classNameOf(packed)} {${parts.join(", ")}}`;
 }
+
+/** The function, and the process that it is called for. */
+export function placeOf(title: string, args: { readonly name?: string }): string {
+  return args.name === undefined ? title : `${title} of ${args.name}`;
+}
+
+/** A call of one of the protocol's functions, whose arguments `args` has by name. */
+export function callText(title: string, args: object): string {
+  const parts = Object.entries(args).filter(([part]) => part !== "name");
+  const texts = parts.map(([part, value]) =>
+    part === "event"
+      ? eventText(value as ProtocolEvent<unknown, unknown>)
+      : `${part} ${textOf(value)}`,
+  );
+  const place = placeOf(title, args);
+  return texts.length === 0 ? place : `${place}, called with ${texts.join(", ")}`;
+}
+
+function eventText(event: ProtocolEvent<unknown, unknown>): string {
+  if (event.kind === "input") return `input ${textOf(event.input)}`;
+  return `message ${textOf(event.message)} from ${event.from}`;
+}

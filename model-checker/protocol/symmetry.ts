@@ -1,6 +1,6 @@
 /** Permutations of process names, and their action on plain data. */
 import { encode } from "../search/canonical.ts";
-import { type Fields, setField } from "./values/packed.ts";
+import { type Fields, setPlainField } from "./values/packed.ts";
 
 /** Maps each name to its image. Names that are missing are fixed. */
 export type NamePermutation = ReadonlyMap<string, string>;
@@ -114,7 +114,7 @@ function rename(value: unknown, names: NamePermutation): unknown {
   }
   const fields = {};
   for (const key of Object.keys(value))
-    setField(fields, names.get(key) ?? key, rename((value as Fields)[key], names));
+    setPlainField(fields, names.get(key) ?? key, rename((value as Fields)[key], names));
   return fields;
 }
 

@@ -29,8 +29,8 @@ export function withCaughtAssertions(protocol: Any): Any {
   };
   const all = (properties: Any["always"], isAlways: boolean): Any["always"] =>
     mapRecord(properties, (it) => {
-      const holds = caught(it.holds, isAlways && it.over !== "quorum");
-      const enough = it.over === "quorum" && { enough: caught(it.enough, isAlways) };
+      const holds = caught(it.holds.bind(it), isAlways && it.over !== "quorum");
+      const enough = it.over === "quorum" && { enough: caught(it.enough.bind(it), isAlways) };
       return { ...it, holds, ...enough } as AnyProperty;
     });
   const { always, sometimes, eventually } = protocol;

@@ -97,6 +97,24 @@ export function isEqual(a: unknown, b: unknown): boolean {
   return extra === 0;
 }
 
+/** Whether two plain values are equal, also in the order of their keys. */
+export function isIdentical(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (Array.isArray(a) || Array.isArray(b)) {
+    if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;
+    for (let i = 0; i < a.length; i++) if (!isIdentical(a[i], b[i])) return false;
+    return true;
+  }
+  const names = Object.keys(b);
+  let count = 0;
+  for (const name in a) {
+    if (name !== names[count++]) return false;
+    if (!isIdentical(a[name as keyof object], b[name as keyof object])) return false;
+  }
+  return count === names.length;
+}
+
 const texts = new WeakMap<object, string>();
 
 /** `encode(value)`, cached by object, for values that are compared repeatedly. */

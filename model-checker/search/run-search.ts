@@ -83,8 +83,9 @@ export class Run {
     this.turn = seconds + TURN_SECONDS;
     const memoryBytes = memoryInUse();
     this.peakMemoryBytes = Math.max(this.peakMemoryBytes, memoryBytes);
-    const { distinct, generated, depth, queue, prepared } = search;
-    limits.onProgress?.({ distinct, generated, depth, queue, prepared, seconds, memoryBytes });
+    const { distinct, generated, depth, queue, prepared, mergedCalls } = search;
+    const counts = { distinct, generated, depth, queue, prepared, mergedCalls };
+    limits.onProgress?.({ ...counts, seconds, memoryBytes });
     const reason = reasonToStop(limits, seconds, memoryBytes, moreBytes);
     if (reason === null) await nextTurn();
     return reason;

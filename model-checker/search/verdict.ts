@@ -28,6 +28,8 @@ export interface CheckStatus {
   readonly queue: number;
   /** Only during the precomputation of local transitions: the calls so far. */
   readonly prepared?: number | undefined;
+  /** Only while a check of a protocol confirms its merging: the calls that it has made for that. */
+  readonly mergedCalls?: number | undefined;
   readonly seconds: number;
   readonly memoryBytes: number;
 }

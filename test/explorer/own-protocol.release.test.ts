@@ -43,3 +43,17 @@ it.skipIf(!hasChromium)("the page checks a protocol of a TypeScript project", as
     /^Every property holds in all 3/,
   );
 });
+
+it.skipIf(!hasChromium)('the page says "Tested" if it cannot try every order', async () => {
+  const source = `const keys = [..."abcdefghi"];
+    export const protocol = {
+      processes: { x: {} },
+      inputs: (_name, state) => keys.filter((key) => !(key in state)),
+      step: (_name, state, { input }) => ({ next: { ...state, [input]: true } }),
+      always: { fine: { over: "process", holds: () => true } },
+    };`;
+  const page = await checkedPage(file("nine-keys.mjs", source));
+  expect(await page.getByText(/Tested|Every property|failed|are more/).textContent()).toMatch(
+    /^Tested: no violation in 512 states.*To get "Verified"/,
+  );
+});

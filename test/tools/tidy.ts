@@ -68,7 +68,15 @@ const MAY_IMPORT: Readonly<Record<(typeof PRODUCT)[number], readonly string[]>> 
 
 /** The layers of a folder: each imports from itself and from those before it. */
 const LAYERS: Readonly<Record<string, readonly string[]>> = {
-  "model-checker": ["search", "protocol", "engine", "unbounded", "protocol-check", "raft"],
+  "model-checker": [
+    "search",
+    "protocol",
+    "engine",
+    "unbounded",
+    "merging",
+    "protocol-check",
+    "raft",
+  ],
   "model-checker/raft": [
     "model",
     "conformance",
@@ -127,7 +135,7 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** These serve any protocol, so they know nothing of Raft. */
-const GENERAL = /^model-checker\/(?:search|protocol|engine|unbounded|protocol-check)\//;
+const GENERAL = /^model-checker\/(?:search|protocol|engine|unbounded|merging|protocol-check)\//;
 const FOR_GENERAL = /^(?:lib\/tables|state-machine)\//;
 
 const MAX_COLUMNS = 100;

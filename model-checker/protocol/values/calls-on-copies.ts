@@ -1,8 +1,8 @@
 /** Calls a user's function on fresh copies, and tests that they are as good as the originals. */
-import { isEqual } from "../../search/canonical.ts";
+import { isEqual, isIdentical } from "../../search/canonical.ts";
 import { type Outcome, outcomeOf, resultOf } from "../outcome.ts";
 import { InexactCopyError, lockOf, ProtocolError } from "../plain-data.ts";
-import { type Codec, isIdentical, objectsIn, pack } from "./pack.ts";
+import { type Codec, objectsIn, pack } from "./pack.ts";
 import { contentOf, type Fields, SHARED } from "./packed.ts";
 import { type Substitute, Unpacker } from "./unpack.ts";
 
@@ -12,7 +12,9 @@ export interface Copies {
   pack(value: unknown, where: string): unknown;
 }
 
-/** So many calls of each function are repeated on the originals. Later calls are sampled. */
+/**
+ * Random runs repeat so many calls of each function on the originals, and a sample of the others.
+ */
 const FIRST = 2000;
 const ONE_IN = 16;
 
@@ -27,6 +29,8 @@ interface Call<T> {
   /** The packed arguments. */
   readonly args: readonly unknown[];
 }
+
+type Copied = readonly (readonly [copy: object, packed: object])[];
 
 /** The calls of one function. */
 export class CallsOnCopies {
@@ -50,32 +54,45 @@ export class CallsOnCopies {
       const isBytes = ArrayBuffer.isView(changed) || changed instanceof ArrayBuffer;
       throw new ProtocolError(`it changes ${path}, ${isBytes ? COMMON_BYTES : COMMON_OBJECT}`);
     }
-    this.refuseChangedConstants(call);
-    if (this.count < FIRST || this.count % ONE_IN === 0) this.compareWithOriginals(work, call);
-    else this.count += 1;
+    const withOriginals = this.copiesOfOriginals(unpacker);
+    if (withOriginals.length === 0) return resultOf(outcome);
+    this.refuseChangedConstants(call, withOriginals);
+    this.count += 1;
+    const isSkipped = this.codec.isForSampling && this.count > FIRST && this.count % ONE_IN !== 0;
+    if (!isSkipped) this.compareWithOriginals(work, call, withOriginals);
     return resultOf(outcome);
   }
 
   private attempt<T>(work: (copies: Copies) => T, substitute?: Substitute): Call<T> {
     const { codec, keepsKeyOrder } = this;
     const unpacker = new Unpacker(codec, substitute);
-    const options = { keepsKeyOrder, sources: unpacker.sources };
-    const ofStep = substitute === undefined ? { ...options, step: Symbol() } : options;
+    const { sources } = unpacker;
     const args: unknown[] = [];
     const copies: Copies = {
       unpack(packed) {
         args.push(packed);
         return unpacker.unpack(packed);
       },
-      pack: (value, where) => pack(codec, value, where, where === "next" ? ofStep : options),
+      pack(value, where) {
+        const step = where === "next" && substitute === undefined ? Symbol() : undefined;
+        return pack(codec, value, where, { keepsKeyOrder, sources, step });
+      },
     };
     return { outcome: outcomeOf(() => work(copies)), unpacker, args };
   }
 
+  /** The copies for which the user's own object is known. */
+  private copiesOfOriginals({ sources }: Unpacker): Copied {
+    const copies: [object, object][] = [];
+    for (const [copy, packed] of sources)
+      if (this.codec.originals.has(packed)) copies.push([copy, packed]);
+    return copies;
+  }
+
   /** After `state.queue = EMPTY`, a real `state.queue.push` changes `EMPTY` for later steps. */
-  private refuseChangedConstants(call: Call<unknown>): void {
+  private refuseChangedConstants(call: Call<unknown>, copies: Copied): void {
     const { originals, constants } = this.codec;
-    for (const [copy, packed] of call.unpacker.made) {
+    for (const [copy, packed] of copies) {
       if (!constants.has(originals.get(packed) as object)) continue;
       if (!this.hasChanged(copy, call.unpacker)) continue;
       throw new ProtocolError(
@@ -103,19 +120,21 @@ export class CallsOnCopies {
    * `state.phase === IDLE` is false of a copy, and a WeakMap knows no copy. So the call is repeated
    * with the user's own objects in the place of those copies that it left unchanged.
    */
-  private compareWithOriginals<T>(work: (copies: Copies) => T, call: Call<T>): void {
+  private compareWithOriginals<T>(
+    work: (copies: Copies) => T,
+    call: Call<T>,
+    copies: Copied,
+  ): void {
     const { originals } = this.codec;
-    const copies = call.unpacker.made.filter(([, packed]) => originals.has(packed));
     // A call that freezes its copies must not freeze the originals.
-    if (copies.length === 0 || call.unpacker.hasNewLocks) return;
-    this.count += 1;
+    if (call.unpacker.hasNewLocks) return;
     const kept = new Set(copies.map(([, packed]) => packed));
     for (const [copy, packed] of copies) {
       const isLockedAlike = lockOf(copy) === lockOf(originals.get(packed) as object);
       if (!isLockedAlike || this.hasChanged(copy, call.unpacker)) kept.delete(packed);
     }
     const differs = (substitute: Substitute): boolean =>
-      !isEqual(summaryOf(this.attempt(work, substitute)), summaryOf(call));
+      !isAlike(this.attempt(work, substitute).outcome, call.outcome);
     const differsWith = (some: ReadonlySet<object>): boolean =>
       differs((copy, packed) => (some.has(packed) && originals.get(packed)) || copy);
     if (kept.size === 0 || !differsWith(kept)) return;
@@ -137,6 +156,9 @@ export class CallsOnCopies {
   }
 }
 
-function summaryOf({ outcome }: Call<unknown>): unknown {
-  return "error" in outcome ? "it throws" : [contentOf(outcome.result)];
+function isAlike(one: Outcome<unknown>, other: Outcome<unknown>): boolean {
+  if ("error" in one || "error" in other) return "error" in one && "error" in other;
+  return (
+    isEqual(one.result, other.result) || isEqual(contentOf(one.result), contentOf(other.result))
+  );
 }

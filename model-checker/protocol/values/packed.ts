@@ -16,7 +16,7 @@ export const MEMBERS = "<members>";
 export const LITERAL = "<literal>";
 /** The order of an object's fields, where that is a part of the state. */
 export const KEYS = "<keys>";
-/** An object with more than its content: it stands with `PLACES`, `IS_COMMON` or `LOCK`. */
+/** An object with more than its content: it stands with some of the next four markers. */
 export const SHARED = "<shared>";
 /** All paths to it within one value, as a tree of keys. */
 export const PLACES = "<places>";
@@ -24,6 +24,8 @@ export const PLACES = "<places>";
 export const IS_COMMON = "<common>";
 /** The user has frozen or sealed it, or prevented extensions. */
 export const LOCK = "<lock>";
+/** It is a view of a part of a buffer, and these are the bytes before and after that part. */
+export const AROUND = "<around>";
 
 export const MARKERS: ReadonlySet<string> = new Set([
   TYPE,
@@ -75,4 +77,10 @@ export function setField(target: object, name: string, value: unknown): void {
     const field = { value, writable: true, enumerable: true, configurable: true };
     Object.defineProperty(target, name, field);
   } else (target as Record<string, unknown>)[name] = value;
+}
+
+/** A faster `setField` for a plain object. */
+export function setPlainField(target: object, name: string, value: unknown): void {
+  if (name === "__proto__") setField(target, name, value);
+  else (target as Record<string, unknown>)[name] = value;
 }

@@ -1,6 +1,6 @@
 /** The order of a Set or a Map makes no new state, unless the protocol depends on it. */
 import { inspect } from "node:util";
-import { deserialize, Serializer, serialize } from "node:v8";
+import { deserialize, serialize } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import { NETWORK, twoPhaseCommit } from "../../../bench/two-phase-commit.ts";
@@ -27,8 +27,7 @@ describe("a protocol that does not depend on an order", () => {
   it("has as many states with a Set as with a record", async () => {
     const count = async (votes: "record" | "Set", symmetry: boolean) => {
       const result = await checkProtocol(twoPhaseCommit(4, votes), NETWORK, { symmetry });
-      const notes = votes === "Set" ? [] : [expect.stringMatching(/^The keys of \{ p1, p2/)];
-      expect(result).toMatchObject({ verdict: "exhausted", notes });
+      expect(result).toMatchObject({ strength: "verified", notes: [] });
       return result.distinct;
     };
     expect([await count("Set", false), await count("Set", true)]).toEqual([
@@ -65,24 +64,20 @@ describe("a protocol that does not depend on an order", () => {
     expect(result).toMatchObject({ verdict: "exhausted", distinct: 2 ** 8, notes: [] });
   });
 
-  it("is told how to add a vote if it spreads a Set with too many orders", async () => {
+  it("is verified if a large Set has few of its orders", async () => {
     const processes = { p: new Set("abcdefg") };
     const step = (_name: string, votes: Votes, event: { input: string }) => ({
       next: new Set([...votes, event.input]),
     });
     const peers = { processes, step, symmetry: [] };
-    const { verdict, notes } = await checkProtocol(collecting("xy", () => true, peers));
-    expect([verdict, notes]).toEqual([
-      "exhausted",
-      [expect.stringMatching(/is a state: step of p, called with .*`votes.add\(from\)`/)],
-    ]);
+    const result = await checkProtocol(collecting("xy", () => true, peers));
+    expect(result).toMatchObject({ strength: "verified", distinct: 4, notes: [] });
   });
 
-  it("runs on the real methods while each collection has only one order", async () => {
+  it("runs on the real methods of Set", async () => {
     const { values } = Set.prototype;
-    const inputs = (_name: string, log: Votes) => ["abc"[log.size]].filter(Boolean);
-    const protocol = collecting("", () => Set.prototype.values === values, { inputs });
-    expect(await checkProtocol(protocol)).toMatchObject({ verdict: "exhausted", distinct: 4 });
+    const protocol = collecting("abc", () => Set.prototype.values === values);
+    expect(await checkProtocol(protocol)).toMatchObject({ strength: "verified", distinct: 8 });
   });
 });
 
@@ -109,8 +104,6 @@ describe("a bug in one order is found", () => {
     "the cause of a cloned error": (cause) => structuredClone(new Error("", { cause })).cause as [],
     "util.inspect": (votes) => inspect(votes).match(/(?<=')\w/g) ?? [],
     "v8.serialize": (votes) => deserialize(serialize(votes)),
-  };
-  const unseen: typeof readers = {
     "a saved method": (votes) => savedValues.call(votes),
     "a method of another realm": foreignList,
   };
@@ -120,13 +113,7 @@ describe("a bug in one order is found", () => {
     expect(violation?.steps.map(({ action }) => Object(action).input).join("")).toBe(order);
   };
 
-  // Five members have too many orders for the test that the first calls get anyway.
   it.each(Object.entries(readers))("through %s", (_, read) => finds("abcde", "cadeb", read));
-
-  it.each(Object.entries(unseen))("through %s, which no trap sees", async (_, read) => {
-    await finds("abcd", "cadb", read);
-    await finds("abcde", "edcba", read);
-  });
 
   it("through the keys of an object that a step has made of a Set", async () => {
     type State = { votes: Votes; record?: object };
@@ -244,30 +231,6 @@ it("a lasso replays although its cycle changes an order", async () => {
   expect(() => replayProtocol(protocol, trace)).toThrow("Violated: never (liveness)");
 });
 
-it("Set and Map are the originals after a check, a throw, an abort, and two at once", async () => {
-  const builtIns = () => [
-    ...[Set.prototype, Map.prototype].flatMap((it) =>
-      Reflect.ownKeys(it).map((name) => [name, Object.getOwnPropertyDescriptor(it, name)]),
-    ),
-    [Set, Map, structuredClone, Serializer.prototype.writeValue],
-  ];
-  const before = builtIns();
-  const { values } = Set.prototype;
-  const isTrapped = () => Set.prototype.values !== values;
-  const controller = new AbortController();
-  const aborting = collecting("abcde", () => !(isTrapped() && void controller.abort()));
-  const broken = collecting("abc", () => (isTrapped() ? ("no boolean" as never) : true));
-  const fine = collecting("abcd", () => true);
-  await checkProtocol(fine);
-  expect(builtIns()).toStrictEqual(before);
-  await expect(checkProtocol(broken)).rejects.toThrow("expected true or false");
-  expect(builtIns()).toStrictEqual(before);
-  await checkProtocol(aborting, {}, { signal: controller.signal });
-  expect([controller.signal.aborted, builtIns()]).toStrictEqual([true, before]);
-  const both = await Promise.all([checkProtocol(fine), checkProtocol(fine)]);
-  expect([both.map((it) => it.distinct), builtIns()]).toStrictEqual([[16, 16], before]);
-});
-
 describe("symmetry", () => {
   const names = ["a", "b", "c"];
   const election = (peersOf: (others: string[]) => Iterable<string>): AnyProtocol => ({
@@ -321,14 +284,12 @@ describe("a record whose keys come in any order", () => {
       always: { fine: { over: "process", holds: () => true } },
     } as AnyProtocol);
 
-  it("gets no note if every order was tried", async () => {
-    expect(await recording("abc")).toMatchObject({ distinct: 2 ** 3, notes: [] });
-  });
-
-  it("gets a note if it has too many orders to try", async () => {
-    const { verdict, distinct, notes } = await recording("abcd");
-    expect([verdict, distinct]).toEqual(["exhausted", 2 ** 4]);
-    expect(notes).toEqual([expect.stringMatching(/^The keys of \{ a, b, c, d \}.*only some/)]);
+  it("is verified in one state for each set of keys", async () => {
+    expect(await recording("abcde")).toMatchObject({
+      strength: "verified",
+      distinct: 2 ** 5,
+      notes: [],
+    });
   });
 
   // All voters are alike while they vote, so a search with symmetry sees one order of the votes.
@@ -412,16 +373,20 @@ describe("a record whose keys come in any order", () => {
     expect(violation?.property).toBe("b is not first");
   });
 
-  it("gets no note if the search keeps every order as a state", async () => {
+  it("has a state for each order if a step depends on that, and a note says so", async () => {
     const { verdict, distinct, notes } = await checkProtocol({
       processes: { p: { record: {} } },
-      inputs: () => [..."abcd"],
+      inputs: (_name, state) => [..."abcd"].filter((it) => !(it in Object(state).record)),
       step(_name, state, event) {
         const record = { ...Object(state).record, [Object(event).input]: true };
-        return { next: { record, first: Object.keys(record)[0] } };
+        return { next: { record, last: Object.keys(Object(state).record).at(-1) ?? null } };
       },
       always: { fine: { over: "process", holds: () => true } },
     } as AnyProtocol);
-    expect([verdict, distinct, notes]).toEqual(["exhausted", 1 + 4 + 12 + 24 + 24, []]);
+    expect([verdict, distinct, notes]).toEqual([
+      "exhausted",
+      1 + 4 + 12 + 24 + 24,
+      [expect.stringMatching(/^Each order of an object's keys is a state: step of p/)],
+    ]);
   });
 });

@@ -118,7 +118,7 @@ describe("a step that is not pure is refused", () => {
   });
 });
 
-describe("processes that are not symmetric are refused", () => {
+describe("processes that are not symmetric are searched without symmetry", () => {
   const symmetry = [["a", "b"]];
   const silent = { step: (_: string, { n }: Counter) => ({ next: add(n) }), symmetry };
   it.each<[string, object]>([
@@ -132,8 +132,10 @@ describe("processes that are not symmetric are refused", () => {
       { always: { x: { over: "process", holds: (_: Counter, it: string) => it < "b" } } },
     ],
   ])("because of %s", async (_, parts) => {
-    const check = checkProtocol(wrong({ ...silent, ...parts }));
-    await expect(check).rejects.toThrow("protocol.symmetry says that a and b are interchangeable");
+    const protocol = wrong({ ...silent, ...parts });
+    const { verdict, distinct } = await checkProtocol(protocol, {}, { symmetry: false });
+    const note = expect.stringMatching(/^Symmetry is off.*says that a and b are interchangeable/);
+    expect(await checkProtocol(protocol)).toMatchObject({ verdict, distinct, notes: [note] });
   });
 });
 

@@ -117,10 +117,21 @@ const counting = (names: Path, odd: string, last: number): Protocol<number, neve
 it.each([
   ["abcd", 0],
   ["abcde", 90],
-])("refuses the symmetry set %s if any one process differs at %i", async (set, last) => {
+])("gives up the symmetry set %s if any one process differs at %i", async (set, last) => {
   const partitioning = { phaseOf: () => 0, isTracked: () => false };
   for (const odd of set) {
-    const result = checkProtocolUnbounded(counting([...set], odd, last), {}, { partitioning });
-    await expect(result).rejects.toThrow("are interchangeable, but");
+    // The invariant holds, so only the closure can notice the process that differs.
+    const always = { small: { over: "process", holds: (count: number) => count < 99 } } as const;
+    const protocol = { ...counting([...set], odd, last), always, view: () => 0 };
+    const { notes } = await checkProtocolUnbounded(protocol, {}, { partitioning });
+    expect(notes).toEqual([expect.stringMatching(/^Symmetry is off.*are interchangeable, but/)]);
   }
 });
+
+it.each([..."abcd"])(
+  "finds the violation of %s, although it is declared symmetric",
+  async (odd) => {
+    const { violation } = await checkProtocolUnbounded(counting([..."abcd"], odd, 1));
+    expect(violation?.steps.at(-1)?.state.processes[odd]).toBe(-1);
+  },
+);

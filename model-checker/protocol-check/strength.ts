@@ -1,0 +1,60 @@
+/** Whether a check that has passed says "Verified" or "Tested". */
+import { counted } from "../protocol/format-bounds.ts";
+
+/** What to do if a search has merged more orders and permutations than can be tried. */
+export interface MergingOptions {
+  /** Whether a check that is only "tested" counts as incomplete. Default: false. */
+  readonly requireVerified?: boolean;
+  /**
+   * The most calls of the protocol's functions with which the check confirms its merging. Default:
+   * a million, and ten more for each different call of the search. `Infinity` lifts the limit.
+   */
+  readonly maxMergedCalls?: number;
+}
+
+/**
+ * How strong the evidence of a check is that has passed.
+ * - `verified`: every property holds in every state within the bounds.
+ * - `tested`: the search has counted values as one that differ in an order or by a permutation of
+ *   names, and only some of those orders and permutations were tried.
+ */
+export type Strength = "verified" | "tested";
+
+/** The note of a check whose closure has reached its limit at `call`. */
+export function untriedText(call: string, limit: number): string {
+  return (
+    "Not every order and permutation was tried, because that takes more than " +
+    `${counted(limit, "call")}. The limit was reached at ${call}. ` +
+    'To get "Verified", give a record all its keys from the start, and keep a Set or a Map ' +
+    "sorted. Let a property over several processes see less, by a narrower `over` or a " +
+    "`view`. Or raise the limit with --max-merged-calls, or with the option maxMergedCalls"
+  );
+}
+
+/** The note of a check whose values hold an object that the closure cannot copy exactly. */
+export function inexactText(what: string): string {
+  return (
+    `A value has ${what}, and the search has counted it as one with ordinary data. ` +
+    'To get "Verified", use ordinary fields, or a class'
+  );
+}
+
+interface Remarks {
+  readonly gaps: readonly string[];
+  readonly notes: readonly string[];
+  readonly unreached?: readonly string[];
+}
+
+/** The result of a check that has ended without a violation, with the strength that it earns. */
+export function withStrength<R extends Remarks>(
+  result: R,
+  untried: string | null,
+  { requireVerified = false }: MergingOptions,
+): R & { readonly strength: Strength | null } {
+  const isTooWeak = requireVerified && untried !== null;
+  const gaps = [...result.gaps, ...(isTooWeak ? ['only "Verified" may pass'] : [])];
+  const notes = untried === null ? result.notes : [...result.notes, untried];
+  if (untried !== null) return { ...result, gaps, notes, strength: "tested" };
+  const isComplete = gaps.length === 0 && (result.unreached ?? []).length === 0;
+  return { ...result, strength: isComplete ? "verified" : null };
+}
