@@ -13,6 +13,10 @@ import type { Workload } from "./workload.ts";
 
 interface Cost {
   readonly verdict: string;
+  /** Of an exhaustive check of a protocol. */
+  readonly strength?: string | null;
+  /** Of random runs. */
+  readonly steps?: number;
   readonly seconds: number;
   readonly megabytes: number;
 }
@@ -30,8 +34,11 @@ const IN_BOTH: readonly Workload[] = [
   "outbox",
 ];
 const IN_SPIN: readonly Workload[] = [
-  "two-phase commit, votes in a Set",
-  "two-phase commit, with symmetry",
+  "a record with all its keys",
+  "a sorted Set",
+  "a sorted Set, without symmetry",
+  "a record in any order",
+  "a Set in any order",
 ];
 const MODELS: readonly Workload[] = ["ABD", "Viewstamped", "lease", "OR-set", "outbox"];
 
@@ -80,7 +87,7 @@ function rowOf(name: string, runOther: () => Cost, runOurs: () => Cost): string[
   const ratio = (of: "seconds" | "megabytes"): string =>
     `${isCut ? "< " : ""}${(ours[of] / other[of]).toFixed(2)}`;
   const figures = [other, ours].flatMap((it) => [it.seconds.toFixed(1), it.megabytes.toFixed(0)]);
-  return [name, ours.verdict, ...figures, ratio("seconds"), ratio("megabytes")];
+  return [name, ours.strength ?? ours.verdict, ...figures, ratio("seconds"), ratio("megabytes")];
 }
 
 function print(title: string, rows: readonly string[][]): void {
@@ -116,8 +123,17 @@ print(`Beside ${folder}:`, [
     () => mainCheck(HERE),
   ),
 ]);
+const randomRuns = (root: string): Cost =>
+  costOf(HERE, join(import.meta.dirname, "random-workload.ts"), root);
+const [itsRate = 0, ourRate = 0] = medians(
+  () => randomRuns(resolve(folder)),
+  () => randomRuns(HERE),
+).map(({ steps = 0, seconds }) => Math.round(steps / seconds));
+const times = (ourRate / itsRate).toFixed(1);
+console.log(`Random runs of Raft: ${ourRate} steps a CPU second, ${times} times its ${itsRate}`);
 const againstSpin = IN_SPIN.map((name) => {
-  const [spin, { verdict, seconds }] = medians(spinCost, () => workload(HERE, name));
+  const [spin, ours] = medians(spinCost, () => workload(HERE, name));
+  const [verdict, seconds] = [ours.strength ?? ours.verdict, ours.seconds];
   if (Number.isNaN(spin.seconds)) return [name, verdict, "not installed", seconds.toFixed(1), ""];
   const ratio = (seconds / spin.seconds).toFixed(2);
   return [name, verdict, spin.seconds.toFixed(1), seconds.toFixed(1), ratio];
@@ -126,4 +142,6 @@ const lines = tableLines([["", "", "its CPU s", "our CPU s", "time"], ...against
   words: 2,
   isIndented: true,
 });
-console.log([`Beside Spin, with ${PARTICIPANTS} participants:`, ...lines].join("\n"));
+console.log(
+  [`Beside Spin, two-phase commit of ${PARTICIPANTS} with votes in:`, ...lines].join("\n"),
+);

@@ -1,4 +1,6 @@
-/** `workload.ts CHECKOUT NAME [SECONDS]`: one check. With SECONDS: unreduced, for at most so long. */
+/**
+ * `workload.ts CHECKOUT NAME [SECONDS]`: one check. With SECONDS: unreduced, for at most so long.
+ */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import * as multiPaxos from "../../examples/protocols/multi-paxos.ts";
@@ -27,11 +29,14 @@ const WORKLOADS = {
   "Multi-Paxos": multiPaxos,
   "Multi-Paxos, no duplicates": { protocol: multiPaxos.protocol, bounds: {} },
   PBFT: pbft,
-  "two-phase commit, votes in a Set": {
-    protocol: { ...twoPhaseCommit(PARTICIPANTS, "Set"), symmetry: [] },
+  "a record with all its keys": { protocol: twoPhaseCommit(PARTICIPANTS), bounds: NETWORK },
+  "a sorted Set": { protocol: twoPhaseCommit(PARTICIPANTS, "sorted Set"), bounds: NETWORK },
+  "a sorted Set, without symmetry": {
+    protocol: { ...twoPhaseCommit(PARTICIPANTS, "sorted Set"), symmetry: [] },
     bounds: NETWORK,
   },
-  "two-phase commit, with symmetry": { protocol: twoPhaseCommit(PARTICIPANTS), bounds: NETWORK },
+  "a record in any order": { protocol: twoPhaseCommit(PARTICIPANTS, "record"), bounds: NETWORK },
+  "a Set in any order": { protocol: twoPhaseCommit(PARTICIPANTS, "Set"), bounds: NETWORK },
 } as const;
 
 export type Workload = keyof typeof WORKLOADS;
@@ -48,11 +53,11 @@ function seconds(): number {
   return (user + system) / 1e6;
 }
 
-const { verdict } = await checkProtocol(protocol as AnyProtocol, bounds, {
+const { verdict, strength } = await checkProtocol(protocol as AnyProtocol, bounds, {
   threads: 1,
   reduce: limit === undefined,
   signal: controller.signal,
   onProgress: () => seconds() > Number(limit ?? Number.POSITIVE_INFINITY) && controller.abort(),
 });
 const megabytes = process.resourceUsage().maxRSS / 1024;
-console.log(JSON.stringify({ verdict, seconds: seconds(), megabytes }));
+console.log(JSON.stringify({ verdict, strength, seconds: seconds(), megabytes }));
