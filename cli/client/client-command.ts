@@ -167,6 +167,8 @@ export function clientCommand<const C extends Command.Command.Config>(
   parameters: C,
   run: (context: ClientContext, input: Command.Command.Config.Infer<C>) => Promise<Output>,
   adviseOf: (input: Command.Command.Config.Infer<C>) => Advise = () => () => null,
+  /** The default of `--deadline`, if this command needs another than the usual one. */
+  deadlineOf: (input: Command.Command.Config.Infer<C>) => number | undefined = () => undefined,
 ): Command.Command.Any {
   return Command.make(name, { client: clientFlags, input: parameters }, (all) =>
     work((canColor) => {
@@ -175,7 +177,7 @@ export function clientCommand<const C extends Command.Command.Config>(
         input: Command.Command.Config.Infer<C>;
       };
       return runWithClient(
-        client,
+        { ...client, deadline: client.deadline ?? deadlineOf(input) },
         canColor,
         name,
         (context) => run(context, input),

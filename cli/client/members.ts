@@ -11,6 +11,9 @@ import { tableLines } from "../common/table.ts";
 import { type Advise, type ClientContext, clientCommand, type Output } from "./client-command.ts";
 import { clusterStatus, type Members, returningIn } from "./cluster-status.ts";
 
+const WAIT_SECONDS = 60;
+const NOTICE_MS = 3000;
+
 const ABOUT = `Print the members, or change them
 
   list                             print the members and their addresses (default)
@@ -20,6 +23,9 @@ const ABOUT = `Print the members, or change them
   remove ID                        remove a member
   replace ID ID=HOST:PORT@URL      replace the first by the second, once that is up to date
   replace ID                       bring back a member that now runs on an empty directory
+
+promote and replace wait until the new server has applied the log and has the leader's state.
+That takes longer with more data, so their default deadline is ${WAIT_SECONDS} seconds.
 
 Nothing can undo a change whose majority never answers. So the leader refuses a change if
 servers that must agree have not answered lately, and names them.`;
@@ -143,7 +149,16 @@ async function change(
 async function run(context: ClientContext, { words, force }: Given): Promise<Output> {
   const [action = "list"] = words;
   if (action === "list" && words.length <= 1) return list(context);
-  return { text: await change(context, words, force), json: { done: true } };
+  const notice = "waits until the new server has applied the log, and has the leader's state";
+  const timer = waitsForServer({ words, force })
+    ? setTimeout(() => process.stderr.write(`quorate members: ${notice}\n`), NOTICE_MS)
+    : undefined;
+  const text = await change(context, words, force).finally(() => clearTimeout(timer));
+  return { text, json: { done: true } };
+}
+
+function waitsForServer({ words: [action], force }: Given): boolean {
+  return !force && (action === "promote" || action === "replace");
 }
 
 /** The refusals with which a leader ends its wait for a server, shortly before the deadline. */
@@ -168,4 +183,6 @@ function adviseOf({ words: [action = "list"] }: Given): Advise {
   };
 }
 
-export const command = clientCommand("members", ABOUT, parameters, run, adviseOf);
+export const command = clientCommand("members", ABOUT, parameters, run, adviseOf, (given) =>
+  waitsForServer(given) ? WAIT_SECONDS : undefined,
+);
