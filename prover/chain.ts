@@ -12,6 +12,7 @@ import { Link, type LinkCase } from "./cluster/link.ts";
 import { type ModuleName, type Modules, readModule } from "./cluster/modules.ts";
 import { changedSource, type PINNED } from "./cluster/pinned.ts";
 import { discharge } from "./discharge.ts";
+import { coverageOf } from "./induction/coverage.ts";
 import { LEMMAS } from "./induction/lemmas.ts";
 import { type Obligation, obligationsFor } from "./induction/rule.ts";
 import { HOST_LEMMAS } from "./lemmas/host-cases.ts";
@@ -192,8 +193,8 @@ function lemmaCases(link: LinkName, lemmas: readonly Lemma[]): readonly ChainCas
   }));
 }
 
-/** A case about the contract and the modules. It does not read the kernel, and refutes nothing. */
-function clusterCase(link: LinkName, { title, explore }: Obligation): ChainCase {
+/** A case about the contract and the modules. It does not call the kernel, and refutes nothing. */
+export function clusterCase(link: LinkName, { title, explore }: Obligation): ChainCase {
   const argue: ChainCase["argue"] = async ({ sources, modules }, run = new Execution()) =>
     explore(sources, await modules(), run);
   return caseOf(link, `${link}: ${title}`, (prover, it) => decideLink(prover, it, argue), argue);
@@ -217,6 +218,7 @@ export const CHAIN: readonly ChainCase[] = [
   ...lemmaCases("host", HOST_LEMMAS),
   ...lemmaCases("clients", JOINT_LEMMAS),
   ...lemmaCases("progress", RANKING_LEMMAS),
+  clusterCase("induction", coverageOf(CASES)),
   ...inductionCases(LEMMAS),
   ...LINK_CASES.map((it) =>
     clusterCase("link", {

@@ -2,6 +2,7 @@
  * The cases of the link between the contract and the modules of TLA+. They do not read the kernel.
  * `spec/cluster/README.md` has the induction that joins them.
  */
+import { CONSTANT_CASES } from "./constants.ts";
 import { COUNTING_CASES } from "./counting.ts";
 import { ELECTABLE_CASES } from "./electable.ts";
 import { HOST_CASES } from "./hosts.ts";
@@ -31,4 +32,5 @@ export const LINK_CASES: readonly LinkCase[] = [
   ...ELECTABLE_CASES,
   membersCase,
   ...COUNTING_CASES,
+  ...CONSTANT_CASES,
 ];

@@ -1,10 +1,7 @@
-/**
- * What the modules assume of quorums, and `quorums.ts` of the contract's text. It rests on
- * lemmas about counts. Z3 checks the base and the step of the induction for each.
- */
+/** Lemmas about counts, on which quorums rest. Z3 checks the base and the step of each. */
 import { isVoter } from "../../spec/cluster/electable.ts";
 import { haveSameVoters } from "../../spec/cluster/members.ts";
-import { areNear, isQuorum } from "../../spec/contract/terms.ts";
+import { isQuorum } from "../../spec/contract/terms.ts";
 import { by, named, type Premise, type Sentence, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
 import { ABOVE, DEFINITION, hypothesis, proved } from "../argument/grounds.ts";
@@ -31,9 +28,9 @@ import {
 import { countOf } from "../symbolic/searching.ts";
 import type { Arr, Value } from "../symbolic/values.ts";
 import type { Link, LinkCase } from "./link.ts";
-import { QUORUMS } from "./quorums.ts";
 import { any, anyInt, listOf, termOf, unknown } from "./values.ts";
 
+export type NameSet = (id: Value) => Term;
 type Holds = (position: Term) => Term;
 
 /** The definition of a count, at `k`. */
@@ -43,15 +40,16 @@ function unfolds(a: Holds, k: Term): Premise {
   return by(sentence("a count begins at 0, and rises where its test holds", both), DEFINITION);
 }
 
-const always: Holds = () => TRUE;
+export const always: Holds = () => TRUE;
 
 const isBounded = (a: Holds, n: Term): Sentence =>
   sentence("a count is in its range", within(ZERO, countOf(a, n), add(n, ONE)));
 
-const countsAll = (n: Term): Sentence => sentence("all positions count", eq(countOf(always, n), n));
+export const countsAll = (n: Term): Sentence =>
+  sentence("all positions count", eq(countOf(always, n), n));
 
 /** Two sets that count more than there are positions share one. */
-function meet(a: Holds, b: Holds, n: Term): Sentence {
+export function meet(a: Holds, b: Holds, n: Term): Sentence {
   const areApart = every(ZERO, n, (k) => not(and(a(k), b(k))));
   return sentence("large sets meet", implies(areApart, le(add(countOf(a, n), countOf(b, n)), n)));
 }
@@ -116,13 +114,13 @@ const lemmas: LinkCase = {
 const P = named("P", (id: Value) => unknown("P", "Bool")(id));
 const Q = named("Q", (id: Value) => unknown("Q", "Bool")(id));
 
-const inList =
-  (names: Arr, set: typeof P): Holds =>
+export const inList =
+  (names: Arr, set: NameSet): Holds =>
   (k) =>
     set(names.at(k));
 
 /** Instances of `embeds`: a list's positions go to those of the same names, or to the same ones. */
-function givenEmbeddings(link: Link, from: Arr, p: typeof P, to: Arr, q: typeof P): void {
+export function givenEmbeddings(link: Link, from: Arr, p: NameSet, to: Arr, q: NameSet): void {
   const byName: Holds = (k) => pos(termOf(to.names), elem(termOf(from.names), k));
   const b = inList(from, p);
   const a = inList(to, q);
@@ -132,48 +130,24 @@ function givenEmbeddings(link: Link, from: Arr, p: typeof P, to: Arr, q: typeof 
   link.given(sentence(EMBEDS, implies(and(le(from.length, to.length), isInto), isLess)), proved());
 }
 
-const near: LinkCase = {
-  title: "the quorums of near configurations meet",
-  counts: true,
-  explore(link) {
-    const c = any(shapes.configuration, "c");
-    const d = any(shapes.configuration, "d");
-    const voters = listOf(c.raw("voters"));
-    const areApart = forAllNames((id) => not(and(P(id), Q(id))));
-    link.given(sentence("P and Q share no name", areApart), DEFINITION);
-    link.given(meet(inList(voters, P), inList(voters, Q), voters.length), proved());
-    link.given(that(isQuorum, c, P), DEFINITION);
-    link.show(sentence(QUORUMS.meet, not(link.term(isQuorum, c, Q))));
-    for (const key of ["voters", "outgoingVoters"])
-      givenEmbeddings(link, listOf(d.raw(key)), Q, voters, Q);
-    link.show(sentence(QUORUMS.meetIfNear, not(link.term(isQuorum, d, Q))), {
-      when: that(areNear, c, d),
-    });
-  },
-};
+export const ONLY_VOTERS = "a set with all voters of a quorum is a quorum";
 
+/** Only progress needs this. */
 const monotone: LinkCase = {
-  title: "a quorum has a member, may grow, and does not depend on the order of voters",
+  title: "only voters count in a quorum",
   counts: true,
   explore(link) {
     const c = any(shapes.configuration, "c");
     const d = any(shapes.configuration, "d");
-    const voters = listOf(c.raw("voters"));
     link.given(that(isQuorum, c, P), DEFINITION);
-    link.show(sentence(QUORUMS.haveVoters, lt(ZERO, voters.length)));
-    const isEmpty = forAllNames((id) => not(P(id)));
-    const used = [meet(inList(voters, P), always, voters.length), countsAll(voters.length)];
-    link.show(sentence(QUORUMS.haveAMember, not(isEmpty)), {
-      from: used.map((it) => by(it, proved())),
-    });
     for (const key of ["voters", "outgoingVoters"])
       givenEmbeddings(link, listOf(c.raw(key)), P, listOf(d.raw(key)), Q);
     const isLarger = forAllNames((id) => implies(and(P(id), link.term(isVoter, c, id)), Q(id)));
     link.given(sentence("Q has all voters that P has", isLarger), DEFINITION);
-    link.show(sentence(QUORUMS.grow, link.goal(that(isQuorum, d, Q))), {
+    link.show(sentence(ONLY_VOTERS, link.goal(that(isQuorum, d, Q))), {
       when: that(haveSameVoters, c, d),
     });
   },
 };
 
-export const COUNTING_CASES: readonly LinkCase[] = [lemmas, near, monotone];
+export const COUNTING_CASES: readonly LinkCase[] = [lemmas, monotone];

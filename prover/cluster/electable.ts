@@ -27,11 +27,11 @@ import {
 } from "../smt/terms.ts";
 import { names } from "../symbolic/shapes.ts";
 import { type Rec, rec, type Value } from "../symbolic/values.ts";
+import { ONLY_VOTERS } from "./counting.ts";
 import { linkedLeaderStep } from "./leading.ts";
 import type { LinkCase } from "./link.ts";
 import { anySeat } from "./notices.ts";
 import { anyServer, givenEvent, Server } from "./premises.ts";
-import { QUORUMS } from "./quorums.ts";
 import { anyCore, inKernel } from "./states.ts";
 import { any, anyInt, anyName, listOf, partOf, recordOf, termOf } from "./values.ts";
 
@@ -104,7 +104,7 @@ const elects: LinkCase = {
     // The live voters are a quorum, so one has a current log. It campaigns, so w has one too.
     const isLiveVoter = (id: Value): Term => and(isLive(id), link.term(isVoter, committed, id));
     const isOne = (set: Value): Term => link.term(isQuorum, committed, set);
-    link.given(sentence(QUORUMS.grow, implies(isOne(isLive), isOne(isLiveVoter))), proved());
+    link.given(sentence(ONLY_VOTERS, implies(isOne(isLive), isOne(isLiveVoter))), proved());
     const isCurrent = (view: Rec): Term =>
       link.term(claims.isCurrent, g, view.raw("lastTerm"), inKernel(view.raw("last")));
     const fits = (id: Term): Term => and(isLiveVoter(id), isCurrent(now.view(id, "now")));

@@ -31,9 +31,7 @@ import {
   implies,
   le,
   lt,
-  not,
   ONE,
-  or,
   str,
   type Term,
   within,
@@ -43,12 +41,11 @@ import type { Rec } from "../symbolic/values.ts";
 import { agreement, anyLaterCore, GROWS, grown } from "./growth.ts";
 import { showLaterWrites, showNoLeases, showRestart } from "./leases.ts";
 import type { LinkCase } from "./link.ts";
-import { anyEarlierState, anyServer, anyStart, anyStep, STORED_IS_A_NUMBER } from "./premises.ts";
+import { anyEarlierState, anyServer, anyStart, anyStep } from "./premises.ts";
 import { takeOwnMove } from "./queues.ts";
-import { anyCore, anyView, founding, inKernel, inModules } from "./states.ts";
+import { anyCore, anyView, founding } from "./states.ts";
 import { takeStep } from "./steps.ts";
-import { Members } from "./tla-values.ts";
-import { any, anyEvent, anyInt, anyName, eventShapes, listOf, partOf, unknown } from "./values.ts";
+import { any, anyEvent, anyInt, eventShapes, listOf, partOf } from "./values.ts";
 
 const start: LinkCase = {
   title: "the cluster begins",
@@ -213,35 +210,6 @@ const othersAct: LinkCase = {
   },
 };
 
-/** `stored` of the modules is a set. Only here are indexes those of the modules. */
-const storedIsANumber: LinkCase = {
-  title: "what is stored is a number",
-  explore(link) {
-    const id = anyName("p");
-    const t = anyInt("t");
-    const i = anyInt("i");
-    const isIn = unknown("isInStored", "Bool");
-    const now = link.cluster("g").with("stored", new Members((it) => isIn(...(it as Term[]))));
-    const stored = partOf(now.core, "stored", id, t);
-    const highest = inModules(stored);
-    const instances = { Server: [id], Term: [t], Index: [inKernel(i), stored] };
-    link.recall(["StoredEntriesWereSent", "StoredHasNoGaps"], { now, instances });
-    link.given(sentence("t is a term, and i an index", and(le(ZERO, t), le(ZERO, i))), DEFINITION);
-    const isBounded = and(le(ONE, i), le(i, inModules(partOf(now.core, "last", t))));
-    link.show(sentence("there is a highest index", isBounded), {
-      when: sentence("i is stored", isIn(id, t, i)),
-    });
-    const isHighest = and(
-      or(eq(highest, ONE), isIn(id, t, highest)),
-      implies(isIn(id, t, i), le(i, highest)),
-    );
-    link.show(sentence(STORED_IS_A_NUMBER, eq(isIn(id, t, i), now.isStored(id, t, i))), {
-      from: [by(sentence("the core has the highest index", isHighest), DEFINITION)],
-      when: sentence("i is not that of the founding entry", not(eq(i, ONE))),
-    });
-  },
-};
-
 export const HOST_CASES: readonly LinkCase[] = [
   start,
   crash,
@@ -251,5 +219,4 @@ export const HOST_CASES: readonly LinkCase[] = [
   promises,
   grows,
   othersAct,
-  storedIsANumber,
 ];

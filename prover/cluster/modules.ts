@@ -10,7 +10,6 @@ import { type Expression, TlaError } from "../../tla-checker/syntax/tree.ts";
 import type { Line } from "../argument/argument.ts";
 import { type Ground, type Name, proved } from "../argument/grounds.ts";
 import { PINNED_DEFINITIONS, type PinnedDefinitions } from "./pinned.ts";
-import { QUORUMS } from "./quorums.ts";
 import { namesOf } from "./tla-reader.ts";
 
 /** Each assumes what is proved of the one before. */
@@ -19,6 +18,9 @@ export const MODULES = [
   { name: "RaftHosts", init: "HostInit", next: "HostNext" },
   { name: "RaftReads", init: "LeaseInit", next: "LeaseNext" },
 ] as const;
+
+/** The goal of `constants.ts` on which the proofs of the modules rest. */
+export const ASSUMES = "the ASSUMEs of the modules";
 
 export type ModuleName = (typeof MODULES)[number]["name"];
 
@@ -54,6 +56,8 @@ const namesProvedBy = (proof: ModuleProof): readonly string[] =>
 
 export class Modules {
   readonly scope: Scope;
+  /** The `ASSUME`s that have a name. The others give the types of constants, and are pinned. */
+  readonly assumptions: readonly (readonly [name: string, body: Expression])[];
   readonly #proofs: readonly ModuleProof[];
   readonly #proved: ReadonlySet<string>;
 
@@ -74,6 +78,9 @@ export class Modules {
     }
     this.#proofs = proofs;
     this.#proved = new Set(proofs.flatMap(namesProvedBy));
+    this.assumptions = linked.linker.assumptions.flatMap(({ name, body }) =>
+      name === null ? [] : [[name, body] as const],
+    );
     const assumptions = linked.linker.assumptions.map(({ body }) => body);
     for (const [name, [digest, says]] of Object.entries(pins)) {
       const texts = name === "ASSUME" ? assumptions : [this.definitionOf(name).body];
@@ -106,8 +113,7 @@ export class Modules {
       return { ...name, grounds, args: [], clauses: [], where: [], baseOf: null };
     };
     return [
-      // The `ASSUME`s.
-      ...Object.values(QUORUMS).map((name) => line({ file: null, name }, proved())),
+      line({ file: null, name: ASSUMES }, proved()),
       ...[...before].map((it) => line(this.nameOf(it), proved())),
       ...own.map((it) => line(this.nameOf(it))),
     ];

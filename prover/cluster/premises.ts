@@ -21,10 +21,8 @@ import { implies, le, type Term, ZERO } from "../smt/terms.ts";
 import type { Shape } from "../symbolic/shapes.ts";
 import { type Arr, type Rec, rec } from "../symbolic/values.ts";
 import type { Link } from "./link.ts";
-import { anyCore, anyView, type Cluster } from "./states.ts";
+import { anyCore, anyView, type Cluster, STORED_IS_A_NUMBER } from "./states.ts";
 import { any, listOf } from "./values.ts";
-
-export const STORED_IS_A_NUMBER = "the highest index of stored tells the rest";
 
 /** A state of the kernel, with the core that it is linked to. */
 export class Server {

@@ -1,6 +1,6 @@
 /**
  * Quorums without counting. `Quorums[c]` has the sets of which the contract's `isQuorum` holds, and
- * `Near` the pairs whose quorums meet. The cases of `counting.ts` prove each fact that is used
+ * `Near` the pairs whose quorums meet. The cases of `constants.ts` prove each fact that is used
  * here.
  */
 import { type Argument, sentence } from "../argument/argument.ts";
@@ -24,20 +24,33 @@ import { type Callable, refuse, truthy, type Value } from "../symbolic/values.ts
 import { isInNear } from "./states.ts";
 import { termOf } from "./values.ts";
 
-/** The goals of `counting.ts`. */
+/** The goals of `constants.ts`. */
 export const QUORUMS = {
   haveVoters: "a quorum has voters",
   haveAMember: "a quorum has a member",
   grow: "a larger set is a quorum of the same voters",
-  meet: "the quorums of one configuration meet",
   meetIfNear: "the quorums of near configurations meet",
 };
 
-interface Use {
+/** The question whether a set is a quorum of some voters. `holds` is the answer. */
+export interface Use {
   readonly voters: Term;
   readonly isMember: (name: Term) => Term;
   readonly holds: Term;
 }
+
+/** What those goals say. One with a `witness` is proved for some name, and used for a new one. */
+export const QUORUM_FACTS = {
+  haveVoters: (isQuorum: Term, count: Term): Term => implies(isQuorum, lt(ZERO, count)),
+  haveAMember: (it: Use, witness: Term): Term => implies(it.holds, it.isMember(witness)),
+  /** If only `a` is a quorum of the same voters, it has a member that `b` lacks. */
+  grow: (a: Use, b: Use, witness: Term): Term =>
+    implies(
+      and(eq(a.voters, b.voters), a.holds, not(b.holds)),
+      and(a.isMember(witness), not(b.isMember(witness))),
+    ),
+  meetIfNear: (areNear: Term, c: Term, d: Term): Term => implies(areNear, isInNear(c, d)),
+};
 
 export class Quorums {
   readonly #run: Execution;
@@ -76,7 +89,7 @@ export class Quorums {
     const holds = app(`isQuorum${isMember(app("name", "Str")).id}`, "Bool", [voters]);
     if (this.#uses.some((it) => it.holds === holds)) return holds;
     const use = { voters, isMember, holds };
-    this.#given(QUORUMS.haveAMember, implies(holds, isMember(run.fresh("Str", "member"))));
+    this.#given(QUORUMS.haveAMember, QUORUM_FACTS.haveAMember(use, run.fresh("Str", "member")));
     for (const other of this.#uses) {
       this.#compare(use, other);
       this.#compare(other, use);
@@ -85,11 +98,8 @@ export class Quorums {
     return holds;
   };
 
-  /** If only `a` is a quorum of the same voters, it has a member more. */
   #compare(a: Use, b: Use): void {
-    const more = this.#run.fresh("Str", "more");
-    const isOnly = and(eq(a.voters, b.voters), a.holds, not(b.holds));
-    this.#given(QUORUMS.grow, implies(isOnly, and(a.isMember(more), not(b.isMember(more)))));
+    this.#given(QUORUMS.grow, QUORUM_FACTS.grow(a, b, this.#run.fresh("Str", "more")));
   }
 
   /** What runs in the place of a function of `spec/contract/terms.ts`. */
@@ -99,14 +109,14 @@ export class Quorums {
       return (members, isMember) => {
         const holds = this.isQuorum(this.votersOf(members), isMember as Callable);
         const count = termOf(field(run, field(run, members, "voters"), "length"));
-        this.#given(QUORUMS.haveVoters, implies(holds, lt(ZERO, count)));
+        this.#given(QUORUMS.haveVoters, QUORUM_FACTS.haveVoters(holds, count));
         return holds;
       };
     }
     if (name !== "areNear") return declared;
     return (c, d) => {
       const holds = truthy(declared(c, d));
-      const meet = implies(holds, isInNear(this.votersOf(c), this.votersOf(d)));
+      const meet = QUORUM_FACTS.meetIfNear(holds, this.votersOf(c), this.votersOf(d));
       this.#argument.given(sentence(QUORUMS.meetIfNear, meet), proved());
       return holds;
     };

@@ -4,10 +4,10 @@
  */
 import type { View } from "../../spec/cluster/core.ts";
 import type { Model } from "../../spec/induction/tactics.ts";
-import { type Sentence, sentence } from "../argument/argument.ts";
+import { builtIn, type Sentence, sentence } from "../argument/argument.ts";
 import { byRule, proved } from "../argument/grounds.ts";
 import type { Reading } from "../cluster/link.ts";
-import type { Cluster } from "../cluster/states.ts";
+import { type Cluster, STORED_IS_A_NUMBER } from "../cluster/states.ts";
 import type { Instances } from "../cluster/tla-reader.ts";
 import { listOf, recordOf, termOf } from "../cluster/values.ts";
 import { substitute, type Term, variable } from "../smt/terms.ts";
@@ -70,6 +70,7 @@ export class Models {
 
   constructor(reasoning: Reasoning) {
     this.#reasoning = reasoning;
+    reasoning.grant(builtIn(STORED_IS_A_NUMBER), proved());
     reasoning.kinds.add("Model", (number) => {
       const state = reasoning.link.numbered(number);
       const fields = rec({

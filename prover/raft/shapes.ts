@@ -81,11 +81,27 @@ export function hasNoGap({ length, at }: Arr, previous: Term): Term {
   return every(ZERO, length, (k) => same((at(k) as Rec).raw("index"), add(previous, k, ONE)));
 }
 
-/** Entries without a gap after the integer named `previous`. Those with a gap have own cases. */
-function entriesAfter(previous: string): Shape<readonly Entry[]> {
-  const any = (name: string): Value =>
-    new Arr(len(app(name, "Names")), (k) => entryAfter(app(previous, "Int"), `${name}[]`, k));
-  return { any, fits: () => FALSE };
+/**
+ * The records of `shape` whose `entries` have no gap after the index at the path `previous`. Those
+ * with a gap have cases of their own.
+ */
+function withoutGap(shape: Shape, ...previous: readonly string[]): Shape {
+  const indexIn = (it: Value): Term =>
+    previous.reduce((of, key) => (of as Rec).raw(key), it) as Term;
+  return {
+    any(name, positions) {
+      const any = shape.any(name, positions) as Rec;
+      const entryAt = (k: Term): Value =>
+        entryAfter(indexIn(any), `${name}.entries[]`, k, positions);
+      const entries = (): Arr => new Arr((any.raw("entries") as Arr).length, entryAt);
+      return new Rec(any.keys, (key) => (key === "entries" ? entries() : any.raw(key)));
+    },
+    fits(value) {
+      const fits = shape.fits(value);
+      if (fits === FALSE) return FALSE;
+      return and(fits, hasNoGap((value as Rec).raw("entries") as Arr, indexIn(value)));
+    },
+  };
 }
 
 /** Each entry has the index of its position. */
@@ -184,12 +200,7 @@ export const options = open(
 
 const stored = { currentTerm: integer, votedFor: nullable(text), leasePromise: optional(integer) };
 export const durable = record<Durable>({ ...stored, snapshot, entries: array(entry) });
-/** For a value named `disk`. */
-export const durableWithoutGap = record<Durable>({
-  ...stored,
-  snapshot,
-  entries: entriesAfter("disk.snapshot.lastIndex"),
-});
+export const durableWithoutGap = withoutGap(durable, "snapshot", "lastIndex");
 
 export const envelope = { from: text, to: text, term: integer };
 const endOfLog = { ...envelope, lastLogIndex: integer, lastLogTerm: integer };
@@ -224,12 +235,7 @@ export const messages = variants<Message>({
 });
 const message = anyVariant(messages);
 
-/** For the message of a value named `event`. */
-export const requestWithoutGap = record<AppendEntriesRequest>({
-  kind: literal("append-entries-request"),
-  ...appendEntries,
-  entries: entriesAfter("event.message.prevLogIndex"),
-});
+export const requestWithoutGap = withoutGap(messages["append-entries-request"], "prevLogIndex");
 
 const report = { peer: text, term: integer, lastIndex: integer };
 export const transfer = record<SnapshotTransfer>(report);

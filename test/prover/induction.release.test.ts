@@ -1,9 +1,11 @@
 /** The proof and the contract need no trust: each planted fault leaves an obligation unproved. */
 import { afterAll, expect, it } from "vitest";
-import { inductionCases } from "../../prover/chain.ts";
+import { clusterCase, inductionCases } from "../../prover/chain.ts";
+import { coverageOf } from "../../prover/induction/coverage.ts";
 import { LEMMAS } from "../../prover/induction/lemmas.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
-import { close, edited, prover, real } from "./chain.ts";
+import { CASES } from "../../prover/raft/cases.ts";
+import { caseNamed, close, edited, prover, real, withModules } from "./chain.ts";
 
 afterAll(close);
 
@@ -299,4 +301,43 @@ it.each<[string, string, RegExp]>([
   ],
 ])("a lemma is not proved if it %s", async (_, text, outcome) => {
   expect(await outcomeOfLemma(text)).toMatch(outcome);
+});
+
+it.each([
+  "campaign to candidate",
+  "heartbeat-request to leader (newer term)",
+  "persisted to leader (joint)",
+  "append-entries-request to follower",
+  "append-entries-request with a gap to follower",
+  "recover with a gap",
+])("the kernel's cases do not cover all inputs without the case %s", async (title) => {
+  const others = CASES.filter((it) => it.title !== title);
+  const { open } = await clusterCase("induction", coverageOf(others)).decide(prover);
+  expect(open).toEqual([expect.stringContaining("some case has")]);
+});
+
+it("the cases of step have no premise for safety that the rule does not demand", async () => {
+  const lines = await caseNamed("campaign to leader").argue(prover);
+  const premises = lines
+    .slice(
+      0,
+      lines.findLastIndex(({ name }) => name === "valueRules"),
+    )
+    .filter(({ grounds }) => grounds.some(({ kind }) => kind !== "above"));
+  // `isDutiful` stands for the last two.
+  expect(premises.map(({ name }) => name).join(" ")).toBe("settings invariant given hasAName flow");
+});
+
+const CONSTANTS = "link: the constants meet the assumptions of the modules";
+
+it("an ASSUME that the constants do not meet is an open condition", async () => {
+  const all = "ASSUME AllAreNear == \\A c, d \\in Config : <<c, d>> \\in Near\nASSUME NearIsR";
+  const { open } = await withModules(CONSTANTS, "RaftCore.tla", "ASSUME NearIsR", all, {});
+  expect(open).toEqual(["AllAreNear"]);
+});
+
+it("quorums of half the voters do not meet the ASSUMEs", async () => {
+  const sources = edited("spec/contract/terms.ts", "* 2 > voters", "* 2 >= voters");
+  const { open } = await caseNamed(CONSTANTS).decide({ ...prover, sources, pins: {} });
+  expect(open).toEqual(["NearIsReflexive"]);
 });
