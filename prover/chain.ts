@@ -9,7 +9,7 @@ import type { Line } from "./argument/argument.ts";
 import { LINK_CASES } from "./cluster/cases.ts";
 import { TOPICS } from "./cluster/hints.ts";
 import { Link, type LinkCase } from "./cluster/link.ts";
-import { type ModuleName, type Modules, readModule } from "./cluster/modules.ts";
+import { type ModuleName, type Modules, readModule, readWithoutLeases } from "./cluster/modules.ts";
 import { changedSource, type PINNED } from "./cluster/pinned.ts";
 import { discharge } from "./discharge.ts";
 import { coverageOf } from "./induction/coverage.ts";
@@ -118,9 +118,10 @@ async function decideShare(
   prover: ChainProver,
   title: string,
   name: ModuleName,
-  index: number,
+  shard: { readonly index: number; readonly count: number },
+  read = readModule,
 ): Promise<CaseResult> {
-  const proof = await readModule(prover.folder, name);
+  const proof = await read(prover.folder, name);
   const { linked, statement, hints } = proof;
   const solver = await prover.solver();
   let script = "";
@@ -132,7 +133,7 @@ async function decideShare(
       hints,
       steps: prover.steps,
       search: false,
-      shard: { index, count: SHARES[name] },
+      shard,
       onProved: ({ action, goal }, texts) => {
         script += `; ${JSON.stringify(`${action}: ${goal.name}`)}\n`;
         for (const text of texts) script += `(set-logic ALL)\n${text}\n(check-sat)\n(reset)\n`;
@@ -142,7 +143,7 @@ async function decideShare(
   const open = outcomes.flatMap(({ verdict, action, goal }) =>
     verdict === "proved" ? [] : `${action}: ${goal}`,
   );
-  if (index === 0) {
+  if (shard.index === 0) {
     const vacuity = vacuityOf(await premisesOf(proof, solver));
     if (vacuity !== null) open.push(vacuity);
   }
@@ -151,7 +152,7 @@ async function decideShare(
   return {
     ...emptyResult(title),
     verdict,
-    lines: (await prover.modules()).linesOf(name),
+    lines: (await prover.modules()).linesOf(name, proof),
     conditions: count,
     open,
     script,
@@ -231,9 +232,16 @@ export const CHAIN: readonly ChainCase[] = [
       caseOf(
         name,
         `${name}.tla, part ${index + 1} of ${SHARES[name]}`,
-        (prover, title) => decideShare(prover, title, name, index),
+        (prover, title) => decideShare(prover, title, name, { index, count: SHARES[name] }),
         async ({ modules }) => (await modules()).linesOf(name),
       ),
     ),
+  ),
+  caseOf(
+    "RaftReads",
+    "RaftReads.tla, without leases",
+    (prover, title) =>
+      decideShare(prover, title, "RaftReads", { index: 0, count: 1 }, readWithoutLeases),
+    (texts) => texts.modules().then((it) => it.linesOf("RaftReads", it.withoutLeases)),
   ),
 ];

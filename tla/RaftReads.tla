@@ -256,6 +256,10 @@ ServerNext ==
 
 LeaseNext == (Ask /\ UNCHANGED leaseVars) \/ (ServerNext /\ UNCHANGED readVars)
 
+(* Every behaviour of RaftHosts, with a read at any time and without leases. `quorate prove` shows
+   ReadInv and ReadLemmas of these too, for its induction. *)
+ReadNext == (Ask \/ (HostNext /\ UNCHANGED readVars)) /\ UNCHANGED leaseVars
+
 -------------------------------------------------------------------------------
 (* The invariant of leases. It is about the followers: a leader may rely on whatever it says. *)
 

@@ -68,6 +68,9 @@ export const THEOREM = {
       "Log Matching",
       "Leader Completeness",
       "State Machine Safety",
+      "Once and in order",
+      "Validity of commands",
+      "Linearizable reads without leases",
     ],
     others:
       "For the rest of the theorem, a machine checks each step, and arguments on paper join the " +

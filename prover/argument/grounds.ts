@@ -39,6 +39,10 @@ export const side = (split: string, isTaken: boolean): Ground => ({ kind: "side"
 export const byRule = (reason: string): Ground => ({ kind: "rule", reason });
 export const assumed = (assumption: Assumption): Ground => ({ kind: "assumed", assumption });
 
+/** The goal for which the rule of `induction/` checks the whole induction. */
+export const PROPERTIES = { file: "spec/induction/cluster.ts", name: "properties" };
+export const BY_STATEMENT = proved("induction: ", PROPERTIES);
+
 /** The induction of `spec/cluster/README.md`. */
 export const RUN = "the events of a run";
 export const BEFORE = hypothesis(RUN);

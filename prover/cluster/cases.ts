@@ -14,7 +14,6 @@ import { NEWCOMER_CASES } from "./newcomers.ts";
 import { NOTICE_CASES } from "./notices.ts";
 import { READ_CASES } from "./reads.ts";
 import { REQUEST_CASES } from "./requests.ts";
-import { SAFETY_CASES } from "./safety.ts";
 import { STEP_CASES } from "./steps.ts";
 import { WELL_FORMED_CASES } from "./well-formed.ts";
 
@@ -24,7 +23,6 @@ export const LINK_CASES: readonly LinkCase[] = [
   ...HOST_CASES,
   ...READ_CASES,
   ...LEASE_CASES,
-  ...SAFETY_CASES,
   ...REQUEST_CASES,
   ...NOTICE_CASES,
   ...WELL_FORMED_CASES,

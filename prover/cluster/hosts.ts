@@ -39,6 +39,7 @@ import {
 } from "../smt/terms.ts";
 import type { Rec } from "../symbolic/values.ts";
 import { agreement, anyLaterCore, GROWS, grown } from "./growth.ts";
+import { recallServer } from "./hints.ts";
 import { showLaterWrites, showNoLeases, showRestart } from "./leases.ts";
 import type { LinkCase } from "./link.ts";
 import { anyEarlierState, anyServer, anyStart, anyStep } from "./premises.ts";
@@ -210,7 +211,19 @@ const othersAct: LinkCase = {
   },
 };
 
+const reached: LinkCase = {
+  title: "a memory has only what the cluster has committed",
+  explore(link) {
+    const s = anyServer(link);
+    const now = s.inMemory("g");
+    recallServer(link, now, s);
+    link.recall(["LeadersAreAtTheirEnd", "MemoriesCommitOneSequence"], { now });
+    link.show(that(wasReached, s.core, link.id, s.state));
+  },
+};
+
 export const HOST_CASES: readonly LinkCase[] = [
+  reached,
   start,
   crash,
   restart,

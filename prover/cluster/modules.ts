@@ -43,6 +43,27 @@ export async function readModule(folder: string, name: ModuleName): Promise<Modu
   return proof;
 }
 
+/** What `RaftReads.tla` proves of all behaviours of `RaftHosts.tla`, which know no leases. */
+export async function readWithoutLeases(folder: string): Promise<ModuleProof> {
+  const proof = await readProof(join(folder, "RaftReads.tla"), {
+    next: "ReadNext",
+    invariants: ["ReadInv", "LeaseTypeOK"],
+    lemmas: "ReadLemmas",
+  });
+  // The hints are stored under the names that the same steps have with leases.
+  const names: Readonly<Record<string, string>> = {
+    Follows: "Step",
+    Succeeds: "Elect",
+    Recovers: "Crash",
+    LeaseLemmas: "ReadLemmas",
+  };
+  const hints = Object.entries(proof.hints).map(([key, it]) => [
+    key.replace(/^\w+/, (name) => names[name] ?? name),
+    it,
+  ]);
+  return { ...proof, hints: Object.fromEntries(hints) };
+}
+
 /** `x \in S, ... : A(x, ...)` as text. */
 function signatureOf(
   bounds: readonly (readonly [string, Expression])[],
@@ -59,16 +80,21 @@ export class Modules {
   /** The `ASSUME`s that have a name. The others give the types of constants, and are pinned. */
   readonly assumptions: readonly (readonly [name: string, body: Expression])[];
   readonly #proofs: readonly ModuleProof[];
+  readonly withoutLeases: ModuleProof;
   readonly #proved: ReadonlySet<string>;
 
   static async read(folder: string, pins = PINNED_DEFINITIONS): Promise<Modules> {
     const proofs: ModuleProof[] = [];
     for (const { name } of MODULES) proofs.push(await readModule(folder, name));
-    return new Modules(proofs, pins);
+    return new Modules(proofs, await readWithoutLeases(folder), pins);
   }
 
   /** @throws TlaError for a joint that does not hold. */
-  private constructor(proofs: readonly ModuleProof[], pins: PinnedDefinitions) {
+  private constructor(
+    proofs: readonly ModuleProof[],
+    withoutLeases: ModuleProof,
+    pins: PinnedDefinitions,
+  ) {
     const { linked, modules } = proofs.at(-1) as ModuleProof;
     this.scope = linked.scope;
     // Without these a name means the same in every module.
@@ -77,6 +103,7 @@ export class Modules {
       if (!isPlain) throw new TlaError("these modules must have no LOCAL and no INSTANCE", unit.at);
     }
     this.#proofs = proofs;
+    this.withoutLeases = withoutLeases;
     this.#proved = new Set(proofs.flatMap(namesProvedBy));
     this.assumptions = linked.linker.assumptions.flatMap(({ name, body }) =>
       name === null ? [] : [[name, body] as const],
@@ -103,10 +130,10 @@ export class Modules {
   }
 
   /** What the proof of a module takes and shows. `tla prove` does the induction itself. */
-  linesOf(module: ModuleName): readonly Line[] {
+  linesOf(module: ModuleName, proof?: ModuleProof): readonly Line[] {
     const position = MODULES.findIndex(({ name }) => name === module);
     const before = new Set(this.#proofs.slice(0, position).flatMap(namesProvedBy));
-    const own = namesProvedBy(this.#proofs[position] as ModuleProof).filter(
+    const own = namesProvedBy(proof ?? (this.#proofs[position] as ModuleProof)).filter(
       (it) => !before.has(it),
     );
     const line = (name: Name, ...grounds: Ground[]): Line => {
@@ -133,13 +160,14 @@ export class Modules {
     throw new TlaError(`the link uses ${name}, which no proof of the modules shows`, body.at);
   }
 
-  /** @throws TlaError unless `name` is proved of all reachable states or steps of `RaftHosts`. */
-  assertHoldsOfHosts(name: string, of: "states" | "steps"): void {
+  /** @throws TlaError unless `name` is proved of all states, steps or reads of `RaftHosts`. */
+  assertHoldsOfHosts(name: string, of: "states" | "steps" | "reads"): void {
     const [core, hosts] = this.#proofs.slice(0, 2).map(provedBy);
-    const lists =
-      of === "steps"
-        ? [hosts?.stepProperties]
-        : [core?.invariants, core?.lemmas, hosts?.invariants, hosts?.lemmas];
+    const lists = {
+      states: [core?.invariants, core?.lemmas, hosts?.invariants, hosts?.lemmas],
+      steps: [hosts?.stepProperties],
+      reads: [provedBy(this.withoutLeases).lemmas],
+    }[of];
     if (lists.some((it) => it?.includes(name))) return;
     throw new TlaError(`no proof shows ${name} of the ${of} of RaftHosts`, this.bodyOf(name).at);
   }
@@ -168,7 +196,7 @@ export class Modules {
 
   #digestOf(texts: readonly object[]): string {
     const opened = (key: string, value: Expression): unknown => {
-      const isName = value?.kind === "apply" && !ACTIONS.includes(value.name);
+      const isName = value?.kind === "apply" && ![...ACTIONS, "HostNext"].includes(value.name);
       const meaning = isName ? this.scope.lookup(value.name) : undefined;
       if (meaning?.kind !== "definition") return key === "at" ? undefined : value;
       const { parameters, body } = meaning.definition;

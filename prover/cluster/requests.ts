@@ -25,7 +25,16 @@ import {
 import { appliedAfter } from "../../spec/contract/terms.ts";
 import { by, named, type Sentence, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
-import { ABOVE, BEFORE, BY_STEP, hypothesis, proved, RUN } from "../argument/grounds.ts";
+import {
+  ABOVE,
+  assumed,
+  BEFORE,
+  BY_STATEMENT,
+  BY_STEP,
+  hypothesis,
+  proved,
+  RUN,
+} from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import { app, eq, FALSE, implies, le, not, type Term, ZERO } from "../smt/terms.ts";
 import { type Rec, rec } from "../symbolic/values.ts";
@@ -76,7 +85,12 @@ const gives: LinkCase = {
     const effect = any(shapes.effect, "effect");
     const applied = anyInt("applied");
     link.given(that(wasReached, n.core, link.id, n.state), proved());
-    link.given(that(application, n.state, applied, effect), proved());
+    link.given(
+      that(application, n.state, applied, effect),
+      BY_STATEMENT,
+      assumed("order"),
+      assumed("snapshots"),
+    );
     link.given(isNatural(applied), hypothesis(EFFECTS));
     link.show(isNatural(link.term(appliedAfter, applied, effect)));
     link.show(that(givesCommitted, n.core, effect));

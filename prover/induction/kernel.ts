@@ -3,13 +3,14 @@
  * what the kernel's cases have shown. `raft/calls.ts` has the formulas for both sides.
  */
 import { bootstrapped } from "../../spec/contract/storage.ts";
-import { type Premise, sentence } from "../argument/argument.ts";
+import { type Formula, type Premise, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
-import { BY_STEP, byRule, proved } from "../argument/grounds.ts";
+import { BY_STEP, byRule, DEFINITION, proved } from "../argument/grounds.ts";
 import { listOf, recordOf } from "../cluster/values.ts";
-import { DURABLE_AFTER, RECOVER, STEP } from "../raft/calls.ts";
+import { APPLIED, DURABLE_AFTER, RECOVER, STEP } from "../raft/calls.ts";
 import { hasNoGap } from "../raft/shapes.ts";
 import {
+  add,
   and,
   app,
   eq,
@@ -23,8 +24,8 @@ import {
   within,
   ZERO,
 } from "../smt/terms.ts";
-import { type Callable, merge, rec, refuse, type Value } from "../symbolic/values.ts";
-import { call, EFFECTS, type Kind } from "./kinds.ts";
+import { type Callable, merge, rec, refuse, same, type Value } from "../symbolic/values.ts";
+import { call, EFFECTS, type Kind, textOf, wordsIn } from "./kinds.ts";
 import type { Exports, Reasoning } from "./reasoning.ts";
 
 const RESULT: Kind = { state: "State", effects: EFFECTS };
@@ -76,7 +77,8 @@ export class Kernel {
         return this.returns(name ?? refuse("this as a function of the kernel"), ...args);
       },
       isDutiful: (...args) => this.#isDutiful(...args),
-      byStep: typed("Model Config State Event Int", (args) => this.#byStep(args)),
+      appliedBefore: (...args) => this.#appliedBefore(...args),
+      byStep: typed("Model Config State Event Int Name", (args) => this.#byStep(args)),
       byRecover: typed("Model Config Disk", (args) => this.#byRecover(args)),
       byWrite: typed("Model Config State State Disk Effect", (args) => this.#byWrite(args)),
       byInitialDurable: typed("Members", ([members]) => {
@@ -92,6 +94,12 @@ export class Kernel {
    */
   #isDutiful(...args: Value[]): Term {
     return app("isDutiful", "Bool", this.#reasoning.kinds.termsOf("Config State", args));
+  }
+
+  /** The counter `APPLIED` of a step, before the effect at a position. */
+  #appliedBefore(...args: Value[]): Term {
+    const terms = this.#reasoning.kinds.termsOf("Config State Event Int", args);
+    return app("appliedBefore", "Int", terms);
   }
 
   /** The contract is proved for every `Past`, so also for the one that a model records. */
@@ -111,7 +119,16 @@ export class Kernel {
     return eq(this.#reasoning.link.field(effect, "kind"), str("persist"));
   }
 
-  #byStep([model, config, s, event, chosen]: Value[]): void {
+  /** The kind `Effect` allows any message in a `send-snapshot`, which its type does not. */
+  #hasItsType(effect: Value): Term {
+    const { link } = this.#reasoning;
+    return implies(
+      eq(link.field(effect, "kind"), str("send-snapshot")),
+      eq(link.field(effect, "message", "kind"), str("install-snapshot-request")),
+    );
+  }
+
+  #byStep([model, config, s, event, chosen, names]: Value[]): void {
     const reasoning = this.#reasoning;
     const past = this.#pastOf(model, config);
     this.#demand("step", STEP.premises(config, s, event, past));
@@ -124,13 +141,26 @@ export class Kernel {
     const hasWrite = and(lt(ZERO, length), this.#isWrite(at(ZERO)));
     reasoning.grant(sentence("step returns", this.returns("step", config, s, event)), BY_CASES);
     reasoning.grant(sentence("isDutiful", this.#isDutiful(config, n)), BY_CASES);
-    for (const goal of STEP.goals(step)) reasoning.grant(goal, BY_STEP);
-    reasoning.grant(STEP.ofWrite(step, merge(hasWrite, at(ZERO), null)), BY_STEP);
+
+    const grant = (...goals: readonly Formula[]): void => {
+      for (const goal of goals)
+        if (wordsIn(textOf(names)).includes(goal.name)) reasoning.grant(goal, BY_STEP);
+    };
+    const applied = (position: Term): Term => this.#appliedBefore(config, s, event, position);
+    const defineApplied = (position: Term, value: Value): void =>
+      reasoning.grant(sentence("appliedBefore", same(applied(position), value)), DEFINITION);
+    const first = ite(hasWrite, ONE, ZERO);
+    for (const position of [ZERO, first]) defineApplied(position, recordOf(s).raw("commitIndex"));
+    grant(...STEP.goals(step), STEP.ofWrite(step, merge(hasWrite, at(ZERO), null)));
+    grant(APPLIED.atTheEnd(step, applied(length)));
 
     const position = chosen as Term;
-    const first = ite(hasWrite, ONE, ZERO);
     reasoning.link.where(sentence("it is no write", within(first, position, length)), () => {
-      reasoning.grant(STEP.ofEffect(step, at(position)), BY_STEP);
+      reasoning.grant(sentence("an effect has its type", this.#hasItsType(at(position))), BY_STEP);
+      grant(...STEP.ofEffect(step, at(position)), APPLIED.before(applied(position), at(position)));
+      const { file, name, args } = APPLIED.next(applied(position), at(position));
+      const next = reasoning.defined(() => reasoning.link.program.function(file, name)(...args));
+      defineApplied(add(position, ONE), reasoning.kinds.cast("Int", next));
     });
   }
 

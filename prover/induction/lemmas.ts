@@ -30,4 +30,11 @@ export const LEMMAS: readonly string[] = [
   "endsViews",
   "restarts",
   "twoStates",
+  "stepFeeds",
+  "startFeeds",
+  "stepInventsNothing",
+  "startInventsNothing",
+  "indexIsFresh",
+  "stepKeepsReads",
+  "startsWithoutReads",
 ];

@@ -5,14 +5,14 @@
 import type { View } from "../../spec/cluster/core.ts";
 import type { Model } from "../../spec/induction/tactics.ts";
 import { builtIn, type Sentence, sentence } from "../argument/argument.ts";
-import { byRule, proved } from "../argument/grounds.ts";
+import { byRule, DEFINITION, proved } from "../argument/grounds.ts";
 import type { Reading } from "../cluster/link.ts";
-import { type Cluster, STORED_IS_A_NUMBER } from "../cluster/states.ts";
-import type { Instances } from "../cluster/tla-reader.ts";
-import { listOf, recordOf, termOf } from "../cluster/values.ts";
-import { substitute, type Term, variable } from "../smt/terms.ts";
+import { type Cluster, inKernel, STORED_IS_A_NUMBER } from "../cluster/states.ts";
+import type { Instances, TlaState } from "../cluster/tla-reader.ts";
+import { listOf, recordOf, termOf, unknown } from "../cluster/values.ts";
+import { and, app, eq, implies, or, type Term } from "../smt/terms.ts";
 import { rec, refuse, type Value } from "../symbolic/values.ts";
-import { call, type Kind, textOf, wordsIn } from "./kinds.ts";
+import { type Kind, textOf, wordsIn } from "./kinds.ts";
 import type { Exports, Reasoning } from "./reasoning.ts";
 
 const VIEW: Record<keyof View, Kind> = {
@@ -39,6 +39,7 @@ const MODEL: Record<keyof Model, Kind> = {
   hasLed: ["Name Int", "Bool"],
   committed: ["Int", "Entry"],
   lastCommitted: "Int",
+  coversUpTo: ["Int Int", "Bool"],
   view: ["Name Int", VIEW],
   done: ["Name", "Int"],
   now: ["Name", "Int"],
@@ -55,6 +56,9 @@ const ELEMENTS = new Map<string, Kind>([
   ["Config", "Int"],
   ["View", VIEW],
 ]);
+
+const coversUpTo = (model: Term): ((...args: Value[]) => Term) =>
+  unknown("coversUpTo", "Bool", model);
 
 /** An action whose guard was shown on `path`, in the state `now`. */
 interface Taken {
@@ -75,6 +79,7 @@ export class Models {
       const state = reasoning.link.numbered(number);
       const fields = rec({
         ...Object.fromEntries(state.core.keys.map((key) => [key, state.core.raw(key)])),
+        coversUpTo: coversUpTo(number),
         view: (id, position) => state.view(termOf(id), termOf(position)),
         done: (id) => state.position("done", id),
         now: (id) => state.position("now", id),
@@ -94,8 +99,18 @@ export class Models {
         return model;
       }),
       recall: reasoning.tactic((names, model, instances) =>
-        this.#recall(names, this.#reading(model, instances)),
+        this.#recall(names, "states", this.#reading(model, instances)),
       ),
+      recallSince: reasoning.tactic((names, then, model, given) => {
+        const { now, instances } = this.#reading(model, given);
+        reasoning.show(sentence("the read came first", this.#precedes(then, model)));
+        this.#recall(names, "reads", { now: this.#since(then, now), instances });
+      }),
+      precedes: (...models) => this.#precedes(...models),
+      byTransitivity: reasoning.tactic((f, g, h) => {
+        const both = and(this.#precedes(f, g), this.#precedes(g, h));
+        reasoning.grant(sentence("precedes", implies(both, this.#precedes(f, h))), DEFINITION);
+      }),
       take: reasoning.tactic((name, model, ...args) => this.#take(textOf(name), model, args)),
       effect: reasoning.tactic((next, names, instances) => this.#effect(next, names, instances)),
     };
@@ -119,17 +134,40 @@ export class Models {
     const { run, kinds } = this.#reasoning;
     // The reader itself asks whether such a record is a payload.
     if (set === "Value") return run.expect(value, "Rec");
-    if (set !== "Quorum") return kinds.cast(ELEMENTS.get(set) ?? refuse(`the set ${set}`), value);
-    // A set of names is evaluated once, so that a guard and an effect speak of the same set.
-    const name = variable("Str");
-    const isMember = this.#reasoning.defined(() => kinds.termOf("Bool", call(value, name)));
-    return (it) => substitute(isMember as Term, name, kinds.termOf("Name", it));
+    if (set === "Quorum") return kinds.setOf("Name", value);
+    return kinds.cast(ELEMENTS.get(set) ?? refuse(`the set ${set}`), value);
   }
 
-  #recall(names: Value, reading: Reading): void {
+  /** Whether some number of steps, perhaps none, lead from the one state to the other. */
+  #precedes(...models: Value[]): Term {
+    const [earlier, later] = this.#reasoning.kinds.termsOf("Model Model", models) as [Term, Term];
+    return or(eq(earlier, later), app("precedes", "Bool", [earlier, later]));
+  }
+
+  /**
+   * The state of `RaftReads.tla` after a behaviour of `ReadNext` that reaches `then`, takes `Ask`,
+   * and goes on to `now`. Its history variables are copies of variables of `then`.
+   */
+  #since(then: Value, now: Cluster): TlaState {
+    const number = this.#reasoning.kinds.termOf("Model", then);
+    const copies = new Map([
+      ["termsThen", this.#stateOf(then).valueOf("currentTerm")],
+      ["committedThen", this.#stateOf(then).valueOf("committed")],
+    ]);
+    const operators = new Map<string, (...args: Term[]) => Term>([
+      ["WasLatest", unknown("wasLatest", "Bool", number)],
+      ["CoversUpTo", (term, index) => coversUpTo(number)(term, inKernel(index))],
+    ]);
+    return {
+      valueOf: (name) => copies.get(name) ?? now.valueOf(name),
+      operatorOf: (name) => operators.get(name) ?? now.operatorOf(name),
+    };
+  }
+
+  #recall(names: Value, of: "states" | "steps" | "reads", reading: Reading<TlaState>): void {
     const { link, modules } = this.#reasoning;
     for (const name of wordsIn(textOf(names))) {
-      modules.assertHoldsOfHosts(name, reading.next === undefined ? "states" : "steps");
+      modules.assertHoldsOfHosts(name, of);
       this.#reasoning.grant(link.definition(name, reading), proved());
     }
   }
@@ -141,6 +179,7 @@ export class Models {
     const reading = { now: this.#stateOf(model), next: this.#stateOf(next) };
     const effect = link.enable(name, args, reading, (set, it) => this.#elementOf(set, it));
     this.#taken.set(kinds.termOf("Model", next), { path: run.path, now: reading.now, effect });
+    this.#reasoning.grant(sentence("precedes", this.#precedes(model, next)), DEFINITION);
     return next;
   }
 
@@ -151,6 +190,6 @@ export class Models {
     const { now: next, instances } = this.#reading(model, given);
     reasoning.show(sentence("the action was taken", path));
     reasoning.grant(effect(instances), proved());
-    this.#recall(names, { now, next, instances });
+    this.#recall(names, "steps", { now, next, instances });
   }
 }

@@ -1,8 +1,25 @@
 /** The types of `spec/induction/cluster.ts` as kinds. The rule refuses a statement with others. */
-import type { Cluster, EVENTS, Founding, Turn } from "../../spec/induction/cluster.ts";
+import type {
+  Cluster,
+  EVENTS,
+  Founding,
+  Machine,
+  Requests,
+  Turn,
+} from "../../spec/induction/cluster.ts";
 import { EFFECTS, type Kind } from "./kinds.ts";
 
 const TURN: Record<keyof Turn, Kind> = { config: "Config", state: "State", effects: EFFECTS };
+
+const MACHINE: Record<keyof Machine, Kind> = { turn: "Int", position: "Int", applied: "Int" };
+
+const REQUESTS: Record<keyof Requests, Kind> = {
+  wasProposed: ["Name", "Bool"],
+  committed: "Int",
+  wasAsked: ["Name Name", "Bool"],
+  committedBefore: ["Name Name", "Int"],
+  areReadsPlain: "Bool",
+};
 
 export const CLUSTER: Record<keyof Cluster, Kind> = {
   isUp: ["Name", "Bool"],
@@ -10,8 +27,10 @@ export const CLUSTER: Record<keyof Cluster, Kind> = {
   lastTurn: ["Name", "Int"],
   lastDurable: ["Name", "Int"],
   disk: ["Name", "Disk"],
+  machine: ["Name", MACHINE],
   wasSent: ["Message", "Bool"],
   wasIn: ["Config State", "Bool"],
+  requests: REQUESTS,
 };
 
 export const FOUNDING: Record<keyof Founding, Kind> = {
@@ -26,6 +45,7 @@ export const OF_EVENTS: Record<keyof typeof EVENTS, string> = {
   step: "Name Event Int",
   write: "Name",
   send: "Name Int Int",
+  feed: "Name",
   crash: "Name",
 };
 

@@ -19,12 +19,16 @@ import type { Clauses } from "../contract/terms.ts";
 
 /** A reachable state of `tla/RaftHosts.tla`. */
 export interface Model extends Core, History {
+  /** Whether no leader up to `term` has committed beyond `index`. */
+  readonly coversUpTo: (term: number, index: number) => boolean;
   /** The queue of a server has the views from `done`, its disk, to `now`, its memory. */
   readonly view: (id: ServerId, position: number) => View;
   readonly done: (id: ServerId) => number;
   readonly now: (id: ServerId) => number;
   readonly role: (id: ServerId) => HostRole;
 }
+
+export type Relation = (a: string, b: string, c: string) => boolean;
 
 /** The interpreter sees no types, so a proof names the *kind* of each parameter. */
 interface Kinds {
@@ -39,6 +43,8 @@ interface Kinds {
   Disk: Durable;
   Members: Configuration;
   Model: Model;
+  /** Only for lemmas. */
+  Relation: Relation;
 }
 
 /** The values for a list of kinds, such as "Model Name Int". */
@@ -113,6 +119,7 @@ export interface Instances {
   readonly Server?: readonly ServerId[];
   readonly Term?: readonly number[];
   readonly Index?: readonly number[];
+  readonly Quorum?: readonly ((id: ServerId) => boolean)[];
   readonly Nat?: readonly number[];
 }
 
@@ -121,6 +128,18 @@ export declare function firstModel(instances: Instances): Model;
 
 /** Learns proved invariants and lemmas of the TLA+ modules. Spaces separate their names. */
 export declare function recall(names: string, model: Model, instances: Instances): void;
+
+/** Whether steps of the model lead from `earlier` to `later`. `take` learns this of its step. */
+export declare function precedes(earlier: Model, later: Model): boolean;
+export declare function byTransitivity(first: Model, second: Model, third: Model): void;
+
+/** Learns lemmas of `RaftReads.tla` about `now`, for a read that was asked at `then`. */
+export declare function recallSince(
+  names: string,
+  then: Model,
+  now: Model,
+  instances: Instances,
+): void;
 
 /** Shows the guard of a lemma `guard => ENABLED (action /\ effect)`, and returns the next state. */
 export declare function take(
@@ -141,15 +160,24 @@ export declare function returns<Args extends unknown[]>(
 /** Whether the state has the invariant of the duties, which the cases of `step` also assume. */
 export declare function isDutiful(config: KernelConfig, state: State): boolean;
 
+/** How far the state machine is before the effect at `position`, if it was at the commit index. */
+export declare function appliedBefore(
+  config: KernelConfig,
+  state: State,
+  event: Event,
+  position: number,
+): number;
+
 // Each of these shows the premises of a call of the kernel, and learns its contract.
 
-/** `position` chooses the effect whose rules are learnt. */
+/** `names` chooses among the formulas of the contract, and `position` among the effects. */
 export declare function byStep(
   model: Model,
   config: KernelConfig,
   state: State,
   event: Event,
   position: number,
+  names: string,
 ): void;
 export declare function byRecover(model: Model, config: KernelConfig, disk: Durable): void;
 export declare function byWrite(

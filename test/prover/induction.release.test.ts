@@ -21,7 +21,25 @@ async function outcomeOf(title: string, sources: Sources) {
 type Fault = [what: string, title: string, find: string, replace: string, outcome?: RegExp];
 
 const FAULTS: Record<string, Fault[]> = {
+  "spec/contract/reads.ts": [
+    ["a read without a quorum", "lemma stepKeepsReads", "isBy(s) || isBy(n)", "true"],
+    [
+      "a response to an old round",
+      "lemma stepKeepsReads",
+      "isPrefix(round.context, m.context)",
+      "true",
+    ],
+  ],
   "spec/induction/cluster.ts": [
+    ["a host that skips an effect", "the event feed", "position + 1", "position + 2"],
+    [
+      "a batch that counts as no proposal",
+      "lemma stepInventsNothing",
+      "event.commands.includes(command)",
+      "false",
+    ],
+    ["two reads of one name", "the event step", " && !repeatsAName", ""],
+    ["leases without clocks", "the event start", " && !turn.config.leaseReads", ""],
     [
       "a further event",
       "the properties",
@@ -167,7 +185,7 @@ const FAULTS: Record<string, Fault[]> = {
       "lemma begins",
       "(p) => g.voted(p, s.currentTerm, c.id)",
       '(p) => { if (p === "a") throw new Error(); return g.voted(p, s.currentTerm, c.id); }',
-      /outside its quantifier/,
+      /may be undefined/,
     ],
   ],
   "spec/induction/proof/invariant.ts": [
@@ -226,7 +244,7 @@ function outcomeOfLemma(text: string) {
     import { all, at, count, first } from "../../contract/logic.ts";
     import { isQuorum } from "../../contract/terms.ts";
     import { isSame } from "../primitives.ts";
-    import { ALL, any, effect, fold, have, lemma, predicate, recall, take, unfold, value } from "../tactics.ts";`;
+    import { ALL, any, effect, fold, have, lemma, predicate, recall, recallSince, take, unfold, value } from "../tactics.ts";`;
   return outcomeOf("lemma bad", new Map(real).set(file, real.get(file) + imports + text));
 }
 
@@ -276,6 +294,11 @@ it.each<[string, string, RegExp]>([
   ],
   ["recalls what the modules do not prove", lemma('recall("HostInit", g, {})'), /no proof shows/],
   ["recalls a lemma about leases", lemma('recall("PromisesLast", g, {})'), /no proof shows/],
+  [
+    "asks a read in an unrelated state",
+    lemma('recallSince("ReadsAreFresh", any("Model"), g, {})', "shows: () => true"),
+    /open.*came first/,
+  ],
   ["learns the effect of no action", lemma('effect(g, "CoreGrows", {})'), /no action gave/],
   [
     "takes an action without its guard",

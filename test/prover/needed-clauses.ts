@@ -48,7 +48,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "snapshotIsTheLeaders",
   ],
   "link: heartbeat-request is a step of the hosts": ["commitIsJustified"],
-  "link: a step applies each entry once, and in order": [
+  "induction: lemma stepFeeds": [
     "appliesWhatIsCommitted",
     "installsItsBase",
     "appliesInOrder",
@@ -89,7 +89,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   ],
   "link: a server recovers": ["startsAsStored", "startsAsFollower", "startsBound"],
   "link: a server starts without reads, and a read notes what is committed": ["startsWithoutReads"],
-  "link: a restart loads the snapshot": ["loadsItsSnapshot"],
+  "induction: lemma startFeeds": ["loadsItsSnapshot"],
   "link: the cluster begins": ["beginsEmpty"],
   "link: a step does what was asked, or refuses": [
     "commandsAreAppendedWhole",

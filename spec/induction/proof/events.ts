@@ -6,20 +6,24 @@ import {
   type ServerId,
   type State,
 } from "../../../kernel/index.ts";
-import { type Cluster, type Founding, writeOf } from "../cluster.ts";
-import { any, byInitialDurable, firstModel, fold, lemma, recall, unfold } from "../tactics.ts";
-import { endsViews, Quiet, restarts } from "./disks.ts";
-import { know, reached, tip } from "./growth.ts";
+import { type Cluster, type Founding, proposes, writeOf } from "../cluster.ts";
 import {
-  type Choice,
-  carry,
-  type Ghost,
-  type Hypothesis,
-  ofTurn,
-  type Probe,
-  withPosition,
-} from "./invariant.ts";
+  any,
+  appliedBefore,
+  byInitialDurable,
+  firstModel,
+  fold,
+  lemma,
+  recall,
+  unfold,
+} from "../tactics.ts";
+import { concludeCommands, startInventsNothing, stepInventsNothing } from "./commands.ts";
+import { endsViews, Quiet, restarts } from "./disks.ts";
+import { type Choice, type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
+import { know, reached, tip } from "./growth.ts";
+import { carry, ofTurn, withNewTurn } from "./invariant.ts";
 import { anyStep } from "./leaders.ts";
+import { appliedAtStart, knowMachine, startFeeds, stepFeeds } from "./machines.ts";
 import {
   AppendOnly,
   after,
@@ -36,6 +40,7 @@ import {
   Voters,
   Writes,
 } from "./predicates.ts";
+import { concludeReads, keepReads, readsAfter, startsWithoutReads } from "./reads.ts";
 
 export function atFirst(f: Founding, founded: (id: ServerId) => void): Choice {
   const g = firstModel({});
@@ -46,7 +51,10 @@ export function atFirst(f: Founding, founded: (id: ServerId) => void): Choice {
     recall("FoundingStays", g, { Term: [0] });
     fold(Voters, g, (t) => firstModel({ Term: [t] }));
   };
-  return { ghost: { g, position: () => 0 }, check };
+  return {
+    ghost: { g, position: () => 0, applied: () => 0, moment: () => g, early: () => () => false },
+    check,
+  };
 }
 
 /** For each event of the statement, the proof that it keeps the invariant. */
@@ -59,17 +67,29 @@ export const KEEPS = {
     e: Event,
     k: number,
   ): Choice => {
-    const [{ g, position }, now] = [ghost, cluster.lastTurn(id)];
+    const { g } = ghost;
+    const now = cluster.lastTurn(id);
+    const message = e.kind === "message" ? e.message : any("Message");
     const { config: c, state: s } = cluster.turn(id, now);
     ofTurn(cluster, before, id, now, now, 0, any("Message"));
-    ofTurn(cluster, before, id, k, k, 0, e.kind === "message" ? e.message : any("Message"));
+    ofTurn(cluster, before, id, k, k, 0, message);
     const h = anyStep(g, c, s, e);
-    reached(h, c, after(c, s, e));
+    const n = after(c, s, e);
+    reached(h, c, n);
+    unfold(Reached, h, id, n);
     const check = (probe: Probe): void => {
       carry(cluster, before, ghost, h, id, g.now(id), probe);
-      unfold(Sends, h, c, s, e, probe.j);
+      const { part, j, text } = probe;
+      unfold(Sends, h, c, s, e, j);
+      before({ ...probe, id, k: now, j: -1, message });
+      stepFeeds(g, c, s, e, j);
+      if (part === "commands" && !cluster.requests.wasProposed(text) && !proposes(e, text))
+        stepInventsNothing(g, c, s, e, j, text);
+      if (part === "reads") keepReads(cluster, ghost, h, id, e, probe);
     };
-    return { ghost: { g: h, position: withPosition(position, id, now + 1, h.now(id)) }, check };
+    const applied = (j: number): number => appliedBefore(c, s, e, j);
+    const withReads = readsAfter(cluster, ghost, id, e, n);
+    return { ghost: withNewTurn(withReads, h, id, now + 1, applied), check };
   },
 
   write: (cluster: Cluster, ghost: Ghost, before: Hypothesis, id: ServerId): Choice => {
@@ -88,7 +108,7 @@ export const KEEPS = {
     unfold(Inv, g, config, n);
     recall("DisksKnow", h, { Server: [id] });
     return {
-      ghost: { g: h, position },
+      ghost: { ...ghost, g: h },
       check: (probe) => carry(cluster, before, ghost, h, id, g.now(id), probe),
     };
   },
@@ -105,6 +125,15 @@ export const KEEPS = {
     ofTurn(cluster, before, id, k, cluster.lastDurable(id), j, m);
     recall("EndedWritesKeepTheirPromise", g, { Server: [id], Nat: [position(id, k)] });
     if (!Told(g, m)) fold(Told, g, m);
+    const check = (probe: Probe): void => {
+      before(probe);
+      before({ ...probe, id, k, j });
+    };
+    return { ghost, check };
+  },
+
+  feed: (cluster: Cluster, ghost: Ghost, before: Hypothesis, id: ServerId): Choice => {
+    knowMachine(cluster, ghost, before, id);
     return { ghost, check: before };
   },
 
@@ -120,7 +149,9 @@ export const KEEPS = {
     id: ServerId,
     c: KernelConfig,
   ): Choice => {
-    const [{ g, position }, done, disk] = [ghost, cluster.lastDurable(id), cluster.disk(id)];
+    const { g } = ghost;
+    const done = cluster.lastDurable(id);
+    const disk = cluster.disk(id);
     ofTurn(cluster, before, id, done, done, 0, any("Message"));
     const h = restarts(
       g,
@@ -130,13 +161,20 @@ export const KEEPS = {
       disk,
       done < 0,
     );
-    reached(h, c, recover(c, disk).state);
+    const n = recover(c, disk).state;
+    reached(h, c, n);
+    unfold(Reached, h, id, n);
+    startsWithoutReads(c, disk);
     const check = (probe: Probe): void => {
       carry(cluster, before, ghost, h, id, g.done(id), probe);
       unfold(Quiet, c, disk, probe.j);
       unfold(Quiet, c, disk, 0);
+      startFeeds(c, disk, probe.j);
+      if (cluster.requests.wasProposed(probe.text)) return;
+      before({ ...probe, part: "commands", id, k: done });
+      startInventsNothing(disk, cluster.turn(id, done).state, n, probe.text);
     };
-    return { ghost: { g: h, position: withPosition(position, id, done + 1, h.now(id)) }, check };
+    return { ghost: withNewTurn(ghost, h, id, done + 1, (j) => appliedAtStart(n, j)), check };
   },
 };
 
@@ -168,7 +206,7 @@ export const twoStates = lemma({
 /** The properties follow from the invariant. */
 export function concludes(
   cluster: Cluster,
-  { g }: Ghost,
+  ghost: Ghost,
   before: Hypothesis,
   id: ServerId,
   old: KernelConfig,
@@ -177,7 +215,8 @@ export function concludes(
   if (!cluster.isUp(id) || !cluster.wasIn(old, a)) return;
   const [now, { config, state }] = [cluster.lastTurn(id), cluster.turn(id, cluster.lastTurn(id))];
   ofTurn(cluster, before, id, now, now, 0, any("Message"));
-  before({ id, k: now, l: now, j: 0, message: any("Message"), config: old, state: a });
+  before(probeOf({ config: old, state: a }));
+  const { g } = ghost;
   twoStates(g, old, a, config, state);
   unfold(Safe, old.id, a, id, state);
   const previous = cluster.turn(id, Math.max(0, now - 1));
@@ -186,4 +225,10 @@ export function concludes(
   unfold(Inv, g, previous.config, previous.state);
   unfold(Inv, g, config, state);
   unfold(Inv, g, old, a);
+  knowMachine(cluster, ghost, before, id);
+  const { turn } = cluster.machine(id);
+  ofTurn(cluster, before, id, turn, turn, 0, any("Message"));
+  unfold(Inv, g, cluster.turn(id, turn).config, cluster.turn(id, turn).state);
+  concludeCommands(cluster, before, id);
+  concludeReads(cluster, before, id);
 }

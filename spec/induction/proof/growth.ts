@@ -7,7 +7,18 @@ import {
   changesAreListed,
   noChangeBetween,
 } from "../../cluster/members.ts";
-import { ALL, effect, fold, have, lemma, type Model, recall, unfold, value } from "../tactics.ts";
+import {
+  ALL,
+  byTransitivity,
+  effect,
+  fold,
+  have,
+  lemma,
+  type Model,
+  recall,
+  unfold,
+  value,
+} from "../tactics.ts";
 import {
   Grows,
   InForce,
@@ -115,6 +126,7 @@ export const chains = lemma({
   given: (f, g, h, id, to, later) => moved(f, g, id, to) && moved(g, h, id, later) && to <= later,
   shows: (f, _g, h, id, to) => moved(f, h, id, to),
   proof: (f, g, h, id, to, later) => {
+    byTransitivity(f, g, h);
     fold(Grows, f, h, (p, q, t, u, i) => {
       unfold(Grows, f, g, p, q, t, u, i);
       unfold(Grows, g, h, p, q, t, u, i);

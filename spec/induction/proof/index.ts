@@ -1,10 +1,14 @@
 /** The proof of `../cluster.ts`. Nothing here is trusted: a mistake makes a condition fail. */
 
+export * from "./commands.ts";
 export * from "./disks.ts";
 export * from "./events.ts";
+export * from "./ghost.ts";
 export * from "./growth.ts";
 export * from "./invariant.ts";
 export * from "./leaders.ts";
+export * from "./machines.ts";
 export * from "./predicates.ts";
+export * from "./reads.ts";
 export * from "./stages.ts";
 export * from "./steps.ts";

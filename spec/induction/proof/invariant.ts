@@ -1,12 +1,15 @@
 /** The inductive invariant of a cluster. */
-import type { KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
+import type { Message, ServerId } from "../../../kernel/index.ts";
 import { roleOf } from "../../cluster/link.ts";
 import { hasEnded } from "../../cluster/messages.ts";
 import type { Clauses } from "../../contract/terms.ts";
 import { type Cluster, writeOf } from "../cluster.ts";
-import { type Model, unfold } from "../tactics.ts";
+import { byTransitivity, type Model, unfold } from "../tactics.ts";
+import { ofCommands } from "./commands.ts";
 import { isBlank } from "./disks.ts";
+import { type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
 import { growsAt, stateStays, toldStays } from "./growth.ts";
+import { ofMachines } from "./machines.ts";
 import {
   AppendOnly,
   carries,
@@ -23,46 +26,19 @@ import {
   Usable,
   Voters,
 } from "./predicates.ts";
+import { ofReads } from "./reads.ts";
 
-export interface Ghost {
-  readonly g: Model;
-  /** Where the view of each turn is in the model's queue. A turn may add no view, or many. */
-  readonly position: (id: ServerId, turn: number) => number;
+/** The part about logs holds for every probe. A probe names the further part that it needs. */
+export function invariant(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
+  return {
+    ...ofLogs(cluster, ghost, probe),
+    ...(probe.part === "machines" ? ofMachines(cluster, ghost, probe) : {}),
+    ...(probe.part === "commands" ? ofCommands(cluster, probe) : {}),
+    ...(probe.part === "reads" ? ofReads(cluster, ghost, probe) : {}),
+  };
 }
 
-/** The invariant holds for all of these. `k` and `l` are turns, and `j` is an effect of `k`. */
-export interface Probe {
-  readonly id: ServerId;
-  readonly k: number;
-  readonly l: number;
-  readonly j: number;
-  readonly message: Message;
-  readonly config: KernelConfig;
-  readonly state: State;
-}
-
-/** Learns the invariant of the cluster before the event, for one probe. */
-export type Hypothesis = (probe: Probe) => void;
-
-/** The ghost of the next cluster, and the proof of its invariant for an arbitrary probe. */
-export interface Choice {
-  readonly ghost: Ghost;
-  readonly check: (probe: Probe) => void;
-}
-
-export const GHOST = { g: "Model", position: ["Name Int", "Int"] };
-
-export const PROBE = {
-  id: "Name",
-  k: "Int",
-  l: "Int",
-  j: "Int",
-  message: "Message",
-  config: "Config",
-  state: "State",
-};
-
-export function invariant(
+function ofLogs(
   cluster: Cluster,
   { g, position }: Ghost,
   { id, k, l, j, message, config, state }: Probe,
@@ -103,6 +79,7 @@ export function invariant(
       !cluster.wasIn(config, state) || (sound(g, config, state) && Reached(g, config.id, state)),
     messages: !cluster.wasSent(message) || Told(g, message),
     voters: Voters(g),
+    committed: cluster.requests.committed <= Math.max(0, g.lastCommitted),
   };
 }
 
@@ -117,14 +94,14 @@ export function ofTurn(
   message: Message,
 ): void {
   const { config, state } = cluster.turn(id, k);
-  before({ id, k, l, j, message, config, state });
+  before(probeOf({ id, k, l, j, message, config, state }));
 }
 
 /** All that the probe names is still true in `h`. */
 export function carry(
   cluster: Cluster,
   before: Hypothesis,
-  { g, position }: Ghost,
+  { g, position, moment }: Ghost,
   h: Model,
   id: ServerId,
   to: number,
@@ -132,12 +109,13 @@ export function carry(
 ): void {
   const { id: p, k, j, message, config, state } = probe;
   before(probe);
-  before({ ...probe, l: cluster.lastTurn(p) });
-  before({ ...probe, l: cluster.lastDurable(p) });
-  before({ ...probe, l: k });
+  before({ ...probe, part: "logs", l: cluster.lastTurn(p) });
+  before({ ...probe, part: "logs", l: cluster.lastDurable(p) });
+  before({ ...probe, part: "logs", l: k });
   unfold(Kept, g, h, id, to, p, position(p, k));
   unfold(Kept, g, h, id, to, p, 0);
   growsAt(g, h, 0);
+  byTransitivity(moment(probe.origin, probe.text), g, h);
   if (cluster.wasIn(config, state)) stateStays(g, h, config, state);
   if (cluster.wasSent(message)) toldStays(g, h, message);
   const { effects } = cluster.turn(p, k);
@@ -146,7 +124,18 @@ export function carry(
   if (write !== null) unfold(Grows, g, h, p, p, write.lastTerm, 0, 0);
 }
 
-export const withPosition =
-  (position: Ghost["position"], id: ServerId, k: number, to: number): Ghost["position"] =>
-  (p, j) =>
-    p === id && j === k ? to : position(p, j);
+/** The ghost with a new turn `k` of `id`, whose view is the last in the queue of `h`. */
+export function withNewTurn(
+  ghost: Ghost,
+  h: Model,
+  id: ServerId,
+  k: number,
+  applied: (j: number) => number,
+): Ghost {
+  return {
+    ...ghost,
+    g: h,
+    position: (p, l) => (p === id && l === k ? h.now(id) : ghost.position(p, l)),
+    applied: (p, l, j) => (p === id && l === k ? applied(j) : ghost.applied(p, l, j)),
+  };
+}

@@ -21,6 +21,7 @@ import {
   AppendOnly,
   after,
   carries,
+  Expected,
   Grows,
   heard,
   LatestInForce,
@@ -226,6 +227,7 @@ export const anyStep = lemma({
   given: (g, c, s, e) => ready(g, c, s) && Usable(c) && heard(g, c.id, e),
   shows: (g, c, s, e, h) =>
     returns(step, c, s, e) &&
+    Expected(g, c, s, e) &&
     afterStep(g, c, s, e, h) &&
     AppendOnly(s, after(c, s, e)) &&
     carries(s, after(c, s, e), writeOf(step(c, s, e))),

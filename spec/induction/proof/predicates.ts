@@ -32,13 +32,13 @@ import {
 import { hasEnded, isPromised, isTrue } from "../../cluster/messages.ts";
 import { safety, stepSafety } from "../../cluster/theorem.ts";
 import { effectRules } from "../../contract/effects.ts";
-import { invariant as ofServer, settings } from "../../contract/invariant.ts";
+import { given, invariant as ofServer, settings } from "../../contract/invariant.ts";
 import { all, at } from "../../contract/logic.ts";
 import { rules, type Step } from "../../contract/rules.ts";
 import { holds } from "../../contract/storage.ts";
 import { base, last } from "../../contract/terms.ts";
 import { isSame } from "../primitives.ts";
-import { isDutiful, type Model, predicate, returns } from "../tactics.ts";
+import { isDutiful, type Model, precedes, predicate, returns } from "../tactics.ts";
 
 export const after = (c: KernelConfig, s: State, e: Event): State => step(c, s, e).state;
 
@@ -50,7 +50,7 @@ const stepOf = (g: Model, c: KernelConfig, s: State, e: Event): Step => ({
   past: pastOf(g, c.id),
 });
 
-const isSend = (it: Effect): boolean => it.kind === "send" || it.kind === "send-snapshot";
+export const isSend = (it: Effect): boolean => it.kind === "send" || it.kind === "send-snapshot";
 
 export const within = (j: number, effects: readonly Effect[]): boolean =>
   j >= 0 && j < effects.length;
@@ -102,6 +102,16 @@ export const Safe = predicate({
   takes: "Name State Name State",
   body: (p, a, id, b) => safety({ id: p, state: a }, { id, state: b }),
 });
+
+/** The event is as the contract assumes. */
+export const Expected = predicate({
+  takes: "Model Config State Event",
+  body: (g, c, s, e) => given(c, s, e, pastOf(g, c.id)),
+});
+
+/** All premises of the contract of `step`. */
+export const mayStep = (g: Model, c: KernelConfig, s: State, e: Event): boolean =>
+  Usable(c) && Inv(g, c, s) && Expected(g, c, s, e);
 
 /** The step keeps the contract's rules for states. */
 export const Stepped = predicate({
@@ -164,6 +174,7 @@ export const Grows = predicate({
   takes: "Model Model",
   all: "Name Name Int Int Int",
   body: (g, h, p, q, t, u, i) => ({
+    precedes: precedes(g, h),
     last: t < 0 || g.last(t) <= h.last(t),
     log: t < 0 || all(0, g.last(t) + 1, (k) => isSame(g.entry(t, k), h.entry(t, k))),
     hasLeader: t < 0 || !g.hasLeader(t) || h.hasLeader(t),

@@ -32,6 +32,7 @@ import {
   AppendOnly,
   after,
   carries,
+  Expected,
   Holds,
   heard,
   InForce,
@@ -59,6 +60,7 @@ export const kernelSteps = lemma({
   given: (g, c, s, e) => ready(g, c, s) && Usable(c) && heard(g, c.id, e),
   shows: (g, c, s, e) =>
     returns(step, c, s, e) &&
+    Expected(g, c, s, e) &&
     stepping(g, c, s, e) &&
     Allowed(g, c, s, e) &&
     AppendOnly(s, after(c, s, e)) &&
@@ -69,7 +71,10 @@ export const kernelSteps = lemma({
     unfold(Usable, c);
     if (e.kind === "message") unfold(Told, g, e.message);
     recallServer(g, c, s, [], e.kind === "persisted" ? [e.lastIndex] : [0]);
-    fold(Allowed, g, c, s, e, (j) => byStep(g, c, s, e, j));
+    fold(Allowed, g, c, s, e, (j) =>
+      byStep(g, c, s, e, j, "invariant rules writeRules effectRules"),
+    );
+    fold(Expected, g, c, s, e);
     fold(Stepped, g, c, s, e);
     fold(Inv, g, c, n);
     fold(AppendOnly, s, n);
@@ -89,6 +94,21 @@ export const kernelSteps = lemma({
     }
   },
 });
+
+/** Learns these formulas of the contract from `mayStep`, for the effect `j`. */
+export function knowContract(
+  g: Model,
+  c: KernelConfig,
+  s: State,
+  e: Event,
+  j: number,
+  names: string,
+): void {
+  unfold(Usable, c);
+  unfold(Inv, g, c, s);
+  unfold(Expected, g, c, s, e);
+  byStep(g, c, s, e, j, names);
+}
 
 export function knowStep(g: Model, c: KernelConfig, s: State, e: Event): void {
   know(g, c, s);

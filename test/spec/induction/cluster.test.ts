@@ -34,6 +34,8 @@ function randomRun(seed: number): ReadonlySet<string> {
     return { id, isUp: false, turns: [] as Turn[], durable: -1, disk: initialDurable(members(id)) };
   });
   type Server = (typeof servers)[number];
+  let hadLeases = false;
+  let committed = 0;
   const sent: Message[] = [];
   const inFlight: Message[] = [];
   const agree = (isAllowed: boolean, ...event: unknown[]) => {
@@ -57,6 +59,9 @@ function randomRun(seed: number): ReadonlySet<string> {
     if (!agree(server.isUp && isAllowed, "step", server.id, event, reported)) return;
     const { config, state } = server.turns.at(-1)!;
     server.turns.push({ config, ...step(config, state, event) });
+    if (event.kind === "read")
+      expect(walk.cluster.requests.committedBefore(server.id, event.read)).toBe(committed);
+    committed = Math.max(committed, server.turns.at(-1)!.state.commitIndex);
     walk.reached.add(event.kind).add(event.kind === "message" ? event.message.kind : "");
     send(server, server.turns.length - 1);
   };
@@ -85,6 +90,7 @@ function randomRun(seed: number): ReadonlySet<string> {
     agree(false, "start", server.id, { ...config, id: "another" });
     if (!agree(!server.isUp, "start", server.id, config)) return;
     server.isUp = true;
+    hadLeases ||= leaseReads;
     server.turns.splice(server.durable + 1, Infinity, { config, ...recover(config, server.disk) });
   };
   const anyInput = ({ commitIndex: lastIndex, currentTerm: term }: State, name: string) =>
@@ -118,12 +124,19 @@ function randomRun(seed: number): ReadonlySet<string> {
       const message = inFlight.splice(below(inFlight.length), 1)[0]!;
       take(servers[ids.indexOf(message.to)]!, { kind: "message", message });
     } else take(server, anyInput(turns.at(-1)!.state, `${move}`));
+    if (server.isUp && move % 3 === 0) {
+      while (walk.attempt("feed", id));
+      expect(walk.cluster.machine(id).applied).toBe(turns.at(-1)!.state.commitIndex);
+    }
+    expect(walk.cluster.requests.areReadsPlain).toBe(!hadLeases);
     if (server.isUp && move % 10 === 0) walk.judge(id);
     for (const { id, turns, disk } of servers.filter((it) => it.turns.length > 0)) {
       if (!sameData([walk.lastOf(id), walk.cluster.disk(id)], [turns.at(-1), disk]))
         expect.fail(`seed ${seed}: the statement has another memory or disk for ${id}`);
     }
   }
+  const { wasProposed, wasAsked } = walk.cluster.requests;
+  expect([wasProposed("never"), wasAsked("a", "never")]).toEqual([false, false]);
   return walk.reached;
 }
 
@@ -163,7 +176,7 @@ it("each of the five properties is false of a split brain", () => {
   const { cluster } = alone("a", "x");
   const other = alone("b", "y").lastOf("b");
   const turn = (id: string, it: number) =>
-    it < cluster.lastTurn(id) ? other : cluster.turn(id, it);
+    it === cluster.lastTurn(id) - 1 ? other : cluster.turn(id, it);
   const split = { ...cluster, turn, wasIn: () => true };
   expect(falseIn(properties(split, "a", other.config, other.state))).toEqual([
     "electionSafety",
@@ -172,4 +185,24 @@ it("each of the five properties is false of a split brain", () => {
     "stateMachineSafety",
     "leaderAppendOnly",
   ]);
+});
+
+it("the other properties are false of a repeated entry, an invented command and a stale read", () => {
+  const walk = alone("a", "x");
+  const applying = walk.cluster.lastTurn("a");
+  const position = walk.lastOf("a").effects.findIndex(({ kind }) => kind === "apply");
+  walk.demand("step", "a", { kind: "read", read: "r" }, 0);
+  const { cluster } = walk;
+  const { config, state } = walk.lastOf("a");
+  const falseWith = (fields: object) =>
+    falseIn(properties({ ...cluster, ...fields }, "a", config, state));
+  const asking = (fields: object) => falseWith({ requests: { ...cluster.requests, ...fields } });
+  const feeding = (applied: number) =>
+    falseWith({ machine: () => ({ turn: applying, position, applied }) });
+  expect([0, 1, 2].map(feeding)).toEqual([["entriesAreNext"], [], ["entriesAreNext"]]);
+  expect(asking({ wasProposed: (it: string) => it !== "x" })).toEqual(["onlyProposedCommands"]);
+  expect(asking({ committedBefore: () => state.commitIndex + 1 })).toEqual(["linearizableReads"]);
+  expect(asking({ wasAsked: () => false })).toEqual(["linearizableReads"]);
+  walk.demand("step", "a", { kind: "read", read: "r" }, 0);
+  expect(walk.cluster.requests.areReadsPlain).toBe(false);
 });

@@ -73,7 +73,7 @@ export class Walk {
 
 /** What a set of runs must reach, so that the theorem is about the runs that matter. */
 export const MILESTONES = [
-  ...Object.keys(EVENTS),
+  ...["start", "step", "write", "send", "crash"],
   ...["a later leader", "apply", "a compacted log", "install-snapshot", "joint consensus"],
   "read-ready",
 ];

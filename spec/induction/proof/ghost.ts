@@ -1,0 +1,66 @@
+/** The ghost and the probe of the invariant: see `prover/induction/rule.ts`. */
+import type { KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
+import { any, type Model, type Relation } from "../tactics.ts";
+
+export interface Ghost {
+  readonly g: Model;
+  /** Where the view of each turn is in the model's queue. A turn may add no view, or many. */
+  readonly position: (id: ServerId, turn: number) => number;
+  /** How far the state machine is before each effect. */
+  readonly applied: (id: ServerId, turn: number, position: number) => number;
+  /** For each read, the state of the model just before it was asked. */
+  readonly moment: (origin: ServerId, read: string) => Model;
+  /** For each read, `isEarly` of its `Watch`. */
+  readonly early: (origin: ServerId, read: string) => Relation;
+}
+
+/** The invariant holds for all of these. `k` and `l` are turns, and `j` is an effect of `k`. */
+export interface Probe {
+  readonly part: "logs" | "machines" | "commands" | "reads";
+  readonly id: ServerId;
+  readonly k: number;
+  readonly l: number;
+  readonly j: number;
+  readonly message: Message;
+  readonly config: KernelConfig;
+  readonly state: State;
+  /** A command, or the name of a read of the server `origin`. */
+  readonly text: string;
+  readonly origin: ServerId;
+}
+
+/** Learns the invariant of the cluster before the event, for one probe. */
+export type Hypothesis = (probe: Probe) => void;
+
+/** The ghost of the next cluster, and the proof of its invariant for an arbitrary probe. */
+export interface Choice {
+  readonly ghost: Ghost;
+  readonly check: (probe: Probe) => void;
+}
+
+export const GHOST = {
+  g: "Model",
+  position: ["Name Int", "Int"],
+  applied: ["Name Int Int", "Int"],
+  moment: ["Name Name", "Model"],
+  early: ["Name Name", ["Name Name Name", "Bool"]],
+};
+
+export const PROBE = {
+  part: "Name",
+  id: "Name",
+  k: "Int",
+  l: "Int",
+  j: "Int",
+  message: "Message",
+  config: "Config",
+  state: "State",
+  text: "Name",
+  origin: "Name",
+};
+
+/** A probe of which only these fields matter. */
+export function probeOf(fields: Partial<Probe>): Probe {
+  const values = { message: any("Message"), config: any("Config"), state: any("State") };
+  return { part: "logs", id: "", k: 0, l: 0, j: 0, origin: "", text: "", ...values, ...fields };
+}
