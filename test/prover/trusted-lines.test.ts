@@ -1,0 +1,126 @@
+/**
+ * Counts the lines that the statement of safety trusts, and generates their page. A file counts
+ * whole if the statement, the rule or the verdict imports it, unless a reason below excludes it.
+ */
+import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { matchesGlob, posix } from "node:path";
+import { expect, it } from "vitest";
+import { parseModule } from "../../prover/interpreter/syntax.ts";
+
+const url = (path: string) => new URL(`../../${path}`, import.meta.url);
+const read = (path: string) => readFileSync(url(path), "utf8");
+const PAGE = "spec/induction/trusted.md";
+const ROOTS = ["spec/induction/cluster.ts", "prover/induction/rule.ts", "cli/prove/prove.ts"];
+
+/** Only these reasons are owed to the rule. The others could have been given without it. */
+const REPLACED: Record<string, string> = {
+  "spec/contract/{reads,requests,storage}.ts":
+    "The kernel's cases prove whatever these say, and the induction fails if that is too little",
+  "spec/cluster/{link,members,messages,moves,reads,history}.ts":
+    "Formulas of the invariant. If one is wrong, a condition fails",
+  "prover/cluster/{steps,leading,hosts,members,reads,requests,premises,growth,queues}.ts":
+    "Cases of the induction on paper, from which the rule takes nothing",
+};
+
+const EXCLUDED: Record<string, string> = {
+  ...REPLACED,
+  "kernel/index.ts": "The kernel is what is proved",
+  "spec/contract/{leases,recipients,well-formed}.ts": "The contract for leases and progress",
+  "{spec/clients,spec/liveness,spec/rankings,prover/lemmas}/**": "Clients, sessions and progress",
+  "spec/duties/{deeds,elections,evaluate,flow,leadership,reads,replication}.ts":
+    "Duties, for progress",
+  "spec/cluster/{arrivals,electable,leases,live-quorum,newcomers,overtaking,requests,well-formed}.ts":
+    "Formulas about leases, requests and progress",
+  "prover/cluster/{electable,leases,newcomers,notices,well-formed}.ts": "Their cases",
+  "prover/{shortcuts,raft/topics,cluster/hints,induction/lemmas}.ts":
+    "Hints, which only hide facts from the solver or order the lemmas",
+  "{prover/inputs,prover/symbolic/concrete,prover/interpreter/round-limit,spec/calls}.ts":
+    "They look for a refutation or a sample input, which can only withhold a proof",
+  "tla-checker/proof/counterexample.ts": "It looks for a counterexample or a hint",
+  "tla-checker/{exploration/model,values/index,string-order,syntax/config}.ts":
+    "The model checker's instances and values. The prover of TLA+ evaluates nothing",
+  "tla-checker/standard/{bags,bitwise,folds,library,not-evaluated,tlc}.ts":
+    "Standard modules that ours do not extend",
+  "cli/prove/{confirm,confirm-report,explain,refutation,smt-folder}.ts":
+    "Other modes of the command, and the text of a refutation",
+  "{cli/check/seeded-bugs,model-checker/raft/catalog/bugs/patch}.ts": "Only for `--bug`",
+  "{cli/common/{build-record,conclusion,flags,handler,judge,progress},lib/text/format,shell/**/*}.ts":
+    "Flags, progress and printing",
+};
+
+const PARTS: Record<string, string> = {
+  "Clauses that keep numbers small":
+    "{spec/contract/{effects,invariant,rules,values},spec/duties/messages}.ts",
+  "The statement, in code and in words": "{spec/**,cli/prove/theorem.ts}",
+  "The rule": "prover/induction/*",
+  "Its reader of TLA+, quorums and pins": "prover/cluster/*",
+  "The kernel's cases, and the vector": "{prover/raft,kernel}/*",
+  "The model of JavaScript": "prover/{smt,symbolic,interpreter}/*",
+  "The prover of TLA+": "tla-checker/proof/*",
+  "The parser of TLA+": "tla-checker/**",
+  "The solver and the verdict": "**",
+};
+
+const trusted = new Set(ROOTS);
+const usedReasons = new Set<string>();
+for (const file of trusted) {
+  // Imports of types are gone by now.
+  for (const node of parseModule(file, read(file)).body) {
+    const specifier = "source" in node ? `${node.source?.value}` : "";
+    if (!specifier.startsWith(".")) continue;
+    const imported = posix.join(file, "..", specifier);
+    const excluding = Object.keys(EXCLUDED).find((it) => matchesGlob(imported, it));
+    if (excluding === undefined) trusted.add(imported);
+    else usedReasons.add(excluding);
+  }
+}
+
+const linesOf = (files: Iterable<string>) => [...files].map(read).join("").split("\n").length - 1;
+const rounded = (lines: number, unit = 100) =>
+  (Math.round(lines / unit) * unit).toLocaleString("en-US");
+
+const SIZE = / \d+(,\d{3})?/g;
+const sizesIn = (text: string) => text.match(SIZE)!.map((it) => Number(it.replace(",", "")));
+
+it("each reason excludes a file that is imported", () => {
+  expect(Object.keys(EXCLUDED).filter((it) => !usedReasons.has(it))).toEqual([]);
+});
+
+it("the page lists each trusted file and each exclusion", () => {
+  const partOf = (file: string) => Object.keys(PARTS).find((it) => matchesGlob(file, PARTS[it]!));
+  const rows = Object.keys(PARTS).map((part) => {
+    const files = [...trusted].filter((it) => partOf(it) === part).sort();
+    const folders = [...Map.groupBy(files, (it) => posix.dirname(it))].map(([folder, own]) => {
+      const sizes = own.map((it) => `${posix.basename(it, ".ts")} ${rounded(linesOf([it]), 10)}`);
+      return `\`${folder}/\`: ${sizes.join(", ")}`;
+    });
+    return `| ${part} | ${rounded(linesOf(files))} | ${folders.join(". ")} |`;
+  });
+  const replaced = globSync([...Object.keys(REPLACED), "spec/cluster/README.md"], { cwd: url("") });
+  const text = [
+    "<!-- count -->\n",
+    "| Part | Lines | Files, with their lines |\n| --- | ---: | --- |",
+    ...rows,
+    `| Sum | ${rounded(linesOf(trusted))} | |\n`,
+    "| Not counted | Why |\n| --- | --- |",
+    ...Object.entries(EXCLUDED).map(([files, why]) => `| \`${files}\` | ${why} |`),
+    `\nThe first three rows and the induction on paper have ${rounded(linesOf(replaced))} lines.\n`,
+    "<!-- end of count -->",
+  ].join("\n");
+  if (process.env["QUORATE_REWRITE"])
+    writeFileSync(url(PAGE), read(PAGE).replace(/<!-- count -->.*<!-- end of count -->/s, text));
+  const found = /<!-- count -->.*<!-- end of count -->/s.exec(read(PAGE))?.[0] ?? "";
+  expect(found.replace(SIZE, "")).toBe(text.replace(SIZE, ""));
+  // A small edit of a trusted file need not renew the page.
+  const isOff = (size: number, at: number) =>
+    Math.abs(size - sizesIn(found)[at]!) > 100 + size / 50;
+  expect(sizesIn(text).filter(isOff)).toEqual([]);
+});
+
+it("the README and the evidence have the sum", () => {
+  const sum = `about ${rounded(linesOf(trusted), 1000)} lines`;
+  expect(
+    ["README.md", "docs/evidence.md"].filter((it) => !read(it).includes(sum)),
+    sum,
+  ).toEqual([]);
+});
