@@ -44,6 +44,8 @@ export class Predicates {
     const takes = textOf(of.raw("takes"));
     const all = of.keys.includes("all") ? textOf(of.raw("all")) : "";
     const predicate: Callable = (...args) => {
+      // A constant would carry the result into a body, past the check of the order.
+      if (!this.#reasoning.isLoaded) refuse("a predicate in the value of a constant");
       if (position >= this.#usableBelow) refuse("a predicate that rests on itself or a later one");
       return app(`predicate ${position}`, "Bool", this.#reasoning.kinds.termsOf(takes, args));
     };

@@ -99,20 +99,19 @@ export class Reasoning {
   /** A function that states facts or goals. Under a quantifier or in a formula, it is refused. */
   tactic(work: (...args: Value[]) => unknown): Callable {
     return (...args) => {
-      if (!this.#isLoaded || !this.#isInPlainCode) refuse("a tactic in this place");
+      if (!this.#isLoaded || !this.run.isInPlainCode) refuse("a tactic in this place");
       return work(...args) as Value;
     };
   }
 
   /** Predicates and lemmas are constants of modules, so they are the same in every obligation. */
   assertMayDeclare(): void {
-    if (this.#isLoaded || !this.#isInPlainCode || this.run.path !== TRUE)
+    if (this.#isLoaded || !this.run.isInPlainCode || this.run.path !== TRUE)
       refuse("a predicate or a lemma that is no constant of its module");
   }
 
-  get #isInPlainCode(): boolean {
-    const { mode, binders, rounds, isInTrial, isRepeating } = this.run;
-    return mode === "code" && binders.length + rounds.length === 0 && !isInTrial && !isRepeating;
+  get isLoaded(): boolean {
+    return this.#isLoaded;
   }
 
   /** The name under which the proof exports a value. */

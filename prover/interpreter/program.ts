@@ -1,6 +1,7 @@
 /** A program: modules that import each other, run on symbolic values. */
 import { posix } from "node:path";
 import type { AnyNode, ClassDeclaration, Identifier, Literal } from "acorn";
+import { TRUE } from "../smt/terms.ts";
 import type { Cell, Execution } from "../symbolic/execution.ts";
 import { globalsOf } from "../symbolic/globals.ts";
 import { type Callable, refuse, type Value } from "../symbolic/values.ts";
@@ -173,6 +174,9 @@ export class Program implements Interpreter {
     return node.declarations.map(({ id, init }) => {
       if (id.type !== "Identifier") return refuse("a pattern at the top of a module");
       const compute = (): Value => {
+        // The value is kept for all paths, so it must not rest on what its first reader knows.
+        if (!this.run.isInPlainCode || this.run.path !== TRUE)
+          refuse(`${id.name} before its declaration`);
         scope.reserve([id.name]);
         const { point } = this.run;
         const { running } = this;

@@ -253,7 +253,10 @@ export class Execution {
     this.facts.push({ term, label, calls: [...this.calls] });
   }
 
-  /** A fact about new symbols. Some value of them must satisfy it, whatever the others are. */
+  /**
+   * A fact about new symbols. Some value of them must satisfy it, whatever the others are.
+   * In a formula it is stated for all paths, also those on which a length is negative.
+   */
   define(t: Term, label?: string): void {
     this.state(this.#closed(this.mode === "code" ? implies(this.path, t) : t), label);
   }
@@ -419,6 +422,12 @@ export class Execution {
     this.point = point;
     const changed = end === null ? [] : changedCells(point, end.point);
     return new Map(changed.map((cell) => [cell, end?.point.store.get(cell)]));
+  }
+
+  /** Whether code runs that is in no formula, trial, loop or callback for a whole range. */
+  get isInPlainCode(): boolean {
+    const { mode, binders, rounds, isInTrial, isRepeating } = this;
+    return mode === "code" && binders.length + rounds.length === 0 && !isInTrial && !isRepeating;
   }
 
   #trials = 0;

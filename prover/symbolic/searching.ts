@@ -102,6 +102,8 @@ export function includes(run: Execution, array: Arr, value: Value): Term {
 
 /** New names, in an order that is not known. `isMember` holds only of some in `source`. */
 export function namesWith(run: Execution, source: Arr, isMember: (name: Term) => Term): Arr {
+  // Such a list need not exist on other paths, for which a formula would define it too.
+  if (run.mode !== "code") refuse("in a formula, sorting strings or listing a Set");
   const leavesOf = (it: Arr): readonly Term[] =>
     it.origin?.kind === "concat"
       ? [...leavesOf(it.origin.first), ...leavesOf(it.origin.second)]

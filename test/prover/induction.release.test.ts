@@ -284,6 +284,22 @@ it.each<[string, string, RegExp]>([
       lemma("fold(P); unfold(P, ALL)"),
     /ALL in this formula/,
   ],
+  [
+    "hides the liar in a constant",
+    'const Liar = predicate({ takes: "", body: () => !SAID }); const SAID = Liar();' +
+      lemma("SAID ? unfold(Liar) : fold(Liar)"),
+    /value of a constant/,
+  ],
+  [
+    "has a constant that was computed on an impossible path",
+    "const EARLY = String(0).length < 0 ? HOLE : 0; const HOLE = at([], 0);" + lemma(""),
+    /HOLE before its declaration/,
+  ],
+  [
+    "sorts in a formula",
+    lemma('const m = any("Members"); value(() => m.voters.slice(0, i).toSorted())'),
+    /in a formula, sorting/,
+  ],
   ["throws", lemma("throw new Error()"), /ends early/],
   ["never ends", lemma("while (true) {}"), /a loop/],
   ["has a tactic in a formula", lemma("value(() => have(() => false))"), /tactic in this place/],

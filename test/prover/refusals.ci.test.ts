@@ -1,6 +1,7 @@
 /** Edits of the real code that the prover's model of JavaScript would get wrong. */
 import { afterAll, expect, test } from "vitest";
 import { loadZ3 } from "../../lib/z3.ts";
+import { discharge } from "../../prover/discharge.ts";
 import { HOST_LEMMAS } from "../../prover/lemmas/host-cases.ts";
 import { LemmaRun } from "../../prover/lemmas/lemma.ts";
 import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
@@ -107,4 +108,25 @@ test.each([
   const { sources } = proverWith(file, find, replace);
   const { run } = new LemmaRun(sources, titled(HOST_LEMMAS, title), new Execution());
   expect(refusedForRounding(title, run)?.refusal?.reason).toContain(what);
+});
+
+test("a kernel that votes twice, by a constant that is first read on another path", async () => {
+  const added = `const ODD = Number("1") === 2;
+    const EARLY = ODD ? TWICE : false;
+    const TWICE = ODD ? false : true;`;
+  const prover = proverWith("kernel/election.ts", "votedFor === null ||", "TWICE || $&", added);
+  expect((await proveCase(prover, VOTE)).refusal?.reason).toContain("TWICE before its declaration");
+});
+
+test("a recover whose result has more than its type, which a contract could ask for", () => {
+  const runWith = (result: string) => {
+    const { sources } = proverWith("kernel/recover.ts", "return { state, effects }", result);
+    return explore(sources, titled(CASES, "recover"), new Execution()).run;
+  };
+  expect(() => runWith("return { state, effects, config }")).toThrow("the field config");
+  const odd = '{ kind: "reset-timer", timer: "election", extra: 1 }';
+  const run = runWith(`return { state, effects: [...effects, ${odd}] }`);
+  run.conditions.splice(0, run.conditions.length - 1);
+  const { open } = discharge(z3, run, { topics: [], steps: 200_000, seed: 0, mostOpen: 1 });
+  expect(open.map(({ label }) => label)).toEqual(["the first effects have their type"]);
 });
