@@ -2,7 +2,7 @@ import { counted } from "../../lib/text/format.ts";
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import type { ProgressHandle } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { duration, progressLine } from "../common/progress.ts";
+import { duration, grouped, progressLine } from "../common/progress.ts";
 import { Worker, WorkerExited } from "../common/workers.ts";
 import type { ProtocolOutcome, ProtocolProgress, ProtocolRequest } from "./protocol-worker.ts";
 import { boxesLine } from "./unbounded-report.ts";
@@ -62,5 +62,5 @@ export async function checkWithWatchdog(
 }
 
 function mergingLine({ mergedCalls = 0, seconds }: CheckStatus): string {
-  return `trying orders and permutations: ${counted(mergedCalls, "call")}  ${duration(seconds)}`;
+  return `trying orders and permutations: ${grouped(mergedCalls)} calls  ${duration(seconds)}`;
 }
