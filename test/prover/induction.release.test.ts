@@ -191,6 +191,8 @@ const FAULTS: Record<string, Fault[]> = {
   "spec/induction/proof/invariant.ts": [
     ["swapped states of the model", "the event step", "stateStays(g, h,", "stateStays(h, g,"],
     ["a clause missing from the invariant", "the event step", "voters: Voters(g),", ""],
+  ],
+  "spec/induction/proof/ghost.ts": [
     [
       "two fields of the ghost with one symbol",
       "the properties",
