@@ -39,6 +39,20 @@ function sizeOf(key: string, { value }: Pick<Item, "value">): number {
   return BYTES_PER_KEY + bytesOf(key) + bytesOf(value);
 }
 
+/** The size of the key of `command` if that succeeds. An increment counts as a new counter. */
+function sizeAfter(command: KeyValueCommand): number {
+  if (command.op === "get" || command.op === "delete") return 0;
+  return sizeOf(command.key, command.op === "increment" ? { value: String(command.by) } : command);
+}
+
+/** The writes of one key that are under way. */
+interface Claim {
+  /** For each size that they give to the key, the number of such writes. */
+  readonly sizes: Map<number, number>;
+  /** By how much the largest of these sizes exceeds the key's present size. */
+  reserved: number;
+}
+
 export class DataLimit {
   readonly maxBytes: number;
   /** The size of the data that this server has applied. */
@@ -46,6 +60,7 @@ export class DataLimit {
   #state: State = serviceMachine().initial;
   /** What the writes under way may add. Without it, many clients could all take the last room. */
   #reserved = 0;
+  readonly #claims = new Map<string, Claim>();
   /** The idempotency keys of the writes under way. */
   readonly #underWay = new Set<string>();
   /** The last term in which this server has led, and has applied the writes of earlier leaders. */
@@ -62,16 +77,18 @@ export class DataLimit {
     const [before, after] = [this.#state.sessions.machine.items, state.sessions.machine.items];
     this.#state = state;
     if (before === after) return;
-    const add = (bytes: number): void => {
+    const add = (key: string, bytes: number): void => {
       this.bytes += bytes;
+      // A delete frees no room if a put of its key is still to come.
+      this.#reserve(key);
     };
     diff.default(
       before as Tree,
       after as Tree,
-      (key, deleted) => add(-sizeOf(key, deleted)),
-      (key, added) => add(sizeOf(key, added)),
-      (_, old, item) =>
-        add(old.value === item.value ? 0 : bytesOf(item.value) - bytesOf(old.value)),
+      (key, deleted) => add(key, -sizeOf(key, deleted)),
+      (key, added) => add(key, sizeOf(key, added)),
+      (key, old, item) =>
+        add(key, old.value === item.value ? 0 : bytesOf(item.value) - bytesOf(old.value)),
     );
   }
 
@@ -101,7 +118,8 @@ export class DataLimit {
     const { text, command, session } = proposal;
     // A write is answered, and frees its reserved room, a moment before `onApplied` is called.
     this.applied(Effect.runSync(server.stale));
-    const growth = this.#growthBy(command);
+    const size = sizeAfter(command);
+    const growth = this.#growthBy(command, size);
     const key = session && `${session.client}.${session.sequence}`;
     // A retry must get the answer of its first attempt, which may have taken the last room.
     const isRetry = key !== undefined && (this.#underWay.has(key) || this.#hasRun(proposal));
@@ -109,10 +127,10 @@ export class DataLimit {
     // The data of another server may be old, and that server refuses each write anyway.
     if (!fits && !isRetry && Effect.runSync(server.inner.route).role === "leader")
       return answer(Exit.fail(this.#refusal(growth)));
-    this.#reserved += growth;
+    this.#claim(command.key, size, 1);
     if (key !== undefined && !isRetry) this.#underWay.add(key);
     submitOf(server.propose)(text, (outcome) => {
-      this.#reserved -= growth;
+      this.#claim(command.key, size, -1);
       if (key !== undefined && !isRetry) this.#underWay.delete(key);
       answer(outcome);
     });
@@ -125,12 +143,34 @@ export class DataLimit {
   }
 
   /** A counter that exists can gain only a few digits, so it may always count on. */
-  #growthBy(command: KeyValueCommand): number {
-    if (command.op === "get" || command.op === "delete") return 0;
-    const { key } = command;
-    const old = this.#state.sessions.machine.items.get(key);
-    if (command.op === "increment") return old ? 0 : sizeOf(key, { value: String(command.by) });
-    return Math.max(0, sizeOf(key, command) - (old ? sizeOf(key, old) : 0));
+  #growthBy({ op, key }: KeyValueCommand, size: number): number {
+    const room = this.#presentSize(key) + (this.#claims.get(key)?.reserved ?? 0);
+    return op === "increment" && room > 0 ? 0 : Math.max(0, size - room);
+  }
+
+  #presentSize(key: string): number {
+    const item = this.#state.sessions.machine.items.get(key);
+    return item ? sizeOf(key, item) : 0;
+  }
+
+  /** Notes that a write which gives `size` to `key` has begun (1) or ended (-1). */
+  #claim(key: string, size: number, change: 1 | -1): void {
+    const claim: Claim = this.#claims.get(key) ?? { sizes: new Map(), reserved: 0 };
+    const count = (claim.sizes.get(size) ?? 0) + change;
+    if (count > 0) claim.sizes.set(size, count);
+    else claim.sizes.delete(size);
+    this.#claims.set(key, claim);
+    this.#reserve(key);
+    if (claim.sizes.size === 0) this.#claims.delete(key);
+  }
+
+  #reserve(key: string): void {
+    const claim = this.#claims.get(key);
+    if (claim === undefined) return;
+    const largest = Math.max(0, ...claim.sizes.keys());
+    const needed = largest === 0 ? 0 : Math.max(0, largest - this.#presentSize(key));
+    this.#reserved += needed - claim.reserved;
+    claim.reserved = needed;
   }
 
   #refusal(growth: number): Problem {

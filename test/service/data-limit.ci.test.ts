@@ -3,6 +3,10 @@
 import { readFileSync } from "node:fs";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
+import { DataLimit } from "../../service/api/data-limit.ts";
+import { serviceMachine } from "../../service/machine.ts";
+import { bareCommand } from "../../service/machines/cluster.ts";
+import type { KeyValueCommand } from "../../service/machines/key-value-command.ts";
 import type { Service } from "../../service/service.ts";
 import { until } from "../tools/until.ts";
 import {
@@ -74,6 +78,47 @@ it("concurrent writes at all servers fill the limit exactly, and a new leader ke
   const batched = await Promise.allSettled([..."abcdefgh"].map((it) => client.put(it + it, VALUE)));
   expect(batched.filter((it) => it.status === "fulfilled")).toHaveLength(1);
   expect(await sizeAt(all[1])).toBe(10_000);
+});
+
+it("concurrent writes of one key need its room only once", async () => {
+  const { client, service } = await alone(1000);
+  await client.get("aa");
+  await Promise.all(Array.from({ length: 30 }, () => client.put("aa", VALUE)));
+  expect(await sizeAt(service)).toBe(1000);
+});
+
+it("a delete frees no room while a put of the same key is under way", () => {
+  const [limit, machine, log] = [new DataLimit(1000), serviceMachine(), [] as (() => void)[]];
+  let state = machine.initial;
+  const leader = {
+    stale: Effect.sync(() => state),
+    inner: { route: Effect.succeed({ role: "leader" }) },
+    propose: (text: string) =>
+      Effect.callback((resume) => {
+        log.push(() => {
+          state = machine.apply(state, text, 1).state;
+          resume(Effect.void);
+        });
+      }),
+  };
+  const accepts = (command: KeyValueCommand) => {
+    const before = log.length;
+    limit.submit(
+      leader as never,
+      { command, text: bareCommand(JSON.stringify(command)) },
+      () => {},
+    );
+    return log.length > before;
+  };
+  const acceptsPut = (key: string) => accepts({ op: "put", key, value: VALUE });
+  const applyNext = (count: number) => log.splice(0, count).map((apply) => apply());
+  expect([acceptsPut("aa"), accepts({ op: "delete", key: "aa" })]).toEqual([true, true]);
+  applyNext(1);
+  expect(acceptsPut("aa")).toBe(true);
+  applyNext(1);
+  expect([acceptsPut("bb"), accepts({ op: "delete", key: "aa" })]).toEqual([false, true]);
+  applyNext(2);
+  expect(acceptsPut("bb")).toBe(true);
 });
 
 it("after a restart with a lower limit, all that adds no data goes on", async () => {
