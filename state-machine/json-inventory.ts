@@ -15,7 +15,7 @@ const CHECKS_PER_TURN = 1 << 11;
 /** A Set blocks the event loop while it grows, for a time that is proportional to its size. */
 const MAX_SET_SIZE = 1 << 20;
 /** To list the keys of a larger object or array for the check would cause a pause. */
-const MAX_INSPECTED_FIELDS = 10_000;
+export const MAX_INSPECTED_FIELDS = 10_000;
 /** The columns of `Inventory.#table`. */
 const [OWNER, POSITION, SIZE, COLUMNS] = [0, 1, 2, 3];
 
@@ -36,6 +36,8 @@ export class Inventory {
   readonly #frozenKeys = new Set<object>();
   /** The numbers of the byte arrays in each piece of memory. */
   readonly #views = new Map<ArrayBufferLike, number[]>();
+  /** The first loss that `checkField` has found. It counts only if the state is not plain. */
+  #fieldLoss: readonly [number: number, loss: string] | null = null;
 
   /**
    * Lists a value with `size` fields or items, and returns its number. It is at `position` in the
@@ -58,8 +60,15 @@ export class Inventory {
     return number;
   }
 
+  /** Checks one field of the value `number`, which is too large to be checked at once. */
+  checkField(number: number, name: string): void {
+    const loss = lossInField(this.#values[number] as object, name);
+    if (loss) this.#fieldLoss ??= [number, loss];
+  }
+
   /** The letters of the kinds of all values, in parts. It finishes the check on its way. */
   *letters(): Generator<string> {
+    if (this.#fieldLoss) this.#refuse(...this.#fieldLoss);
     for (let from = 0; from < this.#values.length; from += PART_LETTERS) {
       const values = this.#values.slice(from, from + PART_LETTERS);
       this.#checkUpTo(from + values.length - 1);
@@ -117,7 +126,11 @@ export class Inventory {
     }
     if (Object.isFrozen(value) && this.#isKey(number)) this.#frozenKeys.add(value);
     const loss = lossIn(value, this.#cell(number, SIZE));
-    if (loss) throw refusal(`${this.#pathOf(number)} ${loss}. Use plain data, or ${OWN_FUNCTIONS}`);
+    if (loss) this.#refuse(number, loss);
+  }
+
+  #refuse(number: number, loss: string): never {
+    throw refusal(`${this.#pathOf(number)} ${loss}. Use plain data, or ${OWN_FUNCTIONS}`);
   }
 
   /** A frozen object may be repeated. Its parts are then repeated too, and get their own check. */
@@ -168,17 +181,37 @@ function lossIn(value: object, size: number): string | null {
   if (isList && !Array.isArray(Object.getPrototypeOf(value))) return "is of a subclass of Array";
   const [symbol] = Object.getOwnPropertySymbols(value);
   if (symbol !== undefined) return `has the key ${String(symbol)}`;
-  if (size > MAX_INSPECTED_FIELDS) return null;
+  if (size > MAX_INSPECTED_FIELDS && (!isList || showsOnlyItems(value))) return null;
   if (isList || kind.itemsOf) {
     const added = Object.keys(value)[size];
     return added === undefined ? null : `has the added field \`${added}\``;
   }
   for (const name of Object.getOwnPropertyNames(value)) {
-    const field = Object.getOwnPropertyDescriptor(value, name) as PropertyDescriptor;
-    if (!("value" in field)) return `has the getter or setter \`${name}\``;
-    if (!field.enumerable) return `has the field \`${name}\`, which is not enumerable`;
+    const loss = lossInField(value, name);
+    if (loss) return loss;
   }
   return null;
+}
+
+function lossInField(owner: object, name: string): string | null {
+  const field = Object.getOwnPropertyDescriptor(owner, name);
+  if (field === undefined) return null;
+  if (!("value" in field)) return `has the getter or setter \`${name}\``;
+  return field.enumerable ? null : `has the field \`${name}\`, which is not enumerable`;
+}
+
+interface NodeProcess {
+  getBuiltinModule?(name: "node:util"): { inspect(value: unknown, options: object): string };
+}
+
+/**
+ * Only Node's `inspect` finds the added fields of an array without listing all its indexes. In
+ * other runtimes this returns false, and the caller lists them.
+ */
+function showsOnlyItems(list: readonly unknown[]): boolean {
+  const util = (globalThis as { process?: NodeProcess }).process?.getBuiltinModule?.("node:util");
+  const options = { maxArrayLength: 0, depth: 0, compact: true, showHidden: false };
+  return util?.inspect(list, options) === `[ ... ${list.length} more items ]`;
 }
 
 function stepInto(owner: object, position: number): string {

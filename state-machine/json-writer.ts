@@ -3,7 +3,7 @@
  * checks on its way that nothing is lost.
  */
 import { validateJson } from "./json.ts";
-import { Inventory, OWN_FUNCTIONS, refusal } from "./json-inventory.ts";
+import { Inventory, MAX_INSPECTED_FIELDS, OWN_FUNCTIONS, refusal } from "./json-inventory.ts";
 import { type Kind, kindOf, PLAIN } from "./json-kinds.ts";
 
 const PART_CHARS = 1 << 13;
@@ -75,6 +75,8 @@ export class JsonWriter {
     const { owner, names, position, separator } = open;
     const name = names?.[position] ?? position;
     const value = item ? item.value : owner[name];
+    if (names && names.length > MAX_INSPECTED_FIELDS)
+      this.inventory.checkField(open.number, String(name));
     // A gap is a field or item that exists and is `undefined`. A hole in an array is refused.
     const isGap = value === undefined && (item !== undefined || name in owner);
     if (isGap) this.#noteGap(position, String(name));

@@ -8,7 +8,7 @@
  * Each session is [client, sequence number, response]. The least recently used one comes first.
  * After the restore of a backup, `"skipped":N` follows `opened`. Earlier releases refuse that form.
  */
-import { withDefaultSnapshot } from "./default-snapshot.ts";
+import { adviceOnSnapshots, withDefaultSnapshot } from "./default-snapshot.ts";
 import type { Json } from "./json.ts";
 import {
   emptySessionTable,
@@ -42,8 +42,14 @@ export function sessionSnapshots<S>(
   maxSessions: number,
 ): Pick<StateMachine<Sessions<S>, unknown>, "snapshot" | "snapshotParts" | "restore"> {
   const machine = withDefaultSnapshot(given);
-  const parts = (state: Sessions<S>): Iterable<string> =>
-    sessionsParts(state, snapshotParts(machine, state.machine), maxSessions);
+  const parts = (state: Sessions<S>): Iterable<string> => {
+    // A server validates only the wrapper, which always has both functions.
+    if (!machine.snapshot && !machine.snapshotParts) {
+      const lack = "the state machine inside `withSessions` has no function `snapshot`";
+      throw new TypeError(`${lack}. ${adviceOnSnapshots(machine)}`);
+    }
+    return sessionsParts(state, snapshotParts(machine, state.machine), maxSessions);
+  };
   return {
     snapshot: (state) => [...parts(state)].join(""),
     snapshotParts: parts,

@@ -12,6 +12,7 @@ import {
   SnapshotError,
   snapshotParts,
   typedMachine,
+  withSessions,
 } from "../../state-machine/index.ts";
 import { SnapshotCheck } from "../../state-machine/snapshot-check.ts";
 import { SEED } from "../tools/seed.ts";
@@ -171,6 +172,33 @@ it.each<[string, unknown]>([
   ["`toJSON`", [Object.defineProperty({}, "toJSON", { value: () => [[]] }), 1n]],
 ])("a refusal says: %s", (said, state) => {
   expect(() => defaultSnapshot(state)).toThrow(said);
+});
+
+it.each<[string, (size: number) => object]>([
+  ["the added field `head`", (size) => Object.assign(Array(size).fill(0), { head: [] })],
+  [
+    "the getter or setter `sum`",
+    (size) => ({
+      ...Array(size).fill(0),
+      get sum() {
+        return 0;
+      },
+    }),
+  ],
+])("a refusal of %s does not end when the state grows", (said, make) => {
+  for (const part of [make(3), make(10_001)]) {
+    expect(() => defaultSnapshot([part, 1n])).toThrow(`state[0] has ${said}`);
+    expect(() => defaultSnapshot([1n, part])).toThrow(`state[1] has ${said}`);
+    expect(defaultSnapshot(part)).toBe(JSON.stringify(part));
+    const healthy = [1n, JSON.parse(JSON.stringify(part))];
+    expect(again(healthy)).toEqual(healthy);
+  }
+});
+
+it("a machine inside `withSessions` is told why it gets no default", () => {
+  const named = { initial: 1n, apply, name: "shop" };
+  const machine = withSessions(named, { maxSessions: 1 });
+  expect(() => machine.snapshot(machine.initial)).toThrow("its member `name` may hold data");
 });
 
 it("a large state comes in short parts, and its check is spread over chunks", () => {
