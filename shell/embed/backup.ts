@@ -59,7 +59,7 @@ export interface BackupSummary {
 }
 
 const NO_SNAPSHOT = "the machine gives no snapshot that it can restore";
-const ITS_MACHINE = advise("wrong-machine", "give the machine that the cluster runs");
+const ITS_MACHINE = advise("wrong-machine", "also check that the cluster runs this machine");
 
 function overText<S, R>(machine: object): StateMachine<S, R> | StoredMachine<R, S> {
   return textMachineOf<S, R>(machine).machine;

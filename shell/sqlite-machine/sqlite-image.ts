@@ -1,4 +1,5 @@
 /** Images of the database of `sqliteMachine`: whole SQLite files, which are checked. */
+import { existsSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { backup, DatabaseSync } from "node:sqlite";
@@ -26,11 +27,17 @@ export async function* capture(file: SqliteFile): AsyncGenerator<Uint8Array> {
   }
 }
 
+/** A connection that is open already can still read a deleted file. */
+const RESCUE =
+  "Back up another server, or save the rows before this one stops, " +
+  "with `backup(await server.read(), FILE)` of node:sqlite";
+
 /** Makes `copy` of the database as it is at the call. */
 export async function copyChecked(file: SqliteFile, copy: string): Promise<void> {
   try {
     await file.holding(copyPages(file.path, copy));
   } catch (error) {
+    if (!existsSync(file.path)) throw new Error(`${file.path} was deleted or moved. ${RESCUE}`);
     throw isDamage(error) ? new Damaged(file.path, messageOf(error), REPLACE_THIS) : error;
   }
   await assertSound(copy, file.path, REPLACE_THIS);

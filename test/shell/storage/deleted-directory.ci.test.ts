@@ -1,8 +1,14 @@
 /** A server whose files are deleted says so while a backup from its memory is still possible. */
 import { cpSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { backup, DatabaseSync } from "node:sqlite";
 import { expect, it } from "vitest";
-import { backupServer, restoreDirectory, startServer } from "../../../shell/index.ts";
+import {
+  backupServer,
+  restoreDirectory,
+  sqliteMachine,
+  startServer,
+} from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
 import { owned, sum } from "../embed/servers.ts";
@@ -48,6 +54,27 @@ it.each<[string, (data: string) => void]>([
       .propose("4"),
   ).toBe(7);
   expect(errors).toEqual(said);
+});
+
+it("if the file of `sqliteMachine` is gone too, the backup says how to save its rows", async () => {
+  const [folder, copy] = [newFolder(), join(newFolder(), "copy")];
+  const options = {
+    ...{ id: "n1", cluster: "notes", members: { n1: "127.0.0.1:0" }, dataDir: join(folder, "log") },
+    logger: { info() {}, warn() {}, error() {} },
+    machine: sqliteMachine({
+      file: join(folder, "notes.sqlite"),
+      schema: "CREATE TABLE notes (text TEXT)",
+      apply: (db, text) => db.prepare("INSERT INTO notes VALUES (?)").run(text).changes,
+    }),
+  };
+  const server = owned(await startServer(options));
+  await server.session().propose("tea");
+  rmSync(folder, recursive);
+  await server.propose("rum");
+  await expect(backupServer(copy, server, options)).rejects.toThrow("backup(await server.read()");
+  await backup(await server.read(), copy);
+  using saved = new DatabaseSync(copy);
+  expect(saved.prepare("SELECT text FROM notes").all()).toEqual([{ text: "tea" }, { text: "rum" }]);
 });
 
 it("the alarm ends when a directory is moved back", async () => {
