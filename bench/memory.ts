@@ -41,11 +41,10 @@ for (const megabytes of values.megabytes.split(",").map(Number)) {
     ports: Array.from({ length: 7 }, (_, at) => FIRST_PORT + at),
   };
   if (values.flood) {
-    const { keys, refusals, inDoubt, data, live, resident } = await floodTrial(options);
+    const { keys, refusals, data, live, resident } = await floodTrial(options);
     const slowest = refusals.reduce((most, it) => Math.max(most, it), 0);
     const times = `median ${Math.round(median(refusals))} ms, slowest ${Math.round(slowest)} ms`;
     console.log(`  ${keys.length} writes accepted, ${refusals.length} refused: ${times}`);
-    console.log(`  ${inDoubt} of the refusals left the client in doubt about a second attempt`);
     console.log(`  data ${data} bytes, live heap ${inMiB(live)}, resident ${inMiB(resident)}`);
     if (resident > memoryBytes || data > dataBytes) process.exitCode = 1;
     continue;

@@ -1,12 +1,7 @@
 /** 64 clients try to write ten times as much data as `--max-data-bytes` allows. */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  Failed,
-  makePromiseClient,
-  type PromiseClient,
-  Unknown,
-} from "../../service/client/index.ts";
+import { Failed, makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
 import { cleanUp, makeTempDirectory } from "../shell/process.ts";
 import { ServerProcess } from "./process.ts";
 import type { TrialOptions } from "./trial.ts";
@@ -18,8 +13,6 @@ export interface Flood {
   readonly keys: string[];
   /** How long each refusal took, in milliseconds. */
   readonly refusals: number[];
-  /** The refused writes of which the client had sent a second copy, whose answer was too late. */
-  readonly inDoubt: number;
   /** The highest figures of any server, in bytes. */
   readonly data: number;
   readonly live: number;
@@ -74,11 +67,11 @@ function serversOf({ main, dataBytes, memoryBytes, ports }: TrialOptions): Serve
 async function flood(
   clients: readonly PromiseClient[],
   { dataBytes, valueBytes }: TrialOptions,
-): Promise<Pick<Flood, "keys" | "refusals" | "inDoubt">> {
+): Promise<Pick<Flood, "keys" | "refusals">> {
   const [keys, refusals]: [string[], number[]] = [[], []];
   // With the `€`, V8 needs two bytes for each character.
   const value = "€".padEnd(valueBytes - 2, "x");
-  let [puts, inDoubt] = [0, 0];
+  let puts = 0;
   const write = async (client: PromiseClient): Promise<void> => {
     while (puts * valueBytes < 10 * dataBytes) {
       const [key, began] = [`key ${puts++}`, performance.now()];
@@ -86,8 +79,7 @@ async function flood(
         await client.put(key, value);
         keys.push(key);
       } catch (error) {
-        if (error instanceof Unknown && error.message.startsWith("data-limit")) inDoubt++;
-        else if (!(error instanceof Failed && error.code === "data-limit")) throw error;
+        if (!(error instanceof Failed && error.code === "data-limit")) throw error;
         refusals.push(performance.now() - began);
       }
     }
@@ -99,5 +91,5 @@ async function flood(
     await clients[at]?.delete(key);
     await clients[at]?.put(key.toUpperCase(), value);
   }
-  return { keys, refusals, inDoubt };
+  return { keys, refusals };
 }

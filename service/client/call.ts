@@ -188,6 +188,9 @@ class Call {
   #whenLate(now: number): Effect.Effect<Target, Failed | Unknown> {
     const [copier, open] = [this.#copier, this.#open];
     if (copier === null) return this.#inTime(Effect.never);
+    // Clients that fill a cluster also slow it down. The open request will most likely be refused
+    // too, and only its answer shows that the write has had no effect.
+    if (this.#refusal?.code === "data-limit") return this.#inTime(Effect.never);
     if (this.#refusal !== null) {
       const refused = Effect.fail(this.#refused(this.#refusal));
       return this.#inTime(Effect.delay(refused, copier.attemptTimeout));

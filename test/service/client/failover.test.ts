@@ -146,6 +146,15 @@ it.each([
   expect(await play(script, put)).toMatchObject({ end: { revision: 1 }, endedAt: 2900 });
 });
 
+it("awaits both copies of a write at the data limit, so that its failure is certain", async () => {
+  const script: Script = ({ isLeader, isProbe }) => {
+    if (isLeader) return Effect.delay(refuse("data-limit"), 6000);
+    return isProbe ? ok : refuse("data-limit");
+  };
+  const end = { _tag: "Failed", code: "data-limit" };
+  expect(await play(script, put)).toMatchObject({ end, endedAt: 6000 });
+});
+
 it("does not renumber a refused write whose second copy may have taken effect", async () => {
   const script: Script = ({ isLeader, isProbe }) => {
     if (isLeader) return Effect.delay(refuse("session-expired"), 1000);
