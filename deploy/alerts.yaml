@@ -93,7 +93,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The data directory of {{ $labels.instance }} was deleted or moved"
-          description: Take a backup now. The server stops at its next snapshot.
+          description: Take a backup now, while the server still runs. Then replace the server.
 
       - alert: QuorateDataLimit
         expr: quorate_data_bytes / quorate_data_limit_bytes > 0.8

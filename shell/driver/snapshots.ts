@@ -12,7 +12,7 @@ import {
   termAt,
 } from "../../kernel/index.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
-import { type RequestError, Stopped } from "../interfaces/server.ts";
+import { MachineFailed, type RequestError, Stopped } from "../interfaces/server.ts";
 import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
 import type { Boot, DriverIo, SnapshotInput } from "./driver-io.ts";
 import { type Answer, refused } from "./requests.ts";
@@ -191,6 +191,7 @@ export class Snapshots {
     for (;;) {
       const facts = this.#facts(applied);
       const action = decide(policy, facts);
+      if (action.kind !== "wait" && this.#host.snapshotFiles?.isGone?.()) return this.#keepLog();
       switch (action.kind) {
         case "wait":
           return;
@@ -204,6 +205,13 @@ export class Snapshots {
           this.#files = facts.files.filter((index) => index !== action.index);
       }
     }
+  }
+
+  /** A failed write would stop the server, whose memory may hold the last copy of the data. */
+  #keepLog(): void {
+    if (this.#callers.length === 0) return;
+    const message = "the folder of its snapshots was deleted or moved: take a backup now";
+    this.#answerUpTo(Number.POSITIVE_INFINITY, Effect.fail(new MachineFailed({ message })));
   }
 
   #facts(applied: LogIndex | null): SnapshotFacts {

@@ -102,6 +102,8 @@ export interface SnapshotFiles {
   readonly list: () => readonly LogIndex[];
   /** Does nothing if there is no such snapshot. It need not be durable. */
   readonly delete: (lastIndex: LogIndex) => void;
+  /** Whether their folder was deleted or moved. The server then keeps its whole log. */
+  readonly isGone?: () => boolean;
 }
 
 /** What survives a crash: Figure 3.1's persistent state, and snapshots (§5.1). */

@@ -294,7 +294,8 @@ export class Store {
     };
     const { snapshot } = this.#meta;
     const needed = [database];
-    if (this.#writers !== null) needed.push(this.#writers.log.path);
+    if (this.#writers !== null)
+      needed.push(this.#writers.log.path, snapshotsFolder(this.directory));
     if (snapshot.lastIndex > 0) needed.push(snapshotPath(this.directory, snapshot));
     // Another error of `stat` does not show that the file is gone.
     return needed.find((path) => unlessThrows(() => isLost(path))) ?? null;
@@ -364,6 +365,7 @@ export class Store {
 
   readonly snapshotFiles: SnapshotFiles = {
     list: () => this.#guarded(() => listSnapshots(this.directory).map((it) => it.lastIndex)),
+    isGone: () => this.#writers !== null && isMissing(snapshotsFolder(this.directory)),
     delete: (index) => {
       this.recover();
       this.#guarded(() => removeSnapshots(this.directory, (it) => it === index));
@@ -412,4 +414,9 @@ export class Store {
     this.#poison ??= storageError(where, error);
     return this.#poison;
   }
+}
+
+/** Unlike `existsSync`, this does not take an error of the disk for a deleted file. */
+function isMissing(path: string): boolean {
+  return unlessThrows(() => statSync(path, { throwIfNoEntry: false }) === undefined) === true;
 }

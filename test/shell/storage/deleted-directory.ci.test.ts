@@ -14,17 +14,29 @@ import { until } from "../../tools/until.ts";
 import { owned, sum } from "../embed/servers.ts";
 
 async function running() {
-  const [folder, errors] = [newFolder(), [] as string[]];
+  const [folder, errors, logged] = [newFolder(), [] as string[], [] as string[]];
   const optionsOf = (cluster: string) => ({
     ...{ id: "n1", cluster, members: { n1: "127.0.0.1:0" }, dataDir: join(folder, cluster) },
     machine: sum,
-    logger: { info() {}, warn() {}, error: (text: string) => void errors.push(text) },
+    snapshots: { every: 100, expansion: 0, trailing: 50 },
+    logger: {
+      info: (text: string) => void logged.push(text),
+      warn() {},
+      error: (text: string) => void errors.push(text),
+    },
   });
   const server = owned(await startServer(optionsOf("old")));
   await server.session().propose("1");
   await server.takeSnapshot();
   expect(server.status().alarms).toBeUndefined();
-  return { server, errors, optionsOf, data: join(folder, "old"), other: join(folder, "other") };
+  return {
+    server,
+    errors,
+    logged,
+    optionsOf,
+    data: join(folder, "old"),
+    other: join(folder, "other"),
+  };
 }
 
 const recursive = { recursive: true };
@@ -54,6 +66,20 @@ it.each<[string, (data: string) => void]>([
       .propose("4"),
   ).toBe(7);
   expect(errors).toEqual(said);
+});
+
+it.each([0, 170])("a server that loses its directory after %i writes serves on", async (count) => {
+  const { server, logged, optionsOf, data, other } = await running();
+  const write = (length: number) => Promise.all(Array.from({ length }, () => server.propose("1")));
+  await write(count);
+  // The second snapshot is stored, and waits for more entries before it replaces the log.
+  const stored = () => logged.filter((it) => it.includes("stored a snapshot")).length;
+  if (count > 0) await until(() => stored() === 2);
+  rmSync(data, recursive);
+  for (let round = 0; round < 20; round++) await write(100);
+  await expect(server.takeSnapshot()).rejects.toThrow("take a backup now");
+  await backupServer(other, server, optionsOf("old"));
+  expect(await server.propose("0")).toBe(2001 + count);
 });
 
 it("if the file of `sqliteMachine` is gone too, the backup says how to save its rows", async () => {
@@ -86,4 +112,5 @@ it("the alarm ends when a directory is moved back", async () => {
   renameSync(other, data);
   await until(() => server.status().alarms === undefined);
   expect(await server.propose("2")).toBe(3);
+  await server.takeSnapshot();
 });
