@@ -44,7 +44,8 @@ async function replace(
   endpoints: readonly string[],
 ): Promise<void> {
   const first = await quorate(["members", "replace", old, member, ...endpoints]);
-  if (first.code !== EXIT.unknown) expect([first.code, first.stderr]).toEqual([0, ""]);
+  const errors = first.stderr.replace(/^quorate members: waits until .*\n/, "");
+  if (first.code !== EXIT.unknown) expect([first.code, errors]).toEqual([0, ""]);
   for (let { code } = first; code !== 0; ) {
     const { stdout } = await quorate(["members", "list", "--json", ...endpoints]);
     const { voters, outgoingVoters } = JSON.parse(stdout);
