@@ -195,11 +195,13 @@ const lagOf = Effect.fnUntraced(function* <S, R>(
   const { matchIndex = 0, appliedIndex = 0 } = peer ?? {};
   const takesSnapshot = peer !== undefined && driver.requests.timeouts.takesSnapshot(peer);
   // No entry that it applies can make up for its release.
-  const applied = driver.fitness.isTooOld(id) ? {} : { appliedIndex };
+  const isTooOld = driver.fitness.isTooOld(id);
+  const applied = isTooOld ? {} : { appliedIndex };
   const progress = { matchIndex, ...applied, lastIndex, takesSnapshot, hasDiverged };
-  const why = hasDiverged
-    ? driver.fitness.flawOf(id)
-    : driver.fitness.snapshotFailureOf(id, matchIndex);
+  const why =
+    hasDiverged || isTooOld
+      ? driver.fitness.flawOf(id)
+      : driver.fitness.snapshotFailureOf(id, matchIndex);
   if (why !== null) return { reason: "not-caught-up", detail: nameOf(why), ...progress };
   return { reason, ...(detail && { detail: nameOf(detail) }), ...progress };
 });

@@ -66,5 +66,8 @@ it("a change of the members says how to finish it, but only if it is unfinished"
   const flags = ["--endpoints", api.url, "--deadline", "2"];
   expect((await quorate(["members", "promote", "n2", ...flags])).stderr).toMatch(advice);
   const { stderr } = await quorate(["members", "promote", "n3", "--endpoints", api.url]);
-  expect(stderr).toBe("quorate members: n3 is not a learner (not-found)\n");
+  // On a busy machine, the command may first say what it waits for.
+  expect(stderr.replace(/^.*: waits until .*\n/, "")).toBe(
+    "quorate members: n3 is not a learner (not-found)\n",
+  );
 });
