@@ -15,7 +15,7 @@ export const EXIT = {
 /** What exit codes mean, by code. */
 type Meanings = Readonly<Record<number, string>>;
 
-/** Of every subcommand. */
+/** The exit codes that every subcommand has. */
 const ANY: Meanings = { 2: "bad usage or input", 70: "an internal error of quorate" };
 const INTERRUPTED: Meanings = {
   130: "interrupted (143: terminated), after printing what was covered so far",
@@ -112,7 +112,7 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   },
 };
 
-/** Of all subcommands together. */
+/** The exit codes of all subcommands together, for the general help. */
 const ALL: Meanings = {
   0: "success; every checked property holds",
   1: "a property is violated; get: no such key; status: unhealthy; serve: a busy address",

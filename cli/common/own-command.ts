@@ -1,4 +1,4 @@
-/** How this process starts `quorate` again. It may be a script that called `main`. */
+/** How this process starts `quorate` again, even if it is a user's script that called `main`. */
 import { fileURLToPath } from "node:url";
 
 /** The bundle has all its files in one folder. */

@@ -14,7 +14,7 @@ export const KERNEL = ["kernel/*.ts", "state-machine/*.ts", "{kernel,state-machi
 /** The properties, and the programs that check them. */
 export const CHECKERS = [
   "spec/*.ts",
-  // Programs read the hashes by these patterns, so one stays as it is when a folder moves.
+  // Programs look hashes up by these patterns, so a pattern must stay even if its folder moves.
   "{cli,model-checker,tla-checker,tables,text}/**/*.ts",
   "lib/{tables,text}/*.ts",
   "spec/{cluster,contract}/*.ts",
@@ -33,7 +33,7 @@ export const HOSTS = [
   PORTABLE,
   "{compat,shell,simulator,service,linearizability}/**/*.ts",
 ];
-/** What is read as it is. `package.json` says which files an import loads. */
+/** Files that are read without a build. `package.json` says which files an import loads. */
 export const DATA = ["tla/*", "package.json"];
 /** The kernel that importers load. The command holds a copy of its own. */
 export const BUILT_KERNEL = "dist/{kernel,state-machine}/*.js";
@@ -59,7 +59,7 @@ export function hashOfFiles(paths: readonly string[], root: string): string {
   return sha256(paths.toSorted().map(lineOf).join(""));
 }
 
-/** Null if no file matches. */
+/** The hash of the files that match `pattern`, or null if none does. */
 export function hashOf(pattern: string, root: string): string | null {
   const paths = globSync(pattern, { cwd: root })
     .filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile())

@@ -13,7 +13,7 @@ type ToWorker =
 type FromWorker<Result, Progress> =
   | { readonly kind: "progress"; readonly progress: Progress }
   | { readonly kind: "result"; readonly result: Result }
-  // An error loses its class on the way.
+  // An error is sent as text with a flag, because serialization loses its class.
   | { readonly kind: "error"; readonly text: string; readonly isUsage: boolean };
 
 export interface CallOptions<Progress> {
@@ -82,7 +82,7 @@ export class Worker<Request, Result, Progress = never> {
     return this.#call.promise.finally(() => options.signal?.removeEventListener("abort", abort));
   }
 
-  /** Resolves when it has ended, for any reason. */
+  /** Resolves when the worker has ended, for any reason. */
   get exited(): Promise<void> {
     return this.#exited;
   }
