@@ -24,7 +24,7 @@ import {
 import type { CaseAnswer } from "./worker.ts";
 
 interface ProvedFolder {
-  /** Null for that of this package. */
+  /** The path of a changed copy, or null for this package's own folder. */
   readonly folder: string | null;
   readonly hash: string;
 }
@@ -87,7 +87,7 @@ export function verdictOf(proof: Proof): Verdict {
 const hasTheorem = (proof: Proof): boolean =>
   verdictOf(proof) === "proved" && proof.selected === proof.all;
 
-/** The links of the chain that have begun. */
+/** A summary for each part of the proof in `LINKS` that has at least one result. */
 function linksOf({ results }: Proof) {
   return Object.entries(LINKS).flatMap(([link, claim]) => {
     const own = results.filter((it) => it.link === link);

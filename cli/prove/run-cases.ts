@@ -12,12 +12,12 @@ export interface CaseRun {
   readonly onOpen: (title: string, label: string) => void;
 }
 
-/** A run ends once its open conditions have cost the steps of so many attempts. */
+/** A run ends once its unproved conditions have cost this many times the limit of one attempt. */
 const LOST_ATTEMPTS = 6;
 
 /**
- * How many results count: all up to one that is refuted, refused, or spends the last of the steps.
- * A result that is still missing can only make them fewer.
+ * How many results to report: all up to the first that is refuted, is refused, or exhausts the
+ * budget for unproved conditions. A result that arrives later can only lower this number.
  */
 function endOf(results: readonly (CaseResult | undefined)[], steps: number): number {
   let left = LOST_ATTEMPTS * steps;
@@ -29,8 +29,8 @@ function endOf(results: readonly (CaseResult | undefined)[], steps: number): num
 }
 
 /**
- * The results in the order of `titles`, up to `endOf` them: so they do not depend on the number of
- * workers. If `signal` aborts, those that are known by then.
+ * The results in the order of `titles`, cut off at `endOf`, so that they do not depend on the
+ * number of workers. If `signal` aborts, it returns the results known by then.
  */
 export async function runCases(run: CaseRun): Promise<readonly CaseAnswer[]> {
   const { titles, request, signal, onResult, onOpen } = run;

@@ -41,7 +41,7 @@ export interface ProveSettings extends Session {
   readonly host: string | undefined;
   readonly stateMachine: string | undefined;
   readonly bug: string | undefined;
-  /** A case is selected if its title has one of these. None: all. */
+  /** Selects the cases whose titles contain one of these texts. An empty list selects all. */
   readonly cases: readonly string[];
   readonly list: boolean;
   readonly explain: string | undefined;
@@ -64,7 +64,7 @@ function titlesOf(words: readonly string[], flag = "--case"): readonly string[] 
   return all.filter((title) => words.length === 0 || words.some((word) => title.includes(word)));
 }
 
-/** The cases that read a given copy come first, so that a wrong one gets its verdict soon. */
+/** Puts the cases that read a changed copy first, so that a faulty copy fails early. */
 function inOrder(
   titles: readonly string[],
   { host, stateMachine }: ProveSettings,
@@ -105,7 +105,10 @@ function hashOfFolder(sources: Sources, name: string): string {
   return sha256(paths.map((path) => `${sha256(sources.get(path) as string)}  ${path}\n`).join(""));
 }
 
-/** A hash of all that the conditions are made from. An installed package has only built provers. */
+/**
+ * A hash of all that the conditions are made from. An installed package lacks the provers'
+ * TypeScript sources, so the version stands for them.
+ */
 function subjectOf(sources: Sources): string {
   const files = [MODULE_FILES, PROVER_FILES].map((it) => hashOf(it, ROOT));
   return sha256(JSON.stringify([VERSION, files, [...sources].sort()]));
@@ -152,7 +155,7 @@ async function confirmFolder(
   return { ...conclusionOf(result, isWhole), isInterrupted: settings.wasSignalled() };
 }
 
-/** The case with this title, or else all with it in theirs. */
+/** Explains the case with exactly this title, or else all cases whose titles contain the text. */
 function explainCase(text: string, sources: Sources): Promise<Conclusion> {
   const titles = titlesOf([text], "--explain");
   let modules: Promise<Modules> | undefined;

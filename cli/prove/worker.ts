@@ -12,7 +12,7 @@ import { answerRequests } from "../common/workers.ts";
 /** All requests to one process differ only in their title. */
 export interface CaseRequest {
   readonly title: string;
-  /** The parent reads them once, so that all cases are about the same text. */
+  /** The parent process reads the sources once, so that all cases are about the same text. */
   readonly sources: readonly (readonly [string, string])[];
   /** The folder with the modules of TLA+. */
   readonly folder: string;
