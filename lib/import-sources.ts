@@ -1,12 +1,12 @@
 /** Imports TypeScript modules from their text. */
 import { registerHooks, stripTypeScriptTypes } from "node:module";
 
-/** By text: the variants of a kernel differ in a file or two. */
+/** Caches stripped code by its source text, because variants of a kernel share most files. */
 const stripped = new Map<string, string>();
 
 /** Types are replaced by spaces, as Node does it. */
 export function withoutTypes(text: string): string {
-  // Node warns that this function of its own is experimental.
+  // Silence Node's warning that `stripTypeScriptTypes` is experimental.
   const { emitWarning } = process;
   process.emitWarning = () => {};
   try {

@@ -14,9 +14,9 @@ export class SolverMissing extends Error {
 type Loaded = Awaited<ReturnType<typeof import("z3-solver")["init"]>>;
 
 export interface Z3Package extends Pick<Loaded, "Z3" | "em"> {
-  /** With its version. */
+  /** The name of the solver, with its version. */
   readonly name: string;
-  /** Without this, its threads keep Node running. */
+  /** Ends Z3's threads, which would otherwise keep Node running. */
   readonly close: () => Promise<void>;
 }
 
@@ -25,7 +25,7 @@ interface FunctionTable {
   set: (index: number, value: unknown) => void;
 }
 
-/** Node's types lack it. */
+/** Declared here because Node's type definitions lack `WebAssembly`. */
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (
@@ -36,7 +36,10 @@ declare const WebAssembly: {
   };
 };
 
-/** The package looks a function up for each call that may throw: a quarter of a proof's time. */
+/**
+ * Caches lookups in the WebAssembly function table. The package makes one for each call that may
+ * throw, which otherwise takes a quarter of a proof's time.
+ */
 function cacheLookups(table: FunctionTable): void {
   const { get, set } = table;
   const known = new Map<number, unknown>();
@@ -50,7 +53,10 @@ function cacheLookups(table: FunctionTable): void {
 /** The solvers of a process share their code, so that V8 optimizes it once. They share no state. */
 let compiled: object | undefined;
 
-/** Emscripten's hook. A release of the package with other files loads itself. */
+/**
+ * Emscripten's hook for loading the WebAssembly module. If a release of the package lacks the
+ * expected file, there is no hook, and the package uses its own loader.
+ */
 function instantiation(): object {
   const file = join(createRequire(import.meta.url).resolve("z3-solver"), "../z3-built.wasm");
   if (!existsSync(file)) return {};
@@ -61,7 +67,7 @@ function instantiation(): object {
       const instance = new WebAssembly.Instance(module, imports);
       const table = instance.exports.__indirect_function_table;
       if (table !== undefined) cacheLookups(table);
-      // The package has not set itself up yet.
+      // Defer the callback, because the package has not finished its own setup yet.
       queueMicrotask(() => receive(instance, module));
       return {};
     },
@@ -75,9 +81,9 @@ export async function loadZ3(alternative = ""): Promise<Z3Package> {
     const advice = `install it with \`npm install z3-solver\`${alternative}`;
     throw new SolverMissing(`the package z3-solver is not installed${reason}: ${advice}`);
   });
-  // Its threads complain when they are ended.
+  // Discard Z3's error output, because its threads print errors when they are ended.
   const { Z3, em } = await init({ ...instantiation(), printErr: () => {} });
-  // On a busy machine it gives up waiting for them.
+  // On a busy machine `killThreads` may time out while it waits for the threads. Ignore that.
   const close = async (): Promise<void> => void (await killThreads(em).catch(() => {}));
   return { Z3, em, name: `Z3 ${Z3.get_full_version().replace(/^Z3 /, "")}`, close };
 }
