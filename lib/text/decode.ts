@@ -41,7 +41,7 @@ export function decodeText(bytes: Uint8Array): string {
   throw errorAfter(text.slice(0, zero), what);
 }
 
-/** null for invalid bytes. With `stream`, they may end within a character. */
+/** The text, or null for invalid bytes. With `stream`, the bytes may end within a character. */
 function decoded(bytes: Uint8Array, encoding: Encoding, stream: boolean): string | null {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes, { stream });
@@ -50,7 +50,7 @@ function decoded(bytes: Uint8Array, encoding: Encoding, stream: boolean): string
   }
 }
 
-/** By bisection, because a decoder does not say where it failed. */
+/** The text before the first invalid byte. It bisects, because a decoder gives no position. */
 function validPrefix(bytes: Uint8Array, encoding: Encoding): string {
   let [valid, invalid, text] = [0, bytes.length, ""];
   while (invalid - valid > 1) {
