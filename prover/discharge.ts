@@ -1,4 +1,4 @@
-/** Has Z3 prove the conditions of a symbolic run. */
+/** Asks Z3 to prove the verification conditions of a symbolic run. */
 import type { Z3Package } from "../lib/z3.ts";
 import { shortcutOf } from "./shortcuts.ts";
 import { Patterns } from "./smt/patterns.ts";
@@ -7,18 +7,23 @@ import { Session } from "./smt/session.ts";
 import { and, app, bool, FALSE, implies, not, type Term, TRUE } from "./smt/terms.ts";
 import type { Condition, Execution, Fact } from "./symbolic/execution.ts";
 
-/** Facts that cost the solver much. Hiding a fact from a condition cannot prove anything false. */
+/**
+ * A group of facts that slow the solver down, and are hidden from most conditions at first. Hiding
+ * a fact cannot make a false condition provable.
+ */
 export interface Topic {
   /** Matches the labels of its facts. */
   readonly facts: RegExp;
-  /** Matches the label and the calls of the conditions that get them at the first attempt. */
+  /** A condition whose label and calls match this gets the facts at its first attempt. */
   readonly conditions: RegExp;
-  /** Its facts have no quantifiers, and are hidden all the same. */
+  /**
+   * Hides the topic's facts without quantifiers too. By default only quantified ones are hidden.
+   */
   readonly isArithmetic?: true;
 }
 
 export interface DischargeOptions {
-  /** Of the case, for its shortcuts. */
+  /** The title of the case, by which `shortcuts.ts` looks up the facts that a condition needs. */
   readonly title?: string;
   readonly topics: readonly Topic[];
   /** The most steps of the solver for one attempt. */
@@ -26,9 +31,9 @@ export interface DischargeOptions {
   readonly seed: number;
   /** Stop after so many conditions that are not proved. */
   readonly mostOpen: number;
-  /** Asked before much is spent on a condition. If it is known to be false, the work ends. */
+  /** Called when the quick attempts at a condition fail. If it returns true, `discharge` stops. */
   readonly isFalse?: (condition: Condition) => boolean;
-  /** Told at once of each condition that is given up. */
+  /** Called as soon as all attempts at a condition have failed. */
   readonly onOpen?: (label: string) => void;
 }
 
@@ -48,7 +53,7 @@ function negationOf(run: Execution, { goal, rounds }: Condition, patterns: Patte
   return and(patterns.add(not(goal)), ...otherRounds.map(not));
 }
 
-/** The whole text of one condition. Each fact that it may rest on counts `when` a term holds. */
+/** The complete SMT-LIB text of one condition. Each earlier fact is guarded by `when(fact)`. */
 export function problemOf(run: Execution, condition: Condition, when: (it: Fact) => Term): string {
   const [script, patterns] = [new Script("proof"), new Patterns()];
   for (const fact of run.facts.slice(0, condition.facts)) {
@@ -80,7 +85,7 @@ export class Problems {
     return this.#switches[this.#topics.findIndex(isOf)] ?? TRUE;
   }
 
-  /** What to send first, and then the assertions of each attempt: with few facts, and with more. */
+  /** The new declarations and facts to send, and then attempts that enable more and more facts. */
   next(condition: Condition): { readonly preamble: string; readonly attempts: readonly string[] } {
     const [script, patterns] = [this.#script, this.#patterns];
     for (const fact of this.#run.facts.slice(this.#told, condition.facts)) {
