@@ -1,6 +1,7 @@
 /**
- * The one place where a case takes a premise or sets a goal. Each becomes facts or conditions of
- * the run, and a line that `graph.ts` checks and `quorate prove --explain` prints.
+ * The one place where a case of the proof takes a premise or sets a goal. A premise becomes facts
+ * of the symbolic run, and a goal becomes conditions. Each is also recorded as a `Line`, which
+ * `graph.ts` checks and `quorate prove --explain` prints.
  */
 
 import { type Clause, clausesOf } from "../interpreter/clauses.ts";
@@ -17,12 +18,12 @@ export interface Formula extends Name {
   readonly callable?: Callable;
 }
 
-/** Clauses that are terms already. */
+/** A claim whose clauses have already been evaluated to SMT terms. */
 export interface Sentence extends Name {
   readonly clauses: readonly Clause[];
   /** The arguments, if these are the clauses of a formula. */
   readonly args?: readonly Value[];
-  /** As a premise, it holds outside the present path too. */
+  /** As a premise, the sentence is stated for all paths, not only for the current one. */
   readonly isGlobal?: true;
 }
 
@@ -36,18 +37,18 @@ export interface Premise {
 export interface GoalOptions {
   /** Premises of this goal alone. */
   readonly from?: readonly Premise[];
-  /** The goal is that this implies the claim. */
+  /** An antecedent: the goal becomes "`when` implies the claim". */
   readonly when?: Claim;
-  /** The induction whose base it is. */
+  /** The name of the induction whose base case this goal is. */
   readonly baseOf?: string;
-  /** Each conjunct becomes a condition with this label: the solver is steadier with small ones. */
+  /** Makes each conjunct a condition with this label. Small conditions solve more reliably. */
   readonly inParts?: string;
 }
 
-/** A premise, or without grounds a goal, as plain data. */
+/** The record of a premise or a goal, as plain data. A goal is a line without grounds. */
 export interface Line extends Name {
   readonly grounds: readonly Ground[];
-  /** Null if the case has built the terms itself. */
+  /** The names of the formula's arguments. Null if the case has built the terms itself. */
   readonly args: readonly string[] | null;
   readonly clauses: readonly string[];
   /** The conditions under which it is stated. */
@@ -58,7 +59,7 @@ export interface Line extends Name {
 export const IS_DEFINED = "is defined";
 const NAMES = new WeakMap<object, string>();
 
-/** Gives a value the name by which lines call it. */
+/** Sets the name under which `value` appears in `Line.args`. */
 export function named<T extends Value>(name: string, value: T): T {
   if (value instanceof Object && !(value instanceof Term)) NAMES.set(value, name);
   return value;
@@ -83,7 +84,7 @@ export const conjunction = ({ clauses }: Sentence): Term => and(...clauses.map((
 export class Argument {
   readonly #run: Execution;
   readonly #find: (file: string, name: string) => Callable;
-  /** By their text, because cases repeat lines for each kind of effect. */
+  /** Keyed by their JSON to drop duplicates: cases repeat lines for each kind of effect. */
   readonly #lines = new Map<string, Line>();
   readonly #where: string[] = [];
 
@@ -92,7 +93,7 @@ export class Argument {
     this.#find = find;
   }
 
-  /** In their order. A goal may rest on all premises before it. */
+  /** The lines in the order in which they were stated. A goal may use all premises before it. */
   get lines(): readonly Line[] {
     return [...this.#lines.values()];
   }
@@ -106,7 +107,7 @@ export class Argument {
     }
   }
 
-  /** Sets a goal. Returns it, for use as a premise that is shown `ABOVE`. */
+  /** Sets a goal, and returns it so that it can be a later premise with the ground `ABOVE`. */
   show(claim: Claim, { from = [], when, baseOf, inParts }: GoalOptions = {}): Sentence {
     const goal = this.evaluate(claim, "claim");
     const antecedents = when === undefined ? [] : [this.evaluate(when)];
@@ -133,7 +134,10 @@ export class Argument {
     this.#where.pop();
   }
 
-  /** States nothing. As a `claim`, a last clause says that the others are defined. */
+  /**
+   * Evaluates a claim without assuming or requiring it. In the mode `claim`, a formula gets a last
+   * clause, which says that the others are defined.
+   */
   evaluate(claim: Claim, mode: "claim" | "assumption" = "assumption"): Sentence {
     if ("clauses" in claim) return claim;
     const { file, name, args, callable = this.#find(file, name) } = claim;
@@ -152,7 +156,7 @@ export class Argument {
   }
 
   #record(it: Sentence, grounds: Line["grounds"], when: readonly Name[], baseOf?: string): void {
-    // The run forgets a trial, and the conditions of code that it repeats.
+    // Record nothing that the run discards: all of a trial, and the goals of repeated code.
     if (this.#run.isInTrial || (grounds.length === 0 && this.#run.isRepeating)) return;
     const labels = it.args === undefined ? [] : it.clauses.map(([label]) => label);
     const line: Line = {
@@ -164,7 +168,7 @@ export class Argument {
       where: [...this.#where, ...when.map(({ name }) => name)],
       baseOf: baseOf ?? null,
     };
-    // The same goal after a further premise is another one.
+    // A goal that is repeated after a further premise is a new line, since it may use that premise.
     const premises = grounds.length > 0 ? 0 : this.lines.filter(isPremise).length;
     this.#lines.set(JSON.stringify([line, premises]), line);
   }

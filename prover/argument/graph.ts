@@ -39,7 +39,10 @@ export class Graph {
     return this.#byName.get(keyOf(name))?.filter(({ line }) => !isPremise(line)) ?? [];
   }
 
-  /** What a ground of a premise needs, and the lines that give each. None may be without one. */
+  /**
+   * For each thing that a premise's ground needs, such as a base and a step, the lines that supply
+   * it. An empty list is a fault.
+   */
   sourcesOf({ line, above }: Node, ground: Ground): Readonly<Record<string, readonly Node[]>> {
     const goals = this.#goals(line).filter(
       (it) => it.line.args === null || line.clauses.every((c) => it.line.clauses.includes(c)),
@@ -74,7 +77,7 @@ export class Graph {
     }
   }
 
-  /** The loose ends, and a cycle if there is one. */
+  /** Reports each conclusion or premise that nothing supports, and a cycle if there is one. */
   faults(conclusions: readonly Name[]): readonly string[] {
     const faults = conclusions
       .filter((it) => this.#goals(it).length === 0)
@@ -89,7 +92,10 @@ export class Graph {
     return faults;
   }
 
-  /** A step of an induction may use its hypothesis. A base may not, not even through others. */
+  /**
+   * The edges for the search for cycles. An induction hypothesis depends on the base case only. So
+   * a step may use the hypothesis, but a base case that uses it, even indirectly, forms a cycle.
+   */
   #restsOn(node: Node): readonly Node[] {
     if (!isPremise(node.line)) return node.above.filter(({ line }) => isPremise(line));
     return node.line.grounds.flatMap((ground) => {

@@ -1,28 +1,37 @@
-/** Why a case may take a premise. `graph.ts` checks each kind. */
+/**
+ * A ground is the reason why a case may take a premise. `graph.ts` checks each kind, except
+ * `definition` and `rule`, which it accepts as given.
+ */
 import type { ALL_ASSUMPTIONS } from "../../spec/assumptions.ts";
 
 type Assumption = keyof typeof ALL_ASSUMPTIONS;
 
-/** A function or a definition of TLA+ with its file, or without one a sentence of the prover. */
+/** Names a function or a TLA+ definition. `file` is null for a sentence that the prover built. */
 export interface Name {
   readonly file: string | null;
   readonly name: string;
 }
 
 export type Ground =
-  /** It is a goal of cases with `title` in theirs. With `as`, it is an instance of that goal. */
+  /**
+   * The premise is a goal of a case whose title contains `title`. With `as`, the premise is an
+   * instance of the goal of that name.
+   */
   | { readonly kind: "proved"; readonly title: string; readonly as: Name | null }
-  /** It is an earlier goal of this case. */
+  /** The premise is an earlier goal of this case. */
   | { readonly kind: "above" }
-  /** It is a goal of the base of this induction, and of a step. */
+  /** The premise is an induction hypothesis: a goal of this induction's base, and of a step. */
   | { readonly kind: "hypothesis"; readonly induction: string }
-  /** A hypothesis about things of which there are none at first. Who makes one shows `as`. */
+  /**
+   * The premise is an induction hypothesis about things that do not exist at first, so it needs no
+   * base. The cases that create such a thing prove the goals in `as`.
+   */
   | { readonly kind: "earlier"; readonly as: readonly Name[] }
-  /** Another case with the same `split` takes the other side. */
+  /** The premise is one side of a case split. Another case must take the other side of `split`. */
   | { readonly kind: "side"; readonly split: string; readonly isTaken: boolean }
-  /** It says what the fresh values of this case stand for. */
+  /** The premise only says what the fresh values of this case stand for. */
   | { readonly kind: "definition" }
-  /** The rule of `induction/` grants it, and has made all that this needs a goal. */
+  /** The rule in `prover/induction/` grants the premise, and sets the goals that justify it. */
   | { readonly kind: "rule"; readonly reason: string }
   /** The theorem is printed with this assumption. */
   | { readonly kind: "assumed"; readonly assumption: Assumption };
