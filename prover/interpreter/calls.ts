@@ -67,7 +67,10 @@ function member(node: MemberExpression, scope: Scope, then: Then): Value {
   });
 }
 
-/** An array that may be undefined is demanded. What is never an array is refused. */
+/**
+ * Demands that `value` is an array, and not `undefined`, for example. A string, record or built-in
+ * that is an array on no path is refused as unsupported.
+ */
 function arrayOf(value: Value, { run }: Scope): Arr {
   const types = casesOf(run.narrow(value)).map(([, it]) => typeOf(it));
   const isOther = types.some((it) => it === "Str" || it === "Rec" || it instanceof Builtin);
@@ -82,7 +85,7 @@ export function elementsOf(value: Value, scope: Scope): Arr {
   return hasBuiltin ? (run.each(value, of) as Arr) : arrayOf(value, scope);
 }
 
-/** The arguments of a call. After them, the place is the call's again. */
+/** Evaluates the arguments of a call, and then resets `run.place` to the call itself. */
 function argumentsOf(node: CallExpression, scope: Scope): Value[] {
   const args = node.arguments.flatMap((it) => {
     if (it.type !== "SpreadElement") return [scope.evaluate(it)];
@@ -184,7 +187,7 @@ function mutate(node: CallExpression, name: string, cell: Cell, scope: Scope): V
     cell.readers += 1;
     const result = callArrayMethod(run, array, copying, items());
     cell.readers -= 1;
-    // The result is the array itself.
+    // `sort` and `reverse` return the array itself, so using the result creates an alias.
     cell.isOwner &&= statements.has(node);
     return run.read(run.write(cell, result));
   }

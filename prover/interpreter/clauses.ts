@@ -1,4 +1,7 @@
-/** What a record of clauses says. Goals and premises are both read here, so they cannot differ. */
+/**
+ * Turns a formula that returns a record of booleans into named clauses. Goals and premises are both
+ * read here, so a formula means the same in either role.
+ */
 import { and, implies, type Term } from "../smt/terms.ts";
 import type { Execution, Mode } from "../symbolic/execution.ts";
 import { ABSENT, casesOf, isType, typeOf, type Value } from "../symbolic/values.ts";
@@ -7,13 +10,13 @@ export type Clause = readonly [name: string, holds: Term];
 
 export interface Clauses {
   readonly clauses: readonly Clause[];
-  /** The formula gives a record of booleans. A claim must show this too. */
+  /** Holds if the formula returns a record of booleans. A claim must prove this too. */
   readonly isDefined: Term;
 }
 
 /**
- * An absent clause holds: whether a record lists a key that it may lack depends on what its path
- * knows, and that differs between a goal and its premise.
+ * An absent clause counts as true. Whether a record lists an optional key depends on what is known
+ * on the path, and that may differ between proving a formula and assuming it.
  */
 export function clausesOf(run: Execution, mode: Mode, formula: () => Value): Clauses {
   const holds = (clause: Value): Term => {

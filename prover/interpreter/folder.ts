@@ -1,10 +1,10 @@
-/** Reads a folder of modules under another name, unless Node could run other files than these. */
+/** Reads the modules of a folder. Refuses the folder if Node could run other files than those. */
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join, posix } from "node:path";
 import { Unsupported } from "../symbolic/values.ts";
 import { parseModule, type Sources } from "./syntax.ts";
 
-/** The proof would not be about the given source. The message begins with the place. */
+/** Thrown if the code that runs could differ from the code proved. The message names the file. */
 export class SourceRefused extends Error {}
 
 /** No field of a `package.json` but these is known to leave imports alone. */
@@ -12,7 +12,8 @@ const INERT_FIELDS = ["name", "version", "description", "license", "private", "t
 
 /**
  * The modules of `folder`, with paths that begin with `name`. They may import each other, and
- * `neighbours`, as in `../kernel/log.ts`. If there is such a folder beside it, it must be the same.
+ * `neighbours`, as in `../kernel/log.ts`. If such a neighbour exists on disk beside `folder`, its
+ * text must equal the given one.
  * @throws SourceRefused
  */
 export function readFolder(folder: string, name: string, neighbours: Sources = new Map()): Sources {
@@ -46,7 +47,7 @@ function modulesIn(folder: string, name: string): (readonly [path: string, text:
     const file = join(folder, it.name);
     const path = `${name}/${it.name}`;
     if (it.isDirectory()) return modulesIn(file, path);
-    // Node resolves the imports of a link from its target.
+    // Node resolves the imports of a symbolic link relative to the link's target.
     if (!it.isFile()) throw new SourceRefused(`${path}: a link, or no plain file`);
     if (it.name.toLowerCase() === "package.json" && !isInert(readFileSync(file, "utf8")))
       throw new SourceRefused(`${path}: it may change what an import loads`);
@@ -63,7 +64,10 @@ function isInert(manifest: string): boolean {
   }
 }
 
-/** A program refuses a module that does not parse, and an odd or missing path, if it loads them. */
+/**
+ * The paths that a module imports. Syntax errors and bad paths are ignored here, because `Program`
+ * refuses them when it loads the module.
+ */
 function importsOf(path: string, text: string): readonly string[] {
   try {
     const { body } = parseModule(path, text);

@@ -38,7 +38,8 @@ export function closureOf(node: AnyNode & Syntax, outer: Scope): Callable {
       if (node.type === "FunctionExpression" && node.id) scope.bind(node.id.name, call);
       const end = run.attempt(() => runBody(node, scope.inner(), args));
       const value = run.join([...frame.returns, end]);
-      // Each path that did not return was shown to be impossible.
+      // A path that did not return is demanded to be impossible, or was excluded by `mayThrow`. So
+      // the caller's path condition holds unchanged.
       run.point = { ...run.point, condition: point.condition };
       run.place = place;
       return value;

@@ -14,10 +14,10 @@ import { firstVar, inWords, nodesOf, parseModule, type Sources } from "./syntax.
 /** An assertion that fails is reported where it was called. */
 const ASSERTIONS = /(^|\/)assert\.ts$/;
 
-/** It means the same as a path and as a URL, which is how Node reads it. */
+/** An import specifier that means the same as a file path and as a URL. Node reads it as a URL. */
 const PLAIN_PATH = /^(\.|\.\.(\/\.\.)*)(\/\w[\w.-]*)+$/;
 
-/** What a module exports: by name, and all of other modules. */
+/** The named exports of a module, and the modules that it re-exports by `export *`. */
 interface Exports {
   readonly named: Map<string, () => Value | Cell>;
   readonly allOf: string[];
@@ -55,7 +55,7 @@ export class Program implements Interpreter {
     if (isStatement(node) && !this.run.isInTrial) this.#executed.add(node);
   }
 
-  /** The places of the statements that did not run, in the modules under `folder` that it read. */
+  /** The places of the statements that did not run, in the loaded modules under `folder`. */
   unexecuted(folder: string): readonly string[] {
     const files = [...this.#modules.keys()].filter(
       (it) => it.startsWith(folder) && !this.hooks.models?.[it],
@@ -112,7 +112,7 @@ export class Program implements Interpreter {
     const scope = new Scope(this, file);
     this.run.place = file;
     const module = parseModule(file, text);
-    // It hides other names in all of its function, even if it never runs.
+    // A `var` shadows outer names in its whole function even if it never runs, so refuse it now.
     const hoisted = firstVar(module);
     if (hoisted !== undefined) {
       this.visit(hoisted, scope);
@@ -153,7 +153,7 @@ export class Program implements Interpreter {
     } else this.#declare(node, scope);
   }
 
-  /** Returns the names. */
+  /** Binds the names that a top-level declaration introduces, and returns them. */
   #declare(node: AnyNode, scope: Scope): readonly string[] {
     if (node.type === "EmptyStatement") return [];
     if (node.type === "FunctionDeclaration" && node.id) {
@@ -183,7 +183,7 @@ export class Program implements Interpreter {
         this.running = scope.file;
         const value = scope.evaluate(init as AnyNode);
         this.running = running;
-        // No variable of that work survives, so the order of the constants cannot matter.
+        // Drop the variables that the initializer made, so the order of constants cannot matter.
         this.run.point = point;
         return value;
       };
@@ -194,7 +194,7 @@ export class Program implements Interpreter {
   }
 }
 
-/** Its declaration runs no code. */
+/** Whether the class extends a named class, as errors do, and declaring it runs no code. */
 function isErrorClass({ superClass, body }: ClassDeclaration): boolean {
   const isInert = body.body.every((it) => it.type !== "StaticBlock" && !it.static && !it.computed);
   return superClass?.type === "Identifier" && isInert;

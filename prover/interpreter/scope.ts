@@ -1,4 +1,4 @@
-/** Names, and the call that a piece of code runs in. */
+/** Lexical scopes, call frames, and the hooks by which a proof configures the interpreter. */
 import type { AnyNode, Function as Syntax } from "acorn";
 import { and, type Term } from "../smt/terms.ts";
 import { Cell, type End, type Execution } from "../symbolic/execution.ts";
@@ -7,7 +7,7 @@ import { changedNames } from "./syntax.ts";
 
 /** A loop changes only a part of a cell with the role `state`. This says which part. */
 export interface StateInLoops {
-  /** `state` with anything in that part. */
+  /** A copy of `state` with arbitrary values in the part that loops may change. */
   readonly anyLike: (state: Value) => Value;
   /** Whether `after` is among the values of `anyLike(before)`. */
   readonly isLike: (before: Value, after: Value) => Term;
@@ -24,7 +24,10 @@ export interface Call {
   readonly args: readonly Value[];
 }
 
-/** What a user adds to a program. Only `replace`, `mayThrow` and `onCall` are trusted. */
+/**
+ * What a proof adds to a program. `invariantOf`, `rankOf`, `inducts` and `stateInLoops.invariant`
+ * are hints: if one is wrong, a condition fails. All other hooks are trusted.
+ */
 export interface Hooks {
   /** A module whose exports are given here, and whose text is not read. */
   readonly models?: Readonly<Record<string, Readonly<Record<string, Value>>>>;
@@ -32,14 +35,14 @@ export interface Hooks {
   readonly replace?: (name: string, declared: Callable, node: AnyNode, file: string) => Callable;
   /** The invariant of a loop, by `FILE FUNCTION NUMBER`. It gets a `Loop` of `hints.ts`. */
   readonly invariantOf?: (loop: string) => Callable | undefined;
-  /** The rank of a `while` or its like, with the same key and argument. */
+  /** The rank that shows that a loop ends. Its key and argument are as for `invariantOf`. */
   readonly rankOf?: (loop: string) => Callable | undefined;
   /** Whether to use the invariant even if the loop has a constant length. */
   readonly inducts?: (loop: string) => boolean;
   readonly stateInLoops?: StateInLoops;
   /** Whether an exception is allowed here. The run then says nothing about such a path. */
   readonly mayThrow?: (calls: readonly string[]) => boolean;
-  /** May refuse a call of code before it runs. Formulas and hints do not count. */
+  /** Runs before each call in code, and may refuse it. Calls in formulas and hints are skipped. */
   readonly onCall?: (call: Call) => void;
 }
 
@@ -60,7 +63,7 @@ export interface Interpreter {
 export interface Frame {
   readonly node: AnyNode;
   readonly args: readonly Value[];
-  /** The paths that have left by each statement, and wait to be joined. */
+  /** The paths that have left by `return`, `break` or `continue`, and wait to be joined. */
   returns: End[];
   breaks: End[];
   continues: End[];
@@ -133,10 +136,10 @@ export class Scope {
   }
 
   readonly #constants = new Set<Cell>();
-  /** The path of each declaration that other paths have left out. */
+  /** The path condition of each declaration that some paths skipped by leaving early. */
   readonly #paths = new Map<string, Term>();
 
-  /** A function may have been handed out on a path that never came to the declaration. */
+  /** A closure may have escaped on a path that never reached the declaration of `name`. */
   #demandDeclared(name: string): void {
     const path = this.#paths.get(name);
     const { run } = this;
@@ -157,7 +160,7 @@ export class Scope {
     return binding;
   }
 
-  /** Whether `name` is not a global. */
+  /** Whether this scope or an outer one binds `name`. Globals do not count. */
   has(name: string): boolean {
     return this.#bindings.has(name) || (this.#parent?.has(name) ?? false);
   }

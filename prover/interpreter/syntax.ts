@@ -56,7 +56,7 @@ export const COPIERS: readonly string[] = [
   ...["map", "filter", "slice", "concat", "with", "toSorted", "toReversed"],
 ];
 
-/** Whether nothing but its reader can refer to the array or set that `node` gives. */
+/** Whether `node` creates a new array or set, to which nothing else can refer yet. */
 export function isNew(node: AnyNode): boolean {
   if (node.type === "ArrayExpression" || node.type === "NewExpression") return true;
   const method = methodOf(node) ?? "";
@@ -64,7 +64,7 @@ export function isNew(node: AnyNode): boolean {
   return node.type === "CallExpression" && "object" in node.callee && isNew(node.callee.object);
 }
 
-/** The names that `node` assigns, or changes in place. Scopes are ignored: there may be fewer. */
+/** The names that `node` assigns or changes in place. It ignores scopes, so may list too many. */
 export const changedNames = once((node): ReadonlySet<string> => {
   const targets = nodesOf(node).flatMap((it): readonly AnyNode[] => {
     if (it.type === "AssignmentExpression") return [it.left];
