@@ -1,4 +1,4 @@
-/** What a step must do, in a symbolic run: the clauses of `spec/duties/`, and their hints. */
+/** Checks the duties of a step: what it must do for progress, by the clauses of `spec/duties/`. */
 import { deedsOf, KINDS, moveOf } from "../../spec/duties/deeds.ts";
 import { DUTIES } from "../../spec/duties/evaluate.ts";
 import { flow, hasAName } from "../../spec/duties/flow.ts";
@@ -14,8 +14,8 @@ import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts"
 import { DUTY_HINTS, type Observer, type Subject } from "./subject.ts";
 
 /**
- * The invariant of the duties. The goals of safety have it among their premises, so it must be one
- * formula of the state before and after a step, whatever `spec/duties/` says.
+ * The invariant that the duties need. The goals of safety also assume it. So it is built in this
+ * one place, and is the same formula before and after a step, whatever `spec/duties/` says.
  */
 function flowOf(subject: Subject, state: Value): Formula {
   const { config, watch } = subject;
@@ -27,7 +27,7 @@ function flowOf(subject: Subject, state: Value): Formula {
 export class Duties implements Observer {
   readonly #subject: Subject;
   readonly #scene: Rec;
-  /** For each kind of `Deeds`: whether some effect so far was of it. */
+  /** One flag for each field of `Deeds`: whether the step has emitted an effect of that kind. */
   readonly #flags: ReadonlyMap<string, Cell>;
 
   constructor(subject: Subject, s: Value, event: Value) {
@@ -59,7 +59,7 @@ export class Duties implements Observer {
     }
   }
 
-  /** The hint under `key`, if there is one. It also gets the step, and what that has done. */
+  /** The hint under `key`, if any. It is also passed the step's inputs and the current flags. */
   hint(table: string, key: string): Callable | undefined {
     const { program } = this.#subject;
     const hint = (program.exported(DUTY_HINTS, table) as Rec).raw(key);

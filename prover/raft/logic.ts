@@ -1,4 +1,4 @@
-/** The logical meaning of the words in `spec/contract/logic.ts`, and of the past of a cluster. */
+/** The logical meaning of the functions in `spec/contract/logic.ts`, and of a cluster's `Past`. */
 import { app, eq, not, ONE, sub, type Term, within, ZERO } from "../smt/terms.ts";
 import type { Execution } from "../symbolic/execution.ts";
 import { field } from "../symbolic/operators.ts";

@@ -19,12 +19,12 @@ import { TOPICS } from "./topics.ts";
 export interface Prover {
   readonly z3: Z3Package;
   readonly sources: Sources;
-  /** The same kernel, in Node. Called only once the prover has read all of it. */
+  /** Imports the same kernel into Node. Called only after the prover has accepted its source. */
   readonly load: () => Promise<ContractKernel>;
   /** The most steps of the solver for one attempt at one condition. */
   readonly steps: number;
   readonly seed: number;
-  /** Told at once of each condition that is given up. */
+  /** Called as soon as all attempts at a condition have failed. */
   readonly onOpen?: (label: string) => void;
 }
 
@@ -50,7 +50,7 @@ export interface CaseResult {
   readonly conditions: number;
   /** The most steps that a successful attempt took. */
   readonly mostSteps: number;
-  /** The steps for what stayed open: to prove it, and to refute it. */
+  /** The solver's steps that were spent on trying to prove or refute the unproved conditions. */
   readonly lostSteps: number;
   /** What the solver did not prove. */
   readonly open: readonly string[];
@@ -72,13 +72,13 @@ export interface Explored {
   readonly callIn: (model: Model) => ContractCall;
 }
 
-/** Conditions that stay open cost most, and a few are enough to look for a refutation. */
+/** Stop after this many unproved conditions. They are costly, and a few suffice to refute. */
 const MOST_OPEN = 3;
-/** All searches for a refutation of one case get the steps of so many attempts. */
+/** The searches for a refutation of one case share a budget of this many times `Prover.steps`. */
 export const SEARCH_ATTEMPTS = 3;
 const WITNESS = "a witness: arguments that meet the assumptions";
 
-/** @throws Unsupported or InexactNumber, whose place is that of `run`. */
+/** Runs a case symbolically. @throws Unsupported or InexactNumber, located by `run.place`. */
 export function explore(sources: Sources, { explore }: Case, run: Execution): Explored {
   forgetTerms();
   const subject = new Subject(run, sources);
@@ -115,8 +115,9 @@ export function refused(title: string, { place }: Execution, error: unknown): Ca
 }
 
 /**
- * The refusal of a run in which JavaScript might round, or null. It is asked only of a run whose
- * conditions hold, because a refutation in Node is true in any case, and tells more.
+ * Refuses a run in which JavaScript might round a number, or else returns null. It is called only
+ * after the conditions are proved: a refutation in Node is valid regardless of rounding, and tells
+ * the user more.
  */
 export function refusedForRounding(title: string, run: Execution): CaseResult | null {
   try {
@@ -156,7 +157,8 @@ export async function proveCase(prover: Prover, it: Case): Promise<CaseResult> {
     script,
     unexecuted,
   };
-  // A witness that breaks the contract would show a fault of the prover. It is a refutation too.
+  // A witness is a concrete call that meets the premises, so the case is not vacuous. If it breaks
+  // the contract in Node, the prover has a bug, and the case is refuted.
   const witness = open.length > 0 ? null : witnessOf(prover, kernel, explored);
   if (witness?.broken.length === 0)
     return refusedForRounding(it.title, run) ?? { ...counted, verdict: "proved" };
@@ -180,7 +182,7 @@ function witnessOf(prover: Prover, kernel: ContractKernel, explored: Explored): 
   });
 }
 
-/** A call that breaks one of `conditions`, and the contract in Node. */
+/** Searches for a call that violates one of `conditions`, and also breaks the contract in Node. */
 function breaking(
   { z3, steps, seed }: Prover,
   kernel: ContractKernel,
@@ -227,7 +229,7 @@ function suspects({ conditions, unrolling }: Execution, open: Open): readonly Co
   if (unrolling === null) return conditions.filter((_, at) => open.has(at));
   const labels = [...open.values()];
   const named = conditions.filter(({ label }) => labels.includes(label));
-  // An unrolled run has no condition of a hint. If one is open, all that rests on it is too.
+  // An unrolled run has no conditions for hints. If a hint is unproved, any condition may be false.
   const areHintsProved = labels.every((label) => named.some((it) => it.label === label));
   return areHintsProved && open.size < MOST_OPEN ? named : conditions;
 }

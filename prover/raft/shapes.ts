@@ -1,6 +1,6 @@
 /**
- * The kernel's types as shapes. The compiler checks that each covers its type, and the proof that
- * the kernel returns nothing else. So no state or message escapes the proof.
+ * The kernel's types as shapes. The compiler checks that each shape covers its type, and the proof
+ * checks that the kernel returns nothing else. So no state or message escapes the proof.
  */
 import type {
   AppendEntriesRequest,
@@ -63,7 +63,10 @@ const read = record<ReadName>({ origin: text, read: text });
 const reads = array(read);
 export const watch = record<Watch>({ peer: text, read, index: integer, up: names });
 
-/** An entry whose index follows from its position. Else the solver's matching does not end. */
+/**
+ * An arbitrary entry whose index is computed from its position. With a quantified fact about the
+ * indexes instead, the solver's instantiation would not terminate.
+ */
 function entryAfter(
   previous: Term,
   name: string,
@@ -104,7 +107,7 @@ function withoutGap(shape: Shape, ...previous: readonly string[]): Shape {
   };
 }
 
-/** Each entry has the index of its position. */
+/** The entries of a log. The entry at position `k` has the index `k + 1`. */
 const vector: Shape<Vector<Entry>> = {
   any: (name, outer) =>
     vectorOf(app(`${name}.start`, "Int", outer), app(`${name}.length`, "Int", outer), (k) =>
@@ -181,7 +184,7 @@ const settings: Fields<KernelConfig> = {
   maxCharsInFlight: limit,
   maxCommandChars: limit,
   maxUncommittedChars: limit,
-  // A host of the first release does not know it, and `recover` allows that.
+  // A host written for the first release omits this setting, and `recover` allows that.
   maxPendingReads: omissible(limit),
   leaseReads: boolean,
   pairReads: omissible(boolean),
@@ -288,7 +291,10 @@ export const effects = variants<Effect>({
 export const effect = anyVariant(effects);
 export const effectList = array(effect);
 
-/** For a value named `write`. Its entries end the log, which has no gap. */
+/**
+ * An arbitrary write whose entries have consecutive indexes from `replaceFrom` on. This shape only
+ * makes inputs, so `fits` accepts nothing.
+ */
 export const writeWithoutGap: Shape = {
   any(name, positions) {
     const any = effects.persist.any(name, positions) as Rec;

@@ -1,4 +1,4 @@
-/** What a host can reach in a kernel. A changed one may offer more than the cases call. */
+/** Refuses a changed kernel that has exports, or reads fields of inputs, which no case covers. */
 import type * as kernel from "../../kernel/index.ts";
 import type { ContractCall } from "../../spec/calls.ts";
 import type { Program } from "../interpreter/program.ts";
@@ -9,7 +9,10 @@ type Exports = {
   readonly [Name in keyof typeof kernel]: Name extends ContractCall["name"] ? "case" : "query";
 };
 
-/** A `query` is a constant or a function that gives no state, effect, setting or disk. */
+/**
+ * An export is either proved by a `case`, or is a `query`: a constant or a function that returns no
+ * state, effect, setting or disk.
+ */
 const EXPORTS: Exports = {
   step: "case",
   recover: "case",
@@ -57,8 +60,9 @@ export function refuseOtherExports(program: Program, file: string): void {
 }
 
 /**
- * The values of `shape`. Code is refused if it reads a field that they lack, at any depth: it
- * expects inputs that no case has. It may ask for the fields of `others`, to tell kinds apart.
+ * The values of `shape`, sealed at every depth. Code that reads a field which they lack is refused,
+ * because it expects inputs that no case covers. It may still ask for the fields of `others`, to
+ * tell the members of a union apart.
  */
 export function sealed(shape: Shape, others: readonly Shape[] = []): Shape {
   return {

@@ -1,6 +1,7 @@
 /**
  * The model of `kernel/vector.ts`: a function from positions to values. The proof trusts that the
- * vector behaves so, and tests compare it with an array. It shows that no call is out of bounds.
+ * vector behaves like this model, and tests compare it with an array. The proof does show that no
+ * call is out of bounds.
  */
 import { add, and, le, max, ONE, sub, type Term, within, ZERO } from "../smt/terms.ts";
 import type { Execution } from "../symbolic/execution.ts";
