@@ -1,6 +1,7 @@
 /**
- * Patterns for quantifiers. Z3 matches a pattern without arithmetic, so a quantifier that reads at
- * `v` and at `v + 1` gets one copy for each offset. Every copy says the same.
+ * Chooses the patterns (triggers) by which Z3 instantiates quantifiers. Z3 matches a pattern
+ * without arithmetic, so a quantifier that reads an array at `v` and at `v + 1` gets one copy for
+ * each offset. All copies are logically equivalent.
  */
 import {
   add,
@@ -23,7 +24,10 @@ export function instanceOf(quantifier: Term): Term {
   return quantifier.op === "forall" ? implies(within(from, v, to), body) : body;
 }
 
-/** The applications in `body` that can trigger `v`, by their argument: `v` with an offset. */
+/**
+ * Finds the function applications in `body` that can serve as patterns for `v`. They are grouped by
+ * the argument that contains `v`, which must be `offset + v` or `offset - v`.
+ */
 function triggersOf(v: Term, body: Term, outer: readonly Term[]): ReadonlyMap<Term, Term[]> {
   const triggers = new Map<Term, Term[]>();
   const seen = new Set<Term>();
@@ -44,7 +48,7 @@ function triggersOf(v: Term, body: Term, outer: readonly Term[]): ReadonlyMap<Te
 /** Whether a term is asserted (1), denied (-1), or either (0). */
 type Polarity = number;
 
-/** Gives terms their patterns, each term once. */
+/** Adds patterns to the quantifiers in terms, and caches the results. */
 export class Patterns {
   readonly #done = new Map<string, Term>();
 
@@ -71,7 +75,7 @@ export class Patterns {
   #copies(quantifier: Term, polarity: Polarity): Term {
     const v = quantifier.arg(0);
     const body = instanceOf(quantifier);
-    // A denied quantifier names one value, and needs no pattern.
+    // The solver replaces a negated `forall` by one witness, so it needs no pattern.
     const triggers = polarity < 0 ? [] : [...triggersOf(v, body, quantifier.free)];
     const copies = triggers.map(([argument, patterns]) => {
       const w = variable(v.sort);

@@ -1,4 +1,4 @@
-/** Terms as text of SMT-LIB. A long term is written once, and then goes by a name. */
+/** Prints terms as SMT-LIB. A long term is defined once, and then referred to by its name. */
 import type { Term } from "./terms.ts";
 
 const SORTS = ["Str", "Names", "Effect"];
@@ -10,7 +10,10 @@ const FUNCTIONS = `
 (declare-fun |pos| (Names Str) Int)
 (declare-fun |chars| (Str) Int)
 (assert (= (len none) 0))`;
-/** All that is assumed of strings and their lists. Literals differ by their `code`. */
+/**
+ * All axioms about strings and lists of strings. Each string literal gets a different `code`, which
+ * makes the literals distinct.
+ */
 const AXIOMS = `
 (declare-fun code (Str) Int)
 (assert (forall ((h Names)) (! (>= (len h) 0) :pattern ((len h)))))
@@ -44,7 +47,10 @@ export class Script {
   readonly #functions = new Map<string, string>();
   #lines: string[];
 
-  /** `inputs`: for terms without quantifiers, whose models are read. Every sort is `Int` then. */
+  /**
+   * The purpose `inputs` is the search for concrete inputs. Its terms have no quantifiers, and the
+   * sorts in `SORTS` become `Int`, so that values can be read from the solver's model.
+   */
   constructor(purpose: "proof" | "inputs") {
     this.#isForInputs = purpose === "inputs";
     this.#lines = this.#isForInputs
@@ -66,7 +72,7 @@ export class Script {
     return `${this.#lines.splice(0).join("\n")}\n`;
   }
 
-  /** The text of `t`, which may need what `take` gives next. */
+  /** The text of `t`. It may use new declarations, so send the result of `take` before it. */
   textOf(t: Term): string {
     const known = this.#texts.get(t);
     if (known !== undefined) return known;
@@ -130,7 +136,7 @@ export class Script {
     if (/[|\\]/.test(name)) throw new Error(`${name} cannot name a function`);
     const sorts = t.args.map((it) => it.sort).join(" ");
     const line = `(declare-fun |${name}| (${sorts}) ${t.sort})`;
-    // Z3 would take a truth value for an integer that is 0 or 1.
+    // Z3 would not report this mistake: it silently converts a boolean to 0 or 1.
     if ((this.#functions.get(name) ?? line) !== line) throw new Error(`${name} has two sorts`);
     this.#functions.set(name, line);
     this.#declare(name, line);
@@ -144,13 +150,14 @@ export class Script {
       this.textOf(it);
       return `:pattern ((|${it.data}| ${it.args.map((arg) => this.#pinned(arg)).join(" ")}))`;
     });
-    // Each instance of such a quantifier makes new terms. A weight keeps these chains short.
+    // Each instance of a quantifier with an existential inside creates new terms, which trigger
+    // further instances. A higher weight keeps these chains short.
     if (patterns.length > 0 && hasExistential(body)) attributes.push(":weight 2");
     const annotated = attributes.length > 0 ? `(! ${text} ${attributes.join(" ")})` : text;
     return `(forall ((${v.data} ${v.sort})) ${annotated})`;
   }
 
-  /** A constant that equals a closed term, because a pattern may hold no `ite`. */
+  /** Replaces a closed term by a constant equal to it, because a pattern cannot contain `ite`. */
   #pinned(t: Term): string {
     const text = this.textOf(t);
     if (t.free.length > 0 || t.args.length === 0) return text;

@@ -39,7 +39,10 @@ export class Session {
     this.send(own.map(([name, value]) => `(set-option :${name} ${value})`).join(""));
   }
 
-  /** @throws Error if Z3 reports one: it would go on with another problem than was asked. */
+  /**
+   * @throws Error if Z3 reports an error. Z3 itself would skip the faulty command, and then solve a
+   * different problem.
+   */
   send(text: string): string {
     const { em } = this.#z3;
     // The package's own wrapper is asynchronous, and may read its text after it was freed.

@@ -1,7 +1,8 @@
 /**
- * Terms of SMT. Equal terms are one object, and each is simplified as it is built. Of strings only
- * equality is known. A list of strings is one value of the sort `Names`, so that two lists can be
- * equal without a quantifier.
+ * SMT terms. Structurally equal terms are one object, and each is simplified as it is built.
+ * Strings are uninterpreted: the solver can compare them, but cannot read their characters. A list
+ * of strings ("names") is one value of the sort `Names`, so that two lists can be equal without a
+ * quantifier.
  */
 
 export type Sort = "Int" | "Bool" | "Str" | "Names" | "Effect";
@@ -33,7 +34,7 @@ const BINDING: readonly Operator[] = ["forall", "forall-names", "triggered"];
 let table = new Map<string, Term>();
 
 export class Term {
-  /** Counts from the last `forgetTerms`. */
+  /** Terms are numbered in the order of their creation. `forgetTerms` restarts the numbering. */
   readonly id = table.size;
   readonly op: Operator;
   readonly sort: Sort;
@@ -59,7 +60,7 @@ export class Term {
   }
 }
 
-/** A search for inputs needs too many terms. */
+/** Thrown when the search for concrete inputs exceeds its limit on terms. */
 export class TooLarge extends Error {}
 
 let termsLeft = Number.POSITIVE_INFINITY;
@@ -83,7 +84,7 @@ export function term(op: Operator, sort: Sort, args: readonly Term[], data: Data
   return result;
 }
 
-/** A constant that JavaScript's numbers do not hold exactly. */
+/** Thrown for a constant that is not a safe integer, and so may have been rounded. */
 export class InexactNumber extends Error {}
 
 export function num(value: number): Term {
@@ -98,7 +99,7 @@ export const ONE = num(1);
 export const NO_NAMES = app("none", "Names");
 const PERMANENT = new Map(table);
 
-/** Begins anew, so that the text of a condition does not depend on what was built before it. */
+/** Resets the table of terms, so that the text of a condition does not depend on earlier cases. */
 export function forgetTerms(): void {
   table = new Map(PERMANENT);
 }
@@ -127,7 +128,7 @@ export function app(name: string, sort: Sort, args: readonly Term[] = []): Term 
 
 type Scaled = readonly [term: Term, factor: number];
 
-/** An integer as its constant, and its other summands. */
+/** Splits an integer term into its constant and its other summands, each with its factor. */
 export function summandsOf(t: Term): readonly [constant: number, summands: readonly Scaled[]] {
   if (t.op === "const") return [t.data as number, []];
   if (t.op !== "sum") return [0, [[t, 1]]];
@@ -217,7 +218,7 @@ export function ite(c: Term, a: Term, b: Term): Term {
   return term("ite", a.sort, [c, a, b]);
 }
 
-/** Of two terms of one sort. */
+/** Equality. Both terms must have the same sort. */
 export function eq(one: Term, other: Term): Term {
   if (one === other) return TRUE;
   if (one.op === "const" && other.op === "const") return FALSE;
@@ -237,7 +238,7 @@ export function forall(v: Term, from: Term, to: Term, body: Term, hint: RangeHin
   return term("forall", "Bool", [v, body, from, to], hint);
 }
 
-/** The same, with a variable of its own. */
+/** Like `forall`, but creates the bound variable itself. */
 export function every(from: Term, to: Term, body: (k: Term) => Term, hint?: RangeHint): Term {
   const v = variable();
   return forall(v, from, to, body(v), hint);
