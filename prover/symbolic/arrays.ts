@@ -1,4 +1,7 @@
-/** The methods of arrays. Each gives a new value; the interpreter makes some assignments. */
+/**
+ * Models of the array methods. None changes its array: the interpreter treats a change in place as
+ * the assignment of a new array.
+ */
 
 import {
   add,
@@ -49,20 +52,27 @@ import {
 
 type Method = (run: Execution, array: Arr, ...args: Value[]) => Value;
 
-/** A callback, which gets at most `most` arguments here: never the array itself. */
+/**
+ * Refuses a callback with more than `most` parameters. JavaScript passes the array itself as the
+ * next argument, and the model does not.
+ */
 export function callbackOf(value: Value, most = 2): Callable {
   if (typeof value !== "function") return refuse("a callback that is no known function");
   return value.length <= most ? value : refuse("a callback that takes the array");
 }
 
-/** How many elements to visit one by one. A search for inputs allows for lists that have grown. */
+/**
+ * How many elements to visit one by one, or null if the length has no bound. The search for
+ * concrete inputs visits more than its `unrolling`, because the code may have extended a list.
+ */
 function mostOf({ unrolling }: Execution, { items }: Arr): number | null {
   return items?.length ?? (unrolling === null ? null : 2 * unrolling + 1);
 }
 
 /**
- * The first position at which `test` holds, or the length. It may add up numbers in variables
- * outside it: then nothing is known of those, during the search and after it.
+ * The first position at which `test` holds, or the length if there is none. `test` may assign to
+ * outer integer variables. Unless the search is unrolled, those variables then have arbitrary
+ * values during the search and after it.
  */
 function search(run: Execution, array: Arr, test: (element: Value, k: Term) => Value): Term {
   const { items, length } = array;
@@ -137,7 +147,7 @@ function slice(run: Execution, array: Arr, start: Value = ZERO, end: Value = arr
   return new Arr(from === ZERO ? to : max(ZERO, sub(to, from)), (k) => array.at(add(from, k)));
 }
 
-/** Two new functions map the positions of the result to those of `array`, and back. */
+/** Models `filter` by two new functions, from positions in the result to `array` and back. */
 function filter(run: Execution, array: Arr, test: Callable): Arr {
   const { length } = array;
   const isKept = (k: Term): Value => test(array.at(k), k);
@@ -197,7 +207,10 @@ export function stateFilterIsSlice(run: Execution, result: Arr, start: Term, end
   run.assume(implies(isRange, isSlice), "");
 }
 
-/** A fold over integers: the sum of what each call adds to the result so far, which may be any. */
+/**
+ * Models `reduce`. Over an array of unknown length, the result must be an integer: `start` plus
+ * what each call adds to the accumulator. Each call is run with an arbitrary accumulator.
+ */
 function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
   if (start === undefined) refuse("reduce without an initial value");
   const f = callbackOf(step, 3);
@@ -233,10 +246,13 @@ function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
   return add(start as Term, gains);
 }
 
-/** Integers in order. Of the element at `m` only its rank is known. */
+/**
+ * Sorts integers. The solver learns only that the value at position `m` is an element of the array,
+ * that at most `m` elements sort before it, and that more than `m` do not sort after it.
+ */
 function sortedNumbers(run: Execution, array: Arr, compare: Callable): Arr {
   const [x, y] = [run.fresh("Int"), run.fresh("Int")];
-  // Node calls it any number of times, so it must change nothing.
+  // Node calls `compare` any number of times, so `bind` checks that it has no side effect.
   const difference = run.bind(ZERO, ONE, () => compare(x, y)).body;
   if (difference !== sub(x, y) && difference !== sub(y, x)) refuse("sort in this order");
   const isAhead = (a: Term, b: Term): Term => (difference === sub(x, y) ? lt(a, b) : lt(b, a));
@@ -292,7 +308,7 @@ function replacedAt(run: Execution, array: Arr, position: Value, value: Value): 
   return new Arr(array.length, (k) => merge(eq(k, at), value, array.at(k)));
 }
 
-/** An argument that is no array is one element. */
+/** Models `concat`. As in JavaScript, an argument that is not an array counts as one element. */
 function concatAll(run: Execution, array: Arr, ...others: Value[]): Arr {
   const elementsOf = (it: Value): Arr => {
     if (it instanceof Builtin) refuse(`concat with ${it.what}`);
@@ -301,10 +317,10 @@ function concatAll(run: Execution, array: Arr, ...others: Value[]): Arr {
   return others.map((it) => mapCases(run.narrow(it), elementsOf) as Arr).reduce(concat, array);
 }
 
-/** A method, after the most arguments that are modelled. */
+/** The largest number of arguments that the model of a method supports, and that model. */
 type Modelled = readonly [most: number, method: Method];
 
-/** Node checks a callback before it looks at the array, so also if that is empty. */
+/** Checks the callback first, because Node rejects a bad callback even for an empty array. */
 function withCallback(method: (run: Execution, array: Arr, f: Callable) => Value): Modelled {
   return [1, (run, array, f) => method(run, array, callbackOf(f))];
 }

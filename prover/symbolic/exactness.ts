@@ -1,6 +1,6 @@
 /**
- * The solver's integers have no end, but JavaScript rounds from 2^53 on. So a proof counts only if
- * no calculation can get that far. This file bounds the absolute value of each result, from the
+ * The solver's integers are unbounded, but JavaScript rounds from 2^53 on. So a proof counts only
+ * if no calculation can get that far. This file bounds the absolute value of each result, from the
  * bounds of the inputs. It needs no solver, and ignores the conditions of branches.
  *
  * A symbol of which nothing is known may be any safe integer, since all earlier results were exact.
@@ -12,17 +12,17 @@ import type { Round } from "./provenance.ts";
 import { integersOf, LONGEST_ARRAY, StandIns } from "./stand-ins.ts";
 import { Arr, CONTENT, casesOf, IDENTITY, isOfFamily, Rec, refuse, type Value } from "./values.ts";
 
-/** What is assumed of the inputs. A name is that of a symbol, as a shape makes it. */
+/** The assumed bounds of the inputs. Each `name` is that of a symbol made by `shapes.ts`. */
 export interface InputBounds {
-  /** Of an integer, or of the length of a list of names. */
+  /** The bound on an integer, or on the length of a list. Undefined if none is assumed. */
   readonly of: (name: string) => number | undefined;
-  /** Of a position in a vector. */
+  /** The bound on a position in a vector (`kernel/vector.ts`). */
   readonly position: number;
-  /** Of the lengths of all strings in one list, together. */
+  /** The bound on the total length of all strings in one list. */
   readonly characters: number;
   /** Whether the bound of this field holds even of its sum over a list. */
   readonly isTotal: (name: string) => boolean;
-  /** The most that a call may leave in this field, for a later call to read. */
+  /** The largest value that a call may store in this field, for a later call to read. */
   readonly mostStored: (name: string) => number | undefined;
 }
 
@@ -33,14 +33,15 @@ const LENGTHS = /^(len|pos|chars|count\d+|(kept|source|fields)!\d+|pattern!\S+ g
 /** Symbols that depend on each other, because loops feed their values back. */
 interface Cycle {
   readonly names: ReadonlySet<string>;
-  /** The round, if there is just one such loop. */
+  /** The arbitrary round (iteration) of the loop, if only one loop feeds these symbols back. */
   readonly round: Round | undefined;
   readonly known: Map<Term, Growth>;
 }
 
 /**
- * Let x be at least `least`, and at least each value that the symbols of a cycle have had so far.
- * Then a term is at most `factor * x + gain`, plus sizes that come to `sizes` over all rounds.
+ * A bound on a term inside a loop. Let x be at least `least`, and at least each value that the
+ * symbols of the cycle have had so far. Then the term is at most `factor * x + gain`, plus the
+ * sizes of list elements. Those sizes add up to at most `sizes` over all rounds together.
  */
 interface Growth {
   readonly least: number;
@@ -64,7 +65,7 @@ function plus(a: Growth, b: Growth): Growth {
   };
 }
 
-/** A higher factor makes up for the gain, once x is large enough. */
+/** Restates a bound with a higher factor and no gain, which is valid once x is large enough. */
 function withFactor(it: Growth, factor: number): Growth {
   if (it.factor >= factor) return it;
   return { ...it, least: Math.max(it.least, it.gain / (factor - it.factor)), factor, gain: 0 };
@@ -82,7 +83,7 @@ function isPartOf(t: Term, value: Value): boolean {
   );
 }
 
-/** Whether `t` is read from another element of a list in each round. */
+/** Whether each round of the loop reads `t` from a different element of a list. */
 function isOfEachElement(t: Term, { position, element }: Round): boolean {
   // A term that was made before the round is the same in all rounds.
   const isFixed = ({ id }: Term): boolean => id < position.id;
@@ -145,7 +146,7 @@ class Magnitudes {
   #ofStandIn(name: string): number {
     const known = this.#symbols.get(name);
     if (known !== undefined) return known;
-    // The number of a loop's rounds may depend on this very symbol.
+    // A provisional bound ends the recursion if a loop's number of rounds depends on this symbol.
     this.#symbols.set(name, ANY);
     const names = this.#standIns.cycleOf(name);
     const bound =
@@ -156,7 +157,10 @@ class Magnitudes {
     return bound;
   }
 
-  /** By induction: each round raises the largest of these symbols by at most all their gains. */
+  /**
+   * Bounds the symbols of a cycle by induction over the rounds: each round raises the largest of
+   * them by at most the sum of their gains.
+   */
   #ofCycle(names: readonly string[]): number {
     const rounds = names.flatMap((it) => this.#standIns.roundOf(it) ?? []);
     const loops = [...new Map(rounds.map((it) => [it.position, it])).values()];
@@ -199,7 +203,11 @@ function forEachInteger(
   }
 }
 
-/** @throws Unsupported, and moves the place of the finished `run` to the code in question. */
+/**
+ * Checks that no calculation of the finished `run` can be rounded, and that the numbers it stores
+ * stay within their bounds.
+ * @throws Unsupported otherwise, after setting `run.place` to the offending code.
+ */
 export function refuseRounding(run: Execution, inputs: InputBounds): void {
   const magnitudes = new Magnitudes(run, inputs);
   for (const note of run.notes) {

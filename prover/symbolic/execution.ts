@@ -39,14 +39,15 @@ import {
 /** Thrown when a path ends: it returns, leaves a loop, or cannot be taken. */
 export const PATH_ENDS = Symbol("the path ends");
 
-/** Something that changes. Its value is in the store. */
+/** A mutable location, such as a variable. Each path has its value in `Point.store`. */
 export class Cell {
   /**
-   * `state`: a loop changes only a part of it. `ghost`: the program has no variable for it.
-   * `flag`: a ghost that never turns from true to false.
+   * A `state` is a value of which loops change only a part: see `StateInLoops`. A `ghost` exists
+   * only for the proof, not in the program. A `flag` is a ghost that never turns from true to
+   * false.
    */
   readonly role: "variable" | "state" | "ghost" | "flag";
-  /** It holds an array or a set that nothing else refers to, which may so be changed in place. */
+  /** Whether the cell has the only reference to its array or set, and may change it in place. */
   isOwner = false;
   /** How many operations are reading that array or set now. */
   readers = 0;
@@ -58,11 +59,11 @@ export class Cell {
   }
 }
 
-/** Where a path stands. */
+/** The state of the execution on one path. */
 export interface Point {
-  /** Its condition within the current call. */
+  /** The path condition since the start of the current call. */
   readonly condition: Term;
-  /** Terms that hold here. They only simplify. */
+  /** Terms that hold on this path. They are used only to simplify other terms. */
   readonly known: ReadonlySet<Term>;
   readonly store: ReadonlyMap<Cell, Value>;
 }
@@ -75,7 +76,7 @@ export interface End {
 
 export interface Fact {
   readonly term: Term;
-  /** Where it comes from. Hints choose facts by this. */
+  /** Names the origin of the fact. Hints select facts by their labels. */
   readonly label: string;
   /** The functions that were running. */
   readonly calls: readonly string[];
@@ -86,13 +87,13 @@ export interface Condition {
   readonly label: string;
   /** The functions that were running. */
   readonly calls: string;
-  /** It may rest on so many of the facts. */
+  /** The proof may use only this many of the run's facts: those stated before the condition. */
   readonly facts: number;
-  /** The rounds of loops inside which it arose: see `loops.ts`. */
+  /** The switches (see `allRounds`) of the loops inside which the condition arose. */
   readonly rounds: readonly Term[];
 }
 
-/** Something that the program hands out, and the path on which it does. */
+/** A value that the program emits, such as an effect, and the path on which it does so. */
 export interface Output {
   readonly value: Value;
   readonly when: Term;
@@ -102,9 +103,11 @@ export interface Output {
 }
 
 /**
- * Why something is counted. Two counts can be compared only if the solver is told so, and that is
- * done only for a count in a `goal` and one of the program's: a `result`, or a `rank` in a sort.
- * A count in a `duty` also bounds those from below.
+ * The purpose of a count, which decides the facts that `count` in `searching.ts` states about it.
+ * The solver can compare two counts only with such a fact. A count in a `goal` or a `duty` is
+ * compared with the program's own counts: a `result`, or a `rank` in a sort. A `duty` is also
+ * compared in the other direction, with a `result` or an `other`. A count in a loop's `round` is
+ * unfolded by one position.
  */
 export type CountUse = "goal" | "duty" | "result" | "rank" | "round" | "other";
 
@@ -131,8 +134,9 @@ interface Binder {
 }
 
 /**
- * What runs. In `code`, whatever could throw becomes a condition. A formula must be defined too:
- * where it is a `claim`, that is collected; an `assumption` was a claim before.
+ * What is being evaluated. In `code`, whatever could throw becomes a verification condition. In a
+ * `claim`, which is a formula to prove, these conditions are collected as its `isDefined`. In an
+ * `assumption` they are skipped, because they were checked where the formula was a claim.
  */
 export type Mode = "code" | "claim" | "assumption";
 
@@ -150,11 +154,14 @@ export class Execution {
   readonly counts: Count[] = [];
   readonly sums: Sum[] = [];
   readonly notes: Note[] = [];
-  /** The results of `first` in formulas. */
+  /** Caches the results of `first` (`searching.ts`), so equal searches in formulas share one. */
   readonly searches = new Map<string, Term>();
-  /** One switch for each arbitrary round of a loop. */
+  /**
+   * A loop is proved by running one arbitrary round (iteration). Each such round has a boolean
+   * symbol here, its switch. The facts of the round hold only where its switch is true.
+   */
   readonly allRounds: Term[] = [];
-  /** The search for inputs unrolls loops so often. Null: a proof, which uses invariants. */
+  /** How often the search for concrete inputs unrolls a loop. Null in a proof. */
   readonly unrolling: number | null;
   readonly calls: string[] = [];
   readonly binders: Binder[] = [];
@@ -163,13 +170,16 @@ export class Execution {
   outer: Term = TRUE;
   rounds: readonly Term[] = [];
   mode: Mode = "code";
-  /** The conditions and outputs of this code were collected in a run that covers this one. */
+  /** True while code runs again whose conditions and outputs a more general run has collected. */
   isRepeating = false;
-  /** With so many binders, code runs only to see where a loop ends. Its outputs come later. */
+  /**
+   * While `binders` has this length, a loop's body runs only to find the round that leaves the
+   * loop. Outputs are ignored then, and are recorded when that round runs again.
+   */
   probingAt = -1;
-  /** Why a formula that is evaluated now counts. */
+  /** The purpose of any count in the formula that is being evaluated. */
   countsAs: CountUse = "other";
-  /** A file and a line. */
+  /** The file and line of the code that is running, for messages. */
   place = "";
   #definedness: Term[] = [];
   #symbols = 0;
@@ -201,12 +211,12 @@ export class Execution {
     return `${stem}!${this.#symbols++}`;
   }
 
-  /** The variables of the ranges that the code runs for. */
+  /** The bound variables of the enclosing calls of `bind`. */
   get bound(): readonly Term[] {
     return this.binders.map(({ v }) => v);
   }
 
-  /** A new symbol, which may differ for each position that the code runs for. */
+  /** A new symbol. Inside `bind` it is a function of the bound variables. */
   fresh(sort: Sort, stem = "x"): Term {
     return app(this.newName(stem), sort, this.bound);
   }
@@ -217,7 +227,7 @@ export class Execution {
     return symbols;
   }
 
-  /** See `Stored`. */
+  /** Notes that `value` is kept for a later call, so that `exactness.ts` checks its bounds. */
   noteStored(value: Value, path: string, place = this.place): void {
     this.notes.push({ kind: "stored", value, path, place });
   }
@@ -254,8 +264,9 @@ export class Execution {
   }
 
   /**
-   * A fact about new symbols. Some value of them must satisfy it, whatever the others are.
-   * In a formula it is stated for all paths, also those on which a length is negative.
+   * States a fact that defines new symbols. Some value of them must satisfy it, whatever values the
+   * other symbols have, or the facts would be contradictory. In a formula the fact is stated for
+   * all paths, so it must be satisfiable even where the term for a length is negative.
    */
   define(t: Term, label?: string): void {
     this.state(this.#closed(this.mode === "code" ? implies(this.path, t) : t), label);
@@ -274,7 +285,10 @@ export class Execution {
     this.conditions.push({ goal, label, calls: calls.join(" "), facts: facts.length, rounds });
   }
 
-  /** Without this the code would throw, or leave the subset. What follows rests on it. */
+  /**
+   * Requires `t`, without which the code would throw or leave the supported subset of JavaScript.
+   * The code that follows may assume `t`. See `Mode` for formulas.
+   */
   demand(t: Term, label: string): void {
     if (this.mode === "assumption" || this.decide(t) === TRUE) return;
     if (this.mode === "claim")
@@ -289,7 +303,10 @@ export class Execution {
     throw PATH_ENDS;
   }
 
-  /** Evaluates a formula, and says under which condition it is defined. Undefined: nowhere. */
+  /**
+   * Evaluates a formula, and returns the condition under which it is defined (does not throw). If
+   * it is defined on no path, `value` is undefined.
+   */
   formula<T>(
     mode: Mode,
     evaluate: () => T,
@@ -341,7 +358,7 @@ export class Execution {
     return union(cases);
   }
 
-  /** Where `run` ends. Null if all its paths end before. */
+  /** Calls `run`, and returns its value and final point. Null if no path reaches its end. */
   attempt(run: () => Value): End | null {
     try {
       const value = run();
@@ -352,7 +369,7 @@ export class Execution {
     }
   }
 
-  /** Goes on after paths that exclude each other. */
+  /** Merges mutually exclusive paths, and continues from the merged point. */
   join(ends: readonly (End | null)[]): Value {
     const reached = ends.filter((it) => it !== null);
     if (reached.length === 0) throw PATH_ENDS;
@@ -395,7 +412,10 @@ export class Execution {
     return from(0);
   }
 
-  /** Runs `run`, which must change nothing, once for all positions with `from <= k < to`. */
+  /**
+   * Calls `run` once, with a bound variable `k` that stands for every position in `from <= k < to`.
+   * Refuses a `run` that changes a variable.
+   */
   bind(from: Term, to: Term, run: (k: Term) => Value): Bound {
     const v = this.standIn(variable(), () => [from, to]);
     const before = this.point;
@@ -424,7 +444,7 @@ export class Execution {
     return new Map(changed.map((cell) => [cell, end?.point.store.get(cell)]));
   }
 
-  /** Whether code runs that is in no formula, trial, loop or callback for a whole range. */
+  /** Whether the running code is outside every formula, trial, arbitrary round and `bind`. */
   get isInPlainCode(): boolean {
     const { mode, binders, rounds, isInTrial, isRepeating } = this;
     return mode === "code" && binders.length + rounds.length === 0 && !isInTrial && !isRepeating;
@@ -453,7 +473,7 @@ export function changedCells(before: Point, after: Point): readonly Cell[] {
   );
 }
 
-/** The two ends as one. `isFirst` tells them apart. */
+/** Merges two ends. `isFirst` must hold on the path of the first, and not on the other. */
 function joined(isFirst: Term, first: End, second: End): End {
   const [a, b] = [first.point, second.point];
   const store = a.store === b.store ? null : new Map(b.store);

@@ -16,7 +16,7 @@ import {
   type Value,
 } from "./values.ts";
 
-/** It can be counted and filtered. None of its elements can be read. */
+/** A list of fields that code can count and filter. Reading an element is refused. */
 export class FieldList extends Arr {
   readonly record: Rec;
   readonly elementOf: (key: string, field: Value) => Value;
@@ -38,7 +38,7 @@ export class FieldList extends Arr {
       if (key === OTHER_FIELDS || field === ABSENT) return field;
       const present = union(casesOf(field).filter(([, it]) => it !== ABSENT));
       const test = (): Value => keeps(this.elementOf(key, present));
-      // As a search over one position, so that the callback must change nothing.
+      // `all` over a single position refuses a callback that changes a variable.
       const isKept = run.branch(
         isType(field, ABSENT),
         () => FALSE,

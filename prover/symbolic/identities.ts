@@ -1,6 +1,7 @@
 /**
- * Values with an identity: the objects that code is given, and must pass on as they are. Code
- * cannot read an identity, and a copy has none. So a value with one is that very object.
+ * Values with an identity: objects that code receives and must pass on unchanged. Such objects form
+ * a family, whose members are told apart by a hidden number. Code cannot read that number, and a
+ * copy lacks it. So a value that has the number is the original object.
  */
 import { and, eq, FALSE, or, type Term } from "../smt/terms.ts";
 import {
@@ -26,7 +27,7 @@ function identitiesOf(value: Value): readonly Identity[] {
   return casesOf(value).flatMap(([when, it]) => {
     if (it instanceof Opaque) return { when, key: it.family.key, number: it.number };
     if (!(it instanceof Rec)) return [];
-    // A record that is a member on some paths has its number on those.
+    // A merged record may be a member on some paths only, and has a number only on those.
     const keys = it.keys.filter((key) => key.startsWith(IDENTITY));
     return keys.flatMap((key) =>
       casesOf(it.raw(key))
@@ -36,19 +37,19 @@ function identitiesOf(value: Value): readonly Identity[] {
   });
 }
 
-/** Whether both are one member of one family. */
+/** Whether `a` and `b` are the same member of the same family. */
 export function areIdentical(a: Value, b: Value): Term {
   const isOne = (x: Identity, y: Identity): Term =>
     x.key === y.key ? and(x.when, y.when, eq(x.number, y.number)) : FALSE;
   return or(...identitiesOf(a).flatMap((x) => identitiesOf(b).map((y) => isOne(x, y))));
 }
 
-/** Null if `value` is a member of `family` on no path. */
+/** The identity of `value` in `family`, or null if it is a member on no path. */
 export function identityIn(family: Family, value: Value): Identity | null {
   return identitiesOf(value).find(({ key }) => key === family.key) ?? null;
 }
 
-/** An array of different members. Each has its position for a number. */
+/** An array of distinct members of a family. The number of each member is its position. */
 export class Listing extends Arr {
   readonly family: Family;
 
@@ -58,7 +59,7 @@ export class Listing extends Arr {
   }
 }
 
-/** Any number of records that `any` makes, as a shape does. */
+/** A family of arbitrary records. `any` makes their fields, like `Shape.any`. */
 export function recordFamily(
   name: string,
   any: (name: string, positions: readonly Term[]) => Value,
@@ -70,7 +71,7 @@ export function recordFamily(
   return family;
 }
 
-/** Values of any type. */
+/** A family of values of unknown type, which code may only pass on. */
 export function opaqueFamily(name: string): Family {
   const family: Family = {
     key: `${IDENTITY} ${name})`,

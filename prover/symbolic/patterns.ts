@@ -1,4 +1,7 @@
-/** Regular expressions. The text decides a match. More is known of `^word (\d{1,16})$`. */
+/**
+ * Regular expressions. A match is an uninterpreted function of the text. Only for expressions of
+ * the form `^word (\d{1,16})$` does the solver learn more: see `readsBack`.
+ */
 import { and, app, eq, ite, max, not, num, ONE, type Sort, str, type Term } from "../smt/terms.ts";
 import type { Execution } from "./execution.ts";
 import { Arr, Builtin, merge, type Value } from "./values.ts";
@@ -6,7 +9,10 @@ import { Arr, Builtin, merge, type Value } from "./values.ts";
 const about = (regex: RegExp, what: string, sort: Sort, ...args: Term[]): Term =>
   app(`pattern!${Buffer.from(`${regex}`).toString("base64url")} ${what}`, sort, args);
 
-/** That the pattern with this prefix finds `n` in `text`. No safe integer has more digits. */
+/**
+ * The fact that `^PREFIX(\d{1,16})$` matches `text`, and that its group is the number `n`. A safe
+ * integer has at most 16 digits.
+ */
 export function readsBack(prefix: string, text: Term, n: Term): Term {
   const regex = new RegExp(`^${prefix}(\\d{1,16})$`);
   const digits = about(regex, "group", "Str", text, ONE);
@@ -34,7 +40,7 @@ export class Pattern extends Builtin {
     const [run, regex] = [this.#run, this.#regex];
     const text = run.expect(value, "Str");
     const matches = about(regex, "matches", "Bool", text);
-    // The inputs that are searched for have at most one text that matches.
+    // The search for concrete inputs lets only one sample text match. Proofs skip this.
     if (run.unrolling !== null) {
       const prefix = /^\^([a-z ]*)\(/.exec(regex.source)?.[1] ?? "";
       const isSample = eq(text, str(`${prefix}7`));

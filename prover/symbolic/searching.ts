@@ -37,7 +37,7 @@ export function predicateOn(
   holds: (k: Term) => Value,
 ): { readonly v: Term; readonly body: Term } {
   const { v, body } = run.bind(from, to, (k) => truthy(holds(k)));
-  // No path gets through, so the range is empty.
+  // `NOTHING` means that the predicate fails on every path, which demands an empty range.
   return { v, body: body === NOTHING ? FALSE : (body as Term) };
 }
 
@@ -45,7 +45,7 @@ export function predicateOn(
 export function first(run: Execution, from: Term, to: Term, holds: (k: Term) => Value): Term {
   const { v, body } = predicateOn(run, from, to, holds);
   if (body === FALSE) return max(from, to);
-  // A formula defines its result on every path, so the same search may share it.
+  // In a formula the result is defined on every path, so equal searches can share one symbol.
   const key = [from, to, substitute(body, v, app("position", "Int"))].map(({ id }) => id).join();
   const isShared = run.mode !== "code" && run.binders.length === 0 && !run.isInTrial;
   const known = isShared ? run.searches.get(key) : undefined;
@@ -65,7 +65,7 @@ function nameAt(array: Arr, k: Term): Term | null {
   return element instanceof Term && element.sort === "Str" ? element : null;
 }
 
-/** Whether `array` holds only strings, and is the same for every position of a callback. */
+/** Whether `array` holds only strings, and depends on no bound variable of a callback. */
 function isClosedListOfNames(array: Arr): boolean {
   const v = variable();
   const name = nameAt(array, v);
@@ -100,9 +100,12 @@ export function includes(run: Execution, array: Arr, value: Value): Term {
   return lt(found, array.length);
 }
 
-/** New names, in an order that is not known. `isMember` holds only of some in `source`. */
+/**
+ * A new list of the strings that satisfy `isMember`, in an unknown order. `isMember` must be false
+ * of every string outside `source`.
+ */
 export function namesWith(run: Execution, source: Arr, isMember: (name: Term) => Term): Arr {
-  // Such a list need not exist on other paths, for which a formula would define it too.
+  // A formula would define the list on all paths, but on some of them no such list may exist.
   if (run.mode !== "code") refuse("in a formula, sorting strings or listing a Set");
   const leavesOf = (it: Arr): readonly Term[] =>
     it.origin?.kind === "concat"
@@ -115,7 +118,7 @@ export function namesWith(run: Execution, source: Arr, isMember: (name: Term) =>
   return arrayOfNames(names);
 }
 
-/** The term for a count, of which nothing is stated. Equal predicates share their function. */
+/** The term for a count, without any facts about it. Equal predicates share one SMT function. */
 export function countOf(holds: (k: Term) => Term, length: Term): Term {
   return app(`count${holds(app("position", "Int")).id}`, "Int", [length]);
 }
@@ -151,7 +154,10 @@ export function count(
   return total;
 }
 
-/** Counting is monotone: `a` is at most `b`, or counts a position more. */
+/**
+ * The fact that counting is monotone: `a` is at most `b`, unless `a` has a longer range or counts
+ * some position that `b` does not.
+ */
 function isAtMost(run: Execution, a: Count, b: Count): Term {
   const k = run.fresh("Int", "more");
   const countsMore = and(within(ZERO, k, a.length), a.holds(k), not(b.holds(k)));

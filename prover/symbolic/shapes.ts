@@ -42,9 +42,9 @@ export interface Shape<in T = never> {
   /** An arbitrary value. Its symbols begin with `name`, and are functions of `positions`. */
   readonly any: (name: string, positions: readonly Term[]) => Value;
   readonly fits: (value: Value) => Term;
-  /** Of a choice among shapes. */
+  /** The shapes among which this one chooses, if `oneOf` made it. */
   readonly alternatives?: readonly Shape[];
-  /** For the compiler only. */
+  /** Never set. It makes the compiler check `T`. */
   readonly covers?: (value: T) => void;
 }
 
@@ -83,7 +83,7 @@ export function literal<const T extends string | number | boolean | null>(value:
 type Covered<S> = S extends Shape<infer T> ? T : never;
 
 export function oneOf<S extends readonly Shape[]>(...given: S): Shape<Covered<S[number]>> {
-  // A choice inside a choice would have the same switches, and so lose an alternative.
+  // Flatten nested choices. They would share their boolean symbols, and so lose an alternative.
   const shapes = given.flatMap((it) => it.alternatives ?? it);
   return {
     alternatives: shapes,
@@ -117,7 +117,7 @@ export function array<T>(element: Shape<T>): Shape<readonly T[]> {
   const fits = (one: Value): Term =>
     one instanceof Arr ? every(ZERO, one.length, (k) => element.fits(one.at(k))) : FALSE;
   return {
-    // As the length of a list, it is not negative.
+    // The length is the `len` of a new list, because an axiom says that `len` is not negative.
     any: (name, positions) =>
       new Arr(len(app(name, "Names", positions)), (k) =>
         element.any(`${name}[]`, [...positions, k]),
@@ -160,7 +160,7 @@ export function record<T>(fields: Fields<T>): Shape<T> {
   };
 }
 
-/** The records of `shape`, with any further fields: an argument that a host has made. */
+/** The records of `shape` with any further fields, as an argument from the host may have. */
 export function open<T>(shape: Shape<T>): Shape<T> {
   const closed = (one: Value): Value =>
     one instanceof Rec
@@ -188,7 +188,7 @@ export function orUndefined<T>(shape: Shape<T>): Shape<T | undefined> {
   ) as Shape<T | undefined>;
 }
 
-/** A field of such an argument that may be absent, or `undefined`. */
+/** A field that may be absent, or present with the value `undefined`. */
 export function omissible<T>(shape: Shape<T>): Shape<T | undefined> {
   return orUndefined(optional(shape));
 }
@@ -218,7 +218,10 @@ export function memberOf<T>(family: Family): Shape<T> {
   };
 }
 
-/** Different members of `family`. A run has only one such list. */
+/**
+ * A list of distinct members of `family`. A run may have only one such list for a family, because
+ * two would have the same member at each position.
+ */
 export function listingOf<T>(family: Family): Shape<readonly T[]> {
   return { any: (name) => new Listing(len(app(name, "Names")), family), fits: () => FALSE };
 }
@@ -245,7 +248,7 @@ export function shapeLike(sample: Value): Shape {
     const isPlain = it === null || it === undefined || typeof it === "string";
     return isPlain ? exactly(() => it) : refuse("a loop that changes a function or a collection");
   });
-  // Their sorts differ, so their symbols must.
+  // The alternatives have different sorts, so their symbols need different names.
   const apart = shapes.map(({ any, fits }, at): Shape => {
     return { any: (name, positions) => any(name + "'".repeat(at), positions), fits };
   });

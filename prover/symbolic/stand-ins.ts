@@ -1,9 +1,13 @@
-/** The notes of a run as a graph: from each symbol that the run made up to the terms behind it. */
+/**
+ * A stand-in is a symbol that the run introduced in place of other values, its sources: for
+ * example, a variable after any number of rounds of a loop. This file builds the graph from each
+ * stand-in to its sources, so that `exactness.ts` can bound the stand-in.
+ */
 import { add, num, Term, times, variable, ZERO } from "../smt/terms.ts";
 import type { Note, PrefixSums, Round, StandIn } from "./provenance.ts";
 import { Arr, CONTENT, casesOf, isOfFamily, Rec, typeOf, type Value } from "./values.ts";
 
-/** JavaScript has no longer array, and no engine has a longer string. */
+/** A bound on the length of every array in JavaScript, and of every string in any engine. */
 export const LONGEST_ARRAY = 2 ** 32;
 
 type Sources = StandIn["sources"];
@@ -16,7 +20,7 @@ export function integersOf(values: readonly Value[]): readonly Term[] {
   return alternativesOf(values).filter((it): it is Term => typeOf(it) === "Int");
 }
 
-/** The names of the symbols on whose size the size of these integers depends. */
+/** The names of the symbols that determine how large these integers are. */
 function symbolsIn(integers: readonly Term[]): readonly string[] {
   const terms = new Set(integers);
   const names: string[] = [];
@@ -47,7 +51,7 @@ export class StandIns {
   }
 
   has(name: string): boolean {
-    // Asking for sources may evaluate a rank, and so add notes.
+    // Computing sources may evaluate the rank of a loop, which adds notes. Read the new ones.
     while (this.#read < this.#notes.length) {
       const note = this.#notes[this.#read++] as Note;
       if (note.kind === "stand-in") this.#enter(note.symbols, note.sources, note.round);
@@ -84,8 +88,9 @@ export class StandIns {
   }
 
   /**
-   * Only differences of prefix sums have a meaning. Each is at most twice its accumulator, and
-   * those over neighbouring ranges add up.
+   * Bounds the prefix sums of a `reduce`, which occur only in differences. A difference is at most
+   * twice the bound of the accumulator. If several calls share the prefix sums, their ranges may be
+   * adjacent, so their bounds are added.
    */
   #enterSums({ upTo, accumulator }: PrefixSums): void {
     const name = upTo(ZERO).data as string;
@@ -115,7 +120,7 @@ export class StandIns {
         alternativesOf(sources()).map((it) =>
           it instanceof Rec && it.keys.includes(key) ? it.raw(key) : undefined,
         );
-      // If the content may be absent, the record may be one that the code has made up.
+      // If `CONTENT` may be absent, the record may be an ordinary one, without a vector's bounds.
       const isVector = record.keys.includes(CONTENT) && record.raw(CONTENT) instanceof Arr;
       if (isVector && (key === "start" || key === "length"))
         this.#enter(record.raw(key), () => [num(this.#lastPosition)]);

@@ -1,4 +1,7 @@
-/** Sums over a range. Each is a difference of prefix sums, with a few facts from induction. */
+/**
+ * Sums over a range. Each is a difference of two prefix sums. The solver cannot do induction, so
+ * this file states a few facts about sums that would need it.
+ */
 import {
   add,
   and,
@@ -20,7 +23,7 @@ import {
 import type { Execution, Sum } from "./execution.ts";
 import { NOTHING, refuse, type Value } from "./values.ts";
 
-/** That `other` is the part of `own` from `start` on, unless some of their summands differ. */
+/** The fact that `other` equals the part of `own` from `start` on, unless a summand differs. */
 function agree(run: Execution, own: Sum, start: Term, other: Sum): Term {
   const [k, length] = [run.fresh("Int", "differs"), sub(other.to, other.from)];
   const isSame = eq(own.valueAt(add(start, k)), other.valueAt(add(other.from, k)));
@@ -34,7 +37,7 @@ export function sum(run: Execution, from: Term, to: Term, summand: (k: Term) => 
   const { v, body } = run.bind(from, to, (k) => run.expect(summand(k), "Int"));
   if (body === NOTHING) return ZERO;
   const valueAt = (k: Term): Term => substitute(body as Term, v, k);
-  // Equal summands share their function.
+  // Sums with the same summand share one SMT function for their prefix sums.
   const upTo = (k: Term): Term => app(`sum${valueAt(app("position", "Int")).id}`, "Int", [k]);
   const own = { from, to, valueAt, upTo };
   const [second, last, k] = [add(from, ONE), sub(to, ONE), run.fresh("Int", "negative")];

@@ -26,9 +26,9 @@ import {
   ZERO,
 } from "../smt/terms.ts";
 
-/** In place of a field that a record does not have. */
+/** Stands for a field that a record does not have. */
 export const ABSENT = "(absent)" as const;
-/** In place of an element outside its array. No path that a run can take reads it. */
+/** Stands for an element outside the bounds of its array. No feasible path reads it. */
 export const NOTHING = "(nothing)" as const;
 export const INFINITY = "(Infinity)" as const;
 /** Some number that is no safe integer, such as `NaN`. It may be `Infinity` too. */
@@ -45,14 +45,17 @@ export type Value =
   | (Term | Rec | Arr | Union | Callable | Builtin | null | undefined)
   | (typeof ABSENT | typeof NOTHING | typeof INFINITY | typeof FRACTION);
 
-/** A construct outside the subset. Whoever catches it knows its place. */
+/** Thrown for code outside the supported subset of JavaScript. `Execution.place` locates it. */
 export class Unsupported extends Error {}
 
 export function refuse(what: string): never {
   throw new Unsupported(what);
 }
 
-/** An object with an identity and rules of its own, such as a `Set`. It refuses what it lacks. */
+/**
+ * An object with a model of its own, such as a `Set`. Every operation is refused unless a subclass
+ * overrides it.
+ */
 export class Builtin {
   readonly what: string;
 
@@ -78,13 +81,16 @@ export class Builtin {
   }
 }
 
-/** The key under which a model keeps its content. Code can read only the other fields of it. */
+/** The hidden key for the content of a modelled value, such as a vector. Code cannot read it. */
 export const CONTENT = "(content)";
 
 /** A record with this key may have any further fields. So only its known ones may be read. */
 export const OTHER_FIELDS = "(other fields)";
 
-/** A record with this key, which is absent, has no further field. Code must not ask for one. */
+/**
+ * This key marks a record whose fields are all listed, and its own value is `ABSENT`. Code that
+ * asks such a record for an unlisted field is refused.
+ */
 export const SEALED = "(sealed)";
 
 export class Rec {
@@ -174,9 +180,12 @@ export class Arr {
   readonly length: Term;
   readonly at: (position: Term) => Value;
   readonly origin: Origin | undefined;
-  /** For an array of strings: the same as one term, if there is one yet. */
+  /** For an array of strings: the whole array as one term of the sort `Names`, once one exists. */
   names: Term | undefined;
-  /** Where it begins in a longer list. This only helps to compare sums: any value is right. */
+  /**
+   * The position of this array in a longer list. It only helps the solver to compare sums, so any
+   * value is sound.
+   */
   offset: Term = ZERO;
 
   constructor(length: Term, at: (position: Term) => Value, origin?: Origin, names?: Term) {
@@ -230,7 +239,10 @@ export class Union {
   }
 }
 
-/** Values of one type can be merged. Any other than a term, record or array is its own type. */
+/**
+ * Values of one type merge without a `Union`. The type of an opaque value is its family. Any other
+ * value that is not a term, a record or an array is its own type.
+ */
 export type Type = Sort | "Rec" | "Arr" | Family | Value;
 
 export function typeOf(value: Value): Type {
@@ -305,7 +317,7 @@ export function substituted(value: Value, v: Term, by: Term): Value {
   if (value instanceof Arr) {
     if (value.items) return list(value.items.map(inside));
     const at = (k: Term): Value => {
-      // The position belongs to the reader: a `v` in it is not the one that is replaced.
+      // A `v` inside the position `k` is the caller's variable, and must not be replaced.
       if (!k.free.includes(v)) return inside(value.at(k));
       const w = variable();
       return substituted(inside(value.at(w)), w, k);
