@@ -96,7 +96,7 @@ export function sameConfiguration(a: ConfigurationAt, b: ConfigurationAt): boole
   return a.index === b.index && sameMembers(a.configuration, b.configuration);
 }
 
-/** Whether an entry is the change that a server lists as `listed`. */
+/** Whether this is the log entry of `listed`, an element of a state's `configurations`. */
 export function isEntryOf({ index, payload }: Entry, listed: ConfigurationAt): boolean {
   return (
     index === listed.index &&
@@ -122,8 +122,8 @@ export function isQuorum(members: Configuration, holds: (id: ServerId) => boolea
 }
 
 /**
- * Whether each quorum of `d` holds a majority of the voters of `c`. Then it shares a server with
- * each quorum of `c`.
+ * A sufficient condition for each quorum of `d` to hold a majority of the voters of `c`, and so to
+ * share a server with each quorum of `c`.
  */
 export function areNear(c: Configuration, d: Configuration): boolean {
   return (
@@ -173,7 +173,7 @@ export function areInLog(n: State, from: LogIndex, entries: readonly Entry[]): b
   );
 }
 
-/** The last entry that the state machine has after `effect`, if it was `applied` before. */
+/** The last index that the state machine has after `effect`, if it had `applied` before. */
 export function appliedAfter(applied: LogIndex, effect: Effect): LogIndex {
   if (effect.kind === "apply") return applied + effect.entries.length;
   return effect.kind === "install-snapshot" ? effect.snapshot.lastIndex : applied;
@@ -189,7 +189,7 @@ export function rejectedAfter(event: Event, wasRejected: boolean, effect: Effect
   return wasRejected || rejects(event, effect);
 }
 
-/** Which timers the effects of one step start, and for how long they hold them back. */
+/** Whether a step starts the lease timer, and the least durations it sets for election timers. */
 export interface Started {
   readonly lease: boolean;
   /** The greatest `atLeast` with which the step starts the election timer, or 0. */

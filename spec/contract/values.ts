@@ -25,9 +25,9 @@ export function valueRules({ config, s, event, n }: Step): Clauses {
       !leads(n) ||
       !isSound(latest(s).configuration) ||
       isSound(latest(n).configuration),
-    // §3.3. The theorem does not need it: its integers have no end, but those of Node do.
+    // §3.3. This clause keeps terms from jumping towards 2^53, where JavaScript rounds.
     termRisesByOne: n.currentTerm <= Math.max(s.currentTerm, m?.term ?? 0) + 1,
-    // §3.5. The theorem does not need it: as above. A batch has one entry for each command.
+    // §3.5. Likewise for indexes. A batch is bounded by `commandsAreAppendedWhole` instead.
     logGrowsByOne: !leads(n) || event.kind === "propose-batch" || last(n) <= last(s) + 1,
   };
 }
