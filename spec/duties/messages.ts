@@ -1,4 +1,4 @@
-/** Which messages are well-formed, so that a server must take them, and which it may send. */
+/** Which messages are well-formed, so that a server must accept them, and which it may send. */
 import type { Effect, Message, ReadName, ServerId, State } from "../../kernel/index.ts";
 import { isUpToDate } from "../cluster/electable.ts";
 import { requestIn } from "../contract/leases.ts";
