@@ -19,9 +19,10 @@ export interface LoadOptions extends ModelOptions {
 }
 
 /**
- * Reads a .tla file with everything it needs, and its configuration. CHOOSE among strings takes
- * what TLC takes for the first model that a process reads; for later ones it may take another.
- * @throws TlaError for what is wrong in a file, and the file system's error for the two given.
+ * Reads a .tla file with everything it needs, and its configuration. For the first model that a
+ * process reads, CHOOSE picks the same string as TLC. For later models it may pick another.
+ * @throws TlaError for a mistake in a file, or the file system's error if `moduleFile` or
+ * `configFile` cannot be read.
  */
 export async function loadFile(
   moduleFile: string,
@@ -32,7 +33,7 @@ export async function loadFile(
   return loadModel(root, find, config, options);
 }
 
-/** The texts of a model; nothing is evaluated yet. Errors as of `loadFile`. */
+/** Parses the files of a model without evaluating anything. It throws like `loadFile`. */
 export async function readInstance(
   moduleFile: string,
   configFile: string,
@@ -47,12 +48,12 @@ export async function readInstance(
 /** A module and all that it needs, read from files. */
 export interface Modules {
   readonly root: string;
-  /** All of them, the root first. The standard modules need no text. */
+  /** All modules that were parsed, the root first. Built-in standard modules are not among them. */
   readonly modules: readonly Module[];
   readonly find: FindModule;
 }
 
-/** Reads a .tla file with everything it needs. Errors as of `loadFile`. */
+/** Reads a .tla file with everything it needs. It throws like `loadFile`. */
 export async function readModules(
   moduleFile: string,
   libraries: readonly string[] = [],
@@ -101,7 +102,7 @@ interface SourceFile {
   readonly text: string;
 }
 
-/** A file of the module's name, or one read already that holds the module beside another. */
+/** Looks for a module in a file of its name, then in the files already read, then in `library`. */
 function findModule(
   name: string,
   at: Span,
@@ -158,7 +159,7 @@ export function configFileOf(moduleFile: string): string {
   return join(dirname(moduleFile), `${basename(moduleFile, ".tla")}.cfg`);
 }
 
-/** Reads a .cfg file. Errors as of `loadFile`. */
+/** Reads a .cfg file. It throws like `loadFile`. */
 export async function readConfig(configFile: string): Promise<ModelConfig> {
   return parseConfig(configFile, readSource(configFile));
 }
