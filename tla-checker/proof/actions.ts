@@ -29,9 +29,9 @@ export interface Case {
   readonly next: State;
   /** Ground terms for quantifier instantiation; set once the whole action is read. */
   readonly groundTerms: readonly GroundTerm[];
-  /** What `ActionLemma` says for the same arguments, if the module defines it. */
+  /** For an action `A`, the lemma `ALemma` with the same arguments, if the module defines it. */
   readonly lemma: Formula | null;
-  /** The operators that are true of each such step, from the outermost. */
+  /** The operators entered on the way to this case, outermost first. Each is true of the step. */
   readonly calls: readonly Call[];
 }
 
@@ -44,7 +44,7 @@ export interface Call {
 
 /** A case while its conjuncts are read. */
 interface Draft extends Case {
-  /** Conjuncts are being read: an operator inside them is a part of the action, not its name. */
+  /** True inside a conjunction, where an operator is a part of the action and does not name it. */
   readonly isInside: boolean;
 }
 
@@ -179,7 +179,7 @@ export class Cases {
   ): readonly Draft[] {
     const kept = variables.map((i) => [i, env.now.get(i) as Symbolic] as const);
     const draft = { ...known, next: new Map([...kept, ...known.next]) };
-    // Of a variable that has a next value already, UNCHANGED is a guard.
+    // If a variable already has a next value, UNCHANGED compares it and so acts as a guard.
     const isGuard = variables.some((i) => known.next.has(i) || !env.now.has(i));
     return isGuard ? this.guarded(e, this.envIn(env, draft), draft) : [draft];
   }
@@ -235,7 +235,7 @@ export class Cases {
       }
       this.chosen += 1;
       const set = this.translator.set(right, env);
-      // The set gives the shape: that its elements satisfy TypeOK is yet to be proved.
+      // Take the shape from the set, because its elements are not yet proved to satisfy TypeOK.
       const symbol = `${this.isInitial ? "initial" : "chosen"}:${this.chosen}`;
       const chosen = uninterpretedValue(set.element ?? shape, symbol, c);
       const [value, guard] = [coerce(shape, chosen, c), set.has(chosen)];
@@ -265,7 +265,7 @@ export class Cases {
   }
 }
 
-/** What `ActionLemma` says for the arguments of `e`; null if the module has no such lemma. */
+/** For an action `A`, the lemma `ALemma` with the arguments of `e`. Null if there is none. */
 export function lemmaOf(
   { name, scope, parameters }: Definition,
   e: Apply,
@@ -280,8 +280,8 @@ export function lemmaOf(
 }
 
 /**
- * In `A /\ UNCHANGED v` the actions of A keep their names. But an action that the conjunction
- * defines, or that has arguments or a lemma, keeps its own.
+ * Whether the cases of `A /\ UNCHANGED v` are named after the actions inside A. They keep the name
+ * of the enclosing action if this conjunction is its whole body, or if it has arguments or a lemma.
  */
 function keepsNames(
   e: Extract<Expression, { kind: "and" | "or" }>,

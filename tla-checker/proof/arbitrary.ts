@@ -41,7 +41,7 @@ export function sortOf(shape: Shape): string | null {
   }
 }
 
-/** A term of the sort as a value. */
+/** Wraps an SMT term as a symbolic value of the given shape. */
 export function valueFrom(shape: Shape, term: Term, isNatural = false): Symbolic {
   switch (shape.kind) {
     case "truth":
@@ -103,7 +103,7 @@ export function leavesOf(value: Symbolic, shape: Shape): readonly Term[] {
   }
 }
 
-/** The sorts of those terms. */
+/** The sorts of the terms that `leavesOf` returns. */
 export function leafSorts(shape: Shape): readonly string[] {
   const sort = sortOf(shape);
   if (sort !== null) return [sort];
@@ -150,7 +150,8 @@ export function arbitrary(
     return valueFrom(shape, variable(made), isNatural);
   });
   if (value.kind !== "record") return { value, variables };
-  // `belongs` demands this. It spares an IF around each variable, which a solver cannot match.
+  // The guard `belongs` makes the fields canonical. Marking them so avoids an `ite` around each
+  // variable, which the solver's patterns could not match.
   const fields = [...value.fields].map(([name, field]): [string, Field] => [
     name,
     { ...field, isCanonical: sortOf(shapeOf(field.value)) !== null },
@@ -257,7 +258,7 @@ export function quantify(
   return isForall ? all(variables, implies(guard, truth)) : some(variables, and(guard, truth));
 }
 
-/** The elements that the text lists; none for `{}`. */
+/** The elements of a set that is written as a list, such as `{a, b}` or `{}`. Otherwise null. */
 function elementsOf({ listed, element }: SymbolicSet): readonly Symbolic[] | null {
   return listed ?? (element === null ? [] : null);
 }

@@ -59,7 +59,10 @@ export function numberOf(value: Symbolic): Sum {
   throw new OutsideSubset(`${constant} as a number: add ASSUME ${constant} \\in Nat`);
 }
 
-/** Membership in all values of a kind. `demand` refuses the others: a constant may be anything. */
+/**
+ * The membership test of a set such as `Int`, which has all values of one kind. `demand` refuses a
+ * value of another kind. FALSE would be unsound, because an untyped constant may be anything.
+ */
 function everyValueOf(demand: (value: Symbolic) => unknown): SymbolicSet["has"] {
   return (value) => {
     demand(value);
@@ -172,7 +175,7 @@ function times(a: Sum, b: Sum): Sum {
   return summand(application("*", [termOf(a), termOf(b)]));
 }
 
-/** The divisor is positive wherever TLA+ gives a value, and there SMT-LIB agrees. */
+/** TLA+ defines division only for a positive divisor, and there it agrees with SMT-LIB. */
 function division(name: "div" | "mod"): Operator {
   return arithmetic((a, b) => {
     if (a.parts.size > 0 || b.parts.size > 0 || b.constant <= 0) {
@@ -203,7 +206,7 @@ function isIn([value, set]: readonly Symbolic[], c: Vocabulary): Term {
   return asSet(set as Symbolic, c).has(value as Symbolic);
 }
 
-/** By symbol; what is missing here is outside the subset. */
+/** The operators by their symbols. An operator that is missing here is not supported. */
 export const builtinOperators: Readonly<Record<string, Operator>> = {
   TRUE: () => truth(TRUE),
   FALSE: () => truth(FALSE),

@@ -45,7 +45,7 @@ export interface AssumedStatement extends Statement {
   readonly module: string;
 }
 
-/** The statements that one rests on, the most basic first. */
+/** The statements that this one assumes, directly or indirectly, with the most basic first. */
 export function assumedBy({ assumed = null }: Statement): readonly AssumedStatement[] {
   return assumed === null ? [] : [...assumedBy(assumed), assumed];
 }
@@ -54,7 +54,7 @@ export interface NamedTerm {
   readonly name: string;
   readonly at: Span;
   readonly term: Term;
-  /** It is a consequence of others, to be proved by itself. */
+  /** The formula follows from other hypotheses, and has a condition of its own that proves it. */
   readonly isLemma?: boolean;
 }
 
@@ -98,7 +98,7 @@ export interface Obligations {
 /** Selects the conditions to translate; the rest of the translation is unaffected. */
 export interface ConditionFilter {
   (action: string, goal: string): boolean;
-  /** No lemma is translated as a hypothesis: in a finite universe that takes long. */
+  /** Omits the lemmas from the hypotheses, since translating them in a finite universe is slow. */
   readonly withoutLemmas?: boolean;
 }
 
@@ -112,7 +112,7 @@ export function obligationsOf(
 ): Obligations {
   for (;;) {
     sorts.haveChanged = false;
-    // If the sorts have changed, both a result and a refusal are stale.
+    // Translation infers the sorts. If they changed, its result or error is stale, so try again.
     try {
       const result = new ConditionBuilder(linked, statement, sorts, universe, wanted).build();
       if (!sorts.haveChanged) return result;
@@ -251,7 +251,10 @@ class ConditionBuilder {
     };
   }
 
-  /** A conjunct may rely on those before it, and on those that always have a value. */
+  /**
+   * The definedness conditions of the conjuncts. Each may assume the conjuncts before it, and those
+   * that always have a value.
+   */
   private definedConjuncts(
     action: string,
     conjuncts: readonly Conjunct[],
@@ -370,7 +373,7 @@ class ConditionBuilder {
     }
   }
 
-  /** That a lemma or a step property has a value, and that it holds. */
+  /** The conditions that a lemma or a step property has a value, and that it holds. */
   private claimed(
     conjunct: Conjunct,
     claim: Omit<VerificationCondition, "goal">,
@@ -391,7 +394,7 @@ class ConditionBuilder {
     return [...conditions, { ...claim, goal: this.named(conjunct, now, next) }];
   }
 
-  /** That an initial state is one of each assumed module. */
+  /** The conditions that an initial state is also an initial state of each assumed module. */
   private refinedStart(step: Case): readonly VerificationCondition[] {
     const action = this.statement.init;
     return this.bases
@@ -400,7 +403,10 @@ class ConditionBuilder {
       .map((goal) => ({ kind: "refinement", action, goal, hypotheses: [], step }));
   }
 
-  /** That a step is one of each assumed module, and the lemmas of their actions that follow. */
+  /**
+   * The conditions that each assumed module allows this step, and the lemmas of that module's
+   * actions, which then hold of the step.
+   */
   private refinedStep(step: Case, hypotheses: readonly NamedTerm[], now: State) {
     const { action } = step;
     const found = this.bases.map(({ refinement }) => refinement.ofStep(step, now));
@@ -440,7 +446,7 @@ class ConditionBuilder {
     return [...conditions, ...claimed];
   }
 
-  /** The conjuncts after a step; those that it cannot change need no proof. */
+  /** The conditions that the conjuncts hold after a step. An unchanged conjunct needs none. */
   private goals(
     kind: ConditionKind,
     action: string,

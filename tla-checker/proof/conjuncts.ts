@@ -15,7 +15,7 @@ export interface Conjunct extends Formula {
   readonly at: Span;
 }
 
-/** The definition of a formula that is only a name; else the formula itself. */
+/** Expands a formula that applies a non-recursive definition. Returns any other as it is. */
 export function opened({ expression, scope }: Formula): Formula & { readonly name: string | null } {
   if (expression.kind !== "apply") return { expression, scope, name: null };
   const meaning = resolve(expression, scope);
@@ -127,7 +127,7 @@ export function nonEmptyConstant({ expression: e, scope }: Formula): string | nu
   return right.kind === "set" && right.elements.length === 0 ? constantOf(left, scope) : null;
 }
 
-/** Each formula once, under a name of its own: `Small(x)` and `Small(y)` are two. */
+/** Drops duplicates, and numbers different conjuncts of one name, as `Small(x)` and `Small(y)`. */
 export function distinctConjuncts(all: readonly Conjunct[]): readonly Conjunct[] {
   const distinct = all.filter(
     (one, i) =>

@@ -137,8 +137,9 @@ export class Definedness {
   }
 
   /**
-   * No quantifier ranges over sets or functions, as `{T \in SUBSET S : P}` would need. A Skolem
-   * constant does the same, because a definedness condition is proved for all its values.
+   * The definedness of `{T \in SUBSET S : P}` would need a quantifier over sets, which the
+   * translation lacks. A new constant serves instead, because the condition is proved for all of
+   * its values.
    */
   private filter({ pattern, set, condition, at }: ExpressionOf<"set-filter">, env: Env): Term {
     const { element, has, listed } = this.translator.set(set, env);

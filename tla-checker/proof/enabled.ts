@@ -21,7 +21,7 @@ export function casesUnderEnabled(
   { scope, now }: Env,
   translator: Translator,
 ): { readonly cases: readonly Case[]; readonly evaluations: readonly Evaluation[] } {
-  // There ENABLED binds the variables of that module, not what stands for them.
+  // In an instantiated module, ENABLED binds that module's variables, not their substitutes.
   if (scope.instantiation !== null) throw new OutsideSubset("ENABLED in an instantiated module");
   const splitter = new Cases(translator, [], "enabled");
   const cases = splitter.of({ expression, scope }, now, "ENABLED");

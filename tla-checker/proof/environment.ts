@@ -16,7 +16,7 @@ export interface Env {
   readonly next: State | null;
 }
 
-/** A bound name: to the scopes it is a placeholder. */
+/** The value of a bound name. Its `kind` makes `Scope` treat it as a placeholder. */
 export class BoundValue {
   readonly kind = "placeholder";
   readonly value: Symbolic;

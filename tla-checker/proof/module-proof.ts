@@ -23,7 +23,7 @@ import { Sorts } from "./vocabulary.ts";
 
 /** What `M.proof.json` holds. Flags of the command replace its fields. */
 export interface StatementNames extends Partial<GivenNames> {
-  /** An extended module. Its own statement is assumed. */
+  /** The name of an extended module, whose statement this proof assumes. */
   readonly assume?: string | undefined;
 }
 
@@ -92,7 +92,7 @@ function storedNames(module: string, find: FindModule): StatementNames {
   return names;
 }
 
-/** An empty object if there is no such file. */
+/** Reads a JSON object. Returns an empty one if the file does not exist. */
 function readJson(file: string): object {
   if (!existsSync(file)) return {};
   try {
@@ -127,7 +127,7 @@ function namesIn({ expression: e, scope }: Formula, root = scope): readonly stri
   return [inner.name, ...namesIn(inner, root)];
 }
 
-/** The vacuity checks alone: the part of a proof that no shard does. */
+/** Runs only the vacuity checks, which `prove` skips when it decides a shard of the conditions. */
 export function premisesOf(
   { linked, statement }: ModuleProof,
   solver: Solver,

@@ -34,7 +34,7 @@ import {
 } from "./term.ts";
 import { symbolOf, type Vocabulary } from "./vocabulary.ts";
 
-/** An atom that stands for a set, as the set. */
+/** The set that an atom stands for, such as the servers of a quorum. */
 export function membersOf(atom: SymbolicAtom, element: Shape, c: Vocabulary): SymbolicSet {
   if (element.kind !== "atom" && element.kind !== "number") {
     throw new OutsideSubset(`${wordFor(element)} inside a constant set of sets`);
@@ -202,7 +202,7 @@ export function coerce(shape: Shape | null, value: Symbolic, c: Vocabulary): Sym
 function coerceFunction(range: Shape, f: SymbolicFunction, c: Vocabulary): Symbolic {
   const apply = (argument: Symbolic) =>
     f.range === null ? anyValue(range, c) : coerce(range, f.apply(argument), c);
-  // Only a fitted value tells the range: `fit` leaves an inner function its own domain.
+  // Take the range from a coerced value, because `coerce` keeps an inner function's own domain.
   const { value } = arbitrary(f.domain, "x", c);
   return { ...f, range: f.domain.element === null ? range : shapeOf(apply(value)), apply };
 }
@@ -224,7 +224,10 @@ function coerceRecord(fields: Fields, value: SymbolicRecord, c: Vocabulary): Sym
   return { kind: "record", fields: new Map(fitted) };
 }
 
-/** `then` of the fitted value; a set becomes the atom that stands for it, if there is one. */
+/**
+ * Calls `then` with the coerced value. Where the shape needs an atom that stands for a set, and the
+ * value is a set, the result says that some atom equals that set and satisfies `then`.
+ */
 export function withCoerced(
   shape: Shape,
   value: Symbolic,
@@ -249,7 +252,7 @@ export function withCoerced(
   return next(0, []);
 }
 
-/** Strings, and the elements of a finite universe: different names are different values. */
+/** Matches strings and the elements of a finite universe. Different such symbols are unequal. */
 const KNOWN = /^(?:\$\w+@\d+|\|\$"[^|]*"\|)$/;
 
 /** `a = b`. @throws OutsideSubset where the kinds of the values never fit. */
@@ -350,7 +353,7 @@ export function choose(condition: Term, yes: Symbolic, no: Symbolic, c: Vocabula
   return chooseParts(condition, a, b, c);
 }
 
-/** The same where both values are fitted to one shape. */
+/** Like `choose`, for two compound values that have been coerced to the same shape. */
 function chooseParts(condition: Term, a: Symbolic, b: Symbolic, c: Vocabulary): Symbolic {
   const pick = (yes: Symbolic, no: Symbolic) => choose(condition, yes, no, c);
   if (a.kind === "tuple" && b.kind === "tuple") {
@@ -381,7 +384,7 @@ function chooseParts(condition: Term, a: Symbolic, b: Symbolic, c: Vocabulary): 
   throw new OutsideSubset(`IF between ${wordFor(a)} and ${wordFor(b)}`);
 }
 
-/** `a \cup b` and the like: `has` combines the answers. */
+/** `a \cup b` and the like. `has` computes membership from that in `a` and that in `b`. */
 export function combine(
   a: SymbolicSet,
   b: SymbolicSet,
@@ -428,7 +431,7 @@ export function applied(f: Symbolic, argument: Symbolic, c: Vocabulary): Symboli
   return asFunction(f, c).apply(argument);
 }
 
-/** The part of `value` that stands where `pattern` shows `wanted`; null where it does not. */
+/** The part of `value` at the place where `pattern` contains `wanted`. Null if there is none. */
 export function partAt(wanted: Symbolic, pattern: Symbolic, value: Symbolic): Symbolic | null {
   if (pattern.kind === "tuple" && value.kind === "tuple") {
     const found = pattern.elements.map((each, i) => {

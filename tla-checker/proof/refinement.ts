@@ -1,7 +1,8 @@
 /**
- * The premise under which a proof may assume that of an extended module: each behaviour is one of
- * that module, `Init => M!Init` and `Inv /\ Next => [M!Next]_vars`. The solver proves both. The
- * form of an action only tells which disjunct of `M!Next` to try, and with which parameters.
+ * A proof may assume what is proved of an extended module M only if each of its behaviours is also
+ * one of M: `Init => M!Init` and `Inv /\ Next => [M!Next]_vars`. This file makes those goals. A
+ * step that changes no variable of M, or that applies `M!Next` itself, needs no solver. For any
+ * other, the form of the action only selects the disjunct of `M!Next` to try, and its parameters.
  */
 
 import { type Apply, resolve } from "../scopes/resolve.ts";
@@ -37,7 +38,7 @@ interface Goal {
   readonly term: Term;
 }
 
-/** That a step is one of the module, and the lemmas that the module has proved of it. */
+/** The goal that the module allows a step, and the lemmas that the module proves of such steps. */
 interface Refined {
   readonly goal: Goal;
   readonly lemmas: readonly Conjunct[];
@@ -107,7 +108,8 @@ export class Refinement {
       terms.push(...values.map((value) => set.has(value)));
       env = bindAll(env, [bound], values);
     }
-    // If an action is no conjunction, the actions inside it have lemmas, and its own is not proved.
+    // Use the lemma only if the action is a conjunction. Otherwise the module's proof may have
+    // split it into inner actions, and proved only their lemmas.
     const isNamed = definition.body.kind === "and";
     const lemma = isNamed ? lemmaOf(definition, action, env, translator) : null;
     return {

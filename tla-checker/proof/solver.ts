@@ -98,7 +98,7 @@ async function askPackage(
   Z3.solver_set_params(context, solver, parameters);
   // Without this option Z3's parser drops the names of hypotheses, and every core is empty.
   const option = hypotheses.size > 0 ? "(set-option :produce-unsat-cores true)" : "";
-  // Not eval_smtlib2_string: that may read its text after it was freed.
+  // Avoid `eval_smtlib2_string`, whose wrapper may read the text after it was freed.
   Z3.solver_from_string(context, solver, option + text);
   const errorCode = Z3.get_error_code(context);
   if (errorCode !== 0) throw new Error(Z3.get_error_msg(context, errorCode));
@@ -150,7 +150,7 @@ async function openProgram(name: "z3" | "cvc5", firstSeed: number): Promise<Solv
     const lines = [`(set-option ${option} true)`, "(set-logic ALL)", text, "(check-sat)", question];
     const output = await run(name, flags(steps, seed), `${lines.join("\n")}\n`, signal);
     if (signal?.aborted === true) return GAVE_UP;
-    // After an error a solver goes on, with another problem than the one that was asked.
+    // Ignore any answer after an error: the solver skips the faulty command and solves the rest.
     const found = /^(unsat|sat|unknown|timeout)$/m.exec(output.split("(error")[0] ?? "")?.[1];
     if (found === undefined) throw new Error(`${name}: ${output.slice(0, 300)}`);
     return {

@@ -21,7 +21,7 @@ export interface GivenNames {
   readonly stepProperties?: string | undefined;
 }
 
-/** The conjuncts of a temporal formula, through the names of its temporal parts. */
+/** The conjuncts of a temporal formula. Names of temporal definitions are expanded. */
 function temporalConjuncts(formula: Formula): readonly Formula[] {
   const { expression, scope } = formula;
   if (expression.kind === "and") {

@@ -22,9 +22,9 @@ export interface SymbolicAtom {
   readonly kind: "atom";
   readonly term: Term;
   readonly sort: string;
-  /** The shape of its members, if it stands for a set: a quorum is an atom with servers. */
+  /** The shape of the members, if the atom stands for a set, such as a quorum of servers. */
   readonly members: Shape | null;
-  /** Set for a constant without a declared type, which may be used as a set. */
+  /** The name of the constant, if it has no declared type and so may still be used as a set. */
   readonly constant?: string;
 }
 
@@ -55,7 +55,7 @@ export interface SymbolicSet {
   readonly isNatural?: boolean;
   /** The elements, where the text lists them. */
   readonly listed?: readonly Symbolic[];
-  /** Set for `low..high`. */
+  /** The bounds, if the set is `low..high`. */
   readonly interval?: { readonly low: Sum; readonly high: Sum };
 }
 

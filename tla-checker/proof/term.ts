@@ -113,7 +113,7 @@ export function either(condition: Term, yes: Term, no: Term): Term {
 export function all(variables: readonly Variable[], body: Term): Term {
   const used = variables.filter(({ name }) => body.free.has(name));
   if (used.length === 0) return body;
-  // Nested quantifiers are one, so that the solver sees all variables together.
+  // Merge nested quantifiers, so that the solver sees all variables together.
   const { variables: inner, body: matrix } = body.forall ?? { variables: [], body };
   const merged = [...used, ...inner];
   return { ...quantified("forall", merged, matrix), forall: { variables: merged, body: matrix } };

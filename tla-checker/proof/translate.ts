@@ -47,7 +47,7 @@ import type { Vocabulary } from "./vocabulary.ts";
 
 export type ValueOfConstant = (name: string) => Symbolic;
 
-/** Translates `ENABLED action`. It needs the cases of an action, which need the translator. */
+/** Translates `ENABLED action`. It is passed in, because it depends on the translator itself. */
 type Enabled = (action: Expression, env: Env, translator: Translator) => Term;
 
 /** A ground term of an action, with its sort. */
@@ -68,7 +68,9 @@ export class Translator {
   readonly linker: Linker;
   /** New ground terms of an action, which the solver needs for quantifier instantiation. */
   groundTerms: GroundTerm[] | null = null;
-  /** Values that CHOOSE took from outside a set, and that they are outside. */
+  /**
+   * The constants that stand for `CHOOSE x : x \notin S`, each with the fact that it is not in S.
+   */
   readonly others = new Map<string, Other>();
   private readonly constant: ValueOfConstant;
   private readonly enabled: Enabled;
@@ -288,7 +290,7 @@ export class Translator {
       expression.kind === "lambda"
         ? expression.parameters
         : e.arguments.map((_, i) => `argument ${i + 1}`);
-    // By name, not by value: the operator may prime its parameter.
+    // Pass the arguments unevaluated, because the operator may prime its parameter.
     const given = names.map((name, i): readonly [string, Meaning] => {
       const argument = { expression: e.arguments[i] as Expression, scope: env.scope };
       return [name, argumentMeaning({ name, arity: 0 }, argument, false, null)];
@@ -470,9 +472,9 @@ export class Translator {
     return { ...old, range: join(old.range, shapeOf(value), this.c), apply };
   }
 
-  // Mentions.
+  // Ground terms. They assert nothing, and only give the solver instances for its quantifiers.
 
-  /** An element that an action adds to a set. */
+  /** For `S \cup {x}` in an action, offers the ground term `x \in S`. */
   private mentionAdded(e: Apply, env: Env): void {
     const [set, added] = e.arguments as [Expression, Expression];
     if (added.kind !== "set") return;
@@ -483,7 +485,7 @@ export class Translator {
     }
   }
 
-  /** The last index of a sequence, where an action may have appended. */
+  /** For `Append(s, x)` in an action, offers the ground term `s[Len(s) + 1]`. */
   private mentionLast(value: Symbolic): void {
     if (this.groundTerms === null || value.kind !== "sequence" || value.element === null) return;
     if (value.before === undefined || value.before.element === null) return;

@@ -26,7 +26,7 @@ export function uninterpretedValue(
       return { kind: "tuple", elements: shape.elements.map(part) };
     }
     case "record": {
-      // Two dots: a field may be named like a part of the encoding, such as `has`.
+      // Two dots keep a field named `has` or `length` apart from the symbols of the encoding.
       const fields = [...shape.fields].map(([field, { shape: part, isOptional }]) => {
         const value = uninterpretedValue(part, `${name}..${field}`, c, terms, sorts);
         const present = isOptional ? c.apply(`${name}.has.${field}`, terms, sorts, "Bool") : TRUE;

@@ -6,9 +6,9 @@ import { application, type Term, TRUE, type Variable } from "./term.ts";
 
 /** A finite universe, in which quantifiers are expanded: for counterexamples. */
 export interface Universe {
-  /** The elements of each sort. */
+  /** The number of elements of each sort. */
   readonly atoms: number;
-  /** Numbers go from 0, or from its negative where the module uses Int, to this. */
+  /** The largest number. The smallest is 0, or `-numbers` if the module uses Int. */
   readonly numbers: number;
 }
 
@@ -78,7 +78,7 @@ export class Vocabulary {
     this.universe = universe;
   }
 
-  /** Equal formulas get equal names, and so equal texts, if each begins with this. */
+  /** Restarts the numbering of bound variables, so that equal formulas get equal texts. */
   startFormula(): void {
     this.names = 0;
   }
@@ -140,7 +140,7 @@ export class Vocabulary {
   }
 }
 
-/** A symbol of SMT-LIB for a name: marked, because `and` is a good name in TLA+. */
+/** The SMT-LIB symbol for a name. The `$` keeps a TLA+ name such as `and` apart from built-ins. */
 export function symbolOf(name: string): string {
   return /^[\w.]+$/.test(name) ? `$${name}` : `|$${name}|`;
 }
