@@ -9,15 +9,15 @@ import type { Definition, Lazy, Meaning, Scope } from "./scope.ts";
 
 type Apply = Extract<Expression, { kind: "apply" }>;
 
-/** It reads variables. */
+/** The expression reads variables. */
 export const STATE = 1;
-/** It reads primed variables, so it refers to a pair of states. */
+/** The expression reads primed variables, so it refers to a pair of states. */
 export const ACTION = 2;
-/** It reads names that a binder around it, or an operator's parameter, gives a value. */
+/** The expression reads a name that an enclosing binder or an operator's parameter binds. */
 export const LOCAL = 4;
-/** It is more than a value: a temporal formula. */
+/** The expression is a temporal formula. */
 export const TEMPORAL = 8;
-/** It has an ENABLED, so that parts of it may be evaluated with another next state. */
+/** The expression contains ENABLED, so parts of it may be evaluated with another next state. */
 export const ENABLED = 16;
 
 /** Impure standard operators, which are never cached. */
@@ -33,12 +33,15 @@ export function withPlaceholders(scope: Scope, names: readonly string[]): Scope 
 }
 
 const known = new WeakMap<Definition | Lazy, number>();
-/** Those whose dependence is being found, or waits for one that is, with what is known so far. */
+/** The stack of definitions whose dependence is not final yet, with the bits known so far. */
 const open: { readonly key: Definition | Lazy; bits: number }[] = [];
-/** The first of them that the current one uses. */
+/** The lowest position in `open` that the current definition refers to (Tarjan's lowlink). */
 let firstUsed = 0;
 
-/** `find`, once. Definitions that use each other have one dependence (Tarjan's components). */
+/**
+ * Caches the result of `find`. Mutually recursive definitions share one dependence, and are found
+ * by Tarjan's algorithm for strongly connected components.
+ */
 function remembered(key: Definition | Lazy, find: () => number): number {
   const before = known.get(key);
   if (before !== undefined) return before;
@@ -77,7 +80,7 @@ export function dependence(e: Expression, scope: Scope): number {
   return bits;
 }
 
-/** Its definitions count when they are used; as all of them may be, they all count here. */
+/** The dependence of a LET includes that of all its definitions, since any of them may be used. */
 function dependenceOfLet(e: Extract<Expression, { kind: "let" }>, scope: Scope): number {
   const names = e.definitions.flatMap((unit) =>
     "name" in unit && unit.name !== null ? [unit.name] : [],
@@ -88,7 +91,7 @@ function dependenceOfLet(e: Extract<Expression, { kind: "let" }>, scope: Scope):
     bits |= dependence(expression, withPlaceholders(inner, bound));
   }
   if (!e.definitions.some(({ kind }) => kind === "instance")) return bits;
-  // The text of the LET shows neither the module's definitions nor its implicit substitutions.
+  // An INSTANCE brings definitions and substitutions that the LET's text lacks, so link it.
   const linked = scope.with([]);
   linked.readLet?.(e.definitions, linked);
   return bits | dependence(e.body, linked);
@@ -96,7 +99,7 @@ function dependenceOfLet(e: Extract<Expression, { kind: "let" }>, scope: Scope):
 
 function ownDependence(e: Expression, scope: Scope): number {
   switch (e.kind) {
-    // Whatever the operand seems to read: a parameter or a name of a LET may stand for a variable.
+    // These are actions even if the operand looks constant: a parameter may stand for a variable.
     case "prime":
     case "unchanged":
     case "square-action":
@@ -180,7 +183,7 @@ export function usesItself(definition: Definition): boolean {
     if (meaning?.kind === "definition") {
       const { module, name, body, scope: home } = meaning.definition;
       if (meaning.definition === definition) return true;
-      // Each instance with parameters has definitions of its own.
+      // Compare by name, because each use of an instance with parameters makes new definitions.
       const key = `${module}!${name}`;
       const isNew = !seen.has(key);
       seen.add(key);

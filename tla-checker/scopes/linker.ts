@@ -56,7 +56,7 @@ export class Linker {
     return scope;
   }
 
-  /** The scope of a module that the linked one is, or extends; undefined for any other. */
+  /** The scope of the root module or of a module that it extends. Undefined for any other. */
   extendedScope(name: string): Scope | undefined {
     return this.extended.get(name);
   }
@@ -86,7 +86,7 @@ export class Linker {
     if (given !== null) scope.instantiation = given;
     for (const { name, at } of module.extends) {
       const inner = scope.lookupModule(name);
-      // What is extended participates in the substitution, so it is read again.
+      // An INSTANCE also substitutes in the modules that its module extends, so reread those.
       const other =
         inner !== undefined
           ? this.readInner(inner, given)
@@ -177,7 +177,7 @@ export class Linker {
 
   private variable(name: string, at: Span, given: Given | null): Meaning {
     if (given !== null) return given.variable(name, at);
-    // Variables of one name, of two modules that are extended, are one.
+    // If two extended modules declare variables of the same name, they are one variable.
     const known = this.variables.indexOf(name);
     return { kind: "variable", index: known < 0 ? this.variables.push(name) - 1 : known, name };
   }
@@ -225,7 +225,7 @@ export class Linker {
   }
 }
 
-/** The module name of what a LET defines: no configuration reaches it. */
+/** The module name for the definitions of a LET, so that no configuration can override them. */
 export const LET = "LET";
 
 /** The substitutions of an INSTANCE for the constants and variables of a module. */
@@ -243,11 +243,11 @@ class Given {
     this.around = outer.instantiation;
   }
 
-  /** What stands for a variable, marked as one of this instance. */
+  /** The substitute for a variable of the module, marked as belonging to this instance. */
   variable(name: string, at: Span): Meaning {
     const known = this.variables.get(name);
     if (known !== undefined) return known;
-    // Throws if nothing stands for it.
+    // This call throws if the variable has no substitute.
     this.meaningOf(name, 0, at);
     const same: Expression = { kind: "apply", instance: [], name, arguments: [], at };
     const expression = this.substitutions.get(name)?.value ?? same;

@@ -1,7 +1,8 @@
 /**
- * Parts of definitions that have a name: `Inv!2` is the second conjunct of Inv. Each that a module
- * asks for becomes an operator beside its definition, so that it sees the same names. Operands are
- * counted as SANY counts them. Lamport, "TLA+2: A Preliminary Guide", on naming subexpressions.
+ * Named subexpressions: `Inv!2` is the second conjunct of Inv. Each such part that a module uses
+ * becomes an operator next to its definition, so that it sees the same names. Operands are counted
+ * as in SANY, the reference parser. Lamport, "TLA+2: A Preliminary Guide", on naming
+ * subexpressions.
  */
 
 import { boundNames, namesOf, partsOf } from "../syntax/parts.ts";
@@ -38,7 +39,7 @@ function askedFrom(root: string, find: FindModule): Asked {
     }
     for (const [key, part] of Object.entries(node)) if (key !== "at") visit(part);
   };
-  // A set goes on to what is added meanwhile.
+  // The loop also reaches the modules that `visit` adds to the set.
   for (const name of modules) visit(find(name));
   return asked;
 }
@@ -48,7 +49,7 @@ function isPart(name: string): boolean {
   return name.indexOf("!") > 0;
 }
 
-/** A tree in which the parts that are asked for follow each definition, also those of a LET. */
+/** A copy of the tree in which each definition, also in a LET, is followed by its used parts. */
 function withParts<T>(node: T, asked: Asked): T {
   if (typeof node !== "object" || node === null) return node;
   if (Array.isArray(node)) {
@@ -200,7 +201,7 @@ function operandsOf(e: Expression): readonly Expression[] {
     case "field":
       return [e.record, { kind: "string", value: e.name, at: e.at }];
     case "except":
-      // The others may have an `@`, which means nothing elsewhere.
+      // The new values cannot be selected: they may contain `@`, which needs its EXCEPT.
       return [e.function];
     case "fairness":
       return [e.subscript, e.action];

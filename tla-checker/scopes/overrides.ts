@@ -13,7 +13,7 @@ import type { Meaning, Scope } from "./scope.ts";
 
 export interface Replaced {
   readonly meaning: Meaning;
-  /** It was `name <- [M] ...`, which reaches the copies by INSTANCE too. */
+  /** The override has the form `name <- [M] ...`, which also applies to instances of M. */
   readonly isScoped: boolean;
 }
 
@@ -59,7 +59,7 @@ export class Overrides {
     const definer = definingModule(name, module ?? root, find, module !== null);
     if (definer === null) return false;
     if (module === null) this.visible.set(name, meaning);
-    // Of `I!name` only that copy is replaced.
+    // An override of `I!name` applies only to the instance I, not to the original definition.
     if (name.includes("!")) return true;
     this.definitions.set(`${definer}!${name}`, { meaning, isScoped: module !== null });
     return true;
@@ -86,7 +86,7 @@ export class Overrides {
   }
 }
 
-/** The module that defines, or declares, what `name` is in `module`; null where nothing is. */
+/** The module that defines or declares the `name` that `module` sees, or null if none does. */
 function definingModule(
   name: string,
   module: string,
@@ -134,7 +134,7 @@ function firstDefiningModule(
   return null;
 }
 
-/** @throws TlaError where the right side of a replacement is nothing in `scope`. */
+/** @throws TlaError if the right side of a replacement is not defined in `scope`. */
 export function checkReplacements({ replacements }: ModelConfig, scope: Scope): void {
   for (const { name, replacement, at } of replacements) {
     if (scope.lookup(replacement) === undefined && !baseOperators.has(replacement)) {

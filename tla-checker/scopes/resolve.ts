@@ -57,7 +57,7 @@ export function variableOf(e: Expression, scope: Scope): number | null {
   return variableOf(meaning.definition.body, meaning.definition.scope);
 }
 
-/** The variables that `e` is a tuple of, or a name for; null where it is more than that. */
+/** The variables of `e`, if it is a variable, a tuple of them, or a name for either. Else null. */
 export function variablesOf(e: Expression, scope: Scope): readonly number[] | null {
   const variable = variableOf(e, scope);
   if (variable !== null) return [variable];

@@ -18,7 +18,7 @@ export interface Definition {
   readonly scope: Scope;
   readonly at: Span;
   readonly local: boolean;
-  /** Declared RECURSIVE, or made so by what the configuration puts in the place of others. */
+  /** Declared RECURSIVE, or made recursive by an override in the configuration. */
   isRecursive: boolean;
 }
 
@@ -41,7 +41,7 @@ export interface Lazy {
 export interface Instantiation {
   /** What it puts in the place of each variable of the module. */
   readonly variables: ReadonlyMap<string, Meaning>;
-  /** The instance of the module in which the INSTANCE is written; null in the model's own. */
+  /** The instance whose module contains this INSTANCE. Null if that module is not instantiated. */
   readonly around: Instantiation | null;
 }
 
@@ -56,9 +56,9 @@ export interface InstanceVariable {
 export interface InstanceMeaning {
   readonly kind: "instance";
   readonly parameters: readonly Parameter[];
-  /** The scope of the instance, its parameters bound in the scope that is given. */
+  /** Makes the scope of the instance, from a scope that binds the instance's parameters. */
   readonly instantiate: (parameters: Scope) => Scope;
-  /** If another INSTANCE brought it: the same in a copy of that one. */
+  /** If another INSTANCE imported this one: returns it from a new copy of that outer instance. */
   readonly copy?: () => Meaning | undefined;
   readonly scope: Scope;
 }
@@ -74,7 +74,7 @@ export interface FramedParameter {
   readonly slot: number;
   /** The bits of its argument's dependence that are about variables the body may still assign. */
   readonly changes?: number;
-  /** The primes around the state in which its argument is evaluated. */
+  /** How many primes enclose the place where the argument is evaluated. */
   readonly primes?: number;
 }
 
@@ -88,7 +88,7 @@ export type Meaning =
       readonly routine: Routine;
       readonly slot: number;
       readonly usage?: Usage;
-      /** Set if it holds the value of an expression in one state: the primes around that. */
+      /** If the slot holds an expression's value in one state: how many primes enclose it. */
       readonly primes?: number;
     }
   /** A parameter that may still have to be evaluated, of an operator with its own frame. */
@@ -101,7 +101,7 @@ export type Meaning =
   | {
       readonly kind: "definition";
       readonly definition: Definition;
-      /** If an INSTANCE brought it: the same in a copy of that instance. */
+      /** If an INSTANCE imported the definition: returns it from a new copy of that instance. */
       readonly copy?: () => Meaning | undefined;
     }
   | { readonly kind: "standard"; readonly operator: StandardOperator }
@@ -122,7 +122,7 @@ export class Scope {
   readonly parent: Scope | null;
   /** The scope of a module that is instantiated, not extended. */
   isInstance = false;
-  /** The INSTANCE in whose text this scope lies; null outside of all. */
+  /** The INSTANCE of the module that contains this scope. Null if it is not instantiated. */
   instantiation: Instantiation | null;
   /** Defines the names of a LET in a scope. The linker sets it for each module. */
   readLet: ((definitions: readonly Unit[], into: Scope) => void) | null;
@@ -151,8 +151,8 @@ export class Scope {
   }
 
   /**
-   * Gives `name` a meaning here, and for an INSTANCE of the module another. Of two definitions, the
-   * first stays: where that would hide a mistake, the checks in `semantics/` have refused it.
+   * Defines `name`. An INSTANCE of the module sees `copy` instead of `meaning`. A second definition
+   * is ignored: if it were a mistake, the checks in `semantics/` would have refused it.
    */
   define(name: string, meaning: Meaning, mark: Mark, copy = meaning): void {
     if (this.names.has(name)) return;
