@@ -219,7 +219,7 @@ export class ExpressionChecker {
     return combine([...sets, body]);
   }
 
-  /** A body under bounds, and their sets. */
+  /** The combined level of a binder's body and of the sets that its names range over. */
   private under(
     bounds: readonly Bound[],
     body: Expression,

@@ -19,7 +19,7 @@ import {
   TEMPORAL,
 } from "./symbols.ts";
 
-/** An argument; `operator` where it is one. */
+/** An argument. `operator` is set if the argument is itself an operator. */
 export interface Operand extends Leveled {
   readonly operator: OperatorSymbol | Declared | null;
   readonly at: Span;
@@ -142,7 +142,7 @@ export function instantiate(
     };
     return { ...symbol, member, parameters: [...prefix, ...symbol.parameters], local, at };
   }
-  // What is asked of the instance's parameters depends on the operator.
+  // Copy the instance's parameters, because each operator limits their levels differently.
   const own = new Map(prefix.map((each) => [each, { ...each, maxLevel: TEMPORAL }]));
   let level = symbol.level;
   const dependsOn = new Set<Declared>();
@@ -186,7 +186,7 @@ function primitive(
   return { kind: "operator", name, at, parameters, level, dependsOn, ...shape };
 }
 
-/** Every scope lies on top of this one. */
+/** The outermost scope, with the built-in operators. */
 export const builtins = new SymbolScope(null);
 for (const { name, parameters } of baseOperators.values()) {
   builtins.set(name, primitive(name, parameters));

@@ -188,7 +188,7 @@ class ModuleChecker {
     const parameters = declareParameters(unit.parameters, inner, unit.at);
     const isRecursive = requireDefinable(unit, parameters.length, scope, inner);
     if (isRecursive) {
-      // From here on its uses know which parameters are operators; levels are still open.
+      // Recursive calls now know which parameters are operators. The levels are not known yet.
       const fresh = unit.parameters.map((each) => declared("parameter", each, unit.at));
       scope.set(unit.name, pending(unit.name, fresh, unit.at));
     }
@@ -206,7 +206,7 @@ class ModuleChecker {
     const { inner, sets } = this.expressions.open(unit.bounds, scope);
     requireDefinable(unit, 0, scope, inner);
     const arity = unit.bounds.reduce((sum, { patterns }) => sum + patterns.length, 0);
-    // Its own body may use it: at first as something constant.
+    // The body may call the function itself, which counts as constant until its level is known.
     const unknown = { level: CONSTANT, parameters: NOTHING };
     scope.set(unit.name, defined(unit, [], unknown, arity));
     const body = this.expressions.levelOf(unit.body, inner);

@@ -24,9 +24,9 @@ export interface Declared {
   /** Above 0 for an operator. */
   readonly arity: number;
   readonly at: Span;
-  /** The highest level of what may take its place, as far as its uses have been read. */
+  /** The highest level that a substitute for this name may have, given the uses seen so far. */
   maxLevel: number;
-  /** Of an operator, by position: what its uses give it. */
+  /** For an operator: the combined level of the arguments that its uses pass at each position. */
   readonly given: Leveled[];
 }
 
@@ -34,14 +34,14 @@ export interface Declared {
 export interface OperatorSymbol {
   readonly kind: "operator";
   readonly name: string;
-  /** Null for the operators that every module has; without a file in a standard module. */
+  /** Null for a built-in operator. For an operator of a standard module, the file is empty. */
   readonly at: Span | null;
   readonly local: boolean;
   readonly parameters: readonly Declared[];
   readonly level: number;
   /** Which parameters, its own and those around it, add their level to that of its value. */
   readonly dependsOn: ReadonlySet<Declared>;
-  /** How many arguments the function takes that it defines; 0 where it is not written as one. */
+  /** For a definition `f[x \in S, ...] == e`, the number of arguments of `f`. Otherwise 0. */
   readonly functionArity: number;
   /** Declared RECURSIVE, not yet defined. */
   readonly isPending: boolean;
@@ -54,7 +54,7 @@ export interface InstanceSymbol {
   readonly at: Span;
   readonly local: boolean;
   readonly parameters: readonly Declared[];
-  /** What `I!name` is, the instance's parameters before its own; undefined where M has no such. */
+  /** The symbol `I!name`, which takes the instance's parameters first. Undefined if M lacks it. */
   readonly member: (name: string) => OperatorSymbol | InstanceSymbol | undefined;
 }
 
@@ -120,7 +120,7 @@ export class SymbolScope {
     this.modules.set(name, module);
   }
 
-  /** Gives `name` a meaning, whatever it meant around here. */
+  /** Defines `name` without checking whether it is already defined. */
   set(name: string, symbol: Named): void {
     this.symbols.set(name, symbol);
   }
