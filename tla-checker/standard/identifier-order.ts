@@ -11,7 +11,7 @@ export interface ModuleWords {
   readonly instanced: readonly string[];
 }
 
-/** One a paragraph: the module, what it extends, what it instantiates, and its words. */
+/** Each paragraph has a module's name, what it extends, what it instantiates, and its words. */
 const WORDS = `
 Naturals | - | - | Nat a b CHOOSE n TRUE
 

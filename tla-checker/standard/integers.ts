@@ -1,4 +1,4 @@
-/** Modules Integers and, without its numbers that are no integers, Reals. */
+/** The modules Integers and Reals. Of the real numbers, only integers are supported. */
 import { INT, type Value } from "../values/index.ts";
 import { overflow } from "./naturals.ts";
 import { onlyArgumentError, operator, refused, standardModule } from "./operator.ts";

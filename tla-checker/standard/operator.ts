@@ -1,15 +1,15 @@
 /** The interface between standard modules and the compiler, and shared argument checks. */
 import { asTuple, EvaluationError, show, type Tuple, type Value } from "../values/index.ts";
 
-/** An operator as a value passes it to another operator. */
+/** An operator that is passed as an argument to another operator. */
 export type Operator = (...args: readonly Value[]) => Value;
 
 export interface StandardOperator {
   readonly name: string;
-  /** Of each parameter, how many arguments the operator takes that it stands for; 0: a value. */
+  /** The arity of each parameter: 0 for a value, and more for a parameter that is an operator. */
   readonly parameters: readonly number[];
   /**
-   * A method in notation because its arguments are typed by `parameters`, not by TypeScript.
+   * Declared as a method, so that TypeScript lets an implementation take narrower argument types.
    * Throws EvaluationError where TLC reports an error.
    */
   apply(...args: readonly (Value | Operator)[]): Value;
@@ -23,7 +23,7 @@ export interface StandardModule {
 
 type Apply = StandardOperator["apply"];
 
-/** An operator on so many values, 0 for a constant, or with parameters that are operators. */
+/** Makes an operator. `parameters` is the number of its value parameters, or a list of arities. */
 export function operator(
   name: string,
   parameters: number | readonly number[],
