@@ -51,7 +51,7 @@ export function liftTree(cursor: TreeCursor, source: SourceText): SyntaxNode {
 }
 
 function liftNode(cursor: TreeCursor, text: string): Omit<SyntaxNode, "children"> {
-  // A bulleted list ends for the grammar only where the next token stands to its left.
+  // Trim trailing whitespace: the grammar extends a bulleted list up to the next token.
   let end = cursor.endIndex;
   while (end > cursor.startIndex && " \r\n".includes(text[end - 1]!)) end -= 1;
   return {

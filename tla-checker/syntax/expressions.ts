@@ -246,7 +246,7 @@ function instanceStep(source: ParseContext, target: SyntaxNode, step: SyntaxNode
 
 const NAMED_PART = "a part of a definition that is named by a label, a LET or a symbol";
 
-/** `I(x)!J!Op(y)`; a name inside a definition (`Op!1!Op2`) is not for evaluation. */
+/** `I(x)!J!Op(y)`. A name inside a definition, as in `Op!1!Op2`, becomes "unsupported". */
 function instanceOperator(source: ParseContext, node: SyntaxNode, at: Span): Expression {
   const steps = requiredField(node, "prefix").children;
   const operator = requiredField(node, "op");

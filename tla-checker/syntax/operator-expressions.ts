@@ -137,7 +137,7 @@ function checkPrecedence(source: ParseContext, node: SyntaxNode): void {
     const other = precedenceIn(source, after);
     if (!bindsAfter(here, other)) throw conflict(source, after, here, other);
   }
-  // After an infix operator a `-` is first taken for one itself, so `a * -b` is a conflict too.
+  // The precedence of a prefix `-` counts after an infix operator too, so `a * -b` is a conflict.
   if (isInfix(node) && isPrefix(right) && operatorName(source, right) === "-.") {
     const negation = precedenceIn(source, right);
     if (bindsBefore(here, negation)) throw conflict(source, right, here, negation);

@@ -79,7 +79,7 @@ const CANONICAL = new Map(
   SYNONYMS.flatMap(([canonical, ...others]) => others.map((other) => [other, canonical!])),
 );
 
-/** The one spelling of an operator symbol: `<=` for `=<`, `\leq` and `≤`; others are their own. */
+/** The canonical spelling of an operator symbol, such as `<=` for `=<`, `\leq` and `≤`. */
 export function canonicalSymbol(symbol: string): string {
   return CANONICAL.get(symbol) ?? symbol;
 }
@@ -153,7 +153,7 @@ function words(text: string): readonly string[] {
   return text.split(" ").filter((word) => word !== "");
 }
 
-/** The precedence of an operator by its canonical name; a negation's is that of "-.". */
+/** The precedence of an operator by its canonical name. The prefix minus is named "-.". */
 export function precedenceOf(name: string): Precedence {
   const found = PRECEDENCES.get(name);
   if (found === undefined) throw new Error(`no precedence of ${name}`);

@@ -22,9 +22,9 @@ import { definition, module } from "./units.ts";
 /** Reads TLA+; both functions throw TlaError for text that is not TLA+. */
 export interface TlaParser {
   /**
-   * The module in the text of a .tla file; what stands before `---- MODULE` and after `====` is
-   * ignored. Of several modules one after another, the one called `name`, by default as the file,
-   * or the first.
+   * Parses a module from the text of a .tla file, ignoring text before `---- MODULE` and after
+   * `====`. Among several modules it picks the one called `name`, or else the first. `name`
+   * defaults to the file's name.
    */
   parseModule(file: string, text: string, name?: string): Module;
   /** A single expression; its places count from the start of `text`. */
@@ -76,7 +76,10 @@ function parseExpression(treeOf: TreeOf, file: string, text: string): Expression
   return unit.body;
 }
 
-/** The lexer goes back often, and each time it copies its chunk. No surrogate pair is split. */
+/**
+ * A short chunk of text, because the lexer often backtracks and copies its chunk each time. A chunk
+ * never splits a surrogate pair.
+ */
 function chunkOf(text: string, start: number): string {
   const last = start + 255;
   return text.slice(start, last + ((text.codePointAt(last) ?? 0) > 0xffff ? 2 : 1));
@@ -97,7 +100,7 @@ function syntaxTree(parser: Parser, language: Language, source: SourceText): Syn
   }
 }
 
-/** The parse functions recurse as deep as the text is nested. */
+/** Turns a stack overflow into a TlaError. Parsing recurses as deep as the text is nested. */
 function guardingDepth<T>(source: SourceText, root: SyntaxNode, parse: () => T): T {
   try {
     return parse();

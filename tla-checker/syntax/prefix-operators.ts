@@ -13,7 +13,7 @@ import type { SourceText } from "./source-text.ts";
 const TIGHT = ["function_evaluation", "record_value"];
 const OPERATORS = ["bound_infix_op", "bound_postfix_op"];
 
-/** The tree with every such operator where TLA+ has it. */
+/** Rewrites the tree so that each such prefix operator has the operand that TLA+ gives it. */
 export function withPrefixOperators(source: SourceText, root: SyntaxNode): SyntaxNode {
   const moved = new WeakSet<SyntaxNode>();
   const visit = (node: SyntaxNode): SyntaxNode => {

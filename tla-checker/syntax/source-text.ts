@@ -12,7 +12,7 @@ export interface SourceText {
   readonly file: string;
   readonly text: string;
   readonly lineStarts: readonly number[];
-  /** The number of the first line: 1, but where a line was put before the text. */
+  /** The number of the first line: 1, or 0 if the parser has put a header line before the text. */
   readonly firstLine: number;
 }
 
@@ -97,7 +97,7 @@ function blank(text: string): string {
   return text.replace(/[^\n]/g, " ");
 }
 
-/** Whether a text holds a module of this name, not inside another. */
+/** Whether a text contains the header of a module of this name, even of a nested module. */
 export function holdsModule(text: string, name: string): boolean {
   return [...text.matchAll(MODULE_START)].some((header) => header[1] === name);
 }

@@ -60,8 +60,9 @@ function firstFailures(parser: Parser, source: SourceText): readonly ParseFailur
 }
 
 /**
- * The token after `offset`; but a definition that follows an unfinished expression is noticed
- * only behind its `==`, and an end of module in the middle of its `====`: then that sign.
+ * Where to report the error: usually at the token after `offset`. But after an unfinished
+ * expression, the parser fails only behind the next `==` or inside the closing `====`. Then the
+ * error is reported at the start of those equals signs.
  */
 function startOfError(text: string, offset: number, expected: ReadonlySet<string>): number {
   const start = offset + (/^\s*/.exec(text.slice(offset))?.[0].length ?? 0);

@@ -47,7 +47,7 @@ export interface InstanceStep extends Node {
   readonly arguments: readonly Expression[];
 }
 
-/** Everything that has a value, a truth or a behaviour. */
+/** Any expression, including actions and temporal formulas. */
 export type Expression = Node &
   (
     | { readonly kind: "number"; readonly value: number }
@@ -71,7 +71,7 @@ export type Expression = Node &
     | {
         readonly kind: "and" | "or";
         readonly operands: readonly Expression[];
-        /** Set for three or more without bullets: `a /\ b` is then the first part. */
+        /** Set for three or more operands without bullets, where `!1` selects all but the last. */
         readonly isInfix?: true;
       }
     | {
@@ -167,7 +167,7 @@ export type Expression = Node &
         readonly subscript: Expression;
         readonly action: Expression;
       }
-    /** Grammatical TLA+ that nothing here evaluates; refused, by `what`, only where it is used. */
+    /** Valid TLA+ that nothing here evaluates. Using it is an error, which quotes `what`. */
     | { readonly kind: "unsupported"; readonly what: string }
   );
 
