@@ -34,8 +34,8 @@ export class Damaged extends CodedError {
 /** For a server whose durable state cannot be trusted, because it may have lost a vote. */
 export const REPLACE: Diagnosis = advise(
   "damaged-data",
-  "do not start this server from it: start it on an empty directory, and bring it back with " +
-    `\`quorate members replace\` or \`replaceMember\`; ${RESTORE}`,
+  "do not start this server from it: start it on an empty directory, and then have a member " +
+    `of the cluster replace it, under the same name; ${RESTORE}`,
 );
 export const OTHER_RELEASE: Diagnosis = advise("wrong-release", "use the version that wrote it");
 export const OTHER_PATH: Diagnosis = advise("wrong-directory", "check the path of the directory");
