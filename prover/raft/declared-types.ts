@@ -15,6 +15,8 @@ export const ROOT = fileURLToPath(new URL(".", import.meta.resolve("quorate/pack
 const PROVED = ["kernel", "host", "state-machine"];
 /** The code makes these itself, and the cases show their shapes. */
 const OUTPUTS = ["State", "PersistEffect", "HostState"];
+/** Earlier releases declare one member of this union in its place. That offers callers less. */
+const [UNION, MEMBER] = ["TextMachineOptions", "StateMachine"];
 
 const TOKEN = /\/\/.*|\/\*[\s\S]*?\*\/|"[^"\n]*"|'[^'\n]*'|\w+|\S/g;
 const DECLARATION = /^[ \t]*(?:export\s+)?(type|interface|function)\s+(\w+)\s*(?=[=<{(]|extends)/gm;
@@ -86,7 +88,8 @@ function demandSameTypes(copy: Sources, file: string, callee: string): void {
   for (const name of reached) {
     const known = ours.find((it) => it.name === name);
     if (known === undefined || OUTPUTS.includes(known.name)) continue;
-    if (textOf(theirs, known.name) !== textOf(ours, known.name))
+    const text = textOf(ours, known.name);
+    if (![text, text.replace(UNION, MEMBER)].includes(textOf(theirs, known.name)))
       refuse(`a declaration of ${name} other than that of this package's ${known.path}`);
     for (const word of known.words) if (/^[A-Z]/.test(word)) reached.add(word);
   }
