@@ -14,6 +14,7 @@ import { changedSource, type PINNED } from "./cluster/pinned.ts";
 import { discharge } from "./discharge.ts";
 import { coverageOf } from "./induction/coverage.ts";
 import { LEMMAS } from "./induction/lemmas.ts";
+import { NO_JUMPS } from "./induction/no-jumps.ts";
 import { type Obligation, obligationsFor } from "./induction/rule.ts";
 import { HOST_LEMMAS } from "./lemmas/host-cases.ts";
 import { JOINT_LEMMAS } from "./lemmas/joint-cases.ts";
@@ -220,6 +221,7 @@ export const CHAIN: readonly ChainCase[] = [
   ...lemmaCases("clients", JOINT_LEMMAS),
   ...lemmaCases("progress", RANKING_LEMMAS),
   clusterCase("induction", coverageOf(CASES)),
+  clusterCase("induction", NO_JUMPS),
   ...inductionCases(LEMMAS),
   ...LINK_CASES.map((it) =>
     clusterCase("link", {

@@ -146,10 +146,7 @@ export const ranks = {
   },
 };
 
-/**
- * For each loop that changes a leader's peers. It may change nothing else of the state.
- * Do not weaken it: `input-bounds.ts` relies on it for the size of the peers' indexes.
- */
+/** For each loop that changes a leader's peers. It may change nothing else of the state. */
 export function ofPeers(self: ServerId, now: State, past: Past): Clauses {
   return { areRight: arePeersRight(self, now, (now.role as LeaderRole).peers, past) };
 }

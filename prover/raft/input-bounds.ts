@@ -28,23 +28,27 @@ const FROM_THE_SURROUNDINGS: readonly Row[] = [
   [/^floor$/, SESSION],
 ];
 
-/** Proved clauses tie these to the terms, indexes and times that have really occurred. */
+/** `spec/induction/numbers.ts` ties these to the terms and indexes that have really occurred. */
 const TIED: readonly Row[] = [
-  // `valueRules`, and `invariant`. For the peers inside a loop, `arePeersRight`.
   [/\.(currentTerm|baseTerm|commitIndex|durableIndex|matchIndex|nextIndex)$/, COUNT],
   [/\.(entries|configurations)\[\]\.(term|index)$/, COUNT],
-  // `writeRules` and `effectRules`.
   [/\b(snapshot|write|effect)\.(lastTerm|lastIndex|replaceFrom)$/, COUNT],
-  // `effectRules`, `termIsReal`, `conflictIsInTheLog` and `numbersAreWellFormed`.
   [/\.message\.(term|prevLogIndex|prevLogTerm|leaderCommit|conflictIndex|conflictTerm)$/, COUNT],
-  // `promiseWasAskedFor`, and the duties of timers.
-  [/\.(leasePromise|atLeast)$/, DURATION],
-  // `hostInvariant`, by which these agree with the books.
-  [/\bhost\.(barrier\.(seen|begun|durable|passed\.count)|reads\.rounds)$/, COUNT],
-  [/\bhost\.timers\.\w+\.deadline$/, 4 * COUNT],
   // A vector begins at an index, and grows by one for each element.
   [/\.(start|length)$/, COUNT],
 ];
+
+/** Only `host/` calculates with these. Proved clauses of its contract and the kernel's bound them. */
+const OF_THE_HOST: readonly Row[] = [
+  // `promiseWasAskedFor`, and the duties of timers.
+  [/\.atLeast$/, DURATION],
+  // `hostInvariant`, by which these agree with the books.
+  [/\bhost\.(barrier\.(seen|begun|durable|passed\.count)|reads\.rounds)$/, COUNT],
+  [/\bhost\.timers\.\w+\.deadline$/, 4 * COUNT],
+];
+
+/** Code only compares and copies a promise, so it needs no bound. */
+const PROMISES: Row = [/\.leasePromise$/, Number.MAX_SAFE_INTEGER];
 
 /** One call adds only so much to these. That many calls keep them in bounds is not proved. */
 const RUNNING_TOTALS: readonly Row[] = [
@@ -59,7 +63,14 @@ const RUNNING_TOTALS: readonly Row[] = [
 /** All other numbers of states, messages and effects, by induction over the calls. */
 const OTHERS: Row = [/\b(role|message|effect|host)\.|^peers\[\]/, STORED, STORED];
 
-const ROWS = [...FROM_THE_SURROUNDINGS, ...TIED, ...RUNNING_TOTALS, OTHERS];
+const ROWS = [
+  ...FROM_THE_SURROUNDINGS,
+  ...TIED,
+  ...OF_THE_HOST,
+  PROMISES,
+  ...RUNNING_TOTALS,
+  OTHERS,
+];
 
 function rowOf(name: string): Row | undefined {
   // Of the symbols that a run makes up, only the peers inside a loop count as an input.

@@ -40,6 +40,8 @@ function lemmaFiles(): readonly string[] {
     ...filesIn("spec/clients/invariants"),
     ...filesIn("spec/induction/proof"),
     "spec/induction/cluster.ts",
+    "spec/induction/logs.ts",
+    "spec/induction/numbers.ts",
     "spec/induction/primitives.ts",
     "spec/contract/logic.ts",
     "spec/cluster/voters.ts",

@@ -2,6 +2,7 @@
 import type { Topic } from "../discharge.ts";
 
 export const TOPICS: readonly Topic[] = [
+  { facts: /areSmall/, conditions: /areSmall/ },
   { facts: /copiesAgree/, conditions: /copiesAgree/ },
   {
     facts: /^configurations(Ascend|Are)|configurationsAfter \d|configurationsFrom/,

@@ -12,7 +12,7 @@ import {
   leads,
   sameEntry,
   termAt,
-} from "../contract/terms.ts";
+} from "../induction/logs.ts";
 
 export interface Server {
   readonly id: ServerId;

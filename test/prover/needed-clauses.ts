@@ -1,6 +1,7 @@
 /** By the title of a case, clauses of the contract without each of which it is not proved. */
 export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   "append-entries-accepted to leader": ["acknowledgementWasGiven", "durableIndexIsStored"],
+  "induction: no term or index jumps": ["termRisesByOne", "logGrowsByOne"],
   "request-vote-response to candidate": ["voteWasGiven"],
   "persisted to candidate": ["ownVoteIsStored", "votesWereGiven"],
   "persisted to leader": ["ownEntriesAreStored", "votersAreTracked"],
@@ -123,8 +124,6 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
 
 /** The theorem holds without these. A comment at each says what else needs it. */
 export const OTHERWISE_NEEDED = [
-  "termRisesByOne",
-  "logGrowsByOne",
   "givesUsableSettings",
   "namesItsTransfer",
   "keepsItsName",

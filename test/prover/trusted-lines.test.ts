@@ -14,7 +14,7 @@ const ROOTS = ["spec/induction/cluster.ts", "prover/induction/rule.ts", "cli/pro
 
 /** Only these reasons are owed to the rule. The others could have been given without it. */
 const REPLACED: Record<string, string> = {
-  "spec/contract/{reads,requests,storage}.ts":
+  "spec/contract/{effects,invariant,reads,requests,rules,storage,values}.ts":
     "The kernel's cases prove whatever these say, and the induction fails if that is too little",
   "spec/cluster/{link,members,messages,moves,reads,history}.ts":
     "Formulas of the invariant. If one is wrong, a condition fails",
@@ -27,7 +27,7 @@ const EXCLUDED: Record<string, string> = {
   "kernel/index.ts": "The kernel is what is proved",
   "spec/contract/{leases,recipients,well-formed}.ts": "The contract for leases and progress",
   "{spec/clients,spec/liveness,spec/rankings,prover/lemmas}/**": "Clients, sessions and progress",
-  "spec/duties/{deeds,elections,evaluate,flow,leadership,reads,replication}.ts":
+  "spec/duties/{deeds,elections,evaluate,flow,leadership,messages,reads,replication}.ts":
     "Duties, for progress",
   "spec/cluster/{arrivals,electable,leases,live-quorum,newcomers,overtaking,requests,well-formed}.ts":
     "Formulas about leases, requests and progress",
@@ -49,8 +49,6 @@ const EXCLUDED: Record<string, string> = {
 };
 
 const PARTS: Record<string, string> = {
-  "Clauses that keep numbers small":
-    "{spec/contract/{effects,invariant,rules,values},spec/duties/messages}.ts",
   "The statement, in code and in words": "{spec/**,cli/prove/theorem.ts}",
   "The rule": "prover/induction/*",
   "Its reader of TLA+, quorums and pins": "prover/cluster/*",
@@ -61,14 +59,17 @@ const PARTS: Record<string, string> = {
   "The solver and the verdict": "**",
 };
 
+/** The parser drops the imports of types. */
+const importsOf = (file: string) =>
+  parseModule(file, read(file)).body.flatMap((node) => {
+    const specifier = "source" in node ? `${node.source?.value}` : "";
+    return specifier.startsWith(".") ? posix.join(file, "..", specifier) : [];
+  });
+
 const trusted = new Set(ROOTS);
 const usedReasons = new Set<string>();
 for (const file of trusted) {
-  // Imports of types are gone by now.
-  for (const node of parseModule(file, read(file)).body) {
-    const specifier = "source" in node ? `${node.source?.value}` : "";
-    if (!specifier.startsWith(".")) continue;
-    const imported = posix.join(file, "..", specifier);
+  for (const imported of importsOf(file)) {
     const excluding = Object.keys(EXCLUDED).find((it) => matchesGlob(imported, it));
     if (excluding === undefined) trusted.add(imported);
     else usedReasons.add(excluding);
@@ -123,4 +124,19 @@ it("the README and the evidence have the sum", () => {
     ["README.md", "docs/evidence.md"].filter((it) => !read(it).includes(sum)),
     sum,
   ).toEqual([]);
+});
+
+it("the statement takes no definition from the contract, so no edit there can weaken it", () => {
+  const files = new Set(["spec/induction/cluster.ts", "spec/induction/numbers.ts"]);
+  for (const file of files)
+    for (const it of importsOf(file)) if (!it.startsWith("kernel/")) files.add(it);
+  // The prover does not read the first three: it has a model of each.
+  expect([...files].filter((it) => posix.dirname(it) !== "spec/induction").sort()).toEqual(
+    [
+      "spec/same-data.ts",
+      "spec/contract/logic.ts",
+      "spec/cluster/voters.ts",
+      "spec/cluster/theorem.ts",
+    ].sort(),
+  );
 });
