@@ -348,7 +348,7 @@ const METHODS: Readonly<Record<string, Modelled>> = {
   findLastIndex: withCallback(searchBack),
   includes: [1, (run, array, value) => includes(run, array, run.narrow(value))],
   indexOf: [1, (run, array, value) => indexOf(run, array, run.narrow(value))],
-  join: [1, (run) => someText(run, [])],
+  join: [1, (run, array, separator) => someText(run, [array, separator])],
   map: withCallback((run, array, f) => {
     if (array.items) return list(array.items.map((it, k) => f(it, num(k))));
     const { at } = run.bind(ZERO, array.length, (k) => f(array.at(k), k));

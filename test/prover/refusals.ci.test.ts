@@ -126,7 +126,20 @@ test("a recover whose result has more than its type, which a contract could ask 
   expect(() => runWith("return { state, effects, config }")).toThrow("the field config");
   const odd = '{ kind: "reset-timer", timer: "election", extra: 1 }';
   const run = runWith(`return { state, effects: [...effects, ${odd}] }`);
-  run.conditions.splice(0, run.conditions.length - 1);
+  run.conditions.splice(
+    0,
+    run.conditions.findIndex(({ label }) => label.includes("first effects")),
+  );
   const { open } = discharge(z3, run, { topics: [], steps: 200_000, seed: 0, mostOpen: 1 });
   expect(open.map(({ label }) => label)).toEqual(["the first effects have their type"]);
 });
+
+test.each(["[ticket].join()", "String([[ticket]])", '["a", "b"].join(ticket)'])(
+  "a host that turns a ticket into text by %s, which throws for a symbol",
+  (text) => {
+    const replace = `"readable", ticket: [ticket, ${text}][0],`;
+    const { sources } = proverWith("host/reads.ts", '"readable", ticket,', replace);
+    const lemma = titled(HOST_LEMMAS, "takes serve-reads");
+    expect(() => new LemmaRun(sources, lemma, new Execution())).toThrow("ticket as text");
+  },
+);
