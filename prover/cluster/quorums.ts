@@ -10,6 +10,7 @@ import {
   app,
   eq,
   implies,
+  len,
   lt,
   not,
   substitute,
@@ -20,9 +21,15 @@ import {
 import type { Execution } from "../symbolic/execution.ts";
 import { field } from "../symbolic/operators.ts";
 import { namesOf } from "../symbolic/searching.ts";
-import { type Callable, refuse, truthy, type Value } from "../symbolic/values.ts";
+import {
+  arrayOfNames,
+  type Callable,
+  rec,
+  refuse,
+  truthy,
+  type Value,
+} from "../symbolic/values.ts";
 import { isInNear } from "./states.ts";
-import { termOf } from "./values.ts";
 
 /** The goals of `constants.ts`. */
 export const QUORUMS = {
@@ -66,15 +73,14 @@ export class Quorums {
     this.#argument.given({ ...sentence(lemma, instance), isGlobal: true }, proved());
   }
 
-  readonly votersOf = (members: Value): Term => {
+  /** Facts are built from these terms alone, so they hold on whatever path they are stated. */
+  #listsOf(members: Value): readonly [voters: Term, outgoingVoters: Term] {
     const run = this.#run;
-    const lists = ["voters", "outgoingVoters"].map((key) => field(run, members, key));
-    return app(
-      "votersOf",
-      "Int",
-      lists.map((it) => namesOf(run, run.expect(it, "Arr"))),
-    );
-  };
+    const listOf = (key: string): Term => namesOf(run, run.expect(field(run, members, key), "Arr"));
+    return [listOf("voters"), listOf("outgoingVoters")];
+  }
+
+  readonly votersOf = (members: Value): Term => app("votersOf", "Int", this.#listsOf(members));
 
   /** `{ name : isMember(name) } \in Quorums[voters]`. */
   readonly isQuorum = (voters: Term, given: Callable): Term => {
@@ -107,15 +113,24 @@ export class Quorums {
     const run = this.#run;
     if (name === "isQuorum") {
       return (members, isMember) => {
-        const holds = this.isQuorum(this.votersOf(members), isMember as Callable);
-        const count = termOf(field(run, field(run, members, "voters"), "length"));
+        const lists = this.#listsOf(members);
+        const holds = this.isQuorum(app("votersOf", "Int", lists), isMember as Callable);
+        const count = len(lists[0]);
         this.#given(QUORUMS.haveVoters, QUORUM_FACTS.haveVoters(holds, count));
         return holds;
       };
     }
     if (name !== "areNear") return declared;
-    return (c, d) => {
+    return (first, second) => {
+      const [c, d] = [first, second].map((it) => {
+        const [voters, outgoingVoters] = this.#listsOf(it).map(arrayOfNames);
+        return rec({ voters, outgoingVoters });
+      });
+      // Inside a claim, the path knows things that are not proved yet. No fact may rest on them.
+      const { point } = run;
+      run.point = { ...point, known: new Set() };
       const holds = truthy(declared(c, d));
+      run.point = point;
       const meet = QUORUM_FACTS.meetIfNear(holds, this.votersOf(c), this.votersOf(d));
       this.#argument.given(sentence(QUORUMS.meetIfNear, meet), proved());
       return holds;

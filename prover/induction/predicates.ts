@@ -3,10 +3,10 @@ import type { Formula } from "../argument/argument.ts";
 import { byRule } from "../argument/grounds.ts";
 import { recordOf } from "../cluster/values.ts";
 import type { Clause } from "../interpreter/clauses.ts";
-import { app, type Term, variable } from "../smt/terms.ts";
+import { app, forAllValues, type Term, variable } from "../smt/terms.ts";
 import { Builtin, type Callable, refuse, type Value } from "../symbolic/values.ts";
 import { call, SORTS, textOf, wordsIn } from "./kinds.ts";
-import { type Exports, forAll, formula, type Reasoning } from "./reasoning.ts";
+import { type Exports, formula, type Reasoning } from "./reasoning.ts";
 
 interface Predicate {
   /** How many were declared before it. */
@@ -100,7 +100,7 @@ export class Predicates {
     const body = link.evaluate(whole);
     // A symbol that the body makes would be one value for all values of the bound variable.
     if (bound.length > 0 && run.symbols + run.facts.length > before) refuse("ALL in this formula");
-    const clauses = body.clauses.map(([label, it]): Clause => [label, forAll(bound, it)]);
+    const clauses = body.clauses.map(([label, it]): Clause => [label, forAllValues(bound, it)]);
     reasoning.grant({ ...body, clauses }, byRule("it is the body of a predicate that was shown"));
   }
 }

@@ -5,7 +5,7 @@ import { Link } from "../cluster/link.ts";
 import type { Modules } from "../cluster/modules.ts";
 import type { Clause } from "../interpreter/clauses.ts";
 import { changedNames, loopsOf, parseModule, type Sources } from "../interpreter/syntax.ts";
-import { type Term, TRUE, term } from "../smt/terms.ts";
+import { forAllValues, TRUE } from "../smt/terms.ts";
 import type { Execution } from "../symbolic/execution.ts";
 import { type Callable, refuse, type Value } from "../symbolic/values.ts";
 import { call, Kinds } from "./kinds.ts";
@@ -23,12 +23,6 @@ export type Exports = Readonly<Record<string, Value>>;
 /** The call of a function of the proof or the statement, under a name for reports. */
 export function formula(name: string, f: Value, args: readonly Value[], file = PROOF): Formula {
   return { file, name, args, callable: (...values) => call(f, ...values) };
-}
-
-/** `holds`, for all values of these variables. */
-export function forAll(variables: readonly Term[], holds: Term): Term {
-  const used = variables.filter((it) => holds.free.includes(it));
-  return used.reduce((body, it) => term("forall-names", "Bool", [it, body]), holds);
 }
 
 /**
@@ -92,7 +86,10 @@ export class Reasoning {
   defined(expression: () => Value): Value {
     const { value, isDefined } = this.run.formula("claim", expression);
     // A quorum evaluates its set for a variable, and the set must be defined for all names.
-    this.run.require(forAll(isDefined.free, isDefined), `${this.run.place} a value is defined`);
+    this.run.require(
+      forAllValues(isDefined.free, isDefined),
+      `${this.run.place} a value is defined`,
+    );
     return value === undefined ? refuse("an expression without a value") : value;
   }
 

@@ -74,7 +74,8 @@ function member(node: MemberExpression, scope: Scope, then: Then): Value {
 function arrayOf(value: Value, { run }: Scope): Arr {
   const types = casesOf(run.narrow(value)).map(([, it]) => typeOf(it));
   const isOther = types.some((it) => it === "Str" || it === "Rec" || it instanceof Builtin);
-  return isOther && !types.includes("Arr") ? refuse("this as an array") : run.expect(value, "Arr");
+  if (isOther && !types.includes("Arr")) refuse("this as an array");
+  return run.expect(run.dereferenced(value), "Arr");
 }
 
 /** What a spread or a loop gets from `value`. */

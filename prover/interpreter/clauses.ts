@@ -20,7 +20,7 @@ export interface Clauses {
  */
 export function clausesOf(run: Execution, mode: Mode, formula: () => Value): Clauses {
   const holds = (clause: Value): Term => {
-    run.demand(isType(clause, "Bool", ABSENT), "a clause is no boolean");
+    run.restrict(isType(clause, "Bool", ABSENT), "a clause is no boolean");
     const booleans = casesOf(clause).filter(([, it]) => typeOf(it) === "Bool");
     return and(...booleans.map(([when, it]) => implies(when, it as Term)));
   };

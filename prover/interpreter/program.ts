@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import type { AnyNode, ClassDeclaration, Identifier, Literal } from "acorn";
 import { TRUE } from "../smt/terms.ts";
 import type { Cell, Execution } from "../symbolic/execution.ts";
-import { globalsOf } from "../symbolic/globals.ts";
+import { ERROR_CLASS, globalsOf } from "../symbolic/globals.ts";
 import { type Callable, refuse, type Value } from "../symbolic/values.ts";
 import { evaluate } from "./expressions.ts";
 import { closureOf } from "./functions.ts";
@@ -164,7 +164,13 @@ export class Program implements Interpreter {
       return [name];
     }
     if (node.type === "ClassDeclaration" && node.id && isErrorClass(node as ClassDeclaration)) {
-      scope.bind(node.id.name, new Lazy(() => refuse("a class, unless it is thrown")));
+      const isPlain = (): boolean =>
+        node.body.body.every(isLiteralField) &&
+        scope.evaluate(node.superClass as AnyNode) === ERROR_CLASS;
+      scope.bind(
+        node.id.name,
+        new Lazy(() => (isPlain() ? ERROR_CLASS : refuse("a class that is no plain error"))),
+      );
       return [node.id.name];
     }
     if (node.type !== "VariableDeclaration" || node.kind !== "const") {
@@ -198,4 +204,8 @@ export class Program implements Interpreter {
 function isErrorClass({ superClass, body }: ClassDeclaration): boolean {
   const isInert = body.body.every((it) => it.type !== "StaticBlock" && !it.static && !it.computed);
   return superClass?.type === "Identifier" && isInert;
+}
+
+function isLiteralField(member: AnyNode): boolean {
+  return member.type === "PropertyDefinition" && member.value?.type === "Literal";
 }

@@ -18,7 +18,7 @@ export function logicModel(run: Execution): Readonly<Record<string, Value>> {
     count: (length, holds) => count(run, int(length), holds as Callable, run.countsAs),
     sum: (from, to, valueAt) => sum(run, int(from), int(to), valueAt as Callable),
     at(list, position) {
-      const array = run.expect(list, "Arr");
+      const array = run.expect(run.dereferenced(list), "Arr");
       run.demand(within(ZERO, int(position), array.length), "a list has the position");
       return array.at(int(position));
     },

@@ -302,3 +302,9 @@ export const pos = (names: Term, name: Term): Term => app("pos", "Int", [names, 
 /** The length of a string. It is never negative. */
 export const chars = (text: Term): Term =>
   isConst(text) ? num((text.data as string).length) : app("chars", "Int", [text]);
+
+/** `holds`, for all values of these variables. */
+export function forAllValues(variables: readonly Term[], holds: Term): Term {
+  const used = variables.filter((it) => holds.free.includes(it));
+  return used.reduce((body, it) => term("forall-names", "Bool", [it, body]), holds);
+}

@@ -6,6 +6,7 @@ import {
   and,
   app,
   FALSE,
+  forAllValues,
   forall,
   implies,
   isConst,
@@ -135,8 +136,8 @@ interface Binder {
 
 /**
  * What is being evaluated. In `code`, whatever could throw becomes a verification condition. In a
- * `claim`, which is a formula to prove, these conditions are collected as its `isDefined`. In an
- * `assumption` they are skipped, because they were checked where the formula was a claim.
+ * `claim`, which is a formula to prove, these conditions are collected as its `isDefined`. An
+ * `assumption` is known not to throw. But it must show that the model can follow it: see `restrict`.
  */
 export type Mode = "code" | "claim" | "assumption";
 
@@ -286,8 +287,8 @@ export class Execution {
   }
 
   /**
-   * Requires `t`, without which the code would throw or leave the supported subset of JavaScript.
-   * The code that follows may assume `t`. See `Mode` for formulas.
+   * Requires `t`, without which Node would throw. The code that follows may assume `t`. See `Mode`
+   * for formulas.
    */
   demand(t: Term, label: string): void {
     if (this.mode === "assumption" || this.decide(t) === TRUE) return;
@@ -297,7 +298,23 @@ export class Execution {
     this.assume(t);
   }
 
-  /** This path must be impossible. */
+  /**
+   * Requires `t`, without which Node might go on where the model cannot follow. Even an assumption
+   * must show `t`. That the formula was once proved does not imply it: the model may support a value
+   * by itself, but not as one case of a union.
+   */
+  restrict(t: Term, label: string): void {
+    if (this.mode !== "assumption") this.demand(t, label);
+    else if (this.decide(t) !== TRUE) this.#definedness.push(this.#closed(implies(this.path, t)));
+  }
+
+  /** For an object whose member is read. Node throws for null, so in an assumption it is not null. */
+  dereferenced(object: Value): Value {
+    if (this.mode !== "assumption") return object;
+    return union(casesOf(object).filter(([, it]) => it !== null && it !== undefined));
+  }
+
+  /** This path must be impossible, because Node would throw. */
   fail(label: string): never {
     this.demand(FALSE, label);
     throw PATH_ENDS;
@@ -321,7 +338,13 @@ export class Execution {
       if (error !== PATH_ENDS) throw error;
       return { value: undefined, isDefined: FALSE };
     } finally {
+      const isFollowed = mode === "assumption" ? and(...this.#definedness) : TRUE;
       [this.point, this.place, this.mode, this.#definedness] = [point, place, before, outer];
+      if (this.unrolling === null)
+        this.require(
+          forAllValues(isFollowed.free, isFollowed),
+          `${place}: a premise is well-typed`,
+        );
     }
   }
 
@@ -353,8 +376,9 @@ export class Execution {
     const narrowed = this.narrow(value);
     const cases = casesOf(narrowed).filter(([, it]) => types.includes(typeOf(it)));
     const label = `a value is no ${NOUNS.get(types[0]) ?? "such value"}`;
-    if (cases.length === 0) this.fail(label);
-    this.demand(isType(narrowed, ...types), label);
+    if (narrowed === NOTHING) this.fail(label);
+    this.restrict(cases.length === 0 ? FALSE : isType(narrowed, ...types), label);
+    if (cases.length === 0) throw PATH_ENDS;
     return union(cases);
   }
 

@@ -345,6 +345,36 @@ it.each<[string, string, RegExp]>([
 });
 
 it.each([
+  "[0].slice(b ? undefined : 1).length === 1",
+  'typeof ((b ? "x" : 1) + 1) === "string"',
+  "Math.floor(b ? 5 / 2 : 7) === 2",
+  "(b ? 5 / 2 : 7) < 3",
+  "(b ? [1] : { includes: () => false }).includes(1)",
+  '!new Set(b ? undefined : ["a"]).has("a")',
+  "(b ? Number : { isInteger: () => false }).isInteger(1)",
+])("a premise may not drop the case of a union in which it was proved: %s", async (body) => {
+  const declared = `const P = predicate({ takes: "Bool", body: (b) => ${body} });`;
+  const text = declared + lemma("fold(P, true); unfold(P, i > 0 || i < 5)");
+  expect(await outcomeOfLemma(text)).toMatch(/open.*well-typed/);
+});
+
+it("a quorum on an impossible path says nothing about other paths", async () => {
+  const proof = `const voters = i > 5 && i < 0 ? g.voters : "";
+    if (i > 6 && i < -1) isQuorum({ ...g, voters }, () => true);`;
+  const claim = 'takes: "Members Int", shows: (g) => !isQuorum(g, () => true)';
+  expect(await outcomeOfLemma(lemma(proof, claim))).toMatch(/open.*the claim/);
+});
+
+it("a function of the ghost cannot take a relation, which has no number", async () => {
+  const sources = new Map(
+    edited("spec/induction/proof/ghost.ts", 'g: "Model",', 'g: "Model", f: ["Relation", "Bool"],'),
+  );
+  const file = "spec/induction/proof/invariant.ts";
+  sources.set(file, real.get(file)!.replace("...ofLogs(", "odd: ghost.f(() => true), $&"));
+  expect(await outcomeOf("the properties", sources)).toMatch(/refused.*Relation/);
+});
+
+it.each([
   "campaign to candidate",
   "heartbeat-request to leader (newer term)",
   "persisted to leader (joint)",

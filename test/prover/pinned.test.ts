@@ -19,8 +19,8 @@ it("all that the proof reads of spec/ is pinned, except for hints and the proof 
   );
 });
 
-it("the trusted code of sessions imports only pinned or proved code", () => {
-  const trusted = Object.keys(PINNED).filter((it) => /^state-machine\/(?!index)/.test(it));
+it("the code that the prover only models imports only pinned or proved code", () => {
+  const trusted = Object.keys(PINNED).filter((it) => /^(kernel|state-machine)\/(?!index)/.test(it));
   const imported = trusted.flatMap((file) =>
     parseModule(file, sources.get(file)!).body.flatMap((it) =>
       "source" in it && it.source ? posix.join(file, "..", `${it.source.value}`) : [],

@@ -143,3 +143,22 @@ test.each(["[ticket].join()", "String([[ticket]])", '["a", "b"].join(ticket)'])(
     expect(() => new LemmaRun(sources, lemma, new Execution())).toThrow("ticket as text");
   },
 );
+
+const ERASE = 'Reflect.set(config, "id", "")';
+
+test.each([
+  ["in an argument", `new RangeError("", { cause: ${ERASE} })`, "", "Reflect"],
+  ["in a field", "new Odd()", `class Odd extends Error { cause = ${ERASE}; }`, "no plain error"],
+  ["in a base", "new Odd()", `function f() { ${ERASE}; } class Odd extends f {}`, "no plain error"],
+  ["in toJSON", `JSON.stringify({ toJSON: () => ${ERASE} })`, "", "toJSON"],
+  ["in a replacer", `JSON.stringify(0, () => ${ERASE})`, "", "further arguments"],
+])("an allowed throw with a side effect %s", (_, error, added, reason) => {
+  const { sources } = proverWith("kernel/settings.ts", "throw new", `throw ${error}; $&`, added);
+  expect(() => explore(sources, titled(CASES, "recover"), new Execution())).toThrow(reason);
+});
+
+test("a side effect that only an unknown option brings about", () => {
+  const replace = `([key, value]) => key === "odd" ? ${ERASE} :`;
+  const { sources } = proverWith("kernel/settings.ts", "([, value]) =>", replace);
+  expect(() => explore(sources, titled(CASES, "kernelConfig"), new Execution())).toThrow("Reflect");
+});
