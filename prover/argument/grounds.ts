@@ -51,6 +51,11 @@ export const assumed = (assumption: Assumption): Ground => ({ kind: "assumed", a
 /** The goal for which the rule of `induction/` checks the whole induction. */
 export const PROPERTIES = { file: "spec/induction/cluster.ts", name: "properties" };
 export const BY_STATEMENT = proved("induction: ", PROPERTIES);
+/** It follows from the invariant of that induction, in `spec/induction/proof/invariant.ts`. */
+export const BY_INVARIANT = proved("induction: the ", { file: null, name: "invariant" });
+/** It follows from a `have` in `spec/induction/proof/events.ts`. */
+export const BY_EVENTS = proved("induction: the ", { file: null, name: "have" });
+export const AT_EACH_CALL = byRule("it is a goal wherever the proof uses this call");
 
 /** The induction of `spec/cluster/README.md`. */
 export const RUN = "the events of a run";

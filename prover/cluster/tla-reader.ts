@@ -262,9 +262,10 @@ export class TlaReader {
       const [from, to] = set.arguments.map((it) => typed(this.value(it, context), "Int"));
       return every(from as Term, add(to as Term, ONE), at);
     }
-    if (typeof context.bound.get(nameOf(set)) !== "function") {
-      return this.#over([nameOf(set)], context, polarity, ([x]) => at(x));
-    }
+    const isOfNames =
+      typeof context.bound.get(nameOf(set)) === "function" ||
+      (nameOf(set) === "Server" && polarity !== 1);
+    if (!isOfNames) return this.#over([nameOf(set)], context, polarity, ([x]) => at(x));
     return forAllNames((v) => implies(this.isIn(v, set, context), at(v)));
   }
 

@@ -7,7 +7,7 @@ import { type Formula, type Premise, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
 import { BY_STEP, byRule, DEFINITION, proved } from "../argument/grounds.ts";
 import { listOf, recordOf } from "../cluster/values.ts";
-import { APPLIED, DURABLE_AFTER, RECOVER, STEP } from "../raft/calls.ts";
+import { APPLIED, DURABLE_AFTER, RECOVER, STARTED, STEP } from "../raft/calls.ts";
 import { hasNoGap } from "../raft/shapes.ts";
 import {
   add,
@@ -29,6 +29,7 @@ import { call, EFFECTS, type Kind, textOf, wordsIn } from "./kinds.ts";
 import type { Exports, Reasoning } from "./reasoning.ts";
 
 const RESULT: Kind = { state: "State", effects: EFFECTS };
+const TIMERS = { lease: "Bool", election: "Int", minimum: "Int" } as const;
 const SIGNATURES = {
   step: ["Config State Event", RESULT],
   recover: ["Config Disk", RESULT],
@@ -39,6 +40,14 @@ const SIGNATURES = {
 type Name = keyof typeof SIGNATURES;
 const NAMES = Object.keys(SIGNATURES) as Name[];
 const BY_CASES = byRule("the kernel's cases show it from premises that are goals here");
+
+/** A value that follows the effects of one step. */
+interface Counter {
+  readonly kind: Kind;
+  readonly before: (position: Term) => Value;
+  readonly first: Value;
+  readonly next: (value: Value, effect: Value) => Formula;
+}
 
 export class Kernel {
   /** In place of `kernel/index.ts`. Where a real call would throw, its result is arbitrary. */
@@ -78,6 +87,7 @@ export class Kernel {
       },
       isDutiful: (...args) => this.#isDutiful(...args),
       appliedBefore: (...args) => this.#appliedBefore(...args),
+      startedBefore: (...args) => this.#startedBefore(...args),
       byStep: typed("Model Config State Event Int Name", (args) => this.#byStep(args)),
       byRecover: typed("Model Config Disk", (args) => this.#byRecover(args)),
       byWrite: typed("Model Config State State Disk Effect", (args) => this.#byWrite(args)),
@@ -100,6 +110,32 @@ export class Kernel {
   #appliedBefore(...args: Value[]): Term {
     const terms = this.#reasoning.kinds.termsOf("Config State Event Int", args);
     return app("appliedBefore", "Int", terms);
+  }
+
+  /** The same for the counters `STARTED`. */
+  #startedBefore(...args: Value[]): Value {
+    const counters = this.#reasoning.kinds.any(["Config State Event Int", TIMERS], "startedBefore");
+    return call(counters, ...args);
+  }
+
+  /** All counters of the step with these arguments. */
+  #countersOf(config: Value, s: Value, event: Value): readonly Counter[] {
+    const timers = (Object.keys(TIMERS) as (keyof typeof TIMERS)[]).map(
+      (key): Counter => ({
+        kind: TIMERS[key],
+        before: (position) => recordOf(this.#startedBefore(config, s, event, position)).raw(key),
+        first: STARTED.first[key],
+        next: STARTED.next[key],
+      }),
+    );
+    const before = (position: Term): Term => this.#appliedBefore(config, s, event, position);
+    const first = recordOf(s).raw("commitIndex");
+    return [{ kind: "Int", before, first, next: APPLIED.next }, ...timers];
+  }
+
+  #define({ kind, before }: Counter, position: Term, value: Value): void {
+    const isIt = same(before(position), this.#reasoning.kinds.cast(kind, value));
+    this.#reasoning.grant(sentence("a counter of effects", isIt), DEFINITION);
   }
 
   /** The contract is proved for every `Past`, so also for the one that a model records. */
@@ -147,20 +183,24 @@ export class Kernel {
         if (wordsIn(textOf(names)).includes(goal.name)) reasoning.grant(goal, BY_STEP);
     };
     const applied = (position: Term): Term => this.#appliedBefore(config, s, event, position);
-    const defineApplied = (position: Term, value: Value): void =>
-      reasoning.grant(sentence("appliedBefore", same(applied(position), value)), DEFINITION);
+    const started = this.#startedBefore(config, s, event, length);
+    const counters = this.#countersOf(config, s, event);
     const first = ite(hasWrite, ONE, ZERO);
-    for (const position of [ZERO, first]) defineApplied(position, recordOf(s).raw("commitIndex"));
+    for (const position of [ZERO, first])
+      for (const it of counters) this.#define(it, position, it.first);
     grant(...STEP.goals(step), STEP.ofWrite(step, merge(hasWrite, at(ZERO), null)));
-    grant(APPLIED.atTheEnd(step, applied(length)));
+    grant(APPLIED.atTheEnd(step, applied(length)), STARTED.atTheEnd(step, started));
 
     const position = chosen as Term;
     reasoning.link.where(sentence("it is no write", within(first, position, length)), () => {
       reasoning.grant(sentence("an effect has its type", this.#hasItsType(at(position))), BY_STEP);
       grant(...STEP.ofEffect(step, at(position)), APPLIED.before(applied(position), at(position)));
-      const { file, name, args } = APPLIED.next(applied(position), at(position));
-      const next = reasoning.defined(() => reasoning.link.program.function(file, name)(...args));
-      defineApplied(add(position, ONE), reasoning.kinds.cast("Int", next));
+      grant(STARTED.ofEffect(step, started, at(position)));
+      for (const it of counters) {
+        const { file, name, args } = it.next(it.before(position), at(position));
+        const next = reasoning.defined(() => reasoning.link.program.function(file, name)(...args));
+        this.#define(it, add(position, ONE), next);
+      }
     });
   }
 

@@ -15,7 +15,7 @@ import type {
   State,
 } from "../../kernel/index.ts";
 import type { Core, History, HostRole, View } from "../cluster/core.ts";
-import type { Clauses } from "../contract/terms.ts";
+import type { Clauses, Started } from "../contract/terms.ts";
 
 /** A reachable state of `tla/RaftHosts.tla`. */
 export interface Model extends Core, History {
@@ -167,6 +167,14 @@ export declare function appliedBefore(
   event: Event,
   position: number,
 ): number;
+
+/** The timers that the effects before `position` have started. */
+export declare function startedBefore(
+  config: KernelConfig,
+  state: State,
+  event: Event,
+  position: number,
+): Started;
 
 // Each of these shows the premises of a call of the kernel, and learns its contract.
 
