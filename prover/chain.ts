@@ -9,7 +9,7 @@ import type { Line } from "./argument/argument.ts";
 import { LINK_CASES } from "./cluster/cases.ts";
 import { TOPICS } from "./cluster/hints.ts";
 import { Link, type LinkCase } from "./cluster/link.ts";
-import { type ModuleName, type Modules, readModule, readWithoutLeases } from "./cluster/modules.ts";
+import { type ModuleName, type Modules, readModule } from "./cluster/modules.ts";
 import { changedSource, type PINNED } from "./cluster/pinned.ts";
 import { discharge } from "./discharge.ts";
 import { coverageOf } from "./induction/coverage.ts";
@@ -120,9 +120,8 @@ async function decideShare(
   title: string,
   name: ModuleName,
   shard: { readonly index: number; readonly count: number },
-  read = readModule,
 ): Promise<CaseResult> {
-  const proof = await read(prover.folder, name);
+  const proof = await readModule(prover.folder, name);
   const { linked, statement, hints } = proof;
   const solver = await prover.solver();
   let script = "";
@@ -153,7 +152,7 @@ async function decideShare(
   return {
     ...emptyResult(title),
     verdict,
-    lines: (await prover.modules()).linesOf(name, proof),
+    lines: (await prover.modules()).linesOf(name),
     conditions: count,
     open,
     script,
@@ -238,12 +237,5 @@ export const CHAIN: readonly ChainCase[] = [
         async ({ modules }) => (await modules()).linesOf(name),
       ),
     ),
-  ),
-  caseOf(
-    "RaftReads",
-    "RaftReads.tla, without leases",
-    (prover, title) =>
-      decideShare(prover, title, "RaftReads", { index: 0, count: 1 }, readWithoutLeases),
-    (texts) => texts.modules().then((it) => it.linesOf("RaftReads", it.withoutLeases)),
   ),
 ];

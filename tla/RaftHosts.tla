@@ -414,7 +414,19 @@ NewLeadersBeginALog ==
     \A s \in Server :
       role[s] # "leader" /\ role'[s] = "leader" => Len(leaderLog[Memory(s).term]) = 0
 
-HostSteps == CoreGrows /\ CommittedOnlyGrows /\ LeadersOnlyAppend /\ NewLeadersBeginALog
+(* So a server that writes no vote gives none, which is what a lease relies on. *)
+VotesComeWithWrites ==
+    /\ \A p \in Server : done'[p] = done[p] => currentTerm'[p] = currentTerm[p]
+    /\ \A p, c \in Server : \A t \in Term :
+         <<p, t, c>> \in votes' /\ <<p, t, c>> \notin votes =>
+           done'[p] = done[p] + 1 /\ t = currentTerm'[p]
+
+HostSteps ==
+    /\ CoreGrows
+    /\ CommittedOnlyGrows
+    /\ LeadersOnlyAppend
+    /\ NewLeadersBeginALog
+    /\ VotesComeWithWrites
 
 (* Nobody votes before the candidate's write has ended. *)
 ElectedHaveTheirTermOnDisk ==

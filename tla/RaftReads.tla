@@ -59,7 +59,7 @@ ReadInv ==
     /\ LeadersKnowAllTheirCommits
 
 -------------------------------------------------------------------------------
-(* Lemmas. The last four are the argument. *)
+(* Lemmas. The numbered ones are the argument. *)
 
 (* So the quorum that elected the first leader after t meets each quorum of the leader of t. *)
 NextElectionsAreNear ==
@@ -99,6 +99,28 @@ TheIndexCoversEarlierCommits ==
 (* 4. So a state machine at that index may answer. *)
 ReadsAreFresh == \A t \in Term : \A i \in Index : WasLatest(t) /\ CoversUpTo(t, i) => Covers(i)
 
+(* The next three serve the proof of leases in spec/induction/. *)
+NextElectionsNeedEachQuorum ==
+    \A t, w \in Term : \A Q, R \in Quorum : \A k \in Index :
+      /\ HasLeader(t) /\ Q \in Quorums[ConfigOf(leaderLog[t])]
+      /\ t < w /\ <<w, R, k>> \in elections /\ leaderLog[w][k].term <= t
+      => \E p, c \in Server : p \in Q /\ <<p, w, c>> \in votes
+
+LaterLeadersNeedEachQuorum ==
+    \A t, u \in Term : \A Q \in Quorum :
+      HasLeader(t) /\ Q \in Quorums[ConfigOf(leaderLog[t])] /\ t < u /\ HasLeader(u) =>
+        \E p, c \in Server : \E w \in Term : p \in Q /\ t < w /\ w <= u /\ <<p, w, c>> \in votes
+
+(* A quorum that has not voted since does for a read what a round of heartbeats does. Votes after
+   the term w of some later leader d do not count, because no such leader can then exist. *)
+AbstentionRulesOutLaterCommits ==
+    \A s, d \in Server : \A Q \in Quorum : \A w \in Term :
+      /\ role[s] = "leader" /\ Q \in Quorums[ConfigIn(Memory(s))]
+      /\ w = 0 \/ (Memory(s).term < w /\ <<w, d>> \in leaders)
+      /\ \A p \in Q : \A u \in (Memory(s).term + 1)..currentTerm[p] : \A c \in Server :
+           <<p, u, c>> \in votes => 0 < w /\ w < u
+      => WasLatest(Memory(s).term)
+
 ReadLemmas ==
     /\ HostLemmas
     /\ NextElectionsAreNear
@@ -106,6 +128,9 @@ ReadLemmas ==
     /\ AQuorumRulesOutLaterCommits
     /\ TheIndexCoversEarlierCommits
     /\ ReadsAreFresh
+    /\ NextElectionsNeedEachQuorum
+    /\ LaterLeadersNeedEachQuorum
+    /\ AbstentionRulesOutLaterCommits
 
 -------------------------------------------------------------------------------
 (* Leases. A leader starts its lease timer, and asks for a promise of so many milliseconds. A server
@@ -113,8 +138,10 @@ ReadLemmas ==
 
    There are no clocks here, only the order that bounded drift gives to timers: election timers
    that start after a lease timer, and are held back for the time that its leader asks, run out
-   after it. So their timeout makes that lease timer due. The link assumes that the leader's next
-   event is then lease-timeout. *)
+   after it. So their timeout makes that lease timer due. The leader's next event must then be
+   lease-timeout.
+
+   `quorate prove` does not use this half: spec/induction/ proves leases of the kernel itself. *)
 
 VARIABLES
     promise,              \* by position in a queue, the leasePromise of that view. 0: none
@@ -164,9 +191,6 @@ NoLeases ==
     /\ successor = [t \in Term |-> 0]
 
 LeaseInit == ReadInit /\ NoLeases
-
-(* `quorate prove` reads the next three actions. It shows the conjuncts without a prime of each step
-   that the kernel's contract allows, and takes the others for what the step does. *)
 
 IsInvited(u) == 1 <= u /\ invites[u - 1]
 IsNewVote(a, b) == b.hasVoted /\ ~(a.hasVoted /\ a.term = b.term)
@@ -257,7 +281,7 @@ ServerNext ==
 LeaseNext == (Ask /\ UNCHANGED leaseVars) \/ (ServerNext /\ UNCHANGED readVars)
 
 (* Every behaviour of RaftHosts, with a read at any time and without leases. `quorate prove` shows
-   ReadInv and ReadLemmas of these too, for its induction. *)
+   ReadInv and ReadLemmas of these, for its induction. *)
 ReadNext == (Ask \/ (HostNext /\ UNCHANGED readVars)) /\ UNCHANGED leaseVars
 
 -------------------------------------------------------------------------------

@@ -57,7 +57,7 @@ export const EXIT_CODES: Readonly<Record<Verdict, number>> = {
 const LINKS: Readonly<Record<LinkName, string>> = {
   kernel: "The kernel's source keeps the contract of one server",
   induction: "Every run of spec/induction/cluster.ts is safe",
-  link: "The contract allows only steps of RaftHosts.tla",
+  link: "Requests, members and quorums of a cluster are right",
   RaftHosts: "RaftHosts.tla refines the abstract model, RaftCore.tla",
   RaftCore: "RaftCore.tla is safe",
   RaftReads: "RaftReads.tla: a quorum or a lease confirms a read",

@@ -70,7 +70,7 @@ export const THEOREM = {
       "State Machine Safety",
       "Once and in order",
       "Validity of commands",
-      "Linearizable reads without leases",
+      "Linearizable reads",
     ],
     others:
       "For the rest of the theorem, a machine checks each step, and arguments on paper join the " +
@@ -188,16 +188,17 @@ export const ASSUMED_WITHOUT_HOST: readonly string[] = ASSUMED.filter(
 export const NOT_PROVED: readonly string[] = Object.values(NOT_PROVED_OF_CODE);
 
 export const TRUSTED: readonly string[] = [
-  "The code in spec/induction/cluster.ts, spec/cluster/, spec/clients/, spec/liveness/ and " +
-    "spec/rankings/ states the same theorem as its English text.",
+  "The code in spec/induction/cluster.ts and clocks.ts, spec/cluster/, spec/clients/, " +
+    "spec/liveness/ and spec/rankings/ states the same theorem as its English text.",
   "The rule of induction in prover/induction/ is right. spec/induction/README.md lists what it " +
     "leaves unchecked.",
   "For what spec/induction/cluster.ts does not state, three arguments are on paper, in the " +
     "READMEs of spec/cluster/, spec/clients/ and spec/liveness/: the inductions that join the " +
     "conditions, the step to linearizability, and the step from ranks to progress.",
   "That code and those arguments rely on definitions in spec/contract/, spec/duties/ and tla/, " +
-    "such as what a disk holds and when a lease is due. prover/README.md lists them, and the " +
-    "prover refuses any other text of them.",
+    "such as what a disk holds, and the arguments also on the invariant of " +
+    "spec/induction/proof/. prover/README.md lists them, and the prover refuses any other text " +
+    "of them.",
   "The provers' models of JavaScript and TLA+ are right. So are Z3, Node, the TypeScript " +
     "compiler, and the parsers: acorn, and tree-sitter with its grammar of TLA+.",
   "kernel/vector.ts behaves as a sequence, and its calls return. It is modelled and tested, " +

@@ -5,11 +5,21 @@ import { hearsRightly, isInformed, sendsRightly } from "../../spec/cluster/histo
 import { wasReached } from "../../spec/cluster/link.ts";
 import * as claims from "../../spec/cluster/live-quorum.ts";
 import * as members from "../../spec/cluster/members.ts";
+import { changesFollowCommits } from "../../spec/cluster/newcomers.ts";
 import { invariant } from "../../spec/contract/invariant.ts";
 import { base, isQuorum, last, latest } from "../../spec/contract/terms.ts";
 import { named, sentence } from "../argument/argument.ts";
 import { nameOf, restated, that } from "../argument/formulas.ts";
-import { assumed, BEFORE, DEFINITION, earlier, proved } from "../argument/grounds.ts";
+import {
+  ABOVE,
+  assumed,
+  BEFORE,
+  BY_INVARIANT,
+  DEFINITION,
+  earlier,
+  proved,
+  RUN,
+} from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import {
   and,
@@ -28,12 +38,38 @@ import {
 import { names } from "../symbolic/shapes.ts";
 import { type Rec, rec, type Value } from "../symbolic/values.ts";
 import { ONLY_VOTERS } from "./counting.ts";
+import { anyLaterCore } from "./growth.ts";
 import { linkedLeaderStep } from "./leading.ts";
 import type { LinkCase } from "./link.ts";
 import { anySeat } from "./notices.ts";
 import { anyServer, givenEvent, Server } from "./premises.ts";
 import { anyCore, inKernel } from "./states.ts";
 import { any, anyInt, anyName, listOf, partOf, recordOf, termOf } from "./values.ts";
+
+const begins: LinkCase = {
+  title: "no log has a change at first",
+  explore(link) {
+    const now = link.cluster("g");
+    const [t, i, j] = [anyInt("t"), anyInt("i"), anyInt("j")];
+    link.given(link.definition("HostInit", { now, instances: { Term: [t] } }), DEFINITION);
+    const atFirst = { when: sentence("t is a term", le(ZERO, t)), baseOf: RUN };
+    link.show(that(claims.changesAreSerial, now.core, t, i, j), atFirst);
+    link.show(that(changesFollowCommits, now.core, now.core, t, i), atFirst);
+  },
+};
+
+const stays: LinkCase = {
+  title: "changes stay serial in a log that does not grow",
+  explore(link) {
+    const g = anyCore("g");
+    const h = anyLaterCore(link, g);
+    const [t, i, j] = [anyInt("t"), anyInt("i"), anyInt("j")];
+    const isSame = eq(partOf(g, "last", t), partOf(h, "last", t));
+    const when = sentence("the log of the leader of t stays", isSame);
+    link.given(that(claims.changesAreSerial, g, t, i, j), BEFORE);
+    link.show(that(claims.changesAreSerial, h, t, i, j), { when });
+  },
+};
 
 const serial: LinkCase = {
   title: "a leader's step changes members one at a time",
@@ -54,6 +90,7 @@ const voters: LinkCase = {
     const server = anyServer(link);
     const { core: g, state: s, lastTerm } = server;
     const i = anyInt("i");
+    link.given(link.show(that(members.noChangeBetween, g, s, ZERO, i)), ABOVE);
     const { length, at } = listOf(s.raw("configurations"));
     const before = recordOf(at(sub(sub(length, ONE), ONE)));
     const from = before.raw("index");
@@ -69,11 +106,10 @@ const voters: LinkCase = {
     ];
     link.recall(lemmas, { now: link.cluster("g", g), instances });
     server.givenInForce(i);
-    link.given(that(wasReached, g, link.id, s), proved());
+    link.given(that(wasReached, g, link.id, s), BY_INVARIANT);
     link.given(that(claims.joinedAsNewcomer, g, link.id, s), proved());
-    link.given(that(members.noChangeBetween, g, s, ZERO, i), proved());
     const stays = link.term(members.staysOrChanges, g, lastTerm, server.base, i);
-    link.given(restated(members.votersFollowChanges, stays), BEFORE);
+    link.given(restated(members.votersFollowChanges, stays), BY_INVARIANT);
     link.show(that(claims.votersCampaign, g, link.id, s, i));
   },
 };
@@ -96,7 +132,7 @@ const elects: LinkCase = {
         le(ONE, link.field(s, "configurations", "length")),
       );
     const haveLogs = forAllNames((id) => implies(isLive(id), hasALog(stateOf(id))));
-    link.given(restated(invariant, haveLogs), BEFORE);
+    link.given(restated(invariant, haveLogs), BY_INVARIANT);
     const serverOf = (id: Term): Server =>
       new Server(link, g, stateOf(id), id).givenLinked(link.config.with("id", id));
     const [p, w, v] = [serverOf(link.id), serverOf(wId), serverOf(vId)];
@@ -159,4 +195,11 @@ const arrives: LinkCase = {
   },
 };
 
-export const ELECTABLE_CASES: readonly LinkCase[] = [serial, voters, elects, arrives];
+export const ELECTABLE_CASES: readonly LinkCase[] = [
+  begins,
+  stays,
+  serial,
+  voters,
+  elects,
+  arrives,
+];

@@ -16,7 +16,7 @@ import { namesOf } from "./tla-reader.ts";
 export const MODULES = [
   { name: "RaftCore", init: "Init", next: "Next" },
   { name: "RaftHosts", init: "HostInit", next: "HostNext" },
-  { name: "RaftReads", init: "LeaseInit", next: "LeaseNext" },
+  { name: "RaftReads", init: "LeaseInit", next: "ReadNext" },
 ] as const;
 
 /** The goal of `constants.ts` on which the proofs of the modules rest. */
@@ -25,10 +25,11 @@ export const ASSUMES = "the ASSUMEs of the modules";
 export type ModuleName = (typeof MODULES)[number]["name"];
 
 /** The actions that the link takes. It reads their text, so other digests have only their names. */
-const ACTIONS = "Step Elect Submit Change Commit Crash EndWrite Follow Hold Recover".split(" ");
+const ACTIONS = "Step Elect Submit Change Commit Crash EndWrite".split(" ");
 
 export async function readModule(folder: string, name: ModuleName): Promise<ModuleProof> {
-  const proof = await readProof(join(folder, `${name}.tla`));
+  const read = name === "RaftReads" ? readWithoutLeases : readProof;
+  const proof = await read(join(folder, `${name}.tla`));
   const { statement, modules } = proof;
   const position = MODULES.findIndex((it) => it.name === name);
   const { init, next } = MODULES[position] as (typeof MODULES)[number];
@@ -44,8 +45,8 @@ export async function readModule(folder: string, name: ModuleName): Promise<Modu
 }
 
 /** What `RaftReads.tla` proves of all behaviours of `RaftHosts.tla`, which know no leases. */
-export async function readWithoutLeases(folder: string): Promise<ModuleProof> {
-  const proof = await readProof(join(folder, "RaftReads.tla"), {
+async function readWithoutLeases(path: string): Promise<ModuleProof> {
+  const proof = await readProof(path, {
     next: "ReadNext",
     invariants: ["ReadInv", "LeaseTypeOK"],
     lemmas: "ReadLemmas",
@@ -80,21 +81,16 @@ export class Modules {
   /** The `ASSUME`s that have a name. The others give the types of constants, and are pinned. */
   readonly assumptions: readonly (readonly [name: string, body: Expression])[];
   readonly #proofs: readonly ModuleProof[];
-  readonly withoutLeases: ModuleProof;
   readonly #proved: ReadonlySet<string>;
 
   static async read(folder: string, pins = PINNED_DEFINITIONS): Promise<Modules> {
     const proofs: ModuleProof[] = [];
     for (const { name } of MODULES) proofs.push(await readModule(folder, name));
-    return new Modules(proofs, await readWithoutLeases(folder), pins);
+    return new Modules(proofs, pins);
   }
 
   /** @throws TlaError for a joint that does not hold. */
-  private constructor(
-    proofs: readonly ModuleProof[],
-    withoutLeases: ModuleProof,
-    pins: PinnedDefinitions,
-  ) {
+  private constructor(proofs: readonly ModuleProof[], pins: PinnedDefinitions) {
     const { linked, modules } = proofs.at(-1) as ModuleProof;
     this.scope = linked.scope;
     // Without these a name means the same in every module.
@@ -103,7 +99,6 @@ export class Modules {
       if (!isPlain) throw new TlaError("these modules must have no LOCAL and no INSTANCE", unit.at);
     }
     this.#proofs = proofs;
-    this.withoutLeases = withoutLeases;
     this.#proved = new Set(proofs.flatMap(namesProvedBy));
     this.assumptions = linked.linker.assumptions.flatMap(({ name, body }) =>
       name === null ? [] : [[name, body] as const],
@@ -130,10 +125,10 @@ export class Modules {
   }
 
   /** What the proof of a module takes and shows. `tla prove` does the induction itself. */
-  linesOf(module: ModuleName, proof?: ModuleProof): readonly Line[] {
+  linesOf(module: ModuleName): readonly Line[] {
     const position = MODULES.findIndex(({ name }) => name === module);
     const before = new Set(this.#proofs.slice(0, position).flatMap(namesProvedBy));
-    const own = namesProvedBy(proof ?? (this.#proofs[position] as ModuleProof)).filter(
+    const own = namesProvedBy(this.#proofs[position] as ModuleProof).filter(
       (it) => !before.has(it),
     );
     const line = (name: Name, ...grounds: Ground[]): Line => {
@@ -162,11 +157,11 @@ export class Modules {
 
   /** @throws TlaError unless `name` is proved of all states, steps or reads of `RaftHosts`. */
   assertHoldsOfHosts(name: string, of: "states" | "steps" | "reads"): void {
-    const [core, hosts] = this.#proofs.slice(0, 2).map(provedBy);
+    const [core, hosts, reads] = this.#proofs.map(provedBy);
     const lists = {
       states: [core?.invariants, core?.lemmas, hosts?.invariants, hosts?.lemmas],
       steps: [hosts?.stepProperties],
-      reads: [provedBy(this.withoutLeases).lemmas],
+      reads: [reads?.lemmas],
     }[of];
     if (lists.some((it) => it?.includes(name))) return;
     throw new TlaError(`no proof shows ${name} of the ${of} of RaftHosts`, this.bodyOf(name).at);

@@ -15,7 +15,16 @@ import { receiverRules, senderRules } from "../../spec/contract/recipients.ts";
 import { bootstrapped, holds } from "../../spec/contract/storage.ts";
 import { by, type Formula, named, sentence } from "../argument/argument.ts";
 import { nameOf, that } from "../argument/formulas.ts";
-import { ABOVE, assumed, BEFORE, BY_STEP, earlier, proved, RUN } from "../argument/grounds.ts";
+import {
+  ABOVE,
+  assumed,
+  BEFORE,
+  BY_INVARIANT,
+  BY_STEP,
+  earlier,
+  proved,
+  RUN,
+} from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import { app, eq, type Term } from "../smt/terms.ts";
 import { type Rec, rec } from "../symbolic/values.ts";
@@ -46,7 +55,7 @@ const starts: LinkCase = {
       baseOf: RUN,
     });
     const s = anyEarlierState(link, g, "s", link.id);
-    link.given(that(holds, disk, s.state), BEFORE, assumed("writes"));
+    link.given(that(holds, disk, s.state), BY_INVARIANT, assumed("writes"));
     link.given(that(joinsInOrder, g, x, link.id, s.state), BEFORE);
     link.show(goal);
   },
@@ -81,7 +90,7 @@ const leads: LinkCase = {
     const [t, i] = [anyInt("t"), anyInt("i")];
     for (const term of [t, s.lastTerm])
       link.given(that(changesFollowCommits, s.core, h, term, i), BEFORE, proved(stays.title));
-    link.given(that(wasReached, h, link.id, n.state), proved());
+    link.given(that(wasReached, h, link.id, n.state), BY_INVARIANT);
     link.recall(["CommittedTermsGrow"], { now: link.cluster("h", h) });
     link.recall(["LeaderLogsComeFromLeaders"], { now, instances: { Term: [s.lastTerm] } });
     link.show(that(changesFollowCommits, n.core, h, t, i));
@@ -109,8 +118,8 @@ const steps: LinkCase = {
     );
     link.given(that(joinsInOrder, g, x, id, s.state), BEFORE, proved(stays.title));
     link.given(that(changesFollowCommits, g, g, term, n.last), BEFORE, proved(leads.title));
-    link.given(that(isLinked, g, n.state), proved());
-    for (const it of [s, n]) link.given(that(wasReached, g, id, it.state), proved());
+    link.given(that(isLinked, g, n.state), BY_INVARIANT);
+    for (const it of [s, n]) link.given(that(wasReached, g, id, it.state), BY_INVARIANT);
     link.given(that(receiverRules, step), BY_STEP);
     const now = link.cluster("g", g);
     link.recall(["LeaderLogsMatch"], { now, instances: { Term: [n.lastTerm, term] } });

@@ -13,7 +13,16 @@ import { noticeRules, requestRules } from "../../spec/contract/requests.ts";
 import { bootstrapped, holds } from "../../spec/contract/storage.ts";
 import { by, named, type Premise } from "../argument/argument.ts";
 import { nameOf, that } from "../argument/formulas.ts";
-import { ABOVE, assumed, BEFORE, BY_STEP, earlier, proved, RUN } from "../argument/grounds.ts";
+import {
+  ABOVE,
+  assumed,
+  BEFORE,
+  BY_INVARIANT,
+  BY_STEP,
+  earlier,
+  proved,
+  RUN,
+} from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import { app } from "../smt/terms.ts";
 import { type Rec, rec, type Value } from "../symbolic/values.ts";
@@ -48,7 +57,7 @@ const starts: LinkCase = {
       baseOf: RUN,
     });
     const s = anyEarlierState(link, g, "s", link.id);
-    link.given(that(holds, disk, s.state), BEFORE, assumed("writes"));
+    link.given(that(holds, disk, s.state), BY_INVARIANT, assumed("writes"));
     link.given(that(isInformed, g, seat, s.state), BEFORE);
     link.show(goal);
   },
@@ -79,7 +88,7 @@ const lists: LinkCase = {
     const { core: g, state: s } = anyServer(link);
     const seat = anySeat();
     link.given(that(isInformed, g, seat, s), BEFORE);
-    link.given(that(wasReached, g, link.id, s), proved());
+    link.given(that(wasReached, g, link.id, s), BY_INVARIANT);
     link.show(that(listsEveryMember, g, seat, s, anyInt("index")));
   },
 };
@@ -102,7 +111,7 @@ const tells: LinkCase = {
       proved(stays.title),
       assumed("messages"),
     );
-    link.given(that(wasReached, h, id, n.state), proved());
+    link.given(that(wasReached, h, id, n.state), BY_INVARIANT);
     const response = any(shapes.messages["pre-vote-response"], "out");
     for (const index of [n.base, termOf(response.raw("removedAt"))])
       link.given(that(listsEveryMember, h, seat, s.state, index), proved());

@@ -1,23 +1,16 @@
 /** The premises that many cases begin with: a server in a cluster, and a call of its kernel. */
 import { isLinked, lastTerm, pastOf, roleOf, sameView, viewOf } from "../../spec/cluster/link.ts";
-import {
-  allAreInForce,
-  isInForce,
-  latestIsInForce,
-  votersFollowChanges,
-} from "../../spec/cluster/members.ts";
-import { hasEnded, isTrue, mayHappen, sendsTheTruth } from "../../spec/cluster/messages.ts";
-import { effectRules } from "../../spec/contract/effects.ts";
+import { allAreInForce, latestIsInForce } from "../../spec/cluster/members.ts";
+import { mayHappen } from "../../spec/cluster/messages.ts";
 import { invariant } from "../../spec/contract/invariant.ts";
-import { readEffectRules } from "../../spec/contract/reads.ts";
 import { rules } from "../../spec/contract/rules.ts";
 import { recovered } from "../../spec/contract/storage.ts";
 import { base, last, leads } from "../../spec/contract/terms.ts";
-import { builtIn, by, named, type Premise } from "../argument/argument.ts";
-import { nameOf, restated, that } from "../argument/formulas.ts";
-import { assumed, BEFORE, BY_STEP, earlier, type Ground, proved } from "../argument/grounds.ts";
+import { builtIn, named } from "../argument/argument.ts";
+import { restated, that } from "../argument/formulas.ts";
+import { assumed, BY_EVENTS, BY_INVARIANT, BY_STEP, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import { implies, le, type Term, ZERO } from "../smt/terms.ts";
+import type { Term } from "../smt/terms.ts";
 import type { Shape } from "../symbolic/shapes.ts";
 import { type Arr, type Rec, rec } from "../symbolic/values.ts";
 import type { Link } from "./link.ts";
@@ -57,36 +50,26 @@ export class Server {
   }
 
   /** A cluster in which this is the server's memory. */
-  inMemory(name: string, ground: Ground = BEFORE): Cluster {
+  inMemory(name: string): Cluster {
     const link = this.#link;
-    link.given(restated(sameView), ground);
+    link.given(restated(sameView), BY_INVARIANT, assumed("names"));
     link.given(builtIn(STORED_IS_A_NUMBER), proved());
     return link.cluster(name, this.core, { at: "now", view: this.view(name), role: this.role });
   }
 
   /** What the induction says of every state that a server was ever in. */
   givenLinked(config: Rec = this.#link.config): this {
-    this.#link.given(that(invariant, config, this.state, this.past), BEFORE);
-    this.#link.given(that(isLinked, this.core, this.state), BEFORE);
+    this.#link.given(that(invariant, config, this.state, this.past), BY_INVARIANT);
+    this.#link.given(that(isLinked, this.core, this.state), BY_INVARIANT);
     return this;
   }
 
-  /** What it says of the log of the leader of the last entry. */
-  givenVoters(): void {
-    const link = this.#link;
-    const { clauses } = link.evaluate(that(votersFollowChanges, this.core, this.lastTerm));
-    for (const [label, holds] of clauses) {
-      const ofTerm = implies(le(ZERO, this.lastTerm), holds);
-      link.given(restated(votersFollowChanges, ofTerm, `votersFollow ${label}`), BEFORE);
-    }
-  }
-
-  /** The lemma of `members.ts`, for a state of which the two above hold. */
+  /** The lemma of `members.ts`, for a state in memory. */
   givenInForce(index?: Term): void {
     const link = this.#link;
-    link.given(that(latestIsInForce, this.core, this.state), proved());
+    link.given(that(latestIsInForce, this.core, this.state), BY_EVENTS);
     if (index === undefined) return;
-    link.given(that(allAreInForce, this.core, this.state, index), proved("", nameOf(isInForce)));
+    link.given(that(allAreInForce, this.core, this.state, index), BY_EVENTS);
   }
 }
 
@@ -112,10 +95,6 @@ export function anyStep(link: Link, s: Server, event: Rec, role: Shape): { n: Se
   return { n, step };
 }
 
-/** The rules for an effect of a step, with those of reads. */
-export const allowing = (step: Rec, effect: Rec): readonly Premise[] =>
-  [effectRules, readEffectRules].map((it) => by(that(it, step, effect), BY_STEP));
-
 /** A server after `recover`. */
 export function anyStart(link: Link, core: Rec, disk: Rec): { n: Server; effects: Arr } {
   const n = new Server(link, core, any(shapes.state, "n"));
@@ -127,7 +106,6 @@ export function anyStart(link: Link, core: Rec, disk: Rec): { n: Server; effects
 
 /** A message that arrives was true when it left, and a write that is reported has ended. */
 export function givenEvent(link: Link, core: Rec, event: Rec): void {
-  const wasTrue = earlier(...[sendsTheTruth, isTrue, hasEnded, mayHappen].map(nameOf));
   const ofHosts = [assumed("messages"), assumed("order"), assumed("writes")];
-  link.given(that(mayHappen, core, link.id, event), wasTrue, ...ofHosts);
+  link.given(that(mayHappen, core, link.id, event), BY_INVARIANT, ...ofHosts);
 }

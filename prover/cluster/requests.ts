@@ -1,6 +1,7 @@
 /** The cases for `spec/cluster/requests.ts` that are about entries: proposed, new and committed. */
 import { isPlaceRight, placeAfter } from "../../spec/cluster/history.ts";
 import { wasReached } from "../../spec/cluster/link.ts";
+import { keepsTheDisk, onlyAppends, summaryOf } from "../../spec/cluster/overtaking.ts";
 import {
   appendsOnce,
   appendsWhatIsNew,
@@ -22,6 +23,7 @@ import {
   rejectionRules,
   requestRules,
 } from "../../spec/contract/requests.ts";
+import { writeRules } from "../../spec/contract/rules.ts";
 import { appliedAfter } from "../../spec/contract/terms.ts";
 import { by, named, type Sentence, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
@@ -29,10 +31,11 @@ import {
   ABOVE,
   assumed,
   BEFORE,
+  BY_EVENTS,
+  BY_INVARIANT,
   BY_STATEMENT,
   BY_STEP,
   hypothesis,
-  proved,
   RUN,
 } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
@@ -84,7 +87,7 @@ const gives: LinkCase = {
     const n = anyEarlierState(link, anyCore("g"), "n", link.id);
     const effect = any(shapes.effect, "effect");
     const applied = anyInt("applied");
-    link.given(that(wasReached, n.core, link.id, n.state), proved());
+    link.given(that(wasReached, n.core, link.id, n.state), BY_INVARIANT);
     link.given(
       that(application, n.state, applied, effect),
       BY_STATEMENT,
@@ -160,10 +163,29 @@ const nobodyElse: LinkCase = {
       le(ZERO, termOf(term)),
       eq(partOf(g, "last", term), partOf(h, "last", term)),
     );
-    link.given(sentence("the leaders' logs stay", stay), proved());
+    link.given(sentence("the leaders' logs stay", stay), BY_EVENTS);
     link.given(that(isPlaceRight, g, place), BEFORE);
     link.show(that(isPlaceRight, h, place));
   },
 };
 
-export const REQUEST_CASES: readonly LinkCase[] = [asked, gives, sequence, isNew, nobodyElse];
+const overtaken: LinkCase = {
+  title: "a write that only appends keeps the entries on disk",
+  explore(link) {
+    const s = anyServer(link);
+    const { n, step } = anyStep(link, s, anyEvent(), shapes.role);
+    const write = any(shapes.effects.persist, "write");
+    link.given(that(writeRules, step, write), BY_STEP);
+    const when = that(onlyAppends, link.record(summaryOf, s.state), write);
+    link.show(that(keepsTheDisk, s.state, n.state), { when });
+  },
+};
+
+export const REQUEST_CASES: readonly LinkCase[] = [
+  asked,
+  gives,
+  sequence,
+  isNew,
+  nobodyElse,
+  overtaken,
+];

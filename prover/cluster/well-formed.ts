@@ -16,7 +16,16 @@ import {
 } from "../../spec/contract/well-formed.ts";
 import { by } from "../argument/argument.ts";
 import { nameOf, that } from "../argument/formulas.ts";
-import { ABOVE, assumed, BEFORE, BY_STEP, earlier, proved, RUN } from "../argument/grounds.ts";
+import {
+  ABOVE,
+  assumed,
+  BEFORE,
+  BY_INVARIANT,
+  BY_STEP,
+  earlier,
+  proved,
+  RUN,
+} from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import type { LinkCase } from "./link.ts";
 import { anyEarlierState, anyServer, anyStart, anyStep } from "./premises.ts";
@@ -42,7 +51,7 @@ const restarts: LinkCase = {
   explore(link) {
     const s = anyEarlierState(link, anyCore("g"), "s", link.id);
     const disk = any(shapes.durable, "disk");
-    link.given(that(holds, disk, s.state), BEFORE, assumed("writes"));
+    link.given(that(holds, disk, s.state), BY_INVARIANT, assumed("writes"));
     link.given(that(isWellFormed, s.state), BEFORE);
     link.show(that(isSoundDisk, disk), { inParts: "isSoundDisk" });
     const { n } = anyStart(link, s.core, disk);

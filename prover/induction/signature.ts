@@ -1,4 +1,5 @@
 /** The types of `spec/induction/cluster.ts` as kinds. The rule refuses a statement with others. */
+import type { Clocks } from "../../spec/induction/clocks.ts";
 import type {
   Cluster,
   EVENTS,
@@ -18,7 +19,16 @@ const REQUESTS: Record<keyof Requests, Kind> = {
   committed: "Int",
   wasAsked: ["Name Name", "Bool"],
   committedBefore: ["Name Name", "Int"],
-  areReadsPlain: "Bool",
+  areNamesUnique: "Bool",
+  hadLeases: "Bool",
+};
+
+const CLOCKS: Record<keyof Clocks, Kind> = {
+  now: ["Name", "Int"],
+  isHeldBack: ["Name Name Int", "Bool"],
+  leaseTimer: ["Name", "Name"],
+  leaseLimit: ["Name Name", "Int"],
+  areRulesKept: "Bool",
 };
 
 export const CLUSTER: Record<keyof Cluster, Kind> = {
@@ -31,6 +41,7 @@ export const CLUSTER: Record<keyof Cluster, Kind> = {
   wasSent: ["Message", "Bool"],
   wasIn: ["Config State", "Bool"],
   requests: REQUESTS,
+  clocks: CLOCKS,
 };
 
 export const FOUNDING: Record<keyof Founding, Kind> = {
@@ -46,6 +57,7 @@ export const OF_EVENTS: Record<keyof typeof EVENTS, string> = {
   write: "Name",
   send: "Name Int Int",
   feed: "Name",
+  tick: "Name Int",
   crash: "Name",
 };
 

@@ -91,11 +91,6 @@ export function allAreInForce(g: Core, s: State, index: LogIndex): boolean {
   return all(0, s.configurations.length, (k) => isInForce(g, s, k, index));
 }
 
-/** `isInForce` for the last position, and every index from there on. */
-export function lastIsInForce(g: Core, s: State): boolean {
-  return all(latest(s).index, last(s) + 1, (i) => isInForce(g, s, s.configurations.length - 1, i));
-}
-
 export function latestIsInForce(g: Core, s: State): boolean {
   const { index, configuration } = latest(s);
   return (

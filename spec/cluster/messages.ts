@@ -3,7 +3,6 @@
  * flight: any true one may reach any server, at any time and any number of times.
  */
 import type {
-  Effect,
   Event,
   LogIndex,
   Message,
@@ -98,16 +97,6 @@ export function isPromised(id: ServerId, b: View, m: Message): boolean {
     default:
       return false;
   }
-}
-
-/**
- * Whether a message that `effect` sends is true when it leaves: either it is true already, or it
- * waits for the write that makes it true. `g` is the core after the step, and `b` the new view.
- */
-export function sendsTheTruth(g: Core, id: ServerId, b: View, effect: Effect): boolean {
-  if (effect.kind !== "send" && effect.kind !== "send-snapshot") return true;
-  const waits = effect.kind === "send" && !effect.early;
-  return (waits && isPromised(id, b, effect.message)) || isTrue(g, effect.message);
 }
 
 type Written = Pick<PersistEffect, "currentTerm" | "lastIndex" | "lastTerm">;

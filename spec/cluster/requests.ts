@@ -30,7 +30,6 @@ import {
 import type { Committed, History } from "./core.ts";
 import { isCommittedAt, isVacant, type Place, type Seat } from "./history.ts";
 import { isEntry } from "./link.ts";
-import type { Watch } from "./reads.ts";
 
 export type { Committed };
 
@@ -208,16 +207,6 @@ export function sending(n: State, effect: Effect): Clauses {
     onlyTheTargetTakesOver:
       out?.kind !== "timeout-now-request" || (out.to === targetOf(n) && out.term === n.currentTerm),
   };
-}
-
-/** Holds of each effect of server `id`: it answers or rejects only a read that was asked there. */
-export function answersWhatWasAsked(
-  { wasAsked }: Pick<Watch, "wasAsked">,
-  id: ServerId,
-  effect: Effect,
-): boolean {
-  if (effect.kind !== "read-ready" && effect.kind !== "reject") return true;
-  return effect.read === null || wasAsked({ origin: id, read: effect.read });
 }
 
 /** Holds for good of each `reject`: the leader that it names has led the term of `s` or of `n`. */

@@ -124,8 +124,6 @@ export interface Started {
   readonly minimum: number;
 }
 
-export const heldBy = (it: Started): number => Math.max(0, Math.min(it.election, it.minimum));
-
 export function leaseStartedAfter(wasStarted: boolean, effect: Effect): boolean {
   return wasStarted || (effect.kind === "reset-timer" && effect.timer === "lease");
 }

@@ -7,22 +7,23 @@ import { ASSUMPTIONS } from "../../spec/assumptions.ts";
 
 it("explains where each premise of a case is proved or assumed", async () => {
   const modules = Modules.read(`${import.meta.dirname}/../../tla`);
-  const titles = ["link: a server recovers", "heartbeat-request to follower"];
+  const titles = ["link: a written disk is well-formed", "heartbeat-request to follower"];
   const { data, lines } = await explain(titles, { sources: sourcesOf(), modules: () => modules });
   const [link, kernel] = JSON.parse(JSON.stringify(data()));
   const groundsIn = (of: typeof link, name: string) =>
     of.premises.find((it: { name: string }) => it.name === name).grounds;
   expect(groundsIn(link, "recovered")).toMatchObject([{ cases: { proof: ["recover"] } }]);
   expect(groundsIn(link, "holds")).toMatchObject([
-    { kind: "hypothesis", cases: { base: ["link: the cluster begins"] } },
+    { kind: "proved", cases: { proof: expect.arrayContaining(["induction: the event write"]) } },
     { kind: "assumed", says: expect.stringContaining(ASSUMPTIONS.writes) },
   ]);
-  expect(groundsIn(kernel, "given")[0].cases.proof).toContain(
-    "link: heartbeat-request is as the contract assumes",
-  );
+  expect(groundsIn(link, "isWellFormed")).toMatchObject([
+    { kind: "hypothesis", cases: { base: ["link: a first disk is well-formed"] } },
+  ]);
+  expect(groundsIn(kernel, "given")).toMatchObject([{ kind: "rule" }]);
   expect(groundsIn(kernel, "newer term")).toMatchObject([{ kind: "side", isTaken: false }]);
   const text = lines(paint(false)).join("\n");
-  expect(text).toMatch(/Premises:.* isLinked\(g, s\) .*Goals:.* isLinked\(g, n\) /s);
+  expect(text).toMatch(/Premises:.* isLinked\(g, s\) .*Goals:.* isWellFormed\(n\) /s);
   expect(text).toContain("- termsAscend: terms never fall along the log");
   expect(text).not.toContain("NO CASE");
 });

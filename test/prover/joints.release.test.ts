@@ -11,12 +11,12 @@ import { caseNamed, close, edited, isProved, prover, real, withModules, z3 } fro
 
 afterAll(close);
 
-const VOTE = "link: request-vote-request is a step of the hosts";
+const VOTE = "induction: lemma onVoteRequest";
 const [CORE, HOSTS, READS] = ["RaftCore.tla", "RaftHosts.tla", "RaftReads.tla"];
 
 describe("modules that prove less than the link uses are refused", () => {
   it.each([
-    ["a lemma is left out", HOSTS, "    /\\ ServersKnow\n", "", /uses ServersKnow/],
+    ["a lemma is left out", HOSTS, "    /\\ ServersKnow\n", "", /no proof shows ServersKnow/],
     ["the lemmas are others", "RaftHosts.proof.json", '"HostNext"', '"Next"', /must be about/],
     [
       "a new assumption",
@@ -35,9 +35,9 @@ describe("modules that prove less than the link uses are refused", () => {
     [
       "nothing happens while a read waits",
       READS,
-      "\\/ (ServerNext /\\",
-      "\\/ (FALSE /\\ ServerNext /\\",
-      /LeaseNext has/,
+      "\\/ (HostNext /\\",
+      "\\/ (FALSE /\\ HostNext /\\",
+      /ReadNext has/,
     ],
     [
       "an action is restricted",
@@ -63,11 +63,11 @@ describe("modules that say less do not carry the link", () => {
     ],
     [
       "a promise means nothing",
-      "link: a message that waited for its write is true",
+      "induction: the event send",
       '"grant" => <<s, v.term, v.vote>> \\in votes',
       '"grant" => TRUE',
     ],
-    ["votes may vanish", "link: the core only grows", "    /\\ votes \\subseteq votes'\n", ""],
+    ["votes may vanish", "induction: lemma endsViews", "    /\\ votes \\subseteq votes'\n", ""],
     [
       "a step goes elsewhere",
       VOTE,
@@ -79,43 +79,21 @@ describe("modules that say less do not carry the link", () => {
   });
 });
 
-describe("the link reads the actions of leases", () => {
-  const [OTHER, LEADER] = ["any other", "a leader's"].map(
-    (it) => `link: ${it} step keeps leases`,
-  ) as [string, string];
-  const RESTART = "link: a server recovers";
-
-  it.each([
-    ["Follow: its guard", OTHER, "promise[s][now[s]] <= q", "promise[s][now[s]] < q"],
-    ["Recover: its guard", RESTART, "promise[s][done[s]] <= atLeast", "1 <= atLeast"],
-    ["sends heartbeat-response", OTHER, "THEN Settles(s, b, q) ELSE", "THEN now[s] + 1 ELSE"],
-    ["heartbeat-response stays true", RESTART, "[l] <= done[s] THEN", "[l] < done[s] THEN"],
-    ["a lease rules out later commits", LEADER, "![s] = @ /\\ ~starts]\n", "![s] = @]\n"],
-  ])("%s", async (label, title, find, replace) => {
-    expect((await withModules(title, READS, find, replace, {})).open).toEqual([label]);
-  });
-
-  it("and refuses one that hides a guard in a second value", async () => {
-    const find = "UNCHANGED <<promise, bound, settled, successor>>";
-    const { refusal } = await withModules(
-      LEADER,
-      READS,
-      find,
-      find.replace("bound", "due, bound"),
-      {},
-    );
-    expect(refusal?.reason).toMatch(/in Hold, this next value/);
-  });
+it("a lemma that lets no server vote again does not carry leases", async () => {
+  const title = "induction: lemma leaseIsExclusive";
+  const { verdict } = await withModules(title, READS, "=> 0 < w /\\ w < u", "=> FALSE");
+  expect(verdict).toBe("unknown");
 });
 
 it("a step that changes the roles of others is no step of the link", async () => {
   const demotes = `role' = [p \\in Server |-> IF p = s THEN is ELSE "follower"]`;
   const { open } = await withModules(VOTE, HOSTS, "role' = [role EXCEPT ![s] = is]", demotes);
-  expect(open).toEqual(["ServersCanStep changes nothing else"]);
+  expect(open).toEqual([expect.stringContaining("Kept others")]);
 });
 
 it.each([
-  ["spec/cluster/messages.ts", " && !effect.early", ""],
+  ["spec/induction/clocks.ts", " && isStored", " && false"],
+  ["spec/induction/proof/predicates.ts", "isTrue(g, m) &&", ""],
   ["spec/cluster/theorem.ts", "!isAnswer ||", "true ||"],
   ["spec/cluster/requests.ts", "!isRejected ||", "true ||"],
   ["spec/contract/terms.ts", "* 2 > voters", "* 2 >= voters"],
@@ -130,7 +108,7 @@ it("a function of the contract is not taken for another of its name", async () =
   const file = "spec/contract/reads.ts";
   const text = real.get(file)?.replace(" isQuorum,", "");
   const sources = new Map(real).set(file, `${text}\nfunction isQuorum(_, __) { return true; }`);
-  expect(await isProved("link: any other step keeps reads fresh", sources)).toBe(false);
+  expect(await isProved("induction: lemma stepKeepsReads", sources)).toBe(false);
 });
 
 it("what the link assumes of durableAfter is proved for leaders too", async () => {
@@ -144,7 +122,7 @@ it("what the link assumes of durableAfter is proved for leaders too", async () =
 });
 
 describe("a weaker contract does not carry it", () => {
-  const HEARTBEAT = "link: heartbeat-request is a step of the hosts";
+  const HEARTBEAT = "induction: lemma onHeartbeat";
   it.each([
     ["a heartbeat for another server commits", "rules", "m.to === config.id && ", "", HEARTBEAT],
     ["a vote overtakes its write", "effects", '"send" && !effect.early', '"send"', VOTE],
@@ -167,7 +145,7 @@ describe("a weaker contract does not carry it", () => {
       "rules",
       "areNear(configuration, latest(n).configuration) &&",
       "",
-      "link: a leader's step appends",
+      "induction: lemma appendsOne",
     ],
   ])("%s", async (_, file, find, replace, title) => {
     expect(await isProved(title, edited(`spec/contract/${file}.ts`, find, replace))).toBe(false);

@@ -1,33 +1,28 @@
 /** By the title of a case, clauses of the contract without each of which it is not proved. */
 export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   "append-entries-accepted to leader": ["acknowledgementWasGiven", "durableIndexIsStored"],
-  "induction: no term or index jumps": ["termRisesByOne", "logGrowsByOne"],
+  "induction: no term or index jumps": ["oneWrite", "termRisesByOne", "logGrowsByOne"],
   "request-vote-response to candidate": ["voteWasGiven"],
   "persisted to candidate": ["ownVoteIsStored", "votesWereGiven"],
   "persisted to leader": ["ownEntriesAreStored", "votersAreTracked"],
-  "link: the listed configurations are in force": [
+  "induction: lemma inForce": [
     "commitIsInLog",
     "configurationsBegin",
     "configurationsAscend",
     "configurationsAreInLog",
     "configurationsAreComplete",
   ],
-  "link: the disk holds the state whose write has ended": [
-    "baseIsRight",
-    "entriesAreRight",
-    "changesAreWrittenFirst",
-    "oneWrite",
-    "diskFollowsTheServer",
-  ],
+  "induction: lemma kernelSteps": ["changesAreWrittenFirst", "diskFollowsTheServer"],
+  "induction: lemma linkStays": ["baseIsRight", "entriesAreRight"],
   "snapshot-taken to follower": ["termsAscend"],
   "heartbeat-timeout to follower": ["readsHaveALeader"],
   "request-vote-request to pre-candidate": ["campaignerHearsNoLeader"],
-  "link: any other event is a step of the hosts": [
+  "induction: lemma onOther": [
     "candidateVotedForItself",
     "campaignHasNewTerm",
     "logChangesByTheRules",
   ],
-  "link: a leader's step begins and ends at a stage": [
+  "induction: lemma begins": [
     "leaderIsItself",
     "leaderWasElected",
     "membersChangeByTheRules",
@@ -36,7 +31,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   "heartbeat-timeout to leader": ["peersAreRight"],
   "propose-configuration to leader": ["jointIsLeft"],
   "heartbeat-response to leader": ["leaseIsRight", "onlyMembersAreTracked", "windowIsOpen"],
-  "link: request-vote-request is a step of the hosts": [
+  "induction: lemma onVoteRequest": [
     "termNeverFalls",
     "oneVotePerTerm",
     "senderIsTrue",
@@ -48,7 +43,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "heartbeatCommitsOnlyWhatMatches",
     "snapshotIsTheLeaders",
   ],
-  "link: heartbeat-request is a step of the hosts": ["commitIsJustified"],
+  "induction: lemma onHeartbeat": ["commitIsJustified"],
   "induction: lemma stepFeeds": [
     "appliesWhatIsCommitted",
     "installsItsBase",
@@ -56,12 +51,10 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "snapshotIsAhead",
     "appliesAllThatIsCommitted",
   ],
-  "link: a leader's step keeps reads fresh": [
+  "induction: lemma stepKeepsReads": [
     "waitingReadsWereAsked",
     "roundIsRight",
     "heartbeatNamesItsRound",
-  ],
-  "link: any other step keeps reads fresh": [
     "forwardedReadsWereAsked",
     "responseRepeatsTheContext",
     "forwardsOnlyItsReads",
@@ -69,29 +62,32 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "readIndexIsConfirmed",
     "readIsConfirmed",
   ],
-  "link: a leader's step keeps leases": [
+  "induction: lemma stepNamesRounds": [
+    "leaseBeginsWithItsRound",
+    "heartbeatAsksForAPromise",
+    "responseIsPromised",
+  ],
+  "induction: lemma stepCountsResponses": [
+    "leaseRoundHasAName",
+    "leaseIsConfirmed",
+    "leaseEndsAtAChange",
+  ],
+  "induction: lemma stepKeepsPromises": [
     "promiseIsATime",
     "leaseWasChosen",
-    "leaseRoundHasAName",
-    "leaseBeginsWithItsRound",
-    "leaseIsConfirmed",
     "leaseEndsWithItsTimer",
-    "leaseEndsAtAChange",
     "givingUpIsForTheTerm",
-    "heartbeatAsksForAPromise",
     "timeoutNowEndsLeases",
-  ],
-  "link: any other step keeps leases": [
     "promiseIsKept",
     "staysBound",
     "boundServerDoesNotVote",
-    "responseIsPromised",
     "transferWasAskedFor",
   ],
-  "link: a server recovers": ["startsAsStored", "startsAsFollower", "startsBound"],
-  "link: a server starts without reads, and a read notes what is committed": ["startsWithoutReads"],
+  "induction: lemma restarts": ["startsAsStored", "startsAsFollower"],
+  "induction: lemma startRenewsPromise": ["startsBound"],
+  "induction: lemma startsWithoutReads": ["startsWithoutReads"],
   "induction: lemma startFeeds": ["loadsItsSnapshot"],
-  "link: the cluster begins": ["beginsEmpty"],
+  "induction: the first cluster": ["beginsEmpty"],
   "link: a step does what was asked, or refuses": [
     "commandsAreAppendedWhole",
     "rejectsOnce",

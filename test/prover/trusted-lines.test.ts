@@ -14,24 +14,24 @@ const ROOTS = ["spec/induction/cluster.ts", "prover/induction/rule.ts", "cli/pro
 
 /** Only these reasons are owed to the rule. The others could have been given without it. */
 const REPLACED: Record<string, string> = {
-  "spec/contract/{effects,invariant,reads,requests,rules,storage,values}.ts":
+  "spec/contract/{effects,invariant,leases,reads,requests,rules,storage,values}.ts":
     "The kernel's cases prove whatever these say, and the induction fails if that is too little",
-  "spec/cluster/{link,members,messages,moves,reads,history}.ts":
+  "spec/cluster/{link,members,messages,moves,history}.ts":
     "Formulas of the invariant. If one is wrong, a condition fails",
-  "prover/cluster/{steps,leading,hosts,members,reads,requests,premises,growth,queues}.ts":
+  "prover/cluster/{leading,requests,premises,growth}.ts":
     "Cases of the induction on paper, from which the rule takes nothing",
 };
 
 const EXCLUDED: Record<string, string> = {
   ...REPLACED,
   "kernel/index.ts": "The kernel is what is proved",
-  "spec/contract/{leases,recipients,well-formed}.ts": "The contract for leases and progress",
+  "spec/contract/{recipients,well-formed}.ts": "The contract for progress",
   "{spec/clients,spec/liveness,spec/rankings,prover/lemmas}/**": "Clients, sessions and progress",
   "spec/duties/{deeds,elections,evaluate,flow,leadership,messages,reads,replication}.ts":
     "Duties, for progress",
-  "spec/cluster/{arrivals,electable,leases,live-quorum,newcomers,overtaking,requests,well-formed}.ts":
-    "Formulas about leases, requests and progress",
-  "prover/cluster/{electable,leases,newcomers,notices,well-formed}.ts": "Their cases",
+  "spec/cluster/{arrivals,electable,live-quorum,newcomers,overtaking,requests,well-formed}.ts":
+    "Formulas about requests and progress",
+  "prover/cluster/{electable,newcomers,notices,well-formed}.ts": "Their cases",
   "prover/{shortcuts,raft/topics,cluster/hints,induction/lemmas}.ts":
     "Hints, which only hide facts from the solver or order the lemmas",
   "{prover/inputs,prover/symbolic/concrete,prover/interpreter/round-limit,spec/calls}.ts":

@@ -4,7 +4,7 @@ import { findWitness } from "../../prover/inputs.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
 import { FALSE, TRUE } from "../../prover/smt/terms.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
-import { caseNamed, close, edited, prover, withModules, z3 } from "./chain.ts";
+import { caseNamed, close, edited, prover, z3 } from "./chain.ts";
 import { expectNoProof } from "./host-edits.ts";
 
 afterAll(close);
@@ -18,15 +18,6 @@ it("a contract that lets a merged write lose its entries is refused", async () =
   const [file, find] = ["spec/contract/storage.ts", "diskFollowsTheServer: "];
   const excused = `${find}(write.snapshot !== null && write.entries.length > 0) || `;
   expect((await decide("durableAfter", file, find, excused)).refusal?.place).toBe(file);
-});
-
-it.each([
-  ["Recover", "|-> asks[l] <= atLeast]]", "|-> asks[l] <= promise[s][done[s]]]]"],
-  ["Follow", "(timesOut /\\ outlasts[s][l])", "timesOut"],
-  ["Hold", "Hold(s, starts, d, givesUp) ==", "Hold(s, givesUp, d, starts) =="],
-])("a %s that assumes more of time is refused", async (name, find, replace) => {
-  const { refusal } = await withModules("link: a server recovers", "RaftReads.tla", find, replace);
-  expect(refusal?.reason).toContain(`${name} has changed`);
 });
 
 it.each(["minimumElectionTimeout", "leaseReads", "maxInFlight"])(

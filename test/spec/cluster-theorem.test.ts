@@ -172,13 +172,6 @@ it("a refusal is of the step's request, and names a leader", () => {
   );
   onlyOfFirst((leaderId) => requests.namesALeader(g, s, s, { ...refusal, leaderId }), "a", "b");
   onlyOfFirst((leaderId) => requests.knowsALeader(g, { ...s, leaderId }), "a", "b");
-  const answers = (read: string) =>
-    requests.answersWhatWasAsked({ wasAsked: (it) => it.read === "r" }, "a", {
-      kind: "read-ready",
-      read,
-      index: 0,
-    });
-  onlyOfFirst(answers, "r", "q");
 });
 
 it("a log is compacted at the host's snapshot, which travels with its bytes", () => {

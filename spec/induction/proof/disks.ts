@@ -22,7 +22,7 @@ import {
   unfold,
   value,
 } from "../tactics.ts";
-import { chains, keepsLogs, know, linkStays, stands } from "./growth.ts";
+import { chainLogs, chains, keepsLogs, know, linkStays, stands } from "./growth.ts";
 import {
   AppendOnly,
   Holds,
@@ -32,6 +32,8 @@ import {
   Linked,
   mirrors,
   moved,
+  NO_TERM,
+  SameLogs,
   sound,
   Usable,
   Voters,
@@ -46,15 +48,18 @@ export const endsViews: Lemma<"Model Name Int", "Model"> = lemma({
   given: (g, id, to) => Voters(g) && g.done(id) <= to && to <= g.now(id),
   shows: (g, id, to, h) =>
     moved(g, h, id, g.now(id)) &&
+    SameLogs(g, h, NO_TERM) &&
     h.done(id) === to &&
     h.now(id) === g.now(id) &&
     h.role(id) === g.role(id),
   proof: (g, id, to) => {
     stands(g, id, g.now(id));
+    fold(SameLogs, g, g, NO_TERM);
     if (g.done(id) === to) return g;
     const next = take("WritesCanEnd", g, id);
     keepsLogs(g, next, id, g.now(id));
     const h = endsViews(next, id, to);
+    chainLogs(g, next, h, NO_TERM, NO_TERM);
     chains(g, next, h, id, g.now(id), g.now(id));
     return h;
   },
@@ -119,6 +124,7 @@ export const restarts = lemma({
     return {
       model:
         moved(g, h, c.id, g.done(c.id)) &&
+        SameLogs(g, h, NO_TERM) &&
         h.done(c.id) === g.done(c.id) &&
         h.now(c.id) === g.done(c.id) + 1,
       state:
@@ -149,6 +155,7 @@ export const restarts = lemma({
       "follower",
     );
     keepsLogs(down, h, c.id, g.done(c.id));
+    chainLogs(g, down, h, NO_TERM, NO_TERM);
     chains(g, down, h, c.id, g.done(c.id), g.done(c.id));
     linkStays(g, h, c, n);
     return h;

@@ -1,4 +1,7 @@
-/** The induction: the first cluster, each event, and the properties. */
+/**
+ * The induction: the first cluster, each event, and the properties. Each `have` of this file is a
+ * fact for the arguments on paper: see `spec/cluster/README.md`.
+ */
 import {
   type Event,
   type KernelConfig,
@@ -7,12 +10,14 @@ import {
   type State,
 } from "../../../kernel/index.ts";
 import { type Cluster, type Founding, proposes, writeOf } from "../cluster.ts";
+import { isSame } from "../primitives.ts";
 import {
   any,
   appliedBefore,
   byInitialDurable,
   firstModel,
   fold,
+  have,
   lemma,
   recall,
   unfold,
@@ -20,20 +25,35 @@ import {
 import { concludeCommands, startInventsNothing, stepInventsNothing } from "./commands.ts";
 import { endsViews, Quiet, restarts } from "./disks.ts";
 import { type Choice, type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
-import { know, reached, tip } from "./growth.ts";
+import { inForce, know, reached, tip } from "./growth.ts";
 import { carry, ofTurn, withNewTurn } from "./invariant.ts";
 import { anyStep } from "./leaders.ts";
+import {
+  leasesAfterStep,
+  movePromises,
+  sendKeepsLeases,
+  startKeepsLeases,
+  stepKeepsLeases,
+  writeKeepsLeases,
+} from "./lease-events.ts";
 import { appliedAtStart, knowMachine, startFeeds, stepFeeds } from "./machines.ts";
 import {
   AppendOnly,
   after,
+  Expected,
+  Grows,
+  InForce,
   Inv,
   Keeps,
   Kept,
+  LatestInForce,
+  logsFollow,
   messageAt,
+  NO_TERM,
   Reached,
   ready,
   Safe,
+  SameLogs,
   Sends,
   sound,
   Told,
@@ -51,10 +71,22 @@ export function atFirst(f: Founding, founded: (id: ServerId) => void): Choice {
     recall("FoundingStays", g, { Term: [0] });
     fold(Voters, g, (t) => firstModel({ Term: [t] }));
   };
-  return {
-    ghost: { g, position: () => 0, applied: () => 0, moment: () => g, early: () => () => false },
-    check,
+  const grant = { state: any("State"), event: any("Event") };
+  const ghost: Ghost = {
+    g,
+    position: () => 0,
+    applied: () => 0,
+    moment: () => g,
+    early: () => () => false,
+    answer: () => -1,
+    grant: () => grant,
+    invitation: () => ({ term: 0, by: "" }),
   };
+  return { ghost, check };
+}
+
+function keepsTheGhost(_cluster: Cluster, ghost: Ghost, before: Hypothesis): Choice {
+  return { ghost, check: before };
 }
 
 /** For each event of the statement, the proof that it keeps the invariant. */
@@ -77,6 +109,10 @@ export const KEEPS = {
     const n = after(c, s, e);
     reached(h, c, n);
     unfold(Reached, h, id, n);
+    const withReads = readsAfter(cluster, leasesAfterStep(cluster, ghost, id, e), id, e, n);
+    const next = withNewTurn(withReads, h, id, now + 1, (j) => appliedBefore(c, s, e, j));
+    have(() => Expected(g, c, s, e) && Grows(g, next.g) && logsFollow(g, next.g, s, n));
+    const change = { cluster, before, ghost, next, id };
     const check = (probe: Probe): void => {
       carry(cluster, before, ghost, h, id, g.now(id), probe);
       const { part, j, text } = probe;
@@ -85,11 +121,10 @@ export const KEEPS = {
       stepFeeds(g, c, s, e, j);
       if (part === "commands" && !cluster.requests.wasProposed(text) && !proposes(e, text))
         stepInventsNothing(g, c, s, e, j, text);
-      if (part === "reads") keepReads(cluster, ghost, h, id, e, probe);
+      if (part === "reads") keepReads(change, e, probe);
+      if (part === "leases") stepKeepsLeases(change, e, probe);
     };
-    const applied = (j: number): number => appliedBefore(c, s, e, j);
-    const withReads = readsAfter(cluster, ghost, id, e, n);
-    return { ghost: withNewTurn(withReads, h, id, now + 1, applied), check };
+    return { ghost: next, check };
   },
 
   write: (cluster: Cluster, ghost: Ghost, before: Hypothesis, id: ServerId): Choice => {
@@ -107,10 +142,13 @@ export const KEEPS = {
     unfold(Kept, g, h, id, g.now(id), id, position(id, k));
     unfold(Inv, g, config, n);
     recall("DisksKnow", h, { Server: [id] });
-    return {
-      ghost: { ...ghost, g: h },
-      check: (probe) => carry(cluster, before, ghost, h, id, g.now(id), probe),
+    const next = { ...ghost, g: h };
+    have(() => Grows(g, next.g) && SameLogs(g, next.g, NO_TERM));
+    const check = (probe: Probe): void => {
+      carry(cluster, before, ghost, h, id, g.now(id), probe);
+      if (probe.part === "leases") writeKeepsLeases({ cluster, before, ghost, next, id }, probe);
     };
+    return { ghost: next, check };
   },
 
   send: (
@@ -125,11 +163,15 @@ export const KEEPS = {
     ofTurn(cluster, before, id, k, cluster.lastDurable(id), j, m);
     recall("EndedWritesKeepTheirPromise", g, { Server: [id], Nat: [position(id, k)] });
     if (!Told(g, m)) fold(Told, g, m);
+    const settled = m.kind === "heartbeat-response" ? k : -1;
+    const next = movePromises(cluster, ghost, id, settled, cluster.lastDurable(id));
+    have(() => isSame(g, next.g));
     const check = (probe: Probe): void => {
       before(probe);
       before({ ...probe, id, k, j });
+      if (probe.part === "leases") sendKeepsLeases({ cluster, before, ghost, next, id }, probe);
     };
-    return { ghost, check };
+    return { ghost: next, check };
   },
 
   feed: (cluster: Cluster, ghost: Ghost, before: Hypothesis, id: ServerId): Choice => {
@@ -137,10 +179,8 @@ export const KEEPS = {
     return { ghost, check: before };
   },
 
-  crash: (_cluster: Cluster, ghost: Ghost, before: Hypothesis): Choice => ({
-    ghost,
-    check: before,
-  }),
+  tick: keepsTheGhost,
+  crash: keepsTheGhost,
 
   start: (
     cluster: Cluster,
@@ -165,16 +205,20 @@ export const KEEPS = {
     reached(h, c, n);
     unfold(Reached, h, id, n);
     startsWithoutReads(c, disk);
+    const withoutLost = movePromises(cluster, ghost, id, cluster.lastTurn(id), -1);
+    const next = withNewTurn(withoutLost, h, id, done + 1, (j) => appliedAtStart(n, j));
+    have(() => Grows(g, next.g) && SameLogs(g, next.g, NO_TERM));
     const check = (probe: Probe): void => {
       carry(cluster, before, ghost, h, id, g.done(id), probe);
       unfold(Quiet, c, disk, probe.j);
       unfold(Quiet, c, disk, 0);
       startFeeds(c, disk, probe.j);
+      if (probe.part === "leases") startKeepsLeases({ cluster, before, ghost, next, id }, c, probe);
       if (cluster.requests.wasProposed(probe.text)) return;
       before({ ...probe, part: "commands", id, k: done });
       startInventsNothing(disk, cluster.turn(id, done).state, n, probe.text);
     };
-    return { ghost: withNewTurn(ghost, h, id, done + 1, (j) => appliedAtStart(n, j)), check };
+    return { ghost: next, check };
   },
 };
 
@@ -217,6 +261,8 @@ export function concludes(
   ofTurn(cluster, before, id, now, now, 0, any("Message"));
   before(probeOf({ config: old, state: a }));
   const { g } = ghost;
+  inForce(g, config, state);
+  have(() => InForce(g, state) && LatestInForce(g, state));
   twoStates(g, old, a, config, state);
   unfold(Safe, old.id, a, id, state);
   const previous = cluster.turn(id, Math.max(0, now - 1));

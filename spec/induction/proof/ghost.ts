@@ -1,5 +1,5 @@
 /** The ghost and the probe of the invariant: see `prover/induction/rule.ts`. */
-import type { KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
+import type { Event, KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
 import { any, type Model, type Relation } from "../tactics.ts";
 
 export interface Ghost {
@@ -12,11 +12,17 @@ export interface Ghost {
   readonly moment: (origin: ServerId, read: string) => Model;
   /** For each read, `isEarly` of its `Watch`. */
   readonly early: (origin: ServerId, read: string) => Relation;
+  /** The turn from which `id` has kept a promise for the present lease timer of `leader`, or -1. */
+  readonly answer: (leader: ServerId, id: ServerId) => number;
+  /** The step that gave a leader its lease. */
+  readonly grant: (leader: ServerId) => { readonly state: State; readonly event: Event };
+  /** The first term from `t` on whose leader has given up leases, or 0. It may send TimeoutNow. */
+  readonly invitation: (t: number) => { readonly term: number; readonly by: ServerId };
 }
 
 /** The invariant holds for all of these. `k` and `l` are turns, and `j` is an effect of `k`. */
 export interface Probe {
-  readonly part: "logs" | "machines" | "commands" | "reads";
+  readonly part: "logs" | "machines" | "commands" | "reads" | "leases";
   readonly id: ServerId;
   readonly k: number;
   readonly l: number;
@@ -27,6 +33,9 @@ export interface Probe {
   /** A command, or the name of a read of the server `origin`. */
   readonly text: string;
   readonly origin: ServerId;
+  /** A term, and a time on the clock of `id`. */
+  readonly t: number;
+  readonly time: number;
 }
 
 /** Learns the invariant of the cluster before the event, for one probe. */
@@ -44,6 +53,9 @@ export const GHOST = {
   applied: ["Name Int Int", "Int"],
   moment: ["Name Name", "Model"],
   early: ["Name Name", ["Name Name Name", "Bool"]],
+  answer: ["Name Name", "Int"],
+  grant: ["Name", { state: "State", event: "Event" }],
+  invitation: ["Int", { term: "Int", by: "Name" }],
 };
 
 export const PROBE = {
@@ -57,10 +69,13 @@ export const PROBE = {
   state: "State",
   text: "Name",
   origin: "Name",
+  t: "Int",
+  time: "Int",
 };
 
 /** A probe of which only these fields matter. */
 export function probeOf(fields: Partial<Probe>): Probe {
   const values = { message: any("Message"), config: any("Config"), state: any("State") };
-  return { part: "logs", id: "", k: 0, l: 0, j: 0, origin: "", text: "", ...values, ...fields };
+  const numbers = { k: 0, l: 0, j: 0, t: 0, time: 0 };
+  return { part: "logs", id: "", origin: "", text: "", ...numbers, ...values, ...fields };
 }

@@ -28,6 +28,7 @@ import {
   LatestInForce,
   Linked,
   moved,
+  NO_TERM,
   Reached,
   SameLogs,
   sound,
@@ -138,14 +139,22 @@ export const chains = lemma({
   },
 });
 
+/** `SameLogs` is transitive. From `g` to `h`, only the log of `next` has grown. */
+export function chainLogs(f: Model, g: Model, h: Model, own: number, next: number): void {
+  fold(SameLogs, f, h, own, (t) => {
+    unfold(SameLogs, f, g, own, t);
+    unfold(SameLogs, g, h, next, t);
+  });
+}
+
 export const votersStay = lemma({
   takes: "Model Model",
-  given: (g, h) => Grows(g, h) && SameLogs(g, h) && Voters(g),
+  given: (g, h) => Grows(g, h) && SameLogs(g, h, NO_TERM) && Voters(g),
   shows: (_g, h) => Voters(h),
   proof: (g, h) =>
     fold(Voters, h, (t, i, j) => {
       growsAt(g, h, t);
-      unfold(SameLogs, g, h, t);
+      unfold(SameLogs, g, h, NO_TERM, t);
       unfold(Voters, g, t, i, j);
     }),
 });
@@ -154,7 +163,7 @@ export const votersStay = lemma({
 export function framed(g: Model, h: Model, id: ServerId, to: number): void {
   effect(h, "", { Server: [id], Nat: [h.now(id)] });
   fold(Grows, g, h, (p, q, t, u, i) =>
-    effect(h, "CoreGrows CommittedOnlyGrows", {
+    effect(h, "CoreGrows CommittedOnlyGrows VotesComeWithWrites", {
       Server: [p, q],
       Term: [t, u],
       Index: [i, g.stored(p, t)],
@@ -166,7 +175,7 @@ export function framed(g: Model, h: Model, id: ServerId, to: number): void {
 /** The same for an action that appends to no leader's log. */
 export function keepsLogs(g: Model, h: Model, id: ServerId, to: number): void {
   framed(g, h, id, to);
-  fold(SameLogs, g, h, (t) => effect(h, "", { Term: [t] }));
+  fold(SameLogs, g, h, NO_TERM, (t) => effect(h, "", { Term: [t] }));
   votersStay(g, h);
 }
 

@@ -1,5 +1,6 @@
 /** The proof of `../cluster.ts`. Nothing here is trusted: a mistake makes a condition fail. */
 
+export * from "./abstention.ts";
 export * from "./commands.ts";
 export * from "./disks.ts";
 export * from "./events.ts";
@@ -7,8 +8,10 @@ export * from "./ghost.ts";
 export * from "./growth.ts";
 export * from "./invariant.ts";
 export * from "./leaders.ts";
+export * from "./lease-steps.ts";
 export * from "./machines.ts";
 export * from "./predicates.ts";
 export * from "./reads.ts";
 export * from "./stages.ts";
 export * from "./steps.ts";
+export * from "./timers.ts";

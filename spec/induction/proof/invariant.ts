@@ -9,6 +9,7 @@ import { ofCommands } from "./commands.ts";
 import { isBlank } from "./disks.ts";
 import { type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
 import { growsAt, stateStays, toldStays } from "./growth.ts";
+import { ofLeases } from "./leases.ts";
 import { ofMachines } from "./machines.ts";
 import {
   AppendOnly,
@@ -35,6 +36,7 @@ export function invariant(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses
     ...(probe.part === "machines" ? ofMachines(cluster, ghost, probe) : {}),
     ...(probe.part === "commands" ? ofCommands(cluster, probe) : {}),
     ...(probe.part === "reads" ? ofReads(cluster, ghost, probe) : {}),
+    ...(probe.part === "leases" ? ofLeases(cluster, ghost, probe) : {}),
   };
 }
 
@@ -66,6 +68,11 @@ function ofLogs(
     effects: !isTurn || sendsRight(g, id, position(id, k), turn.effects, j),
     chain:
       !isTurn || k === 0 || (carries(before, turn.state, write) && AppendOnly(before, turn.state)),
+    newTermIsOneView:
+      !isTurn ||
+      k === 0 ||
+      before.currentTerm === turn.state.currentTerm ||
+      position(id, k) === position(id, k - 1) + 1,
     ended: k < 0 || k > done || write === null || hasEnded(g, id, write),
     disk:
       done < 0

@@ -15,7 +15,16 @@ import {
   unfold,
   value,
 } from "../tactics.ts";
-import { chains, inForce, keepsLogs, know, recallServer, stands, tip } from "./growth.ts";
+import {
+  chainLogs,
+  chains,
+  inForce,
+  keepsLogs,
+  know,
+  recallServer,
+  stands,
+  tip,
+} from "./growth.ts";
 import {
   Allowed,
   AppendOnly,
@@ -26,14 +35,25 @@ import {
   heard,
   LatestInForce,
   messageAt,
+  NO_TERM,
   pushed,
   ready,
+  SameLogs,
   Sends,
   sendsAt,
   Told,
   Usable,
 } from "./predicates.ts";
-import { appended, atTheEnd, Before, knowLeader, knowQuorums, leading, Midway } from "./stages.ts";
+import {
+  appended,
+  atTheEnd,
+  Before,
+  extendsItsLog,
+  knowLeader,
+  knowQuorums,
+  leading,
+  Midway,
+} from "./stages.ts";
 import {
   afterStep,
   brings,
@@ -66,6 +86,7 @@ export const begins = lemma({
     unfold(Before, g, c, s, e, before);
     if (leads(s)) {
       stands(g, c.id, g.now(c.id));
+      fold(SameLogs, g, g, s.currentTerm);
       fold(Midway, g, g, c, s, e, last(s), s.commitIndex);
       return g;
     }
@@ -107,6 +128,7 @@ export const commits = lemma({
     const next = take("LeadersCanCommit", h, c.id, to, (p) => to <= g.stored(p, own));
     keepsLogs(h, next, c.id, h.now(c.id));
     chains(g, h, next, c.id, g.now(c.id), h.now(c.id));
+    chainLogs(g, h, next, own, NO_TERM);
     effect(next, "", { Term: [own] });
     fold(Midway, g, next, c, s, e, end, to);
     return next;
@@ -146,6 +168,7 @@ export const appendsOne = lemma({
     const arrives = (next: Model): Model => {
       appended(h, next, c, s, s.currentTerm, end);
       chains(g, h, next, c.id, g.now(c.id), h.now(c.id));
+      chainLogs(g, h, next, s.currentTerm, s.currentTerm);
       fold(Midway, g, next, c, s, e, end + 1, before);
       return next;
     };
@@ -215,6 +238,7 @@ export const leaderStep = lemma({
     const full = appendsAll(g, first, c, s, e, before, leads(s) ? last(s) : last(s) + 1);
     const h = commits(g, full, c, s, e, before, last(n), before, n.commitIndex);
     atTheEnd(g, h, c, s, e, n.commitIndex);
+    extendsItsLog(g, h, c, s, e);
     leaderSends(g, h, c, s, e);
     return h;
   },

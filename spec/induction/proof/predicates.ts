@@ -13,8 +13,9 @@ import {
   type State,
   step,
 } from "../../../kernel/index.ts";
-import type { View } from "../../cluster/core.ts";
+import type { CoreEntry, View } from "../../cluster/core.ts";
 import {
+  isEntry,
   isLinked,
   lastTerm,
   pastOf,
@@ -30,13 +31,14 @@ import {
   staysOrChanges,
 } from "../../cluster/members.ts";
 import { hasEnded, isPromised, isTrue } from "../../cluster/messages.ts";
+import { coreAt } from "../../cluster/moves.ts";
 import { safety, stepSafety } from "../../cluster/theorem.ts";
 import { effectRules } from "../../contract/effects.ts";
 import { given, invariant as ofServer, settings } from "../../contract/invariant.ts";
 import { all, at } from "../../contract/logic.ts";
 import { rules, type Step } from "../../contract/rules.ts";
 import { holds } from "../../contract/storage.ts";
-import { base, last } from "../../contract/terms.ts";
+import { base, last, leads } from "../../contract/terms.ts";
 import { isSame } from "../primitives.ts";
 import { isDutiful, type Model, precedes, predicate, returns } from "../tactics.ts";
 
@@ -82,10 +84,10 @@ export const Reached = predicate({
   body: (g, id, s) => wasReached(g, id, s),
 });
 
-/** The message is true. Safety does not depend on what a rejection says. */
+/** The message is true. */
 export const Told = predicate({
   takes: "Model Message",
-  body: (g, m) => m.kind === "append-entries-rejected" || isTrue(g, m),
+  body: (g, m) => isTrue(g, m) && (m.kind !== "append-entries-rejected" || m.term >= 0),
 });
 
 export const Holds = predicate({
@@ -169,7 +171,13 @@ export const LatestInForce = predicate({
   body: (g, s) => latestIsInForce(g, s),
 });
 
-/** `h` has forgotten nothing that `g` records. */
+/** A view of `p` with the term `t` may have ended between `g` and `h`. */
+const mayHaveWritten = (g: Model, h: Model, p: ServerId, t: number): boolean =>
+  h.done(p) === g.done(p) + 1
+    ? t === h.termOnDisk(p)
+    : g.done(p) < h.done(p) && g.termOnDisk(p) <= t;
+
+/** `h` has forgotten nothing that `g` records, and only writes have added votes. */
 export const Grows = predicate({
   takes: "Model Model",
   all: "Name Name Int Int Int",
@@ -181,6 +189,8 @@ export const Grows = predicate({
     isCommitted: t < 0 || i < 0 || !g.isCommitted(t, i) || h.isCommitted(t, i),
     requested: t < 0 || i < 0 || u < 0 || !g.requested(p, t, i, u) || h.requested(p, t, i, u),
     voted: t < 0 || !g.voted(p, t, q) || h.voted(p, t, q),
+    newVote: t < 0 || g.voted(p, t, q) || !h.voted(p, t, q) || mayHaveWritten(g, h, p, t),
+    done: g.done(p) < h.done(p) || (g.done(p) === h.done(p) && g.termOnDisk(p) === h.termOnDisk(p)),
     stored: t < 0 || g.stored(p, t) <= h.stored(p, t),
     termOnDisk: g.termOnDisk(p) <= h.termOnDisk(p),
     hasLed: t < 0 || !g.hasLed(p, t) || h.hasLed(p, t),
@@ -207,11 +217,36 @@ export const Kept = predicate({
   }),
 });
 
+/** No leader's log has grown, except that of the term `own`, which may be `NO_TERM`. */
 export const SameLogs = predicate({
-  takes: "Model Model",
+  takes: "Model Model Int",
   all: "Int",
-  body: (g, h, t) => t < 0 || h.last(t) === g.last(t),
+  body: (g, h, own, t) => t < 0 || t === own || h.last(t) === g.last(t),
 });
+
+export const NO_TERM = -1;
+
+/** After a leader's step from `s` to `n`, `h` has the logs and the commits of `coreAt`. */
+export const Extends = predicate({
+  takes: "Model Model State State",
+  all: "Int Int",
+  body: (g, h, s, n, t, i) => {
+    if (t < 0 || i < 0) return {};
+    const core = coreAt(g, s, n, { last: last(n), commit: n.commitIndex });
+    const isAsInH = ({ term, value, config }: CoreEntry): boolean =>
+      isEntry(h.entry(t, i), i, { index: i, term, payload: value }) &&
+      h.entry(t, i).config === config;
+    return {
+      last: h.last(t) === core.last(t),
+      entry: i > core.last(t) || isAsInH(core.entry(t, i)),
+      isCommitted: !core.isCommitted(t, i) || h.isCommitted(t, i),
+    };
+  },
+});
+
+/** What a step does to the leaders' logs. Only the arguments on paper need this. */
+export const logsFollow = (g: Model, h: Model, s: State, n: State): boolean =>
+  leads(n) ? Extends(g, h, s, n) : SameLogs(g, h, NO_TERM);
 
 /** The view at position `k` in the queue of `id` is that of `s`. */
 export const mirrors = (g: Model, id: ServerId, k: number, s: State): boolean =>

@@ -1,6 +1,6 @@
 /**
- * Reads without leases. The probe names one read, the *watched* one, and `spec/cluster/reads.ts`
- * has the formulas about it. `f` is the state of the model just before that read was asked.
+ * Reads are linearizable. The probe names one read, the *watched* one, and `watch.ts` has the
+ * formulas about it. `f` is the state of the model just before that read was asked.
  */
 import {
   type Effect,
@@ -13,19 +13,11 @@ import {
   type State,
   step,
 } from "../../../kernel/index.ts";
-import {
-  areReadsLinked,
-  hasBegun,
-  isTrueOfReads,
-  mayHappenToReads,
-  sendsTheTruthOfReads,
-  type Watch,
-  watchAfter,
-} from "../../cluster/reads.ts";
 import { at, first } from "../../contract/logic.ts";
 import { hasLease, roundOf, sameRead } from "../../contract/reads.ts";
 import { type Clauses, has, isQuorum, last, latest, leads } from "../../contract/terms.ts";
-import { type Cluster, isFreshAnswer } from "../cluster.ts";
+import { isTimely } from "../clocks.ts";
+import { type Cluster, isFreshAnswer, keepsRulesOfReads } from "../cluster.ts";
 import { canRecover } from "../primitives.ts";
 import {
   any,
@@ -40,8 +32,10 @@ import {
   unfold,
   value,
 } from "../tactics.ts";
+import { Latest } from "./abstention.ts";
 import { type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
 import { growsAt, inForce, know, recallServer } from "./growth.ts";
+import { type Change, knowLease } from "./lease-events.ts";
 import {
   after,
   Grows,
@@ -54,6 +48,15 @@ import {
 } from "./predicates.ts";
 import { knowQuorums } from "./stages.ts";
 import { knowContract } from "./steps.ts";
+import {
+  areReadsLinked,
+  hasBegun,
+  isTrueOfReads,
+  mayHappenToReads,
+  sendsTheTruthOfReads,
+  type Watch,
+  watchAfter,
+} from "./watch.ts";
 
 /** A `Watch` as arguments of a lemma. `asked` ignores its third name. */
 type Watched = [f: Model, origin: ServerId, read: string, asked: Relation, early: Relation];
@@ -96,21 +99,23 @@ function tellsOfReads(watch: Watch, id: ServerId, effects: readonly Effect[], j:
     response: tells("heartbeat-response"),
     forwards: tells("read-index-request"),
     confirms: tells("read-index-response"),
+    refusal:
+      it.kind !== "reject" || it.read === null || watch.wasAsked({ origin: id, read: it.read }),
     answer: !isAnswer || (hasBegun(watch) && it.index >= watch.moment.lastCommitted),
   };
 }
 
 export function ofReads(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
   const { id, k, j, message, origin, text } = probe;
-  const { areReadsPlain, committedBefore } = cluster.requests;
-  if (!areReadsPlain) return {};
+  const { hadLeases, committedBefore } = cluster.requests;
+  if (!keepsRulesOfReads(cluster)) return {};
   const watch = watchOf(...watchedIn(cluster, ghost, origin, text));
   const now = cluster.lastTurn(id);
   const { config, state } = cluster.turn(id, now);
   return {
     moment: precedes(ghost.moment(origin, text), ghost.g),
     noted: !hasBegun(watch) || committedBefore(origin, text) <= watch.moment.lastCommitted,
-    noLeases: !cluster.isUp(id) || !config.leaseReads,
+    hadLeases: !cluster.isUp(id) || !config.leaseReads || hadLeases,
     sentOfReads: !cluster.wasSent(message) || isTrueOfReads(watch, message),
     ...(cluster.isUp(id) ? areReadsLinked(watch, id, state) : {}),
     ...(k >= 0 && k <= now ? tellsOfReads(watch, id, cluster.turn(id, k).effects, j) : {}),
@@ -154,7 +159,6 @@ export const indexIsFresh = lemma({
       i >= f.lastCommitted;
     return {
       term: wasNotBeyond(c.id) && (!leads(n) || n.currentTerm === s.currentTerm),
-      lease: c.leaseReads || !hasLease(n),
       covers:
         !leads(n) || i < s.commitIndex || i > n.commitIndex || !has(n, i, n.currentTerm) || covers,
       byOldQuorum: isFreshBy(s),
@@ -184,7 +188,8 @@ function answeredAt(effects: readonly Effect[], j: number): number {
 export const stepKeepsReads = lemma({
   takes: "Model Model Config State Event Int Model Name Name Relation Relation",
   given: (g, h, c, s, e, _j, ...watched) => ({
-    steps: mayStep(g, c, s, e) && ready(g, c, s) && ready(h, c, after(c, s, e)) && !c.leaseReads,
+    steps: mayStep(g, c, s, e) && ready(g, c, s) && ready(h, c, after(c, s, e)),
+    lease: !hasLease(after(c, s, e)) || Latest(watched[0], s.currentTerm),
     order: precedes(watched[0], g) && Grows(g, h),
     arrives: mayHappenToReads(watchOf(...watched), c.id, e),
     ...areReadsLinked(watchOf(...watched), c.id, s),
@@ -198,8 +203,9 @@ export const stepKeepsReads = lemma({
     const { state: n, effects } = step(c, s, e);
     const answered = value(() => answeredAt(effects, j));
     indexIsFresh(f, g, h, c, s, e, answered);
+    if (hasLease(n)) unfold(Latest, f, s.currentTerm, answered);
     indexIsFresh(f, g, h, c, s, e, roundOf(n)?.index ?? 0);
-    knowContract(g, c, s, e, j, "readRules effectRules readEffectRules");
+    knowContract(g, c, s, e, j, "readRules effectRules readEffectRules noticeRules");
   },
 });
 
@@ -233,30 +239,26 @@ export function readsAfter(
   return { ...withMoments(cluster, ghost), early };
 }
 
-/** Uses `stepKeepsReads` for the step of `id`, unless that step breaks `areReadsPlain`. */
-export function keepReads(
-  cluster: Cluster,
-  ghost: Ghost,
-  h: Model,
-  id: ServerId,
-  e: Event,
-  { origin, text, j }: Probe,
-): void {
-  const { areReadsPlain, wasAsked } = cluster.requests;
-  if (!areReadsPlain || (e.kind === "read" && wasAsked(id, e.read))) return;
+/** Uses `stepKeepsReads` for the step of `id`, unless that step breaks an assumption. */
+export function keepReads(change: Change, e: Event, { origin, text, j }: Probe): void {
+  const { cluster, ghost, next, id } = change;
+  const { hadLeases, wasAsked } = cluster.requests;
   const { config, state } = cluster.turn(id, cluster.lastTurn(id));
+  if (!keepsRulesOfReads(cluster) || (e.kind === "read" && wasAsked(id, e.read))) return;
+  if (hadLeases && !isTimely(cluster.clocks, id, state, e)) return;
   const watched = watchedIn(cluster, withMoments(cluster, ghost), origin, text);
-  stepKeepsReads(ghost.g, h, config, state, e, j, ...watched);
+  knowLease(change, e, watched[0]);
+  stepKeepsReads(ghost.g, next.g, config, state, e, j, ...watched);
 }
 
 /** Takes the first stale answer in the last turn of `id`, and refutes it by watching its read. */
 export function concludeReads(cluster: Cluster, before: Hypothesis, id: ServerId): void {
   const k = cluster.lastTurn(id);
   const { effects } = cluster.turn(id, k);
-  const isStale = (it: number): boolean => !isFreshAnswer(cluster.requests, id, at(effects, it));
+  const isStale = (it: number): boolean => !isFreshAnswer(cluster, id, at(effects, it));
   const j = value(() => first(0, effects.length, isStale));
   if (!within(j, effects)) return;
   const it = at(effects, j);
-  if (it.kind === "read-ready")
-    before(probeOf({ part: "reads", id, k, j, origin: id, text: it.read }));
+  const text = it.kind === "read-ready" ? it.read : "";
+  before(probeOf({ part: "reads", id, k, j, origin: id, text }));
 }

@@ -10,11 +10,13 @@ import { ALL, effect, fold, lemma, type Model, predicate, recall, unfold } from 
 import { framed, growsAt, inForce, invStays, recallServer } from "./growth.ts";
 import {
   after,
+  Extends,
   Grows,
   InForce,
   inMemory,
   LatestInForce,
   Linked,
+  SameLogs,
   sound,
   stepping,
   Voters,
@@ -33,6 +35,7 @@ export const Midway = predicate({
       range:
         last(s) <= end && end <= last(n) && h.last(own) === end && h.entry(own, end).term === own,
       view: h.role(c.id) === "leader" && sameView(view, viewAt(s, { last: end, commit }, view)),
+      others: SameLogs(g, h, own),
       old: all(0, last(s) + 1, (i) => isSame(h.entry(own, i), g.entry(lastTerm(s), i))),
       added: all(
         last(s) + 1,
@@ -114,6 +117,7 @@ export function appended(
 ): void {
   framed(g, h, c.id, g.now(c.id));
   fold(Appended, g, h, s.currentTerm, from, end, (t) => effect(h, "", { Term: [t] }));
+  fold(SameLogs, g, h, s.currentTerm, (t) => effect(h, "", { Term: [t] }));
   votersFollow(g, h, s.currentTerm, from, end);
 }
 
@@ -132,5 +136,25 @@ export const atTheEnd = lemma({
     unfold(InForce, g, s, ALL, base(n));
     unfold(Midway, g, h, c, s, e, last(n), commit);
     fold(Linked, h, n);
+  },
+});
+
+export const extendsItsLog = lemma({
+  takes: "Model Model Config State Event",
+  given: (g, h, c, s, e) => {
+    const n = after(c, s, e);
+    return leading(g, c, s, e) && Grows(g, h) && Midway(g, h, c, s, e, last(n), n.commitIndex);
+  },
+  shows: (g, h, c, s, e) => Extends(g, h, s, after(c, s, e)),
+  proof: (g, h, c, s, e) => {
+    const n = after(c, s, e);
+    knowStep(g, c, s, e);
+    unfold(Midway, g, h, c, s, e, last(n), n.commitIndex);
+    fold(Extends, g, h, s, n, (t, i) => {
+      unfold(SameLogs, g, h, s.currentTerm, t);
+      unfold(Grows, g, h, "", "", t, 0, i);
+      recall("ServersKnow", h, { Server: [c.id] });
+      recall("CommittedIsMonotone", h, { Term: [s.currentTerm, t], Index: [n.commitIndex, i] });
+    });
   },
 });

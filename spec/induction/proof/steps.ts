@@ -40,9 +40,12 @@ import {
   inMemory,
   Keeps,
   Linked,
+  logsFollow,
   messageAt,
+  NO_TERM,
   pushed,
   ready,
+  SameLogs,
   Sends,
   Stepped,
   sendsAt,
@@ -127,6 +130,8 @@ export function recallRequest(g: Model, m: Message & { kind: "request-vote-reque
 /** `h` is the model after the step. */
 export const afterStep = (g: Model, c: KernelConfig, s: State, e: Event, h: Model): boolean =>
   pushed(g, h, c.id) &&
+  logsFollow(g, h, s, after(c, s, e)) &&
+  (after(c, s, e).currentTerm === s.currentTerm || h.now(c.id) === g.now(c.id) + 1) &&
   inMemory(h, c.id, after(c, s, e)) &&
   sound(h, c, after(c, s, e)) &&
   Sends(h, c, s, e);
@@ -159,6 +164,7 @@ const followerStep = <E extends Event>(
       fold(Sends, h, c, s, e, (j) => {
         if (!sendsAt(effects, j) || waits(c.id, b, at(effects, j))) return;
         unfold(Allowed, g, c, s, e, j);
+        unfold(SameLogs, g, h, NO_TERM, n.currentTerm);
         fold(Told, h, messageAt(effects, j));
       });
       return h;

@@ -1,13 +1,10 @@
 /**
- * `tla/RaftReads.tla`, with the modules that it extends, over finite sets that are large enough for
+ * `tla/RaftHosts.tla`, with the module that it extends, over finite sets that are large enough for
  * one run. Every action and invariant is evaluated from the text of the modules.
  */
 import { join } from "node:path";
 import type { Configuration, Payload, ServerId } from "../../../kernel/index.ts";
-import { ofLeases } from "../../../prover/cluster/states.ts";
 import type { Core, CoreEntry, History, View } from "../../../spec/cluster/core.ts";
-import type { Leases } from "../../../spec/cluster/leases.ts";
-import type { Moment } from "../../../spec/cluster/reads.ts";
 import { type Voters, votersOf } from "../../../spec/cluster/voters.ts";
 import { isQuorum } from "../../../spec/contract/terms.ts";
 import { newContext } from "../../../tla-checker/evaluator/compiler.ts";
@@ -39,7 +36,7 @@ export interface Universe {
   readonly maxPending: number;
 }
 
-const modules = await readModules(join(import.meta.dirname, "../../../tla/RaftReads.tla"));
+const modules = await readModules(join(import.meta.dirname, "../../../tla/RaftHosts.tla"));
 const parser = await loadParser();
 
 const CONFIG = parseConfig(
@@ -47,9 +44,6 @@ const CONFIG = parseConfig(
   `CONSTANTS Nat <- Positions  Term <- Terms  Index <- Indexes  Server <- Servers  Value <- Values
     Config <- Configs  Quorum <- AnySet  Quorums <- Majorities  Near <- Meeting  Founding <- First`,
 );
-
-/** An action leaves these unchanged, unless it names them. */
-const OF_READS = ["termsThen", "commitsThen", "committedThen", ...Object.keys(ofLeases())];
 
 const setOf = (elements: readonly string[]): string => `{${elements.join(", ")}}`;
 const namesOf = (ids: readonly ServerId[]): string => setOf(ids.map((id) => `"${id}"`));
@@ -65,7 +59,7 @@ function moduleOf(it: Universe, values: number, configurations: readonly Configu
   const quorumsOf = (members: Configuration): string =>
     setOf(sets.filter((set) => isQuorum(members, (id) => set.includes(id))).map(namesOf));
   return String.raw`---- MODULE Shadow ----
-EXTENDS RaftReads
+EXTENDS RaftHosts
 Positions == 0..${it.maxPending + 1}
 Terms == 0..${it.maxTerm}
 Indexes == 0..${it.maxIndex + 1}
@@ -80,12 +74,8 @@ First == [term |-> 0, value |-> 1, config |-> 1]
 CoreStays == UNCHANGED vars
 Renumber(s) ==
     LET by == done[s] - 1
-        Old(k) == IF by + k < now[s] THEN by + k ELSE now[s]
-        New(k) == IF k = 0 THEN 0 ELSE IF k <= by THEN 1 ELSE k - by IN
+        Old(k) == IF by + k < now[s] THEN by + k ELSE now[s] IN
       /\ queue' = [queue EXCEPT ![s] = [k \in Nat |-> queue[s][Old(k)]]]
-      /\ promise' = [promise EXCEPT ![s] = [k \in Nat |-> promise[s][Old(k)]]]
-      /\ settled' = [settled EXCEPT ![s] = New(@)]
-      /\ answer' = [answer EXCEPT ![s] = [l \in Server |-> New(answer[s][l])]]
       /\ now' = [now EXCEPT ![s] = @ - by] /\ done' = [done EXCEPT ![s] = 1]
       /\ UNCHANGED <<role, vars>>
 ====`;
@@ -140,7 +130,7 @@ export class Instance {
 
   #begin(): void {
     this.#machine.current = this.#machine.variables.map(() => undefined);
-    this.#compiled("LeaseInit", "action")([]);
+    this.#compiled("HostInit", "action")([]);
     this.state = this.#found as TlaState;
   }
 
@@ -153,7 +143,7 @@ export class Instance {
   #compile(name: string, as: "action" | "value"): Compiled {
     const { parameters, body, scope } = this.#definitionOf(name);
     const machine = this.#machine;
-    const isInit = name === "LeaseInit";
+    const isInit = name === "HostInit";
     const context = newContext(machine, this.#linked.linker, scope, { initial: isInit });
     const { inside, slots } = bind(
       context,
@@ -189,7 +179,7 @@ export class Instance {
     this.#machine.clearNext();
     if (this.#compiled(action, "action")(given) !== true) return false;
     this.state = this.#machine.variables.map((name, k) => {
-      const value = this.#found?.[k] ?? (OF_READS.includes(name) ? before[k] : undefined);
+      const value = this.#found?.[k];
       if (value === undefined) throw new Error(`${action} gives ${name} no value`);
       return value;
     });
@@ -218,11 +208,6 @@ export class Instance {
   /** Of the memory in its queue. */
   position(id: ServerId): number {
     return Number(at(this.variable("now"), id));
-  }
-
-  leases(): Leases {
-    const read = (name: string) => [name, (...path: Plain[]) => at(this.variable(name), ...path)];
-    return Object.fromEntries(["done", ...Object.keys(ofLeases())].map(read));
   }
 
   pending(id: ServerId): number {
@@ -288,16 +273,6 @@ export class Instance {
       hasLed: (id, term) => has("leaders", term, id),
       committed: remembered((index) => this.#entryOf(variable("committed"), index)),
       lastCommitted: lengthOf(variable("committed")) - 1,
-    };
-  }
-
-  /** What the last `Ask` has noted. */
-  moment(): Moment {
-    const { state } = this;
-    return {
-      termOnDisk: (id) => Number(at(this.variable("termsThen", state), id)),
-      coversUpTo: remembered((t, index) => this.#value(state, "CoversUpTo", t, index + 1) === true),
-      lastCommitted: lengthOf(this.variable("committedThen", state)) - 1,
     };
   }
 }

@@ -12,10 +12,6 @@ export function simulatorPlan(seed: number, faults = allFaults, length = 20): Si
   return { ...plan, leases: plan.leases && seed % 4 === 0 };
 }
 
-export function leasePlan(seed: number): SimulatorPlan {
-  return { ...simulatorPlan(seed, allFaults, 40), leases: true };
-}
-
 /** Plans of the adversary. Three in four have slow writes, crashes and reads, and no leases. */
 export function modelPlans(seed: number, count: number, tactics = 80): readonly Plan[] {
   const [crashes, reads] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
@@ -48,12 +44,6 @@ export const reportsWritesAtOnce: HostBug = (step) => (config, s, event) => {
   return { state: next.state, effects: [...effects, ...next.effects] };
 };
 
-export const neverEndsALease: HostBug = (step) => (config, s, event) =>
-  event.kind === "lease-timeout" ? { state: s, effects: [] } : step(config, s, event);
-
-export const reusesNamesOfReads: HostBug = (step) => (config, s, event) =>
-  step(config, s, event.kind === "read" ? { ...event, read: "r" } : event);
-
 /** The false clauses of all runs, each with the position of its run and event. */
 export function failuresOf(outcomes: readonly Outcome[]): readonly string[] {
   return outcomes.flatMap(({ failures }, run) =>
@@ -82,8 +72,6 @@ const ANYWHERE = [
   "Commit-Change",
   "a crash loses a leader's write",
   "a snapshot is installed",
-  "a watched read is answered at a leader",
-  "a watched read is answered at a follower",
 ];
 
 /** What many random runs must reach. */

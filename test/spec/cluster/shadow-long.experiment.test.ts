@@ -6,7 +6,7 @@ import { shadow } from "./shadow.ts";
 
 it("the cluster's invariant holds in the simulator, with all faults", () => {
   const outcomes = Array.from({ length: 80 }, (_, k) =>
-    shadow(simulated(simulatorPlan(100 + k)).events, { every: 200, watched: 20 }),
+    shadow(simulated(simulatorPlan(100 + k)).events, { every: 200 }),
   );
   expect(failuresOf(outcomes)).toEqual([]);
   expect(missedBy(outcomes, SITUATIONS.simulator)).toEqual([]);
@@ -16,7 +16,7 @@ it("the cluster's invariant holds in the adversary's schedules", () => {
   const outcomes = [...modelPlans(1, 300), ...modelPlans(2, 700)].map((plan, at) => {
     const { events } = modelled(plan);
     const every = at < 160 ? 40 : 200;
-    return shadow(events, { every: events.length < 100 ? 1 : every, watched: 20 });
+    return shadow(events, { every: events.length < 100 ? 1 : every });
   });
   expect(failuresOf(outcomes)).toEqual([]);
   expect(missedBy(outcomes, SITUATIONS.model)).toEqual([]);

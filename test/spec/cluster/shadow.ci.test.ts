@@ -1,30 +1,15 @@
 /** Real runs are behaviours of `tla/RaftHosts.tla`, and keep the invariant of the cluster's proof. */
 import { expect, it } from "vitest";
 import { modelled, scripted, simulated } from "./host-events.ts";
-import {
-  failuresOf,
-  leasePlan,
-  missedBy,
-  modelPlans,
-  sendsBeforeTheWrite,
-  stormyPlan,
-} from "./runs.ts";
+import { failuresOf, missedBy, modelPlans, sendsBeforeTheWrite, stormyPlan } from "./runs.ts";
 import { shadow } from "./shadow.ts";
 
 it("the real shell takes every action of the modules, and keeps the invariant", () => {
   const { events, finding } = simulated(stormyPlan);
   const outcomes = [shadow(events, { every: 500 })];
   expect([finding, failuresOf(outcomes)]).toEqual([null, []]);
-  const situations = ["a crash loses a write", "a commit before the own write", "Ask"];
+  const situations = ["a crash loses a write", "a commit before the own write"];
   expect(missedBy(outcomes, situations)).toEqual([]);
-});
-
-it("with leases it also keeps the assumptions about time", () => {
-  const { events, finding } = simulated(leasePlan(2));
-  const outcome = shadow(events, { every: 500, watched: 20 });
-  expect([finding, failuresOf([outcome])]).toEqual([null, []]);
-  expect(outcome.reached).toContain("a watched read is answered under a lease");
-  expect(outcome.reached).not.toContain("the assumptions about time are broken");
 });
 
 it("the model checker's cluster keeps the modules' invariants after every event", () => {

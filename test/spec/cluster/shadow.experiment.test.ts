@@ -6,12 +6,9 @@ import { allFaults } from "../../../simulator/plan.ts";
 import { type HostEvent, modelled, simulated } from "./host-events.ts";
 import {
   failuresOf,
-  leasePlan,
   missedBy,
   modelPlans,
-  neverEndsALease,
   reportsWritesAtOnce,
-  reusesNamesOfReads,
   SITUATIONS,
   simulatorPlan,
 } from "./runs.ts";
@@ -75,22 +72,9 @@ it.each([
     ["torn-write"],
     "a restart has the disk of the last write",
   ],
-  ["uses the name of a read twice", { host: reusesNamesOfReads }, allFaults, "mayHappenToReads"],
 ] as const)("a host that %s is caught", (_, bug, faults, clause) => {
   const run = (seed: number) => simulated(simulatorPlan(seed, faults), bug).events;
   expect(falseClauses(seeds(10), run, clause)).toContain(clause);
-});
-
-it.each([
-  ["the real host keeps", {}, false],
-  ["a host that never ends a lease breaks", { host: neverEndsALease }, true],
-])("%s the assumptions about time", (_, bug, isBroken) => {
-  const outcomes = seeds(10).map((seed) =>
-    shadow(simulated(leasePlan(seed), bug).events, { every: 500 }),
-  );
-  expect(failuresOf(outcomes)).toEqual([]);
-  const reached = outcomes.flatMap((it) => [...it.reached]);
-  expect(reached.includes("the assumptions about time are broken")).toBe(isBroken);
 });
 
 // None of these clauses is the contract's: the modules and the link see each bug by themselves.
@@ -102,7 +86,6 @@ it.each([
   ["commit-before-durable", "Commit is enabled"],
   ["no-joint-consensus", "Change is enabled"],
   ["apply-skips-an-entry", "theorem entriesAreNext"],
-  ["follower-reads-alone", "theorem readsAreLinearizable"],
 ])("the seeded bug %s breaks: %s", async (name, clause) => {
   const kernel = await kernelWith(bugNamed(name));
   const run = (plan: (typeof plans)[number]) =>

@@ -1,35 +1,25 @@
 /**
  * The induction of the cluster's proof, on a real run. Each event of a host is mapped to steps of
- * `tla/RaftReads.tla`, which must be enabled. After each, the cluster's invariant must hold.
+ * `tla/RaftHosts.tla`, which must be enabled. After each, the cluster's invariant must hold.
  *
  * | The host | The modules |
  * | --- | --- |
  * | starts for the first time | its view in `HostInit` |
- * | calls `step` | as in `moves.ts`; before a watched read, `Ask`; last for a leader, `Hold` |
+ * | calls `step` | as in `moves.ts` |
  * | ends a write, or reaches the effects of a step without one | an `End…` for each view |
  * | calls `recover` after a crash | `Crash`, then `Step` to `plainView` |
  */
-import type {
-  Durable,
-  KernelConfig,
-  Message,
-  ReadName,
-  ServerId,
-  State,
-} from "../../../kernel/index.ts";
+import type { Durable, KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
 import { fitsItsLeader, fitsItsReceiver } from "../../../spec/cluster/arrivals.ts";
 import type { Core, History, View } from "../../../spec/cluster/core.ts";
 import * as link from "../../../spec/cluster/link.ts";
 import { latestIsInForce, votersFollowChanges } from "../../../spec/cluster/members.ts";
-import { isTrue, mayHappen, sendsTheTruth } from "../../../spec/cluster/messages.ts";
+import { isTrue, mayHappen } from "../../../spec/cluster/messages.ts";
 import * as moves from "../../../spec/cluster/moves.ts";
-import * as reads from "../../../spec/cluster/reads.ts";
-import { answersWhatWasAsked } from "../../../spec/cluster/requests.ts";
-import { application, reading, safety, stepSafety } from "../../../spec/cluster/theorem.ts";
+import { application, safety, stepSafety } from "../../../spec/cluster/theorem.ts";
 import { brokenClauses, falseIn, unmetAssumptions } from "../../../spec/contract/evaluate.ts";
 import { invariant } from "../../../spec/contract/invariant.ts";
 import { all } from "../../../spec/contract/logic.ts";
-import { hasLease, sameRead } from "../../../spec/contract/reads.ts";
 import { bootstrapped, holds, recovered } from "../../../spec/contract/storage.ts";
 import { appliedAfter, type Clauses, last, leads } from "../../../spec/contract/terms.ts";
 import { isSoundDisk } from "../../../spec/contract/well-formed.ts";
@@ -37,18 +27,14 @@ import type { TlaState } from "../../../tla-checker/evaluator/machine.ts";
 import type { Plain } from "../../../tla-checker/values/plain.ts";
 import type { Call, HostEvent } from "./host-events.ts";
 import { Instance, type Universe } from "./instance.ts";
-import { LeaseShadow, ofFollow, ofHold, ofRecover } from "./leases.ts";
 import { LiveQuorums } from "./live-quorums.ts";
 import { Requests } from "./requests.ts";
 import { Starts } from "./starts.ts";
 import { universeOf } from "./universe.ts";
-import { readsOf, someOf, tabulatedAfter } from "./watches.ts";
 
 export interface Options {
   /** The invariants of the modules are evaluated after every so many events, and after the last. */
   readonly every: number;
-  /** How many reads are watched. */
-  readonly watched?: number;
 }
 
 export interface Outcome {
@@ -60,8 +46,8 @@ export interface Outcome {
   readonly actions: readonly string[];
 }
 
-export function shadow(events: readonly HostEvent[], { every, watched = 4 }: Options): Outcome {
-  const it = new Shadow(universeOf(events), readsOf(events), watched);
+export function shadow(events: readonly HostEvent[], { every }: Options): Outcome {
+  const it = new Shadow(universeOf(events));
   try {
     for (const [k, event] of events.entries())
       it.follow(event, k, (events.length - 1 - k) % every === 0);
@@ -91,10 +77,6 @@ interface Host {
   applied: number;
 }
 
-/** These actions of `LeaseNext` add one of leases to an action of `HostNext`. */
-const WITH_LEASES = new Map(
-  Object.entries({ Step: "Follows", Elect: "Succeeds", Crash: "Recovers" }),
-);
 const OF_LEADERS = ["append-entries-request", "heartbeat-request", "install-snapshot-request"];
 const END = ["EndNothing", "EndTerm", "EndAsk", "EndGrant", "EndTake"];
 
@@ -103,15 +85,12 @@ class Shadow {
   readonly reached = new Set<string>();
   readonly modules: Instance;
   readonly #universe: Universe;
-  readonly #names: readonly ReadName[];
   readonly #requests: Requests;
   readonly #starts = new Starts();
   readonly #liveQuorums: LiveQuorums;
-  readonly #leases: LeaseShadow;
   readonly #hosts = new Map<ServerId, Host>();
   /** Some states that no server holds any more: its last one in each role and term. */
   readonly #earlier = new Map<string, Held>();
-  #watches: readonly reads.Watch[];
   #core: Core & History;
   #hasCoreChanged = true;
   /** The state of the modules when their invariants were last evaluated. */
@@ -125,16 +104,13 @@ class Shadow {
   /** The length of each leader's log when it was last evaluated. By `HostSteps` it only grows. */
   readonly #lengths = new Map<number, number>();
 
-  constructor(universe: Universe, names: readonly ReadName[], watched: number) {
-    [this.#universe, this.#names] = [universe, names];
+  constructor(universe: Universe) {
+    this.#universe = universe;
     this.modules = new Instance(universe);
     this.#requests = new Requests(universe, (clauses) => this.#claim("requests", clauses));
     const ofQuorums = (clauses: Clauses): void => this.#claim("live quorum", clauses);
     this.#liveQuorums = new LiveQuorums(universe.founders, ofQuorums, this.reached);
-    this.#leases = new LeaseShadow(this.modules, names, (name, it) => this.#claim(name, it));
     this.#core = this.modules.core();
-    const blank = { moment: this.modules.moment(), wasAsked: () => false, isEarly: () => false };
-    this.#watches = someOf(names, watched).map((read) => ({ ...blank, read }));
   }
 
   /** `isThorough`: the invariants and step properties of the modules are evaluated too. */
@@ -161,10 +137,8 @@ class Shadow {
     const { modules } = this;
     if (modules.state === this.#checked) return;
     this.#checked = modules.state;
-    const parts = ["Inv", "HostInv", "ReadInv", "LeaseInv"].flatMap((it) => modules.partsOf(it));
-    // Here Nat has only the positions of a queue, and no times.
-    for (const name of ["TypeOK", ...parts.filter((it) => it !== "LeaseTypeOK")])
-      this.#claim(name, modules.holds(name));
+    const parts = ["Inv", "HostInv"].flatMap((it) => modules.partsOf(it));
+    for (const name of ["TypeOK", ...parts]) this.#claim(name, modules.holds(name));
   }
 
   #claim(name: string, clauses: boolean | Clauses | readonly string[]): void {
@@ -185,9 +159,7 @@ class Shadow {
   #take(actions: string | readonly string[], ...given: readonly Plain[]): void {
     const { modules } = this;
     const before = modules.state;
-    const taken = [actions]
-      .flat()
-      .find((action) => modules.take(WITH_LEASES.get(action) ?? action, ...given));
+    const taken = [actions].flat().find((action) => modules.take(action, ...given));
     this.#claim(`${typeof actions === "string" ? actions : "End"} is enabled`, taken !== undefined);
     if (taken === undefined) throw new Error("the run is no behaviour of the modules");
     this.reached.add(taken);
@@ -203,9 +175,9 @@ class Shadow {
     this.#take(action, id, ...given);
   }
 
-  #stepTo(id: ServerId, b: View, n: State, follow: readonly Plain[]): void {
+  #stepTo(id: ServerId, b: View, n: State): void {
     // To the prover every name is a server. `vote` means nothing without `hasVoted`.
-    this.#push("Step", id, { ...b, vote: b.hasVoted ? b.vote : id }, link.roleOf(n), ...follow);
+    this.#push("Step", id, { ...b, vote: b.hasVoted ? b.vote : id }, link.roleOf(n));
   }
 
   #recover(event: Of<"recover">): void {
@@ -223,8 +195,8 @@ class Shadow {
         this.reached.add("founders in another order");
     } else {
       this.#claim("a restart has the disk of the last write", holds(disk, before.ended.state));
-      this.#take("Crash", id, ...ofRecover(event));
-      this.#stepTo(id, moves.plainView(state), state, ofFollow(event));
+      this.#take("Crash", id);
+      this.#stepTo(id, moves.plainView(state), state);
       this.#take(END, id);
     }
     this.#perform(id, state, event);
@@ -235,7 +207,6 @@ class Shadow {
     if (host.queue.length > 0) this.reached.add("a crash loses a write");
     if (host.queue.some(({ state }) => leads(state)))
       this.reached.add("a crash loses a leader's write");
-    this.#leases.crashed(id);
     [host.memory, host.queue] = [null, []];
   }
 
@@ -260,8 +231,6 @@ class Shadow {
 
   #sent({ message }: Of<"sent">): void {
     this.#claim(`isTrue ${message.kind}`, isTrue(this.#core, message));
-    this.#leases.sent(message);
-    for (const it of this.#watches) this.#claim("isTrueOfReads", reads.isTrueOfReads(it, message));
   }
 
   #step(step: Of<"step">): void {
@@ -276,20 +245,9 @@ class Shadow {
     this.#claim("theorem", stepSafety(s, n));
     const earlier = [...this.#earlier.values()].map((it) => it.state);
     this.#requests.beforeStep(g, step, earlier);
-    const whole = { ...given, n };
-    this.#leases.beforeStep(whole);
-    if (!this.#leases.keepsTime) {
-      this.reached.add("the assumptions about time are broken");
-      this.#watches = [];
-    }
-    this.#watch(step);
     const pending = this.modules.pending(id);
-    const b = leads(n) ? moves.plainView(n) : moves.nextView(s, event, n);
     if (leads(n)) this.#lead(id, s, n);
-    else this.#stepTo(id, b, n, ofFollow(step, whole));
-    if (leads(n)) this.#take("HoldsOn", id, ...ofHold(step));
-    this.#leases.afterStep(whole, step);
-    for (const it of effects) this.#claim("sendsTheTruth", sendsTheTruth(this.#core, id, b, it));
+    else this.#stepTo(id, moves.nextView(s, event, n), n);
     host.memory = { id, config, state: n };
     const views = this.modules.pending(id) - pending;
     host.queue.push({ ...host.memory, views, writes: effects[0]?.kind === "persist" });
@@ -327,17 +285,6 @@ class Shadow {
     this.#claim("coreAt", sameCore(this.#core, expected, this.#universe));
   }
 
-  #watch({ id, event, state }: Of<"step">): void {
-    const tables = { servers: this.#universe.servers, names: this.#names };
-    this.#watches = this.#watches.map((before) => {
-      this.#claim("mayHappenToReads", reads.mayHappenToReads(before, id, event));
-      const isIt = event.kind === "read" && sameRead(before.read, { origin: id, read: event.read });
-      if (isIt) this.#take("Ask");
-      const watch = isIt ? { ...before, moment: this.modules.moment() } : before;
-      return tabulatedAfter(watch, tables, id, event, state);
-    });
-  }
-
   /** The theorem's clauses about effects. */
   #perform(id: ServerId, before: State, { state, effects }: Call): void {
     this.#requests.afterCall(this.#core, id, before, state, effects);
@@ -347,15 +294,6 @@ class Shadow {
       this.#claim("theorem", application(state, host.applied, effect));
       host.applied = appliedAfter(host.applied, effect);
       if (effect.kind === "install-snapshot") this.reached.add("a snapshot is installed");
-      for (const it of this.#watches)
-        this.#claim("answersWhatWasAsked", answersWhatWasAsked(it, id, effect));
-      if (effect.kind !== "read-ready") continue;
-      for (const { read, moment } of this.#watches) {
-        this.#claim("theorem", reading(id, read, moment.lastCommitted, effect));
-        if (!sameRead(read, { origin: id, read: effect.read })) continue;
-        this.reached.add(`a watched read is answered at a ${link.roleOf(state)}`);
-        if (hasLease(before)) this.reached.add("a watched read is answered under a lease");
-      }
     }
     this.#claim("all that is committed is applied", host.applied === state.commitIndex);
   }
@@ -380,7 +318,6 @@ class Shadow {
     this.#earlier.set(`${id} ${role.kind} ${currentTerm}`, memory);
     this.#checkState(memory);
     this.#checkSafety(memory);
-    this.#checkReads();
   }
 
   #checkState({ id, config, state }: Held): void {
@@ -400,16 +337,6 @@ class Shadow {
     for (const it of this.#earlier.values()) this.#claim("theorem", safety(it, present));
     for (const { memory } of this.#hosts.values())
       if (memory !== null) this.#claim("theorem", safety(present, memory));
-  }
-
-  #checkReads(): void {
-    for (const { memory } of this.#hosts.values()) if (memory) this.#leases.check(memory);
-    for (const watch of this.#watches) {
-      for (const [id, { memory }] of this.#hosts) {
-        if (memory) this.#claim("areReadsLinked", reads.areReadsLinked(watch, id, memory.state));
-        this.#claim("isWatchRight", reads.isWatchRight(watch, id, watch.read));
-      }
-    }
   }
 
   #checkCluster(): void {

@@ -113,6 +113,8 @@ function randomRun(seed: number): ReadonlySet<string> {
     const server = pick(servers);
     const { id, turns } = server;
     const roll = below(100);
+    // No clock forbids any of the events below.
+    if (move % 7 === 0) agree(true, "tick", id, move * 10);
     if (roll < 8 || turns.length === 0) start(server);
     else if (roll < 9) server.isUp = !agree(true, "crash", id);
     else if (roll < 11) pick([send, report])(server, below(turns.length));
@@ -128,7 +130,7 @@ function randomRun(seed: number): ReadonlySet<string> {
       while (walk.attempt("feed", id));
       expect(walk.cluster.machine(id).applied).toBe(turns.at(-1)!.state.commitIndex);
     }
-    expect(walk.cluster.requests.areReadsPlain).toBe(!hadLeases);
+    expect(walk.cluster.requests).toMatchObject({ hadLeases, areNamesUnique: true });
     if (server.isUp && move % 10 === 0) walk.judge(id);
     for (const { id, turns, disk } of servers.filter((it) => it.turns.length > 0)) {
       if (!sameData([walk.lastOf(id), walk.cluster.disk(id)], [turns.at(-1), disk]))
@@ -204,5 +206,14 @@ it("the other properties are false of a repeated entry, an invented command and 
   expect(asking({ committedBefore: () => state.commitIndex + 1 })).toEqual(["linearizableReads"]);
   expect(asking({ wasAsked: () => false })).toEqual(["linearizableReads"]);
   walk.demand("step", "a", { kind: "read", read: "r" }, 0);
-  expect(walk.cluster.requests.areReadsPlain).toBe(false);
+  expect(walk.cluster.requests.areNamesUnique).toBe(false);
+});
+
+it("the property of reads is false of a refusal that names a read which nobody asked", () => {
+  const walk = new Walk(votersNamed("a"), () => noConfiguration);
+  walk.demand("start", "b", kernelConfig("b"));
+  walk.demand("step", "b", { kind: "read", read: "r" }, 0);
+  walk.judge("b");
+  walk.cluster = { ...walk.cluster, requests: { ...walk.cluster.requests, wasAsked: () => false } };
+  expect(() => walk.judge("b")).toThrow("linearizableReads is false");
 });

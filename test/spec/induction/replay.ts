@@ -1,18 +1,20 @@
 /**
  * Turns what real servers do into events of the statement, and throws where there are none. A write
  * counts as durable once its server reports it, or recovers it. A message counts as sent as soon as
- * the statement allows that, so a server that sends it any sooner is caught.
+ * the statement and its rules for leases allow that, so a server that sends any sooner is caught.
  */
 import {
   type Configuration,
   type Durable,
+  type Effect,
   type Event,
   type KernelConfig,
   type Message,
   noConfiguration,
   type State,
 } from "../../../kernel/index.ts";
-import { writeOf } from "../../../spec/induction/cluster.ts";
+import { hasLease } from "../../../spec/contract/reads.ts";
+import { keepsRulesOfReads, writeOf } from "../../../spec/induction/cluster.ts";
 import { sameData } from "../../../spec/same-data.ts";
 import { Walk } from "./walk.ts";
 
@@ -21,6 +23,7 @@ export class Replay {
   readonly #members = new Map<string, Configuration>();
   /** A server may try a change of members and drop the result. It counts once it has an effect. */
   readonly #tried = new Map<string, Event>();
+  readonly #sent = new Set<Effect>();
 
   constructor(founders: Configuration) {
     this.walk = new Walk(founders, (id) => this.#members.get(id) ?? noConfiguration);
@@ -49,7 +52,22 @@ export class Replay {
     if (event.kind === "message") this.sends(event.message);
     if (event.kind === "persisted") this.#write(id);
     walk.demand("step", id, event, walk.cluster.lastDurable(id));
+    if (!keepsRulesOfReads(walk.cluster))
+      throw new Error(`${event.kind} at ${id} breaks a rule for reads`);
+    if (hasLease(state) && walk.lastOf(id).effects.some(({ kind }) => kind === "read-ready"))
+      walk.reached.add("a read under a lease");
     this.#advance(id);
+  }
+
+  /** The clock of `id` advances by `ms`. */
+  ticks(id: string, ms: number): void {
+    const { walk } = this;
+    walk.demand("tick", id, walk.cluster.clocks.now(id) + ms);
+    // Each tick adds a link to a chain of functions, which would overflow the stack.
+    const { clocks } = walk.cluster;
+    const timers = new Map([...this.#members.keys()].map((it) => [it, clocks.leaseTimer(it)]));
+    const leaseTimer = (it: string) => timers.get(it) ?? "off";
+    walk.cluster = { ...walk.cluster, clocks: { ...clocks, leaseTimer } };
   }
 
   sends(message: Message): void {
@@ -77,11 +95,17 @@ export class Replay {
 
   #write(id: string): void {
     this.walk.demand("write", id);
-    this.#sendAll(id, this.walk.cluster.lastDurable(id));
+    const { lastDurable, lastTurn } = this.walk.cluster;
+    for (let turn = lastDurable(id); turn <= lastTurn(id); turn++) this.#sendAll(id, turn);
   }
 
   #sendAll(id: string, turn: number): void {
-    for (const position of this.walk.cluster.turn(id, turn).effects.keys())
-      this.walk.attempt("send", id, turn, position);
+    const { walk } = this;
+    for (const [position, effect] of walk.cluster.turn(id, turn).effects.entries()) {
+      const before = walk.cluster;
+      if (this.#sent.has(effect) || !walk.attempt("send", id, turn, position)) continue;
+      if (walk.cluster.clocks.areRulesKept) this.#sent.add(effect);
+      else walk.cluster = before;
+    }
   }
 }

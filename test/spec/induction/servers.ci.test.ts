@@ -9,9 +9,11 @@ import { runPlan } from "../../../simulator/run.ts";
 import { KernelWatch } from "../../../simulator/servers/kernel-watch.ts";
 import type { KernelCode } from "../../../simulator/system-under-test.ts";
 import { framesOf } from "../../../simulator/world/network.ts";
-import { currentProcess } from "../../../simulator/world/process.ts";
+import { currentProcess, type Process } from "../../../simulator/world/process.ts";
 import { startPortable } from "../../portable/kit.ts";
 import { counter } from "../../simulator/machines.ts";
+import type { HostBug } from "../cluster/host-events.ts";
+import { sendsBeforeTheWrite } from "../cluster/runs.ts";
 import { Replay } from "./replay.ts";
 import { MILESTONES, votersNamed } from "./walk.ts";
 
@@ -42,10 +44,24 @@ function reachedBy(runs: readonly (readonly Call[])[]): string[] {
   });
 }
 
-/** `hasty` plants a bug: the server takes each message of the kernel for an early one. */
-function runOfFullServers(seed: number, hasty = false): Call[] {
+/** How far the clock of each server has advanced since it had the reading in `clocks`. */
+function ticksSince(clocks: Map<Process, number>): Call[] {
+  if (!clocks.has(currentProcess()))
+    clocks.set(currentProcess(), Math.floor(currentProcess().monotonic));
+  return [...clocks].flatMap(([process, before]) => {
+    const now = Math.floor(process.monotonic);
+    if (!process.isAlive || now === before) return [];
+    clocks.set(process, now);
+    return (replay: Replay) => replay.ticks(process.around.name, now - before);
+  });
+}
+
+/** `bug` stands for a mistake of the server, between itself and the kernel. */
+function runOfFullServers(seed: number, bug?: HostBug): Call[] {
   const calls: Call[] = [];
-  const record = (call: Call) => currentProcess().isAlive && calls.push(call);
+  const clocks = new Map<Process, number>();
+  const record = (call: Call) =>
+    currentProcess().isAlive && calls.push(...ticksSince(clocks), call);
   vi.spyOn(KernelWatch.prototype, "sends").mockImplementation((bytes) => {
     for (const frame of framesOf(bytes)) {
       if (frame.type !== FRAME.message) continue;
@@ -53,28 +69,32 @@ function runOfFullServers(seed: number, hasty = false): Call[] {
       calls.push((replay) => replay.sends(message));
     }
   });
-  const hastyStep: typeof step = (...args) => {
-    const { state, effects } = step(...args);
-    return {
-      state,
-      effects: effects.map((it) => (it.kind === "send" ? { ...it, early: true } : it)),
-    };
-  };
-  const kernel = recording({ recover, step: hasty ? hastyStep : step }, record);
+  const real = recording({ recover, step }, record);
+  const kernel = { ...real, step: bug?.(real.step) ?? real.step };
   const settings = { servers: 3, clients: 2, commands: ["up"], length: 12, faults: allFaults };
-  const plan = { ...drawPlan(settings, seed), incidents: [] };
+  const plan = { ...drawPlan(settings, seed), leases: seed % 2 === 1, incidents: [] };
   const { finding } = runPlan({ machine: counter, bugs: { kernel } }, plan);
-  if (!hasty) expect(finding).toBeNull();
+  if (bug === undefined) expect(finding).toBeNull();
   return calls;
 }
 
 it("runs of the full server are runs of the statement", () => {
   const runs = Array.from({ length: 5 }, (_, seed) => runOfFullServers(seed));
-  expect(reachedBy(runs)).toEqual(expect.arrayContaining(MILESTONES));
+  expect(reachedBy(runs)).toEqual(expect.arrayContaining([...MILESTONES, "a read under a lease"]));
 });
 
-it("the run of a server that sends before it writes is not", () => {
-  expect(() => reachedBy([runOfFullServers(1, true)])).toThrow("the statement forbids to send");
+const neverEndsALease: HostBug = (step) => (config, state, event) =>
+  event.kind === "lease-timeout" ? { state, effects: [] } : step(config, state, event);
+
+const repeatsReads: HostBug = (step) => (config, state, event) =>
+  step(config, event.kind === "read" ? step(config, state, event).state : state, event);
+
+it.each([
+  ["sends before it writes", sendsBeforeTheWrite, "the statement forbids to send"],
+  ["never ends a lease", neverEndsALease, "breaks a rule for reads"],
+  ["asks each read twice", repeatsReads, "breaks a rule for reads"],
+])("the run of a server that %s is not", (_, bug, error) => {
+  expect(() => reachedBy([runOfFullServers(1, bug)])).toThrow(error);
 });
 
 it("runs of the portable server are runs of the statement", async () => {

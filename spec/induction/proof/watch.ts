@@ -11,12 +11,19 @@ import type {
   ServerId,
   State,
   Term,
-} from "../../kernel/index.ts";
-import { forwardedBy, isAmong, namesIn, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
-import { type Clauses, each } from "../contract/terms.ts";
+} from "../../../kernel/index.ts";
+import {
+  forwardedBy,
+  isAmong,
+  namesIn,
+  roundOf,
+  sameRead,
+  waitingIn,
+} from "../../contract/reads.ts";
+import { type Clauses, each } from "../../contract/terms.ts";
 
 /** How the cluster stood at that moment. It means nothing before the watched read is asked. */
-export interface Moment {
+interface Moment {
   readonly termOnDisk: (id: ServerId) => Term;
   /** Whether no leader up to `term` had committed beyond `index`. */
   readonly coversUpTo: (term: Term, index: LogIndex) => boolean;
@@ -45,14 +52,6 @@ export function watchAfter(watch: Watch, id: ServerId, event: Event, n: State): 
     watch.isEarly(leader, name) ||
     (leader === id && !wasAsked(watch.read) && wasAsked(name) && !isUnused(name));
   return { ...watch, wasAsked, isEarly };
-}
-
-/**
- * Holds for every leader and name: an early name was asked, and is not the watched read. So a
- * heartbeat from before the watched read cannot have carried that read's name.
- */
-export function isWatchRight(watch: Watch, leader: ServerId, name: ReadName): boolean {
-  return !watch.isEarly(leader, name) || (watch.wasAsked(name) && !sameRead(name, watch.read));
 }
 
 function areEarly(watch: Watch, leader: ServerId, context: readonly ReadName[]): boolean {
@@ -84,7 +83,7 @@ export function areReadsLinked(watch: Watch, id: ServerId, s: State): Clauses {
  * Whether an answer at `index` covers all that was committed when the watched read was asked. It is
  * true for any other read.
  */
-export function isFresh({ read, moment }: Watch, name: ReadName, index: LogIndex): boolean {
+function isFresh({ read, moment }: Watch, name: ReadName, index: LogIndex): boolean {
   return !sameRead(name, read) || index >= moment.lastCommitted;
 }
 

@@ -1,0 +1,98 @@
+/**
+ * A server that has promised the leader of term `t` votes in no later term, unless a leader has
+ * invited a successor. `w` is the first term from `t` on whose leader may have done so, or 0.
+ */
+import type { ServerId } from "../../../kernel/index.ts";
+import type { View } from "../../cluster/core.ts";
+import { leads } from "../../contract/terms.ts";
+import {
+  ALL,
+  fold,
+  lemma,
+  type Model,
+  precedes,
+  predicate,
+  recall,
+  recallSince,
+  unfold,
+} from "../tactics.ts";
+import { inForce, know, recallServer } from "./growth.ts";
+import { backs, Granted } from "./lease-steps.ts";
+import { Grows, LatestInForce, ready } from "./predicates.ts";
+
+export const isFreed = (w: number, term: number): boolean => 0 < w && w < term;
+
+export const mayVote = (t: number, w: number, term: number): boolean =>
+  term <= t || isFreed(w, term);
+
+export const Abstains = predicate({
+  takes: "Model Name Int Int",
+  all: "Int Name",
+  body: (g, p, t, w, u, candidate) => u < 0 || !g.voted(p, u, candidate) || mayVote(t, w, u),
+});
+
+const diskOf = (g: Model, p: ServerId): View => g.view(p, g.done(p));
+
+/** `v` is `w` in the later state `h`. */
+function goesOn(g: Model, h: Model, p: ServerId, t: number, w: number, v: number): boolean {
+  const { term, hasVoted } = diskOf(h, p);
+  const skipsNoTerm = h.done(p) === g.done(p) + 1 || term === diskOf(g, p).term;
+  const isHarmless = h.done(p) === g.done(p) || (skipsNoTerm && (!hasVoted || mayVote(t, v, term)));
+  return term <= t || (Abstains(g, p, t, w) && (w <= 0 || (0 < v && v <= w)) && isHarmless);
+}
+
+export const abstains = lemma({
+  takes: "Model Model Name Int Int Int",
+  given: (g, h) => Grows(g, h),
+  shows: (g, h, p, t, w, v) => !goesOn(g, h, p, t, w, v) || Abstains(h, p, t, v),
+  proof: (g, h, p, t, w, v) => {
+    if (!goesOn(g, h, p, t, w, v)) return;
+    fold(Abstains, h, p, t, v, (u, candidate) => {
+      const instances = { Server: [p, candidate], Term: [u] };
+      recall("DisksKnow", g, instances);
+      recall("DisksKnow VotesAreOnDisk VotesAreOfKnownTerms", h, instances);
+      unfold(Grows, g, h, p, candidate, u, 0, 0);
+      if (Abstains(g, p, t, w)) unfold(Abstains, g, p, t, w, u, candidate);
+    });
+  },
+});
+
+/** The leader abstains, and so does each server that backs its lease. */
+export const AllAbstain = predicate({
+  takes: "Model Config State Event Int Int",
+  all: "Name Int Name",
+  body: (g, c, s, e, t, w, p, u, candidate) =>
+    !g.voted(p, u, candidate) || mayVote(t, w, u) || (p !== c.id && !backs(c, s, e, p)),
+});
+
+/** No leader of a term after `t` has committed anything. */
+export const Latest = predicate({
+  takes: "Model Int",
+  all: "Int",
+  body: (f, t, i) => i < 0 || !f.coversUpTo(t, i) || i >= f.lastCommitted,
+});
+
+export const leaseIsExclusive = lemma({
+  takes: "Model Model Config State Event State Int Name",
+  given: (f, h, c, s, e, n, w, inviter) => ({
+    leads: precedes(f, h) && ready(h, c, n) && leads(n),
+    quorum: Granted(c, s, e, n) && AllAbstain(h, c, s, e, n.currentTerm, w),
+    invitation: w === 0 || (n.currentTerm < w && h.hasLed(inviter, w)),
+  }),
+  shows: (f, _h, _c, _s, _e, n) => Latest(f, n.currentTerm),
+  proof: (f, h, c, s, e, n, w, inviter) => {
+    const t = n.currentTerm;
+    know(h, c, n);
+    inForce(h, c, n);
+    unfold(LatestInForce, h, n);
+    recallServer(h, c, n, [], []);
+    unfold(Granted, c, s, e, n);
+    unfold(AllAbstain, h, c, s, e, t, w, ALL, ALL, ALL);
+    recallSince("AbstentionRulesOutLaterCommits", f, h, {
+      Server: [c.id, inviter],
+      Quorum: [(p) => p === c.id || backs(c, s, e, p)],
+      Term: [w],
+    });
+    fold(Latest, f, t, (i) => recallSince("ReadsAreFresh", f, h, { Term: [t], Index: [i] }));
+  },
+});
