@@ -12,6 +12,7 @@ export function effectRules(step: Step, effect: Effect): Clauses {
   const waits = effect.kind === "send" && !effect.early;
   return {
     // §3.8: a step has one write at most. A crash between two could forget a vote, or invent one.
+    // The theorem does not need it: the kernel's cases show it apart. Checks in Node use it.
     oneWrite: effect.kind !== "persist",
     // §3.3
     senderIsTrue: out === null || out.from === config.id,

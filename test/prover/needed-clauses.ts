@@ -1,7 +1,7 @@
 /** By the title of a case, clauses of the contract without each of which it is not proved. */
 export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   "append-entries-accepted to leader": ["acknowledgementWasGiven", "durableIndexIsStored"],
-  "induction: no term or index jumps": ["oneWrite", "termRisesByOne", "logGrowsByOne"],
+  "induction: no term or index jumps": ["termRisesByOne", "logGrowsByOne"],
   "request-vote-response to candidate": ["voteWasGiven"],
   "persisted to candidate": ["ownVoteIsStored", "votesWereGiven"],
   "persisted to leader": ["ownEntriesAreStored", "votersAreTracked"],
@@ -120,6 +120,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
 
 /** The theorem holds without these. A comment at each says what else needs it. */
 export const OTHERWISE_NEEDED = [
+  "oneWrite",
   "givesUsableSettings",
   "namesItsTransfer",
   "keepsItsName",
