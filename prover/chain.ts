@@ -1,4 +1,4 @@
-/** The whole proof, as cases that can be decided apart. The theorem holds if all are proved. */
+/** The whole proof, as cases that can be decided separately. The theorem needs all of them. */
 
 import { premisesOf } from "../tla-checker/proof/module-proof.ts";
 import { prove } from "../tla-checker/proof/prove.ts";
@@ -63,7 +63,7 @@ export interface ChainCase {
   readonly title: string;
   readonly link: LinkName;
   readonly decide: (prover: ChainProver) => Promise<CaseResult>;
-  /** Its premises and goals, without a solver. No verdict rests on this, or on `family`. */
+  /** Lists the case's premises and goals without a solver. No verdict uses this or `family`. */
   readonly argue: (texts: Texts, run?: Execution) => Promise<readonly Line[]>;
   /** Cases of one family have the same formulas as goals. */
   readonly family?: string | undefined;
@@ -112,7 +112,7 @@ async function decideLink(
   };
 }
 
-/** So many cases share the conditions of a module. */
+/** The number of cases among which the conditions of each module are divided. */
 const SHARES: Readonly<Record<ModuleName, number>> = { RaftCore: 4, RaftHosts: 4, RaftReads: 1 };
 
 async function decideShare(

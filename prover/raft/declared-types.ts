@@ -13,7 +13,7 @@ import { isType, refuse } from "../symbolic/values.ts";
 export const ROOT = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.json")));
 
 const PROVED = ["kernel", "host", "state-machine"];
-/** The code makes these itself, and the cases show their shapes. */
+/** Types that are not compared, because the code makes their values and the cases check them. */
 const OUTPUTS = ["State", "PersistEffect", "HostState"];
 /** Earlier releases declare one member of this union in its place. That offers callers less. */
 const [UNION, MEMBER] = ["TextMachineOptions", "StateMachine"];
@@ -21,7 +21,7 @@ const [UNION, MEMBER] = ["TextMachineOptions", "StateMachine"];
 const TOKEN = /\/\/.*|\/\*[\s\S]*?\*\/|"[^"\n]*"|'[^'\n]*'|\w+|\S/g;
 const DECLARATION = /^[ \t]*(?:export\s+)?(type|interface|function)\s+(\w+)\s*(?=[=<{(]|extends)/gm;
 const RENAMED = /(?<=^(?:import|export)[\w\s]*\{[^}]*)\bas\s+(\w+)/gm;
-/** A parameter that is taken apart, as in `{ a, b }: Options`. The pattern stands for its name. */
+/** Matches a destructured parameter, as in `{ a, b }: Options`, which is treated like a name. */
 const PATTERN = /(?<=[(,]\s*)\{[\w\s,]*\}(?=\s*:)/g;
 const ENDS: Readonly<Record<string, string>> = { type: ";", interface: "}", function: ")" };
 /** Comments, and what a formatter may add or drop. */
@@ -61,7 +61,7 @@ function declarationsIn(sources: Sources, folder: string): readonly Declaration[
   ]);
 }
 
-/** Two folders may use one name, as for `Proposal`. */
+/** The text of all declarations of `name`. Two folders may both declare it, as with `Proposal`. */
 function textOf(declarations: readonly Declaration[], name: string): string {
   return declarations.flatMap((it) => (it.name === name ? it.words.join() : [])).join(";");
 }
@@ -79,7 +79,7 @@ function demandSameTypes(copy: Sources, file: string, callee: string): void {
   const folders = [...new Set([folderOf(file), "kernel"])];
   const ours = folders.flatMap((it) => declarationsIn(own, it));
   const theirs = folders.flatMap((it) => declarationsIn(copy, it));
-  // A function without a name has its type from those that its file exports.
+  // For an anonymous function, compare the types of all functions that its file exports.
   const exported = [...(own.get(file) ?? "").matchAll(/^export function (\w+)/gm)];
   const reached = new Set(
     exported.map(([, name]) => name).filter((it) => !callee || it === callee),

@@ -1,14 +1,14 @@
 /**
- * How far from zero each integer may be that proved code is given, and why. The assumption
- * `numbers` of the theorem says the same in words. An integer that is not listed, such as the
- * number of a client, may be any safe one.
+ * Bounds on the absolute value of each integer that the proved code receives, with their reasons.
+ * The assumption `numbers` of the theorem says the same in words. An integer that is not listed,
+ * such as the number of a client, may be any safe integer.
  */
 import type { InputBounds } from "../symbolic/exactness.ts";
 
 /** Terms, indexes, counts, limits, and clocks in milliseconds. */
 const COUNT = 2 ** 44;
 const DURATION = 2 ** 36;
-/** It leaves room for a sum of a few counts. */
+/** The bound on other stored numbers. It leaves room for the sum of a few counts. */
 const STORED = 2 ** 48;
 /** After the restore of a backup, sessions are numbered from the time in microseconds. */
 const SESSION = 2 ** 52;
@@ -42,7 +42,7 @@ const TIED: readonly Row[] = [
 const OF_THE_HOST: readonly Row[] = [
   // `promiseWasAskedFor`, and the duties of timers.
   [/\.atLeast$/, DURATION],
-  // `hostInvariant`, by which these agree with the books.
+  // `hostInvariant`, which ties these to the history that `spec/clients/books.ts` records.
   [/\bhost\.(barrier\.(seen|begun|durable|passed\.count)|reads\.rounds)$/, COUNT],
   [/\bhost\.timers\.\w+\.deadline$/, 4 * COUNT],
 ];
@@ -50,11 +50,11 @@ const OF_THE_HOST: readonly Row[] = [
 /** Code only compares and copies a promise, so it needs no bound. */
 const PROMISES: Row = [/\.leasePromise$/, Number.MAX_SAFE_INTEGER];
 
-/** One call adds only so much to these. That many calls keep them in bounds is not proved. */
+/** The proof bounds what one call adds to these totals, but not their growth over many calls. */
 const RUNNING_TOTALS: readonly Row[] = [
   [/\.uncommittedChars$/, STORED, STORED + 4 * COUNT],
   [/\.inFlight\[\]\.chars$/, 2 * COUNT, 2 * COUNT],
-  // A call may put it off by one turn for each voter.
+  // One call may postpone the next early election by one turn for each voter.
   [/\bhost\.turns\.next$/, STORED, STORED + 12 * COUNT],
   [/\.(opened|skipped)$/, SESSION, SESSION + 2 ** 40],
   [/\.last\.sequence$/, COUNT, COUNT + 1],

@@ -9,7 +9,7 @@ import type { Sources } from "../interpreter/syntax.ts";
 import { ROOT } from "./declared-types.ts";
 import { CONTRACT, HINTS, KERNEL } from "./subject.ts";
 
-/** The prover does not read this module, but takes it for a sequence. */
+/** The prover does not read this module, but models the vector as a sequence. */
 export const VECTOR = "kernel/vector.ts";
 
 /** The files of `spec/cluster/` that the prover reads. */
@@ -29,7 +29,9 @@ export const CLUSTER = [
   "well-formed",
 ].map((name) => `spec/cluster/${name}.ts`);
 
-/** Duties, lemmas and the induction, with the modules of theirs that only Node reads. */
+/**
+ * The files of the duties, the lemmas and the induction, including those that the prover models.
+ */
 function lemmaFiles(): readonly string[] {
   const filesIn = (folder: string): readonly string[] =>
     readdirSync(join(ROOT, folder)).flatMap((it) => (it.endsWith(".ts") ? `${folder}/${it}` : []));
@@ -73,7 +75,9 @@ export function sourcesOf(folder = join(ROOT, "kernel"), copies: Copies = {}): S
   return sources;
 }
 
-/** The kernel of `sources` in Node, for replays. A name is loaded once. */
+/**
+ * Imports the kernel of `sources` into Node, to replay calls. Each `name` is imported only once.
+ */
 export async function kernelOf(sources: Sources, name: string): Promise<ContractKernel> {
   const [kernel] = await importSources(withRoundLimit(sources), `proof of ${name}`, [KERNEL]);
   return kernel as ContractKernel;

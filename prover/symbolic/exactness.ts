@@ -26,6 +26,9 @@ export interface InputBounds {
   readonly mostStored: (name: string) => number | undefined;
 }
 
+/** A vector may begin just after the bound, and one call appends fewer elements than that bound. */
+const lastPosition = ({ position }: InputBounds): number => 2 * position;
+
 const ANY = Number.MAX_SAFE_INTEGER;
 /** The symbols for a length of an array or a string, or for a position in one. */
 const LENGTHS = /^(len|pos|chars|count\d+|(kept|source|fields)!\d+|pattern!\S+ groups)$/;
@@ -104,7 +107,7 @@ class Magnitudes {
 
   constructor(run: Execution, inputs: InputBounds) {
     this.#inputs = inputs;
-    this.#standIns = new StandIns(run.notes, inputs.position);
+    this.#standIns = new StandIns(run.notes, lastPosition(inputs));
   }
 
   of(t: Term): number {
@@ -218,7 +221,7 @@ export function refuseRounding(run: Execution, inputs: InputBounds): void {
       refuse(what);
     };
     if (note.kind === "stored") {
-      forEachInteger(run, [note.value, note.path], inputs.position, (it, path) => {
+      forEachInteger(run, [note.value, note.path], lastPosition(inputs), (it, path) => {
         const most = inputs.mostStored(path);
         if (most !== undefined) demand(it, most, `a number that could be too large for ${path}`);
       });

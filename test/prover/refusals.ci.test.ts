@@ -162,3 +162,43 @@ test("a side effect that only an unknown option brings about", () => {
   const { sources } = proverWith("kernel/settings.ts", "([, value]) =>", replace);
   expect(() => explore(sources, titled(CASES, "kernelConfig"), new Execution())).toThrow("Reflect");
 });
+
+test("a kernel that asks for a key of the prover's own, which no record has in Node", async () => {
+  const replace = '"(other fields)" in t.config || $&';
+  const prover = proverWith("kernel/election.ts", "votedFor === null ||", replace);
+  expect((await proveCase(prover, VOTE)).refusal?.reason).toContain("the prover reserves");
+});
+
+test("a loop in a hint, whose summary would be a fact before the hint is proved", async () => {
+  const added = "function ends(list) { for (const it of list) if (it.index) break; return true; }";
+  const hint = "$& dispatch: (t) => ({ ends: ends(t.state.configurations) }),";
+  const prover = proverWith("prover/raft/hints.ts", "lemmasBefore = {", hint, added);
+  expect((await proveCase(prover, VOTE)).refusal?.reason).toContain("in a formula, a loop");
+});
+
+test.each([
+  [
+    "a rank that understates the number of rounds",
+    "let x = 0; while (i < 4296015872) { i += 1; x += 2097144; }",
+    '"rounds 1": ({ round }) => count(4296015872 - round, () => true),',
+  ],
+  [
+    "a vector that a loop makes longer than any input",
+    `let v = emptyVector(2 ** 44); while (i < 2) { v = append(v, 0); i += 1; }
+     const x = v.length + (Number.MAX_SAFE_INTEGER - 2 ** 44 - 1);`,
+    "",
+  ],
+])("rounding behind %s", (_, body, rank) => {
+  const added = `import { append, emptyVector } from "./vector.ts";
+    function rounds() { let i = 0; ${body} return x + 1 === x; }`;
+  const { sources } = proverWith(
+    "kernel/election.ts",
+    "votedFor === null ||",
+    "rounds() || $&",
+    added,
+  );
+  const hints = "prover/raft/hints.ts";
+  sources.set(hints, sources.get(hints)!.replace("ranks = {", `$& ${rank}`));
+  const { run } = explore(sources, VOTE, new Execution());
+  expect(refusedForRounding("", run)?.refusal?.reason).toContain("2^53");
+});

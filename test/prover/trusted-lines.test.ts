@@ -32,7 +32,7 @@ const EXCLUDED: Record<string, string> = {
   "spec/cluster/{arrivals,electable,live-quorum,newcomers,overtaking,requests,well-formed}.ts":
     "Formulas about requests and progress",
   "prover/cluster/{electable,newcomers,notices,well-formed}.ts": "Their cases",
-  "prover/{shortcuts,raft/topics,cluster/hints,induction/lemmas}.ts":
+  "prover/{raft/topics,cluster/hints,induction/lemmas}.ts":
     "Hints, which only hide facts from the solver or order the lemmas",
   "{prover/inputs,prover/symbolic/concrete,prover/interpreter/round-limit,spec/calls}.ts":
     "They look for a refutation or a sample input, which can only withhold a proof",
