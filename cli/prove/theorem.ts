@@ -174,7 +174,7 @@ export function theoremLines(): readonly string[] {
   return [...paragraphs.flatMap((it) => [...it, ""]), ...wrapped(notProved, 0, 96)];
 }
 
-/** Of any host of the kernel. */
+/** What the theorem assumes of any host of the kernel. */
 export const ASSUMED: readonly string[] = [
   ...Object.values(ASSUMPTIONS),
   ASSUMPTIONS_WITH_HOST.numbers,

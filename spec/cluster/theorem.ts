@@ -1,4 +1,4 @@
-/** The theorem, about the states and effects of kernels. `quorate prove` proves this very text. */
+/** The formulas of the properties in `spec/induction/cluster.ts`, the statement of safety. */
 import type { Effect, LogIndex, ReadName, ServerId, State } from "../../kernel/index.ts";
 import { all, at } from "../contract/logic.ts";
 import {
@@ -72,7 +72,8 @@ export function application(n: State, applied: LogIndex, effect: Effect): Clause
 
 /**
  * Holds of each effect of server `id`: the answer to the read `name` is at `committed` or later,
- * which is the last index that was committed anywhere when that read was asked.
+ * which is the last index that was committed anywhere when that read was asked. The statement has
+ * this as `isFreshAnswer`. The argument about clients uses it in this form.
  */
 export function reading(
   id: ServerId,

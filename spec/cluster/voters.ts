@@ -1,6 +1,6 @@
 /**
- * What the core knows of a configuration, as Node computes it. The prover does not read this file:
- * for it, `votersOf` is any function of the two lists of voters.
+ * What `RaftCore.tla` knows of a configuration, as Node computes it. The prover does not read this
+ * file: it treats `votersOf` as an uninterpreted function of the two lists of voters.
  */
 import type { Configuration, ServerId } from "../../kernel/index.ts";
 
