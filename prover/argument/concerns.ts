@@ -1,14 +1,13 @@
 /** Which goals only progress rests on. A test shows that no other goal has one as a premise. */
 import { dutyRules, endRules, sleepRules, wakeRules } from "../../spec/clients/progress-rules.ts";
 import { DUTIES } from "../../spec/duties/evaluate.ts";
-import { effectDuties } from "../../spec/duties/messages.ts";
 import { acceptance, limits, timersRun, timersStart } from "../../spec/liveness/theorem.ts";
 import { nameOf } from "./formulas.ts";
 
 /** Safety includes answers, sessions and leases. */
 export type Concern = "safety" | "progress";
 
-const OF_KERNEL = [...DUTIES, effectDuties, acceptance, limits, timersRun, timersStart];
+const OF_KERNEL = [...DUTIES, acceptance, limits, timersRun, timersStart];
 const OF_HOST = [dutyRules, endRules, sleepRules, wakeRules];
 const NAMES = [...OF_KERNEL, ...OF_HOST].map((it) => nameOf(it).name);
 const OF_PROGRESS = new RegExp(`^(${NAMES.join("|")})( \\w+| is defined)?$`);

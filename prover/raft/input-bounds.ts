@@ -38,7 +38,9 @@ const TIED: readonly Row[] = [
   [/\.(start|length)$/, COUNT],
 ];
 
-/** Only `host/` calculates with these. Proved clauses of its contract and the kernel's bound them. */
+/**
+ * Only `host/` calculates with these. Proved clauses of its contract and the kernel's bound them.
+ */
 const OF_THE_HOST: readonly Row[] = [
   // `promiseWasAskedFor`, and the duties of timers.
   [/\.atLeast$/, DURATION],

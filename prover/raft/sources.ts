@@ -41,7 +41,7 @@ function lemmaFiles(): readonly string[] {
     ...filesIn("spec/induction/proof"),
     "spec/induction/clocks.ts",
     "spec/induction/cluster.ts",
-    "spec/induction/logs.ts",
+    "spec/log-words.ts",
     "spec/induction/numbers.ts",
     "spec/induction/primitives.ts",
     "spec/contract/logic.ts",

@@ -137,7 +137,8 @@ interface Binder {
 /**
  * What is being evaluated. In `code`, whatever could throw becomes a verification condition. In a
  * `claim`, which is a formula to prove, these conditions are collected as its `isDefined`. An
- * `assumption` is known not to throw. But it must show that the model can follow it: see `restrict`.
+ * `assumption` is known not to throw. But it must show that the model can follow it: see
+ * `restrict`.
  */
 export type Mode = "code" | "claim" | "assumption";
 
@@ -300,15 +301,17 @@ export class Execution {
 
   /**
    * Requires `t`, without which Node might go on where the model cannot follow. Even an assumption
-   * must show `t`. That the formula was once proved does not imply it: the model may support a value
-   * by itself, but not as one case of a union.
+   * must show `t`. That the formula was once proved does not imply it: the model may support a
+   * value by itself, but not as one case of a union.
    */
   restrict(t: Term, label: string): void {
     if (this.mode !== "assumption") this.demand(t, label);
     else if (this.decide(t) !== TRUE) this.#definedness.push(this.#closed(implies(this.path, t)));
   }
 
-  /** For an object whose member is read. Node throws for null, so in an assumption it is not null. */
+  /**
+   * For an object whose member is read. Node throws for null, so in an assumption it is not null.
+   */
   dereferenced(object: Value): Value {
     if (this.mode !== "assumption") return object;
     return union(casesOf(object).filter(([, it]) => it !== null && it !== undefined));

@@ -54,7 +54,8 @@ export class FieldList extends Arr {
       );
       return merge(isKept as Term, present, ABSENT);
     };
-    // Node calls `keeps` for the further fields too, where it must neither throw nor change anything.
+    // Node calls `keeps` for the further fields too, where it must neither throw nor change
+    // anything.
     if (this.record.keys.includes(OTHER_FIELDS))
       all(run, ZERO, ONE, () => keeps(this.elementOf(run.fresh("Str"), anyValue(run))));
     const fields = new Map(this.record.keys.map((key) => [key, kept(key)]));

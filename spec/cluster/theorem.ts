@@ -12,7 +12,7 @@ import {
   leads,
   sameEntry,
   termAt,
-} from "../induction/logs.ts";
+} from "../log-words.ts";
 
 export interface Server {
   readonly id: ServerId;

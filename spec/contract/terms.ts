@@ -15,10 +15,10 @@ import type {
   Term,
   Timer,
 } from "../../kernel/index.ts";
-import { base, each, keeps, last, sameMembers, termAt } from "../induction/logs.ts";
+import { base, each, keeps, last, sameMembers, termAt } from "../log-words.ts";
 import { all, at, count, sameNames } from "./logic.ts";
 
-export * from "../induction/logs.ts";
+export * from "../log-words.ts";
 
 /** What the servers of a cluster have done so far. No server knows it. TLA+: `RaftCore.tla`. */
 export interface Past {

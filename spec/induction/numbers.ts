@@ -18,7 +18,7 @@ import type {
   Snapshot,
   State,
 } from "../../kernel/index.ts";
-import { base, each, entry, inLog, last } from "./logs.ts";
+import { base, each, entry, inLog, last } from "../log-words.ts";
 
 const areWithin = (most: number, numbers: readonly number[]): boolean =>
   numbers.every((it) => -most <= it && it <= most);

@@ -137,6 +137,7 @@ it("the statement takes no definition from the contract, so no edit there can we
       "spec/contract/logic.ts",
       "spec/cluster/voters.ts",
       "spec/cluster/theorem.ts",
+      "spec/log-words.ts",
     ].sort(),
   );
 });

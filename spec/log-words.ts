@@ -1,6 +1,6 @@
 /**
- * The words in which the statement speaks of logs. They are part of the statement, so no change to
- * the kernel or to its contract can change what they mean.
+ * The words in which `induction/cluster.ts` speaks of logs. They are part of that statement, so
+ * no change to the kernel or to its contract can change what they mean.
  */
 import type {
   Configuration,
@@ -10,8 +10,8 @@ import type {
   Snapshot,
   State,
   Term,
-} from "../../kernel/index.ts";
-import { all, at, entryAt, sameNames } from "../contract/logic.ts";
+} from "../kernel/index.ts";
+import { all, at, entryAt, sameNames } from "./contract/logic.ts";
 
 /** Named formulas, which must all hold. */
 export type Clauses = Readonly<Record<string, boolean>>;
