@@ -75,8 +75,9 @@ export class Problems {
 
   constructor(run: Execution, topics: readonly Topic[]) {
     this.#run = run;
-    this.#topics = topics;
-    this.#switches = topics.map((_, at) => app(`topic ${at}`, "Bool"));
+    // The list is not trusted, so none of its own methods may make a switch.
+    this.#topics = Array.from(topics);
+    this.#switches = this.#topics.map((_, at) => app(`topic ${at}`, "Bool"));
   }
 
   #switchOf({ term, label }: Fact): Term {

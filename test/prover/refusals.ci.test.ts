@@ -202,3 +202,39 @@ test.each([
   const { run } = explore(sources, VOTE, new Execution());
   expect(refusedForRounding("", run)?.refusal?.reason).toContain("2^53");
 });
+
+test.each([
+  [
+    "a hidden field of a vector, through a merge with a record that lists it",
+    "return (n < 5 ? log.entries : { shift: undefined }).shift !== undefined;",
+    "the field shift",
+  ],
+  [
+    "the order of keys, through the pattern of a loop",
+    `let last = 0;
+     const note = (it) => { last = it; return "length"; };
+     for (const { length, [note(length)]: _ } in n > 5 ? { a: 0, bb: 0 } : { bb: 0, a: 0 }) {}
+     return last === 1;`,
+    "a pattern for the key",
+  ],
+])("a kernel that reads %s", async (_, body, reason) => {
+  const [replace, added] = [
+    "odd(log, message.lastLogIndex) || $&",
+    `function odd(log, n) { ${body} }`,
+  ];
+  const prover = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
+  expect((await proveCase(prover, VOTE)).refusal?.reason).toContain(reason);
+});
+
+test("a recover with a write after its first effect, which the statement would overlook", () => {
+  const write = `effects.push({ kind: "persist", currentTerm, votedFor: null, snapshot: null,
+    replaceFrom: 1, entries: [], lastIndex: 0, lastTerm: 0 }); $&`;
+  const { sources } = proverWith("kernel/recover.ts", "return { state, effects }", write);
+  const { run } = explore(sources, titled(CASES, "recover"), new Execution());
+  run.conditions.splice(
+    0,
+    run.conditions.findIndex(({ label }) => label.includes("be a write")),
+  );
+  const { open } = discharge(z3, run, { topics: [], steps: 200_000, seed: 0, mostOpen: 1 });
+  expect(open.map(({ label }) => label)).toEqual(["only the first effect may be a write"]);
+});
