@@ -1,15 +1,9 @@
-/** The whole proof, as cases that can be decided separately. The theorem needs all of them. */
+/** The whole proof, as cases that can be decided separately. A verdict needs all of them. */
 
-import { premisesOf } from "../tla-checker/proof/module-proof.ts";
-import { prove } from "../tla-checker/proof/prove.ts";
-import type { Solver } from "../tla-checker/proof/solver.ts";
-import { vacuityOf } from "../tla-checker/proof/vacuity.ts";
-import { TlaError } from "../tla-checker/syntax/tree.ts";
 import type { Line } from "./argument/argument.ts";
 import { LINK_CASES } from "./cluster/cases.ts";
 import { TOPICS } from "./cluster/hints.ts";
 import { Link, type LinkCase } from "./cluster/link.ts";
-import { type ModuleName, type Modules, readModule } from "./cluster/modules.ts";
 import { changedSource, type PINNED } from "./cluster/pinned.ts";
 import { discharge } from "./discharge.ts";
 import { coverageOf } from "./induction/coverage.ts";
@@ -23,6 +17,7 @@ import { proveLemma } from "./lemmas/prove-lemma.ts";
 import { RANKING_LEMMAS } from "./lemmas/ranking-cases.ts";
 import { SERVER_SESSION_LEMMAS } from "./lemmas/server-session-cases.ts";
 import { SESSION_LEMMAS } from "./lemmas/session-cases.ts";
+import { MODULE_CASES, type ModuleName, type ModuleProver } from "./modules.ts";
 import { CASES } from "./raft/cases.ts";
 import {
   type CaseResult,
@@ -35,13 +30,7 @@ import {
 import { forgetTerms } from "./smt/terms.ts";
 import { Execution } from "./symbolic/execution.ts";
 
-export interface ChainProver extends Prover {
-  /** The folder with the modules of TLA+. */
-  readonly folder: string;
-  /** `Modules.read(folder)`, which may be kept between cases. */
-  readonly modules: () => Promise<Modules>;
-  /** A Z3 of its own, because options are global in Z3. Nothing here closes it. */
-  readonly solver: () => Promise<Solver>;
+export interface ChainProver extends Prover, ModuleProver {
   /** For tests, which show that a condition fails if a pinned text is weakened. */
   readonly pins?: typeof PINNED;
 }
@@ -57,7 +46,7 @@ export type LinkName =
   | "sessions";
 
 /** What the cases read. */
-export type Texts = Pick<ChainProver, "sources" | "modules">;
+export type Texts = Pick<ChainProver, "sources" | "folder">;
 
 export interface ChainCase {
   readonly title: string;
@@ -72,12 +61,11 @@ export interface ChainCase {
 /** A symbolic run of a case of the link. */
 export function exploreLink(
   prover: Pick<Prover, "sources">,
-  modules: Modules,
   it: LinkCase,
   run: Execution,
 ): readonly Line[] {
   forgetTerms();
-  const link = new Link(run, prover.sources, modules, it.counts ?? false);
+  const link = new Link(run, prover.sources, it.counts ?? false);
   it.explore(link);
   return link.lines;
 }
@@ -112,73 +100,17 @@ async function decideLink(
   };
 }
 
-/** The number of cases among which the conditions of each module are divided. */
-const SHARES: Readonly<Record<ModuleName, number>> = { RaftCore: 4, RaftHosts: 4, RaftReads: 1 };
-
-async function decideShare(
-  prover: ChainProver,
-  title: string,
-  name: ModuleName,
-  shard: { readonly index: number; readonly count: number },
-): Promise<CaseResult> {
-  const proof = await readModule(prover.folder, name);
-  const { linked, statement, hints } = proof;
-  const solver = await prover.solver();
-  let script = "";
-  const { outcomes, count } = await prove(
-    linked,
-    statement,
-    async () => ({ ...solver, close: async () => {} }),
-    {
-      hints,
-      steps: prover.steps,
-      search: false,
-      shard,
-      onProved: ({ action, goal }, texts) => {
-        script += `; ${JSON.stringify(`${action}: ${goal.name}`)}\n`;
-        for (const text of texts) script += `(set-logic ALL)\n${text}\n(check-sat)\n(reset)\n`;
-      },
-    },
-  );
-  const open = outcomes.flatMap(({ verdict, action, goal }) =>
-    verdict === "proved" ? [] : `${action}: ${goal}`,
-  );
-  if (shard.index === 0) {
-    const vacuity = vacuityOf(await premisesOf(proof, solver));
-    if (vacuity !== null) open.push(vacuity);
-  }
-  const isProved = open.length === 0 && outcomes.length === count;
-  const verdict = isProved ? "proved" : "unknown";
-  return {
-    ...emptyResult(title),
-    verdict,
-    lines: (await prover.modules()).linesOf(name),
-    conditions: count,
-    open,
-    script,
-  };
-}
-
 function caseOf(
   link: LinkName,
   title: string,
   decide: (prover: ChainProver, title: string) => Promise<CaseResult>,
   argue: ChainCase["argue"],
 ): ChainCase {
-  const ofModules = (error: unknown): CaseResult => {
-    if (!(error instanceof TlaError)) throw error;
-    const place = error.at === null ? "tla/" : `${error.at.file}:${error.at.line}`;
-    return {
-      ...emptyResult(title),
-      verdict: "refused",
-      refusal: { place, reason: error.reason },
-    };
-  };
   return {
     title,
     link,
     argue,
-    decide: async (prover) => unpinned(prover, title) ?? decide(prover, title).catch(ofModules),
+    decide: async (prover) => unpinned(prover, title) ?? decide(prover, title),
   };
 }
 
@@ -194,10 +126,10 @@ function lemmaCases(link: LinkName, lemmas: readonly Lemma[]): readonly ChainCas
   }));
 }
 
-/** A case about the contract and the modules. It does not call the kernel, and refutes nothing. */
+/** A case about the contract. It does not call the kernel, and refutes nothing. */
 export function clusterCase(link: LinkName, { title, explore }: Obligation): ChainCase {
-  const argue: ChainCase["argue"] = async ({ sources, modules }, run = new Execution()) =>
-    explore(sources, await modules(), run);
+  const argue: ChainCase["argue"] = async ({ sources }, run = new Execution()) =>
+    explore(sources, run);
   return caseOf(link, `${link}: ${title}`, (prover, it) => decideLink(prover, it, argue), argue);
 }
 
@@ -225,17 +157,8 @@ export const CHAIN: readonly ChainCase[] = [
   ...LINK_CASES.map((it) =>
     clusterCase("link", {
       title: it.title,
-      explore: (sources, modules, run) => exploreLink({ sources }, modules, it, run),
+      explore: (sources, run) => exploreLink({ sources }, it, run),
     }),
   ),
-  ...(["RaftHosts", "RaftCore", "RaftReads"] as const).flatMap((name) =>
-    Array.from({ length: SHARES[name] }, (_, index) =>
-      caseOf(
-        name,
-        `${name}.tla, part ${index + 1} of ${SHARES[name]}`,
-        (prover, title) => decideShare(prover, title, name, { index, count: SHARES[name] }),
-        async ({ modules }) => (await modules()).linesOf(name),
-      ),
-    ),
-  ),
+  ...MODULE_CASES.map(({ link, title, decide, argue }) => caseOf(link, title, decide, argue)),
 ];

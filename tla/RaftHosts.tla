@@ -33,8 +33,8 @@ Oldest(s) == queue[s][done[s] + 1]
 Pending(s, k) == done[s] <= k /\ k <= now[s]
 
 -------------------------------------------------------------------------------
-(* What a server may do. `quorate prove` reads these definitions, and proves that the kernel's
-   contract allows nothing else. Always a is the view before a step and b the view after it, and
+(* What a server may do. Tests map runs of the kernel to these definitions, and check that it
+   does nothing else. Always a is the view before a step and b the view after it, and
    `was` and `is` are the roles. *)
 
 (* The log of v is that of the leader of t, up to i. *)

@@ -99,7 +99,7 @@ TheIndexCoversEarlierCommits ==
 (* 4. So a state machine at that index may answer. *)
 ReadsAreFresh == \A t \in Term : \A i \in Index : WasLatest(t) /\ CoversUpTo(t, i) => Covers(i)
 
-(* The next three serve the proof of leases in spec/induction/. *)
+(* The next three are about a quorum that does not vote, as under a lease. *)
 NextElectionsNeedEachQuorum ==
     \A t, w \in Term : \A Q, R \in Quorum : \A k \in Index :
       /\ HasLeader(t) /\ Q \in Quorums[ConfigOf(leaderLog[t])]
@@ -141,7 +141,7 @@ ReadLemmas ==
    after it. So their timeout makes that lease timer due. The leader's next event must then be
    lease-timeout.
 
-   `quorate prove` does not use this half: spec/induction/ proves leases of the kernel itself. *)
+   `quorate prove` leaves this half out: spec/induction/ proves leases of the kernel itself. *)
 
 VARIABLES
     promise,              \* by position in a queue, the leasePromise of that view. 0: none
@@ -281,7 +281,7 @@ ServerNext ==
 LeaseNext == (Ask /\ UNCHANGED leaseVars) \/ (ServerNext /\ UNCHANGED readVars)
 
 (* Every behaviour of RaftHosts, with a read at any time and without leases. `quorate prove` shows
-   ReadInv and ReadLemmas of these, for its induction. *)
+   ReadInv and ReadLemmas of these. *)
 ReadNext == (Ask \/ (HostNext /\ UNCHANGED readVars)) /\ UNCHANGED leaseVars
 
 -------------------------------------------------------------------------------

@@ -3,7 +3,6 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { UnfitBugError, withBug } from "../../model-checker/raft/catalog/bugs/patch.ts";
 import { CHAIN } from "../../prover/chain.ts";
-import { Modules } from "../../prover/cluster/modules.ts";
 import { SourceRefused } from "../../prover/interpreter/folder.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import { sourcesOf, VECTOR } from "../../prover/raft/sources.ts";
@@ -158,10 +157,9 @@ async function confirmFolder(
 /** Explains the case with exactly this title, or else all cases whose titles contain the text. */
 function explainCase(text: string, sources: Sources): Promise<Conclusion> {
   const titles = titlesOf([text], "--explain");
-  let modules: Promise<Modules> | undefined;
   return explain(titles.includes(text) ? [text] : titles, {
     sources,
-    modules: () => (modules ??= Modules.read(join(ROOT, "tla"))),
+    folder: join(ROOT, "tla"),
   });
 }
 

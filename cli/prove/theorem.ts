@@ -195,12 +195,12 @@ export const TRUSTED: readonly string[] = [
   "For what spec/induction/cluster.ts does not state, three arguments are on paper, in the " +
     "READMEs of spec/cluster/, spec/clients/ and spec/liveness/: the inductions that join the " +
     "conditions, the step to linearizability, and the step from ranks to progress.",
-  "That code and those arguments rely on definitions in spec/contract/, spec/duties/ and tla/, " +
+  "That code and those arguments rely on definitions in spec/contract/ and spec/duties/, " +
     "such as what a disk holds, and the arguments also on the invariant of " +
     "spec/induction/proof/. prover/README.md lists them, and the prover refuses any other text " +
     "of them.",
-  "The provers' models of JavaScript and TLA+ are right. So are Z3, Node, the TypeScript " +
-    "compiler, and the parsers: acorn, and tree-sitter with its grammar of TLA+.",
+  "The prover's model of JavaScript is right. So are Z3, Node, the TypeScript " +
+    "compiler, and the parser acorn.",
   "kernel/vector.ts behaves as a sequence, and its calls return. It is modelled and tested, " +
     "not proved. The prover refuses any other text of that file.",
   "The tables of sessions, in memory and on disk, and the text form of their commands and " +

@@ -1,7 +1,6 @@
 /** A process that decides cases of the proof, one at a time. */
 import { loadZ3, SolverMissing } from "../../lib/z3.ts";
 import { CHAIN, type ChainCase, type LinkName } from "../../prover/chain.ts";
-import { Modules } from "../../prover/cluster/modules.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
@@ -25,7 +24,7 @@ export type CaseAnswer = CaseResult & { readonly link: LinkName; readonly solver
 
 export function answerCases(): void {
   let loaded: ReturnType<typeof loadZ3> | undefined;
-  let [modules, solver] = [] as [Promise<Modules>?, ReturnType<typeof openSolver>?];
+  let solver: ReturnType<typeof openSolver> | undefined;
   // The threads of Z3 would keep this process running.
   process.once("disconnect", () => process.exit());
   answerRequests<CaseRequest, CaseAnswer, string>(async (asked, _, onOpen) => {
@@ -42,7 +41,6 @@ export function answerCases(): void {
       onOpen,
       sources,
       load: () => kernelOf(sources, "the kernel"),
-      modules: () => (modules ??= Modules.read(request.folder)),
       solver: () => (solver ??= openSolver("package", request.seed)),
     });
     return { ...result, link, solver: z3.name, script: wantsScript ? result.script : "" };

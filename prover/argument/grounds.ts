@@ -55,6 +55,8 @@ export const BY_STATEMENT = proved("induction: ", PROPERTIES);
 export const BY_INVARIANT = proved("induction: the ", { file: null, name: "invariant" });
 /** It follows from a `have` in `spec/induction/proof/events.ts`. */
 export const BY_EVENTS = proved("induction: the ", { file: null, name: "have" });
+/** The name of the goal of a lemma in `spec/induction/proof/`. */
+export const claimOf = (lemma: string): string => `the claim of ${lemma}`;
 export const AT_EACH_CALL = byRule("it is a goal wherever the proof uses this call");
 
 /** The induction of `spec/cluster/README.md`. */

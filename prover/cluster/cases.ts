@@ -2,9 +2,11 @@
  * The cases about requests, progress and quorums in a cluster. They do not read the kernel.
  * `spec/cluster/README.md` has the induction that joins them.
  */
+
 import { CONSTANT_CASES } from "./constants.ts";
 import { COUNTING_CASES } from "./counting.ts";
 import { ELECTABLE_CASES } from "./electable.ts";
+import { withFacts } from "./facts.ts";
 import type { LinkCase } from "./link.ts";
 import { NEWCOMER_CASES } from "./newcomers.ts";
 import { NOTICE_CASES } from "./notices.ts";
@@ -12,11 +14,11 @@ import { REQUEST_CASES } from "./requests.ts";
 import { WELL_FORMED_CASES } from "./well-formed.ts";
 
 export const LINK_CASES: readonly LinkCase[] = [
-  ...REQUEST_CASES,
+  ...REQUEST_CASES.map(withFacts),
   ...NOTICE_CASES,
   ...WELL_FORMED_CASES,
-  ...NEWCOMER_CASES,
-  ...ELECTABLE_CASES,
+  ...NEWCOMER_CASES.map(withFacts),
+  ...ELECTABLE_CASES.map(withFacts),
   ...COUNTING_CASES,
   ...CONSTANT_CASES,
 ];

@@ -1,33 +1,22 @@
 /**
- * The constants of the TLA+ modules meet their `ASSUME`s, and have the facts that `quorums.ts`
- * grants. Here a quorum is what `isQuorum` of the contract says, by counting. The last case
- * justifies how `states.ts` reads the variable `stored`.
+ * The cases that prove `QUORUM_FACTS` of `quorums.ts`. Here a quorum is what `isQuorum` of the
+ * contract says, by counting.
  */
+
 import { areNear, isQuorum, isReordered } from "../../spec/contract/terms.ts";
-import { by, sentence } from "../argument/argument.ts";
+import { sentence } from "../argument/argument.ts";
 import { DEFINITION, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import { and, eq, forAllNames, implies, le, not, ONE, or, type Term, ZERO } from "../smt/terms.ts";
+import { and, eq, forAllNames, implies, not, or, type Term } from "../smt/terms.ts";
 import type { Arr, Rec } from "../symbolic/values.ts";
 import { always, countsAll, givenEmbeddings, inList, meet, type NameSet } from "./counting.ts";
 import type { Link, LinkCase } from "./link.ts";
-import { ASSUMES } from "./modules.ts";
-import { QUORUM_FACTS, QUORUMS, type Use } from "./quorums.ts";
-import {
-  anyCore,
-  Cluster,
-  founding,
-  inKernel,
-  inModules,
-  isInNear,
-  STORED_IS_A_NUMBER,
-} from "./states.ts";
-import { Members } from "./tla-values.ts";
-import { anyInt, anyName, listOf, partOf, recordOf, termOf, unknown } from "./values.ts";
+import { isInNear, QUORUM_FACTS, QUORUMS, type Use } from "./quorums.ts";
+import { anyInt, anyName, listOf, recordOf, termOf, unknown } from "./values.ts";
 
 const LISTS = ["voters", "outgoingVoters"];
 
-/** A configuration for each element of the constant `Config`. */
+/** A configuration for each integer that stands for voters. */
 const membersOf = (c: Term): Rec => recordOf(shapes.configuration.any("members", [c]));
 const listIn = (c: Term, key = "voters"): Arr => listOf(membersOf(c).raw(key));
 const anySet = (name: string): NameSet => unknown(name, "Bool");
@@ -56,26 +45,37 @@ function witnessesOfFar(link: Link, c: Term, d: Term): readonly [NameSet, NameSe
   return [p, q];
 }
 
-const assumptions: LinkCase = {
-  title: "the constants meet the assumptions of the modules",
+const nearness: LinkCase = {
+  title: "nearness is reflexive and symmetric",
   counts: true,
   explore(link) {
     const c = anyInt("c");
     const d = anyInt("d");
-    const givenNearMeet = (p: NameSet, q: NameSet): void => {
-      const doMeet = implies(isInNear(c, d), not(areApart(link, c, p, d, q)));
+    const givenNearMeet = (one: Term, p: NameSet, other: Term, q: NameSet): void => {
+      const doMeet = implies(isInNear(one, other), not(areApart(link, one, p, other, q)));
       link.given(sentence("Near has only pairs whose quorums all meet", doMeet), DEFINITION);
     };
+    const givenSwapped = (one: Term, other: Term): void => {
+      const [p, q] = witnessesOfFar(link, one, other);
+      givenNearMeet(other, q, one, p);
+    };
     witnessesOfFar(link, c, c);
-    const [ofD, ofC] = witnessesOfFar(link, d, c);
-    givenNearMeet(ofC, ofD);
-    givenNearMeet(anySet("P"), anySet("Q"));
-    const hasTermZero = eq(termOf(founding().raw("term")), ZERO);
-    link.given(sentence("we choose a Founding of term 0", hasTermZero), DEFINITION);
-    const constants = new Cluster("g", anyCore("g"), {
-      isQuorum: (voters, set) => link.term(isQuorum, membersOf(voters), set),
-    });
-    link.show({ file: null, name: ASSUMES, clauses: link.assumptionsOf(constants) });
+    givenSwapped(c, d);
+    givenSwapped(d, c);
+    link.show(sentence(QUORUMS.nearness, QUORUM_FACTS.nearness(c, d)));
+
+    const useOf = (voters: Term, isMember: NameSet): Use => {
+      return { voters, isMember, holds: link.term(isQuorum, membersOf(voters), isMember) };
+    };
+    const a = useOf(c, anySet("P"));
+    const b = useOf(d, anySet("Q"));
+    givenNearMeet(c, anySet("P"), d, anySet("Q"));
+    link.show(
+      sentence(
+        QUORUMS.share,
+        forSomeName((id) => QUORUM_FACTS.share(a, b, id)),
+      ),
+    );
   },
 };
 
@@ -130,33 +130,4 @@ const members: LinkCase = {
   },
 };
 
-/** `stored` of the modules is a set. Only here are indexes those of the modules. */
-const storedIsANumber: LinkCase = {
-  title: "what is stored is a number",
-  explore(link) {
-    const id = anyName("p");
-    const t = anyInt("t");
-    const i = anyInt("i");
-    const isIn = unknown("isInStored", "Bool");
-    const now = link.cluster("g").with("stored", new Members((it) => isIn(...(it as Term[]))));
-    const stored = partOf(now.core, "stored", id, t);
-    const highest = inModules(stored);
-    const instances = { Server: [id], Term: [t], Index: [inKernel(i), stored] };
-    link.recall(["StoredEntriesWereSent", "StoredHasNoGaps"], { now, instances });
-    link.given(sentence("t is a term, and i an index", and(le(ZERO, t), le(ZERO, i))), DEFINITION);
-    const isBounded = and(le(ONE, i), le(i, inModules(partOf(now.core, "last", t))));
-    link.show(sentence("there is a highest index", isBounded), {
-      when: sentence("i is stored", isIn(id, t, i)),
-    });
-    const isHighest = and(
-      or(eq(highest, ONE), isIn(id, t, highest)),
-      implies(isIn(id, t, i), le(i, highest)),
-    );
-    link.show(sentence(STORED_IS_A_NUMBER, eq(isIn(id, t, i), now.isStored(id, t, i))), {
-      from: [by(sentence("the core has the highest index", isHighest), DEFINITION)],
-      when: sentence("i is not that of the founding entry", not(eq(i, ONE))),
-    });
-  },
-};
-
-export const CONSTANT_CASES: readonly LinkCase[] = [assumptions, near, members, storedIsANumber];
+export const CONSTANT_CASES: readonly LinkCase[] = [nearness, near, members];

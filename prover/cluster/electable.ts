@@ -1,4 +1,5 @@
 /** The cases that draw `live-quorum.ts` and `arrivals.ts` from the invariant of the cluster. */
+
 import { fitsItsLeader, fitsItsReceiver } from "../../spec/cluster/arrivals.ts";
 import { isVoter } from "../../spec/cluster/electable.ts";
 import { hearsRightly, isInformed, sendsRightly } from "../../spec/cluster/history.ts";
@@ -8,12 +9,25 @@ import * as members from "../../spec/cluster/members.ts";
 import { changesFollowCommits } from "../../spec/cluster/newcomers.ts";
 import { invariant } from "../../spec/contract/invariant.ts";
 import { base, isQuorum, last, latest } from "../../spec/contract/terms.ts";
+import {
+  commitsReachBack,
+  committedTermsGrow,
+  currentLogIsComplete,
+  foundingStays,
+  hasNoEntries,
+  isBehind,
+  logsMatch,
+  noQuorumIsBehind,
+  oneLeader,
+  storedWasSent,
+} from "../../spec/induction/proof/facts.ts";
 import { named, sentence } from "../argument/argument.ts";
 import { nameOf, restated, that } from "../argument/formulas.ts";
 import {
   ABOVE,
   assumed,
   BEFORE,
+  BY_EVENTS,
   BY_INVARIANT,
   DEFINITION,
   earlier,
@@ -28,6 +42,7 @@ import {
   has,
   implies,
   le,
+  not,
   ONE,
   or,
   str,
@@ -38,23 +53,24 @@ import {
 import { names } from "../symbolic/shapes.ts";
 import { type Rec, rec, type Value } from "../symbolic/values.ts";
 import { ONLY_VOTERS } from "./counting.ts";
+import { recall } from "./facts.ts";
 import { anyLaterCore } from "./growth.ts";
 import { linkedLeaderStep } from "./leading.ts";
 import type { LinkCase } from "./link.ts";
 import { anySeat } from "./notices.ts";
 import { anyServer, givenEvent, Server } from "./premises.ts";
-import { anyCore, inKernel } from "./states.ts";
+import { anyCore } from "./states.ts";
 import { any, anyInt, anyName, listOf, partOf, recordOf, termOf } from "./values.ts";
 
 const begins: LinkCase = {
   title: "no log has a change at first",
   explore(link) {
-    const now = link.cluster("g");
+    const g = anyCore("g");
     const [t, i, j] = [anyInt("t"), anyInt("i"), anyInt("j")];
-    link.given(link.definition("HostInit", { now, instances: { Term: [t] } }), DEFINITION);
+    link.given(that(hasNoEntries, g, t), BY_EVENTS);
     const atFirst = { when: sentence("t is a term", le(ZERO, t)), baseOf: RUN };
-    link.show(that(claims.changesAreSerial, now.core, t, i, j), atFirst);
-    link.show(that(changesFollowCommits, now.core, now.core, t, i), atFirst);
+    link.show(that(claims.changesAreSerial, g, t, i, j), atFirst);
+    link.show(that(changesFollowCommits, g, g, t, i), atFirst);
   },
 };
 
@@ -74,12 +90,12 @@ const stays: LinkCase = {
 const serial: LinkCase = {
   title: "a leader's step changes members one at a time",
   explore(link) {
-    const { s, n, now } = linkedLeaderStep(link);
+    const { s, n } = linkedLeaderStep(link);
     const [t, i, j] = [anyInt("t"), anyInt("i"), anyInt("j")];
     for (const term of [t, s.lastTerm])
       link.given(that(claims.changesAreSerial, s.core, term, i, j), BEFORE);
-    const instances = { Term: [s.lastTerm, s.term], Index: [i, s.commit] };
-    link.recall(["CommittedIsMonotone"], { now, instances });
+    recall(link, commitsReachBack, s.core, s.lastTerm, s.term, i);
+    recall(link, commitsReachBack, s.core, s.term, s.term, s.commit);
     link.show(that(claims.changesAreSerial, n.core, t, i, j));
   },
 };
@@ -98,13 +114,9 @@ const voters: LinkCase = {
       link.given(that(claims.changesAreSerial, g, lastTerm, from, it.raw("index")), BEFORE);
       link.given(that(claims.keepsItsVoters, it.raw("configuration"), link.id), DEFINITION);
     }
-    const instances = { Term: [lastTerm], Index: [from] };
-    const lemmas = [
-      "TheFoundingEntryIsCommitted",
-      "CommitsEndWithTheCommitted",
-      "CommittedTermsGrow",
-    ];
-    link.recall(lemmas, { now: link.cluster("g", g), instances });
+    recall(link, foundingStays, g, lastTerm);
+    recall(link, commitsReachBack, g, lastTerm, lastTerm, from);
+    recall(link, committedTermsGrow, g);
     server.givenInForce(i);
     link.given(that(wasReached, g, link.id, s), BY_INVARIANT);
     link.given(that(claims.joinedAsNewcomer, g, link.id, s), proved());
@@ -136,22 +148,17 @@ const elects: LinkCase = {
     const serverOf = (id: Term): Server =>
       new Server(link, g, stateOf(id), id).givenLinked(link.config.with("id", id));
     const [p, w, v] = [serverOf(link.id), serverOf(wId), serverOf(vId)];
-    const now = p.inMemory("g");
+    const now = p.inMemory();
     // The live voters are a quorum, so one has a current log. It campaigns, so w has one too.
     const isLiveVoter = (id: Value): Term => and(isLive(id), link.term(isVoter, committed, id));
     const isOne = (set: Value): Term => link.term(isQuorum, committed, set);
     link.given(sentence(ONLY_VOTERS, implies(isOne(isLive), isOne(isLiveVoter))), proved());
-    const isCurrent = (view: Rec): Term =>
-      link.term(claims.isCurrent, g, view.raw("lastTerm"), inKernel(view.raw("last")));
-    const fits = (id: Term): Term => and(isLiveVoter(id), isCurrent(now.view(id, "now")));
+    const fits = (id: Term): Term => and(isLiveVoter(id), not(link.term(isBehind, now, id)));
     const isChosen = forAllNames((id) => implies(fits(id), fits(link.id)));
     link.given(sentence("p is a live voter with a current log, if any is", isChosen), DEFINITION);
-    const ofQuorum = { now, instances: { Quorum: [isLiveVoter] } };
-    link.recall(["TheFoundingEntryIsCommitted", "QuorumsHaveACurrentLog"], ofQuorum);
-    for (const it of [p, w, v]) {
-      const instances = { Term: [it.lastTerm], Index: [it.last] };
-      link.recall(["CurrentLogsHaveTheCommitted"], { now, instances });
-    }
+    recall(link, foundingStays, g, ZERO);
+    recall(link, noQuorumIsBehind, now, committed);
+    for (const it of [p, w, v]) recall(link, currentLogIsComplete, g, it.lastTerm, it.last);
     const commit = link.term(claims.commitIndexOf, g);
     link.given(that(claims.keepsItsVoters, committed, link.id), DEFINITION);
     link.given(that(claims.votersCampaign, g, link.id, p.state, commit), proved());
@@ -160,8 +167,7 @@ const elects: LinkCase = {
     link.given(that(claims.keepsItsVoters, asked, vId), DEFINITION);
     link.given(that(claims.votersCampaign, g, vId, v.state, w.last), proved());
     w.givenInForce();
-    const instances = { Term: [w.lastTerm, v.lastTerm], Index: [w.last] };
-    link.recall(["EntriesAreThoseOfTheirLeader"], { now, instances });
+    recall(link, logsMatch, g, w.lastTerm, v.lastTerm);
     link.show(that(claims.electable, live, wId, vId));
   },
 };
@@ -170,7 +176,6 @@ const arrives: LinkCase = {
   title: "a message fits the server that it reaches",
   explore(link) {
     const s = anyServer(link);
-    const now = s.inMemory("g");
     const seat = anySeat();
     link.given(that(isInformed, s.core, seat, s.state), BEFORE);
     const event = any(shapes.events.message, "event");
@@ -180,12 +185,10 @@ const arrives: LinkCase = {
     const wasSent = earlier(nameOf(sendsRightly));
     link.given(that(hearsRightly, s.core, seat, event), wasSent, assumed("messages"));
     const match = partOf(s.core, "stored", link.id, term);
-    const Index = [s.commit, match, partOf(s.core, "stored", from, term)];
-    const instances = { Server: [link.id, from], Term: [s.lastTerm, term], Index };
-    const lemmas = ["ServersKnow", "LeaderLogsMatch", "StoredEntriesWereSent", "FoundingStays"];
-    link.recall(lemmas, { now, instances });
-    const leaders = { Server: [from, termOf(s.state.raw("leaderId"))], Term: [term] };
-    link.recall(["ElectionSafety"], { now, instances: leaders });
+    s.givenKnown(term);
+    recall(link, storedWasSent, s.core, from, term);
+    for (const it of [s.lastTerm, term]) recall(link, foundingStays, s.core, it);
+    recall(link, oneLeader, s.core, from, termOf(s.state.raw("leaderId")), term);
     link.show(that(fitsItsLeader, s.state, m));
     const kinds = ["append-entries-request", "heartbeat-request", "install-snapshot-request"];
     const isOfLeader = or(...kinds.map((it) => eq(link.field(m, "kind"), str(it))));

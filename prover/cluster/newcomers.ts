@@ -1,4 +1,5 @@
 /** The cases for `spec/cluster/newcomers.ts`, which end in `joinedAsNewcomer`. */
+
 import { isLinked, wasReached } from "../../spec/cluster/link.ts";
 import { joinedAsNewcomer } from "../../spec/cluster/live-quorum.ts";
 import {
@@ -13,6 +14,13 @@ import { isWellFormed } from "../../spec/cluster/well-formed.ts";
 import { effectRules } from "../../spec/contract/effects.ts";
 import { receiverRules, senderRules } from "../../spec/contract/recipients.ts";
 import { bootstrapped, holds } from "../../spec/contract/storage.ts";
+import {
+  committedIsALog,
+  committedTermsGrow,
+  foundingStays,
+  logComesFromLeaders,
+  logsMatch,
+} from "../../spec/induction/proof/facts.ts";
 import { by, type Formula, named, sentence } from "../argument/argument.ts";
 import { nameOf, that } from "../argument/formulas.ts";
 import {
@@ -26,14 +34,15 @@ import {
   RUN,
 } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import { app, eq, type Term } from "../smt/terms.ts";
+import { app, eq, type Term, ZERO } from "../smt/terms.ts";
 import { type Rec, rec } from "../symbolic/values.ts";
+import { recall } from "./facts.ts";
 import { anyLaterCore } from "./growth.ts";
 import { linkedLeaderStep } from "./leading.ts";
 import type { LinkCase } from "./link.ts";
 import { anyEarlierState, anyServer, anyStart, anyStep, givenEvent } from "./premises.ts";
-import { anyCore, founding } from "./states.ts";
-import { any, anyEvent, anyInt, anyName, partOf, sendings } from "./values.ts";
+import { anyCore } from "./states.ts";
+import { any, anyEvent, anyInt, anyName, fieldAt, partOf, sendings } from "./values.ts";
 
 const anyJoiner = (id: Term = anyName("x.id")): Rec =>
   named("x", rec({ id, isNew: app("x.isNew", "Bool") }));
@@ -66,7 +75,7 @@ const stays: LinkCase = {
   explore(link) {
     const { core: g, state: s } = anyServer(link);
     const h = anyLaterCore(link, g);
-    link.recall(["CommittedTermsGrow"], { now: link.cluster("h", h) });
+    recall(link, committedTermsGrow, h);
     const x = anyJoiner();
     const event = anyEvent();
     const [t, i] = [anyInt("t"), anyInt("i")];
@@ -84,15 +93,15 @@ const stays: LinkCase = {
 const leads: LinkCase = {
   title: "a change follows a commit of its term",
   explore(link) {
-    const { s, n, now } = linkedLeaderStep(link);
+    const { s, n } = linkedLeaderStep(link);
     // What is committed after the step.
     const h = anyCore("h");
     const [t, i] = [anyInt("t"), anyInt("i")];
     for (const term of [t, s.lastTerm])
       link.given(that(changesFollowCommits, s.core, h, term, i), BEFORE, proved(stays.title));
     link.given(that(wasReached, h, link.id, n.state), BY_INVARIANT);
-    link.recall(["CommittedTermsGrow"], { now: link.cluster("h", h) });
-    link.recall(["LeaderLogsComeFromLeaders"], { now, instances: { Term: [s.lastTerm] } });
+    recall(link, committedTermsGrow, h);
+    recall(link, logComesFromLeaders, s.core, s.lastTerm);
     link.show(that(changesFollowCommits, n.core, h, t, i));
   },
 };
@@ -121,10 +130,9 @@ const steps: LinkCase = {
     link.given(that(isLinked, g, n.state), BY_INVARIANT);
     for (const it of [s, n]) link.given(that(wasReached, g, id, it.state), BY_INVARIANT);
     link.given(that(receiverRules, step), BY_STEP);
-    const now = link.cluster("g", g);
-    link.recall(["LeaderLogsMatch"], { now, instances: { Term: [n.lastTerm, term] } });
+    recall(link, logsMatch, g, n.lastTerm, term);
     link.given(link.show(that(joinsInOrder, g, x, id, n.state)), ABOVE);
-    link.recall(["CommittedIsALeadersLog"], { now, instances: { Term: [n.lastTerm] } });
+    recall(link, committedIsALog, g, n.lastTerm);
     for (const [kind, effect] of sendings()) {
       const rules = [
         that(effectRules, step, effect),
@@ -143,11 +151,10 @@ const joined: LinkCase = {
   explore(link) {
     const { core: g, state: s, lastTerm } = anyServer(link);
     const x = anyJoiner(link.id);
-    link.given(that(isNoFounder, x, founding()), assumed("newcomers"));
+    link.given(that(isNoFounder, x, fieldAt(g, "entry", ZERO, ZERO)), assumed("newcomers"));
     link.given(that(isWellFormed, s), BEFORE);
     link.given(that(joinsInOrder, g, x, link.id, s), BEFORE);
-    const reading = { now: link.cluster("g", g), instances: { Term: [lastTerm] } };
-    link.recall(["FoundingStays", "TheFoundingEntryIsCommitted"], reading);
+    recall(link, foundingStays, g, lastTerm);
     link.show(that(joinedAsNewcomer, g, link.id, s));
   },
 };

@@ -1,4 +1,5 @@
 /** The premises that many cases begin with: a server in a cluster, and a call of its kernel. */
+
 import { isLinked, lastTerm, pastOf, roleOf, sameView, viewOf } from "../../spec/cluster/link.ts";
 import { allAreInForce, latestIsInForce } from "../../spec/cluster/members.ts";
 import { mayHappen } from "../../spec/cluster/messages.ts";
@@ -6,15 +7,17 @@ import { invariant } from "../../spec/contract/invariant.ts";
 import { rules } from "../../spec/contract/rules.ts";
 import { recovered } from "../../spec/contract/storage.ts";
 import { base, last, leads } from "../../spec/contract/terms.ts";
-import { builtIn, named } from "../argument/argument.ts";
+import { logsMatch, serverKnows, storedWasSent } from "../../spec/induction/proof/facts.ts";
+import { named } from "../argument/argument.ts";
 import { restated, that } from "../argument/formulas.ts";
 import { assumed, BY_EVENTS, BY_INVARIANT, BY_STEP, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import type { Term } from "../smt/terms.ts";
 import type { Shape } from "../symbolic/shapes.ts";
 import { type Arr, type Rec, rec } from "../symbolic/values.ts";
+import { recall } from "./facts.ts";
 import type { Link } from "./link.ts";
-import { anyCore, anyView, type Cluster, STORED_IS_A_NUMBER } from "./states.ts";
+import { anyCore, anyView, withMemory } from "./states.ts";
 import { any, listOf } from "./values.ts";
 
 /** A state of the kernel, with the core that it is linked to. */
@@ -45,16 +48,20 @@ export class Server {
     this.role = link.term(roleOf, state);
   }
 
-  view(name: string): Rec {
-    return this.#link.record(viewOf, this.state, anyView(`${name}.view`));
-  }
-
-  /** A cluster in which this is the server's memory. */
-  inMemory(name: string): Cluster {
+  /** The model in which this is the server's memory. */
+  inMemory(): Rec {
     const link = this.#link;
     link.given(restated(sameView), BY_INVARIANT, assumed("names"));
-    link.given(builtIn(STORED_IS_A_NUMBER), proved());
-    return link.cluster(name, this.core, { at: "now", view: this.view(name), role: this.role });
+    const view = link.record(viewOf, this.state, anyView("view"));
+    return withMemory(this.core, link.id, view, this.role);
+  }
+
+  /** What the model knows of this server in memory, and of the leader of `term`. */
+  givenKnown(term: Term): void {
+    const link = this.#link;
+    recall(link, serverKnows, this.inMemory(), link.id, term);
+    recall(link, logsMatch, this.core, this.lastTerm, term);
+    recall(link, storedWasSent, this.core, link.id, term);
   }
 
   /** What the induction says of every state that a server was ever in. */

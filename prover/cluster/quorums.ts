@@ -1,7 +1,6 @@
 /**
- * Quorums without counting. `Quorums[c]` has the sets of which the contract's `isQuorum` holds, and
- * `Near` the pairs whose quorums meet. The cases of `constants.ts` prove each fact that is used
- * here.
+ * Quorums without counting. An integer stands for the voters of a configuration, and `Near` has the
+ * pairs whose quorums all meet. The cases of `constants.ts` prove each fact that is used here.
  */
 import { type Argument, sentence } from "../argument/argument.ts";
 import { proved } from "../argument/grounds.ts";
@@ -29,7 +28,8 @@ import {
   truthy,
   type Value,
 } from "../symbolic/values.ts";
-import { isInNear } from "./states.ts";
+
+export const isInNear = (c: Term, d: Term): Term => app("Near", "Bool", [c, d]);
 
 /** The goals of `constants.ts`. */
 export const QUORUMS = {
@@ -37,6 +37,8 @@ export const QUORUMS = {
   haveAMember: "a quorum has a member",
   grow: "a larger set is a quorum of the same voters",
   meetIfNear: "the quorums of near configurations meet",
+  nearness: "Near is reflexive and symmetric",
+  share: "quorums of a pair in Near share a server",
 };
 
 /** The question whether a set is a quorum of some voters. `holds` is the answer. */
@@ -57,6 +59,12 @@ export const QUORUM_FACTS = {
       and(a.isMember(witness), not(b.isMember(witness))),
     ),
   meetIfNear: (areNear: Term, c: Term, d: Term): Term => implies(areNear, isInNear(c, d)),
+  nearness: (c: Term, d: Term): Term => and(isInNear(c, c), eq(isInNear(c, d), isInNear(d, c))),
+  share: (a: Use, b: Use, witness: Term): Term =>
+    implies(
+      and(isInNear(a.voters, b.voters), a.holds, b.holds),
+      and(a.isMember(witness), b.isMember(witness)),
+    ),
 };
 
 export class Quorums {
@@ -82,7 +90,7 @@ export class Quorums {
 
   readonly votersOf = (members: Value): Term => app("votersOf", "Int", this.#listsOf(members));
 
-  /** `{ name : isMember(name) } \in Quorums[voters]`. */
+  /** Whether the names for which `given` holds are a quorum of these voters. */
   readonly isQuorum = (voters: Term, given: Callable): Term => {
     const run = this.#run;
     const v = variable("Str");

@@ -1,4 +1,5 @@
 /** The cases for `spec/cluster/requests.ts` that are about entries: proposed, new and committed. */
+
 import { isPlaceRight, placeAfter } from "../../spec/cluster/history.ts";
 import { wasReached } from "../../spec/cluster/link.ts";
 import { keepsTheDisk, onlyAppends, summaryOf } from "../../spec/cluster/overtaking.ts";
@@ -24,7 +25,16 @@ import {
   requestRules,
 } from "../../spec/contract/requests.ts";
 import { writeRules } from "../../spec/contract/rules.ts";
-import { appliedAfter } from "../../spec/contract/terms.ts";
+import { appliedAfter, latest } from "../../spec/contract/terms.ts";
+import {
+  committedArePlaces,
+  committedIsALog,
+  committedTermsGrow,
+  hasNoEntries,
+  logComesFromLeaders,
+  termsGrow,
+  winnerIsFirst,
+} from "../../spec/induction/proof/facts.ts";
 import { by, named, type Sentence, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
 import {
@@ -39,10 +49,11 @@ import {
   RUN,
 } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import { app, eq, FALSE, implies, le, not, type Term, ZERO } from "../smt/terms.ts";
+import { app, eq, FALSE, implies, le, type Term, ZERO } from "../smt/terms.ts";
 import { type Rec, rec } from "../symbolic/values.ts";
+import { recall } from "./facts.ts";
 import { anyLaterCore } from "./growth.ts";
-import { electionOf, linkedLeaderStep } from "./leading.ts";
+import { linkedLeaderStep } from "./leading.ts";
 import type { LinkCase } from "./link.ts";
 import { anyEarlierState, anyServer, anyStep } from "./premises.ts";
 import { anyCore } from "./states.ts";
@@ -103,16 +114,16 @@ const gives: LinkCase = {
 const sequence: LinkCase = {
   title: "what is committed is what a leader appended",
   explore(link) {
-    const now = link.cluster("g");
-    const g = now.core;
+    const g = anyCore("g");
     const place = anyPlace();
-    link.recall(["CommittedTermsGrow", "CommittedEntriesArePlaces"], { now });
+    recall(link, committedTermsGrow, g);
+    recall(link, committedArePlaces, g);
     link.show(that(committedTerms, g));
     link.show(that(committedWasAppended, g, place), {
       from: [by(that(isPlaceRight, g, place), BEFORE)],
     });
     const n = anyEarlierState(link, g, "n", link.id);
-    link.recall(["CommittedIsALeadersLog"], { now, instances: { Term: [n.lastTerm] } });
+    recall(link, committedIsALog, g, n.lastTerm);
     link.show(that(isCommittedAsItIs, g, n.state, anyInt("index")));
   },
 };
@@ -120,31 +131,21 @@ const sequence: LinkCase = {
 const isNew: LinkCase = {
   title: "a leader's step fills only new places",
   explore(link) {
-    const leading = linkedLeaderStep(link);
-    const { s, n, now } = leading;
-    link.where(sentence("the step elects", not(s.leads)), () => {
-      const next = link.cluster("h");
-      const instances = { Server: [link.id] };
-      const elected = link.take("CandidatesCanLead", [link.id, ...electionOf(leading)], {
-        now,
-        next,
-        instances,
-      });
-      link.given(elected.claim, ...elected.grounds);
-      link.recall(["NewLeadersBeginALog"], { now, next });
-    });
+    const { s, n } = linkedLeaderStep(link);
+    const members = link.record(latest, s.state).raw("configuration");
+    recall(link, winnerIsFirst, s.inMemory(), link.id, members);
     const endsBefore = le(partOf(s.core, "last", s.term), s.last);
     link.given(link.show(sentence("its term has no entry after its log", endsBefore)), ABOVE);
     const place = anyPlace();
-    link.recall(["TermsGrowAlongLogs"], { now, instances: { Server: [], Term: [s.lastTerm] } });
+    recall(link, termsGrow, s.core, s.lastTerm);
     const after = link.record(placeAfter, place, s.state, n.state);
     link.show(that(isPlaceRight, n.core, after), {
       from: [by(that(isPlaceRight, s.core, place), BEFORE)],
     });
-    link.recall(["CommittedEntriesArePlaces"], { now });
+    recall(link, committedArePlaces, s.core);
     link.show(that(appendsWhatIsNew, s.core, s.state, n.state));
     const a = anyEarlierState(link, s.core, "a", anyName("earlier"));
-    link.recall(["LeaderLogsComeFromLeaders"], { now, instances: { Term: [a.lastTerm] } });
+    recall(link, logComesFromLeaders, s.core, a.lastTerm);
     link.show(that(appendsOnce, a.state, s.state, n.state));
   },
 };
@@ -152,12 +153,11 @@ const isNew: LinkCase = {
 const nobodyElse: LinkCase = {
   title: "nothing else fills a place",
   explore(link) {
-    const now = link.cluster("g");
-    const g = now.core;
+    const g = anyCore("g");
     const place = anyPlace();
     const term = place.raw("term");
-    const when = link.definition("HostInit", { now, instances: { Term: [term] } });
-    link.show(that(isPlaceRight, g, anyPlace(FALSE)), { when, baseOf: RUN });
+    const from = [by(that(hasNoEntries, g, term), BY_EVENTS)];
+    link.show(that(isPlaceRight, g, anyPlace(FALSE)), { from, baseOf: RUN });
     const h = anyLaterCore(link, g);
     const stay = implies(
       le(ZERO, termOf(term)),

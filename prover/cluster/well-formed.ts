@@ -1,4 +1,4 @@
-/** The cases for `spec/cluster/well-formed.ts`. They need nothing of the modules. */
+/** The cases for `spec/cluster/well-formed.ts`. */
 import {
   hearsSoundChanges,
   isWellFormed,

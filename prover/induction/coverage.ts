@@ -12,7 +12,7 @@ import type { Obligation } from "./rule.ts";
 
 export const coverageOf = (cases: readonly Case[]): Obligation => ({
   title: "the kernel's cases cover all inputs",
-  explore(sources, _, run) {
+  explore(sources, run) {
     forgetTerms();
     const subject = new Subject(run, sources);
     const showCovered = (what: string, inputs: Inputs): void => {

@@ -29,6 +29,7 @@ import { call, EFFECTS, type Kind, textOf, wordsIn } from "./kinds.ts";
 import type { Exports, Reasoning } from "./reasoning.ts";
 
 const RESULT: Kind = { state: "State", effects: EFFECTS };
+const PAST: Kind = { stored: ["Name Int", "Int"], voted: ["Name Int", "Bool"] };
 const TIMERS = { lease: "Bool", election: "Int", minimum: "Int" } as const;
 const SIGNATURES = {
   step: ["Config State Event", RESULT],
@@ -60,7 +61,9 @@ export class Kernel {
     const functionOf =
       (name: Name): Callable =>
       (...args) => {
-        this.#calls.push(implies(reasoning.run.path, this.returns(name, ...args)));
+        // During loading, only the bodies of `define` call the kernel. No cluster runs those.
+        if (reasoning.isLoaded)
+          this.#calls.push(implies(reasoning.run.path, this.returns(name, ...args)));
         return call(reasoning.kinds.any(SIGNATURES[name], name), ...args);
       };
     this.functions = Object.fromEntries(NAMES.map((it) => [it, functionOf(it)])) as never;
@@ -138,13 +141,14 @@ export class Kernel {
     this.#reasoning.grant(sentence("a counter of effects", isIt), DEFINITION);
   }
 
-  /** The contract is proved for every `Past`, so also for the one that a model records. */
+  /** The contract is proved for every `Past`, so also for one in the proof's kind `Model`. */
   #pastOf(model: Value, config: Value): Value {
     const self = recordOf(config).raw("id");
-    return rec({
+    const past = rec({
       stored: recordOf(model).raw("stored"),
       voted: (id, term) => call(recordOf(model).raw("voted"), id, term, self),
     });
+    return this.#reasoning.kinds.total(PAST, past);
   }
 
   #demand(name: Name, premises: readonly Premise[]): void {

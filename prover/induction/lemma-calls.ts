@@ -1,13 +1,12 @@
 /** Lemmas of the proof: what a call demands and grants, and the obligation that justifies it. */
+
 import { sentence } from "../argument/argument.ts";
-import { byRule, proved } from "../argument/grounds.ts";
+import { byRule, claimOf, proved } from "../argument/grounds.ts";
 import { recordOf } from "../cluster/values.ts";
 import { type Term, within, ZERO } from "../smt/terms.ts";
 import { type Rec, refuse, type Value } from "../symbolic/values.ts";
 import { call, textOf } from "./kinds.ts";
 import { type Exports, formula, PROOF, type Reasoning } from "./reasoning.ts";
-
-const claimOf = (name: string): string => `the claim of ${name}`;
 
 export class Lemmas {
   readonly #reasoning: Reasoning;

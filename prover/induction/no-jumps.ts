@@ -25,7 +25,7 @@ import type { Obligation } from "./rule.ts";
 
 export const NO_JUMPS: Obligation = {
   title: "no term or index jumps",
-  explore(sources, _, run) {
+  explore(sources, run) {
     forgetTerms();
     const subject = new Subject(run, sources);
     const { config, past, watch } = subject;

@@ -2,7 +2,6 @@
 import type { Claim, Formula } from "../argument/argument.ts";
 import type { Ground } from "../argument/grounds.ts";
 import { Link } from "../cluster/link.ts";
-import type { Modules } from "../cluster/modules.ts";
 import type { Clause } from "../interpreter/clauses.ts";
 import { changedNames, loopsOf, parseModule, type Sources } from "../interpreter/syntax.ts";
 import { forAllValues, TRUE } from "../smt/terms.ts";
@@ -43,14 +42,12 @@ function pureSources(run: Execution, sources: Sources): Sources {
 
 export class Reasoning {
   readonly run: Execution;
-  readonly modules: Modules;
   readonly kinds: Kinds;
   readonly link: Link;
   #isLoaded = false;
 
-  constructor(run: Execution, sources: Sources, modules: Modules) {
+  constructor(run: Execution, sources: Sources) {
     this.run = run;
-    this.modules = modules;
     this.kinds = new Kinds(run);
     // The kernel's cases read `isQuorum` and `areNear` as they are written, and the link replaces
     // them. The two agree only for well-typed arguments, so even a premise must show that.
@@ -58,7 +55,7 @@ export class Reasoning {
       (replacement: Callable): Callable =>
       (...args) =>
         this.defined(() => replacement(...args));
-    this.link = new Link(run, pureSources(run, sources), modules, false, checked);
+    this.link = new Link(run, pureSources(run, sources), false, checked);
   }
 
   /** The contract is loaded by now, so it cannot import any of these models. */
@@ -101,10 +98,10 @@ export class Reasoning {
     };
   }
 
-  /** Predicates and lemmas are constants of modules, so they are the same in every obligation. */
+  /** What a proof declares is a constant of a module, so it is the same in every obligation. */
   assertMayDeclare(): void {
     if (this.#isLoaded || !this.run.isInPlainCode || this.run.path !== TRUE)
-      refuse("a predicate or a lemma that is no constant of its module");
+      refuse("a declaration that is no constant of its module");
   }
 
   get isLoaded(): boolean {

@@ -1,6 +1,6 @@
 /**
- * A state of `tla/RaftHosts.tla`, as TypeScript sees it. Indexes here are the kernel's: those of
- * the modules are one higher, because their logs begin with a founding entry.
+ * The *model* that the proof keeps beside a cluster. It has the design of `tla/RaftHosts.tla`. Each
+ * of its logs begins with a founding entry, at index 0.
  */
 import type { LogIndex, Payload, ServerId, Term } from "../../kernel/index.ts";
 import type { Voters } from "./voters.ts";
@@ -43,7 +43,7 @@ export interface History {
 
 export type Committed = Pick<History, "committed" | "lastCommitted">;
 
-/** What `RaftHosts.tla` keeps of one state of a server. Indexes are the kernel's plus one. */
+/** What the model keeps of one state of a server. Indexes are the kernel's plus one. */
 export interface View {
   readonly term: Term;
   readonly hasVoted: boolean;
@@ -62,3 +62,11 @@ export interface View {
 }
 
 export type HostRole = "follower" | "candidate" | "leader";
+
+/** The queue of a server has the views from `done`, its disk, to `now`, its memory. */
+export interface Queues {
+  readonly view: (id: ServerId, position: number) => View;
+  readonly done: (id: ServerId) => number;
+  readonly now: (id: ServerId) => number;
+  readonly role: (id: ServerId) => HostRole;
+}

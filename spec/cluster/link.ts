@@ -1,5 +1,5 @@
 /**
- * How the state of a kernel relates to `tla/RaftHosts.tla`. The proof shows that each step keeps
+ * How the state of a kernel relates to the model of `core.ts`. The proof shows that each step keeps
  * this relation.
  */
 import type { Configuration, Entry, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";

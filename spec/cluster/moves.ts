@@ -1,7 +1,7 @@
 /**
- * The steps of `tla/RaftHosts.tla` that one step of the kernel is, from the state `s` to `n`.
+ * The actions of the model that one step of the kernel is, from the state `s` to `n`.
  *
- * | The step ends | In the module |
+ * | The step ends | The actions, by their names in `tla/RaftHosts.tla` |
  * | --- | --- |
  * | not as a leader | `Step`, to `nextView` |
  * | as a new leader | `Elect`, then `Submit` for each further entry |

@@ -10,23 +10,14 @@ import type {
   Event,
   KernelConfig,
   Message,
-  Payload,
-  ServerId,
   State,
 } from "../../kernel/index.ts";
-import type { Core, History, HostRole, View } from "../cluster/core.ts";
+import type { CoreEntry, View } from "../cluster/core.ts";
+import type { Voters } from "../cluster/voters.ts";
 import type { Clauses, Started } from "../contract/terms.ts";
+import type { Model, Servers } from "./proof/model-types.ts";
 
-/** A reachable state of `tla/RaftHosts.tla`. */
-export interface Model extends Core, History {
-  /** Whether no leader up to `term` has committed beyond `index`. */
-  readonly coversUpTo: (term: number, index: number) => boolean;
-  /** The queue of a server has the views from `done`, its disk, to `now`, its memory. */
-  readonly view: (id: ServerId, position: number) => View;
-  readonly done: (id: ServerId) => number;
-  readonly now: (id: ServerId) => number;
-  readonly role: (id: ServerId) => HostRole;
-}
+export type { Model };
 
 export type Relation = (a: string, b: string, c: string) => boolean;
 
@@ -42,7 +33,11 @@ interface Kinds {
   Message: Message;
   Disk: Durable;
   Members: Configuration;
+  Entry: CoreEntry;
+  // The proof declares these three itself, with `record`.
   Model: Model;
+  View: View;
+  Servers: Servers;
   /** Only for lemmas. */
   Relation: Relation;
 }
@@ -114,43 +109,6 @@ export declare function value<T>(expression: () => T): T;
 /** A value of which nothing is known. */
 export declare function any<Kind extends keyof Kinds>(kind: Kind): Kinds[Kind];
 
-/** The values for which a "for all" of TLA+ is learnt, by its set. Indexes are the kernel's. */
-export interface Instances {
-  readonly Server?: readonly ServerId[];
-  readonly Term?: readonly number[];
-  readonly Index?: readonly number[];
-  readonly Quorum?: readonly ((id: ServerId) => boolean)[];
-  readonly Nat?: readonly number[];
-}
-
-/** Returns the first state of the model, and learns `HostInit` of it. */
-export declare function firstModel(instances: Instances): Model;
-
-/** Learns proved invariants and lemmas of the TLA+ modules. Spaces separate their names. */
-export declare function recall(names: string, model: Model, instances: Instances): void;
-
-/** Whether steps of the model lead from `earlier` to `later`. `take` learns this of its step. */
-export declare function precedes(earlier: Model, later: Model): boolean;
-export declare function byTransitivity(first: Model, second: Model, third: Model): void;
-
-/** Learns lemmas of `RaftReads.tla` about `now`, for a read that was asked at `then`. */
-export declare function recallSince(
-  names: string,
-  then: Model,
-  now: Model,
-  instances: Instances,
-): void;
-
-/** Shows the guard of a lemma `guard => ENABLED (action /\ effect)`, and returns the next state. */
-export declare function take(
-  lemma: string,
-  model: Model,
-  ...args: (string | number | View | Payload | ((id: ServerId) => boolean))[]
-): Model;
-
-/** Learns the effect of the `take` that returned `next`, and the named properties of all steps. */
-export declare function effect(next: Model, names: string, instances: Instances): void;
-
 /** Whether this call of the kernel returns a value of its type. */
 export declare function returns<Args extends unknown[]>(
   call: (...args: Args) => unknown,
@@ -197,3 +155,37 @@ export declare function byWrite(
   write: Effect,
 ): void;
 export declare function byInitialDurable(members: Configuration): void;
+
+/** Declares a kind of records, and returns its name. */
+export declare function record<Name extends keyof Kinds>(
+  name: Name,
+  fields: Record<keyof Kinds[Name], unknown>,
+): Name;
+
+/**
+ * A function whose result can be given to predicates and lemmas. Its body must be defined for all
+ * arguments, and may not search, count, or use a predicate or the function itself.
+ */
+export declare function define<Gives extends keyof Kinds, Takes extends string>(
+  gives: Gives,
+  takes: Takes,
+  body: NoInfer<(...args: Values<Takes>) => Kinds[Gives]>,
+): (...args: Values<Takes>) => Kinds[Gives];
+
+/** An entry with this term and these voters. With a place, it has the payload that is there. */
+export declare function entryOf(
+  term: number,
+  config: Voters,
+  ...place: [] | [state: State, index: number]
+): CoreEntry;
+
+export declare function isQuorumOf(voters: Voters, has: Servers["has"]): boolean;
+
+/** Whether each quorum of `c` meets each quorum of `d`. */
+export declare function isNear(c: Voters, d: Voters): boolean;
+
+/** Learns that `isNear` is reflexive and symmetric. */
+export declare function byNearness(c: Voters, d: Voters): void;
+
+/** A server that is in both sets, if they are quorums of near configurations. */
+export declare function inBoth(c: Voters, p: Servers["has"], d: Voters, q: Servers["has"]): string;

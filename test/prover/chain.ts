@@ -6,8 +6,6 @@ import { fileURLToPath } from "node:url";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
 import { CHAIN, type ChainCase, type ChainProver } from "../../prover/chain.ts";
-import { Modules } from "../../prover/cluster/modules.ts";
-import type { PinnedDefinitions } from "../../prover/cluster/pinned.ts";
 import { discharge } from "../../prover/discharge.ts";
 import { nodesOf, parseModule, type Sources } from "../../prover/interpreter/syntax.ts";
 import { CASES } from "../../prover/raft/cases.ts";
@@ -22,14 +20,12 @@ const TLA = fileURLToPath(new URL("../../tla", import.meta.url));
 export const z3 = await loadZ3();
 export const real = sourcesOf();
 
-let modules: Promise<Modules> | undefined;
 let solver: ReturnType<typeof openSolver> | undefined;
 
 /** The real proof holds with this share of the steps, also under another seed. */
 export const prover: ChainProver = {
   ...{ z3, sources: real, steps: Math.floor(STEPS / 3), seed: 0, folder: TLA },
   load: () => kernelOf(real, "the real kernel"),
-  modules: () => (modules ??= Modules.read(TLA)),
   solver: () => (solver ??= openSolver("package")),
 };
 
@@ -81,13 +77,7 @@ export function withoutClause(clause: string, from: Sources = real): Sources {
 }
 
 /** Decides a case with a copy of the modules, in which one file is edited. */
-export async function withModules(
-  title: string,
-  file: string,
-  find: string,
-  replace: string,
-  pins?: PinnedDefinitions,
-) {
+export async function withModules(title: string, file: string, find: string, replace: string) {
   const folder = mkdtempSync(join(tmpdir(), "quorate-modules-"));
   try {
     cpSync(TLA, folder, { recursive: true });
@@ -96,7 +86,6 @@ export async function withModules(
     return await caseNamed(title).decide({
       ...prover,
       folder,
-      modules: () => Modules.read(folder, pins),
     });
   } finally {
     rmSync(folder, { recursive: true });

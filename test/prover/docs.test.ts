@@ -13,7 +13,7 @@ import {
   TRUSTED as TRUSTED_ITEMS,
 } from "../../cli/prove/theorem.ts";
 import { CHAIN } from "../../prover/chain.ts";
-import { PINNED, PINNED_DEFINITIONS } from "../../prover/cluster/pinned.ts";
+import { PINNED } from "../../prover/cluster/pinned.ts";
 import { rowsUnder } from "../tools/pages.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -94,8 +94,6 @@ it("their sum has all of the prover, and stands on the pages and in the README",
 it("the table of what is trusted lists each pinned text", () => {
   const files = sizedRows.flatMap(([what]) => filesNamedBy(what));
   expect(Object.keys(PINNED).filter((it) => !files.includes(it))).toEqual([]);
-  const table = rowsUnder(read(TRUSTED), "Trusted").join();
-  expect(Object.keys(PINNED_DEFINITIONS).filter((it) => !table.includes(`\`${it}\``))).toEqual([]);
 });
 
 it("the ledger of the clients has each clause of their contracts, and no other", () => {
@@ -131,7 +129,7 @@ it("the ledger says of each duty outside the statement who needs it", () => {
   expect(unassigned).toEqual([]);
 });
 
-it("the arguments on paper use every case beyond the kernel and the rule, and name no other", () => {
+it("the arguments on paper use every case beyond the kernel, the rule and TLA+, and no other", () => {
   const pages = ["cluster", "clients", "liveness"]
     .map((it) => read(`spec/${it}/README.md`))
     .join("");
@@ -139,7 +137,7 @@ it("the arguments on paper use every case beyond the kernel and the rule, and na
   expect(named.filter((it) => !CHAIN.some(({ title }) => title.includes(it)))).toEqual([]);
   const unused = CHAIN.filter(
     ({ link, title }) =>
-      link !== "kernel" && link !== "induction" && !named.some((it) => title.includes(it)),
+      !/^(kernel|induction|Raft)/.test(link) && !named.some((it) => title.includes(it)),
   );
   expect(unused.map(({ title }) => title)).toEqual([]);
 });

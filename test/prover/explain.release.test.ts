@@ -1,14 +1,13 @@
 import { expect, it } from "vitest";
 import { paint } from "../../cli/common/terminal.ts";
 import { explain } from "../../cli/prove/explain.ts";
-import { Modules } from "../../prover/cluster/modules.ts";
 import { sourcesOf } from "../../prover/raft/sources.ts";
 import { ASSUMPTIONS } from "../../spec/assumptions.ts";
 
 it("explains where each premise of a case is proved or assumed", async () => {
-  const modules = Modules.read(`${import.meta.dirname}/../../tla`);
+  const folder = `${import.meta.dirname}/../../tla`;
   const titles = ["link: a written disk is well-formed", "heartbeat-request to follower"];
-  const { data, lines } = await explain(titles, { sources: sourcesOf(), modules: () => modules });
+  const { data, lines } = await explain(titles, { sources: sourcesOf(), folder });
   const [link, kernel] = JSON.parse(JSON.stringify(data()));
   const groundsIn = (of: typeof link, name: string) =>
     of.premises.find((it: { name: string }) => it.name === name).grounds;

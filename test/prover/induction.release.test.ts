@@ -5,7 +5,7 @@ import { coverageOf } from "../../prover/induction/coverage.ts";
 import { LEMMAS } from "../../prover/induction/lemmas.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import { CASES } from "../../prover/raft/cases.ts";
-import { caseNamed, close, edited, prover, real, withModules } from "./chain.ts";
+import { caseNamed, close, edited, prover, real } from "./chain.ts";
 
 afterAll(close);
 
@@ -231,8 +231,8 @@ const FAULTS: Record<string, Fault[]> = {
     [
       "a premise without a source",
       "the event step",
-      "Voters(g) && inMemory",
-      "Voters(g) && s.commitIndex > 0 && inMemory",
+      "isValid(g) && inMemory",
+      "isValid(g) && s.commitIndex > 0 && inMemory",
     ],
     [
       "a step without the premises of the duties",
@@ -247,8 +247,8 @@ const FAULTS: Record<string, Fault[]> = {
     [
       "a view whose vote is a number",
       "lemma onHeartbeat",
-      "c.id, b, roleOf(n)",
-      "c.id, { ...b, vote: 5 }, roleOf(n)",
+      "numbered(b)",
+      "numbered({ ...b, vote: 5 })",
       /ends early/,
     ],
   ],
@@ -261,17 +261,123 @@ const FAULTS: Record<string, Fault[]> = {
       /open.*kernel returns/,
     ],
     ["swapped kinds", "lemma anyStep", "kernelSteps(g, c, s,", "kernelSteps(g, s, c,", /no Config/],
+  ],
+  "spec/induction/proof/model-state.ts": [
+    ["a second vote", "lemma modelWrites", " && b.vote === a.vote", ""],
+    [
+      "a vote for a shorter log",
+      "lemma modelWrites",
+      "!isBefore(b.upToTerm, b.upTo, a.lastTerm, a.last)",
+      "b.upToTerm >= a.lastTerm",
+    ],
+    ["a late message cuts a log", "lemma modelWrites", "shares(g, a, b.term, i) ?", "false ?"],
+    ["a term that falls", "lemma modelMoves", "a.term <= b.term &&", ""],
+    [
+      "a kind that replaces another",
+      "lemma modelBegins",
+      'record("Servers"',
+      'record("State"',
+      /a second kind/,
+    ],
+    [
+      "a kind of sets of itself",
+      "lemma modelBegins",
+      '["Name", "Bool"]',
+      '["Servers", "Bool"]',
+      /the kind "Servers"/,
+    ],
+  ],
+  "spec/induction/proof/model-actions.ts": [
+    ["votes at first", "lemma modelBegins", "voted: () => false", "voted: () => true"],
+    ["a request for another log", "lemma modelWrites", "i === b.last - 1", "i === b.last"],
+    [
+      "a leader outlives its crash",
+      "lemma modelCrashes",
+      'p === id ? "follower"',
+      'false ? "follower"',
+    ],
+    [
+      "a step changes other roles",
+      "lemma modelMoves",
+      "role : g.role(p)",
+      'role : "follower"',
+      /open.*Kept others/,
+    ],
+  ],
+  "spec/induction/proof/model-steps.ts": [
+    ["a follower commits by itself", "lemma modelMoves", " && g.isCommitted(b.term, i)", ""],
+    [
+      "an election changes the voters",
+      "lemma modelElects",
+      " && it.config === lastEntryOf(g, id).config",
+      "",
+    ],
+    ["a change to far voters", "lemma modelAppends", "isNear: stays", "isNear: true"],
+    ["a change before a commit", "lemma modelAppends", "ownCommit: stays", "ownCommit: true"],
+    ["two changes at once", "lemma modelAppends", "steadyVoters: stays", "steadyVoters: true"],
+    [
+      "Figure 8",
+      "lemma modelCommits",
+      "isPlace(g, memoryOf(g, id).term, n)",
+      "n < memoryOf(g, id).last",
+    ],
+    [
+      "a quorum that lacks the entry",
+      "lemma modelCommits",
+      "|| n <= g.stored",
+      "|| n - 1 <= g.stored",
+    ],
+  ],
+  "spec/induction/proof/model-safety.ts": [
+    ["a winner without a quorum", "lemma hasOneWinner", " && Quorum(lastEntryOf(g, id), q)", ""],
     [
       "a set that throws",
       "lemma begins",
-      "(p) => g.voted(p, s.currentTerm, c.id)",
-      '(p) => { if (p === "a") throw new Error(); return g.voted(p, s.currentTerm, c.id); }',
+      "(p) => g.voted(p, t, id)",
+      '(p) => { if (p === "a") throw new Error(); return g.voted(p, t, id); }',
       /may be undefined/,
+    ],
+  ],
+  "spec/induction/proof/model-invariant.ts": [
+    ["a change without a commit", "lemma staysNear", "config) && g.hasCommit(t, n)", "config)"],
+    [
+      "a commit without a quorum",
+      "lemma leaderIsUnpassed",
+      "Quorum(g.entry(t, index), quorum)",
+      "true",
+    ],
+  ],
+  "spec/induction/proof/model-reads.ts": [
+    [
+      "a quorum that had moved on",
+      "lemma readIsCovered",
+      "termOnDisk(p) <= t",
+      "termOnDisk(p) <= t + 1",
+    ],
+    [
+      "a read in an unrelated model",
+      "lemma hasNoSuccessor",
+      "leads: precedes(f, g)",
+      "leads: Lawful(f)",
+    ],
+  ],
+  "spec/induction/proof/facts.ts": [
+    [
+      "logs that always match",
+      "lemma byLogsMatch",
+      "!leaderHas(g, u, g.entry(t, i).term, i)",
+      "i > g.last(u)",
+    ],
+    [
+      "a quorum of any voters",
+      "lemma byNoQuorumIsBehind",
+      "votersOf(members) !== g.committed(g.lastCommitted).config",
+      "false",
     ],
   ],
   "spec/induction/proof/invariant.ts": [
     ["swapped states of the model", "the event step", "stateStays(g, h,", "stateStays(h, g,"],
-    ["a clause missing from the invariant", "the event step", "voters: Voters(g),", ""],
+    ["a clause missing from the invariant", "the event step", "model: isValid(g),", ""],
   ],
   "spec/induction/proof/ghost.ts": [
     [
@@ -315,25 +421,29 @@ const lemma = (proof: string, more = "", name = "bad") =>
   `export const ${name} = lemma({ takes: "Model Int", given: () => true, shows: () => false,
      proof: (g, i) => { ${proof} }, ${more} });`;
 
-const appends = (payload: string) =>
-  lemma(
-    `effect(take("LeadersCanAppend", g, "a", ${payload}), "", {})`,
-    'given: (g) => g.role("a") === "leader"',
-  );
+/** A function `f` of `k`, whose result has the one field `n`. */
+const defines = (n: string) =>
+  `const f = define(record("Box", { n: "Int" }), "Int", (k) => ({ n: ${n} }));`;
 
 function outcomeOfLemma(text: string) {
   const file = "spec/induction/proof/index.ts";
   const imports = `
     import { all, at, count, first } from "../../contract/logic.ts";
     import { isQuorum } from "../../contract/terms.ts";
+    import { modelWrites as writes } from "./model-steps.ts";
     import { isSame } from "../primitives.ts";
-    import { ALL, any, effect, fold, have, lemma, predicate, recall, recallSince, take, unfold, value } from "../tactics.ts";`;
+    import { ALL, any, define, entryOf, fold, have, inBoth, isNear, isQuorumOf, lemma, predicate, record, unfold, value } from "../tactics.ts";`;
   return outcomeOf("lemma bad", new Map(real).set(file, real.get(file) + imports + text));
 }
 
 it("a true lemma is proved in the same setting, by induction", async () => {
   const claim = "rank: (g, i) => i, given: (g, i) => i >= 0, shows: (g, i) => i + i >= i";
   expect(await outcomeOfLemma(lemma("if (i > 0) bad(g, i - 1)", claim))).toBe("proved");
+});
+
+it("a defined function has its body, also for its own result", async () => {
+  const claim = "shows: (g, i) => f(f(i).n).n === i + 2";
+  expect(await outcomeOfLemma(defines("k + 1") + lemma("", claim))).toBe("proved");
 });
 
 it.each<[string, string, RegExp]>([
@@ -391,24 +501,53 @@ it.each<[string, string, RegExp]>([
     lemma("all(0, i, () => have(() => false))"),
     /tactic in this place/,
   ],
-  ["recalls what the modules do not prove", lemma('recall("HostInit", g, {})'), /no proof shows/],
-  ["recalls a lemma about leases", lemma('recall("PromisesLast", g, {})'), /no proof shows/],
+  ["defines a function by itself", defines("f(k).n + 1") + lemma(""), /f before its declaration/],
+  ["defines a partial function", defines("k > 0 ? 0 : null") + lemma(""), /may be undefined/],
   [
-    "asks a read in an unrelated state",
-    lemma('recallSince("ReadsAreFresh", any("Model"), g, {})', "shows: () => true"),
-    /open.*came first/,
+    "defines by a search",
+    defines("first(0, k, (j) => j + 1 >= k)") + lemma(""),
+    /searches or counts/,
   ],
-  ["learns the effect of no action", lemma('effect(g, "CoreGrows", {})'), /no action gave/],
+  [
+    "defines by a predicate",
+    'const P = predicate({ takes: "", body: () => f(0).n === 0 });' +
+      defines("P() ? 1 : 0") +
+      lemma(""),
+    /value of a constant/,
+  ],
+  ["defines inside its proof", lemma(defines("i")), /no constant of its module/],
+  [
+    "defines a state of the kernel",
+    'const f = define("State", "State", (s) => s);' + lemma(""),
+    /such a result/,
+  ],
   [
     "takes an action without its guard",
-    lemma('take("WritesCanEnd", g, "a")', "shows: () => true"),
-    /open.*its guard/,
+    lemma('writes(g, "a")', "shows: () => true"),
+    /open.*premise of modelWrites/,
   ],
-  ["appends what is no payload", appends('{ kind: "other" }'), /open.*has its type/],
+  ["makes an entry of what is no state", lemma('entryOf(0, 0, { kind: "other" }, 1)'), /no State/],
   [
-    "reads outside a list",
-    appends('{ kind: "command", command: value(() => at([], 0)) }'),
+    "makes an entry from outside a log",
+    lemma('entryOf(0, 0, any("State"), i)'),
     /open.*is defined/,
+  ],
+  ["reads outside a list", lemma("value(() => at([], 0))"), /open.*is defined/],
+  [
+    "lets quorums of any voters meet",
+    lemma(
+      'inBoth(0, (p) => p === "a", 1, (p) => p === "b")',
+      'given: () => isQuorumOf(0, (p) => p === "a") && isQuorumOf(1, (p) => p === "b")',
+    ),
+    /open.*the claim/,
+  ],
+  [
+    "lets any sets meet",
+    lemma(
+      "inBoth(0, () => true, 0, () => false)",
+      "given: () => isNear(0, 0) && isQuorumOf(0, () => true)",
+    ),
+    /open.*the claim/,
   ],
   [
     "ends a path by an argument of another type",
@@ -480,16 +619,9 @@ it("the cases of step have no premise for safety that the rule does not demand",
   expect(premises.map(({ name }) => name).join(" ")).toBe("settings invariant given hasAName flow");
 });
 
-const CONSTANTS = "link: the constants meet the assumptions of the modules";
-
-it("an ASSUME that the constants do not meet is an open condition", async () => {
-  const all = "ASSUME AllAreNear == \\A c, d \\in Config : <<c, d>> \\in Near\nASSUME NearIsR";
-  const { open } = await withModules(CONSTANTS, "RaftCore.tla", "ASSUME NearIsR", all, {});
-  expect(open).toEqual(["AllAreNear"]);
-});
-
-it("quorums of half the voters do not meet the ASSUMEs", async () => {
+it("quorums of half the voters are not near themselves", async () => {
   const sources = edited("spec/contract/terms.ts", "* 2 > voters", "* 2 >= voters");
-  const { open } = await caseNamed(CONSTANTS).decide({ ...prover, sources, pins: {} });
-  expect(open).toEqual(["NearIsReflexive"]);
+  const { decide } = caseNamed("link: nearness is reflexive and symmetric");
+  const { open } = await decide({ ...prover, sources, pins: {} });
+  expect(open).toEqual(["Near is reflexive and symmetric"]);
 });

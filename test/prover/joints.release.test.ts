@@ -12,89 +12,59 @@ import { caseNamed, close, edited, isProved, prover, real, withModules, z3 } fro
 afterAll(close);
 
 const VOTE = "induction: lemma onVoteRequest";
-const [CORE, HOSTS, READS] = ["RaftCore.tla", "RaftHosts.tla", "RaftReads.tla"];
 
-describe("modules that prove less than the link uses are refused", () => {
-  it.each([
-    ["a lemma is left out", HOSTS, "    /\\ ServersKnow\n", "", /no proof shows ServersKnow/],
-    ["the lemmas are others", "RaftHosts.proof.json", '"HostNext"', '"Next"', /must be about/],
-    [
-      "a new assumption",
-      CORE,
-      "ASSUME Server # {}",
-      "ASSUME Near = {}\nASSUME Server # {}",
-      /ASSUME has/,
-    ],
-    [
-      "there is no first state",
-      HOSTS,
-      "HostInit ==\n",
-      "HostInit ==\n    /\\ Server = {}\n",
-      /LeaseInit has/,
-    ],
-    [
-      "nothing happens while a read waits",
-      READS,
-      "\\/ (HostNext /\\",
-      "\\/ (FALSE /\\ HostNext /\\",
-      /ReadNext has/,
-    ],
-    [
-      "an action is restricted",
-      HOSTS,
-      "Role : Step(s, b, is)",
-      "Role : b.term < 9 /\\ Step(s, b, is)",
-      /HostNext does not/,
-    ],
-    ["a name has two meanings", HOSTS, "\nOldest(s) ==", "\nLOCAL Oldest(s) ==", /LOCAL/],
-  ])("%s", async (_, file, find, replace, reason) => {
-    const { verdict, refusal } = await withModules(VOTE, file, find, replace);
-    expect([verdict, refusal?.reason]).toEqual(["refused", expect.stringMatching(reason)]);
-  });
+it("a module whose proof is about other steps is refused", async () => {
+  const title = "RaftHosts.tla, part 1 of 4";
+  const { verdict, refusal } = await withModules(
+    title,
+    "RaftHosts.proof.json",
+    '"HostNext"',
+    '"Next"',
+  );
+  expect([verdict, refusal?.reason]).toEqual(["refused", expect.stringMatching(/must be about/)]);
 });
 
-describe("modules that say less do not carry the link", () => {
+describe("a model that says less does not carry the induction", () => {
   it.each([
     [
       "a guard is stronger",
-      VOTE,
-      '    /\\ is # "leader"\n',
-      '    /\\ is # "leader" /\\ b.term < 1000\n',
+      "lemma onVoteRequest",
+      "model-steps",
+      'role !== "leader"',
+      'role !== "leader" && b.term < 1000',
     ],
     [
       "a promise means nothing",
-      "induction: the event send",
-      '"grant" => <<s, v.term, v.vote>> \\in votes',
-      '"grant" => TRUE',
+      "the event send",
+      "model-invariant",
+      "g.voted(p, b.term, b.vote)",
+      "true",
     ],
-    ["votes may vanish", "induction: lemma endsViews", "    /\\ votes \\subseteq votes'\n", ""],
+    ["votes may vanish", "lemma toldStays", "predicates", "voted: t < 0", "voted: true"],
     [
       "a step goes elsewhere",
-      VOTE,
-      " /\\ Push(s, b, is) /\\ UNCHANGED leaderLog",
-      " /\\ UNCHANGED leaderLog",
+      "lemma onVoteRequest",
+      "model-steps",
+      "isView(memoryOf(h, id), b)",
+      "true",
     ],
-  ])("%s", async (_, title, find, replace) => {
-    expect((await withModules(title, HOSTS, find, replace)).verdict).toBe("unknown");
+    ["no server may vote again", "lemma leaseIsExclusive", "model-reads", " || last < u", ""],
+  ])("%s", async (_, title, file, find, replace) => {
+    const sources = edited(`spec/induction/proof/${file}.ts`, find, replace);
+    const { verdict } = await caseNamed(`induction: ${title}`).decide({
+      ...prover,
+      sources,
+      pins: {},
+    });
+    expect(verdict).toBe("unknown");
   });
-});
-
-it("a lemma that lets no server vote again does not carry leases", async () => {
-  const title = "induction: lemma leaseIsExclusive";
-  const { verdict } = await withModules(title, READS, "=> 0 < w /\\ w < u", "=> FALSE");
-  expect(verdict).toBe("unknown");
-});
-
-it("a step that changes the roles of others is no step of the link", async () => {
-  const demotes = `role' = [p \\in Server |-> IF p = s THEN is ELSE "follower"]`;
-  const { open } = await withModules(VOTE, HOSTS, "role' = [role EXCEPT ![s] = is]", demotes);
-  expect(open).toEqual([expect.stringContaining("Kept others")]);
 });
 
 it.each([
   ["spec/induction/clocks.ts", " && isStored", " && false"],
   ["spec/induction/proof/predicates.ts", "isTrue(g, m) &&", ""],
   ["spec/cluster/theorem.ts", "!isAnswer ||", "true ||"],
+  ["spec/induction/proof/model-facts.ts", "shows: oneLeader", "shows: () => true"],
   ["spec/cluster/requests.ts", "!isRejected ||", "true ||"],
   ["spec/contract/terms.ts", "* 2 > voters", "* 2 >= voters"],
 ])("a change of the trusted %s is refused", async (file, find, replace) => {
@@ -152,11 +122,10 @@ describe("a weaker contract does not carry it", () => {
   });
 });
 
-it("the facts of no case of the link contradict each other", async () => {
-  const modules = await prover.modules();
+it("the facts of no case of the link contradict each other", () => {
   const vacuous = LINK_CASES.filter((it) => {
     const run = new Execution();
-    exploreLink(prover, modules, it, run);
+    exploreLink(prover, it, run);
     run.conditions.length = 0;
     run.require(FALSE, "false");
     return (

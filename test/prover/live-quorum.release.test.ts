@@ -20,7 +20,7 @@ const CLAIMS = "spec/cluster/live-quorum.ts";
 async function openIn(title: string, sources: Sources): Promise<readonly string[]> {
   const found = LINK_CASES.find((it) => it.title === title) ?? expect.fail(title);
   const run = new Execution();
-  exploreLink({ sources }, await prover.modules(), found, run);
+  exploreLink({ sources }, found, run);
   const { open } = discharge(z3, run, { ...prover, topics: TOPICS, mostOpen: 1 });
   return open.map(({ label }) => label);
 }

@@ -12,18 +12,15 @@ const read = (path: string) => readFileSync(url(path), "utf8");
 const PAGE = "spec/induction/trusted.md";
 const ROOTS = ["spec/induction/cluster.ts", "prover/induction/rule.ts", "cli/prove/prove.ts"];
 
-/** Only these reasons are owed to the rule. The others could have been given without it. */
-const REPLACED: Record<string, string> = {
+const EXCLUDED: Record<string, string> = {
   "spec/contract/{effects,invariant,leases,reads,requests,rules,storage,values}.ts":
     "The kernel's cases prove whatever these say, and the induction fails if that is too little",
-  "spec/cluster/{link,members,messages,moves,history}.ts":
-    "Formulas of the invariant. If one is wrong, a condition fails",
-  "prover/cluster/{leading,requests,premises,growth}.ts":
+  "spec/{cluster/{link,members,messages,moves,history},induction/proof/*}.ts":
+    "The proof, and formulas of its invariant. If one is wrong, a condition fails",
+  "prover/cluster/{facts,growth,leading,premises,requests,states}.ts":
     "Cases of the induction on paper, from which the rule takes nothing",
-};
-
-const EXCLUDED: Record<string, string> = {
-  ...REPLACED,
+  "{prover/modules,tla-checker/**/*}.ts":
+    "The modules of TLA+, with their parser and prover. No other case takes a fact from them",
   "kernel/index.ts": "The kernel is what is proved",
   "spec/contract/{recipients,well-formed}.ts": "The contract for progress",
   "{spec/clients,spec/liveness,spec/rankings,prover/lemmas}/**": "Clients, sessions and progress",
@@ -36,11 +33,6 @@ const EXCLUDED: Record<string, string> = {
     "Hints, which only hide facts from the solver or order the lemmas",
   "{prover/inputs,prover/symbolic/concrete,prover/interpreter/round-limit,spec/calls}.ts":
     "They look for a refutation or a sample input, which can only withhold a proof",
-  "tla-checker/proof/counterexample.ts": "It looks for a counterexample or a hint",
-  "tla-checker/{exploration/model,values/index,string-order,syntax/config}.ts":
-    "The model checker's instances and values. The prover of TLA+ evaluates nothing",
-  "tla-checker/standard/{bags,bitwise,folds,library,not-evaluated,tlc}.ts":
-    "Standard modules that ours do not extend",
   "cli/prove/{confirm,confirm-report,explain,refutation,smt-folder}.ts":
     "Other modes of the command, and the text of a refutation",
   "{cli/check/seeded-bugs,model-checker/raft/catalog/bugs/patch}.ts": "Only for `--bug`",
@@ -51,11 +43,9 @@ const EXCLUDED: Record<string, string> = {
 const PARTS: Record<string, string> = {
   "The statement, in code and in words": "{spec/**,cli/prove/theorem.ts}",
   "The rule": "prover/induction/*",
-  "Its reader of TLA+, quorums and pins": "prover/cluster/*",
+  "Quorums and pins": "prover/cluster/*",
   "The kernel's cases, and the vector": "{prover/raft,kernel}/*",
   "The model of JavaScript": "prover/{smt,symbolic,interpreter}/*",
-  "The prover of TLA+": "tla-checker/proof/*",
-  "The parser of TLA+": "tla-checker/**",
   "The solver and the verdict": "**",
 };
 
@@ -97,7 +87,6 @@ it("the page lists each trusted file and each exclusion", () => {
     });
     return `| ${part} | ${rounded(linesOf(files))} | ${folders.join(". ")} |`;
   });
-  const replaced = globSync([...Object.keys(REPLACED), "spec/cluster/README.md"], { cwd: url("") });
   const text = [
     "<!-- count -->\n",
     "| Part | Lines | Files, with their lines |\n| --- | ---: | --- |",
@@ -105,8 +94,7 @@ it("the page lists each trusted file and each exclusion", () => {
     `| Sum | ${rounded(linesOf(trusted))} | |\n`,
     "| Not counted | Why |\n| --- | --- |",
     ...Object.entries(EXCLUDED).map(([files, why]) => `| \`${files}\` | ${why} |`),
-    `\nThe first three rows and the induction on paper have ${rounded(linesOf(replaced))} lines.\n`,
-    "<!-- end of count -->",
+    "\n<!-- end of count -->",
   ].join("\n");
   if (process.env["QUORATE_REWRITE"])
     writeFileSync(url(PAGE), read(PAGE).replace(/<!-- count -->.*<!-- end of count -->/s, text));
@@ -140,4 +128,10 @@ it("the statement takes no definition from the contract, so no edit there can we
       "spec/log-words.ts",
     ].sort(),
   );
+});
+
+it("the rule and the cases that it rests on load no code for TLA+, even through an exclusion", () => {
+  const files = new Set(globSync("prover/{induction,cluster,raft}/*.ts", { cwd: url("") }));
+  for (const file of files) for (const it of importsOf(file)) if (it.endsWith(".ts")) files.add(it);
+  expect([...files].filter((it) => it.startsWith("tla-checker/"))).toEqual([]);
 });

@@ -13,7 +13,6 @@ import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
 import { CHAIN, type LinkName } from "../../prover/chain.ts";
 import { TOPICS as OF_LINK } from "../../prover/cluster/hints.ts";
-import { Modules } from "../../prover/cluster/modules.ts";
 import { Problems, problemOf, type Topic } from "../../prover/discharge.ts";
 import { TOPICS as OF_LEMMAS } from "../../prover/lemmas/topics.ts";
 import { sourcesOf } from "../../prover/raft/sources.ts";
@@ -215,8 +214,7 @@ const selects = (word: string, title: string) =>
 
 const options = { least: { type: "string", multiple: true } } as const;
 const { values, positionals: words } = parseArgs({ options, allowPositionals: true });
-const modules = Modules.read(join(ROOT, "tla"));
-const texts = { sources: sourcesOf(), modules: () => modules };
+const texts = { sources: sourcesOf(), folder: join(ROOT, "tla") };
 for (const { title, link, argue } of CHAIN) {
   if (words.length > 0 && !words.some((it) => selects(it, title))) continue;
   const run = new Execution();

@@ -2,23 +2,17 @@
  * A server that has promised the leader of term `t` votes in no later term, unless a leader has
  * invited a successor. `w` is the first term from `t` on whose leader may have done so, or 0.
  */
+
 import type { ServerId } from "../../../kernel/index.ts";
-import type { View } from "../../cluster/core.ts";
 import { leads } from "../../contract/terms.ts";
-import {
-  ALL,
-  fold,
-  lemma,
-  type Model,
-  precedes,
-  predicate,
-  recall,
-  recallSince,
-  unfold,
-} from "../tactics.ts";
-import { inForce, know, recallServer } from "./growth.ts";
+import { define, fold, lemma, type Model, predicate, unfold } from "../tactics.ts";
+import { growsAt, inForce, know } from "./growth.ts";
 import { backs, Granted } from "./lease-steps.ts";
-import { Grows, LatestInForce, ready } from "./predicates.ts";
+import { Disks, knowModel, Lawful, Leaders, Votes } from "./model-invariant.ts";
+import { hasNoSuccessor, isLatest, knowLastCommit, NoVotes } from "./model-reads.ts";
+import { lastEntryOf } from "./model-safety.ts";
+import { diskOf, lastCommitTerm, Quorum, SERVERS } from "./model-state.ts";
+import { Grows, LatestInForce, precedes, ready } from "./predicates.ts";
 
 export const isFreed = (w: number, term: number): boolean => 0 < w && w < term;
 
@@ -31,8 +25,6 @@ export const Abstains = predicate({
   body: (g, p, t, w, u, candidate) => u < 0 || !g.voted(p, u, candidate) || mayVote(t, w, u),
 });
 
-const diskOf = (g: Model, p: ServerId): View => g.view(p, g.done(p));
-
 /** `v` is `w` in the later state `h`. */
 function goesOn(g: Model, h: Model, p: ServerId, t: number, w: number, v: number): boolean {
   const { term, hasVoted } = diskOf(h, p);
@@ -43,14 +35,16 @@ function goesOn(g: Model, h: Model, p: ServerId, t: number, w: number, v: number
 
 export const abstains = lemma({
   takes: "Model Model Name Int Int Int",
-  given: (g, h) => Grows(g, h),
+  given: (g, h) => precedes(g, h) && Lawful(h),
   shows: (g, h, p, t, w, v) => !goesOn(g, h, p, t, w, v) || Abstains(h, p, t, v),
   proof: (g, h, p, t, w, v) => {
     if (!goesOn(g, h, p, t, w, v)) return;
     fold(Abstains, h, p, t, v, (u, candidate) => {
-      const instances = { Server: [p, candidate], Term: [u] };
-      recall("DisksKnow", g, instances);
-      recall("DisksKnow VotesAreOnDisk VotesAreOfKnownTerms", h, instances);
+      knowModel(g);
+      knowModel(h);
+      unfold(Disks, g, p);
+      unfold(Disks, h, p);
+      unfold(Votes, h, p, u, candidate, candidate);
       unfold(Grows, g, h, p, candidate, u, 0, 0);
       if (Abstains(g, p, t, w)) unfold(Abstains, g, p, t, w, u, candidate);
     });
@@ -65,12 +59,9 @@ export const AllAbstain = predicate({
     !g.voted(p, u, candidate) || mayVote(t, w, u) || (p !== c.id && !backs(c, s, e, p)),
 });
 
-/** No leader of a term after `t` has committed anything. */
-export const Latest = predicate({
-  takes: "Model Int",
-  all: "Int",
-  body: (f, t, i) => i < 0 || !f.coversUpTo(t, i) || i >= f.lastCommitted,
-});
+const backersOf = define(SERVERS, "Config State Event", (c, s, e) => ({
+  has: (p) => p === c.id || backs(c, s, e, p),
+}));
 
 export const leaseIsExclusive = lemma({
   takes: "Model Model Config State Event State Int Name",
@@ -79,20 +70,24 @@ export const leaseIsExclusive = lemma({
     quorum: Granted(c, s, e, n) && AllAbstain(h, c, s, e, n.currentTerm, w),
     invitation: w === 0 || (n.currentTerm < w && h.hasLed(inviter, w)),
   }),
-  shows: (f, _h, _c, _s, _e, n) => Latest(f, n.currentTerm),
+  shows: (f, _h, _c, _s, _e, n) => isLatest(f, n.currentTerm),
   proof: (f, h, c, s, e, n, w, inviter) => {
     const t = n.currentTerm;
     know(h, c, n);
     inForce(h, c, n);
     unfold(LatestInForce, h, n);
-    recallServer(h, c, n, [], []);
     unfold(Granted, c, s, e, n);
-    unfold(AllAbstain, h, c, s, e, t, w, ALL, ALL, ALL);
-    recallSince("AbstentionRulesOutLaterCommits", f, h, {
-      Server: [c.id, inviter],
-      Quorum: [(p) => p === c.id || backs(c, s, e, p)],
-      Term: [w],
-    });
-    fold(Latest, f, t, (i) => recallSince("ReadsAreFresh", f, h, { Term: [t], Index: [i] }));
+    const backers = backersOf(c, s, e);
+    const later = w === 0 ? lastCommitTerm(f) : w;
+    fold(Quorum, lastEntryOf(h, c.id), backers);
+    fold(NoVotes, h, backers, t, later, (p, u, candidate) =>
+      unfold(AllAbstain, h, c, s, e, t, w, p, u, candidate),
+    );
+    fold(Grows, h, h);
+    hasNoSuccessor(h, h, c.id, backers, later, later);
+    knowLastCommit(f, t);
+    growsAt(f, h, later);
+    knowModel(h);
+    unfold(Leaders, h, w, inviter);
   },
 });

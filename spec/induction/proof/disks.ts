@@ -1,4 +1,5 @@
 /** How the model follows a write and a restart. */
+
 import {
   type Durable,
   type Effect,
@@ -18,16 +19,18 @@ import {
   lemma,
   type Model,
   predicate,
-  take,
   unfold,
   value,
 } from "../tactics.ts";
-import { chainLogs, chains, keepsLogs, know, linkStays, stands } from "./growth.ts";
+import { chainLogs, chains, know, linkStays, stands, votersStay } from "./growth.ts";
+import { numbered } from "./model-state.ts";
+import { modelCrashes, modelMoves, modelWrites } from "./model-steps.ts";
 import {
   AppendOnly,
   Holds,
   Inv,
   inMemory,
+  isValid,
   Keeps,
   Linked,
   mirrors,
@@ -36,7 +39,6 @@ import {
   SameLogs,
   sound,
   Usable,
-  Voters,
   within,
 } from "./predicates.ts";
 
@@ -45,7 +47,7 @@ export const endsViews: Lemma<"Model Name Int", "Model"> = lemma({
   takes: "Model Name Int",
   gives: "Model",
   rank: (g, id, to) => to - g.done(id),
-  given: (g, id, to) => Voters(g) && g.done(id) <= to && to <= g.now(id),
+  given: (g, id, to) => isValid(g) && g.done(id) <= to && to <= g.now(id),
   shows: (g, id, to, h) =>
     moved(g, h, id, g.now(id)) &&
     SameLogs(g, h, NO_TERM) &&
@@ -56,8 +58,8 @@ export const endsViews: Lemma<"Model Name Int", "Model"> = lemma({
     stands(g, id, g.now(id));
     fold(SameLogs, g, g, NO_TERM);
     if (g.done(id) === to) return g;
-    const next = take("WritesCanEnd", g, id);
-    keepsLogs(g, next, id, g.now(id));
+    const next = modelWrites(g, id);
+    votersStay(g, next);
     const h = endsViews(next, id, to);
     chainLogs(g, next, h, NO_TERM, NO_TERM);
     chains(g, next, h, id, g.now(id), g.now(id));
@@ -108,12 +110,12 @@ export const isBlank = (g: Model, id: ServerId, disk: Durable): boolean => {
   );
 };
 
-/** The model takes `Crash`, and then a `Step` to the state that `recover` returns. */
+/** The model crashes, and then moves to the state that `recover` returns. */
 export const restarts = lemma({
   takes: "Model Config State Config Disk Bool",
   gives: "Model",
   given: (g, old, s, c, disk, isFirst) =>
-    Voters(g) &&
+    isValid(g) &&
     g.done(c.id) >= 0 &&
     canRecover(c, disk) &&
     (isFirst
@@ -145,16 +147,10 @@ export const restarts = lemma({
       });
     }
     fold(Linked, g, n);
-    const down = take("ServersCanCrash", g, c.id);
-    keepsLogs(g, down, c.id, g.done(c.id));
-    const h = take(
-      "ServersCanStep",
-      down,
-      c.id,
-      value(() => plainView(n)),
-      "follower",
-    );
-    keepsLogs(down, h, c.id, g.done(c.id));
+    const down = modelCrashes(g, c.id);
+    votersStay(g, down);
+    const h = modelMoves(down, c.id, numbered(value(() => plainView(n))), "follower");
+    votersStay(down, h);
     chainLogs(g, down, h, NO_TERM, NO_TERM);
     chains(g, down, h, c.id, g.done(c.id), g.done(c.id));
     linkStays(g, h, c, n);

@@ -2,6 +2,7 @@
  * The induction: the first cluster, each event, and the properties. Each `have` of this file is a
  * fact for the arguments on paper: see `spec/cluster/README.md`.
  */
+
 import {
   type Event,
   type KernelConfig,
@@ -9,21 +10,22 @@ import {
   type ServerId,
   type State,
 } from "../../../kernel/index.ts";
+import { votersOf } from "../../cluster/voters.ts";
 import { type Cluster, type Founding, proposes, writeOf } from "../cluster.ts";
 import { isSame } from "../primitives.ts";
 import {
   any,
   appliedBefore,
   byInitialDurable,
-  firstModel,
+  entryOf,
   fold,
   have,
   lemma,
-  recall,
   unfold,
 } from "../tactics.ts";
 import { concludeCommands, startInventsNothing, stepInventsNothing } from "./commands.ts";
 import { endsViews, Quiet, restarts } from "./disks.ts";
+import { hasNoEntries } from "./facts.ts";
 import { type Choice, type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
 import { inForce, know, reached, tip } from "./growth.ts";
 import { carry, ofTurn, withNewTurn } from "./invariant.ts";
@@ -37,6 +39,11 @@ import {
   writeKeepsLeases,
 } from "./lease-events.ts";
 import { appliedAtStart, knowMachine, startFeeds, stepFeeds } from "./machines.ts";
+import { firstModel } from "./model-actions.ts";
+import { byLogsMatch, byOneLeader, byServerKnows } from "./model-facts.ts";
+import { Disks, Lawful, Promises, Reach } from "./model-invariant.ts";
+import { leaderIsComplete } from "./model-safety.ts";
+import { modelBegins } from "./model-steps.ts";
 import {
   AppendOnly,
   after,
@@ -63,13 +70,16 @@ import {
 import { concludeReads, keepReads, readsAfter, startsWithoutReads } from "./reads.ts";
 
 export function atFirst(f: Founding, founded: (id: ServerId) => void): Choice {
-  const g = firstModel({});
-  const check = ({ id }: Probe): void => {
+  const rest = any("Model");
+  const founding = entryOf(0, votersOf(f.founders));
+  const g = firstModel(rest, founding);
+  modelBegins(rest, founding);
+  const check = ({ id, t }: Probe): void => {
     founded(id);
     byInitialDurable(f.members(id));
-    firstModel({ Server: [id], Term: [0], Nat: [0] });
-    recall("FoundingStays", g, { Term: [0] });
-    fold(Voters, g, (t) => firstModel({ Term: [t] }));
+    have(() => hasNoEntries(g, t) && g.entry(0, 0).config === votersOf(f.founders));
+    fold(Voters, g);
+    fold(Grows, g, g);
   };
   const grant = { state: any("State"), event: any("Event") };
   const ghost: Ghost = {
@@ -141,7 +151,8 @@ export const KEEPS = {
     if (k > 0 && write !== null) unfold(Writes, s, n, write, cluster.disk(id));
     unfold(Kept, g, h, id, g.now(id), id, position(id, k));
     unfold(Inv, g, config, n);
-    recall("DisksKnow", h, { Server: [id] });
+    unfold(Lawful, h);
+    unfold(Disks, h, id);
     const next = { ...ghost, g: h };
     have(() => Grows(g, next.g) && SameLogs(g, next.g, NO_TERM));
     const check = (probe: Probe): void => {
@@ -161,7 +172,8 @@ export const KEEPS = {
   ): Choice => {
     const [{ g, position }, m] = [ghost, messageAt(cluster.turn(id, k).effects, j)];
     ofTurn(cluster, before, id, k, cluster.lastDurable(id), j, m);
-    recall("EndedWritesKeepTheirPromise", g, { Server: [id], Nat: [position(id, k)] });
+    unfold(Lawful, g);
+    unfold(Promises, g, id, position(id, k));
     if (!Told(g, m)) fold(Told, g, m);
     const settled = m.kind === "heartbeat-response" ? k : -1;
     const next = movePromises(cluster, ghost, id, settled, cluster.lastDurable(id));
@@ -233,16 +245,12 @@ export const twoStates = lemma({
     know(g, c, b);
     unfold(Reached, g, old.id, a);
     unfold(Reached, g, c.id, b);
-    recall("ElectionSafety", g, { Server: [old.id, c.id], Term: [b.currentTerm] });
-    recall("LeaderLogsMatch", g, { Term: [tip(a), tip(b)] });
-    recall("LeadersHaveTheCommitted", g, {
-      Term: [a.currentTerm, b.currentTerm],
-      Index: [a.commitIndex],
-    });
-    recall("LeadersAreAtTheirEnd ServersKnow CommittedIsALeadersLog", g, {
-      Server: [c.id],
-      Term: [b.currentTerm],
-    });
+    byOneLeader(g, old.id, c.id, b.currentTerm);
+    byLogsMatch(g, tip(a), tip(b));
+    byServerKnows(g, c.id, b.currentTerm);
+    leaderIsComplete(g, b.currentTerm);
+    unfold(Lawful, g);
+    unfold(Reach, g, a.currentTerm, b.currentTerm, a.commitIndex);
     fold(Safe, old.id, a, c.id, b);
   },
 });

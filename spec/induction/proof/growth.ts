@@ -1,5 +1,6 @@
 /** The model only grows, so what is true of a state or a message stays true. */
-import type { KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
+
+import type { KernelConfig, Message, State } from "../../../kernel/index.ts";
 import { lastTerm } from "../../cluster/link.ts";
 import {
   areInRange,
@@ -7,23 +8,15 @@ import {
   changesAreListed,
   noChangeBetween,
 } from "../../cluster/members.ts";
-import {
-  ALL,
-  byTransitivity,
-  effect,
-  fold,
-  have,
-  lemma,
-  type Model,
-  recall,
-  unfold,
-  value,
-} from "../tactics.ts";
+import { ALL, fold, have, lemma, type Model, unfold, value } from "../tactics.ts";
+import { byLogsMatch, byServerKnows, byStoredWasSent } from "./model-facts.ts";
+import { knowQueue, Lawful, Prefixes, Reach } from "./model-invariant.ts";
 import {
   Grows,
   InForce,
   Inv,
   inMemory,
+  isValid,
   Kept,
   LatestInForce,
   Linked,
@@ -113,11 +106,24 @@ export const toldStays = lemma({
 /** `moved` is reflexive. */
 export const stands = lemma({
   takes: "Model Name Int",
-  given: (g) => Voters(g),
+  given: (g) => isValid(g),
   shows: (g, id, to) => moved(g, g, id, to),
   proof: (g, id, to) => {
     fold(Grows, g, g);
     fold(Kept, g, g, id, to);
+  },
+});
+
+export const byTransitivity = lemma({
+  takes: "Model Model Model",
+  given: (_f, g, h) => Grows(g, h),
+  shows: (f, g, h) => !Grows(f, g) || Grows(f, h),
+  proof: (f, g, h) => {
+    if (!Grows(f, g)) return;
+    fold(Grows, f, h, (p, q, t, u, i) => {
+      unfold(Grows, f, g, p, q, t, u, i);
+      unfold(Grows, g, h, p, q, t, u, i);
+    });
   },
 });
 
@@ -128,10 +134,6 @@ export const chains = lemma({
   shows: (f, _g, h, id, to) => moved(f, h, id, to),
   proof: (f, g, h, id, to, later) => {
     byTransitivity(f, g, h);
-    fold(Grows, f, h, (p, q, t, u, i) => {
-      unfold(Grows, f, g, p, q, t, u, i);
-      unfold(Grows, g, h, p, q, t, u, i);
-    });
     fold(Kept, f, h, id, to, (p, k) => {
       unfold(Kept, f, g, id, to, p, k);
       unfold(Kept, g, h, id, later, p, k);
@@ -159,39 +161,14 @@ export const votersStay = lemma({
     }),
 });
 
-/** Learns what the action that led from `g` to `h` has left as it was. */
-export function framed(g: Model, h: Model, id: ServerId, to: number): void {
-  effect(h, "", { Server: [id], Nat: [h.now(id)] });
-  fold(Grows, g, h, (p, q, t, u, i) =>
-    effect(h, "CoreGrows CommittedOnlyGrows VotesComeWithWrites", {
-      Server: [p, q],
-      Term: [t, u],
-      Index: [i, g.stored(p, t)],
-    }),
-  );
-  fold(Kept, g, h, id, to, (p, k) => effect(h, "", { Server: [p], Nat: [k] }));
-}
-
-/** The same for an action that appends to no leader's log. */
-export function keepsLogs(g: Model, h: Model, id: ServerId, to: number): void {
-  framed(g, h, id, to);
-  fold(SameLogs, g, h, NO_TERM, (t) => effect(h, "", { Term: [t] }));
-  votersStay(g, h);
-}
-
-export function recallServer(
-  g: Model,
-  c: KernelConfig,
-  s: State,
-  terms: readonly number[],
-  indexes: readonly number[],
-): void {
-  const instances = {
-    Server: [c.id],
-    Term: [tip(s), s.currentTerm, ...terms],
-    Index: [s.commitIndex, ...indexes],
-  };
-  recall("ServersKnow LeaderLogsMatch StoredEntriesWereSent CommittedIsMonotone", g, instances);
+/** Learns what the model knows of a server with `s` in memory, and of the leader of `t`. */
+export function recallServer(g: Model, c: KernelConfig, s: State, t: number): void {
+  byServerKnows(g, c.id, t);
+  byStoredWasSent(g, c.id, t);
+  byLogsMatch(g, tip(s), t);
+  unfold(Lawful, g);
+  unfold(Reach, g, s.currentTerm, t, s.commitIndex);
+  unfold(Reach, g, t, t, ALL);
 }
 
 export const inForce = lemma({
@@ -215,12 +192,13 @@ export const inForce = lemma({
 /** The model has recorded all that a state in memory has led or committed. */
 export const reached = lemma({
   takes: "Model Config State",
-  given: (g, c, s) => sound(g, c, s) && inMemory(g, c.id, s),
+  given: (g, c, s) => Lawful(g) && sound(g, c, s) && inMemory(g, c.id, s),
   shows: (g, c, s) => Reached(g, c.id, s),
   proof: (g, c, s) => {
     know(g, c, s);
-    recallServer(g, c, s, [], []);
-    recall("LeadersAreAtTheirEnd MemoriesCommitOneSequence", g, { Server: [c.id] });
+    recallServer(g, c, s, s.currentTerm);
+    unfold(Prefixes, g, c.id, g.now(c.id));
+    knowQueue(g, c.id);
     fold(Reached, g, c.id, s);
   },
 });

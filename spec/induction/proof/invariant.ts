@@ -1,14 +1,15 @@
 /** The inductive invariant of a cluster. */
+
 import type { Message, ServerId } from "../../../kernel/index.ts";
 import { roleOf } from "../../cluster/link.ts";
 import { hasEnded } from "../../cluster/messages.ts";
 import type { Clauses } from "../../contract/terms.ts";
 import { type Cluster, writeOf } from "../cluster.ts";
-import { byTransitivity, type Model, unfold } from "../tactics.ts";
+import { type Model, unfold } from "../tactics.ts";
 import { ofCommands } from "./commands.ts";
 import { isBlank } from "./disks.ts";
 import { type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
-import { growsAt, stateStays, toldStays } from "./growth.ts";
+import { byTransitivity, growsAt, stateStays, toldStays } from "./growth.ts";
 import { ofLeases } from "./leases.ts";
 import { ofMachines } from "./machines.ts";
 import {
@@ -16,6 +17,7 @@ import {
   carries,
   Grows,
   Holds,
+  isValid,
   Kept,
   messageAt,
   mirrors,
@@ -25,7 +27,6 @@ import {
   sound,
   Told,
   Usable,
-  Voters,
 } from "./predicates.ts";
 import { ofReads } from "./reads.ts";
 
@@ -85,7 +86,7 @@ function ofLogs(
     states:
       !cluster.wasIn(config, state) || (sound(g, config, state) && Reached(g, config.id, state)),
     messages: !cluster.wasSent(message) || Told(g, message),
-    voters: Voters(g),
+    model: isValid(g),
     committed: cluster.requests.committed <= Math.max(0, g.lastCommitted),
   };
 }

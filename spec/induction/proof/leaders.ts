@@ -1,30 +1,35 @@
-/** A leader's step: perhaps `Elect` or `Commit`, an action for each entry, perhaps `Commit`. */
+/** A leader's step: perhaps an election or a commit, then each entry, then perhaps a commit. */
+
 import { type Event, type KernelConfig, type State, step } from "../../../kernel/index.ts";
-import { appendedAt, changesVoters, commitBefore } from "../../cluster/moves.ts";
-import { base, entry, last, leads } from "../../contract/terms.ts";
+import { appendedAt, commitBefore } from "../../cluster/moves.ts";
+import { last, leads } from "../../contract/terms.ts";
 import { writeOf } from "../cluster.ts";
 import {
   ALL,
-  effect,
+  entryOf,
   fold,
   type Lemma,
   lemma,
   type Model,
   returns,
-  take,
   unfold,
   value,
 } from "../tactics.ts";
 import {
   chainLogs,
   chains,
+  growsAt,
   inForce,
-  keepsLogs,
   know,
   recallServer,
   stands,
   tip,
+  votersStay,
 } from "./growth.ts";
+import { byStoredWasSent } from "./model-facts.ts";
+import { countVotes, lastEntryOf } from "./model-safety.ts";
+import { Quorum } from "./model-state.ts";
+import { AllStored, holdersOf, modelAppends, modelCommits, modelElects } from "./model-steps.ts";
 import {
   Allowed,
   AppendOnly,
@@ -67,7 +72,7 @@ import {
   recallRequest,
 } from "./steps.ts";
 
-/** A candidate takes `Elect`, which appends its first entry. A leader does nothing yet. */
+/** A candidate is elected, and appends its first entry. A leader does nothing yet. */
 export const begins = lemma({
   takes: "Model Config State Event Int",
   gives: "Model",
@@ -90,15 +95,15 @@ export const begins = lemma({
       fold(Midway, g, g, c, s, e, last(s), s.commitIndex);
       return g;
     }
-    const added = value(() => entry(after(c, s, e), last(s) + 1).payload);
-    const h = take("CandidatesCanLead", g, c.id, (p) => g.voted(p, s.currentTerm, c.id), added);
-    appended(g, h, c, s, tip(s), last(s));
+    const added = entryOf(s.currentTerm, lastEntryOf(g, c.id).config, after(c, s, e), last(s) + 1);
+    const h = modelElects(g, c.id, added, countVotes(g, c.id, s.currentTerm));
+    appended(g, h, s.currentTerm, tip(s), last(s));
     fold(Midway, g, h, c, s, e, last(s) + 1, s.commitIndex);
     return h;
   },
 });
 
-/** The leader takes `Commit`, either before or after it appends. */
+/** The leader commits, either before or after it appends. */
 export const commits = lemma({
   takes: "Model Model Config State Event Int Int Int Int",
   gives: "Model",
@@ -125,11 +130,15 @@ export const commits = lemma({
       inForce(h, c, n);
       unfold(LatestInForce, h, n);
     }
-    const next = take("LeadersCanCommit", h, c.id, to, (p) => to <= g.stored(p, own));
-    keepsLogs(h, next, c.id, h.now(c.id));
+    const holders = holdersOf(g, own, to);
+    fold(Quorum, lastEntryOf(h, c.id), holders);
+    fold(AllStored, h, holders, own, to);
+    const next = modelCommits(h, c.id, to, holders);
+    votersStay(h, next);
     chains(g, h, next, c.id, g.now(c.id), h.now(c.id));
     chainLogs(g, h, next, own, NO_TERM);
-    effect(next, "", { Term: [own] });
+    growsAt(h, next, own);
+    unfold(SameLogs, h, next, NO_TERM, own);
     fold(Midway, g, next, c, s, e, end, to);
     return next;
   },
@@ -150,7 +159,7 @@ const midway = (
   Midway(g, h, c, s, e, end, before) &&
   (leads(s) || end > last(s));
 
-/** The leader takes `Change` or `Submit` for its next entry. */
+/** The leader appends its next entry. */
 export const appendsOne = lemma({
   takes: "Model Model Config State Event Int Int",
   gives: "Model",
@@ -164,17 +173,13 @@ export const appendsOne = lemma({
     knowQuorums(g, s.currentTerm);
     unfold(Before, g, c, s, e, before);
     unfold(Midway, g, h, c, s, e, end, before);
-    const added = value(() => appendedAt(g, s, n, end + 1));
-    const arrives = (next: Model): Model => {
-      appended(h, next, c, s, s.currentTerm, end);
-      chains(g, h, next, c.id, g.now(c.id), h.now(c.id));
-      chainLogs(g, h, next, s.currentTerm, s.currentTerm);
-      fold(Midway, g, next, c, s, e, end + 1, before);
-      return next;
-    };
-    if (value(() => changesVoters(g, s, n)))
-      return arrives(take("LeadersCanChange", h, c.id, added.value, added.config));
-    return arrives(take("LeadersCanAppend", h, c.id, added.value));
+    const { config } = value(() => appendedAt(g, s, n, end + 1));
+    const next = modelAppends(h, c.id, entryOf(s.currentTerm, config, n, end + 1));
+    appended(h, next, s.currentTerm, s.currentTerm, end);
+    chains(g, h, next, c.id, g.now(c.id), h.now(c.id));
+    chainLogs(g, h, next, s.currentTerm, s.currentTerm);
+    fold(Midway, g, next, c, s, e, end + 1, before);
+    return next;
   },
 });
 
@@ -209,7 +214,8 @@ export const leaderSends = lemma({
       const m = messageAt(effects, j);
       unfold(Allowed, g, c, s, e, j);
       know(h, c, n);
-      recallServer(h, c, n, [], ["leaderCommit" in m ? m.leaderCommit : base(n)]);
+      recallServer(h, c, n, n.currentTerm);
+      byStoredWasSent(h, m.to, n.currentTerm);
       unfold(Grows, g, h, m.to, "", n.currentTerm, 0, 0);
       // A leader could vote only for itself, and its own request names an earlier log.
       if (brings("request-vote-request")(e)) {

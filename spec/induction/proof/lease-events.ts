@@ -1,4 +1,5 @@
 /** How each event changes the ghost of leases, and why it keeps their invariant. */
+
 import {
   type Event,
   type KernelConfig,
@@ -9,10 +10,10 @@ import {
 import { hasGivenUp } from "../../contract/leases.ts";
 import { hasLease } from "../../contract/reads.ts";
 import type { Cluster } from "../cluster.ts";
-import { any, byTransitivity, fold, type Model, recall, unfold } from "../tactics.ts";
+import { any, fold, type Model, unfold } from "../tactics.ts";
 import { Abstains, AllAbstain, abstains, isFreed, leaseIsExclusive } from "./abstention.ts";
 import { type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
-import { stands } from "./growth.ts";
+import { byTransitivity, stands } from "./growth.ts";
 import {
   askedBy,
   keepsLease,
@@ -24,6 +25,8 @@ import {
   Waits,
 } from "./lease-steps.ts";
 import { lastOf } from "./leases.ts";
+import { byOneLeader, byServerKnows } from "./model-facts.ts";
+import { Disks, Lawful } from "./model-invariant.ts";
 import { after, Grows, Holds, Kept } from "./predicates.ts";
 import { startedBy, startRenewsPromise, stepStartsTimers } from "./timers.ts";
 
@@ -85,7 +88,7 @@ function knowBacker(change: Change, e: Event, p: ServerId, t: number): void {
   const { state, event } = ghost.grant(id);
   before(probeOf({ part: "leases", id: p, k: -1, t, origin: id, text: nameOfRound(s), message }));
   stepCountsResponses(ghost.g, c, s, e, state, event, p);
-  recall("CandidatesHaveAsked", ghost.g, { Server: [id] });
+  byServerKnows(ghost.g, id, t);
   carryLeases(change, p, t);
 }
 
@@ -111,10 +114,12 @@ export function knowLease(change: Change, e: Event, f: Model): void {
   fold(AllAbstain, h, c, state, event, t, w, (p, u, candidate) => {
     knowBacker(change, e, p, t);
     unfold(Kept, g, h, id, g.now(id), p, 0);
-    recall("ServersKnow DisksKnow", h, { Server: [id] });
+    byServerKnows(h, id, t);
+    unfold(Lawful, h);
+    unfold(Disks, h, id);
     if (Abstains(h, p, t, w)) unfold(Abstains, h, p, t, w, u, candidate);
   });
-  recall("ElectionSafety", h, { Server: [id, by], Term: [t] });
+  byOneLeader(h, id, by, t);
   byTransitivity(f, g, h);
   leaseIsExclusive(f, h, c, state, event, n, w, by);
 }

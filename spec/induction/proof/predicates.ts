@@ -2,6 +2,7 @@
  * The predicates of the proof. In this folder, `g` and `h` are an earlier and a later state of the
  * model. A server with the settings `c` takes the event `e`, and goes from the state `s` to `n`.
  */
+
 import {
   durableAfter,
   type Effect,
@@ -40,7 +41,8 @@ import { rules, type Step } from "../../contract/rules.ts";
 import { holds } from "../../contract/storage.ts";
 import { base, last, leads } from "../../contract/terms.ts";
 import { isSame } from "../primitives.ts";
-import { isDutiful, type Model, precedes, predicate, returns } from "../tactics.ts";
+import { isDutiful, type Model, predicate, returns } from "../tactics.ts";
+import { Lawful } from "./model-invariant.ts";
 
 export const after = (c: KernelConfig, s: State, e: Event): State => step(c, s, e).state;
 
@@ -182,7 +184,8 @@ export const Grows = predicate({
   takes: "Model Model",
   all: "Name Name Int Int Int",
   body: (g, h, p, q, t, u, i) => ({
-    precedes: precedes(g, h),
+    reach: g.reach(t) <= h.reach(t),
+    election: t < 0 || !g.hasLeader(t) || g.election(t).index === h.election(t).index,
     last: t < 0 || g.last(t) <= h.last(t),
     log: t < 0 || all(0, g.last(t) + 1, (k) => isSame(g.entry(t, k), h.entry(t, k))),
     hasLeader: t < 0 || !g.hasLeader(t) || h.hasLeader(t),
@@ -199,7 +202,12 @@ export const Grows = predicate({
   }),
 });
 
-const isView = (a: View, b: View): boolean =>
+export const precedes = (f: Model, g: Model): boolean => Lawful(f) && Grows(f, g);
+
+/** All that holds of the model alone. */
+export const isValid = (g: Model): boolean => Lawful(g) && Voters(g);
+
+export const isView = (a: View, b: View): boolean =>
   sameView(a, b) &&
   a.vote === b.vote &&
   a.promise === b.promise &&
@@ -259,7 +267,7 @@ export const sound = (g: Model, c: KernelConfig, s: State): boolean => Inv(g, c,
 
 /** The server has the sound state `s` in memory, so it can take a step. */
 export const ready = (g: Model, c: KernelConfig, s: State): boolean =>
-  sound(g, c, s) && Voters(g) && inMemory(g, c.id, s);
+  sound(g, c, s) && isValid(g) && inMemory(g, c.id, s);
 
 /** What the event asserts is true. */
 export const heard = (g: Model, id: ServerId, e: Event): boolean =>
@@ -270,7 +278,7 @@ export const stepping = (g: Model, c: KernelConfig, s: State, e: Event): boolean
 
 /** The model went from `g` to `h` by actions of `id`, which kept its views up to `to`. */
 export const moved = (g: Model, h: Model, id: ServerId, to: number): boolean =>
-  Grows(g, h) && Voters(h) && Kept(g, h, id, to);
+  Grows(g, h) && isValid(h) && Kept(g, h, id, to);
 
 /** Those actions only added views. */
 export const pushed = (g: Model, h: Model, id: ServerId): boolean =>

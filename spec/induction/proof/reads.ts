@@ -2,6 +2,7 @@
  * Reads are linearizable. The probe names one read, the *watched* one, and `watch.ts` has the
  * formulas about it. `f` is the state of the model just before that read was asked.
  */
+
 import {
   type Effect,
   type Event,
@@ -22,20 +23,17 @@ import { canRecover } from "../primitives.ts";
 import {
   any,
   byRecover,
-  byTransitivity,
   have,
   lemma,
   type Model,
-  precedes,
   type Relation,
-  recallSince,
   unfold,
   value,
 } from "../tactics.ts";
-import { Latest } from "./abstention.ts";
 import { type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
-import { growsAt, inForce, know, recallServer } from "./growth.ts";
+import { byTransitivity, growsAt, inForce, know, recallServer, stands } from "./growth.ts";
 import { type Change, knowLease } from "./lease-events.ts";
+import { coversUpTo, isLatest, readIsCovered } from "./model-reads.ts";
 import {
   after,
   Grows,
@@ -43,6 +41,7 @@ import {
   LatestInForce,
   mayStep,
   messageAt,
+  precedes,
   ready,
   within,
 } from "./predicates.ts";
@@ -62,11 +61,14 @@ import {
 type Watched = [f: Model, origin: ServerId, read: string, asked: Relation, early: Relation];
 
 function watchOf(...[f, origin, read, asked, early]: Watched): Watch {
-  const { termOnDisk, coversUpTo } = f;
   const wasAsked = (name: ReadName): boolean => asked(name.origin, name.read, "");
   return {
     read: { origin, read },
-    moment: { termOnDisk, coversUpTo, lastCommitted: Math.max(0, f.lastCommitted) },
+    moment: {
+      termOnDisk: f.termOnDisk,
+      coversUpTo: (t, i) => coversUpTo(f, t, i),
+      lastCommitted: Math.max(0, f.lastCommitted),
+    },
     wasAsked,
     isEarly: (leader, name) =>
       early(leader, name.origin, name.read) && wasAsked(name) && !sameRead(name, { origin, read }),
@@ -122,21 +124,13 @@ export function ofReads(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
   };
 }
 
-/** Learns the four lemmas of `RaftReads.tla`, for a server with the state `s` in memory. */
+/** Learns what the model says of a read, for a server with the state `s` in memory. */
 function recallReads(f: Model, g: Model, c: KernelConfig, s: State, index: number): void {
   know(g, c, s);
   inForce(g, c, s);
   unfold(LatestInForce, g, s);
-  recallServer(g, c, s, [], []);
-  const wasNotBeyond = (id: ServerId): boolean => f.termOnDisk(id) <= s.currentTerm;
-  const instances = {
-    Server: [c.id],
-    Quorum: [wasNotBeyond],
-    Term: [s.currentTerm],
-    Index: [index],
-  };
-  recallSince("AnswersShowTheTermThen AQuorumRulesOutLaterCommits", f, g, instances);
-  recallSince("TheIndexCoversEarlierCommits ReadsAreFresh", f, g, instances);
+  recallServer(g, c, s, s.currentTerm);
+  readIsCovered(f, g, c.id, s.currentTerm, index);
 }
 
 /** What the model says about a read that a step answers, or puts into a round, at index `i`. */
@@ -151,7 +145,7 @@ export const indexIsFresh = lemma({
   shows: (f, _g, _h, c, s, e, i) => {
     const n = after(c, s, e);
     const wasNotBeyond = (id: ServerId): boolean => f.termOnDisk(id) <= s.currentTerm;
-    const covers = i >= 0 && f.coversUpTo(s.currentTerm, i);
+    const covers = i >= 0 && coversUpTo(f, s.currentTerm, i);
     const isFreshBy = (it: State): boolean =>
       !leads(it) ||
       !isQuorum(latest(it).configuration, wasNotBeyond) ||
@@ -189,7 +183,7 @@ export const stepKeepsReads = lemma({
   takes: "Model Model Config State Event Int Model Name Name Relation Relation",
   given: (g, h, c, s, e, _j, ...watched) => ({
     steps: mayStep(g, c, s, e) && ready(g, c, s) && ready(h, c, after(c, s, e)),
-    lease: !hasLease(after(c, s, e)) || Latest(watched[0], s.currentTerm),
+    lease: !hasLease(after(c, s, e)) || isLatest(watched[0], s.currentTerm),
     order: precedes(watched[0], g) && Grows(g, h),
     arrives: mayHappenToReads(watchOf(...watched), c.id, e),
     ...areReadsLinked(watchOf(...watched), c.id, s),
@@ -203,7 +197,6 @@ export const stepKeepsReads = lemma({
     const { state: n, effects } = step(c, s, e);
     const answered = value(() => answeredAt(effects, j));
     indexIsFresh(f, g, h, c, s, e, answered);
-    if (hasLease(n)) unfold(Latest, f, s.currentTerm, answered);
     indexIsFresh(f, g, h, c, s, e, roundOf(n)?.index ?? 0);
     knowContract(g, c, s, e, j, "readRules effectRules readEffectRules noticeRules");
   },
@@ -247,6 +240,7 @@ export function keepReads(change: Change, e: Event, { origin, text, j }: Probe):
   if (!keepsRulesOfReads(cluster) || (e.kind === "read" && wasAsked(id, e.read))) return;
   if (hadLeases && !isTimely(cluster.clocks, id, state, e)) return;
   const watched = watchedIn(cluster, withMoments(cluster, ghost), origin, text);
+  stands(ghost.g, id, 0);
   knowLease(change, e, watched[0]);
   stepKeepsReads(ghost.g, next.g, config, state, e, j, ...watched);
 }

@@ -1,4 +1,5 @@
 /** A leader's step is several actions of the model. These are the stages between them. */
+
 import type { Event, KernelConfig, State } from "../../../kernel/index.ts";
 import { isEntry, lastTerm, sameView } from "../../cluster/link.ts";
 import { appendedAt, commitBefore, viewAt } from "../../cluster/moves.ts";
@@ -6,8 +7,10 @@ import { votersOf } from "../../cluster/voters.ts";
 import { all } from "../../contract/logic.ts";
 import { base, entry, last, leads } from "../../contract/terms.ts";
 import { isSame } from "../primitives.ts";
-import { ALL, effect, fold, lemma, type Model, predicate, recall, unfold } from "../tactics.ts";
-import { framed, growsAt, inForce, invStays, recallServer } from "./growth.ts";
+import { ALL, fold, lemma, type Model, predicate, unfold } from "../tactics.ts";
+import { growsAt, inForce, invStays, recallServer } from "./growth.ts";
+import { byCommitsReachBack, byServerKnows, byStoredWasSent } from "./model-facts.ts";
+import { Lawful } from "./model-invariant.ts";
 import {
   after,
   Extends,
@@ -58,7 +61,7 @@ export const Before = predicate({
 export const NotBeyond = predicate({
   takes: "Model Int",
   all: "Name",
-  body: (g, t, p) => g.stored(p, t) <= Math.max(0, g.last(t)),
+  body: (g, t, p) => 0 <= g.stored(p, t) && g.stored(p, t) <= Math.max(0, g.last(t)),
 });
 
 /** The log of term `own` in `h` is that of term `from` up to `end`, and one entry more. */
@@ -95,30 +98,19 @@ export const votersFollow = lemma({
 
 export function knowLeader(g: Model, c: KernelConfig, s: State, e: Event): void {
   knowStep(g, c, s, e);
-  recallServer(g, c, s, [], [after(c, s, e).commitIndex]);
+  recallServer(g, c, s, s.currentTerm);
   inForce(g, c, s);
   unfold(LatestInForce, g, s);
 }
 
 export function knowQuorums(g: Model, t: number): void {
-  fold(NotBeyond, g, t, (p) =>
-    recall("StoredEntriesWereSent", g, { Server: [p], Term: [t], Index: [g.stored(p, t)] }),
-  );
+  fold(NotBeyond, g, t, (p) => byStoredWasSent(g, p, t));
   unfold(NotBeyond, g, t, ALL);
 }
 
-export function appended(
-  g: Model,
-  h: Model,
-  c: KernelConfig,
-  s: State,
-  from: number,
-  end: number,
-): void {
-  framed(g, h, c.id, g.now(c.id));
-  fold(Appended, g, h, s.currentTerm, from, end, (t) => effect(h, "", { Term: [t] }));
-  fold(SameLogs, g, h, s.currentTerm, (t) => effect(h, "", { Term: [t] }));
-  votersFollow(g, h, s.currentTerm, from, end);
+export function appended(g: Model, h: Model, own: number, from: number, end: number): void {
+  fold(Appended, g, h, own, from, end, (t) => unfold(SameLogs, g, h, own, t));
+  votersFollow(g, h, own, from, end);
 }
 
 /** Compaction is a step of its own, in which the model does nothing. */
@@ -143,7 +135,12 @@ export const extendsItsLog = lemma({
   takes: "Model Model Config State Event",
   given: (g, h, c, s, e) => {
     const n = after(c, s, e);
-    return leading(g, c, s, e) && Grows(g, h) && Midway(g, h, c, s, e, last(n), n.commitIndex);
+    return (
+      leading(g, c, s, e) &&
+      Lawful(h) &&
+      Grows(g, h) &&
+      Midway(g, h, c, s, e, last(n), n.commitIndex)
+    );
   },
   shows: (g, h, c, s, e) => Extends(g, h, s, after(c, s, e)),
   proof: (g, h, c, s, e) => {
@@ -153,8 +150,8 @@ export const extendsItsLog = lemma({
     fold(Extends, g, h, s, n, (t, i) => {
       unfold(SameLogs, g, h, s.currentTerm, t);
       unfold(Grows, g, h, "", "", t, 0, i);
-      recall("ServersKnow", h, { Server: [c.id] });
-      recall("CommittedIsMonotone", h, { Term: [s.currentTerm, t], Index: [n.commitIndex, i] });
+      byServerKnows(h, c.id, t);
+      byCommitsReachBack(h, s.currentTerm, t, n.commitIndex);
     });
   },
 });

@@ -1,4 +1,5 @@
 /** A call of `step`, and how the model follows one that does not end as a leader. */
+
 import {
   durableAfter,
   type Event,
@@ -20,19 +21,22 @@ import {
   type Lemma,
   lemma,
   type Model,
-  recall,
   returns,
-  take,
   unfold,
   value,
 } from "../tactics.ts";
-import { inForce, keepsLogs, know, linkStays, recallServer, tip } from "./growth.ts";
+import { inForce, know, linkStays, recallServer, votersStay } from "./growth.ts";
+import { byLogComesFromLeaders } from "./model-facts.ts";
+import { knowModel, Requests } from "./model-invariant.ts";
+import { numbered } from "./model-state.ts";
+import { modelMoves } from "./model-steps.ts";
 import {
   Allowed,
   AppendOnly,
   after,
   carries,
   Expected,
+  Grows,
   Holds,
   heard,
   InForce,
@@ -73,7 +77,7 @@ export const kernelSteps = lemma({
     know(g, c, s);
     unfold(Usable, c);
     if (e.kind === "message") unfold(Told, g, e.message);
-    recallServer(g, c, s, [], e.kind === "persisted" ? [e.lastIndex] : [0]);
+    recallServer(g, c, s, s.currentTerm);
     fold(Allowed, g, c, s, e, (j) =>
       byStep(g, c, s, e, j, "invariant rules writeRules effectRules"),
     );
@@ -120,11 +124,8 @@ export function knowStep(g: Model, c: KernelConfig, s: State, e: Event): void {
 }
 
 export function recallRequest(g: Model, m: Message & { kind: "request-vote-request" }): void {
-  recall("RequestsAreOfLaterTerms", g, {
-    Server: [m.from],
-    Term: [m.term, m.lastLogTerm],
-    Index: [m.lastLogIndex],
-  });
+  knowModel(g);
+  unfold(Requests, g, m.from, m.term, m.lastLogIndex, m.lastLogTerm, 0, 0);
 }
 
 /** `h` is the model after the step. */
@@ -157,14 +158,15 @@ const followerStep = <E extends Event>(
       if (e.kind === "message") unfold(Told, g, e.message);
       hints(g, c, s, e as E, n);
       const b = value(() => nextView(s, e, n));
-      const h = take("ServersCanStep", g, c.id, b, roleOf(n));
+      const h = modelMoves(g, c.id, numbered(b), roleOf(n));
       fold(Linked, g, n);
-      keepsLogs(g, h, c.id, g.now(c.id));
+      votersStay(g, h);
       linkStays(g, h, c, n);
       fold(Sends, h, c, s, e, (j) => {
         if (!sendsAt(effects, j) || waits(c.id, b, at(effects, j))) return;
         unfold(Allowed, g, c, s, e, j);
         unfold(SameLogs, g, h, NO_TERM, n.currentTerm);
+        unfold(Grows, g, h, c.id, "", n.currentTerm, 0, 0);
         fold(Told, h, messageAt(effects, j));
       });
       return h;
@@ -176,33 +178,26 @@ export const brings =
   (e: Event): e is { kind: "message"; message: Message & { kind: Kind } } =>
     e.kind === "message" && e.message.kind === kind;
 
-function recallLeader(
-  g: Model,
-  c: KernelConfig,
-  s: State,
-  m: Message,
-  n: State,
-  index: number,
-): void {
-  recallServer(g, c, s, [m.term], [n.commitIndex, index]);
-  recall("LeaderLogsMatch LeaderLogsComeFromLeaders", g, { Term: [tip(n), m.term] });
+function recallLeader(g: Model, c: KernelConfig, s: State, m: Message): void {
+  recallServer(g, c, s, m.term);
+  byLogComesFromLeaders(g, m.term);
 }
 
-export const onVoteRequest = followerStep(brings("request-vote-request"), (g, c, s, e, n) => {
-  recallServer(g, c, s, [e.message.term], [n.commitIndex]);
+export const onVoteRequest = followerStep(brings("request-vote-request"), (g, c, s, e) => {
+  recallServer(g, c, s, e.message.term);
   recallRequest(g, e.message);
 });
 
-export const onEntries = followerStep(brings("append-entries-request"), (g, c, s, e, n) =>
-  recallLeader(g, c, s, e.message, n, e.message.leaderCommit),
+export const onEntries = followerStep(brings("append-entries-request"), (g, c, s, e) =>
+  recallLeader(g, c, s, e.message),
 );
 
-export const onSnapshot = followerStep(brings("install-snapshot-request"), (g, c, s, e, n) =>
-  recallLeader(g, c, s, e.message, n, e.message.snapshot.lastIndex),
+export const onSnapshot = followerStep(brings("install-snapshot-request"), (g, c, s, e) =>
+  recallLeader(g, c, s, e.message),
 );
 
-export const onHeartbeat = followerStep(brings("heartbeat-request"), (g, c, s, e, n) =>
-  recallServer(g, c, s, [e.message.term], [n.commitIndex, e.message.leaderCommit]),
+export const onHeartbeat = followerStep(brings("heartbeat-request"), (g, c, s, e) =>
+  recallServer(g, c, s, e.message.term),
 );
 
 /** These have lemmas of their own, which keeps each condition small. */
@@ -216,7 +211,7 @@ const APART = [
 export const onOther = followerStep(
   (e): e is Event => !APART.some((it) => brings(it)(e)),
   (g, c, s, _e, n) => {
-    recallServer(g, c, s, [], [n.commitIndex]);
+    recallServer(g, c, s, s.currentTerm);
     inForce(g, c, s);
     unfold(InForce, g, s, ALL, base(n));
   },

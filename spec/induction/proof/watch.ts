@@ -1,6 +1,6 @@
 /**
  * Why reads are linearizable. The proof follows one arbitrary read, the *watched* read.
- * `tla/RaftReads.tla` records how the cluster stood just before that read was asked: its *moment*.
+ * The ghost records how the cluster stood just before that read was asked: its *moment*.
  */
 import type {
   Effect,
