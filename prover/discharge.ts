@@ -75,9 +75,8 @@ export class Problems {
 
   constructor(run: Execution, topics: readonly Topic[]) {
     this.#run = run;
-    // The list is not trusted, so none of its own methods may make a switch.
-    this.#topics = Array.from(topics);
-    this.#switches = this.#topics.map((_, at) => app(`topic ${at}`, "Bool"));
+    this.#topics = topics;
+    this.#switches = topics.map((_, at) => app(`topic ${at}`, "Bool"));
   }
 
   #switchOf({ term, label }: Fact): Term {

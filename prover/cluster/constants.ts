@@ -21,7 +21,9 @@ const membersOf = (c: Term): Rec => recordOf(shapes.configuration.any("members",
 const listIn = (c: Term, key = "voters"): Arr => listOf(membersOf(c).raw(key));
 const anySet = (name: string): NameSet => unknown(name, "Bool");
 
-/** The first alternative implies the second. It only gives the solver a name to begin with. */
+/**
+ * Whether some name satisfies `holds`. The redundant first disjunct gives the solver an instance.
+ */
 const forSomeName = (holds: (id: Term) => Term): Term =>
   or(holds(anyName("some name")), not(forAllNames((id) => not(holds(id)))));
 
@@ -35,7 +37,9 @@ function areApart(link: Link, c: Term, p: NameSet, d: Term, q: NameSet): Term {
   );
 }
 
-/** Half the definition of `Near`: any other pair has quorums that are apart. Returns those. */
+/**
+ * Assumes that a pair outside `Near` has disjoint quorums, as defined, and returns those quorums.
+ */
 function witnessesOfFar(link: Link, c: Term, d: Term): readonly [NameSet, NameSet] {
   const p = unknown("one far quorum", "Bool", c, d);
   const q = unknown("other far quorum", "Bool", c, d);

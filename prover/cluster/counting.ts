@@ -48,7 +48,7 @@ const isBounded = (a: Holds, n: Term): Sentence =>
 export const countsAll = (n: Term): Sentence =>
   sentence("all positions count", eq(countOf(always, n), n));
 
-/** Two sets that count more than there are positions share one. */
+/** Two disjoint sets of positions below `n` have at most `n` elements together. */
 export function meet(a: Holds, b: Holds, n: Term): Sentence {
   const areApart = every(ZERO, n, (k) => not(and(a(k), b(k))));
   return sentence("large sets meet", implies(areApart, le(add(countOf(a, n), countOf(b, n)), n)));
@@ -69,7 +69,10 @@ function removes(a: Holds, x: Term, n: Term): Sentence {
 
 const EMBEDS = "a set counts as many as one that is embedded in it";
 
-/** `f` takes the positions of `b` below `m` to different ones of `a` below `n`. */
+/**
+ * If `f` maps the positions of `b` below `m` one-to-one to positions of `a` below `n`, then `a` has
+ * at least as many positions as `b`.
+ */
 function embeds(b: Holds, m: Term, a: Holds, n: Term, f: Holds): Sentence {
   const isInto = every(ZERO, m, (j) => implies(b(j), and(within(ZERO, f(j), n), a(f(j)))));
   const isOneToOne = every(ZERO, m, (j) => every(ZERO, j, (i) => not(eq(f(i), f(j)))));
@@ -119,7 +122,7 @@ export const inList =
   (k) =>
     set(names.at(k));
 
-/** Instances of `embeds`: a list's positions go to those of the same names, or to the same ones. */
+/** Assumes `embeds` for two maps from `from` to `to`: by equal names, and by equal positions. */
 export function givenEmbeddings(link: Link, from: Arr, p: NameSet, to: Arr, q: NameSet): void {
   const byName: Holds = (k) => pos(termOf(to.names), elem(termOf(from.names), k));
   const b = inList(from, p);

@@ -48,11 +48,14 @@ export interface Use {
   readonly holds: Term;
 }
 
-/** What those goals say. One with a `witness` is proved for some name, and used for a new one. */
+/**
+ * The formulas of those goals. A fact with a `witness` is proved to hold for some name, so each use
+ * must pass a fresh symbol.
+ */
 export const QUORUM_FACTS = {
   haveVoters: (isQuorum: Term, count: Term): Term => implies(isQuorum, lt(ZERO, count)),
   haveAMember: (it: Use, witness: Term): Term => implies(it.holds, it.isMember(witness)),
-  /** If only `a` is a quorum of the same voters, it has a member that `b` lacks. */
+  /** If `a` is a quorum of some voters and `b` is not, then `a` has a member that `b` lacks. */
   grow: (a: Use, b: Use, witness: Term): Term =>
     implies(
       and(eq(a.voters, b.voters), a.holds, not(b.holds)),

@@ -51,7 +51,7 @@ interface Counter {
 }
 
 export class Kernel {
-  /** In place of `kernel/index.ts`. Where a real call would throw, its result is arbitrary. */
+  /** The model of `kernel/index.ts`. Where a real call would throw, its result is arbitrary. */
   readonly functions: Readonly<Record<Name, Callable>>;
   readonly #reasoning: Reasoning;
   readonly #calls: Term[] = [];

@@ -1,6 +1,7 @@
 /**
- * The lemmas of `spec/induction/proof/`. Each gets an obligation, and may use those before it. This
- * list needs no trust: the rule refuses a call of a lemma that is not in it.
+ * The lemmas of `spec/induction/proof/`. Each gets an obligation, and may use those before it. The
+ * names need no trust, because the rule refuses a call of a lemma that is not among them. But this
+ * must stay a literal list, so that all processes of a run see the same one.
  */
 export const LEMMAS: readonly string[] = [
   "leaderIsUnpassed",

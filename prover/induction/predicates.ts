@@ -1,4 +1,7 @@
-/** Opaque predicates. Each stands for: its body is defined and true, for all further arguments. */
+/**
+ * Opaque predicates, whose bodies the solver sees only where a proof unfolds them. A predicate
+ * means that its body is defined and true for all values of the further parameters in `all`.
+ */
 import type { Formula } from "../argument/argument.ts";
 import { byRule } from "../argument/grounds.ts";
 import { recordOf } from "../cluster/values.ts";
@@ -9,7 +12,7 @@ import { call, SORTS, textOf, wordsIn } from "./kinds.ts";
 import { type Exports, formula, type Reasoning } from "./reasoning.ts";
 
 interface Predicate {
-  /** How many were declared before it. */
+  /** The number of predicates that were declared before this one. */
   readonly position: number;
   readonly takes: string;
   readonly all: string;
@@ -98,7 +101,7 @@ export class Predicates {
     reasoning.show(formula(`unfolds ${name}`, predicate, args));
     const before = run.symbols + run.facts.length;
     const body = link.evaluate(whole);
-    // A symbol that the body makes would be one value for all values of the bound variable.
+    // A symbol that the body creates would wrongly have one value for all values of `bound`.
     if (bound.length > 0 && run.symbols + run.facts.length > before) refuse("ALL in this formula");
     const clauses = body.clauses.map(([label, it]): Clause => [label, forAllValues(bound, it)]);
     reasoning.grant({ ...body, clauses }, byRule("it is the body of a predicate that was shown"));

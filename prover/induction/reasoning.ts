@@ -1,4 +1,7 @@
-/** What all tactics share: the run of one obligation, and the ways to show and learn a formula. */
+/**
+ * A tactic is a function by which the proof sets goals or learns facts. This file has what all
+ * tactics share: the run of one obligation, and the ways to show and to assume a formula.
+ */
 import type { Claim, Formula } from "../argument/argument.ts";
 import type { Ground } from "../argument/grounds.ts";
 import { Link } from "../cluster/link.ts";
@@ -58,7 +61,9 @@ export class Reasoning {
     this.link = new Link(run, pureSources(run, sources), false, checked);
   }
 
-  /** The contract is loaded by now, so it cannot import any of these models. */
+  /**
+   * Loads the statement and the proof. The contract is already loaded, so it cannot use `models`.
+   */
   load(models: Readonly<Record<string, Exports>>): void {
     this.link.load([STATEMENT, PROOF], models);
     this.#isLoaded = true;
@@ -74,7 +79,7 @@ export class Reasoning {
     this.link.show({ file: null, name, clauses });
   }
 
-  /** Learns a formula on the present path. */
+  /** Assumes a formula on the current path. */
   grant(claim: Claim, ground: Ground): void {
     this.link.given(claim, ground);
   }

@@ -25,12 +25,10 @@ const EXCLUDED: Record<string, string> = {
   "spec/contract/{recipients,well-formed}.ts": "The contract for progress",
   "{spec/clients,spec/liveness,spec/rankings,prover/lemmas}/**": "Clients, sessions and progress",
   "spec/duties/{deeds,elections,evaluate,flow,leadership,messages,reads,replication}.ts":
-    "Duties, for progress",
+    "Duties. As with the contract, the kernel's cases prove whatever these say",
   "spec/cluster/{arrivals,electable,live-quorum,newcomers,overtaking,requests,well-formed}.ts":
     "Formulas about requests and progress",
   "prover/cluster/{electable,newcomers,notices,well-formed}.ts": "Their cases",
-  "prover/{raft/topics,cluster/hints,induction/lemmas}.ts":
-    "Hints, which only hide facts from the solver or order the lemmas",
   "{prover/inputs,prover/symbolic/concrete,prover/interpreter/round-limit,spec/calls}.ts":
     "They look for a refutation or a sample input, which can only withhold a proof",
   "cli/prove/{confirm,confirm-report,explain,refutation,smt-folder}.ts":
