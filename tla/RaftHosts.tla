@@ -464,7 +464,7 @@ MemoriesCommitOneSequence ==
     \A s \in Server : \A i \in 2..Memory(s).commit :
       i <= Len(committed) /\ leaderLog[Memory(s).lastTerm][i] = committed[i]
 
-(* What the proof about the kernel's contract may assume: of a server s in the role `was` with the
+(* Consequences of the invariant. They say what holds of a server s in the role `was` with the
    view a in memory, of a view on disk, and of the core. *)
 Knows(s, a, was) ==
     /\ Place(a.lastTerm, a.last) /\ IsCommitted(a.term, a.commit) /\ currentTerm[s] <= a.term

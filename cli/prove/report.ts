@@ -60,7 +60,7 @@ const LINKS: Readonly<Record<LinkName, string>> = {
   link: "Requests, members and quorums of a cluster are right",
   RaftHosts: "RaftHosts.tla refines the abstract model, RaftCore.tla",
   RaftCore: "RaftCore.tla is safe",
-  RaftReads: "RaftReads.tla: a quorum or a lease confirms a read",
+  RaftReads: "RaftReads.tla: a quorum confirms a read",
   host: "The source of host/ keeps its contract",
   clients: "The answers of host/ are true of the cluster's log",
   progress: "Under the duties, each rank of progress falls",

@@ -1,10 +1,10 @@
 /**
- * What `RaftCore.tla` knows of a configuration, as Node computes it. The prover does not read this
+ * The voters of a configuration as one value, as Node computes it. The prover does not read this
  * file: it treats `votersOf` as an uninterpreted function of the two lists of voters.
  */
 import type { Configuration, ServerId } from "../../kernel/index.ts";
 
-/** Equal for configurations whose voters are the same but for their order. TLA+: Config. */
+/** Equal for configurations whose voters are the same but for their order. */
 export type Voters = string;
 
 export function votersOf({ voters, outgoingVoters }: Configuration): Voters {

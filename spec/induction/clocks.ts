@@ -1,7 +1,8 @@
 /**
  * The part of the statement that is about time. A leader with a *lease* answers reads without
  * asking anybody, because a quorum has *promised* to refuse votes for a while. That is safe only if
- * the lease ends before the promises do.
+ * the lease ends before the promises do. The host chooses how long the lease timer runs. To time a
+ * promise, the kernel *holds back* the election timers: it starts them with a duration `atLeast`.
  *
  * Nothing here forbids an event. A run that breaks an assumption goes on with `areRulesKept` false,
  * and only the property of reads looks at that, and only if some server has had leases on.
@@ -86,7 +87,7 @@ export function afterStep(
 }
 
 export function isTimely(clocks: Clocks, id: ServerId, state: State, { kind }: Event): boolean {
-  // Assumed: a lease timer has run out when it is "due", and its timeout is then the next event.
+  // Assumed: once a lease timer is "due", its timeout is the next event. It may come sooner.
   // This is the bound on drift. If a lease lasts 300 ms and `minimumElectionTimeout` is 400 ms, no
   // clock may run more than 4/3 times as fast as the leader's.
   if (clocks.leaseTimer(id) === "due") return kind === "lease-timeout";
