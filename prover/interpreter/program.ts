@@ -26,8 +26,9 @@ interface Exports {
 const isStatement = ({ type }: AnyNode): boolean =>
   type.endsWith("Statement") && type !== "BlockStatement" && type !== "EmptyStatement";
 
+/** Goals are named after exports, so a quoted name could pass for the words of another goal. */
 const nameOf = (node: Identifier | Literal): string =>
-  "name" in node ? node.name : `${node.value}`;
+  "name" in node ? node.name : refuse("a quoted name in an import or export");
 
 export class Program implements Interpreter {
   readonly run: Execution;

@@ -493,6 +493,12 @@ it.each<[string, string, RegExp]>([
     lemma('const m = any("Members"); value(() => m.voters.slice(0, i).toSorted())'),
     /in a formula, sorting/,
   ],
+  [
+    "names a predicate like the claim of another lemma",
+    'const P = predicate({ takes: "", body: () => true }); export { P as "the claim of other" };' +
+      lemma("fold(P)", "shows: () => true"),
+    /a quoted name/,
+  ],
   ["throws", lemma("throw new Error()"), /ends early/],
   ["never ends", lemma("while (true) {}"), /a loop/],
   ["has a tactic in a formula", lemma("value(() => have(() => false))"), /tactic in this place/],

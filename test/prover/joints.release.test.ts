@@ -65,6 +65,7 @@ it.each([
   ["spec/induction/proof/predicates.ts", "isTrue(g, m) &&", ""],
   ["spec/cluster/theorem.ts", "!isAnswer ||", "true ||"],
   ["spec/induction/proof/model-facts.ts", "shows: oneLeader", "shows: () => true"],
+  ["spec/induction/proof/index.ts", "export *", "export const byOneLeader = null; export *"],
   ["spec/cluster/requests.ts", "!isRejected ||", "true ||"],
   ["spec/contract/terms.ts", "* 2 > voters", "* 2 >= voters"],
 ])("a change of the trusted %s is refused", async (file, find, replace) => {
