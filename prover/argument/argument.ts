@@ -156,8 +156,8 @@ export class Argument {
   }
 
   #record(it: Sentence, grounds: Line["grounds"], when: readonly Name[], baseOf?: string): void {
-    // Record nothing that the run discards: all of a trial, and the goals of repeated code.
-    if (this.#run.isInTrial || (grounds.length === 0 && this.#run.isRepeating)) return;
+    // The run discards all of a trial.
+    if (this.#run.isInTrial) return;
     const labels = it.args === undefined ? [] : it.clauses.map(([label]) => label);
     const line: Line = {
       file: it.file,

@@ -172,7 +172,10 @@ export class Execution {
   outer: Term = TRUE;
   rounds: readonly Term[] = [];
   mode: Mode = "code";
-  /** True while code runs again whose conditions and outputs a more general run has collected. */
+  /**
+   * True while code runs again whose outputs a more general run has collected. Its conditions are
+   * kept, because the model may follow the same code less far the second time.
+   */
   isRepeating = false;
   /**
    * While `binders` has this length, a loop's body runs only to find the round that leaves the
@@ -281,7 +284,7 @@ export class Execution {
 
   /** A verification condition on this path. */
   require(t: Term, label: string): void {
-    if (this.isRepeating || this.decide(t) === TRUE) return;
+    if (this.decide(t) === TRUE) return;
     const goal = this.#closed(implies(this.path, t));
     const { rounds, facts, calls } = this;
     this.conditions.push({ goal, label, calls: calls.join(" "), facts: facts.length, rounds });

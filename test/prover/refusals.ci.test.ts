@@ -238,3 +238,21 @@ test("a recover with a write after its first effect, which the statement would o
   const { open } = discharge(z3, run, { topics: [], steps: 200_000, seed: 0, mostOpen: 1 });
   expect(open.map(({ label }) => label)).toEqual(["only the first effect may be a write"]);
 });
+
+test("a kernel whose last round of a loop the model can follow less far than the others", async () => {
+  // Once the list has been sorted, the model no longer computes `indexOf` as a constant.
+  const added = `function leavesUnseen(term) {
+    const names = ["a"];
+    let i = 0;
+    while (i < 1) {
+      (names.indexOf("a") === 0 ? "s" : null) + 1;
+      names.toSorted();
+      if (term === 777) return true;
+      i++;
+    }
+    return false;
+  }`;
+  const replace = "leavesUnseen(message.term) || $&";
+  const prover = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
+  expect((await proveCase(prover, VOTE)).open.join()).toContain("a value is no integer");
+});
