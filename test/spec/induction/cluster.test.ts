@@ -17,10 +17,26 @@ import {
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import * as shapes from "../../../prover/raft/shapes.ts";
 import { isFounded, properties, type Turn } from "../../../spec/induction/cluster.ts";
+import * as numbers from "../../../spec/induction/numbers.ts";
 import { sameData } from "../../../spec/same-data.ts";
 import { MILESTONES, votersNamed, Walk } from "./walk.ts";
 
 const NAMES = ["a", "b", "__proto__", "d é", "e", "f"];
+
+/**
+ * The formulas on small numbers would say nothing if real inputs had no bound, or only a huge one.
+ */
+function staysSmall(state: State, event: Event, turn: Turn): boolean {
+  let most = state.currentTerm;
+  while (most < 1000 && !(numbers.isSmallState(most, state) && numbers.isSmallEvent(most, event)))
+    most += 1;
+  const after = numbers.mostAfter(most, event);
+  return (
+    most < 1000 &&
+    numbers.isSmallState(after, turn.state) &&
+    numbers.areSmallEffects(after, turn.effects)
+  );
+}
 
 function randomRun(seed: number): ReadonlySet<string> {
   const random = randomNumbers(seed);
@@ -59,6 +75,7 @@ function randomRun(seed: number): ReadonlySet<string> {
     if (!agree(server.isUp && isAllowed, "step", server.id, event, reported)) return;
     const { config, state } = server.turns.at(-1)!;
     server.turns.push({ config, ...step(config, state, event) });
+    if (!staysSmall(state, event, server.turns.at(-1)!)) expect.fail(`seed ${seed}: a jump`);
     if (event.kind === "read")
       expect(walk.cluster.requests.committedBefore(server.id, event.read)).toBe(committed);
     committed = Math.max(committed, server.turns.at(-1)!.state.commitIndex);
