@@ -30,6 +30,8 @@ const FROM_THE_SURROUNDINGS: readonly Row[] = [
 
 /** `spec/induction/numbers.ts` ties these to the terms and indexes that have really occurred. */
 const TIED: readonly Row[] = [
+  // In a loop these are tied to the end of the log, which the call may have extended.
+  [/^peers\[\]\.(matchIndex|nextIndex)$/, 2 * COUNT + 1],
   [/\.(currentTerm|baseTerm|commitIndex|durableIndex|matchIndex|nextIndex)$/, COUNT],
   [/\.(entries|configurations)\[\]\.(term|index)$/, COUNT],
   [/\b(snapshot|write|effect)\.(lastTerm|lastIndex|replaceFrom)$/, COUNT],

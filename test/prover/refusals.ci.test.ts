@@ -183,6 +183,14 @@ test.each([
     '"rounds 1": ({ round }) => count(4296015872 - round, () => true),',
   ],
   [
+    "a first rank that the model can no longer follow after the run",
+    `const names = ["a"];
+     const end = () => { (names.indexOf("a") === 0 ? "s" : null) + 1; return 8; };
+     let x = 0; while (i < end()) { i += 1; x += 2 ** 50; }
+     names.toSorted();`,
+    "",
+  ],
+  [
     "a vector that a loop makes longer than any input",
     `let v = emptyVector(2 ** 44); while (i < 2) { v = append(v, 0); i += 1; }
      const x = v.length + (Number.MAX_SAFE_INTEGER - 2 ** 44 - 1);`,
@@ -255,4 +263,24 @@ test("a kernel whose last round of a loop the model can follow less far than the
   const replace = "leavesUnseen(message.term) || $&";
   const prover = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
   expect((await proveCase(prover, VOTE)).open.join()).toContain("a value is no integer");
+});
+
+test("a large index in a loop, among the peers of a role that is no leader", async () => {
+  const added = `function rounds(t) {
+    const { state } = t;
+    const peer = { id: "a", matchIndex: 2 ** 52, nextIndex: 0, mode: "probe", inFlight: [] };
+    t.state = { ...state, role: { kind: "odd", peers: [{ ...peer, silentFor: 0 }] } };
+    let i = 0;
+    while (i < 1) { i += 1; t.state = { ...t.state }; }
+    const x = t.state.role.peers[0].matchIndex * 4;
+    t.state = state;
+    return x + 1 === x;
+  }`;
+  const replace = "(rounds(t) && message.term === 777) || $&";
+  const prover = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
+  for (const file of ["prover/raft/hints.ts", "spec/duties/hints.ts"]) {
+    const text = prover.sources.get(file)!;
+    prover.sources.set(file, text.replace(/function ofPeers.*/, "$& return {};"));
+  }
+  expect((await proveCase(prover, VOTE)).open.join()).toContain("areSmall at first");
 });
