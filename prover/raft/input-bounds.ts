@@ -24,7 +24,8 @@ const FROM_THE_SURROUNDINGS: readonly Row[] = [
   // The symbol of a time counts quarters of a millisecond.
   [/^(now|clock\.(now|wall|jitterMs))$/, 4 * COUNT],
   [/\.(electionTimeout|minimumElectionTimeout|heartbeatInterval|leaseDuration)$/, DURATION],
-  [/\.(voters|outgoingVoters)$/, 2 ** 16],
+  // Not for the inputs of the kernel, which could itself store a longer list for a later call.
+  [/^(?!(s|event|disk|write|argument)\.).*\.(voters|outgoingVoters)$/, 2 ** 16],
   [/^floor$/, SESSION],
 ];
 

@@ -284,3 +284,11 @@ test("a large index in a loop, among the peers of a role that is no leader", asy
   }
   expect((await proveCase(prover, VOTE)).open.join()).toContain("areSmall at first");
 });
+
+test("a kernel that relies on few voters, although an earlier call could store many", () => {
+  const added = "function rounds({ length }) { const x = length * 2 ** 36; return x + 1 === x; }";
+  const replace = "rounds(configurationOf(t.state).voters) || $&";
+  const { sources } = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
+  const { run } = explore(sources, VOTE, new Execution());
+  expect(refusedForRounding("", run)?.refusal?.reason).toContain("2^53");
+});

@@ -80,7 +80,7 @@ test("the theorem names the bounds that the prover uses", () => {
   const powers = [...ASSUMPTIONS_WITH_HOST.numbers.matchAll(/2\^(\d+)/g)].map(
     ([, it]) => 2 ** Number(it),
   );
-  const fields = ["s.currentTerm", "timing.electionTimeout", "event.voters"].map(boundOf);
+  const fields = ["s.currentTerm", "timing.electionTimeout", "input.voters"].map(boundOf);
   expect(powers).toEqual([...fields, INPUT_BOUNDS.characters, boundOf("floor")]);
 });
 
