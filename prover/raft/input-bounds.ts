@@ -19,11 +19,14 @@ type Row = readonly [paths: RegExp, given: number, stored?: number];
 const FROM_THE_SURROUNDINGS: readonly Row[] = [
   [/(\bevent|^input|^entry)\.(term|index|lastTerm|lastIndex|appliedIndex|count)$/, COUNT],
   [/^(index|attempt\.applied)$/, COUNT],
-  [/\.max(EntriesPerMessage|CharsPerMessage|InFlight|CharsInFlight)$/, COUNT],
-  [/\.max(UncommittedChars|PendingReads)$/, COUNT],
+  [/\.max(EntriesPerMessage|CharsPerMessage|InFlight|CharsInFlight)$/, COUNT, COUNT],
+  [/\.max(UncommittedChars|PendingReads)$/, COUNT, COUNT],
+  // What `transferOf` gets and gives. The host passes its result back in an event.
+  [/^(argument|transfer)\.(term|lastIndex)$/, COUNT, COUNT],
   // The symbol of a time counts quarters of a millisecond.
   [/^(now|clock\.(now|wall|jitterMs))$/, 4 * COUNT],
-  [/\.(electionTimeout|minimumElectionTimeout|heartbeatInterval|leaseDuration)$/, DURATION],
+  [/\.(electionTimeout|heartbeatInterval|leaseDuration)$/, DURATION],
+  [/\.minimumElectionTimeout$/, DURATION, DURATION],
   // Not for the inputs of the kernel, which could itself store a longer list for a later call.
   [/^(?!(s|event|disk|write|argument)\.).*\.(voters|outgoingVoters)$/, 2 ** 16],
   [/^floor$/, SESSION],

@@ -449,13 +449,16 @@ export class Execution {
   bind(from: Term, to: Term, run: (k: Term) => Value): Bound {
     const v = this.standIn(variable(), () => [from, to]);
     const before = this.point;
+    const mutations = mutationsAt(before);
     this.binders.push({ v, from, to });
     this.#enter(within(from, v, to));
     const end = this.attempt(() => run(v));
     this.binders.pop();
     this.point = before;
     if (end === null) return { v, body: NOTHING, at: () => NOTHING };
-    if (changedCells(before, end.point).length > 0) refuse("a callback that changes a variable");
+    // An assignment can restore a variable's value after a change in place, but not its identity.
+    if (changedCells(before, end.point).length > 0 || mutationsAt(before) > mutations)
+      refuse("a callback that changes a variable");
     return { v, body: end.value, at: (k) => substituted(end.value, v, k) };
   }
 
@@ -501,6 +504,11 @@ export function changedCells(before: Point, after: Point): readonly Cell[] {
   return [...before.store].flatMap(([cell, value]) =>
     after.store.get(cell) === value ? [] : cell,
   );
+}
+
+/** How often the collections in these cells have been changed in place so far. */
+function mutationsAt({ store }: Point): number {
+  return [...store.keys()].reduce((all, cell) => all + cell.mutations, 0);
 }
 
 /** Merges two ends. `isFirst` must hold on the path of the first, and not on the other. */

@@ -44,6 +44,25 @@ test("a kernel that votes twice, through an alias in the fourth round of a loop"
   expect(refusal?.reason).toContain("a second name");
 });
 
+test.each([
+  "names.map(grow)",
+  "names.filter(grow)",
+  "names.reduce(grow, 0)",
+  "let n = 0; names.some(() => n++ > 0 && grow())",
+  "[3, 1, 2].toSorted((a, b) => a - b + grow())",
+])("a callback that leaves an alias for its next call to change, in %s", (call) => {
+  const added = `function growsUnseen(names) {
+    let list = [0];
+    const copy = list.slice();
+    const grow = () => { list.push(1); list = copy; return 0; };
+    ${call};
+    return copy.length > 1;
+  }`;
+  const replace = "growsUnseen(configurationOf(t.state).voters) || $&";
+  const { sources } = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
+  expect(() => explore(sources, VOTE, new Execution())).toThrow("a callback that changes");
+});
+
 test("a kernel that packs a term and an index into one number", async () => {
   const added = `function isAsNew(log, index, term) {
     const span = 2 ** 48;
@@ -88,6 +107,14 @@ test.each([
     "$& 32 *",
     "election-timeout to follower",
     "effect.message.lastLogIndex",
+  ],
+  ["kernel/settings.ts", "1 << 23", "2 ** 52", "kernelConfig", "config.maxCharsInFlight"],
+  [
+    "kernel/snapshot.ts",
+    "peer: to, term, lastIndex:",
+    "$& 32 *",
+    "transferOf",
+    "transfer.lastIndex",
   ],
 ])("a large number that %s leaves for a later step", (file, find, replace, title, field) => {
   const { sources } = proverWith(file, find, replace);
