@@ -170,8 +170,12 @@ function mutate(node: CallExpression, name: string, cell: Cell, scope: Scope): V
   const { run } = scope;
   const args = arrayLiteral(node.arguments, scope);
   scope.interpreter.visit(node, scope);
-  if (!cell.isOwner || cell.readers > 0) refuse(`${name} on a collection that may have an alias`);
-  cell.mutations += 1;
+  // Check at the write itself, because an argument or a comparator may have made an alias.
+  const write = (value: Value): void => {
+    if (!cell.isOwner || cell.readers > 0) refuse(`${name} on a collection that may have an alias`);
+    cell.mutations += 1;
+    run.write(cell, value);
+  };
   const items = (): readonly Value[] => args.items ?? refuse("a spread of any number of arguments");
   if (name === "add" || name === "delete") {
     if (!statements.has(node)) refuse(`the result of ${name}`);
@@ -179,7 +183,7 @@ function mutate(node: CallExpression, name: string, cell: Cell, scope: Scope): V
     const setOf = (it: Value): NameSet => (it instanceof NameSet ? it : refuse(`${name} of this`));
     const changed = (it: Value): Value =>
       name === "add" ? setOf(it).with(value) : setOf(it).without(value);
-    run.write(cell, run.each(run.read(cell), changed));
+    write(run.each(run.read(cell), changed));
     return undefined;
   }
   const array = arrayOf(run.read(cell), scope);
@@ -188,11 +192,12 @@ function mutate(node: CallExpression, name: string, cell: Cell, scope: Scope): V
     cell.readers += 1;
     const result = callArrayMethod(run, array, copying, items());
     cell.readers -= 1;
+    write(result);
     // `sort` and `reverse` return the array itself, so using the result creates an alias.
     cell.isOwner &&= statements.has(node);
-    return run.read(run.write(cell, result));
+    return result;
   }
   const longer = name === "push" ? concat(array, args) : concat(args, array);
-  run.write(cell, longer);
+  write(longer);
   return longer.length;
 }

@@ -63,6 +63,18 @@ test.each([
   expect(() => explore(sources, VOTE, new Execution())).toThrow("a callback that changes");
 });
 
+test.each(["copy = list", "list = copy"])("a comparator that makes an alias by %s", (alias) => {
+  const added = `function sortsUnseen() {
+    let list = [2, 1];
+    let copy = list.slice();
+    list.sort((a, b) => { ${alias}; return a - b; });
+    return copy[0] === list[0];
+  }`;
+  const replace = "sortsUnseen() || $&";
+  const { sources } = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
+  expect(() => explore(sources, VOTE, new Execution())).toThrow("may have an alias");
+});
+
 test("a kernel that packs a term and an index into one number", async () => {
   const added = `function isAsNew(log, index, term) {
     const span = 2 ** 48;
