@@ -75,6 +75,13 @@ test.each(["copy = list", "list = copy"])("a comparator that makes an alias by %
   expect(() => explore(sources, VOTE, new Execution())).toThrow("may have an alias");
 });
 
+test("a begin that begins a second transition, whose effects no host would get", () => {
+  const find = "return { config, state, effects: [],";
+  const replace = "$& spare: state === null ? null : begin(config, null),";
+  const { sources } = proverWith("kernel/transition.ts", find, replace);
+  expect(() => explore(sources, VOTE, new Execution())).toThrow("not the one of its step");
+});
+
 test("a kernel that packs a term and an index into one number", async () => {
   const added = `function isAsNew(log, index, term) {
     const span = 2 ** 48;
