@@ -15,6 +15,13 @@ export function parseModule(path: string, text: string): Program {
   try {
     const code = path.endsWith(".ts") ? withoutTypes(text) : text;
     const program = parse(code, { ecmaVersion: 2024, sourceType: "module", locations: true });
+    // acorn can mistake a division at the start of a line for a new statement that begins with a
+    // regular expression. Node would run the code between the slashes, unseen by the prover.
+    const doubtful = nodesOf(program).find(
+      ({ type, start }) => type === "ExpressionStatement" && code[start] === "/",
+    );
+    if (doubtful !== undefined)
+      throw new SyntaxError(`a statement begins with a slash in line ${doubtful.loc?.start.line}`);
     parsed.set(text, program);
     return program;
   } catch (error) {

@@ -82,6 +82,19 @@ test("a begin that begins a second transition, whose effects no host would get",
   expect(() => explore(sources, VOTE, new Execution())).toThrow("not the one of its step");
 });
 
+test.each(["const of = 1\nof", "const one = i ? 1 : function () {}"])(
+  "a division after %j, which the parser takes for a regular expression",
+  (dividend) => {
+    const body = `let result = false; const i = 1; ${dividend}
+      /1; result = true; 1/i;
+      return result;`;
+    expect(new Function(body)()).toBe(true);
+    const [replace, added] = ["hides() || $&", `function hides() { ${body} }`];
+    const { sources } = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
+    expect(() => explore(sources, VOTE, new Execution())).toThrow("begins with a slash");
+  },
+);
+
 test("a kernel that packs a term and an index into one number", async () => {
   const added = `function isAsNew(log, index, term) {
     const span = 2 ** 48;
