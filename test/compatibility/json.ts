@@ -22,12 +22,13 @@ const DICTIONARY = /^simulate \$\.counts$/;
 
 /**
  * The solver chooses which lists of a counterexample are empty. The second bug needs outgoing
- * voters, and the third is about learners.
+ * voters, the third is about learners, and the fourth needs an effect with an index.
  */
 const REFUTATIONS = [
   ["--bug=vote-twice", "--case=request-vote-request to follower"],
   ["--bug=elect-by-new-voters", "--case=request-vote-response to candidate"],
   ["--bug=learner-campaigns", "--case=election-timeout to follower"],
+  ["--bug=follower-reads-alone", "--case=read to follower"],
 ];
 
 /** The path and type of every field. `null` says nothing about the type of its field. */
