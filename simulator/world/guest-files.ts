@@ -11,7 +11,7 @@ type Exports = Record<string, unknown>;
 
 const LINK = /^(import|export) (\*(?: as \w+)?|\{[^}]*\}) from "([^"]+)";/gm;
 /** The default export of one of Node's modules, which is that module, perhaps beside some types. */
-const DEFAULT_IMPORT = /^import (\w+)(?:, \{\s*\})? from "(node:[^"]+)";/gm;
+const DEFAULT_IMPORT = /^(import) (\w+)(?:, \{\s*\})? from "(node:[^"]+)";/gm;
 const LOCAL_LIST = /^export (\{[^}]*\});/gm;
 const DECLARATION = /^export(?= +(?:async +)?(?:const|class|function\*?) (\w+))/gm;
 
@@ -61,7 +61,7 @@ export function loadGuestFiles(context: Context, outside: (name: string) => unkn
     };
     const body = stripTypeScriptTypes(readFileSync(new URL(filename), "utf8"))
       .replace(LINK, link)
-      .replace(DEFAULT_IMPORT, (all, name, from) => link(all, "import", `* as ${name}`, from))
+      .replace(DEFAULT_IMPORT, (all, verb, name, from) => link(all, verb, `* as ${name}`, from))
       .replace(LOCAL_LIST, declare)
       .replace(DECLARATION, declare)
       .replace("import.meta.url", (all) => '""'.padEnd(all.length));
