@@ -1,5 +1,6 @@
 /** Reads TypeScript, and answers the questions about its syntax that the interpreter has. */
 import { type AnyNode, type Program, parse } from "acorn";
+import { transformSync } from "esbuild";
 import { withoutTypes } from "../../lib/import-sources.ts";
 import { refuse } from "../symbolic/values.ts";
 
@@ -7,6 +8,12 @@ import { refuse } from "../symbolic/values.ts";
 export type Sources = ReadonlyMap<string, string>;
 
 const parsed = new Map<string, Program>();
+
+/** The JavaScript that esbuild makes of `text`, without its layout. */
+function compiled(text: string, loader: "js" | "ts"): string {
+  const tsconfigRaw = { compilerOptions: { verbatimModuleSyntax: true } };
+  return transformSync(text, { loader, tsconfigRaw, minifyWhitespace: true }).code;
+}
 
 /** Types are replaced by spaces, as Node does it, so lines stay where they are. */
 export function parseModule(path: string, text: string): Program {
@@ -22,6 +29,10 @@ export function parseModule(path: string, text: string): Program {
     );
     if (doubtful !== undefined)
       throw new SyntaxError(`a statement begins with a slash in line ${doubtful.loc?.start.line}`);
+    // Node's removal of types can join two statements or drop one. The package is compiled instead,
+    // so it would run other code than the prover has read.
+    if (code !== text && compiled(code, "js") !== compiled(text, "ts"))
+      throw new SyntaxError("Node and a compiler read it differently");
     parsed.set(text, program);
     return program;
   } catch (error) {
