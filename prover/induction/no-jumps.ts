@@ -3,8 +3,6 @@
  * the formulas of `spec/induction/numbers.ts` from the goals of the cases of `step`. The cases of
  * the kernel's other functions show those formulas themselves.
  */
-import { valueRules } from "../../spec/contract/values.ts";
-import { effectDuties } from "../../spec/duties/messages.ts";
 import {
   isSmallEffect,
   isSmallEvent,
@@ -37,7 +35,7 @@ export const NO_JUMPS: Obligation = {
     const after = subject.value("assumption", that(mostAfter, most, event)).value;
 
     for (const it of STEP.premises(config, s, event, past)) subject.given(it.claim, ...it.grounds);
-    for (const goal of [...STEP.goals(step), that(valueRules, step)]) subject.given(goal, BY_STEP);
+    for (const goal of [...STEP.goals(step), STEP.ofValues(step)]) subject.given(goal, BY_STEP);
     subject.given(that(isSmallState, most, s), DEFINITION);
     subject.given(that(isSmallEvent, most, event), DEFINITION);
     subject.show(that(isSmallState, after, n));
@@ -48,7 +46,7 @@ export const NO_JUMPS: Obligation = {
       const goals =
         kind === "persist"
           ? [STEP.ofWrite(step, effect)]
-          : [...STEP.ofEffect(step, effect), that(effectDuties, scene, n, effect)];
+          : [...STEP.ofEffect(step, effect), STEP.dutiesOfEffect(scene, n, effect)];
       const from = goals.map((it) => by(it, BY_STEP));
       subject.show(that(isSmallEffect, after, effect), { from });
     }

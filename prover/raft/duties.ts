@@ -2,7 +2,6 @@
 import { deedsOf, KINDS, moveOf } from "../../spec/duties/deeds.ts";
 import { DUTIES } from "../../spec/duties/evaluate.ts";
 import { flow, hasAName } from "../../spec/duties/flow.ts";
-import { effectDuties } from "../../spec/duties/messages.ts";
 import { peerIn, sceneOf } from "../../spec/liveness/terms.ts";
 import { acceptance, timersRun, timersStart } from "../../spec/liveness/theorem.ts";
 import { type Formula, named, sentence } from "../argument/argument.ts";
@@ -11,6 +10,7 @@ import { BEFORE, proved, RUN } from "../argument/grounds.ts";
 import { FALSE, or, type Term } from "../smt/terms.ts";
 import { Cell } from "../symbolic/execution.ts";
 import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts";
+import { STEP } from "./calls.ts";
 import { DUTY_HINTS, type Observer, type Subject } from "./subject.ts";
 
 /**
@@ -76,7 +76,7 @@ export class Duties implements Observer {
     subject.show(that(timersRun, scene, n, named("did", did)));
     subject.show(that(acceptance, scene, n));
     for (const duties of DUTIES) subject.show(that(duties, move));
-    subject.forEachEffect((effect) => subject.show(that(effectDuties, scene, n, effect)));
+    subject.forEachEffect((effect) => subject.show(STEP.dutiesOfEffect(scene, n, effect)));
   }
 }
 
