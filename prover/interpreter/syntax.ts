@@ -1,4 +1,5 @@
 /** Reads TypeScript, and answers the questions about its syntax that the interpreter has. */
+import { SourceMap } from "node:module";
 import { type AnyNode, type Program, parse } from "acorn";
 import { transformSync } from "esbuild";
 import { withoutTypes } from "../../lib/import-sources.ts";
@@ -9,10 +10,26 @@ export type Sources = ReadonlyMap<string, string>;
 
 const parsed = new Map<string, Program>();
 
-/** The JavaScript that esbuild makes of `text`, without its layout. */
-function compiled(text: string, loader: "js" | "ts"): string {
+/**
+ * Node's removal of types can join two statements or drop one. The package is compiled instead, so
+ * it would run other code than the prover has read.
+ * @throws SyntaxError if esbuild makes one program of `text`, and another of Node's `code`.
+ */
+function demandSameWhenCompiled(text: string, code: string): void {
   const tsconfigRaw = { compilerOptions: { verbatimModuleSyntax: true } };
-  return transformSync(text, { loader, tsconfigRaw, minifyWhitespace: true }).code;
+  const options = { tsconfigRaw, minifyWhitespace: true };
+  const stripped = transformSync(code, options).code;
+  const compiled = transformSync(text, { ...options, loader: "ts" }).code;
+  if (stripped === compiled) return;
+  let common = 0;
+  while (stripped[common] === compiled[common]) common += 1;
+  const lines = compiled.slice(0, common + 1).split("\n");
+  const { map } = transformSync(text, { ...options, loader: "ts", sourcemap: true });
+  const origin = new SourceMap(JSON.parse(map)).findOrigin(lines.length, lines.at(-1)?.length ?? 1);
+  const place = "lineNumber" in origin ? ` near line ${origin.lineNumber}` : "";
+  throw new SyntaxError(
+    `Node and a compiler read it differently${place}: end each statement with a semicolon`,
+  );
 }
 
 /** Types are replaced by spaces, as Node does it, so lines stay where they are. */
@@ -29,10 +46,7 @@ export function parseModule(path: string, text: string): Program {
     );
     if (doubtful !== undefined)
       throw new SyntaxError(`a statement begins with a slash in line ${doubtful.loc?.start.line}`);
-    // Node's removal of types can join two statements or drop one. The package is compiled instead,
-    // so it would run other code than the prover has read.
-    if (code !== text && compiled(code, "js") !== compiled(text, "ts"))
-      throw new SyntaxError("Node and a compiler read it differently");
+    if (code !== text) demandSameWhenCompiled(text, code);
     parsed.set(text, program);
     return program;
   } catch (error) {

@@ -2,6 +2,7 @@
 import { nameOf } from "../argument/formulas.ts";
 import { discharge } from "../discharge.ts";
 import { findInputs, findWitness, toBreak } from "../inputs.ts";
+import { LEMMA_BOUNDS } from "../raft/input-bounds.ts";
 import {
   type CaseResult,
   emptyResult,
@@ -42,7 +43,7 @@ export async function proveLemma(prover: Prover, title: string, lemma: Lemma): P
   }
   const options = { ...prover, title, topics: TOPICS, mostOpen: 1 };
   const { open, ...spent } = discharge(prover.z3, run, options);
-  const rounding = open.length === 0 ? refusedForRounding(title, run) : null;
+  const rounding = open.length === 0 ? refusedForRounding(title, run, LEMMA_BOUNDS) : null;
   if (rounding !== null) return rounding;
   const result = {
     ...emptyResult(title),

@@ -27,8 +27,6 @@ const FROM_THE_SURROUNDINGS: readonly Row[] = [
   [/^(now|clock\.(now|wall|jitterMs))$/, 4 * COUNT],
   [/\.(electionTimeout|heartbeatInterval|leaseDuration)$/, DURATION],
   [/\.minimumElectionTimeout$/, DURATION, DURATION],
-  // Not for the inputs of the kernel, which could itself store a longer list for a later call.
-  [/^(?!(s|event|disk|write|argument)\.).*\.(voters|outgoingVoters)$/, 2 ** 16],
   [/^floor$/, SESSION],
 ];
 
@@ -80,16 +78,26 @@ const ROWS = [
   OTHERS,
 ];
 
-function rowOf(name: string): Row | undefined {
-  // Of the symbols that a run makes up, only the peers inside a loop count as an input.
-  const path = name.replace(/^peers!\d+/, "peers");
-  return path.includes("!") ? undefined : ROWS.find(([paths]) => paths.test(path));
+function boundsOf(rows: readonly Row[]): InputBounds {
+  const rowOf = (name: string): Row | undefined => {
+    // Of the symbols that a run makes up, only the peers inside a loop count as an input.
+    const path = name.replace(/^peers!\d+/, "peers");
+    return path.includes("!") ? undefined : rows.find(([paths]) => paths.test(path));
+  };
+  return {
+    of: (name) => rowOf(name)?.[1],
+    mostStored: (path) => rowOf(path)?.[2],
+    isTotal: (name) => name.endsWith(".inFlight[].chars"),
+    position: COUNT,
+    characters: 2 ** 40,
+  };
 }
 
-export const INPUT_BOUNDS: InputBounds = {
-  of: (name) => rowOf(name)?.[1],
-  mostStored: (path) => rowOf(path)?.[2],
-  isTotal: (name) => name.endsWith(".inFlight[].chars"),
-  position: COUNT,
-  characters: 2 ** 40,
-};
+/** The number of voters has no bound here, because the kernel could store a longer list itself. */
+export const KERNEL_BOUNDS: InputBounds = boundsOf(ROWS);
+
+/** The bounds for the lemmas, which run the code of `host/` and `state-machine/`. */
+export const LEMMA_BOUNDS: InputBounds = boundsOf([
+  [/\.(voters|outgoingVoters)$/, 2 ** 16],
+  ...ROWS,
+]);

@@ -8,11 +8,11 @@ import type { Sources } from "../interpreter/syntax.ts";
 import type { Budget, Model } from "../smt/search.ts";
 import { forgetTerms, InexactNumber, TooLarge, TRUE, withTermLimit } from "../smt/terms.ts";
 import { concrete } from "../symbolic/concrete.ts";
-import { refuseRounding } from "../symbolic/exactness.ts";
+import { type InputBounds, refuseRounding } from "../symbolic/exactness.ts";
 import { type Condition, Execution } from "../symbolic/execution.ts";
 import { rec, Unsupported, type Value } from "../symbolic/values.ts";
 import type { Case } from "./cases.ts";
-import { INPUT_BOUNDS } from "./input-bounds.ts";
+import { KERNEL_BOUNDS } from "./input-bounds.ts";
 import { Subject } from "./subject.ts";
 import { TOPICS } from "./topics.ts";
 
@@ -119,9 +119,13 @@ export function refused(title: string, { place }: Execution, error: unknown): Ca
  * after the conditions are proved: a refutation in Node is valid regardless of rounding, and tells
  * the user more.
  */
-export function refusedForRounding(title: string, run: Execution): CaseResult | null {
+export function refusedForRounding(
+  title: string,
+  run: Execution,
+  bounds: InputBounds = KERNEL_BOUNDS,
+): CaseResult | null {
   try {
-    refuseRounding(run, INPUT_BOUNDS);
+    refuseRounding(run, bounds);
     return null;
   } catch (error) {
     return refused(title, run, error);

@@ -1,12 +1,11 @@
 /** No contract and no hint can excuse a kernel whose terms or indexes jump towards 2^53. */
 import { afterAll, expect, it } from "vitest";
-import { discharge } from "../../prover/discharge.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import { CASES } from "../../prover/raft/cases.ts";
 import { explore } from "../../prover/raft/prove-case.ts";
-import { TOPICS } from "../../prover/raft/topics.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { caseNamed, close, edited, prover, withoutClause, z3 } from "./chain.ts";
+import { firstOpen } from "./first-open.ts";
 
 afterAll(close);
 
@@ -26,9 +25,7 @@ it.each([
 /** The first open condition about small numbers, as if the contract had excused all others. */
 function openIn(title: string, sources: Sources) {
   const { run } = explore(sources, CASES.find((it) => it.title === title)!, new Execution());
-  const own = run.conditions.filter(({ label }) => label.includes("Small"));
-  run.conditions.splice(0, Infinity, ...own);
-  return discharge(z3, run, { topics: TOPICS, steps: 1e6, seed: 0, mostOpen: 1 }).open[0]?.label;
+  return firstOpen(z3, run, "Small");
 }
 
 it.each([

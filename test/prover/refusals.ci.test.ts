@@ -1,15 +1,16 @@
 /** Edits of the real code that the prover's model of JavaScript would get wrong. */
 import { afterAll, expect, test } from "vitest";
 import { loadZ3 } from "../../lib/z3.ts";
-import { discharge } from "../../prover/discharge.ts";
 import { HOST_LEMMAS } from "../../prover/lemmas/host-cases.ts";
 import { LemmaRun } from "../../prover/lemmas/lemma.ts";
 import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
 import { SESSION_LEMMAS } from "../../prover/lemmas/session-cases.ts";
 import { CASES } from "../../prover/raft/cases.ts";
+import { LEMMA_BOUNDS } from "../../prover/raft/input-bounds.ts";
 import { explore, proveCase, refusedForRounding } from "../../prover/raft/prove-case.ts";
 import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
+import { firstOpen } from "./first-open.ts";
 
 const z3 = await loadZ3();
 afterAll(z3.close);
@@ -102,7 +103,10 @@ test.each([
 ])("a kernel that votes twice only once it is compiled, by %j", (body) => {
   const [replace, added] = ["hides() || $&", `function hides() { ${body} }`];
   const { sources } = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
-  expect(() => explore(sources, VOTE, new Execution())).toThrow("read it differently");
+  const last = sources.get("kernel/election.ts")!.split("\n").length;
+  const lines = body.split("\n").map((_, at) => last - at);
+  const message = new RegExp(`read it differently near line (${lines.join("|")}):`);
+  expect(() => explore(sources, VOTE, new Execution())).toThrow(message);
 });
 
 test("a kernel that packs a term and an index into one number", async () => {
@@ -176,7 +180,7 @@ test.each([
 ])("a large number that %s leaves for a later input", (file, find, replace, title, what) => {
   const { sources } = proverWith(file, find, replace);
   const { run } = new LemmaRun(sources, titled(HOST_LEMMAS, title), new Execution());
-  expect(refusedForRounding(title, run)?.refusal?.reason).toContain(what);
+  expect(refusedForRounding(title, run, LEMMA_BOUNDS)?.refusal?.reason).toContain(what);
 });
 
 test("a kernel that votes twice, by a constant that is first read on another path", async () => {
@@ -195,12 +199,7 @@ test("a recover whose result has more than its type, which a contract could ask 
   expect(() => runWith("return { state, effects, config }")).toThrow("the field config");
   const odd = '{ kind: "reset-timer", timer: "election", extra: 1 }';
   const run = runWith(`return { state, effects: [...effects, ${odd}] }`);
-  run.conditions.splice(
-    0,
-    run.conditions.findIndex(({ label }) => label.includes("first effects")),
-  );
-  const { open } = discharge(z3, run, { topics: [], steps: 200_000, seed: 0, mostOpen: 1 });
-  expect(open.map(({ label }) => label)).toEqual(["the first effects have their type"]);
+  expect(firstOpen(z3, run, "first effects")).toBe("the first effects have their type");
 });
 
 test.each(["[ticket].join()", "String([[ticket]])", '["a", "b"].join(ticket)'])(
@@ -308,12 +307,7 @@ test("a recover with a write after its first effect, which the statement would o
     replaceFrom: 1, entries: [], lastIndex: 0, lastTerm: 0 }); $&`;
   const { sources } = proverWith("kernel/recover.ts", "return { state, effects }", write);
   const { run } = explore(sources, titled(CASES, "recover"), new Execution());
-  run.conditions.splice(
-    0,
-    run.conditions.findIndex(({ label }) => label.includes("be a write")),
-  );
-  const { open } = discharge(z3, run, { topics: [], steps: 200_000, seed: 0, mostOpen: 1 });
-  expect(open.map(({ label }) => label)).toEqual(["only the first effect may be a write"]);
+  expect(firstOpen(z3, run, "be a write")).toBe("only the first effect may be a write");
 });
 
 test("a kernel whose last round of a loop the model can follow less far than the others", async () => {

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { defaultTiming } from "../../host/index.ts";
 import { kernelConfig } from "../../kernel/index.ts";
-import { INPUT_BOUNDS } from "../../prover/raft/input-bounds.ts";
+import { KERNEL_BOUNDS, LEMMA_BOUNDS } from "../../prover/raft/input-bounds.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { floorAt } from "../../shell/identity/record.ts";
 import { ASSUMPTIONS_WITH_HOST } from "../../spec/assumptions.ts";
@@ -74,14 +74,19 @@ test("no random program that is accepted leaves the safe integers in Node", () =
   checkPrograms(isExact, { ...sample, depth: 2, numRuns: 300 });
 });
 
-const boundOf = (name: string) => INPUT_BOUNDS.of(name) as number;
+const boundOf = (name: string) => LEMMA_BOUNDS.of(name) as number;
 
 test("the theorem names the bounds that the prover uses", () => {
   const powers = [...ASSUMPTIONS_WITH_HOST.numbers.matchAll(/2\^(\d+)/g)].map(
     ([, it]) => 2 ** Number(it),
   );
   const fields = ["s.currentTerm", "timing.electionTimeout", "input.voters"].map(boundOf);
-  expect(powers).toEqual([...fields, INPUT_BOUNDS.characters, boundOf("floor")]);
+  expect(powers).toEqual([...fields, LEMMA_BOUNDS.characters, boundOf("floor")]);
+});
+
+test("no input of the kernel has a bound on its voters, whatever its name", () => {
+  for (const name of ["event", "input", "renamed"])
+    expect(KERNEL_BOUNDS.of(`${name}.voters`)).toBeUndefined();
 });
 
 test("the default settings keep those bounds, and so do the clocks of the year 2100", () => {

@@ -5,7 +5,7 @@ import type { Z3Package } from "../../lib/z3.ts";
 import { discharge } from "../../prover/discharge.ts";
 import { findInputs, toBreak } from "../../prover/inputs.ts";
 import { Program } from "../../prover/interpreter/program.ts";
-import { INPUT_BOUNDS } from "../../prover/raft/input-bounds.ts";
+import { KERNEL_BOUNDS } from "../../prover/raft/input-bounds.ts";
 import { isRefusal } from "../../prover/raft/prove-case.ts";
 import {
   and,
@@ -103,7 +103,7 @@ export function demandExact(run: Execution, { a, b, xs, r }: Arguments): void {
       Math.max(0, ...all.map(Math.abs)),
     ]),
   );
-  refuseRounding(run, { ...INPUT_BOUNDS, of: (name) => bounds.get(name) });
+  refuseRounding(run, { ...KERNEL_BOUNDS, of: (name) => bounds.get(name) });
 }
 
 /** Else a refusal for rounding could hide a false proof that has another cause. */
