@@ -2,7 +2,20 @@
 
 import type { Z3Package } from "../lib/z3.ts";
 import { type Budget, type Model, Search } from "./smt/search.ts";
-import { add, and, eq, ite, lt, not, ONE, or, type Term, TooLarge, ZERO } from "./smt/terms.ts";
+import {
+  add,
+  and,
+  eq,
+  ite,
+  lt,
+  not,
+  ONE,
+  or,
+  sumsAreExact,
+  type Term,
+  TooLarge,
+  ZERO,
+} from "./smt/terms.ts";
 import type { Condition, Execution } from "./symbolic/execution.ts";
 
 export interface SearchOptions {
@@ -36,6 +49,7 @@ export function findInputs<T>(
 ): T | null {
   const search = new Search(z3, size, seed, budget);
   try {
+    search.assume(sumsAreExact());
     for (const { total, length, holds } of run.counts) {
       const ones = search.positions.map((k) => ite(and(lt(k, length), holds(k)), ONE, ZERO));
       search.assume(eq(total, add(...ones)));

@@ -4,6 +4,7 @@
  * such as the number of a client, may be any safe integer.
  */
 import type { InputBounds } from "../symbolic/exactness.ts";
+import { LONGEST_ARRAY } from "../symbolic/stand-ins.ts";
 
 /** Terms, indexes, counts, limits, and clocks in milliseconds. */
 const COUNT = 2 ** 44;
@@ -13,7 +14,10 @@ const STORED = 2 ** 48;
 /** After the restore of a backup, sessions are numbered from the time in microseconds. */
 const SESSION = 2 ** 52;
 
-/** The fields by their paths, their bound, and the most that a call may store in them. */
+/**
+ * The fields by their paths, their bound, and the most that a call may store in them. By default it
+ * may store any safe integer.
+ */
 type Row = readonly [paths: RegExp, given: number, stored?: number];
 
 const FROM_THE_SURROUNDINGS: readonly Row[] = [
@@ -56,7 +60,10 @@ const OF_THE_HOST: readonly Row[] = [
 /** Code only compares and copies a promise, so it needs no bound. */
 const PROMISES: Row = [/\.leasePromise$/, Number.MAX_SAFE_INTEGER];
 
-/** The proof bounds what one call adds to these totals, but not their growth over many calls. */
+/**
+ * The proof bounds what one call adds to these totals, but not their growth over many calls. Safety
+ * does not rest on the first two: see `withAnySizes`.
+ */
 const RUNNING_TOTALS: readonly Row[] = [
   [/\.uncommittedChars$/, STORED, STORED + 4 * COUNT],
   [/\.inFlight\[\]\.chars$/, 2 * COUNT, 2 * COUNT],
@@ -90,6 +97,7 @@ function boundsOf(rows: readonly Row[]): InputBounds {
     isTotal: (name) => name.endsWith(".inFlight[].chars"),
     position: COUNT,
     characters: 2 ** 40,
+    sumOfSizes: Number.MAX_SAFE_INTEGER,
   };
 }
 
@@ -100,4 +108,35 @@ export const KERNEL_BOUNDS: InputBounds = boundsOf(ROWS);
 export const LEMMA_BOUNDS: InputBounds = boundsOf([
   [/\.(voters|outgoingVoters)$/, 2 ** 16],
   ...ROWS,
+  // Only `spec/` calculates these: the history of a host, and the size of the model of a table.
+  [/^result\.(books\.|table\.size$)/, Number.MAX_SAFE_INTEGER, Number.POSITIVE_INFINITY],
 ]);
+
+/** The kernel's sizes: lengths of strings, their totals in its state, and results of `reduce`. */
+export const SIZES = /^chars$|\.uncommittedChars$|\.inFlight\[\]\.chars$|^sum!?\d+$/;
+
+/**
+ * Each call must keep these bounds, so they hold by induction. A total that has reached 2^200 no
+ * longer grows, because JavaScript rounds away all that a call can add to it.
+ */
+const ANY_TOTALS: readonly Row[] = [
+  [/\.uncommittedChars$/, 2 ** 200],
+  [/\.inFlight\[\]\.chars$/, 2 ** 80],
+];
+
+/**
+ * The same bounds, but with nothing assumed of sizes. Code could break an assumption on sizes by
+ * itself, for example by repeating a size in a list of its own, so safety must not need one.
+ */
+export function withAnySizes(bounds: InputBounds): InputBounds {
+  const ofTotal = (name: string): number | undefined =>
+    ANY_TOTALS.find(([paths]) => paths.test(name))?.[1];
+  return {
+    of: (name) => ofTotal(name) ?? bounds.of(name),
+    mostStored: (path) => ofTotal(path) ?? bounds.mostStored(path),
+    isTotal: () => false,
+    position: bounds.position,
+    characters: LONGEST_ARRAY * LONGEST_ARRAY,
+    sumOfSizes: 2 ** 300,
+  };
+}

@@ -12,7 +12,7 @@ import { type InputBounds, refuseRounding } from "../symbolic/exactness.ts";
 import { type Condition, Execution } from "../symbolic/execution.ts";
 import { rec, Unsupported, type Value } from "../symbolic/values.ts";
 import type { Case } from "./cases.ts";
-import { KERNEL_BOUNDS } from "./input-bounds.ts";
+import { KERNEL_BOUNDS, withAnySizes } from "./input-bounds.ts";
 import { Subject } from "./subject.ts";
 import { TOPICS } from "./topics.ts";
 
@@ -126,6 +126,7 @@ export function refusedForRounding(
 ): CaseResult | null {
   try {
     refuseRounding(run, bounds);
+    refuseRounding(run, withAnySizes(bounds));
     return null;
   } catch (error) {
     return refused(title, run, error);

@@ -54,8 +54,7 @@ export function vectorModel(run: Execution): Readonly<Record<string, Value>> {
   return {
     emptyVector(start = ZERO) {
       inside(le(ZERO, int(start)));
-      if (run.mode === "code")
-        run.notes.push({ kind: "start of a vector", value: start, place: run.place });
+      run.noteUse("start of a vector", start);
       return vectorOf(int(start), int(start), () => NOTHING);
     },
     at: on(({ start, length, at }, position) => {

@@ -292,6 +292,16 @@ export function substitute(t: Term, v: Term, by: Term, done = new Map<Term, Term
   return result;
 }
 
+/** `t` with `by` in place of the term `old`. No quantifier in `t` may bind a variable of `by`. */
+export function replaced(t: Term, old: Term, by: Term, done = new Map([[old, by]])): Term {
+  const known = done.get(t);
+  if (known !== undefined) return known;
+  const args = t.args.map((it) => replaced(it, old, by, done));
+  const result = args.every((it, at) => it === t.arg(at)) ? t : rebuilt(t, args);
+  done.set(t, result);
+  return result;
+}
+
 /** The length of a list of names. It is never negative. */
 export const len = (names: Term): Term => (names === NO_NAMES ? ZERO : app("len", "Int", [names]));
 export const elem = (names: Term, k: Term): Term => app("elem", "Str", [names, k]);
@@ -302,6 +312,12 @@ export const pos = (names: Term, name: Term): Term => app("pos", "Int", [names, 
 /** The length of a string. It is never negative. */
 export const chars = (text: Term): Term =>
   isConst(text) ? num((text.data as string).length) : app("chars", "Int", [text]);
+
+/** Whether JavaScript rounds no sum of sizes. Nothing proves this, so only progress assumes it. */
+export const sumsAreExact = (): Term => app("sums are exact", "Bool");
+export const ROUNDED = "(rounded)";
+/** What JavaScript may give for a sum of sizes whose exact value is `t`. */
+export const perhapsRounded = (t: Term): Term => ite(sumsAreExact(), t, app(ROUNDED, "Int", [t]));
 
 /** `holds`, for all values of these variables. */
 export function forAllValues(variables: readonly Term[], holds: Term): Term {

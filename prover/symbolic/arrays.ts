@@ -33,7 +33,7 @@ import type { Execution } from "./execution.ts";
 import { FieldList } from "./field-list.ts";
 import { element, someText } from "./operators.ts";
 import { count, first, includes, namesOf, namesWith, predicateOn } from "./searching.ts";
-import { sum } from "./sums.ts";
+import { sum, withNamedAccumulator } from "./sums.ts";
 import {
   Arr,
   Builtin,
@@ -240,7 +240,9 @@ function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
     return run.standIn(run.fresh("Int", "sum"), () => [accumulator]);
   }
   const earlier = run.sums.length;
-  const gains = sum(run, offset, add(offset, length), gainAt);
+  const gains = sum(run, offset, add(offset, length), (position) =>
+    withNamedAccumulator(gainAt(position), accumulator, [start as Term, offset, position]),
+  );
   for (const { upTo } of run.sums.slice(earlier))
     run.notes.push({ kind: "prefix sums", upTo, accumulator });
   return add(start as Term, gains);

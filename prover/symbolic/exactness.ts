@@ -5,8 +5,12 @@
  *
  * A symbol of which nothing is known may be any safe integer, since all earlier results were exact.
  * Code may compare and copy such a number, but cannot even add 1 to it.
+ *
+ * Sums of sizes are the exception. Their bound would depend on how often the code repeats a size
+ * in a list, so the model lets JavaScript round them. They must only stay finite, and must not
+ * reach any other calculation.
  */
-import { chars, num, summandsOf, type Term, variable } from "../smt/terms.ts";
+import { chars, num, ROUNDED, summandsOf, type Term, variable } from "../smt/terms.ts";
 import type { Execution } from "./execution.ts";
 import type { Round } from "./provenance.ts";
 import { integersOf, LONGEST_ARRAY, StandIns } from "./stand-ins.ts";
@@ -22,6 +26,8 @@ export interface InputBounds {
   readonly characters: number;
   /** Whether the bound of this field holds even of its sum over a list. */
   readonly isTotal: (name: string) => boolean;
+  /** The bound on a sum of sizes. */
+  readonly sumOfSizes: number;
   /** The largest value that a call may store in this field, for a later call to read. */
   readonly mostStored: (name: string) => number | undefined;
 }
@@ -130,6 +136,7 @@ class Magnitudes {
       return parts.reduce(plus, constant(Math.abs(offset)));
     }
     const name = t.data as string;
+    if (name === ROUNDED) return of(t.arg(0));
     if (cycle.names.has(name)) return { ...constant(0), factor: 1 };
     if (this.#standIns.has(name)) return constant(this.#ofStandIn(name));
     const text = name === "chars" ? t.arg(0) : null;
@@ -222,11 +229,13 @@ export function refuseRounding(run: Execution, inputs: InputBounds): void {
     };
     if (note.kind === "stored") {
       forEachInteger(run, [note.value, note.path], lastPosition(inputs), (it, path) => {
-        const most = inputs.mostStored(path);
-        if (most !== undefined) demand(it, most, `a number that could be too large for ${path}`);
+        demand(it, inputs.mostStored(path) ?? ANY, `a number that could be too large for ${path}`);
       });
-    } else if (note.kind === "result") {
-      demand(note.value, ANY, "a calculation that could reach 2^53, where JavaScript rounds,");
-    } else demand(note.value, inputs.position + 1, "a vector that could begin beyond every index");
+    } else if (note.kind === "start of a vector") {
+      demand(note.value, inputs.position + 1, "a vector that could begin beyond every index");
+    } else {
+      const most = note.kind === "exact" ? ANY : inputs.sumOfSizes;
+      demand(note.value, most, "a calculation that could reach 2^53, where JavaScript rounds,");
+    }
   }
 }

@@ -20,7 +20,7 @@ import {
   within,
   ZERO,
 } from "../smt/terms.ts";
-import type { Note, Round, StandIn } from "./provenance.ts";
+import type { Note, Round, StandIn, Use } from "./provenance.ts";
 import {
   type Arr,
   casesOf,
@@ -186,6 +186,8 @@ export class Execution {
   countsAs: CountUse = "other";
   /** The file and line of the code that is running, for messages. */
   place = "";
+  /** The names of the symbols that are sizes. The model lets JavaScript round their sums. */
+  sizes: RegExp | null = null;
   #definedness: Term[] = [];
   #symbols = 0;
 
@@ -230,6 +232,11 @@ export class Execution {
   standIn<T extends Value>(symbols: T, sources: StandIn["sources"], round?: Round): T {
     this.notes.push({ kind: "stand-in", symbols, sources, ...(round && { round }) });
     return symbols;
+  }
+
+  /** Notes a use of `value` by running code, so that `exactness.ts` checks its bounds. */
+  noteUse(kind: Use["kind"], value: Value): void {
+    if (this.mode === "code") this.notes.push({ kind, value, place: this.place });
   }
 
   /** Notes that `value` is kept for a later call, so that `exactness.ts` checks its bounds. */

@@ -30,9 +30,12 @@ export interface PrefixSums {
   readonly accumulator: Term;
 }
 
-/** A number that the code has calculated, or at which it lets a vector begin. */
+/**
+ * A number whose size matters. The model is right about an `exact` one only if it is a safe
+ * integer. A `sum of sizes` may be larger, because the model lets JavaScript round it.
+ */
 export interface Use {
-  readonly kind: "result" | "start of a vector";
+  readonly kind: "exact" | "sum of sizes" | "start of a vector";
   readonly value: Value;
   readonly place: string;
 }

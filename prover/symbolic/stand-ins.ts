@@ -3,7 +3,7 @@
  * example, a variable after any number of rounds of a loop. This file builds the graph from each
  * stand-in to its sources, so that `exactness.ts` can bound the stand-in.
  */
-import { add, num, Term, times, variable, ZERO } from "../smt/terms.ts";
+import { add, num, ROUNDED, Term, times, variable, ZERO } from "../smt/terms.ts";
 import type { Note, PrefixSums, Round, StandIn } from "./provenance.ts";
 import { Arr, CONTENT, casesOf, isOfFamily, Rec, typeOf, type Value } from "./values.ts";
 
@@ -21,11 +21,11 @@ export function integersOf(values: readonly Value[]): readonly Term[] {
 }
 
 /** The names of the symbols that determine how large these integers are. */
-function symbolsIn(integers: readonly Term[]): readonly string[] {
+export function symbolsIn(integers: readonly Term[]): readonly string[] {
   const terms = new Set(integers);
   const names: string[] = [];
   for (const { op, args, data } of terms) {
-    if (op === "app" || op === "var") names.push(data as string);
+    if ((op === "app" && data !== ROUNDED) || op === "var") names.push(data as string);
     else for (const it of args) if (it.sort === "Int") terms.add(it);
   }
   return names;

@@ -14,6 +14,7 @@ import {
   not,
   ONE,
   or,
+  replaced,
   sub,
   substitute,
   type Term,
@@ -22,6 +23,8 @@ import {
 } from "../smt/terms.ts";
 import type { Execution, Sum } from "./execution.ts";
 import { NOTHING, refuse, type Value } from "./values.ts";
+
+const anyPosition = (): Term => app("position", "Int");
 
 /** The fact that `other` equals the part of `own` from `start` on, unless a summand differs. */
 function agree(run: Execution, own: Sum, start: Term, other: Sum): Term {
@@ -38,7 +41,7 @@ export function sum(run: Execution, from: Term, to: Term, summand: (k: Term) => 
   if (body === NOTHING) return ZERO;
   const valueAt = (k: Term): Term => substitute(body as Term, v, k);
   // Sums with the same summand share one SMT function for their prefix sums.
-  const upTo = (k: Term): Term => app(`sum${valueAt(app("position", "Int")).id}`, "Int", [k]);
+  const upTo = (k: Term): Term => app(`sum${valueAt(anyPosition()).id}`, "Int", [k]);
   const own = { from, to, valueAt, upTo };
   const [second, last, k] = [add(from, ONE), sub(to, ONE), run.fresh("Int", "negative")];
   const facts = [
@@ -52,4 +55,18 @@ export function sum(run: Execution, from: Term, to: Term, summand: (k: Term) => 
   run.state(and(...facts), "sums");
   run.sums.push(own);
   return ite(run.decide(lt(to, from)), ZERO, sub(upTo(to), upTo(from)));
+}
+
+/**
+ * What one call of a `reduce` adds. If JavaScript may round, that depends on the `accumulator`,
+ * which is a new symbol in each `reduce`. But two of them that calculate alike, from the same start
+ * and offset, also round alike. So the result names the accumulator after the calculation.
+ */
+export function withNamedAccumulator(
+  gain: Term,
+  accumulator: Term,
+  place: readonly [start: Term, offset: Term, position: Term],
+): Term {
+  const named = (name: string): Term => replaced(gain, accumulator, app(name, "Int", place));
+  return named(`accumulator${substitute(named("accumulator"), place[2], anyPosition()).id}`);
 }

@@ -34,6 +34,15 @@ export function sum(from: number, to: number, valueAt: (position: number) => num
   return total;
 }
 
+/**
+ * Whether JavaScript rounds none of the kernel's sums of sizes. The runs that Node judges are far
+ * too small for rounding. The prover cannot rule rounding out, so it proves each formula for both
+ * answers.
+ */
+export function sumsAreExact(): boolean {
+  return true;
+}
+
 /** The element at `position`. The prover shows that there is one. */
 export function at<T>(list: readonly T[], position: number): T {
   if (position in list) return list[position] as T;

@@ -1,6 +1,6 @@
 /** What progress adds to the invariant of a server: nothing waits for what cannot come. */
 import type { KernelConfig, Peer, State } from "../../kernel/index.ts";
-import { at, some } from "../contract/logic.ts";
+import { at, some, sumsAreExact } from "../contract/logic.ts";
 import { roundOf, waitingIn } from "../contract/reads.ts";
 import { type Clauses, each, excludes, latest, leads } from "../contract/terms.ts";
 import { hasCommittedInTerm, peersOf, type Watch } from "../liveness/terms.ts";
@@ -28,7 +28,8 @@ export function flow({ id }: KernelConfig, s: State, watch: Watch, peer: Peer | 
     copiesAgree: peer === null || agreeWith(peersOf(s), peer),
     leaderBlocksNobody: !leads(s) || s.blocksCandidate !== true,
     windowFlows: peer === null || flows(peer),
-    charsAreCounted: role.kind !== "leader" || role.uncommittedChars <= uncommittedChars(s),
+    charsAreCounted:
+      !sumsAreExact() || role.kind !== "leader" || role.uncommittedChars <= uncommittedChars(s),
     readsWaitForARound: waiting.length === 0 || round !== null || !hasCommittedInTerm(s),
     roundFollowsACommit: round === null || (round.index >= 0 && hasCommittedInTerm(s)),
     roundIsPlain: round === null || isPlain(id, round.context),

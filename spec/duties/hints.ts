@@ -10,7 +10,7 @@ import type {
   ServerId,
   State,
 } from "../../kernel/index.ts";
-import { at, first, some, sum } from "../contract/logic.ts";
+import { at, first, some, sum, sumsAreExact } from "../contract/logic.ts";
 import { forwardedBy, sameRead } from "../contract/reads.ts";
 import { type Clauses, each, excludes, latest, leads, sameMembers } from "../contract/terms.ts";
 import type { Scene } from "../liveness/terms.ts";
@@ -67,7 +67,8 @@ export const loops = {
   }),
   "onPropose 1": (_: Scene, _did: Deeds, { items, round, before, now }: Loop<string>) => {
     const charsFrom = (from: number): number => sum(from, items.length, (k) => at(items, k).length);
-    return { charsAreDue: now[0] + charsFrom(round) === before[0] + charsFrom(0) };
+    const areDue = now[0] + charsFrom(round) === before[0] + charsFrom(0);
+    return { charsAreDue: !sumsAreExact() || areDue };
   },
 };
 

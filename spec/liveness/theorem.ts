@@ -1,7 +1,7 @@
 /** What the theorem of progress says of single steps. `quorate prove` proves this very text. */
 import type { Effect, KernelConfig, Peer, ServerId, State } from "../../kernel/index.ts";
 import { campaigns, isVoter } from "../cluster/electable.ts";
-import { at, some, sum } from "../contract/logic.ts";
+import { at, some, sum, sumsAreExact } from "../contract/logic.ts";
 import { forwardedBy, roundOf } from "../contract/reads.ts";
 import {
   type Clauses,
@@ -131,6 +131,7 @@ function fit(config: KernelConfig, s: State, commands: readonly string[]): boole
   const waiting = uncommittedChars(s);
   const chars = sum(0, commands.length, (k) => at(commands, k).length);
   return (
+    sumsAreExact() &&
     commands.length > 0 &&
     each(commands, (it) => it.length <= config.maxCommandChars) &&
     (waiting + chars <= config.maxUncommittedChars || (waiting === 0 && commands.length === 1))

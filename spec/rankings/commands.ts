@@ -4,6 +4,7 @@ import { decided, firstBooks } from "../clients/books.ts";
 import { given, show } from "../clients/words.ts";
 import { requesting } from "../cluster/requests.ts";
 import { finalRules, orderRules } from "../contract/effects.ts";
+import { sumsAreExact } from "../contract/logic.ts";
 import { writeRules } from "../contract/rules.ts";
 import { appliedAfter, excludes, last, latest, leads } from "../contract/terms.ts";
 import { officeDuties } from "../duties/leadership.ts";
@@ -40,6 +41,7 @@ export function commandIsTaken(
   given(acceptance, move, n);
   for (const duties of [leaderDuties, officeDuties, peerDuties]) given(duties, move);
   given(situation, {
+    sumsAreExact: sumsAreExact(),
     isNotTooLong: command.length <= config.maxCommandChars,
     hasRoom:
       s.commitIndex === last(s) ||

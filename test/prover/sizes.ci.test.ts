@@ -1,0 +1,75 @@
+/** A kernel can make a sum of sizes as large as it likes, so safety must survive its rounding. */
+import { afterAll, expect, test } from "vitest";
+import { loadZ3 } from "../../lib/z3.ts";
+import { CASES } from "../../prover/raft/cases.ts";
+import { explore, refusedForRounding } from "../../prover/raft/prove-case.ts";
+import { sourcesOf } from "../../prover/raft/sources.ts";
+import { Execution } from "../../prover/symbolic/execution.ts";
+import { firstOpen } from "./first-open.ts";
+
+const z3 = await loadZ3();
+afterAll(z3.close);
+
+const TITLE = "read to leader";
+
+/** The kernel throws if `isOdd` is true. Returns why the case is not proved, if it is not. */
+function objectionTo(isOdd: string): string | undefined {
+  const sources = new Map(sourcesOf());
+  const [file, find] = ["kernel/reads.ts", /export function onRead\(.*\{\n/];
+  expect(sources.get(file)).toMatch(find);
+  const added = `function isOdd({ role }, { id }) {
+    if (role.kind !== "leader") return false;
+    const [total, inFlight] = [role.uncommittedChars, role.peers[0]?.inFlight ?? []];
+    const flying = (start) => inFlight.reduce((all, it) => all + it.chars + 16, start);
+    const copies = [];
+    for (const _ of role.peers) copies.push(id);
+    const repeated = copies.reduce((all, it) => all + it.length, 0);
+    ${isOdd}
+  }
+  function check(t) { if (isOdd(t.state, t.config)) throw new Error("odd"); }`;
+  sources.set(file, sources.get(file)!.replace(find, "$& check(t);") + added);
+  const { run } = explore(sources, CASES.find((it) => it.title === TITLE)!, new Execution());
+  const refusal = refusedForRounding(TITLE, run)?.refusal?.reason;
+  const own = run.conditions.filter(({ calls }) => calls.includes("check"));
+  run.conditions.splice(0, Infinity, ...own);
+  return refusal ?? (firstOpen(z3, run, "") && "open");
+}
+
+test.each([
+  "return total + id.length > 5 && total + id.length < 3;",
+  "return repeated + 16 * role.peers.length < 0 && repeated + 16 * role.peers.length > 0;",
+  "return flying(0) !== flying(0);",
+  "return !Number.isSafeInteger(id.length) || Math.floor(id.length / 2) < 0;",
+])("no rounding can make this true, so it is proved: %s", (isOdd) => {
+  expect(objectionTo(isOdd)).toBeUndefined();
+});
+
+test.each([
+  "return total + 1 === total;",
+  "return repeated + 1 === repeated;",
+  "return flying(0) + 1 - flying(0) !== 1;",
+  "return flying(1) === flying(0);",
+])("a kernel that throws once a sum of sizes is rounded is not proved: %s", (isOdd) => {
+  expect(objectionTo(isOdd)).toBe("open");
+});
+
+test.each([
+  "return !Number.isSafeInteger(total);",
+  "return Math.floor(repeated / 3) < 0 && repeated > 0;",
+  "return total * 3 === 1;",
+  `return total > 0 && Number(\`\${total}\`) !== total;`,
+  "let n = 0; for (const it of inFlight) n += it.chars; return n + 1 === n;",
+])("any other use of a sum that may be huge is refused: %s", (isOdd) => {
+  expect(objectionTo(isOdd)).toContain("could reach 2^53");
+});
+
+test("a sum that may be huge cannot be stored where a later call takes it to be exact", () => {
+  const sources = new Map(sourcesOf());
+  const [file, find] = ["kernel/commit.ts", "updateLeader(t, { uncommittedChars"];
+  expect(sources.get(file)).toContain(find);
+  const replace = "update(t, { leasePromise: leader.uncommittedChars }); $&";
+  sources.set(file, sources.get(file)!.replace(find, replace));
+  const title = "persisted to leader";
+  const { run } = explore(sources, CASES.find((it) => it.title === title)!, new Execution());
+  expect(refusedForRounding(title, run)?.refusal?.reason).toContain("leasePromise");
+});
