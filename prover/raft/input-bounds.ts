@@ -112,7 +112,7 @@ export const LEMMA_BOUNDS: InputBounds = boundsOf([
   [/^result\.(books\.|table\.size$)/, Number.MAX_SAFE_INTEGER, Number.POSITIVE_INFINITY],
 ]);
 
-/** The kernel's sizes: lengths of strings, their totals in its state, and results of `reduce`. */
+/** The kernel's sizes: lengths of strings, their totals in its state, and sums in `reduce`. */
 export const SIZES = /^chars$|\.uncommittedChars$|\.inFlight\[\]\.chars$|^sum!?\d+$/;
 
 /**

@@ -229,7 +229,7 @@ function reduce(run: Execution, array: Arr, step: Value, start: Value): Value {
   const { offset, length } = array;
   let accumulator = ZERO;
   const gainAt = (position: Term): Term => {
-    const [before, k] = [run.fresh("Int"), sub(position, offset)];
+    const [before, k] = [run.fresh("Int", "sum"), sub(position, offset)];
     accumulator = before;
     const after = run.expect(f(before, array.at(k), k), "Int");
     run.standIn(before, () => [start, after], { position, element: () => array.at(k) });

@@ -3,12 +3,12 @@
  * if no calculation can get that far. This file bounds the absolute value of each result, from the
  * bounds of the inputs. It needs no solver, and ignores the conditions of branches.
  *
- * A symbol of which nothing is known may be any safe integer, since all earlier results were exact.
- * Code may compare and copy such a number, but cannot even add 1 to it.
- *
  * Sums of sizes are the exception. Their bound would depend on how often the code repeats a size
  * in a list, so the model lets JavaScript round them. They must only stay finite, and must not
  * reach any other calculation.
+ *
+ * An input of which nothing is known may be any safe integer. Any other such symbol may be as large
+ * as a sum of sizes. Code may compare and copy these numbers, but cannot even add 1 to them.
  */
 import { chars, num, ROUNDED, summandsOf, type Term, variable } from "../smt/terms.ts";
 import type { Execution } from "./execution.ts";
@@ -26,7 +26,7 @@ export interface InputBounds {
   readonly characters: number;
   /** Whether the bound of this field holds even of its sum over a list. */
   readonly isTotal: (name: string) => boolean;
-  /** The bound on a sum of sizes. */
+  /** The bound on a sum of sizes. It is at least 2^53 - 1, so no number of a run is larger. */
   readonly sumOfSizes: number;
   /** The largest value that a call may store in this field, for a later call to read. */
   readonly mostStored: (name: string) => number | undefined;
@@ -36,6 +36,9 @@ export interface InputBounds {
 const lastPosition = ({ position }: InputBounds): number => 2 * position;
 
 const ANY = Number.MAX_SAFE_INTEGER;
+const ROUNDING = "a calculation that could reach 2^53, where JavaScript rounds,";
+const MISUSED_SIZE =
+  "this use of a sum of sizes, which could reach 2^53 and is best only compared with a limit,";
 /** The symbols for a length of an array or a string, or for a position in one. */
 const LENGTHS = /^(len|pos|chars|count\d+|(kept|source|fields)!\d+|pattern!\S+ groups)$/;
 
@@ -141,7 +144,7 @@ class Magnitudes {
     if (this.#standIns.has(name)) return constant(this.#ofStandIn(name));
     const text = name === "chars" ? t.arg(0) : null;
     const isSize = text !== null || this.#inputs.isTotal(name);
-    const bound = this.#inputs.of(name) ?? ANY;
+    const bound = this.#inputs.of(name) ?? (name.includes("!") ? this.#inputs.sumOfSizes : ANY);
     if (isSize && cycle.round !== undefined && isOfEachElement(text ?? t, cycle.round))
       return { ...constant(0), sizes: text === null ? bound : this.#inputs.characters };
     if (text?.op === "ite") return either(of(chars(text.arg(1))), of(chars(text.arg(2))));
@@ -157,7 +160,7 @@ class Magnitudes {
     const known = this.#symbols.get(name);
     if (known !== undefined) return known;
     // A provisional bound ends the recursion if a loop's number of rounds depends on this symbol.
-    this.#symbols.set(name, ANY);
+    this.#symbols.set(name, this.#inputs.sumOfSizes);
     const names = this.#standIns.cycleOf(name);
     const bound =
       names.length === 0
@@ -182,7 +185,8 @@ class Magnitudes {
         .map((it) => withFactor(this.#growthOf(it, cycle), 1))
         .reduce(either),
     );
-    if (loops.length === 0 || growths.some(({ factor }) => factor > 1)) return ANY;
+    if (loops.length === 0 || growths.some(({ factor }) => factor > 1))
+      return this.#inputs.sumOfSizes;
     const { least, gain, sizes } = growths.reduce(plus);
     if (gain === 0) return least + sizes;
     return least + sizes + loops.reduce((all, it) => all * (this.#mostRounds(it) + 1), gain);
@@ -235,7 +239,7 @@ export function refuseRounding(run: Execution, inputs: InputBounds): void {
       demand(note.value, inputs.position + 1, "a vector that could begin beyond every index");
     } else {
       const most = note.kind === "exact" ? ANY : inputs.sumOfSizes;
-      demand(note.value, most, "a calculation that could reach 2^53, where JavaScript rounds,");
+      demand(note.value, most, inputs.sumOfSizes > ANY ? MISUSED_SIZE : ROUNDING);
     }
   }
 }

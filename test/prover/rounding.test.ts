@@ -31,6 +31,8 @@ test.each([
   `let low = 0, high = a; while (low < high) { const middle = Math.floor((low + high) / 2);
     if (middle < b) low = middle + 1; else high = middle; } return low - 1;`,
   "return xs.toSorted((m, n) => n - m)[0] + 1;",
+  "let x = 0; for (let i = 0; i < 1000; i++) x += 3; return x;",
+  "let x = 0; for (let i = 0; i < 2 ** 25; i++) x += b; return x;",
   "return Math.min(a, Number.MAX_SAFE_INTEGER) < b;",
 ])("%s is exact", (body) => {
   expect(() => check(body)).not.toThrow();

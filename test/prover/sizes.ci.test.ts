@@ -20,7 +20,7 @@ function objectionTo(isOdd: string): string | undefined {
   const added = `function isOdd({ role }, { id }) {
     if (role.kind !== "leader") return false;
     const [total, inFlight] = [role.uncommittedChars, role.peers[0]?.inFlight ?? []];
-    const flying = (start) => inFlight.reduce((all, it) => all + it.chars + 16, start);
+    const flying = (start) => inFlight.reduce((all, it) => all + 16 + it.chars, start);
     const copies = [];
     for (const _ of role.peers) copies.push(id);
     const repeated = copies.reduce((all, it) => all + it.length, 0);
@@ -39,6 +39,7 @@ test.each([
   "return total + id.length > 5 && total + id.length < 3;",
   "return repeated + 16 * role.peers.length < 0 && repeated + 16 * role.peers.length > 0;",
   "return flying(0) !== flying(0);",
+  "return flying(0) * 2 > 5 && flying(0) * 2 < 3;",
   "return !Number.isSafeInteger(id.length) || Math.floor(id.length / 2) < 0;",
 ])("no rounding can make this true, so it is proved: %s", (isOdd) => {
   expect(objectionTo(isOdd)).toBeUndefined();
@@ -47,6 +48,7 @@ test.each([
 test.each([
   "return total + 1 === total;",
   "return repeated + 1 === repeated;",
+  "return total * 3 !== total * 2 + total;",
   "return flying(0) + 1 - flying(0) !== 1;",
   "return flying(1) === flying(0);",
 ])("a kernel that throws once a sum of sizes is rounded is not proved: %s", (isOdd) => {
@@ -56,7 +58,7 @@ test.each([
 test.each([
   "return !Number.isSafeInteger(total);",
   "return Math.floor(repeated / 3) < 0 && repeated > 0;",
-  "return total * 3 === 1;",
+  "let n = repeated; for (const _ of copies) { if (!Number.isSafeInteger(n)) return true; n %= 7; }",
   `return total > 0 && Number(\`\${total}\`) !== total;`,
   "let n = 0; for (const it of inFlight) n += it.chars; return n + 1 === n;",
 ])("any other use of a sum that may be huge is refused: %s", (isOdd) => {
