@@ -49,7 +49,8 @@ export function findInputs<T>(
 ): T | null {
   const search = new Search(z3, size, seed, budget);
   try {
-    search.assume(sumsAreExact());
+    // The inputs are small, so Node rounds none of their sums.
+    if (run.sizes !== null) search.assume(sumsAreExact());
     for (const { total, length, holds } of run.counts) {
       const ones = search.positions.map((k) => ite(and(lt(k, length), holds(k)), ONE, ZERO));
       search.assume(eq(total, add(...ones)));

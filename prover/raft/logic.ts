@@ -1,5 +1,16 @@
 /** The logical meaning of the functions in `spec/contract/logic.ts`, and of a cluster's `Past`. */
-import { app, eq, not, ONE, sub, sumsAreExact, type Term, within, ZERO } from "../smt/terms.ts";
+import {
+  app,
+  eq,
+  not,
+  ONE,
+  sub,
+  sumsAreExact,
+  type Term,
+  TRUE,
+  within,
+  ZERO,
+} from "../smt/terms.ts";
 import type { Execution } from "../symbolic/execution.ts";
 import { field } from "../symbolic/operators.ts";
 import { all, count, first, namesOf } from "../symbolic/searching.ts";
@@ -17,7 +28,7 @@ export function logicModel(run: Execution): Readonly<Record<string, Value>> {
       not(all(run, int(from), int(to), (k) => not(truthy((holds as Callable)(k))), "last")),
     count: (length, holds) => count(run, int(length), holds as Callable, run.countsAs),
     sum: (from, to, valueAt) => sum(run, int(from), int(to), valueAt as Callable),
-    sumsAreExact,
+    sumsAreExact: () => (run.unrolling === null ? sumsAreExact() : TRUE),
     at(list, position) {
       const array = run.expect(run.dereferenced(list), "Arr");
       run.demand(within(ZERO, int(position), array.length), "a list has the position");

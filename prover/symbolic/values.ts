@@ -328,8 +328,14 @@ export function substituted(value: Value, v: Term, by: Term): Value {
   return hasIdentity ? refuse("a callback that returns a function or a collection") : value;
 }
 
-/** `===`. The identity of objects is not modelled. */
-export function same(a: Value, b: Value): Term {
+const refuseUnsafe = (_: Value): void =>
+  refuse("a search for a number that may be no safe integer");
+
+/**
+ * `===`. The identity of objects is not modelled. `FRACTION` includes the integers from 2^53 on,
+ * which a sum of sizes may reach. So `demandSafe` gets each integer that is compared with it.
+ */
+export function same(a: Value, b: Value, demandSafe = refuseUnsafe): Term {
   refuseOpaque(a);
   refuseOpaque(b);
   const equal = (x: Value, y: Value): Term => {
@@ -341,6 +347,8 @@ export function same(a: Value, b: Value): Term {
     if (isObject(x) && isObject(y)) refuse("=== on two objects");
     const isInexact = [x, y].every((it) => it === FRACTION || it === INFINITY);
     if (isInexact && [x, y].includes(FRACTION)) refuse("=== on numbers that are no integers");
+    const other = x === FRACTION ? y : y === FRACTION ? x : null;
+    if (typeOf(other) === "Int" && (other as Term).op !== "const") demandSafe(other);
     if (typeOf(x) !== typeOf(y)) return FALSE;
     return x instanceof Term ? eq(x, y as Term) : TRUE;
   };

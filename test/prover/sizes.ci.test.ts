@@ -57,21 +57,39 @@ test.each([
 
 test.each([
   "return !Number.isSafeInteger(total);",
+  "const n = Number(id); return !Number.isSafeInteger(n) && n === total;",
   "return Math.floor(repeated / 3) < 0 && repeated > 0;",
   "let n = repeated; for (const _ of copies) { if (!Number.isSafeInteger(n)) return true; n %= 7; }",
-  `return total > 0 && Number(\`\${total}\`) !== total;`,
+  `return /^[0-9]+$/.test(\`\${total}\`);`,
   "let n = 0; for (const it of inFlight) n += it.chars; return n + 1 === n;",
 ])("any other use of a sum that may be huge is refused: %s", (isOdd) => {
   expect(objectionTo(isOdd)).toContain("could reach 2^53");
 });
 
-test("a sum that may be huge cannot be stored where a later call takes it to be exact", () => {
+test("a huge sum may equal a number that was read from a text, so no list is searched for it", () => {
+  const isOdd = "const n = Number(id); return !Number.isSafeInteger(n) && [total].includes(n);";
+  expect(() => objectionTo(isOdd)).toThrow("may be no safe integer");
+});
+
+test.each([
+  [
+    "state",
+    "persisted to leader",
+    "kernel/commit.ts",
+    "updateLeader(t, { uncommittedChars",
+    "update(t, { leasePromise: leader.uncommittedChars }); $&",
+  ],
+  [
+    "write",
+    "propose to leader",
+    "kernel/durability.ts",
+    "...promiseOf(t.state),",
+    'leasePromise: before.role.kind === "leader" ? before.role.uncommittedChars : 0,',
+  ],
+])("no other field of the %s may store a huge sum", (where, title, file, find, put) => {
   const sources = new Map(sourcesOf());
-  const [file, find] = ["kernel/commit.ts", "updateLeader(t, { uncommittedChars"];
   expect(sources.get(file)).toContain(find);
-  const replace = "update(t, { leasePromise: leader.uncommittedChars }); $&";
-  sources.set(file, sources.get(file)!.replace(find, replace));
-  const title = "persisted to leader";
+  sources.set(file, sources.get(file)!.replace(find, put));
   const { run } = explore(sources, CASES.find((it) => it.title === title)!, new Execution());
-  expect(refusedForRounding(title, run)?.refusal?.reason).toContain("leasePromise");
+  expect(refusedForRounding(title, run)?.refusal?.reason).toContain(`${where}.leasePromise`);
 });
