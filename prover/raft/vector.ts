@@ -40,7 +40,10 @@ export function contentOf(vector: Rec): Content {
 
 /** The exports of the module. */
 export function vectorModel(run: Execution): Readonly<Record<string, Value>> {
-  const int = (value: Value): Term => run.expect(value, "Int");
+  const int = (value: Value): Term => {
+    run.noteUse("exact", value);
+    return run.expect(value, "Int");
+  };
   const inside = (isInside: Term): void =>
     run.demand(isInside, "a vector is used inside its bounds");
   const on =

@@ -17,7 +17,8 @@ function objectionTo(isOdd: string): string | undefined {
   const sources = new Map(sourcesOf());
   const [file, find] = ["kernel/reads.ts", /export function onRead\(.*\{\n/];
   expect(sources.get(file)).toMatch(find);
-  const added = `function isOdd({ role }, { id }) {
+  const added = `import { emptyVector, slice } from "./vector.ts";
+  function isOdd({ role }, { id }) {
     if (role.kind !== "leader") return false;
     const [total, inFlight] = [role.uncommittedChars, role.peers[0]?.inFlight ?? []];
     const flying = (start) => inFlight.reduce((all, it) => all + 16 + it.chars, start);
@@ -57,6 +58,8 @@ test.each([
 
 test.each([
   "return !Number.isSafeInteger(total);",
+  "let n = 0; for (let i = total; i <= total; i++) if (++n > 1) return true;",
+  "if (total >= 0) slice(emptyVector(), total, 0);",
   "const n = Number(id); return !Number.isSafeInteger(n) && n === total;",
   "return Math.floor(repeated / 3) < 0 && repeated > 0;",
   "let n = repeated; for (const _ of copies) { if (!Number.isSafeInteger(n)) return true; n %= 7; }",
