@@ -112,9 +112,6 @@ export const LEMMA_BOUNDS: InputBounds = boundsOf([
   [/^result\.(books\.|table\.size$)/, Number.MAX_SAFE_INTEGER, Number.POSITIVE_INFINITY],
 ]);
 
-/** The kernel's sizes: lengths of strings, their totals in its state, and sums in `reduce`. */
-export const SIZES = /^chars$|\.uncommittedChars$|\.inFlight\[\]\.chars$|^sum!?\d+$/;
-
 /**
  * Each call must keep these bounds, so they hold by induction. A total that has reached 2^200 no
  * longer grows, because JavaScript rounds away all that a call can add to it.
@@ -123,6 +120,11 @@ const ANY_TOTALS: readonly Row[] = [
   [/\.uncommittedChars$/, 2 ** 200],
   [/\.inFlight\[\]\.chars$/, 2 ** 80],
 ];
+
+/** The kernel's sizes: lengths of strings, sums in `reduce`, and the totals in its state. */
+export const SIZES = new RegExp(
+  [/^chars$/, /^sum!?\d+$/, ...ANY_TOTALS.map(([paths]) => paths)].map((it) => it.source).join("|"),
+);
 
 /**
  * The same bounds, but with nothing assumed of sizes. Code could break an assumption on sizes by

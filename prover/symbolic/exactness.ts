@@ -38,7 +38,8 @@ const lastPosition = ({ position }: InputBounds): number => 2 * position;
 const ANY = Number.MAX_SAFE_INTEGER;
 const ROUNDING = "a calculation that could reach 2^53, where JavaScript rounds,";
 const MISUSED_SIZE =
-  "this use of a sum of sizes, which could reach 2^53 and is best only compared with a limit,";
+  "this use of a number that could reach 2^53 (a sum of sizes, or a loop's variable without a " +
+  "bound), which is best only compared with a limit,";
 /** The symbols for a length of an array or a string, or for a position in one. */
 const LENGTHS = /^(len|pos|chars|count\d+|(kept|source|fields)!\d+|pattern!\S+ groups)$/;
 

@@ -1,22 +1,19 @@
 /** A kernel can make a sum of sizes as large as it likes, so safety must survive its rounding. */
 import { afterAll, expect, test } from "vitest";
-import { loadZ3 } from "../../lib/z3.ts";
 import { CASES } from "../../prover/raft/cases.ts";
 import { explore, refusedForRounding } from "../../prover/raft/prove-case.ts";
-import { sourcesOf } from "../../prover/raft/sources.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
+import { close, edited, z3 } from "./chain.ts";
 import { firstOpen } from "./first-open.ts";
 
-const z3 = await loadZ3();
-afterAll(z3.close);
+afterAll(close);
 
 const TITLE = "read to leader";
 
 /** The kernel throws if `isOdd` is true. Returns why the case is not proved, if it is not. */
 function objectionTo(isOdd: string): string | undefined {
-  const sources = new Map(sourcesOf());
-  const [file, find] = ["kernel/reads.ts", /export function onRead\(.*\{\n/];
-  expect(sources.get(file)).toMatch(find);
+  const find =
+    'export function onRead(t: Transition, { read }: Extract<Event, { kind: "read" }>): void {';
   const added = `import { emptyVector, slice } from "./vector.ts";
   function isOdd({ role }, { id }) {
     if (role.kind !== "leader") return false;
@@ -28,7 +25,7 @@ function objectionTo(isOdd: string): string | undefined {
     ${isOdd}
   }
   function check(t) { if (isOdd(t.state, t.config)) throw new Error("odd"); }`;
-  sources.set(file, sources.get(file)!.replace(find, "$& check(t);") + added);
+  const sources = edited("kernel/reads.ts", find, `${added}\n${find} check(t);`);
   const { run } = explore(sources, CASES.find((it) => it.title === TITLE)!, new Execution());
   const refusal = refusedForRounding(TITLE, run)?.refusal?.reason;
   const own = run.conditions.filter(({ calls }) => calls.includes("check"));
@@ -80,7 +77,7 @@ test.each([
     "persisted to leader",
     "kernel/commit.ts",
     "updateLeader(t, { uncommittedChars",
-    "update(t, { leasePromise: leader.uncommittedChars }); $&",
+    "update(t, { leasePromise: leader.uncommittedChars }); updateLeader(t, { uncommittedChars",
   ],
   [
     "write",
@@ -90,9 +87,7 @@ test.each([
     'leasePromise: before.role.kind === "leader" ? before.role.uncommittedChars : 0,',
   ],
 ])("no other field of the %s may store a huge sum", (where, title, file, find, put) => {
-  const sources = new Map(sourcesOf());
-  expect(sources.get(file)).toContain(find);
-  sources.set(file, sources.get(file)!.replace(find, put));
+  const sources = edited(file, find, put);
   const { run } = explore(sources, CASES.find((it) => it.title === title)!, new Execution());
   expect(refusedForRounding(title, run)?.refusal?.reason).toContain(`${where}.leasePromise`);
 });
