@@ -1,14 +1,13 @@
 /** The coverage of kernel and spec, and the nemesis. */
 import { testCommand } from "./tools/command-test.ts";
+import { COVERING } from "./tools/covering.ts";
 import { SEED } from "./tools/seed.ts";
 
-// Only runs of whole clusters reach some of the properties.
-const covering = "test/kernel/ test/spec/ test/state-machine/ test/scripts/ raft/random/adversary";
 // The seed is fixed, so that the coverage is reproducible.
 const c8 = "env QUORATE_SEED=1 c8 --check-coverage --include=kernel --include=spec";
 testCommand(
   "coverage of kernel and spec",
-  `${c8} vitest run --project quick --project ci ${covering}`,
+  `${c8} vitest run --project quick --project ci ${COVERING.join(" ")}`,
 );
 
 const nemesis = `node test/nemesis/run.ts --seed ${SEED} --earlier`;

@@ -30,7 +30,11 @@ export function summary(): Reporter {
         console.log(`... ${ended.length} of ${files.length} files, ${failed} failed`);
       }, PROGRESS_SECONDS * 1000).unref();
     },
-    onTestModuleEnd: (file) => void ended.push(file),
+    onTestModuleEnd(file) {
+      ended.push(file);
+      // The details come only at the end of the run, which may be hours away.
+      if (!file.ok()) console.log(`... ${file.relativeModuleId} has failed`);
+    },
     onTestRunEnd(files, errors) {
       clearInterval(progress);
       const skipped = isFilteredByName ? [] : files.flatMap(skippedIn);
