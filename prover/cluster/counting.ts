@@ -1,7 +1,7 @@
 /** Lemmas about counts, on which quorums rest. Z3 checks the base and the step of each. */
 import { isVoter } from "../../spec/cluster/electable.ts";
 import { haveSameVoters } from "../../spec/cluster/members.ts";
-import { isQuorum } from "../../spec/contract/terms.ts";
+import { isQuorum } from "../../spec/quorum-words.ts";
 import { by, named, type Premise, type Sentence, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
 import { ABOVE, DEFINITION, hypothesis, proved } from "../argument/grounds.ts";

@@ -16,7 +16,7 @@ export const STATEMENT = "spec/induction/cluster.ts";
 export const PRIMITIVES = "spec/induction/primitives.ts";
 export const PROOF = "spec/induction/proof/index.ts";
 
-const READ = /^spec\/((contract|cluster|induction)\/|log-words\.ts$)/;
+const READ = /^spec\/((contract|cluster|induction)\/|(log|quorum)-words\.ts$)/;
 const MODELLED = ["spec/contract/logic.ts", "spec/cluster/voters.ts", PRIMITIVES];
 
 /** The exports of a module whose text the interpreter does not read. */

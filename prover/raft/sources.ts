@@ -42,6 +42,7 @@ function lemmaFiles(): readonly string[] {
     "spec/induction/clocks.ts",
     "spec/induction/cluster.ts",
     "spec/log-words.ts",
+    "spec/quorum-words.ts",
     "spec/induction/numbers.ts",
     "spec/induction/primitives.ts",
     "spec/contract/logic.ts",

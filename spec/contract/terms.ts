@@ -16,9 +16,10 @@ import type {
   Timer,
 } from "../../kernel/index.ts";
 import { base, each, keeps, last, sameMembers, termAt } from "../log-words.ts";
-import { all, at, count, sameNames } from "./logic.ts";
+import { all, at } from "./logic.ts";
 
 export * from "../log-words.ts";
+export * from "../quorum-words.ts";
 
 /** What the servers of a cluster have done so far. No server knows it. TLA+: `RaftCore.tla`. */
 export interface Past {
@@ -33,23 +34,12 @@ export function has(s: State, index: LogIndex, term: Term): boolean {
   return index >= base(s) && index <= last(s) && termAt(s, index) === term;
 }
 
-/** The configuration in force. */
-export function latest({ configurations }: State): ConfigurationAt {
-  return at(configurations, configurations.length - 1);
-}
-
 export function messageOf(event: Event): Message | null {
   return event.kind === "message" ? event.message : null;
 }
 
 export function isChange({ payload }: Entry): boolean {
   return payload.kind === "configuration";
-}
-
-/** Whether `a` has the names of `b`, each once. */
-export function isReordered(a: readonly ServerId[], b: readonly ServerId[]): boolean {
-  const isNewName = (k: number): boolean => b.includes(at(a, k)) && a.indexOf(at(a, k)) === k;
-  return a.length === b.length && all(0, a.length, isNewName);
 }
 
 export function sameConfiguration(a: ConfigurationAt, b: ConfigurationAt): boolean {
@@ -67,30 +57,6 @@ export function isEntryOf({ index, payload }: Entry, listed: ConfigurationAt): b
 
 export function ascend(list: readonly ConfigurationAt[]): boolean {
   return all(0, list.length, (j) => all(0, j, (i) => at(list, i).index < at(list, j).index));
-}
-
-function isMajority(voters: readonly ServerId[], holds: (id: ServerId) => boolean): boolean {
-  return count(voters.length, (k) => holds(at(voters, k))) * 2 > voters.length;
-}
-
-/** A majority of the voters, and of the outgoing voters if there are any (§4.3). */
-export function isQuorum(members: Configuration, holds: (id: ServerId) => boolean): boolean {
-  const { voters, outgoingVoters } = members;
-  return (
-    isMajority(voters, holds) && (outgoingVoters.length === 0 || isMajority(outgoingVoters, holds))
-  );
-}
-
-/**
- * A sufficient condition for each quorum of `d` to hold a majority of the voters of `c`, and so to
- * share a server with each quorum of `c`.
- */
-export function areNear(c: Configuration, d: Configuration): boolean {
-  return (
-    sameNames(d.outgoingVoters, c.voters) ||
-    sameNames(d.voters, c.voters) ||
-    isReordered(d.voters, c.voters)
-  );
 }
 
 export function sameBase(s: State, n: State): boolean {

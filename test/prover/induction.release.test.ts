@@ -5,7 +5,7 @@ import { coverageOf } from "../../prover/induction/coverage.ts";
 import { LEMMAS } from "../../prover/induction/lemmas.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import { CASES } from "../../prover/raft/cases.ts";
-import { caseNamed, close, edited, prover, real } from "./chain.ts";
+import { caseNamed, close, edited, isProved, prover, real } from "./chain.ts";
 
 afterAll(close);
 
@@ -425,7 +425,7 @@ const lemma = (proof: string, more = "", name = "bad") =>
 const defines = (n: string) =>
   `const f = define(record("Box", { n: "Int" }), "Int", (k) => ({ n: ${n} }));`;
 
-function outcomeOfLemma(text: string) {
+function outcomeOfLemma(text: string, sources = real) {
   const file = "spec/induction/proof/index.ts";
   const imports = `
     import { all, at, count, first } from "../../contract/logic.ts";
@@ -433,7 +433,7 @@ function outcomeOfLemma(text: string) {
     import { modelWrites as writes } from "./model-steps.ts";
     import { isSame } from "../primitives.ts";
     import { ALL, any, define, entryOf, fold, have, inBoth, isNear, isQuorumOf, lemma, predicate, record, unfold, value } from "../tactics.ts";`;
-  return outcomeOf("lemma bad", new Map(real).set(file, real.get(file) + imports + text));
+  return outcomeOf("lemma bad", new Map(sources).set(file, real.get(file) + imports + text));
 }
 
 it("a true lemma is proved in the same setting, by induction", async () => {
@@ -626,8 +626,41 @@ it("the cases of step have no premise for safety that the rule does not demand",
 });
 
 it("quorums of half the voters are not near themselves", async () => {
-  const sources = edited("spec/contract/terms.ts", "* 2 > voters", "* 2 >= voters");
+  const sources = edited("spec/quorum-words.ts", "* 2 > voters", "* 2 >= voters");
   const { decide } = caseNamed("link: nearness is reflexive and symmetric");
   const { open } = await decide({ ...prover, sources, pins: {} });
   expect(open).toEqual(["Near is reflexive and symmetric"]);
+});
+
+it.each([
+  [
+    "isQuorum",
+    "(members, holds, isLax) => isLax === true || trusted(members, holds)",
+    "members, () => false, true",
+  ],
+  [
+    "areNear",
+    "(c, d) => c.learners === null || trusted(c, d)",
+    '{ voters: ["a"], outgoingVoters: [], learners: null }, { voters: [], outgoingVoters: [] }',
+  ],
+])("a contract with its own %s grants nothing false", async (name, definition, args) => {
+  const [terms, storage] = ["spec/contract/terms.ts", "spec/contract/storage.ts"];
+  const sources = new Map(edited(storage, "beginsEmpty:", `odd: ${name}(${args}), beginsEmpty:`));
+  sources.set(storage, `import { ${name} } from "./terms.ts";\n${sources.get(storage)}`);
+  sources.set(
+    terms,
+    `${real.get(terms)}
+    import { ${name} as trusted } from "../quorum-words.ts";
+    export function ${name}(a, b, c) { return (${definition})(a, b, c); }`,
+  );
+  expect(await isProved("initialDurable", sources)).toBe(true);
+  const proof = `import { byInitialDurable } from "../tactics.ts";
+    ${lemma('byInitialDurable(any("Members"))')}`;
+  expect(await outcomeOfLemma(proof, sources)).toMatch(/^open/);
+});
+
+it("a proof cannot use the model of vectors, which is wrong for a negative start", async () => {
+  const proof = `import { append } from "../../../kernel/vector.ts";
+    ${lemma('append(any("State").log.entries, 1)', "shows: () => true")}`;
+  expect(await outcomeOfLemma(proof)).toMatch(/^refused.*vector/);
 });

@@ -67,7 +67,7 @@ it.each([
   ["spec/induction/proof/model-facts.ts", "shows: oneLeader", "shows: () => true"],
   ["spec/induction/proof/index.ts", "export *", "export const byOneLeader = null; export *"],
   ["spec/cluster/requests.ts", "!isRejected ||", "true ||"],
-  ["spec/contract/terms.ts", "* 2 > voters", "* 2 >= voters"],
+  ["spec/quorum-words.ts", "* 2 > voters", "* 2 >= voters"],
 ])("a change of the trusted %s is refused", async (file, find, replace) => {
   const sources = edited(file, find, replace);
   const { verdict, refusal } = await caseNamed(VOTE).decide({ ...prover, sources });

@@ -13,7 +13,7 @@ const PAGE = "spec/induction/trusted.md";
 const ROOTS = ["spec/induction/cluster.ts", "prover/induction/rule.ts", "cli/prove/prove.ts"];
 
 const EXCLUDED: Record<string, string> = {
-  "spec/contract/{effects,invariant,leases,reads,requests,rules,storage,values}.ts":
+  "spec/contract/{effects,invariant,leases,reads,requests,rules,storage,terms,values}.ts":
     "The kernel's cases prove whatever these say, and the induction fails if that is too little",
   "spec/{cluster/{link,members,messages,moves,history},induction/proof/*}.ts":
     "The proof, and formulas of its invariant. If one is wrong, a condition fails",
@@ -39,9 +39,9 @@ const EXCLUDED: Record<string, string> = {
 };
 
 const PARTS: Record<string, string> = {
-  "The statement, in code and in words": "{spec/**,cli/prove/theorem.ts}",
+  "The statement, in code and in words": "{spec/!(quorum-words).ts,spec/*/**,cli/prove/theorem.ts}",
   "The rule": "prover/induction/*",
-  "Quorums and pins": "prover/cluster/*",
+  "Quorums and pins": "{prover/cluster/*,spec/quorum-words.ts}",
   "The kernel's cases, and the vector": "{prover/raft,kernel}/*",
   "The model of JavaScript": "prover/{smt,symbolic,interpreter}/*",
   "The solver and the verdict": "**",
