@@ -1,6 +1,6 @@
 /** Builds a commit of this repository in another folder. It needs git's history, and a registry. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, symlinkSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 
 export const REPOSITORY = join(import.meta.dirname, "../..");
@@ -29,4 +29,21 @@ export function exportSources(commit: string, root: string): void {
   git(root, "clone", "--quiet", "--shared", "--no-checkout", REPOSITORY, ".");
   git(root, "checkout", "--quiet", commit);
   symlinkSync(join(REPOSITORY, "node_modules"), join(root, "node_modules"));
+}
+
+/** The place, version and checksum of each dependency in the text of a `package-lock.json`. */
+function lockedIn(lock: string): string[] {
+  const { "": _, ...dependencies } = JSON.parse(lock).packages;
+  return Object.entries<{ version: string; integrity?: string }>(dependencies).map(
+    ([path, { version, integrity }]) => `${path} ${version} ${integrity}`,
+  );
+}
+
+/** Like `cloneAndBuild`, but installs nothing if we still use each dependency that `commit` locks. */
+export function buildRelease(commit: string, root: string): void {
+  const installed = lockedIn(readFileSync(join(REPOSITORY, "package-lock.json"), "utf8"));
+  const needed = lockedIn(git(REPOSITORY, "show", `${commit}:package-lock.json`));
+  if (needed.some((it) => !installed.includes(it))) return cloneAndBuild(commit, root);
+  exportSources(commit, root);
+  execFileSync("npm", ["run", "build"], { cwd: root, stdio: ["ignore", "inherit", "inherit"] });
 }

@@ -7,7 +7,7 @@ import { quorate } from "../cli/run.ts";
 import { Load, request } from "../e2e/load.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
 import { cleanUp, freeAddress, newFolder } from "../service/in-process.ts";
-import { cloneAndBuild } from "./clone.ts";
+import { buildRelease } from "./clone.ts";
 import { BEFORE_SEGMENTS, BEFORE_THE_LEDGER, RELEASES } from "./releases.ts";
 
 const IDS = ["n1", "n2", "n3"];
@@ -22,7 +22,7 @@ afterEach(async () => {
 
 it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async (release) => {
   const [root, folder] = [newFolder(), newFolder()];
-  cloneAndBuild(release, root);
+  buildRelease(release, root);
   const earlier = [join(root, "dist/cli/main.js")];
   const places = await Promise.all([...IDS, "n4"].map(freeAddress));
   const urls = places.map(({ client }) => client);
