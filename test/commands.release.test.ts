@@ -1,10 +1,11 @@
 /** The coverage of kernel and spec, and the nemesis. */
 import { testCommand } from "./tools/command-test.ts";
-import { COVERING } from "./tools/covering.ts";
+import { COVERING, COVERING_SEED } from "./tools/covering.ts";
 import { SEED } from "./tools/seed.ts";
 
-// The seed is fixed, so that the coverage is reproducible.
-const c8 = "env QUORATE_SEED=1 c8 --check-coverage --include=kernel --include=spec";
+// Cached code would change the coverage.
+const env = `env -u NODE_COMPILE_CACHE QUORATE_SEED=${COVERING_SEED}`;
+const c8 = `${env} c8 --check-coverage --include=kernel --include=spec`;
 testCommand(
   "coverage of kernel and spec",
   `${c8} vitest run --project quick --project ci ${COVERING.join(" ")}`,

@@ -33,8 +33,7 @@ export async function runCommand(line: string, signal: AbortSignal): Promise<voi
   const [program = "", ...words] = line.split(" ");
   const mark = `COMMAND_${randomUUID().replaceAll("-", "")}`;
   const PATH = `${join(ROOT, "node_modules/.bin")}${delimiter}${process.env["PATH"]}`;
-  // Cached code would change the coverage.
-  const env = { ...process.env, PATH, NODE_COMPILE_CACHE: undefined, [mark]: "1" };
+  const env = { ...process.env, PATH, [mark]: "1" };
   const child = spawn(program, words, { cwd: ROOT, env, stdio: ["ignore", "pipe", "pipe"] });
   const output: Buffer[] = [];
   child.stdout.on("data", (piece) => output.push(piece));

@@ -9,3 +9,6 @@ export const COVERING: readonly string[] = [
   "test/scripts/",
   "test/model-checker/raft/random/adversary/",
 ];
+
+/** The seed of those tests is fixed, so that the coverage is reproducible. */
+export const COVERING_SEED = 1;
