@@ -79,6 +79,9 @@ export class Program implements Interpreter {
 
   /** What a loaded module exports under `name`. */
   exported(file: string, name: string): Value {
+    // The module's constants would run as code in the middle of a case. Where that case allows an
+    // exception, a constant that throws would make all later goals vacuous.
+    if (!this.#modules.has(file)) refuse(`a use of ${file}, which no loaded module imports,`);
     return (this.#find(file, name) ?? refuse(`${file} without the export ${name}`))() as Value;
   }
 

@@ -133,7 +133,7 @@ export class LemmaRun {
     for (const [key, shape] of Object.entries(lemma.parameters))
       args[key] = named(key, shape.any(key, []));
     this.args = rec(args);
-    run.attempt(() => {
+    run.toTheEnd(() => {
       const result = this.program.function(file, name)(...Object.values(args));
       if (lemma.mustThrow) run.fail("it accepts what it must refuse");
       run.noteStored(result, "result", file);

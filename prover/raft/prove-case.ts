@@ -83,13 +83,13 @@ export function explore(sources: Sources, { explore }: Case, run: Execution): Ex
   forgetTerms();
   const subject = new Subject(run, sources);
   let [assumptions, call] = [0, undefined as Value];
-  const end = run.attempt(() =>
+  const result = run.toTheEnd(() =>
     explore(subject, (inputs) => {
       [assumptions, call] = [run.facts.length, rec(inputs)];
     }),
   );
   const callIn = (model: Model): ContractCall => concrete(call, model) as ContractCall;
-  return { run, subject, assumptions, result: end?.value, callIn };
+  return { run, subject, assumptions, result, callIn };
 }
 
 export const isRefusal = (error: unknown): error is Error =>

@@ -406,6 +406,19 @@ export class Execution {
     }
   }
 
+  /**
+   * Runs a whole case. A path that ends early skips the later goals, so a last condition demands
+   * that the facts exclude each such path.
+   */
+  toTheEnd(run: () => Value): Value {
+    const { point, rounds } = this;
+    const end = this.attempt(run);
+    [this.point, this.rounds] = [point, rounds];
+    this.require(end?.point.condition ?? FALSE, "the case reaches its last goal");
+    this.point = end?.point ?? point;
+    return end?.value;
+  }
+
   /** Merges mutually exclusive paths, and continues from the merged point. */
   join(ends: readonly (End | null)[]): Value {
     const reached = ends.filter((it) => it !== null);

@@ -1,0 +1,74 @@
+/** Whatever the untrusted files say, a case of the kernel shows all that the induction takes. */
+import { afterAll, expect, test } from "vitest";
+import { CASES, type Case } from "../../prover/raft/cases.ts";
+import { explore } from "../../prover/raft/prove-case.ts";
+import { TRUE } from "../../prover/smt/terms.ts";
+import { Execution, PATH_ENDS } from "../../prover/symbolic/execution.ts";
+import { close, edited, isProved, real, z3 } from "./chain.ts";
+import { firstOpen } from "./first-open.ts";
+
+afterAll(close);
+
+const TERMS = "spec/contract/terms.ts";
+const titled = (title: string) => CASES.find((it) => it.title === title)!;
+const CAMPAIGN = titled("campaign to follower");
+
+const endPath = (): never => {
+  throw PATH_ENDS;
+};
+
+/** The run of a case that does `work` after its real goals. */
+function runWith(work: (subject: Parameters<Case["explore"]>[0]) => unknown) {
+  const longer: Case["explore"] = (subject, begin) => {
+    CAMPAIGN.explore(subject, begin);
+    return void work(subject);
+  };
+  return explore(real, { ...CAMPAIGN, explore: longer }, new Execution()).run;
+}
+
+test.each([CAMPAIGN.title, "recover with a gap", "any other kind of event to a server"])(
+  "the real case %s is proved, whether its call returns or always throws",
+  async (title) => expect(await isProved(title, real)).toBe(true),
+);
+
+test.each([
+  ["integer", "return isIt ? Math.max", "return isIt ? Infinity : isIt ? Math.max"],
+  ["boolean", "return wasStarted || (", "return wasStarted ? 1 : 0 && ("],
+])("a counter of effects that is no %s is not proved", (type, find, replace) => {
+  const { run } = explore(edited(TERMS, find, replace), CAMPAIGN, new Execution());
+  expect(firstOpen(z3, run, "a value is no")).toContain(`a value is no ${type}`);
+});
+
+test("no module is loaded in the middle of a case, where its constants could throw", () => {
+  const late = "spec/liveness/theorem.ts";
+  const sources = new Map(
+    [...real].map(([file, text]) => [
+      file,
+      text.replace('liveness/theorem.ts"', 'liveness/copy.ts"'),
+    ]),
+  );
+  sources.set("spec/liveness/copy.ts", real.get(late)!);
+  sources.set(
+    late,
+    `function checkSettings() { throw new Error("late"); }
+    export const timersStart = checkSettings();`,
+  );
+  expect(() => explore(sources, titled("recover"), new Execution())).toThrow(`a use of ${late}`);
+});
+
+test("a function of the contract may be named begin, and keeps its meaning", async () => {
+  const find = "export function messageOf(event: Event): Message | null {";
+  const replace = `function begin(it) { return it; }\n${find} begin(event);`;
+  expect(await isProved(CAMPAIGN.title, edited(TERMS, find, replace))).toBe(true);
+});
+
+test.each(["each", "one"])("a case in which %s path ends early is not proved", (paths) => {
+  const run = runWith(({ run }) =>
+    run.branch(paths === "each" ? TRUE : run.fresh("Bool"), endPath, () => undefined),
+  );
+  expect(firstOpen(z3, run, "last goal")).toBe("the case reaches its last goal");
+});
+
+test("a path that ends while an effect is examined is refused", () => {
+  expect(() => runWith((it) => it.forEachEffect(endPath))).toThrow("cannot be examined");
+});
