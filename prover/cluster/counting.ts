@@ -1,9 +1,7 @@
 /** Lemmas about counts, on which quorums rest. Z3 checks the base and the step of each. */
-import { isVoter } from "../../spec/cluster/electable.ts";
-import { haveSameVoters } from "../../spec/cluster/members.ts";
 import { isQuorum } from "../../spec/quorum-words.ts";
 import { by, named, type Premise, type Sentence, sentence } from "../argument/argument.ts";
-import { that } from "../argument/formulas.ts";
+import { exportsOf, that } from "../argument/formulas.ts";
 import { ABOVE, DEFINITION, hypothesis, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
 import {
@@ -29,6 +27,9 @@ import { countOf } from "../symbolic/searching.ts";
 import type { Arr, Value } from "../symbolic/values.ts";
 import type { Link, LinkCase } from "./link.ts";
 import { any, anyInt, listOf, termOf, unknown } from "./values.ts";
+
+const { isVoter } = exportsOf("spec/cluster", "electable");
+const { haveSameVoters } = exportsOf("spec/cluster", "members");
 
 export type NameSet = (id: Value) => Term;
 type Holds = (position: Term) => Term;

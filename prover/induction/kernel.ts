@@ -2,9 +2,8 @@
  * The kernel as the induction sees it: uninterpreted functions, of which a proof can learn only
  * what the kernel's cases have shown. `raft/calls.ts` has the formulas for both sides.
  */
-import { bootstrapped } from "../../spec/contract/storage.ts";
 import { type Formula, type Premise, sentence } from "../argument/argument.ts";
-import { that } from "../argument/formulas.ts";
+import { exportsOf, that } from "../argument/formulas.ts";
 import { BY_STEP, byRule, DEFINITION, proved } from "../argument/grounds.ts";
 import { listOf, recordOf } from "../cluster/values.ts";
 import { APPLIED, DURABLE_AFTER, RECOVER, STARTED, STEP } from "../raft/calls.ts";
@@ -27,6 +26,8 @@ import {
 import { type Callable, merge, rec, refuse, same, type Value } from "../symbolic/values.ts";
 import { call, EFFECTS, type Kind, textOf, wordsIn } from "./kinds.ts";
 import type { Exports, Reasoning } from "./reasoning.ts";
+
+const { bootstrapped } = exportsOf("spec/contract", "storage");
 
 const RESULT: Kind = { state: "State", effects: EFFECTS };
 const PAST: Kind = { stored: ["Name Int", "Int"], voted: ["Name Int", "Bool"] };

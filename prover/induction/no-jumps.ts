@@ -9,9 +9,8 @@ import {
   isSmallState,
   mostAfter,
 } from "../../spec/induction/numbers.ts";
-import { sceneOf } from "../../spec/liveness/terms.ts";
 import { by, named } from "../argument/argument.ts";
-import { that } from "../argument/formulas.ts";
+import { exportsOf, that } from "../argument/formulas.ts";
 import { BY_STEP, DEFINITION } from "../argument/grounds.ts";
 import { anyEvent } from "../cluster/values.ts";
 import { STEP } from "../raft/calls.ts";
@@ -20,6 +19,8 @@ import { Subject } from "../raft/subject.ts";
 import { app, forgetTerms } from "../smt/terms.ts";
 import { rec } from "../symbolic/values.ts";
 import type { Obligation } from "./rule.ts";
+
+const { sceneOf } = exportsOf("spec/liveness", "terms");
 
 export const NO_JUMPS: Obligation = {
   title: "no term or index jumps",

@@ -74,7 +74,8 @@ export class Program implements Interpreter {
    */
   load(file: string): void {
     this.#exportsOf(file);
-    for (const compute of this.#pending.splice(0)) compute();
+    for (const compute of this.#pending.splice(0))
+      if (this.run.attempt(() => void compute()) === null) refuse("a constant that has no value");
   }
 
   /** What a loaded module exports under `name`. */

@@ -1,17 +1,18 @@
 /** Checks the duties of a step: what it must do for progress, by the clauses of `spec/duties/`. */
-import { deedsOf, KINDS, moveOf } from "../../spec/duties/deeds.ts";
 import { DUTIES } from "../../spec/duties/evaluate.ts";
-import { flow, hasAName } from "../../spec/duties/flow.ts";
-import { peerIn, sceneOf } from "../../spec/liveness/terms.ts";
-import { acceptance, timersRun, timersStart } from "../../spec/liveness/theorem.ts";
 import { type Formula, named, sentence } from "../argument/argument.ts";
-import { that } from "../argument/formulas.ts";
+import { exportsOf, that } from "../argument/formulas.ts";
 import { BEFORE, proved, RUN } from "../argument/grounds.ts";
 import { FALSE, or, type Term } from "../smt/terms.ts";
 import { Cell } from "../symbolic/execution.ts";
 import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts";
 import { STEP } from "./calls.ts";
 import { DUTY_HINTS, type Observer, type Subject } from "./subject.ts";
+
+const { deedsOf, KINDS, moveOf } = exportsOf("spec/duties", "deeds");
+const { flow, hasAName } = exportsOf("spec/duties", "flow");
+const { peerIn, sceneOf } = exportsOf("spec/liveness", "terms");
+const { acceptance, timersRun, timersStart } = exportsOf("spec/liveness", "theorem");
 
 /**
  * The invariant that the duties need. The goals of safety also assume it. So it is built in this
@@ -36,7 +37,7 @@ export class Duties implements Observer {
     this.#scene = named("scene", this.#record(that(sceneOf, config, s, event, watch)));
     subject.given(that(hasAName, config), proved());
     subject.given(flowOf(subject, s), BEFORE);
-    this.#flags = new Map(KINDS.map((key) => [key, run.write(new Cell("flag"), FALSE)]));
+    this.#flags = new Map([...KINDS].map((key) => [key, run.write(new Cell("flag"), FALSE)]));
   }
 
   get #did(): Rec {

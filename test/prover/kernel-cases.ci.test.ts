@@ -72,3 +72,9 @@ test.each(["each", "one"])("a case in which %s path ends early is not proved", (
 test("a path that ends while an effect is examined is refused", () => {
   expect(() => runWith((it) => it.forEachEffect(endPath))).toThrow("cannot be examined");
 });
+
+test("a constant of the contract that throws is refused", () => {
+  const broken = 'function fails() { throw new Error("no"); } const BROKEN = fails(); export *';
+  const sources = edited(TERMS, "export *", broken);
+  expect(() => explore(sources, CAMPAIGN, new Execution())).toThrow("a constant that has no value");
+});

@@ -133,3 +133,12 @@ it("the rule and the cases that it rests on load no code for TLA+, even through 
   for (const file of files) for (const it of importsOf(file)) if (it.endsWith(".ts")) files.add(it);
   expect([...files].filter((it) => it.startsWith("tla-checker/"))).toEqual([]);
 });
+
+it("the cases of safety import no untrusted formula, because its module could rebind it", () => {
+  const cases = [...trusted].filter((it) =>
+    /^prover\/(raft\/|induction\/|cluster\/(constants|counting|link|quorums))/.test(it),
+  );
+  const untrusted = cases.flatMap(importsOf).filter((it) => /^spec\//.test(it) && !trusted.has(it));
+  // The first replays a call in Node, and the second only lists further goals.
+  expect(untrusted.sort()).toEqual(["spec/calls.ts", "spec/duties/evaluate.ts"]);
+});
