@@ -10,7 +10,13 @@ import { parseModule } from "../../prover/interpreter/syntax.ts";
 const url = (path: string) => new URL(`../../${path}`, import.meta.url);
 const read = (path: string) => readFileSync(url(path), "utf8");
 const PAGE = "spec/induction/trusted.md";
-const ROOTS = ["spec/induction/cluster.ts", "prover/induction/rule.ts", "cli/prove/prove.ts"];
+const ROOTS = [
+  "spec/induction/cluster.ts",
+  "prover/induction/rule.ts",
+  "cli/prove/prove.ts",
+  "cli/main.ts",
+  "cli/run.ts",
+];
 
 const EXCLUDED: Record<string, string> = {
   "spec/contract/{effects,invariant,leases,reads,requests,rules,storage,terms,values}.ts":
@@ -34,8 +40,8 @@ const EXCLUDED: Record<string, string> = {
   "cli/prove/{confirm,confirm-report,explain,refutation,smt-folder}.ts":
     "Other modes of the command, and the text of a refutation",
   "{cli/check/seeded-bugs,model-checker/raft/catalog/bugs/patch}.ts": "Only for `--bug`",
-  "{cli/common/{build-record,conclusion,flags,handler,judge,progress},lib/text/format,shell/**/*}.ts":
-    "Flags, progress and printing",
+  "{cli/common/build-record,shell/version}.ts":
+    "The refusal of an outdated build, and the number of the version",
 };
 
 const PARTS: Record<string, string> = {
@@ -44,6 +50,7 @@ const PARTS: Record<string, string> = {
   "Quorums and pins": "{prover/cluster/*,spec/quorum-words.ts}",
   "The kernel's cases, and the vector": "{prover/raft,kernel}/*",
   "The model of JavaScript": "prover/{smt,symbolic,interpreter}/*",
+  "Flags, workers and printing": "{cli/*,cli/common/*,lib/text/*}",
   "The solver and the verdict": "**",
 };
 
