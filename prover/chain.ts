@@ -162,3 +162,11 @@ export const CHAIN: readonly ChainCase[] = [
   ),
   ...MODULE_CASES.map(({ link, title, decide, argue }) => caseOf(link, title, decide, argue)),
 ];
+
+/** @throws unless exactly one case has this title, because another could take its place unseen. */
+export function caseNamed(title: string, chain = CHAIN): ChainCase {
+  const [found, other] = chain.filter((it) => it.title === title);
+  if (found === undefined) throw new Error(`no case has the title "${title}"`);
+  if (other !== undefined) throw new Error(`two cases have the title "${title}"`);
+  return found;
+}

@@ -34,8 +34,6 @@ function endOf(results: readonly (CaseResult | undefined)[], steps: number): num
  */
 export async function runCases(run: CaseRun): Promise<readonly CaseAnswer[]> {
   const { titles, request, signal, onResult, onOpen } = run;
-  // A worker finds a case by its title, so it would never decide the second of two.
-  if (new Set(titles).size < titles.length) throw new Error("two cases have the same title");
   const results: CaseAnswer[] = [];
   const count = Math.min(run.workers, titles.length);
   const workers = Array.from({ length: count }, () =>

@@ -1,6 +1,6 @@
 /** A process that decides cases of the proof, one at a time. */
 import { loadZ3, SolverMissing } from "../../lib/z3.ts";
-import { CHAIN, type ChainCase, type LinkName } from "../../prover/chain.ts";
+import { caseNamed, type LinkName } from "../../prover/chain.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
 import type { CaseResult } from "../../prover/raft/prove-case.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
@@ -34,7 +34,7 @@ export function answerCases(): void {
       throw error instanceof SolverMissing ? new UsageError(error.message) : error;
     });
     const sources: Sources = new Map(request.sources);
-    const { link, decide } = CHAIN.find((it) => it.title === title) as ChainCase;
+    const { link, decide } = caseNamed(title);
     const result = await decide({
       ...request,
       z3,

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { STEPS } from "../../cli/prove/run-prove.ts";
 import { loadZ3 } from "../../lib/z3.ts";
-import { CHAIN, type ChainCase, type ChainProver } from "../../prover/chain.ts";
+import { type ChainProver, caseNamed } from "../../prover/chain.ts";
 import { discharge } from "../../prover/discharge.ts";
 import { nodesOf, parseModule, type Sources } from "../../prover/interpreter/syntax.ts";
 import { CASES } from "../../prover/raft/cases.ts";
@@ -33,11 +33,7 @@ export async function close(): Promise<void> {
   await Promise.all([z3.close(), (await solver)?.close()]);
 }
 
-export function caseNamed(title: string): ChainCase {
-  const found = CHAIN.find((it) => it.title === title);
-  if (found === undefined) throw new Error(`no case has the title "${title}"`);
-  return found;
-}
+export { caseNamed };
 
 /** Whether a case is proved for these sources, if they were pinned. It looks for no refutation. */
 export async function isProved(title: string, sources: Sources, steps = prover.steps) {

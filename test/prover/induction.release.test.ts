@@ -448,6 +448,7 @@ it("a defined function has its body, also for its own result", async () => {
 
 it.each<[string, string, RegExp]>([
   ["uses itself", lemma("bad(g, i)"), /rests on itself/],
+  ["puts a bar in a name", `const K = record("a|b", { n: "Int" }); ${lemma("")}`, /not one word/],
   ["keeps its rank", lemma("bad(g, i)", "rank: (g, i) => i"), /open.*rank falls/],
   ["lowers its rank for ever", lemma("bad(g, i - 1)", "rank: (g, i) => i"), /open.*rank falls/],
   [

@@ -1,5 +1,6 @@
 /** Whatever the untrusted files say, a case of the kernel shows all that the induction takes. */
 import { afterAll, expect, test } from "vitest";
+import { CHAIN, caseNamed } from "../../prover/chain.ts";
 import { CASES, type Case } from "../../prover/raft/cases.ts";
 import { explore } from "../../prover/raft/prove-case.ts";
 import { TRUE } from "../../prover/smt/terms.ts";
@@ -77,4 +78,9 @@ test("a constant of the contract that throws is refused", () => {
   const broken = 'function fails() { throw new Error("no"); } const BROKEN = fails(); export *';
   const sources = edited(TERMS, "export *", broken);
   expect(() => explore(sources, CAMPAIGN, new Execution())).toThrow("a constant that has no value");
+});
+
+test("no other case can take the place of one by its title", () => {
+  const impostor = { ...caseNamed("noConfiguration"), title: "recover" };
+  expect(() => caseNamed("recover", [impostor, ...CHAIN])).toThrow("two cases have the title");
 });
