@@ -30,10 +30,16 @@ export class Duties implements Observer {
   readonly #scene: Rec;
   /** One flag for each field of `Deeds`: whether the step has emitted an effect of that kind. */
   readonly #flags: ReadonlyMap<string, Cell>;
+  readonly #mustAct: boolean;
 
-  constructor(subject: Subject, s: Value, event: Value) {
+  /**
+   * Without `mustAct`, the step may ignore its event. It must still keep `flow` and the duties of
+   * each effect, because safety relies on those.
+   */
+  constructor(subject: Subject, s: Value, event: Value, { mustAct = true } = {}) {
     const { run, config, watch } = subject;
     this.#subject = subject;
+    this.#mustAct = mustAct;
     this.#scene = named("scene", this.#record(that(sceneOf, config, s, event, watch)));
     subject.given(that(hasAName, config), proved());
     subject.given(flowOf(subject, s), BEFORE);
@@ -74,9 +80,11 @@ export class Duties implements Observer {
     const move = named("move", this.#record(that(moveOf, scene, n, did)));
     subject.countsAs = "duty";
     subject.show(flowOf(subject, n));
-    subject.show(that(timersRun, scene, n, named("did", did)));
-    subject.show(that(acceptance, scene, n));
-    for (const duties of DUTIES) subject.show(that(duties, move));
+    if (this.#mustAct) {
+      subject.show(that(timersRun, scene, n, named("did", did)));
+      subject.show(that(acceptance, scene, n));
+      for (const duties of DUTIES) subject.show(that(duties, move));
+    }
     subject.forEachEffect((effect) => subject.show(STEP.dutiesOfEffect(scene, n, effect)));
   }
 }

@@ -84,3 +84,32 @@ test("no other case can take the place of one by its title", () => {
   const impostor = { ...caseNamed("noConfiguration"), title: "recover" };
   expect(() => caseNamed("recover", [impostor, ...CHAIN])).toThrow("two cases have the title");
 });
+
+const OTHER = titled("any other kind of event to a server");
+
+function withNewKind(handler: string) {
+  const find = 'case "campaign":';
+  const ofLeader = `if (t.state.role.kind === "leader") { ${handler} } return;`;
+  return edited("kernel/step.ts", find, `case "new": ${ofLeader} ${find}`);
+}
+
+test.each(["", "onHeartbeatTimeout(t);"])(
+  "an event of a new kind may do { %s }",
+  async (handler) => {
+    expect(await isProved(OTHER.title, withNewKind(handler))).toBe(true);
+  },
+);
+
+test.each([
+  ["flow leaderBlocksNobody", "t.state = { ...t.state, blocksCandidate: true };"],
+  [
+    "effectDuties termIsReal",
+    `const [from, to] = [t.config.id, t.state.role.peers[0]?.id];
+    const log = { lastLogIndex: 0, lastLogTerm: 0 };
+    const message = { kind: "pre-vote-request", from, to: to ?? from, term: 2 ** 52, ...log };
+    if (to !== undefined) t.effects.push({ kind: "send", early: false, message });`,
+  ],
+])("an event of a new kind must keep %s, on which safety relies", (goal, handler) => {
+  const { run } = explore(withNewKind(handler), OTHER, new Execution());
+  expect(firstOpen(z3, run, goal)).toBe(goal);
+});
