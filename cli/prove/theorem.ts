@@ -208,5 +208,5 @@ export const TRUSTED: readonly string[] = [
   "Of `server.session()`, the headers, the rule for retries and the decisions of the table are " +
     "proved. It is tested, not proved, that our server keeps the assumptions around them, as on " +
     "forwarding and snapshots, and that it returns the right response.",
-  "Arguments have their declared types, numbers are integers, and no array has a hole.",
+  "Arguments have the types that quorate declares, numbers are integers, and no array has a hole.",
 ];

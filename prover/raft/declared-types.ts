@@ -24,8 +24,8 @@ const RENAMED = /(?<=^(?:import|export)[\w\s]*\{[^}]*)\bas\s+(\w+)/gm;
 /** Matches a destructured parameter, as in `{ a, b }: Options`, which is treated like a name. */
 const PATTERN = /(?<=[(,]\s*)\{[\w\s,]*\}(?=\s*:)/g;
 const ENDS: Readonly<Record<string, string>> = { type: ";", interface: "}", function: ")" };
-/** Comments, and what a formatter may add or drop. */
-const IGNORED = /^(\/[/*]|[;,|]$|readonly$)/;
+/** What a formatter may add or drop. */
+const IGNORED = /^([;,|]|readonly)$/;
 
 interface Declaration {
   readonly path: string;
@@ -34,6 +34,9 @@ interface Declaration {
 }
 
 const folderOf = (path: string): string => path.split("/")[0] as string;
+
+const withoutComments = (text: string): string =>
+  text.replaceAll(TOKEN, (word) => (/^\/[/*]/.test(word) ? " " : word));
 
 /** The words of `text`, up to `end` outside all brackets. The names of parameters do not count. */
 function wordsUpTo(end: string | undefined, text: string): readonly string[] {
@@ -52,7 +55,7 @@ function wordsUpTo(end: string | undefined, text: string): readonly string[] {
 function declarationsIn(sources: Sources, folder: string): readonly Declaration[] {
   const files = [...sources]
     .filter(([path]) => folderOf(path) === folder)
-    .map(([path, text]) => [path, text.replaceAll(PATTERN, "parameter")] as const);
+    .map(([path, text]) => [path, withoutComments(text).replaceAll(PATTERN, "parameter")] as const);
   return files.flatMap(([path, text]) => [
     ...[...text.matchAll(RENAMED)].map(([, name = ""]) => ({ path, name, words: [] })),
     ...[...text.matchAll(DECLARATION)].map(({ 0: head, 1: keyword = "", 2: name = "", index }) => {
@@ -71,6 +74,8 @@ const own = new Map<string, string>();
 /**
  * The compiler ties the shapes of the cases to the types of this package. A copy that declares
  * other parameters, if only one more value of a field at any depth, has inputs that no case covers.
+ * This comparison of texts catches accidents, but resolves no names. So the theorem speaks only of
+ * arguments that have the types of this package.
  */
 function demandSameTypes(copy: Sources, file: string, callee: string): void {
   for (const folder of own.size === 0 ? PROVED : [])

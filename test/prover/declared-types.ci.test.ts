@@ -29,6 +29,7 @@ const CLOCK = "  clock: Clock,\n): HostResult<T, R>";
 it.each([
   ["Event", STEP, "kernel/events", '"campaign" }', '"campaign" | "force-leader" }'],
   ["Event", STEP, "kernel/events", "force?: boolean", 'force?: boolean | "at once"'],
+  ["Event", STEP, "kernel/step", "import ", "type /* wider */ Event = unknown;\nimport "],
   ["Envelope", STEP, "kernel/messages", "to: ServerId;", "to: ServerId; urgent?: true;"],
   ["Snapshot", STEP, "kernel/types", "interface Snapshot {", "interface Snapshot { sure?: true;"],
   ["KernelConfig", HOST, "kernel/types", "leaseReads: boolean", 'leaseReads: boolean | "always"'],
