@@ -19,13 +19,18 @@ const OUTPUTS = ["State", "PersistEffect", "HostState"];
 const [UNION, MEMBER] = ["TextMachineOptions", "StateMachine"];
 
 const TOKEN = /\/\/.*|\/\*[\s\S]*?\*\/|"[^"\n]*"|'[^'\n]*'|\w+|\S/g;
-const DECLARATION = /^[ \t]*(?:export\s+)?(type|interface|function)\s+(\w+)\s*(?=[=<{(]|extends)/gm;
+/** A space or a comment between two words. */
+const GAP = /(?:\s|\/\/.*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)/.source;
+const DECLARATION = new RegExp(
+  `^[ \\t]*(?:export${GAP}+)?(type|interface|function)${GAP}+(\\w+)${GAP}*(?=[=<{(]|extends)`,
+  "gm",
+);
 const RENAMED = /(?<=^(?:import|export)[\w\s]*\{[^}]*)\bas\s+(\w+)/gm;
 /** Matches a destructured parameter, as in `{ a, b }: Options`, which is treated like a name. */
 const PATTERN = /(?<=[(,]\s*)\{[\w\s,]*\}(?=\s*:)/g;
 const ENDS: Readonly<Record<string, string>> = { type: ";", interface: "}", function: ")" };
-/** What a formatter may add or drop. */
-const IGNORED = /^([;,|]|readonly)$/;
+/** Comments, and what a formatter may add or drop. */
+const IGNORED = /^(\/[/*]|[;,|]$|readonly$)/;
 
 interface Declaration {
   readonly path: string;
@@ -34,9 +39,6 @@ interface Declaration {
 }
 
 const folderOf = (path: string): string => path.split("/")[0] as string;
-
-const withoutComments = (text: string): string =>
-  text.replaceAll(TOKEN, (word) => (/^\/[/*]/.test(word) ? " " : word));
 
 /** The words of `text`, up to `end` outside all brackets. The names of parameters do not count. */
 function wordsUpTo(end: string | undefined, text: string): readonly string[] {
@@ -55,7 +57,7 @@ function wordsUpTo(end: string | undefined, text: string): readonly string[] {
 function declarationsIn(sources: Sources, folder: string): readonly Declaration[] {
   const files = [...sources]
     .filter(([path]) => folderOf(path) === folder)
-    .map(([path, text]) => [path, withoutComments(text).replaceAll(PATTERN, "parameter")] as const);
+    .map(([path, text]) => [path, text.replaceAll(PATTERN, "parameter")] as const);
   return files.flatMap(([path, text]) => [
     ...[...text.matchAll(RENAMED)].map(([, name = ""]) => ({ path, name, words: [] })),
     ...[...text.matchAll(DECLARATION)].map(({ 0: head, 1: keyword = "", 2: name = "", index }) => {

@@ -34,7 +34,7 @@ export class Duties implements Observer {
 
   /**
    * Without `mustAct`, the step may ignore its event. It must still keep `flow` and the duties of
-   * each effect, because safety relies on those.
+   * each effect, because the other cases assume `flow`, and some of those duties bound numbers.
    */
   constructor(subject: Subject, s: Value, event: Value, { mustAct = true } = {}) {
     const { run, config, watch } = subject;

@@ -63,6 +63,8 @@ it.each([
 });
 
 it("accepts other comments, layout, outputs and names of parameters", () => {
+  run(STEP, "kernel/step", "export function step", "const WHERE = `kernel/*.ts`;\n$&");
+  run(STEP, "kernel/events", "type Event =", "type /* of a step */ Event // all kinds\n =");
   run(STEP, "kernel/events", '"campaign" }', "'campaign'; // }; \n }");
   run(STEP, "kernel/events", '| "no-lease"', '| "no-lease" | "new"');
   run(HOST, "host/inputs", '| "skipped"', '| "skipped" | "new"');
