@@ -129,13 +129,21 @@ export function checked<O>(text: string, check: (command: O) => string | null): 
   return check(command);
 }
 
+const ONLY_JSON =
+  "The log stores a command as JSON, which has no Date, bigint, Map or class. " +
+  "Send a number, a text or a list, such as `date.getTime()`, and convert it in `apply`";
+
 export function encoded<I, O>(schema: CommandSchema<I, O>, command: unknown): string {
   const result = schema["~standard"].validate(command);
   if (result instanceof Promise) throw new TypeError("the schema of commands answers too late");
   if (result.issues !== undefined) {
     throw new TypeError(`the command: ${result.issues.map(issueText).join("; ")}`);
   }
-  return plainText(result.value, "undefined-fields");
+  try {
+    return plainText(result.value, "undefined-fields");
+  } catch (error) {
+    throw error instanceof TypeError ? new TypeError(`${error.message}. ${ONLY_JSON}`) : error;
+  }
 }
 
 function issueText({ message, path = [] }: SchemaIssue): string {

@@ -31,3 +31,9 @@ it("a machine without them gets none", () => {
   expect(typedMachine(base)).not.toHaveProperty("check");
   expect(typedMachine(base)).not.toHaveProperty("snapshotParts");
 });
+
+it.each([new Date(0), 1n, new Map()])("a command with %o is refused with a way out", (due) => {
+  const encode = () => typedMachine(base).encode({ due } as never);
+  expect(encode).toThrow(TypeError);
+  expect(encode).toThrow(/at \.due: .*no Date, bigint, Map or class.*convert it in `apply`/);
+});
