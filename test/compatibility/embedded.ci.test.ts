@@ -2,9 +2,11 @@
 import { cpSync, globSync, mkdtempDisposableSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { inspect } from "node:util";
 import * as shell from "quorate/shell";
 import * as machines from "quorate/state-machine";
 import { describe, expect, test } from "vitest";
+import { Cluster } from "../portable/cluster.ts";
 import {
   BYTES,
   backUpDirectory,
@@ -29,6 +31,7 @@ import {
   BEFORE_RETURNS,
   BEFORE_SEGMENTS,
   BEFORE_THE_LEDGER,
+  BEFORE_VALUES,
   BEFORE_VERDICTS,
   RELEASES,
   RELEASES_FOLDER,
@@ -36,6 +39,13 @@ import {
 import { jobsOf, startThree } from "./return-fixtures.ts";
 import { LONG_NOTES, startPair, wrappedOptions } from "./session-fixtures.ts";
 import { today } from "./today.ts";
+import {
+  everyKind,
+  startWithDigests,
+  VALUE_MACHINES,
+  valueMachine,
+  valueOptions,
+} from "./value-fixtures.ts";
 
 const releases = RELEASES.filter((it) => !BEFORE_THE_LEDGER.includes(it));
 
@@ -272,5 +282,64 @@ describe.concurrent.each(withSignedZero)("of release %s", (release) => {
     await using server = await startNumbers(shell, at("."));
     expect(server.status().snapshotIndex).toBeGreaterThan(0);
     expect(await server.read()).toEqual([-0, 0]);
+  });
+});
+
+const withValues = RELEASES.filter((it) => !BEFORE_VALUES.includes(it));
+
+describe.concurrent.each(withValues)("of release %s", (release) => {
+  describe.each(VALUE_MACHINES)("a default snapshot of the machine %s", (name) => {
+    const it = testsOn(release, `values/${name}`);
+    // If the server replayed the command instead, its state would show that.
+    const machine = valueMachine(machines, name, () => "applied again");
+    const read = (file: string) => JSON.parse(readFileSync(file, "utf8"));
+
+    function expectEveryKind(state: unknown): void {
+      const list = name === "bare" ? state : (state as machines.Sessions<unknown>).machine;
+      // Unlike `toEqual`, this text also shows prototypes, and the order of keys and members.
+      const textOf = (value: unknown) => inspect(value, { depth: null, maxArrayLength: null });
+      expect(textOf(list)).toBe(textOf([everyKind()]));
+    }
+
+    it("gives every kind of value to a server, also after its next snapshot", async ({ at }) => {
+      const [file] = globSync(at("data/snapshots/*"));
+      expect(readFileSync(file!, "latin1")).toMatch(/quorate-values\/1 [-OMSDINUB]{30,};/);
+      const { command, response } = read(at("retry.json"));
+      for (const _ of ["as the release wrote it", "as today's server rewrote it"]) {
+        await using server = await shell.startServer(valueOptions(at("."), machine));
+        await server.ready();
+        if (name !== "bare") expect(await server.propose(command)).toEqual(response);
+        expectEveryKind(await server.read());
+        await server.takeSnapshot();
+      }
+    });
+
+    it("is restored from a backup", async ({ at }) => {
+      const next = { ...valueOptions(at("next"), machine), cluster: "next" };
+      await shell.restoreDirectory(at("running.backup"), next);
+      await using server = await shell.startServer(next);
+      await server.ready();
+      expectEveryKind(await server.read());
+    });
+
+    it("gives every kind of value to a portable server", async ({ at }) => {
+      const { texts, retry } = read(at("portable.json"));
+      const cluster = new Cluster(machine, { cluster: "values" });
+      cluster.stores.set("a", texts);
+      await cluster.start("a");
+      const server = await cluster.leader();
+      if (name !== "bare")
+        expect(await cluster.wait(server.propose(retry.command))).toEqual(retry.response);
+      expectEveryKind(await cluster.wait(server.read()));
+    });
+  });
+
+  testsOn(release, "urgent")("a log with an urgent digest opens whole", async ({ at }) => {
+    const { entries } = (await shell.readStored(at("n1"))).durable;
+    expect(JSON.stringify(entries)).toContain("urgentFor");
+    await using pair = await startWithDigests(shell, at("."));
+    await pair.n2.ready();
+    expect(await pair.n2.read()).toEqual(["a", "b"]);
+    expect(pair.n2.status().configuration.voters).toEqual(["n1", "n2"]);
   });
 });

@@ -23,6 +23,7 @@ import { recordPeers, shellOf } from "./peer-protocol.ts";
 import { writePortableFixture } from "./portable-fixtures.ts";
 import { writeReturnFixtures } from "./return-fixtures.ts";
 import { writeSessionFixtures } from "./session-fixtures.ts";
+import { writeValueFixtures } from "./value-fixtures.ts";
 
 /** The keys in every data directory and backup. Revisions up to 4 are in the snapshot. */
 export const ITEMS = [
@@ -201,6 +202,8 @@ export async function writeFixtures(checkout: Checkout, commands: string[], fold
   await output(checkout, ["check", input("never-done.mjs"), "--trace", at("lasso-trace")], 1);
   const introduced = await recordPeers(checkout, "with credentials");
   writeFileSync(at("credentials.json"), JSON.stringify(introduced));
+  if (!existsSync(join(checkout.root, "state-machine/json-kinds.ts"))) return;
+  await writeValueFixtures(checkout, folder);
 }
 
 /** A plan of `simulateHost` with each of its kinds of faults. */

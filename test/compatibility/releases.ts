@@ -15,6 +15,8 @@ export const BEFORE_SEGMENTS = [...BEFORE_VERDICTS, "c3df373"];
 export const BEFORE_RETURNS = [...BEFORE_SEGMENTS, "59d6afc"];
 /** The releases without `quorate/portable`, and without `-0` in snapshots. */
 export const BEFORE_PORTABLE = [...BEFORE_RETURNS, "0e11c4f"];
+/** The releases without `quorate-values/1`, and without urgent digests. */
+export const BEFORE_VALUES = [...BEFORE_PORTABLE, "0917442", "998e266"];
 /** The release that the nemesis rolls back to. */
 export const LATEST_RELEASE = RELEASES.at(-1)!;
 
