@@ -25,6 +25,8 @@ const LOSSES: readonly kernel.IgnoreReason[] = ["impossible-commit", "conflicts-
 export class Loop<S, R> {
   host: core.HostState<Ticket>;
   stopped: Stopped | undefined;
+  /** This server has learned of its removal, and has heard no leader since. */
+  isRemoved = false;
   readonly network: Network;
   readonly announcer: Announcer;
   #onStopped!: (reason: Stopped) => void;
@@ -47,10 +49,6 @@ export class Loop<S, R> {
   #hangsAt = Number.POSITIVE_INFINITY;
   /** Whether a write has ended that `host/` has not yet heard of. */
   #isWritten = false;
-  /** A peer has said that this server was removed, and no leader has been heard since. */
-  #isToldOfRemoval = false;
-  /** Whether this run has seen a committed configuration with this server. */
-  #wasMember = false;
 
   constructor(
     settings: Settings,
@@ -81,18 +79,6 @@ export class Loop<S, R> {
   get trouble(): string | undefined {
     if (this.stopped) return this.stopped.message;
     return this.#settings.runtime.now() > this.#hangsAt ? "a write of the store hangs" : undefined;
-  }
-
-  /**
-   * Peers tell a server of its removal when it asks for votes. A leader that has removed itself
-   * asks for none, but has the change in its own log. A new server also finds configurations
-   * without its name there, so only a former member can conclude that it was removed.
-   */
-  get isRemoved(): boolean {
-    const state = this.host.kernel;
-    const { index, configuration } = kernel.latestConfiguration(state);
-    const isOut = index <= state.commitIndex && !kernel.isMember(configuration, this.#settings.id);
-    return this.#isToldOfRemoval || (this.#wasMember && isOut);
   }
 
   /** Empty unless this server leads. */
@@ -173,8 +159,8 @@ export class Loop<S, R> {
       input,
       this.#clock(),
     );
+    this.#noteRemoval(this.host.kernel, host.kernel);
     this.host = host;
-    this.#noteMembership(host.kernel);
     for (const answer of answers) this.#requests.settle(answer, host.kernel.leaderId);
     for (const action of actions) this.#perform(action);
   }
@@ -202,7 +188,7 @@ export class Loop<S, R> {
       this.#replica.install(action.snapshot.lastIndex, this.#imageOf(action.snapshot));
       this.#step({ kind: "installed", ...action.snapshot });
     }
-    if (action.kind === "removed") this.#isToldOfRemoval = true;
+    if (action.kind === "removed") this.isRemoved = true;
     if (action.kind === "ignored" && LOSSES.includes(action.reason))
       throw new Error("a store has lost committed entries, or is an old copy");
   }
@@ -274,11 +260,19 @@ export class Loop<S, R> {
     this.#tell({ kind: "snapshot-taken", lastIndex });
   }
 
-  #noteMembership({ leaderId, configurations, commitIndex }: kernel.State): void {
-    if (leaderId !== null) this.#isToldOfRemoval = false;
-    this.#wasMember ||= configurations.some(
-      (it) => it.index <= commitIndex && kernel.isMember(it.configuration, this.#settings.id),
-    );
+  /**
+   * Peers tell a server of its removal when it asks for votes. A leader that has removed itself
+   * asks for none, so it looks into its own log when it steps down. No follower may do that: while
+   * it catches up, its latest configuration is an old one, and a later one may add it again.
+   */
+  #noteRemoval(before: kernel.State, state: kernel.State): void {
+    if (state.leaderId !== null) {
+      this.isRemoved = false;
+    } else if (before.role.kind === "leader") {
+      const { index, configuration } = kernel.latestConfiguration(state);
+      const isMember = kernel.isMember(configuration, this.#settings.id);
+      this.isRemoved = !isMember && index <= state.commitIndex;
+    }
   }
 
   /** Only leases would need the wall clock. */

@@ -77,6 +77,35 @@ it("a new server is not removed by the configurations from before it was added",
   await cluster.wait(added);
 });
 
+it("a new server is not removed by an earlier addition that was taken back", async () => {
+  const { cluster, a, change, removed } = await founded();
+  await change(THREE, ["d"]);
+  await change(THREE);
+  for (let count = 0; count < 8; count++) await cluster.wait(a.propose("x".repeat(40_000)));
+  await change(THREE, ["d"]);
+  const d = await cluster.start("d", { create: [] });
+  const learners = new Set<string>();
+  await cluster.until(() => {
+    expect(removed()).toEqual([]);
+    const { appliedIndex, configuration } = d.status();
+    if (appliedIndex > 0) learners.add(configuration.learners.join());
+    return appliedIndex === a.status().appliedIndex;
+  });
+  expect([...learners], "it passes a configuration without its name").toEqual(["", "d"]);
+});
+
+it("a leader that steps down as a member is not removed", async () => {
+  const { cluster, a, change, removed } = await founded();
+  await change(["b", "c"], ["a"]);
+  expect([a.status().role, removed()]).toEqual(["follower", []]);
+  const leader = await cluster.leader();
+  cluster.travelMs = () => null;
+  const voters = ["b", "c"].filter((it) => it !== leader.id);
+  await expect(cluster.wait(leader.changeMembers({ voters }))).rejects.toThrow();
+  await cluster.until(() => leader.status().role !== "leader");
+  expect(removed()).toEqual([]);
+});
+
 it("a removed name that returns empty gives two leaders, so the manual demands a new one", async () => {
   const leadersWith = async (name: string) => {
     const { cluster, change, having } = await founded();
