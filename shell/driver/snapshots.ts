@@ -101,7 +101,7 @@ export class Snapshots {
     return this.#imageBytes;
   }
 
-  /** A snapshot was made only to test it. `failure` is null if it was good. */
+  /** A snapshot was made as a trial or for a backup. `failure` is null if it was good. */
   tried(failure: string | null, now: number): void {
     const isNews = this.#alarm === null;
     this.#alarm = failure === null ? null : alarmOf(failure);

@@ -89,8 +89,17 @@ async function save(
   cluster: string,
   { ledger: { version }, snapshot }: Pick<Replayed<unknown>, "ledger" | "snapshot">,
   makeParts: () => Iterable<string>,
+  onNoSnapshot: (error: unknown) => void = () => {},
 ): Promise<Omit<BackupSummary, "failedCommands">> {
-  const calling = <A>(work: () => A): A => withMachine(file, NO_SNAPSHOT, work);
+  const calling = <A>(work: () => A): A =>
+    withMachine(file, NO_SNAPSHOT, () => {
+      try {
+        return work();
+      } catch (error) {
+        onNoSnapshot(error);
+        throw error;
+      }
+    });
   const parts = calling(makeParts);
   const encoder = new SnapshotEncoder(parts, preambleOf({ ...emptyLedger, version }));
   const chunks = encoder.chunks();
@@ -130,24 +139,32 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
     fail(file, what, "give the very machine that this server runs");
   }
   // It fixes the state before its first `await`, so that the index is that of the state.
-  const begin = async (pin: Pin): Promise<BackupSummary> => {
+  const begin = async (
+    pin: Pin,
+    onNoSnapshot?: (error: unknown) => void,
+  ): Promise<BackupSummary> => {
     const { appliedIndex, term, configuration, machineVersion: version = 0 } = server.status();
     const snapshot = { lastIndex: appliedIndex, lastTerm: term, configuration };
     const at = { state: server.stale(), ledger: { ...emptyLedger, version }, snapshot };
     const saved = isStoredMachine(machine)
       ? saveImage(file, cluster, machine, at).catch(rethrown(file, "the machine gives no image"))
-      : save(file, cluster, at, () => pin(snapshotParts(machine, at.state)));
+      : save(file, cluster, at, () => pin(snapshotParts(machine, at.state)), onNoSnapshot);
     return { ...(await saved), failedCommands: 0 };
   };
-  const checked: Pin = (parts) =>
+  const check =
     checkSnapshots === false || isStoredMachine(machine)
-      ? parts
-      : new SnapshotCheck(machine, checkSnapshots).parts(server.stale(), parts);
+      ? undefined
+      : new SnapshotCheck(machine, checkSnapshots);
+  const checked: Pin = (parts) => check?.parts(server.stale(), parts) ?? parts;
   const own = internals.get(server.read);
   if (own !== undefined) {
     // The server checks the parts as it checks its own snapshots.
     const needsMore = checkSnapshots === "round-trip" && !own.checksRoundTrip;
-    const write = (pin: Pin) => begin(needsMore ? (parts) => pin(checked(parts)) : pin);
+    // A round trip that only this backup makes does not keep the server from taking snapshots.
+    const raise = (error: unknown): void => {
+      if (!check?.hasFailedRoundTrip) own.snapshotFailed(error);
+    };
+    const write = (pin: Pin) => begin(needsMore ? (parts) => pin(checked(parts)) : pin, raise);
     return Effect.runPromise(own.whileRead(write));
   }
   // Nothing holds back the commands of a server that a program has wrapped.

@@ -62,6 +62,7 @@ export function serverOf<S, R>(
         return { kind: "read", answer: used };
       }),
     checksRoundTrip: driver.checksRoundTrip,
+    snapshotFailed: (error) => driver.snapshotFailed(error),
     drain,
     settle: Effect.callback((resume) => {
       const done = (): void => resume(Effect.void);

@@ -109,6 +109,7 @@ export function stub({
     subscribe: () => ({ next: async () => null, close: () => {} }),
     whileRead: () => never,
     checksRoundTrip: false,
+    snapshotFailed() {},
     drain: Effect.void,
     settle: Effect.void,
     onDemoted: () => {},

@@ -99,6 +99,7 @@ it("a Date that comes back as text gets one error, and still its snapshot and ba
   expect(server.status().alarms).toBeUndefined();
   const strict = { cluster: "c", machine, checkSnapshots: "round-trip" } as const;
   await expect(backupServer(join(folder, "strict"), server, strict)).rejects.toThrow("at .due");
+  expect(server.status().alarms).toBeUndefined();
   await server.stop();
   const stopped = { dataDir: join(folder, "n1"), machine: changing({ due: null }, due, json) };
   const again = await start(stopped.machine);
@@ -158,6 +159,31 @@ it("a large state raises the alarm at its snapshot, until one succeeds", async (
   await server.session().propose("x");
   await expect(server.takeSnapshot()).rejects.toThrow("a symbol");
   expect(server.status().alarms).toEqual([expect.stringContaining("state[49999] is a symbol")]);
+  await server.propose("1");
+  await server.takeSnapshot();
+  expect(server.status().alarms).toBeUndefined();
+});
+
+const throwing = (it: unknown[]) => JSON.stringify(it.map((item) => `${item}`));
+
+it.each([
+  ["the default snapshot", {}],
+  ["a `snapshot` that throws", { ...json, snapshot: throwing }],
+])("a backup that fails at %s raises the alarm, but a bad path does not", async (_, own) => {
+  const { folder, said, start } = site();
+  const last = (it: unknown[], name: string) => it.splice(-1, 1, Number(name) || Symbol(name));
+  const machine = changing(Array(50_000).fill(0), last, own);
+  const server = await start(machine);
+  const backUp = (name: string) =>
+    backupServer(join(folder, name), server, { cluster: "c", machine });
+  await server.session().propose("1");
+  await backUp("first");
+  await expect(backUp("first/below-a-file")).rejects.toThrow();
+  await server.propose("x");
+  expect(server.status().alarms).toBeUndefined();
+  await expect(backUp("second")).rejects.toThrow(/symbol/i);
+  expect(server.status().alarms).toEqual([expect.stringMatching(/symbol.*\[no-snapshot\]$/i)]);
+  expect(said).toContainEqual(expect.stringContaining("must keep its whole log"));
   await server.propose("1");
   await server.takeSnapshot();
   expect(server.status().alarms).toBeUndefined();
