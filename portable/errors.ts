@@ -46,3 +46,6 @@ export function explained<A>(what: string, work: () => A): A {
 export function messageOf(error: unknown): string {
   return isObject(error) ? `${(error as Error).message}` : String(error);
 }
+
+/** The start of the alarm for a snapshot that was refused or has thrown. */
+export const KEEPS_LOG = "this server can take no snapshot, and must keep its whole log";

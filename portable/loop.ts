@@ -4,6 +4,7 @@ import * as kernel from "../kernel/index.ts";
 import { Announcer } from "./announcer.ts";
 import { messageOf, Refused, Stopped } from "./errors.ts";
 import { Network } from "./network.ts";
+import { Readiness } from "./readiness.ts";
 import type { Replica } from "./replica.ts";
 import { Requests, type Ticket } from "./requests.ts";
 import type { Settings } from "./settings.ts";
@@ -28,7 +29,7 @@ export class Loop<S, R> {
   /** This server has learned of its removal, and has heard no leader since. */
   isRemoved = false;
   readonly network: Network;
-  readonly announcer: Announcer;
+  readonly readiness: Readiness;
   #onStopped!: (reason: Stopped) => void;
   readonly failed: Promise<Stopped> = new Promise((resolve) => {
     this.#onStopped = resolve;
@@ -37,6 +38,7 @@ export class Loop<S, R> {
   readonly #replica: Replica<S, R>;
   readonly #log: StoredLog;
   readonly #requests: Requests;
+  readonly #announcer: Announcer;
   readonly #inbox: (() => void)[] = [];
   readonly #proposals: core.Proposal<Ticket>[] = [];
   /** The texts of snapshots, by their last index. */
@@ -61,7 +63,8 @@ export class Loop<S, R> {
     this.#replica = replica;
     this.#log = log;
     this.#requests = new Requests(settings);
-    this.announcer = new Announcer(settings.onLeader);
+    this.#announcer = new Announcer(settings);
+    this.readiness = new Readiness(settings.runtime, this);
     // Texts of an earlier term are dropped. The rest of such a long message would only hold up the
     // entries of the current term.
     this.network = new Network(settings, async ({ to, term }, text) => {
@@ -79,6 +82,11 @@ export class Loop<S, R> {
   get trouble(): string | undefined {
     if (this.stopped) return this.stopped.message;
     return this.#settings.runtime.now() > this.#hangsAt ? "a write of the store hangs" : undefined;
+  }
+
+  get alarms(): readonly string[] {
+    const own = [this.network.alarm, this.#announcer.alarm, this.readiness.alarm];
+    return [...own.filter((it) => it !== undefined), ...this.#replica.alarms];
   }
 
   /** Empty unless this server leads. */
@@ -146,8 +154,9 @@ export class Loop<S, R> {
     for (const index of this.#images.keys()) if (index < oldest) this.#images.delete(index);
     this.#setTimer();
     const { leaderId, currentTerm } = this.host.kernel;
-    if (this.trouble) this.announcer.withdrawn();
-    else this.announcer.leads(leaderId, currentTerm);
+    if (this.trouble) this.#announcer.withdrawn();
+    else this.#announcer.leads(leaderId, currentTerm);
+    this.#announcer.shows(this.alarms);
   }
 
   /** The only call of `stepHost`. */
@@ -243,9 +252,10 @@ export class Loop<S, R> {
    */
   #compact(): void {
     if (this.#taken === null) {
-      if (!this.#replica.needsSnapshot) return;
+      const image = this.#replica.dueSnapshot();
+      if (image === undefined) return;
       this.#taken = this.#replica.index;
-      this.#images.set(this.#replica.index, this.#replica.snapshot());
+      this.#images.set(this.#replica.index, image);
     }
     const lastIndex = this.#taken;
     const isAwaited = ({ id, matchIndex, silentFor }: kernel.Peer): boolean => {
@@ -316,7 +326,7 @@ export class Loop<S, R> {
     const reason = this.stopped;
     this.#replica.listeners.clear();
     this.#requests.giveUp(Number.POSITIVE_INFINITY, reason.message, () => reason);
-    this.announcer.withdrawn();
+    this.#announcer.withdrawn();
     // Let the turn in progress end first. It may be about to set `#cancelTick` or `#lastWrite`.
     await null;
     this.#cancelTick?.();

@@ -1,6 +1,6 @@
 /** The calls of `ready`. Each repeats a read, which succeeds only when the server has caught up. */
+import type { HostState } from "../host/index.ts";
 import { Stopped } from "./errors.ts";
-import type { Loop } from "./loop.ts";
 import type { Runtime, Signal } from "./types.ts";
 
 /**
@@ -19,13 +19,21 @@ interface Call {
   cancel?: () => void;
 }
 
-export class Readiness<S, R> {
+/** What the calls need from the server's loop. */
+interface Loop {
+  readonly host: Pick<HostState<unknown>, "kernel">;
+  readonly trouble: string | undefined;
+  readonly failed: Promise<Stopped>;
+  read(query: () => undefined): Promise<undefined>;
+}
+
+export class Readiness {
   readonly #runtime: Runtime;
-  readonly #loop: Loop<S, R>;
+  readonly #loop: Loop;
   /** The oldest comes first. */
   readonly #calls = new Set<Call>();
 
-  constructor(runtime: Runtime, loop: Loop<S, R>) {
+  constructor(runtime: Runtime, loop: Loop) {
     this.#runtime = runtime;
     this.#loop = loop;
     // Otherwise the timer of a call would outlive the server.

@@ -9,7 +9,7 @@ import type { StateMachine } from "../state-machine/state-machine.ts";
 import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { convertedFrom, innerMachines } from "../state-machine/wrapped-initial.ts";
-import { explained, messageOf } from "./errors.ts";
+import { explained, KEEPS_LOG, messageOf } from "./errors.ts";
 import type { Settings } from "./settings.ts";
 import type { AppliedEvent } from "./types.ts";
 
@@ -27,11 +27,15 @@ export class Replica<S, R> {
   readonly #isWrapped: boolean;
   /** Undefined with `checkSnapshots: false`. */
   readonly #trials: SnapshotTrials<S> | undefined;
-  /** Why the last trial snapshot was refused. A real one would stop the server. */
-  #trialFailure: string | undefined;
+  /** The alarm for a snapshot or a trial that has failed. The next good one ends it. */
+  #failure: string | undefined;
+  /** The index of the last snapshot, or of the last attempt at one. */
   #snapshotIndex = 0;
   #snapshotChars = 0;
+  /** The size of the log after `#snapshotIndex`. */
   #charsSince = 0;
+  /** The size of the log up to `#snapshotIndex`, which stays because snapshots have failed. */
+  #charsKept = 0;
 
   constructor(settings: Settings, machine: StateMachine<S, R>) {
     assertSupported(machine);
@@ -44,13 +48,14 @@ export class Replica<S, R> {
 
   /** Begins with a copy of the initial state, because other servers may have the same `initial`. */
   begin(): void {
-    this.install(0, this.snapshot());
+    const image = explained("the snapshot of entry 0 failed", () => this.#snapshot());
+    this.install(0, image);
     this.#trials?.check.compare(this.#machine.initial, this.state);
   }
 
   /** What the check of snapshots has found. */
   get alarms(): readonly string[] {
-    if (this.#trialFailure !== undefined) return [this.#trialFailure];
+    if (this.#failure !== undefined) return [this.#failure];
     return this.#trials?.check.doubts.map(({ text }) => `this server ${text}`) ?? [];
   }
 
@@ -99,24 +104,40 @@ export class Replica<S, R> {
     for (const listener of [...this.listeners]) listener({ kind: "gap", index });
   }
 
-  /** Throws if the text would lose data, because the log is about to be dropped for it. */
-  snapshot(): string {
-    return explained(`the snapshot of entry ${this.index} failed`, () => {
-      const image = this.#machine.snapshot(this.state);
-      if (typeof image !== "string") throw new TypeError("`snapshot` must return a text");
-      for (const _ of this.#trials?.check.parts(this.state, [image]) ?? []);
-      this.#trialFailure = undefined;
+  /**
+   * The text of a snapshot, if one is due and succeeds. A failure only raises an alarm: all servers
+   * have the same state, so a stop would end the whole cluster, and the log still has all the data.
+   */
+  dueSnapshot(): string | undefined {
+    if (!this.needsSnapshot) return undefined;
+    try {
+      const image = this.#snapshot();
+      this.#failure = undefined;
       this.#noteSnapshot(image);
       return image;
-    });
+    } catch (error) {
+      this.#failure = `${KEEPS_LOG}: ${messageOf(error)}`;
+      this.#snapshotIndex = this.index;
+      this.#charsKept += this.#charsSince;
+      this.#charsSince = 0;
+      return undefined;
+    }
+  }
+
+  /** Throws if the text would lose data, because the log is about to be dropped for it. */
+  #snapshot(): string {
+    const image = this.#machine.snapshot(this.state);
+    if (typeof image !== "string") throw new TypeError("`snapshot` must return a text");
+    for (const _ of this.#trials?.check.parts(this.state, [image]) ?? []);
+    return image;
   }
 
   /** Tells early, through `alarms`, what a snapshot of the present state would lose. */
   trySnapshot(): void {
     const thrown = this.#trials?.run(this.index, this.state, this.#settings.runtime.now());
-    if (thrown === undefined) return;
-    const warning = "this server will stop at its next snapshot";
-    this.#trialFailure = thrown ? `${warning}: ${messageOf(thrown.error)}` : undefined;
+    if (thrown === null) this.#failure = undefined;
+    // The first text stays, or a message that varies would be a new alarm after each command.
+    else if (thrown) this.#failure ??= `${KEEPS_LOG}: ${messageOf(thrown.error)}`;
   }
 
   #ownPart(state: S): unknown {
@@ -134,6 +155,7 @@ export class Replica<S, R> {
     this.#snapshotIndex = this.index;
     this.#snapshotChars = image.length;
     this.#charsSince = 0;
+    this.#charsKept = 0;
   }
 
   /** The size of the log since the last snapshot, as a multiple of that snapshot's (§5.1.3). */
@@ -142,7 +164,9 @@ export class Replica<S, R> {
   }
 
   get needsSnapshot(): boolean {
-    return this.growth >= 1 || this.index - this.#snapshotIndex >= this.#settings.every;
+    // A failed attempt may walk the whole state. So attempts become rarer as the kept log grows.
+    const hasGrown = this.growth >= 1 && this.#charsSince >= this.#charsKept / 4;
+    return hasGrown || this.index - this.#snapshotIndex >= this.#settings.every;
   }
 
   /**

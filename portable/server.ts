@@ -5,7 +5,6 @@ import { withDefaultSnapshot } from "../state-machine/default-snapshot.ts";
 import type { StateMachine, TextMachineOptions } from "../state-machine/state-machine.ts";
 import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
 import { Loop } from "./loop.ts";
-import { Readiness } from "./readiness.ts";
 import { Replica } from "./replica.ts";
 import { within } from "./requests.ts";
 import { settingsOf } from "./settings.ts";
@@ -50,7 +49,6 @@ export async function startServer<S, R>(
   await log.rewrite(durable, image);
 
   const loop = new Loop(settings, replica, log, durable, image);
-  const readiness = new Readiness(settings.runtime, loop);
   const stale = <V>(part?: (state: S) => V): V =>
     replica.copy(part ? part(replica.state) : replica.state) as V;
   return {
@@ -64,7 +62,7 @@ export async function startServer<S, R>(
       return loop.request((ticket) => ({ kind: "propose", proposals: [{ ticket, command }] }));
     },
     read: async <V>(part?: (state: S) => V) => loop.read(() => stale(part)),
-    ready: (call) => readiness.wait(call?.signal),
+    ready: (call) => loop.readiness.wait(call?.signal),
     campaign: () => loop.campaign(),
     async changeMembers(wanted) {
       const { voters, learners = [], ...others } = Object(wanted);
@@ -78,7 +76,7 @@ export async function startServer<S, R>(
       replica.listeners.add(listener);
       return () => void replica.listeners.delete(listener);
     },
-    status: () => statusOf(id, loop, replica, readiness),
+    status: () => statusOf(id, loop, replica),
     async stop() {
       const isFree = await within(settings, loop.stop(new Stopped(`${id} was stopped`)));
       if (!isFree) throw new OutcomeUnknown("a write hangs, so the store is in use");
@@ -98,12 +96,7 @@ function faultOf<S, R>(machine: StateMachine<S, R>, command: string): string | n
   }
 }
 
-function statusOf<S, R>(
-  id: string,
-  loop: Loop<S, R>,
-  replica: Replica<S, R>,
-  readiness: Readiness<S, R>,
-): Status {
+function statusOf<S, R>(id: string, loop: Loop<S, R>, replica: Replica<S, R>): Status {
   const state = loop.host.kernel;
   return {
     id,
@@ -124,8 +117,6 @@ function statusOf<S, R>(
       })),
     isRemoved: loop.isRemoved,
     trouble: loop.trouble,
-    alarms: [loop.network.alarm, loop.announcer.alarm, readiness.alarm, ...replica.alarms].filter(
-      (it) => it !== undefined,
-    ),
+    alarms: loop.alarms,
   };
 }

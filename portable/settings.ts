@@ -4,6 +4,7 @@ import { type HostSettings, hostSettings } from "../host/index.ts";
 import { kernelConfig, recover, step } from "../kernel/index.ts";
 import { assertCheckSnapshots, type CheckSnapshots } from "../state-machine/snapshot-check.ts";
 import type { TextMachineOptions } from "../state-machine/state-machine.ts";
+import { KEEPS_LOG } from "./errors.ts";
 import type { OnLeader, Runtime, ServerOptions } from "./types.ts";
 
 export interface Settings {
@@ -12,6 +13,7 @@ export interface Settings {
   readonly hasSessions: boolean;
   readonly send: (to: string, text: string) => unknown;
   readonly onLeader: OnLeader;
+  readonly onAlarm: (alarm: string) => void;
   readonly host: HostSettings;
   readonly runtime: Runtime;
   readonly electionTimeout: number;
@@ -37,13 +39,21 @@ function realRuntime(): Runtime {
   };
 }
 
+/** A log that grows without end fills the memory, so no program may miss that alarm. */
+function defaultOnAlarm(id: string, cluster: string): Settings["onAlarm"] {
+  return (alarm) => {
+    if (alarm.startsWith(KEEPS_LOG)) globalThis.console?.error(`${id} of ${cluster}: ${alarm}`);
+  };
+}
+
 function demand(isRight: boolean, name: string, what: string): void {
   if (!isRight) throw new RangeError(`${name}: expected ${what}`);
 }
 
 export function settingsOf<S, R>(options: ServerOptions<S, R, TextMachineOptions<S, R>>): Settings {
   const { id, cluster, create = [], machine, store, send, timing, snapshots, ...more } = options;
-  const { runtime = realRuntime(), checkSnapshots = true, onLeader = () => {}, ...limits } = more;
+  const { runtime = realRuntime(), checkSnapshots = true, onLeader = () => {}, ...rest } = more;
+  const { onAlarm = defaultOnAlarm(id, cluster), ...limits } = rest;
   const { maxRequests = 10_000, maxTextBytes = 60_000, ...others } = limits;
   const { electionTimeout = 400, heartbeatInterval = electionTimeout / 5, ...times } = timing ?? {};
   const { every = Number.POSITIVE_INFINITY, ...policy } = snapshots ?? {};
@@ -57,6 +67,7 @@ export function settingsOf<S, R>(options: ServerOptions<S, R, TextMachineOptions
   demand(hasStore, "store", "{ load, append, replace }");
   demand(typeof send === "function", "send", "a function");
   demand(typeof onLeader === "function", "onLeader", "a function");
+  demand(typeof onAlarm === "function", "onAlarm", "a function");
   demand(typeof cluster === "string" && cluster !== "", "cluster", "a name");
   demand(hasFounders, "create", `the voters with ${id}, or [] to join`);
   demand(every >= 1, "snapshots.every", "at least 1");
@@ -81,6 +92,7 @@ export function settingsOf<S, R>(options: ServerOptions<S, R, TextMachineOptions
     hasSessions: machine?.hasSessions === true,
     send: send.bind(options),
     onLeader: onLeader.bind(options),
+    onAlarm: onAlarm.bind(options),
     host: { ...usual, step: runtime.step, recover: runtime.recover },
     runtime,
     electionTimeout,

@@ -39,6 +39,11 @@ export interface ServerOptions<S, R, M = StateMachine<S, R>> {
    * that another one leads. If the function throws, the server raises an alarm and goes on.
    */
   readonly onLeader?: OnLeader | undefined;
+  /**
+   * Called with each text that appears in `status().alarms`. Without it, the server writes one alarm
+   * to the console: that it can take no snapshot, so that its log grows in memory.
+   */
+  readonly onAlarm?: ((alarm: string) => void) | undefined;
   /** In milliseconds. By default, 400 and a fifth of `electionTimeout`. */
   readonly timing?: { readonly electionTimeout?: number; readonly heartbeatInterval?: number };
   /** A snapshot is due when the log outgrows the last one and 1 MB, or after `every` entries. */

@@ -99,6 +99,7 @@ export class Cluster<S, R> {
         const arrival = this.sleep(ms).then(() => this.servers.get(to)?.receive(text));
         return this.tellsArrival ? arrival : undefined;
       },
+      onAlarm() {},
       runtime: { step, recover, after, random, run: `run${++this.#starts}`, now: () => this.now },
       ...this.#options,
       ...options,

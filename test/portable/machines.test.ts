@@ -109,7 +109,7 @@ describe("snapshots", () => {
   });
 
   it.each([
-    ["will stop at its next snapshot: `snapshot` writes a Map at .value as {}", aMap, {}],
+    ["must keep its whole log: `snapshot` writes a Map at .value as {}", aMap, {}],
     ["may lose data: `snapshot` writes a Map at .cache as {}", aMap, { restore: withCache }],
     ["a Date at .value is a string now", () => new Date(5), {}],
     ["NaN at .value is null now", () => NaN, {}],
@@ -148,18 +148,16 @@ describe("snapshots", () => {
       },
     ],
     ["a Date at .value[0] is a string now", () => [new Date(5)], {}],
-  ])("with a round trip, stop the server at %s", (why, value, own) =>
-    stopsAndLosesNothing(why, value, own, "round-trip"),
+  ])("with a round trip, are refused at %s", (why, value, own) =>
+    keepsItsLog(why, value, own, "round-trip"),
   );
 
   it.each([
     ["`snapshot` writes a Map at .value as {}", aMap],
     ["BigInt", () => 1n],
-  ])("stop the server at a certain loss: %s", (why, value) =>
-    stopsAndLosesNothing(why, value, {}, true),
-  );
+  ])("are refused at a certain loss: %s", (why, value) => keepsItsLog(why, value, {}, true));
 
-  async function stopsAndLosesNothing(
+  async function keepsItsLog(
     why: string,
     value: () => unknown,
     own: object,
@@ -168,8 +166,11 @@ describe("snapshots", () => {
     const cluster = new Cluster(keeping(value, own), { ...often, checkSnapshots });
     const server = await cluster.found(["a"]);
     await cluster.wait(server.propose("x"));
-    expect((await cluster.wait(server.failed)).message).toContain(why);
-    await cluster.start("a", { machine: keeping(value, whole) });
+    await cluster.run(200);
+    const { role, alarms, snapshotIndex, appliedIndex } = server.status();
+    expect([role, alarms]).toEqual(["leader", [expect.stringContaining(why)]]);
+    expect(snapshotIndex).toBeLessThan(appliedIndex);
+    await cluster.restart("a", { machine: keeping(value, whole) });
     expect((await cluster.leader()).stale()).toEqual({ count: 1, value: value() });
   }
 

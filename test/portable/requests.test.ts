@@ -148,6 +148,7 @@ it.each<[object, string]>([
   [{ cluster: undefined }, "cluster"],
   [{ send: undefined }, "send"],
   [{ onLeader: "a" }, "onLeader"],
+  [{ onAlarm: "a" }, "onAlarm"],
   [{ store: {} }, "store"],
   [{ create: true }, "create"],
   [{ create: ["b"] }, "create"],

@@ -198,7 +198,6 @@ describe("on the portable server", () => {
   it.each(Object.keys(MACHINES))("%s is right, or clearly refused", async (name) => {
     const [plain, errors] = [new PlainRun(name), [] as string[]];
     const cluster = new Cluster(machineOf(name), { snapshots: { every: 7 } });
-    const later = REFUSED[name] ? { snapshots: { every: 1000 } } : {};
     const running = () => [...cluster.servers.values()].filter((it) => !it.status().trouble);
     const portableRound = async () => {
       for (let count = 0; count < COMMANDS_PER_ROUND; count++) {
@@ -206,11 +205,7 @@ describe("on the portable server", () => {
         expect(await cluster.wait((await cluster.leader()).propose(command))).toEqual(response);
         await cluster.run(100);
         errors.push(...running().flatMap((it) => it.status().alarms));
-        const troubles = [...cluster.servers.values()].flatMap((it) => it.status().trouble ?? []);
-        if (troubles.length === 0) continue;
-        // This server stops at a refused snapshot. Its store must still hold every command.
-        errors.push(...troubles);
-        for (const id of cluster.servers.keys()) await cluster.restart(id, later);
+        expect(running()).toHaveLength(cluster.servers.size);
       }
       await cluster.leader();
       for (const server of running())
@@ -223,12 +218,12 @@ describe("on the portable server", () => {
     await cluster.wait(cluster.at("c").stop());
     cluster.servers.delete("c");
     await portableRound();
-    await cluster.wait((await cluster.start("c", later)).ready());
+    await cluster.wait((await cluster.start("c")).ready());
     if (!REFUSED[name]) expect(cluster.transfers).toBeGreaterThan(0);
     await cluster.run(1000);
     await cluster.wait((await cluster.leader()).transfer("c"));
     await portableRound();
-    for (const id of THREE) await cluster.restart(id, later);
+    for (const id of THREE) await cluster.restart(id);
     await portableRound();
     const isWarning = (text: string) => /may lose changes.*declare `isImmutable`/.test(text);
     expect(errors.some(isWarning)).toBe(name === WARNED);
