@@ -22,7 +22,6 @@ import { checkStart } from "../shell/interfaces/starting.ts";
 import { type Timing, timingOf, validateTiming } from "../shell/interfaces/timers.ts";
 import { fileJournal } from "../shell/journal/journal.ts";
 import { makeInnerServer } from "../shell/runtime/make-server.ts";
-import { diskUsage } from "../shell/storage/index.ts";
 import { daily, warnOfExpiry } from "../shell/transport/certificates.ts";
 import { PeerRequests, type TlsOptions, TransportCertificates } from "../shell/transport/index.ts";
 import { snapshotParts } from "../state-machine/index.ts";
@@ -145,7 +144,8 @@ export const runService = Effect.fnUntraced(function* (
   const context = yield* servicesOf(options);
   const run = Effect.gen(function* () {
     const server = yield* startReplica(options, logger, dataLimit);
-    const registry = memberOf(yield* Storage, "peerRegistry");
+    const storage = yield* Storage;
+    const registry = memberOf(storage, "peerRegistry");
     const isRemoved = (it: ServerId): boolean => registry?.isRemoved(it) ?? false;
     const peers = yield* PeerRequests;
     yield* Effect.forkScoped(maintainAddressBook(server, members, isRemoved));
@@ -172,7 +172,7 @@ export const runService = Effect.fnUntraced(function* (
       events: () => events.latest,
       leases: options.leaseReads,
       handoverMs: 2 * timing.electionTimeout,
-      disk: () => diskUsage(options.dataDir),
+      disk: () => storage.diskUsage?.() ?? null,
       expiry,
     });
     yield* Effect.addFinalizer(() => stepDown(server, { forwardProposals: true, timing }));

@@ -37,6 +37,7 @@ import {
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
 import { advise, Damaged, diagnose, fail } from "../storage/errors.ts";
 import { openSnapshot, verifySnapshot } from "../storage/load.ts";
+import { absolutePath } from "../storage/paths.ts";
 import { readIdentityFile } from "../storage/peer-registry.ts";
 import { NoRoom } from "../storage/room.ts";
 import { readStored, readStoredWith, type Stored } from "../storage/salvage.ts";
@@ -131,6 +132,7 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
   if (typeof cluster !== "string" || cluster === "")
     throw new TypeError("cluster: expected a text");
   assertCheckSnapshots(checkSnapshots);
+  file = absolutePath(file);
   const machine = overText<S, R>(given);
   if (isForeign(machine, server)) {
     const what = replicaOf(machine)
@@ -190,7 +192,9 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
     readonly scratch?: StoredMachine<R, S> | StoredBytesMachine<R, S>;
   },
 ): Promise<BackupSummary> {
-  const { dataDir, skipThrowing = false, checkSnapshots = true } = options;
+  const { skipThrowing = false, checkSnapshots = true } = options;
+  const dataDir = absolutePath(options.dataDir);
+  file = absolutePath(file);
   assertCheckSnapshots(checkSnapshots);
   const machine = overText<S, R>(options.machine);
   const scratch = options.scratch && overText<S, R>(options.scratch);
@@ -258,7 +262,8 @@ export async function restoreDirectory<S, R, I, O extends JsonLike<O>>(
   options: Pick<BackupOptions<S, R, I, O>, "id" | "cluster" | "members" | "dataDir" | "machine">,
 ): Promise<void> {
   checkSimple(options);
-  const { id, cluster, members, dataDir } = options;
+  const { id, cluster, members } = options;
+  const dataDir = absolutePath(options.dataDir);
   const machine = overText<S, R>(options.machine);
   const voters = Object.keys(members);
   if (!voters.includes(id)) throw new RangeError(`members: expected ${id}, this server`);

@@ -53,7 +53,10 @@ export interface SimpleOptions<M>
   readonly listen?: string;
   /** Limits on the resources that peers can use. */
   readonly limits?: Partial<TransportLimits>;
-  /** The directory for the log and the snapshots. It is created if it does not exist. */
+  /**
+   * The directory for the log and the snapshots. It is created if it does not exist. The server
+   * resolves the path and its links once, at its start.
+   */
   readonly dataDir: string;
   /** A state machine, or the parts of one with typed commands, or a machine of bytes. */
   readonly machine: M;

@@ -184,7 +184,8 @@ async function start<S, R, A = string>(
   );
   const started = Effect.gen(function* () {
     assertValid(options);
-    yield* checkStart([storage, transport, journal ?? Layer.empty]);
+    // The check of the transport waits, so it comes last: the others fix their paths in this call.
+    yield* checkStart([storage, journal ?? Layer.empty, transport]);
     const context = yield* Layer.build(services);
     const run = makeEmbeddedServer(withProperties(options, { onLeader: leadership.onLeader }));
     return { server: yield* Effect.provide(run, context), context };

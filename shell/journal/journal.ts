@@ -8,6 +8,7 @@ import { Journal, type JournalError } from "../interfaces/services.ts";
 import { withStartCheck } from "../interfaces/starting.ts";
 import { nameOf } from "../participation/names.ts";
 import { checkWritable, makeDirectory } from "../storage/files.ts";
+import { absoluteFromFirstUse, realDirectory } from "../storage/paths.ts";
 import { fileName, NO_HASH, type RunLink } from "./record.ts";
 import { type JournalOptions, JournalWriter, journalError } from "./writer.ts";
 
@@ -17,17 +18,19 @@ import { type JournalOptions, JournalWriter, journalError } from "./writer.ts";
  * throws, and the server stops. Fails if the directory cannot be used.
  */
 export function fileJournal(options: JournalOptions): Layer.Layer<Journal, JournalError> {
+  const given = absoluteFromFirstUse(options.directory);
   const attempt = <A>(work: () => A): Effect.Effect<A, JournalError> =>
     Effect.try({
       try: work,
-      catch: (error) => journalError(options.directory, error, "cannot-start"),
+      catch: (error) => journalError(given(), error, "cannot-start"),
     });
-  const check = attempt(() => checkWritable(options.directory));
-  const writerOf = (server: string): JournalWriter =>
-    new JournalWriter({ ...options, server }, previousRun(options.directory, server));
+  const check = attempt(() => checkWritable(given()));
+  const writerOf = (directory: string, server: string): JournalWriter =>
+    new JournalWriter({ ...options, directory, server }, previousRun(directory, server));
   const open = attempt(() => {
-    makeDirectory(options.directory);
-    return { writer: writerOf(options.server) };
+    makeDirectory(given());
+    const directory = realDirectory(given());
+    return { directory, writer: writerOf(directory, options.server) };
   });
   // Without a seal, an audit says that the last steps may be missing.
   const close = ({ writer }: { writer: JournalWriter }): Effect.Effect<void> =>
@@ -38,7 +41,8 @@ export function fileJournal(options: JournalOptions): Layer.Layer<Journal, Journ
       started: (config, durable, state) => {
         // To an audit, each directory of a name is a server of its own.
         const { id } = config;
-        if (id !== options.server && nameOf(id) === options.server) run.writer = writerOf(id);
+        if (id !== options.server && nameOf(id) === options.server)
+          run.writer = writerOf(run.directory, id);
         run.writer.started(config, durable, state);
       },
       stepped: (event, state, effects) => run.writer.stepped(event, state, effects),

@@ -25,7 +25,7 @@ import {
 } from "./record.ts";
 
 export interface JournalOptions {
-  /** Made if it does not exist. Several servers may share it. */
+  /** Made if it does not exist. Resolved once, at the start. Several servers may share it. */
   readonly directory: string;
   /** The cluster's name. An audit refuses journals of different clusters. */
   readonly cluster: string;

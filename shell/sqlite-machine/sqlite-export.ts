@@ -3,6 +3,7 @@ import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { syncDirectoryAsync, syncWayToAsync } from "../storage/files.ts";
+import { absolutePath } from "../storage/paths.ts";
 import { claim } from "../storage/snapshot-file.ts";
 import { assertPath, withDraft } from "./sqlite-draft.ts";
 import { fileOfReader } from "./sqlite-file.ts";
@@ -21,6 +22,7 @@ export async function exportSqlite(
   server: { read(): Promise<DatabaseSync> },
 ): Promise<void> {
   assertPath("file", file);
+  file = absolutePath(file);
   const source = typeof server?.read === "function" ? fileOfReader(await server.read()) : undefined;
   if (source === undefined) throw new TypeError("server: expected one that runs a `sqliteMachine`");
   await withDraft(file, source.path, async (draft) => {

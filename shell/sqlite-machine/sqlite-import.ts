@@ -11,6 +11,7 @@ import { preambleOf } from "../replica/snapshot-contents.ts";
 import { saveBackup } from "../storage/backup.ts";
 import { drainFile } from "../storage/drain-file.ts";
 import { fail } from "../storage/errors.ts";
+import { absolutePath } from "../storage/paths.ts";
 import { assertRoom } from "../storage/room.ts";
 import { damageOf } from "./sqlite-check.ts";
 import { assertPath, withDraft } from "./sqlite-draft.ts";
@@ -40,9 +41,11 @@ export async function importSqlite(
   options: { readonly from: string },
 ): Promise<void> {
   assertPath("from", options?.from);
-  await withDraft(file, options.from, async (draft) => {
-    await copyRows(options.from, draft);
-    await adapt(options.from, draft);
+  const from = absolutePath(options.from);
+  file = absolutePath(file);
+  await withDraft(file, from, async (draft) => {
+    await copyRows(from, draft);
+    await adapt(from, draft);
     const id = randomUUID();
     const image = async function* (): AsyncGenerator<Uint8Array> {
       yield preambleOf(emptyLedger, { lastCommand: INDEX, hasBytes: true, id, isChecked: true });

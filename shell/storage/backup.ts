@@ -9,6 +9,7 @@ import { unlessThrows } from "../interfaces/error-message.ts";
 import { firstDataEntry } from "./empty-directory.ts";
 import { advise, fail, storageError, withErrorContext } from "./errors.ts";
 import { makeDirectory, syncWayToAsync } from "./files.ts";
+import { absolutePath, realDirectory } from "./paths.ts";
 import {
   type OpenSnapshotFile,
   openSnapshotFile,
@@ -22,14 +23,15 @@ import { type StorageOptions, Store } from "./store.ts";
 
 /**
  * Writes a backup: a snapshot of `cluster` with the bytes `data`. Rejects with StorageError if
- * `file` exists or cannot be written.
+ * the file exists or cannot be written.
  */
 export async function saveBackup(
-  file: string,
+  path: string,
   cluster: string,
   snapshot: Snapshot,
   data: Uint8Array | AsyncIterable<Uint8Array>,
 ): Promise<void> {
+  const file = absolutePath(path);
   if (existsSync(file)) fail(file, "the file exists", "give the name of a new file");
   if (!unlessThrows(() => statSync(dirname(file)).isDirectory()))
     fail(file, "its folder does not exist", "check the path");
@@ -44,7 +46,8 @@ export async function readBackup(file: string): Promise<SnapshotFile> {
 }
 
 /** As `readBackup`, to read it in pieces. */
-export async function openBackup(file: string): Promise<OpenSnapshotFile> {
+export async function openBackup(path: string): Promise<OpenSnapshotFile> {
+  const file = absolutePath(path);
   if (!existsSync(file)) fail(file, "there is no such file", "use another backup");
   const backup = await openSnapshotFile(file, advise("damaged-data", "use another backup"));
   const { server } = backup.header;
@@ -60,8 +63,9 @@ export async function openBackup(file: string): Promise<OpenSnapshotFile> {
  * directory is not empty. If a restore fails half-way, no server starts from its directory.
  */
 export async function restoreBackup(file: string, options: StorageOptions): Promise<Snapshot> {
+  const directory = absolutePath(options.directory);
   const { header, data } = await readBackup(file);
-  return restoreContents(file, { ...header, data }, options);
+  return restoreContents(file, { ...header, data }, { ...options, directory });
 }
 
 export interface Backup {
@@ -100,13 +104,14 @@ export async function restoreContents(
     }
     makeDirectory(snapshotsFolder(directory), 0o700);
   });
+  const real = realDirectory(directory);
   await writeSnapshotFile(
-    snapshotPath(directory, snapshot),
+    snapshotPath(real, snapshot),
     { cluster, server },
     snapshot,
     chunksOf(data),
   );
   const first = { currentTerm: lastTerm, votedFor: null, snapshot, entries: [] };
-  Store.open(options, first).close();
+  Store.open({ ...options, directory: real }, first).close();
   return snapshot;
 }

@@ -18,6 +18,7 @@ import {
 import { advise, REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { sizeOf } from "./files.ts";
 import { checkMark, loadLog, verifySnapshot } from "./load.ts";
+import { absolutePath } from "./paths.ts";
 import { readIdentityFile } from "./peer-registry.ts";
 import { checkQuarantine } from "./quarantine.ts";
 import type { Meta } from "./records.ts";
@@ -155,7 +156,8 @@ async function inspect(database: DatabaseSync, directory: string): Promise<Inspe
  * there is no storage, the server runs, or its meta record cannot be read. Other errors are in the
  * result.
  */
-export async function inspectStorage(directory: string): Promise<Inspection> {
+export async function inspectStorage(path: string): Promise<Inspection> {
+  const directory = absolutePath(path);
   using database = openToRead(directory);
   return await inspect(database, directory).catch((error) => {
     throw storageError(databasePath(directory), error);

@@ -26,6 +26,7 @@ import { advise, fail, REPLACE, storageError } from "./errors.ts";
 import { checkMark, loadLog, loadSnapshot, verifySnapshot } from "./load.ts";
 import { entriesOfTable } from "./log-tables.ts";
 import { markPath } from "./mark.ts";
+import { absolutePath } from "./paths.ts";
 import { checkQuarantine } from "./quarantine.ts";
 import type { Identity } from "./records.ts";
 import { listSegments, segmentPath, wholeEntriesAfter } from "./segment-format.ts";
@@ -56,7 +57,7 @@ const NOTHING = initialDurable({ voters: [], outgoingVoters: [], learners: [] })
  * Rejects with StorageError if the server runs, or if nothing is whole.
  */
 export async function readStored(directory: string): Promise<Stored> {
-  const { damage, ...stored } = await readStoredWith(directory, loadSnapshot);
+  const { damage, ...stored } = await readStoredWith(absolutePath(directory), loadSnapshot);
   if (damage && stored.data === null && stored.durable.entries.length === 0) throw damage;
   return stored;
 }

@@ -11,6 +11,7 @@ import { ScheduleRecovery, withStartCheck } from "../interfaces/starting.ts";
 import { checkUnlocked } from "./database.ts";
 import { storageError } from "./errors.ts";
 import { diskUsage } from "./inspect.ts";
+import { absoluteFromFirstUse } from "./paths.ts";
 import { snapshotsFolder } from "./snapshot-file.ts";
 import { type StorageOptions, Store } from "./store.ts";
 
@@ -22,6 +23,13 @@ function failure(error: unknown): Effect.Effect<never, StorageError> {
 
 function attempt<A>(directory: string, work: () => A): Effect.Effect<A, StorageError> {
   return Effect.try({ try: work, catch: (error) => storageError(directory, error) });
+}
+
+function attemptAt<A>(
+  directory: () => string,
+  work: (directory: string) => A,
+): Effect.Effect<A, StorageError> {
+  return Effect.suspend(() => attempt(directory(), () => work(directory())));
 }
 
 function loadOf(store: Store): Storage["Service"]["load"] {
@@ -48,14 +56,16 @@ function writeOf(store: Store): Storage["Service"]["write"] {
 export function openStorage(
   options: StorageOptions,
 ): Effect.Effect<Storage["Service"], StorageError, Scope.Scope> {
-  const sync = <A>(work: () => A): Effect.Effect<A, StorageError> =>
-    attempt(options.directory, work);
-  const open = sync(() => Store.lock(options));
+  return openAt(absoluteFromFirstUse(options.directory), options);
+}
+
+function openAt(directory: () => string, options: StorageOptions): ReturnType<typeof openStorage> {
+  const open = attemptAt(directory, (it) => Store.lock({ ...options, directory: it }));
   const close = (store: Store): Effect.Effect<void> => Effect.sync(() => store.close());
   return Effect.map(Effect.acquireRelease(open, close), (store) =>
     withAliases<Storage["Service"]>({
       owner: { cluster: options.cluster, server: options.server },
-      diskUsage: () => diskUsage(options.directory),
+      diskUsage: () => diskUsage(store.directory),
       lostFile: () => store.lostFile(),
       load: loadOf(store),
       write: writeOf(store),
@@ -63,7 +73,7 @@ export function openStorage(
         abortable((signal) => store.saveSnapshot(snapshot, chunks, signal), failure),
       readSnapshot: (snapshot) => abortable(() => store.readSnapshot(snapshot), failure),
       snapshotStreams: {
-        folder: snapshotsFolder(options.directory),
+        folder: snapshotsFolder(store.directory),
         save: (snapshot, chunks) =>
           abortable((signal) => store.replaceSnapshot(snapshot, chunks, signal), failure),
         open: (snapshot) =>
@@ -74,14 +84,14 @@ export function openStorage(
       },
       snapshotFiles: store.snapshotFiles,
       peerRegistry: store.peerRegistry,
-      quarantine: (why) => sync(() => store.quarantine(why)),
+      quarantine: (why) => attempt(store.directory, () => store.quarantine(why)),
     }),
   );
 }
 
 /** The layer of `openStorage`. */
-export const sqliteStorage = (options: StorageOptions): Layer.Layer<Storage, StorageError> =>
-  withStartCheck(
-    Layer.effect(Storage, openStorage(options)),
-    attempt(options.directory, () => checkUnlocked(options.directory)),
-  );
+export const sqliteStorage = (options: StorageOptions): Layer.Layer<Storage, StorageError> => {
+  const directory = absoluteFromFirstUse(options.directory);
+  const layer = Layer.effect(Storage, openAt(directory, options));
+  return withStartCheck(layer, attemptAt(directory, checkUnlocked));
+};

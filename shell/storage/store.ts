@@ -43,6 +43,7 @@ import {
 } from "./load.ts";
 import { Mark, markPath, readMark } from "./mark.ts";
 import { rewrite } from "./migrate.ts";
+import { realDirectory } from "./paths.ts";
 import { openPeerRegistry, readIdentityFile } from "./peer-registry.ts";
 import { checkQuarantine, quarantine } from "./quarantine.ts";
 import type { FoundLog, Meta } from "./records.ts";
@@ -60,7 +61,7 @@ import {
 import { validateWrite } from "./validate-write.ts";
 
 export interface StorageOptions {
-  /** Made if it does not exist, for this user only. */
+  /** Made if it does not exist, for this user only. Resolved once, when the storage starts. */
   readonly directory: string;
   /** The cluster's name: the same for all of its servers, and for no other cluster. */
   readonly cluster: string;
@@ -147,6 +148,7 @@ interface Writers {
 }
 
 export class Store {
+  /** Absolute, and without links. */
   readonly directory: string;
   readonly peerRegistry: ReturnType<typeof openPeerRegistry>;
   readonly #locked: LockedDatabase;
@@ -178,12 +180,14 @@ export class Store {
 
   /** As `open`, but a store that exists is only read, until `recover` or the first change. */
   static lock(options: StorageOptions, first: Durable = initialDurable(options.founding)): Store {
-    const { directory } = options;
-    prepareDirectory(directory, first.snapshot.lastIndex > 0 ? ["snapshots"] : []);
+    prepareDirectory(options.directory, first.snapshot.lastIndex > 0 ? ["snapshots"] : []);
+    const directory = realDirectory(options.directory);
     const locked = lockDatabase(directory);
     const opened: Closable[] = [locked];
     try {
-      withErrorContext(databasePath(directory), () => prepareDatabase(locked, options, first));
+      withErrorContext(databasePath(directory), () =>
+        prepareDatabase(locked, { ...options, directory }, first),
+      );
       return withErrorContext(directory, () => new Store(locked, directory, opened));
     } catch (error) {
       closeAll(opened);
