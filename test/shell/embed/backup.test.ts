@@ -42,7 +42,8 @@ async function shop<S, R>(machine: StateMachine<S, R>, ...commands: string[]) {
     return server;
   };
   const server = await start("old");
-  for (const command of commands) await server.propose(command).catch(() => {});
+  for (const command of commands)
+    await server.propose(command).catch((it) => expect(it._tag).toBe("MachineFailed"));
   const file = join(folder, "backup");
   const restored = async () => {
     await restoreDirectory(file, placeOf("new"));
@@ -55,8 +56,9 @@ it("a backup of a running server has what was answered before", async () => {
   const { server, file, options, restored } = await shop(sum, "5", "7");
   const { appliedIndex } = server.status();
   const { lastIndex } = await backupServer(file, server, options);
-  // A verdict may follow the last command at any time.
-  expect([appliedIndex, server.status().appliedIndex]).toContain(lastIndex);
+  // The leader appends verdicts at any time, so the backup may end between two of them.
+  expect(lastIndex).toBeGreaterThanOrEqual(appliedIndex);
+  expect(lastIndex).toBeLessThanOrEqual(server.status().appliedIndex);
   await server.propose("100");
   expect(await restored()).toBe(12);
 });
