@@ -8,7 +8,7 @@ import { Load, request } from "../e2e/load.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
 import { cleanUp, freeAddress, newFolder } from "../service/in-process.ts";
 import { buildRelease } from "./clone.ts";
-import { BEFORE_SEGMENTS, BEFORE_THE_LEDGER, RELEASES } from "./releases.ts";
+import { BEFORE_SEGMENTS, BEFORE_THE_LEDGER, LATEST_RELEASE, RELEASES } from "./releases.ts";
 
 const IDS = ["n1", "n2", "n3"];
 const WITHOUT_IDENTITY = ["beb1454", "1d4cac2"];
@@ -19,6 +19,42 @@ afterEach(async () => {
   running.clear();
   await cleanUp();
 });
+
+/** Counts in a session, and sends each increment to one server after another, until it has two answers. */
+function countInSession(urls: readonly string[]) {
+  let [turn, count, isOver] = [0, 0, false];
+  const post = async (path: string, headers = {}): Promise<Record<string, unknown>> => {
+    while (running.size > 0) {
+      await sleep(10);
+      const init = { method: "POST", body: '{"by":1}', signal: AbortSignal.timeout(5000) };
+      const reply = await fetch(urls[turn++ % urls.length] + path, {
+        ...init,
+        headers: { "content-type": "application/json", ...headers },
+      })
+        .then(async (it) => ({ status: it.status, text: await it.text() }))
+        .catch(() => null);
+      if (reply === null || reply.status >= 500) continue;
+      expect(reply.status, reply.text).toBeLessThan(300);
+      return JSON.parse(reply.text);
+    }
+    throw new Error("the test has ended");
+  };
+  const counting = (async () => {
+    const { client } = await post("/v1/sessions");
+    while (!isOver) {
+      const headers = { "idempotency-key": `${client}.${++count}` };
+      for (const _ of ["first", "retry"])
+        expect(await post("/v1/kv/count/increment", headers)).toMatchObject({ value: count });
+    }
+  })();
+  // `finish` reports the failure.
+  counting.catch(() => {});
+  return async function finish(): Promise<void> {
+    isOver = true;
+    await counting;
+    expect(count).toBeGreaterThan(10);
+  };
+}
 
 it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async (release) => {
   const [root, folder] = [newFolder(), newFolder()];
@@ -57,6 +93,7 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async
   await Promise.all(IDS.map((id) => run(id, earlier)));
   const load = new Load(urls.slice(0, 3), 4, { staying: 3, restMs: 10 });
   await isWell(IDS);
+  const finishCounting = release === LATEST_RELEASE ? countInSession(urls.slice(0, 3)) : null;
   for (const id of IDS) {
     if (WITHOUT_IDENTITY.includes(release))
       expect((await statusOf("n1"))["clusterId"]).toBeUndefined();
@@ -87,6 +124,7 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async
     await run(id);
     await isWell(IDS);
   }
+  await finishCounting?.();
   await run("n3", undefined, "empty");
   await until(async () => (await statusOf("n3"))["trouble"]);
   await run("n4");
