@@ -8,7 +8,7 @@ import { SnapshotTrials } from "../state-machine/snapshot-trials.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
 import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
 import { versionOf } from "../state-machine/version.ts";
-import { convertedFrom, innerMachines } from "../state-machine/wrapped-initial.ts";
+import { convertedFrom } from "../state-machine/wrapped-initial.ts";
 import { explained, KEEPS_LOG, messageOf } from "./errors.ts";
 import type { Settings } from "./settings.ts";
 import type { AppliedEvent } from "./types.ts";
@@ -23,8 +23,6 @@ export class Replica<S, R> {
   readonly listeners = new Set<(event: AppliedEvent<R>) => void>();
   readonly #settings: Settings;
   readonly #machine: StateMachine<S, R>;
-  /** Whether the state is that of `withSessions`, whose field `machine` is the program's own. */
-  readonly #isWrapped: boolean;
   /** Undefined with `checkSnapshots: false`. */
   readonly #trials: SnapshotTrials<S> | undefined;
   /** The alarm for a snapshot or a trial that has failed. The next good one ends it. */
@@ -41,7 +39,6 @@ export class Replica<S, R> {
     assertSupported(machine);
     this.#settings = settings;
     this.#machine = machine;
-    this.#isWrapped = innerMachines.has(machine.initial as object);
     this.#trials = trialsOf(settings, machine);
     this.state = machine.initial;
   }
@@ -88,7 +85,7 @@ export class Replica<S, R> {
 
   #run(command: string, index: number): R {
     const result = this.#machine.apply(this.state, command, index, 0);
-    if (result?.state === undefined || this.#ownPart(result.state) === undefined)
+    if (result?.state === undefined)
       throw new TypeError("it must return { state, response } at once");
     this.state = result.state;
     this.index = index;
@@ -140,10 +137,6 @@ export class Replica<S, R> {
     else if (thrown) this.#failure ??= `${KEEPS_LOG}: ${messageOf(thrown.error)}`;
   }
 
-  #ownPart(state: S): unknown {
-    return this.#isWrapped ? (state as { machine: unknown }).machine : state;
-  }
-
   #restore(image: string): S {
     const state = explained("`restore` failed", () => this.#machine.restore(image));
     if (state === undefined || state instanceof Promise)
@@ -174,7 +167,13 @@ export class Replica<S, R> {
    * the state, which the next command could change in place.
    */
   copy<V>(value: V): V {
-    return this.#machine.isImmutable === true || !isObject(value) ? value : copyOf(value);
+    if (this.#machine.isImmutable === true || !isObject(value)) return value;
+    try {
+      return copyOf(value);
+    } catch {
+      // A getter has thrown, or a proxy is revoked. The command has happened all the same.
+      return value;
+    }
   }
 }
 

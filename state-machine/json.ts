@@ -42,33 +42,46 @@ type JsonField<T, K extends keyof T> =
 
 /**
  * Where `undefined` is accepted: nowhere, in the fields of objects, or in all parts, which are
- * those fields and the items of arrays. The last two also accept the plain objects of another
- * realm, as in Jest.
+ * those fields and the items of arrays. `response` accepts it in fields, accepts -0 too, and limits
+ * the depth. All but the first also accept the plain objects of another realm, as in Jest.
  */
-type Allowance = "nothing" | "undefined-fields" | "undefined-parts";
+type Allowance = "nothing" | "undefined-fields" | "undefined-parts" | "response";
+
+/**
+ * How deeply a response that a session stores may be nested. This limit also ends a cycle. Without
+ * it, the size of each server's stack would decide whether that server stores the response.
+ */
+const MAX_RESPONSE_DEPTH = 500;
 
 /** The first part of `value` that is not plain JSON, such as `at .list[2]: NaN`, or null. */
-export function validateJson(value: unknown, allowed: Allowance, path = ""): string | null {
+export function validateJson(
+  value: unknown,
+  allowed: Allowance,
+  path = "",
+  depth = 0,
+): string | null {
   if (value === null || typeof value === "boolean" || typeof value === "string") return null;
-  if (typeof value === "number") {
-    const isExact = Number.isFinite(value) && !Object.is(value, -0);
-    return isExact ? null : located(path, Object.is(value, -0) ? "-0" : String(value));
-  }
+  if (Object.is(value, -0)) return allowed === "response" ? null : located(path, "-0");
+  if (typeof value === "number")
+    return Number.isFinite(value) ? null : located(path, String(value));
   if (typeof value !== "object") return located(path, typeof value);
-  // `map` and `entries` would skip holes in the array, which JSON cannot keep.
+  if (allowed === "response" && depth === MAX_RESPONSE_DEPTH) return "nested too deeply";
   if (Array.isArray(value)) {
-    return firstError(value.length, (i) => {
-      if (value[i] === undefined && i in value && allowed === "undefined-parts") return null;
-      return validateJson(value[i], allowed, `${path}[${i}]`);
-    });
+    // `map` and `entries` would skip holes in the array, which JSON cannot keep.
+    for (let i = 0; i < value.length; i++) {
+      if (value[i] === undefined && i in value && allowed === "undefined-parts") continue;
+      const error = validateJson(value[i], allowed, `${path}[${i}]`, depth + 1);
+      if (error !== null) return error;
+    }
+    return null;
   }
   if (!isPlain(value, allowed)) return located(path, "not a plain object");
-  const parts = Object.entries(value);
-  return firstError(parts.length, (i) => {
-    const [name, part] = parts[i] as [string, unknown];
-    if (part === undefined && allowed !== "nothing") return null;
-    return validateJson(part, allowed, `${path}.${name}`);
-  });
+  for (const [name, part] of Object.entries(value)) {
+    if (part === undefined && allowed !== "nothing") continue;
+    const error = validateJson(part, allowed, `${path}.${name}`, depth + 1);
+    if (error !== null) return error;
+  }
+  return null;
 }
 
 export function isPlain(value: object, allowed: Allowance): boolean {
@@ -92,41 +105,64 @@ export function plainText(value: unknown, allowed: Allowance): string {
 /** Logs hold this text in their records of failures, so it is a part of their format. */
 export const REFUSED_RESPONSE = "the machine's response is not plain JSON";
 
-let allowedInResponses: Allowance = "undefined-fields";
+/**
+ * Which results of `apply` a session accepts. Today it accepts `any`. Earlier releases throw after
+ * `apply` has returned, so that a retry runs again: with `json` if the response is not plain JSON,
+ * and before 0.5.0, with `exact-json`, also if it has an `undefined` field. A server keeps those
+ * rules for the commands in old logs, and while a member runs such a release.
+ */
+export type ResponseRule = "any" | "json" | "exact-json";
 
-/** With `isExact`, a response with an `undefined` field fails during `work`, as before 0.5.0. */
-export function withExactResponses<A>(isExact: boolean, work: () => A): A {
-  if (!isExact) return work();
-  const before = allowedInResponses;
-  allowedInResponses = "nothing";
+/** This is no argument of `apply`, because a program's wrapper around its machine would drop it. */
+let rule: ResponseRule = "any";
+
+export function withResponseRule<A>(given: ResponseRule, work: () => A): A {
+  const before = rule;
+  rule = given;
   try {
     return work();
   } finally {
-    allowedInResponses = before;
+    rule = before;
   }
 }
 
+/** Whether `apply` got the state `before`, and has returned none. A promise has none either. */
+export function lacksState(result: unknown, before: unknown): boolean {
+  if (rule !== "any") return false;
+  if (result === undefined || result === null) return true;
+  return (result as { state?: unknown }).state === undefined && before !== undefined;
+}
+
 /**
- * A machine's response, to be stored. It may be a part of a state that a later command changes in
- * place, so it is copied. Its `undefined` fields are dropped, as a snapshot would drop them. Throws
- * TypeError unless the rest is plain JSON.
+ * A machine's response, to be stored; undefined if JSON would change it. The response may be a part
+ * of a state that a later command changes in place, so it is copied. As in a snapshot, the copy
+ * lacks `undefined` fields, and has 0 for -0.
  */
-export function keptResponse<R>(response: R, isImmutable: boolean): R & Json {
-  const isExact = isJson(response);
-  if (isExact && (isImmutable || typeof response !== "object")) return response as R & Json;
-  const error = isExact ? null : validateJson(response, allowedInResponses);
-  if (error !== null) throw new TypeError(`${REFUSED_RESPONSE}: ${error}`);
-  return JSON.parse(JSON.stringify(response)) as R & Json;
+export function keptResponse<R>(response: R, isImmutable: boolean): (R & Json) | undefined {
+  if (rule !== "any") {
+    const error = validateJson(response, rule === "json" ? "undefined-fields" : "nothing");
+    if (error !== null) throw new TypeError(`${REFUSED_RESPONSE}: ${error}`);
+    return jsonCopyOf(response, isImmutable);
+  }
+  try {
+    if (validateJson(response, "response") !== null) return undefined;
+    return jsonCopyOf(response, isImmutable);
+  } catch {
+    // A getter of the response has thrown, or it contains a revoked proxy, as a draft of immer is.
+    return undefined;
+  }
+}
+
+/** Whether `keptResponse` has kept the response. The prover models this call. */
+export function isKept<J>(kept: J | undefined): kept is J {
+  return kept !== undefined;
+}
+
+function jsonCopyOf<R>(response: R, isImmutable: boolean): R & Json {
+  const needsNone = (isImmutable || typeof response !== "object") && isJson(response);
+  return (needsNone ? response : JSON.parse(JSON.stringify(response))) as R & Json;
 }
 
 function located(path: string, what: string): string {
   return path === "" ? what : `at ${path}: ${what}`;
-}
-
-function firstError(length: number, errorAt: (i: number) => string | null): string | null {
-  for (let i = 0; i < length; i++) {
-    const found = errorAt(i);
-    if (found !== null) return found;
-  }
-  return null;
 }

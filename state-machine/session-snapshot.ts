@@ -7,6 +7,8 @@
  *
  * Each session is [client, sequence number, response]. The least recently used one comes first.
  * After the restore of a backup, `"skipped":N` follows `opened`. Earlier releases refuse that form.
+ * A session whose response was not stored is [client, sequence number]. With such a session,
+ * `"format":2` follows the list, and releases before 0.9.0 refuse the snapshot.
  */
 import { adviceOnSnapshots, withDefaultSnapshot } from "./default-snapshot.ts";
 import type { Json } from "./json.ts";
@@ -66,11 +68,14 @@ export function* sessionsParts(
   const restored = skipped === undefined ? "" : `"skipped":${skipped},`;
   yield `{"maxSessions":${maxSessions},"opened":${opened},${restored}"sessions":[`;
   let separator = "";
+  let format = "";
   for (const { client, sequence, response } of sessionsByUse(table)) {
-    yield separator + JSON.stringify([client, sequence, response]);
+    if (response === undefined) format = '"format":2,';
+    const session = response === undefined ? [client, sequence] : [client, sequence, response];
+    yield separator + JSON.stringify(session);
     separator = ",";
   }
-  yield '],"machine":"';
+  yield `],${format}"machine":"`;
   yield* escaped(machineParts);
   yield '"}';
 }
@@ -106,6 +111,8 @@ export function readSessions<S>(
   const opened = countIn(fields["opened"], "opened");
   const skipped = "skipped" in fields ? countIn(fields["skipped"], "skipped") : undefined;
   const numbers = { opened, ...(skipped !== undefined && { skipped }) };
+  const { format = 1 } = fields;
+  if (format !== 1 && format !== 2) fail(`format: ${JSON.stringify(format)} needs a later release`);
   const table = readTable(fields["sessions"], opened, skipped ?? 0, maxSessions);
   const machineText = fields["machine"];
   if (typeof machineText !== "string") return fail("machine: expected a text");
@@ -151,7 +158,8 @@ function readTable(
   }
   return value.reduce((table: SessionTable, item: unknown, i) => {
     const place = `sessions[${i}]`;
-    if (!Array.isArray(item) || item.length !== 3) {
+    // Only a command that has run can lack its response.
+    if (!Array.isArray(item) || item.length > 3 || item.length < (item[1] === 0 ? 3 : 2)) {
       return fail(`${place}: expected client, sequence number and response`);
     }
     const client = countIn(item[0], `${place}[0]`);
@@ -159,7 +167,7 @@ function readTable(
       fail(`${place}[0]: session ${client} was never opened`);
     if (sessionOf(table, client) !== undefined) fail(`${place}[0]: session ${client} came before`);
     const sequence = countIn(item[1], `${place}[1]`);
-    const response = item[2] as Json;
+    const response = item[2] as Json | undefined;
     if (sequence === 0 && response !== null) fail(`${place}[2]: a response to no command`);
     return useSession(table, { client, sequence, response });
   }, emptySessionTable);

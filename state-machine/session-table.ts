@@ -13,8 +13,8 @@ export interface Session {
   readonly client: number;
   /** The number of the latest command. 0 before the first one. */
   readonly sequence: number;
-  /** The response to that command. Null before the first one. */
-  readonly response: Json;
+  /** The response to that command. Null before the first one. Undefined if it was not stored. */
+  readonly response: Json | undefined;
 }
 
 /** A session with its neighbours in the order of use. 0: no neighbour. */

@@ -9,6 +9,9 @@
  * - The same number is a retry. It gets the stored response and changes nothing.
  * - A lower number is refused as `stale`, because its response is no longer stored.
  *
+ * Once the machine's `apply` has returned, the number is used up, whatever the result is. A session
+ * stores only plain JSON. Any other response reaches the first attempt, and a retry is `stale`.
+ *
  * Without an open session, a command is refused as `expired` or `unknown-session`. A command of an
  * expired session may have taken effect, so its client must not simply repeat it in a new session.
  *
@@ -24,8 +27,8 @@
 
 import type { LogIndex } from "../kernel/types.ts";
 import { continuedAbove } from "./continued-above.ts";
-import { type JsonLike, keptResponse } from "./json.ts";
-import { parseSessionCommand } from "./session-command.ts";
+import { isKept, type JsonLike, keptResponse, lacksState } from "./json.ts";
+import { type CommandOfClient, parseSessionCommand } from "./session-command.ts";
 import { type Sessions, sessionSnapshots } from "./session-snapshot.ts";
 import {
   emptySessionTable,
@@ -44,7 +47,10 @@ export type SessionResponse<R> =
   | { readonly kind: "answered"; readonly response: R }
   | { readonly kind: "refused"; readonly reason: Refusal; readonly detail: string };
 
-/** Why a command was refused. It changed nothing. */
+/**
+ * Why an attempt at a command got no response. After `stale` and `expired`, the command may have
+ * run all the same.
+ */
 export type Refusal = "malformed" | "unknown-session" | "expired" | "stale";
 
 export interface SessionOptions {
@@ -59,7 +65,7 @@ type Step<S, R> = Applied<Sessions<S>, SessionResponse<R>>;
 
 /**
  * `machine` with client sessions around it, which give it each command once. Responses are stored
- * in the snapshot, so they must be plain JSON: otherwise `apply` throws TypeError. Throws
+ * in the snapshot, so a retry gets its response only if that is plain JSON. Throws
  * RangeError if `maxSessions` is not a whole number from 1 on. A cluster must have sessions from
  * its first command on: a server whose log has earlier commands refuses to serve.
  * @example
@@ -140,7 +146,7 @@ function withRoom(table: SessionTable, maxSessions: number): SessionTable {
 function applyOnce<S, R extends JsonLike<R>>(
   machine: TextMachineOptions<S, R>,
   state: Sessions<S>,
-  command: { readonly client: number; readonly sequence: number; readonly command: string },
+  command: CommandOfClient,
   index: LogIndex,
   version: number | undefined,
 ): Step<S, R> {
@@ -153,21 +159,29 @@ function applyOnce<S, R extends JsonLike<R>>(
   }
   if (sequence === session.sequence) {
     const table = useSession(state.table, session);
+    if (!isKept(session.response))
+      return unanswered({ ...state, table }, command, "a session stores only plain JSON");
     const response = session.response as R;
     return { state: { ...state, table }, response: { kind: "answered", response } };
   }
-  const { state: next, response: given } = machine.apply(
-    state.machine,
-    command.command,
-    index,
-    version,
-  );
+  const result = machine.apply(state.machine, command.command, index, version);
+  // Nothing below may throw: the table would forget the number, and a retry would run again.
+  if (lacksState(result, state.machine)) {
+    const table = useSession(state.table, { client, sequence, response: undefined });
+    return unanswered({ ...state, table }, command, "`apply` must return { state, response }");
+  }
+  const { state: next, response: given } = result;
   const response = keptResponse(given, machine.isImmutable === true);
   const table = useSession(state.table, { client, sequence, response });
   return {
     state: { ...state, machine: next, table },
-    response: { kind: "answered", response },
+    response: { kind: "answered", response: isKept(response) ? response : given },
   };
+}
+
+function unanswered<S, R>(state: Sessions<S>, command: CommandOfClient, why: string): Step<S, R> {
+  const what = `command ${command.sequence} of session ${command.client}`;
+  return refused(state, "stale", `${what} has run, but its response is missing: ${why}`);
 }
 
 function refusedWithoutSession<S, R>(state: Sessions<S>, client: number): Step<S, R> {

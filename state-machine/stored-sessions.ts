@@ -26,6 +26,19 @@ interface Counters {
 }
 
 const COUNTERS = 0;
+/**
+ * Precedes the JSON of a session whose response was not stored. Releases before 0.9.0 throw at this
+ * text. Without it, they would answer a retry with `undefined`.
+ */
+const FORMAT_2 = "quorate-session/2 ";
+
+function textOf({ client, sequence, response }: Session): string {
+  return (response === undefined ? FORMAT_2 : "") + JSON.stringify({ client, sequence, response });
+}
+
+function sessionIn(text: string): Session {
+  return JSON.parse(text.startsWith(FORMAT_2) ? text.slice(FORMAT_2.length) : text) as Session;
+}
 
 /** Sessions around `apply`, which give it each command once. Throws as `withSessions` does. */
 export function storedSessions<R extends JsonLike<R>>(
@@ -53,9 +66,7 @@ export function storedSessions<R extends JsonLike<R>>(
       const command = parseSessionCommand(text);
       const found = command.kind === "command" ? store.read(command.client) : undefined;
       const table =
-        found === undefined
-          ? emptySessionTable
-          : useSession(emptySessionTable, JSON.parse(found) as Session);
+        found === undefined ? emptySessionTable : useSession(emptySessionTable, sessionIn(found));
       const before = counters();
       const { state, response } = rules.apply(
         { ...before, machine: null, table },
@@ -63,11 +74,10 @@ export function storedSessions<R extends JsonLike<R>>(
         index,
         version,
       );
-      if (response.kind === "refused") return response;
+      if (state.table === table) return response;
       const client = command.kind === "command" ? command.client : state.opened;
-      const { sequence, response: kept } = sessionOf(state.table, client) as Session;
-      store.write(client, JSON.stringify({ client, sequence, response: kept }), index);
-      if (response.kind === "answered") return response;
+      store.write(client, textOf(sessionOf(state.table, client) as Session), index);
+      if (response.kind !== "opened") return response;
       store.write(COUNTERS, JSON.stringify({ ...before, opened: client }), index);
       store.trim(options.maxSessions);
       return response;

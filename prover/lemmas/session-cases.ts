@@ -60,13 +60,14 @@ const sessions = record<PlainSessions>({
   machine,
   opened: integer,
   skipped: optional(integer),
-  table: tableOf<Session["response"]>(nullable(response)),
+  table: tableOf<Session["response"]>(orUndefined(nullable(response))),
 });
 const watched = record<WatchedCommand>({
   client: integer,
   sequence: integer,
   runs: integer,
   response,
+  isStorable: boolean,
 });
 const setup = record<Setup>({
   declared: open(

@@ -2,11 +2,11 @@
 import { sessionsOf } from "../../spec/clients/session-lemmas.ts";
 import type { SessionCommand } from "../../state-machine/session-command.ts";
 import { nameOf } from "../argument/formulas.ts";
-import { app, FALSE, ite, max, ONE, type Term } from "../smt/terms.ts";
+import { app, FALSE, ite, max, ONE, type Term, TRUE } from "../smt/terms.ts";
 import type { Execution } from "../symbolic/execution.ts";
 import { field } from "../symbolic/operators.ts";
 import { anyVariant, type Shape, text, variants } from "../symbolic/shapes.ts";
-import { type Callable, Opaque, rec, refuse, type Value } from "../symbolic/values.ts";
+import { type Callable, mapCases, Opaque, rec, refuse, type Value } from "../symbolic/values.ts";
 import type { Surroundings } from "./lemma.ts";
 
 const count: Shape<number> = {
@@ -77,6 +77,20 @@ export function aroundSessions(run: Execution): Surroundings {
           if (run.unrolling !== null) return it;
           const copy = app("copy", "Int", [it.number]);
           return it.family.at(ite(run.expect(isImmutable, "Bool"), it.number, copy));
+        },
+        isKept: (kept) =>
+          mapCases(kept, (it) => {
+            if (it instanceof Opaque && run.unrolling === null)
+              return app("isKept", "Bool", [it.number]);
+            return it === undefined ? FALSE : TRUE;
+          }),
+        lacksState(result, before) {
+          // In a replay a state is a number too, and so never missing.
+          if (run.unrolling !== null) return FALSE;
+          const numbers = [field(run, result, "state"), before].map((it) =>
+            it instanceof Opaque ? it.number : refuse("a state that is not the machine's"),
+          );
+          return app("lacksState", "Bool", numbers);
         },
       },
       "state-machine/session-snapshot.ts": {

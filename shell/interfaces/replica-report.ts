@@ -18,6 +18,8 @@ export interface ReplicaReport {
   readonly ledgerFormat?: number;
   /** Its `withSessions` takes a response with an `undefined` field. Absent before 0.5.0. */
   readonly dropsUndefined?: boolean;
+  /** Its `withSessions` takes any response. Absent before 0.9.0. */
+  readonly anyResponse?: boolean;
   /** It makes a snapshot that may block its event loop. Absent before 0.5.0. */
   readonly mayPause?: boolean;
   /** Absent if it takes no digests. */

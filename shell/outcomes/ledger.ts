@@ -37,6 +37,8 @@ export interface Judge {
   readonly isStrict?: boolean | undefined;
   /** Whether its machine has client sessions. Releases before 0.4.0 do not say. */
   readonly hasSessions?: boolean | undefined;
+  /** Those sessions accept any response: see `ResponseRule`. Absent before 0.9.0. */
+  readonly anyResponse?: boolean | undefined;
 }
 
 /** How a command has failed. */

@@ -30,8 +30,8 @@ export interface Leadership {
   /** The last entry that a peer is known to have applied. */
   readonly appliedByPeers: LogIndex;
   /**
-   * A member is known to run a release before 0.5.0, which fails a command by the rule of
-   * `withExactResponses`. The leader must then fail it too, or that member would stop.
+   * A member is known to run a release before 0.5.0, which fails a command by the `ResponseRule`
+   * `exact-json`. The leader must then fail it too, or that member would stop.
    */
   readonly needsExactResponses?: boolean;
 }

@@ -5,7 +5,7 @@
  */
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
-import { REFUSED_RESPONSE, withExactResponses } from "../../state-machine/json.ts";
+import { REFUSED_RESPONSE, type ResponseRule, withResponseRule } from "../../state-machine/json.ts";
 import type { Notice } from "../interfaces/replica-report.ts";
 import type { ErrorCode } from "../participation/codes.ts";
 import {
@@ -178,8 +178,8 @@ export class Replica<S, R> {
     const standing = this.#standing(entry, leadership);
     const isKnownFailure = standing === "failed";
     const isExact = isFirstJudge && standing === "open" && leadership.needsExactResponses === true;
-    const plain = (): Step<S, R> => this.#apply(before, entry);
-    const apply = isExact ? () => withExactResponses(true, plain) : plain;
+    const rule = isExact ? "exact-json" : this.#responseRule(entry, standing);
+    const apply = (): Step<S, R> => withResponseRule(rule, () => this.#apply(before, entry));
     const step = isKnownFailure
       ? this.#repeatFailure(before, entry)
       : withStrictness(this.#strictness(entry, standing), apply);
@@ -330,6 +330,17 @@ export class Replica<S, R> {
   }
 
   /**
+   * The opening of a term names the rule of its commands, so that a replay keeps that rule. In a
+   * term without a judge, nothing shows which release has written the command, and the earlier rule
+   * stays. But a command that is open or settled has a judge, whom a snapshot may have lost.
+   */
+  #responseRule({ term }: Entry, standing: Standing | null): ResponseRule {
+    const judge = judgeIn(this.#tip.ledger, term);
+    if (judge !== undefined) return judge.anyResponse ? "any" : "json";
+    return standing === "open" || standing === "succeeded" ? "any" : "json";
+  }
+
+  /**
    * Whether `entry` may run while earlier entries are still held. A judge runs ahead like this so
    * that the verdicts on many commands share one commit.
    */
@@ -372,8 +383,9 @@ export class Replica<S, R> {
     // If the leader failed the command for its response, use the same rule here. Otherwise the
     // command would succeed now, and the rebuild would undo a change that the other replicas have
     // kept.
-    const isExact = message.includes(REFUSED_RESPONSE);
-    const after = withExactResponses(isExact, () => this.#rerun(at, command));
+    const isRefused = message.includes(REFUSED_RESPONSE);
+    const rule = isRefused ? "exact-json" : this.#responseRule(entry, "failed");
+    const after = withResponseRule(rule, () => this.#rerun(at, command));
     const mayBeRevoked = term > at.term && isPrompt(state, at);
     const hasItsText = at.ledger.judge?.source === this.settings.source;
     if (state.needsRebuild && mayBeRevoked && hasItsText) this.#doubt(at.index);

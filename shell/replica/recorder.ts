@@ -63,6 +63,8 @@ export class Recorder<S, R> {
   #carriesOpenings = false;
   /** The last term in which it has proposed the record `sessions`. */
   #sessionsTerm: Term = 0;
+  /** When this server first held back proposals until its members had reported. */
+  #awaitedSince: number | undefined;
 
   constructor(replica: Replica<S, R>, monitor: Monitor<S, R>, host: RecorderHost) {
     this.#replica = replica;
@@ -86,7 +88,9 @@ export class Recorder<S, R> {
     // The replica is paused for a verdict that the kernel had no room for. Proposals must not take
     // the room that becomes free, or the pause might never end.
     if (this.#refusedAt !== null && this.#replica.isPaused) return 0;
-    if (this.#led.opening === null && this.#mayOpen() && !this.#open(this.#opening(now))) return 0;
+    if (this.#led.opening === null && this.#mayOpen()) {
+      if (this.#awaitsFirstReports(now) || !this.#open(this.#opening(now))) return 0;
+    }
     const { role, commitIndex } = this.#host.state();
     if (role.kind !== "leader" || this.#led.record <= commitIndex) return proposals.length;
     // An uncommitted record takes up some of the kernel's room. A proposal that does not fit now
@@ -243,12 +247,13 @@ export class Recorder<S, R> {
     const hasStackMargin = isInSnapshots && members.every((id) => this.#monitor.takesNotices(id));
     const isStrict = this.#isStrict() || undefined;
     const { hasSessions } = this.#replica.settings;
+    const anyResponse = this.#takesAnyResponse() || undefined;
     return {
       kind: "opening",
       by: config.id,
       code,
       isRehearsed: false,
-      judge: { source, isPrompt, hasStackMargin, isStrict, hasSessions },
+      judge: { source, isPrompt, hasStackMargin, isStrict, hasSessions, anyResponse },
       version: Math.max(opening?.version ?? 0, Math.min(code, ...versions)),
       isInSnapshots,
     };
@@ -265,6 +270,31 @@ export class Recorder<S, R> {
     return this.#members().every((id) =>
       this.#monitor.heard(id) ? this.#monitor.takesNotices(id) : wasStrict,
     );
+  }
+
+  /**
+   * Whether sessions may accept any response. They may not while a member is known to run a release
+   * before 0.9.0, which would stop at such a command.
+   */
+  #takesAnyResponse(): boolean {
+    return this.#members().every((id) => {
+      const heard = this.#monitor.heard(id);
+      return heard === undefined || heard.report?.anyResponse === true;
+    });
+  }
+
+  /**
+   * In a rolling upgrade, a server may lead before the first reports of its members have arrived.
+   * So before it first lets sessions accept any response, it waits for two rounds of reports at
+   * most. A member that is still silent then counts as down.
+   */
+  #awaitsFirstReports(now: number): boolean {
+    const { settings, at } = this.#replica;
+    if (!settings.hasSessions || at.ledger.judge?.anyResponse) return false;
+    const hasHeardAll = this.#members().every((id) => this.#monitor.heard(id));
+    if (hasHeardAll || !this.#takesAnyResponse()) return false;
+    this.#awaitedSince ??= now;
+    return now - this.#awaitedSince < 2 * this.#monitor.reportInterval;
   }
 
   /** The members whose `apply` had another text when they were last heard. */

@@ -143,7 +143,7 @@ function machineOf(
   const apply = (command: string, index: LogIndex, inForce: number): Json => {
     const response = file.command((db) => options.apply(db, decode(command), index, inForce));
     if (silenceIfPromise(response)) throw new TypeError("`apply` is async. Return at once");
-    return (options.sessions ? withPlainRows(response) : response) as Json;
+    return (options.sessions ? plainRowsOrSame(response) : response) as Json;
   };
   const sessions =
     options.sessions && storedSessions(sessionStoreOf(file), apply, options.sessions);
@@ -190,6 +190,15 @@ function machineOf(
   });
   // It decides outcomes too, so servers must notice if they differ in it.
   return inheritSource(machine, { apply: sourceOf(options) + (isMigration ?? "") });
+}
+
+function plainRowsOrSame(response: unknown): unknown {
+  try {
+    return withPlainRows(response);
+  } catch {
+    // It has a cycle or a getter that throws. The session finds that too, and does not store it.
+    return response;
+  }
 }
 
 /** A session keeps only plain JSON, and the rows of `node:sqlite` have no prototype. */

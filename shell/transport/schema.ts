@@ -133,6 +133,7 @@ export const ReportSchema = Schema.Struct({
   version: Schema.optionalKey(Count),
   ledgerFormat: Schema.optionalKey(Count),
   dropsUndefined: Schema.optionalKey(Schema.Boolean),
+  anyResponse: Schema.optionalKey(Schema.Boolean),
   mayPause: Schema.optionalKey(Schema.Boolean),
   checkpoints: Schema.optionalKey(
     Schema.Struct({ scheme: Short, digests: Digests, wantsNext: Schema.Boolean }),

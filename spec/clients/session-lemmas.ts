@@ -1,5 +1,5 @@
 /** `withSessions` keeps its contract. An observer stands in the place of the machine inside. */
-import { type Json, keptResponse } from "../../state-machine/json.ts";
+import { isKept, type Json, keptResponse, lacksState } from "../../state-machine/json.ts";
 import { parseSessionCommand } from "../../state-machine/session-command.ts";
 import {
   type SessionOptions,
@@ -99,11 +99,17 @@ export function applies(
   const sessions = around(setup, { apply: observed });
   const { state: n, response } = sessions.apply(s, entry.command, entry.index, entry.version);
 
+  const isStateless = calls > 0 && lacksState(result, s.machine);
   const kept = keptResponse(result.response, setup.declared.isImmutable === true);
+  const first = {
+    response: isKept(kept) ? kept : result.response,
+    isStorable: !isStateless && isKept(kept),
+  };
   const hasRun = isWatched(before, command) && calls > 0;
-  const watched = hasRun ? { ...before, runs: before.runs + calls, response: kept } : before;
-  const inner = calls > 0 ? result.state : s.machine;
-  const step = { maxSessions: setup.options.maxSessions, s, command, n, response, calls, inner };
+  const watched = hasRun ? { ...before, runs: before.runs + calls, ...first } : before;
+  const inner = calls > 0 && !isStateless ? result.state : s.machine;
+  const { maxSessions } = setup.options;
+  const step = { maxSessions, s, command, n, response, calls, inner, isStateless };
   show(atMostOnce, step, watched);
   show(sessionInvariant, n, watched);
   show(staysRestorable, setup.options.maxSessions, s, n);

@@ -1,4 +1,5 @@
 /** The contract of `state-machine/sessions.ts`. One command is watched, which may be any. */
+import { isKept } from "../../state-machine/json.ts";
 import type { SessionCommand } from "../../state-machine/session-command.ts";
 import type { SessionResponse } from "../../state-machine/sessions.ts";
 import { at, some } from "../contract/logic.ts";
@@ -20,6 +21,8 @@ export interface WatchedCommand {
   readonly runs: number;
   /** What that machine responded the first time. */
   readonly response: unknown;
+  /** Whether that response is plain JSON, so that a session can store it for a retry. */
+  readonly isStorable: boolean;
 }
 
 /** The arguments of an `apply`. */
@@ -40,6 +43,8 @@ export interface SessionStep {
   /** How often it called the machine inside, and that machine's last state. */
   readonly calls: number;
   readonly inner: unknown;
+  /** Whether that machine has returned no state. `inner` is then the state that it was given. */
+  readonly isStateless: boolean;
 }
 
 export function isWatched({ client, sequence }: WatchedCommand, command: SessionCommand): boolean {
@@ -58,7 +63,7 @@ export function sessionInvariant(
   { opened, table }: PlainSessions,
   watched: WatchedCommand,
 ): Clauses {
-  const { client, sequence, runs, response } = watched;
+  const { client, sequence, runs, response, isStorable } = watched;
   return {
     watchIsRight: client >= 1 && sequence >= 1 && (runs === 0 || runs === 1),
     sessionWasOpened: client <= opened || (runs === 0 && isClosed(table, client)),
@@ -71,7 +76,9 @@ export function sessionInvariant(
       (it) =>
         it.client !== client ||
         it.sequence !== sequence ||
-        (runs === 1 && isSame(it.response, response)),
+        (runs === 1 &&
+          isKept(it.response) === isStorable &&
+          (!isStorable || isSame(it.response, response))),
     ),
   };
 }
@@ -115,7 +122,7 @@ export function atMostOnce(step: SessionStep, watched: WatchedCommand): Clauses 
         watched.runs === 1 &&
         isSame(response.response, watched.response)),
     keepsItsEffect: isSame(n.machine, step.inner),
-    refusalRunsNothing: response.kind === "answered" || calls === 0,
+    refusalRunsNothing: response.kind === "answered" || calls === 0 || step.isStateless,
     refusalIsTrue: !isIt || response.kind !== "refused" || isReason(s, watched, response.reason),
     malformedIsRefused: command.kind !== "malformed" || response.kind === "refused",
     numberIsNew:
@@ -136,10 +143,8 @@ function isReason(
   const { client, sequence, runs } = watched;
   if (reason === "unknown-session") return client > opened && runs === 0;
   if (reason === "expired") return isClosed(table, client);
-  return (
-    reason === "stale" &&
-    !each(contentOf(table), (it) => it.client !== client || it.sequence <= sequence)
-  );
+  const isLatest = each(contentOf(table), (it) => it.client !== client || it.sequence <= sequence);
+  return reason === "stale" && (!isLatest || (runs === 1 && !watched.isStorable));
 }
 
 export interface Declared {

@@ -1,6 +1,7 @@
 /** Client sessions: a retried command takes effect once. Thesis §6.3. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import type { SessionResponse, Sessions } from "../../state-machine/index.ts";
 import {
   type Json,
   openSession,
@@ -11,9 +12,11 @@ import {
   snapshotParts,
   withSessions,
 } from "../../state-machine/index.ts";
+import { withResponseRule } from "../../state-machine/json.ts";
 import { deepFreeze } from "../kernel/build.ts";
 import { anyText } from "../tools/any-text.ts";
 import { type Counter, counter } from "./counter.ts";
+import { tally, UNSTORABLE } from "./odd-responses.ts";
 import { sessionCommands } from "./session-commands.ts";
 import { brief, sessionOracle } from "./session-oracle.ts";
 
@@ -299,6 +302,60 @@ describe("the machine inside", () => {
     expect(() => withSessions(counter, { maxSessions })).toThrow(`maxSessions: ${maxSessions}`);
   });
 
+  const sent = (
+    machine: StateMachine<Sessions<number[]>, SessionResponse<unknown>>,
+    times: number,
+  ) => {
+    let { state } = machine.apply(machine.initial, openSession, 1);
+    const responses = Array.from({ length: times }, (_, at) => {
+      const applied = machine.apply(state, "session 1 1 0", at + 2);
+      state = machine.restore(machine.snapshot(applied.state));
+      return applied.response;
+    });
+    return { runs: state.machine, responses, snapshot: machine.snapshot(state) };
+  };
+  const stale = (why: string) => ({
+    kind: "refused",
+    reason: "stale",
+    detail: `command 1 of session 1 has run, but its response is missing: ${why}`,
+  });
+
+  it.each(Object.keys(UNSTORABLE))("a command that responds with %s runs once", (name) => {
+    const response = UNSTORABLE[name]!();
+    const { runs, responses } = sent(withSessions(tally([() => response]), { maxSessions: 1 }), 3);
+    const [first, ...retries] = responses;
+    expect(runs).toEqual([1]);
+    expect(first?.kind === "answered" && Object.is(first.response, response)).toBe(true);
+    expect(retries).toEqual([0, 1].map(() => stale("a session stores only plain JSON")));
+  });
+
+  it.each([true, false])("-0 becomes 0 in each response; isImmutable: %s", (isImmutable) => {
+    const inner = { ...tally([() => ({ refund: -0 })]), isImmutable };
+    const answer = { kind: "answered", response: { refund: 0 } };
+    expect(sent(withSessions(inner, { maxSessions: 1 }), 2).responses).toEqual([answer, answer]);
+  });
+
+  it.each([undefined, null, { response: 1 }, Promise.resolve()])(
+    "a command whose apply returns %o, and so no state, runs once",
+    (result) => {
+      const inner = tally([() => null]);
+      const apply = (runs: number[], text: string) => inner.apply(runs, text) && (result as never);
+      const { runs, responses } = sent(withSessions({ ...inner, apply }, { maxSessions: 1 }), 2);
+      expect([runs, responses[0]]).toEqual([[1], stale("`apply` must return { state, response }")]);
+    },
+  );
+
+  it("only a snapshot with a missing response has the format 2", () => {
+    const snapshotAfter = (response: unknown) =>
+      sent(withSessions(tally([() => response]), { maxSessions: 1 }), 1).snapshot;
+    const start = '{"maxSessions":1,"opened":1,"sessions"';
+    expect(snapshotAfter(5)).toBe(`${start}:[[1,1,5]],"machine":"[1]"}`);
+    expect(snapshotAfter(5n)).toBe(`${start}:[[1,1]],"format":2,"machine":"[1]"}`);
+    const { restore } = withSessions(tally([]), { maxSessions: 1 });
+    expect(() => restore(`${start}:[[1,1]],"machine":"[1]"}`)).toThrow("not the canonical text");
+    expect(() => restore(`${start}:[[1]],"format":3}`)).toThrow("3 needs a later release");
+  });
+
   it.each([
     [undefined, "undefined"],
     [Number.NaN, "NaN"],
@@ -308,10 +365,10 @@ describe("the machine inside", () => {
     // biome-ignore lint/suspicious/noSparseArray: a hole is what is refused.
     [[1, , 2], "at [1]: undefined"],
     [new Map(), "not a plain object"],
-  ])("a machine inside a session must answer in plain JSON, not %o", (response, fault) => {
+  ])("under the rule of 0.8.0, the response %o fails its command", (response, fault) => {
     const machine = withSessions(answering(response as Json), { maxSessions: 1 });
     const { state } = machine.apply(machine.initial, openSession, 1);
-    const apply = (): unknown => machine.apply(state, "session 1 1 x", 2);
+    const apply = () => withResponseRule("json", () => machine.apply(state, "session 1 1 x", 2));
     expect(apply).toThrow(new TypeError(`the machine's response is not plain JSON: ${fault}`));
   });
 

@@ -23,7 +23,7 @@ async function importLemmas(): Promise<typeof Lemmas> {
 const { begins, applies, checks, restores } = await importLemmas();
 const command = sessionCommand(1, 1, "a");
 const entryOf = (text: string) => ({ command: text, index: 1, version: 0 });
-const fresh = { client: 1, sequence: 1, runs: 0, response: null };
+const fresh = { client: 1, sequence: 1, runs: 0, response: null, isStorable: true };
 const applied = { ...fresh, runs: 1, response: "first" };
 const setupWith = (has: boolean) => {
   return {
@@ -51,6 +51,19 @@ it.each([true, false])("a command, its retry and a restore; with optional functi
     broken: [],
     reached: ["opened", "first", "retry", "refusal"],
   });
+});
+
+it.each([
+  ["a response that is not plain JSON", { state: 2, response: Number.NaN }],
+  ["no state", { state: undefined, response: null }],
+])("a command that returns %s, and its retry", (_, result) => {
+  const setup = setupWith(false);
+  const trial = tryLemma(() => {
+    let s = applies(setup, begins(setup, fresh), fresh, entryOf(openSession), result);
+    s = applies(setup, s, { ...fresh, sequence: 2 }, entryOf(command), result);
+    applies(setup, s, { ...applied, isStorable: false }, entryOf(command), result);
+  });
+  expect(trial).toEqual({ unmet: [], broken: [], reached: ["opened", "refusal"] });
 });
 
 it("a table that has forgotten a command meets no premise", () => {

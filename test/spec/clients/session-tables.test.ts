@@ -65,7 +65,7 @@ it("sessions on the real table keep the contract, also through snapshots", () =>
   const seen = new Set<string>();
   for (let run = 0; run < 100; run++) {
     let state = machine.initial;
-    let watched = { client: 2, sequence: 2, runs: 0, response: null as unknown };
+    let watched = { client: 2, sequence: 2, runs: 0, response: null as unknown, isStorable: true };
     for (let index = 1; index < 30; index++) {
       const text =
         random() < 0.2 ? openSession : sessionCommand(pick([1, 2, 2, 3]), pick([1, 2, 2, 3]), "");
@@ -86,6 +86,7 @@ it("sessions on the real table keep the contract, also through snapshots", () =>
         response,
         calls,
         inner: next.machine,
+        isStateless: false,
       };
       expect(falseIn(atMostOnce(step, watched), sessionInvariant(n, watched))).toEqual([]);
     }
