@@ -175,6 +175,8 @@ export class Connections {
   /** Accepts a connection, which may evict another. */
   readonly accept = (socket: Socket): void => {
     this.#slots.enter(socket)?.destroy();
+    // With few free slots, further connections would evict those whose requests wait for them.
+    if (this.#slots.size < this.#slots.max / 2) this.#queue.accepted();
   };
 
   /** Takes over a connection that is about to carry HTTP: with TLS, after its handshake. */

@@ -12,12 +12,27 @@ type Task = () => void;
 export class FairQueue {
   /** The next client is the first. No list is empty. */
   readonly #waiting = new Map<string, Task[]>();
-  /** Null until a task runs in this turn of the event loop. */
+  /** Null until a task runs or a connection is accepted in this turn of the event loop. */
   #sliceEnd: number | null = null;
+  /** Whether this turn has brought a new connection. */
+  #hasAccepted = false;
+  /** While tasks wait for further connections: the time at which they run in any case. */
+  #acceptsUntil: number | null = null;
+
+  /**
+   * Node accepts one connection in each turn, and the writes of one turn share a proposal. If tasks
+   * ran at once, each write on a new connection would be proposed alone. So tasks wait until a turn
+   * brings no connection, or for one slice. A lone request does not wait, because Node reads it in
+   * the turn after the one that has accepted its connection.
+   */
+  accepted(): void {
+    this.#hasAccepted = true;
+    this.#beginSlice();
+  }
 
   /** Runs `task` at once if nobody waits and the slice lasts, and otherwise later. */
   run(client: string, task: Task): void {
-    if (this.#waiting.size === 0 && this.#hasTime()) return task();
+    if (this.#waiting.size === 0 && !this.#hasAccepted && this.#hasTime()) return task();
     const tasks = this.#waiting.get(client);
     if (tasks === undefined) this.#waiting.set(client, [task]);
     else tasks.push(task);
@@ -30,13 +45,28 @@ export class FairQueue {
 
   #hasTime(): boolean {
     if (this.#sliceEnd !== null) return performance.now() < this.#sliceEnd;
-    this.#sliceEnd = performance.now() + SLICE_MS;
-    setImmediate(() => void this.#nextSlice());
+    this.#beginSlice();
     return true;
   }
 
+  #beginSlice(): void {
+    if (this.#sliceEnd !== null) return;
+    this.#sliceEnd = performance.now() + SLICE_MS;
+    setImmediate(() => void this.#nextSlice());
+  }
+
+  #waitsForConnections(): boolean {
+    if (!this.#hasAccepted || this.#waiting.size === 0) return false;
+    this.#acceptsUntil ??= performance.now() + SLICE_MS;
+    return performance.now() < this.#acceptsUntil;
+  }
+
   async #nextSlice(): Promise<void> {
+    const waits = this.#waitsForConnections();
     this.#sliceEnd = null;
+    this.#hasAccepted = false;
+    if (waits) return this.#beginSlice();
+    this.#acceptsUntil = null;
     for (const [client, tasks] of this.#waiting) {
       if (!this.#hasTime()) return;
       const task = tasks.shift() as Task;

@@ -58,6 +58,10 @@ export class ConnectionSlots {
     this.#max = Math.max(1, Math.min(max, Math.floor(maxOpenFiles() * share)));
   }
 
+  get max(): number {
+    return this.#max;
+  }
+
   get size(): number {
     return this.#size;
   }
