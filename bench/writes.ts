@@ -1,7 +1,7 @@
 /**
  * `npm run bench -- writes COMMIT`: durable writes of 256 bytes on three processes, in this tree,
  * in an earlier commit, in a peer, and in etcd. They take turns, and the median round counts. It
- * takes about 40 minutes.
+ * takes about 50 minutes.
  *
  *   COMMIT          from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
  *   --peer COMMAND  another library, to compare the embedded writes with
@@ -18,11 +18,13 @@
  *   --starts N      repeats all with new processes; 1 unless given. Two clusters of the same code
  *                   can differ by a tenth for as long as they run, so a small gap needs several
  *   --seconds N     of one round; 2 unless given. Where the machine's speed wavers, many rounds of
- *                   0.25 give steadier ratios. wrk rounds it up to whole seconds
+ *                   0.25 give steadier ratios. wrk rounds it up to whole seconds. It opens its
+ *                   connections anew in each round, so the part `service` takes 5 unless given
  *   --warm-up N     writes at each load before the rounds; 20,000 unless given. V8 goes on
  *                   compiling for about 15,000 lone writes, which take a third longer until then
  *
- * The part `service` needs wrk, and has no delays. etcd is left out if it is not installed.
+ * The part `service` needs wrk, and leaves out etcd if that is not installed. The part `limit`
+ * compares this tree with and without `--max-data-bytes`. These two parts have no delays.
  *
  * A peer is started three times, as `COMMAND INDEX FIRST_PORT DIRECTORY`. Server INDEX, from 0,
  * listens on 127.0.0.1 at FIRST_PORT + INDEX, and stores its log in DIRECTORY. Its machine counts
@@ -69,6 +71,7 @@ import {
   type Order,
   readsAt,
   singlePuts,
+  withoutKeepAlive,
 } from "./writes/contenders.ts";
 import { meanTrip } from "./writes/delays.ts";
 import { distantService } from "./writes/distant-service.ts";
@@ -104,15 +107,13 @@ const { positionals, values } = parseArgs({
     rate: { type: "string", default: "500" },
     rounds: { type: "string", default: "4" },
     starts: { type: "string", default: "1" },
-    seconds: { type: "string", default: "2" },
+    seconds: { type: "string" },
     "warm-up": { type: "string", default: "20000" },
   },
 });
-const [other = "", rounds, seconds] = [
-  positionals[0],
-  Number(values.rounds),
-  Number(values.seconds),
-];
+const [other = "", rounds] = [positionals[0], Number(values.rounds)];
+const seconds = Number(values.seconds ?? 2);
+const serviceSeconds = Number(values.seconds ?? 5);
 
 const delays = { trip: Number(values.trip), fsync: Number(values.fsync) };
 const rate = Number(values.rate);
@@ -125,14 +126,15 @@ const warmUpWrites = Number(values["warm-up"]);
 /** The name of the earlier tree in the tables. */
 const EARLIER = existsSync(other) ? `./${basename(resolve(other))}` : other;
 
-function orderOf(inFlight: number): Order {
+function orderOf(inFlight: number, seconds: number): Order {
   return { inFlight, seconds, keys: KEYS, ...(inFlight === RANDOM && { rate }) };
 }
 
-async function sample(contender: Contender, inFlight: number): Promise<Row> {
+async function sample(contender: Contender, order: Order): Promise<Row> {
+  const { inFlight } = order;
   const used = (): number => contender.pids().reduce((sum, it) => sum + processorMicros(it), 0);
   const before = used();
-  const point = await contender.load(orderOf(inFlight));
+  const point = await contender.load(order);
   const { done } = point;
   const cpuMicros = (used() - before) / done;
   // A round without an answer has no latency, and must not pass for a fast one.
@@ -170,7 +172,7 @@ async function warmUp(contender: Contender, inFlight: number): Promise<void> {
   for (let left = warmUpWrites; left > 0; ) {
     // At the measured rate, random arrivals would take minutes.
     const hurried = inFlight === RANDOM && { rate: Math.max(rate, 3000) };
-    const { done } = await contender.load({ ...orderOf(inFlight), seconds: 1, ...hurried });
+    const { done } = await contender.load({ ...orderOf(inFlight, 1), ...hurried });
     // Its rounds will show that it stalls.
     if (done === 0) return;
     left -= done;
@@ -182,23 +184,25 @@ async function table(
   title: string,
   contenders: readonly Contender[],
   counts: readonly number[] = loads,
+  roundSeconds = seconds,
 ): Promise<readonly Row[]> {
   for (const inFlight of counts.toReversed()) {
     for (const contender of contenders) await warmUp(contender, inFlight);
   }
   const rows: Row[] = [];
   for (const inFlight of counts) {
+    const order = orderOf(inFlight, roundSeconds);
     const all = contenders.map((contender) => ({ contender, samples: [] as Row[] }));
     for (let round = 0; round < rounds; round++) {
       // Each follows both of its neighbours, whose work may linger.
       const turns = round % 2 === 0 ? all : all.toReversed();
-      for (const { contender, samples } of turns) samples.push(await sample(contender, inFlight));
+      for (const { contender, samples } of turns) samples.push(await sample(contender, order));
     }
     rows.push(...all.map(({ samples }) => medianRow(samples)));
   }
   const head = ["", "in flight", "a second", "p50 ms", "p99 ms", "CPU us", "peak MiB", "errors"];
   const lines = tableLines([head, ...rows.map(cellsOf)], { words: 1, isIndented: true });
-  console.log([title, ...lines].join("\n"));
+  console.log([`${title}; rounds of ${roundSeconds} s`, ...lines].join("\n"));
   return rows;
 }
 
@@ -377,17 +381,23 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
     { system, name: "etcd, 1 connection", connections: 1 },
     { system, name: "etcd, 4 connections", connections: 4 },
   ]);
-  const single = await table("service: a request for each put", [
-    singlePuts("quorate", today, place),
-    singlePuts(EARLIER, earlier, place),
+  const measure = (title: string, contenders: readonly Contender[], counts = loads) =>
+    table(`service: ${title}`, contenders, counts, serviceSeconds);
+  const overHttp = [singlePuts("quorate", today, place), singlePuts(EARLIER, earlier, place)];
+  const single = await measure("a request for each put", [
+    ...overHttp,
     ...etcdWith.map(({ name, system, connections }) =>
       singlePuts(name, system, place, connections),
     ),
   ]);
+  const reconnecting = await measure(
+    "a new connection for each put",
+    overHttp.map(withoutKeepAlive),
+  );
   const clients = [clientPuts("quorate", today, REPOSITORY), clientPuts(EARLIER, earlier, root)];
-  const client = await table("service: quorate/client, with sessions", clients);
-  const batched = await table(
-    "service: batched puts, for etcd as a Txn; latency of a batch",
+  const client = await measure("quorate/client, with sessions", clients);
+  const batched = await measure(
+    "batched puts, for etcd as a Txn; latency of a batch",
     BATCH_SIZES.flatMap((size) => [
       batchedPuts("quorate", today, size),
       ...etcd.map((system) => batchedPuts("etcd", system, size)),
@@ -406,9 +416,24 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
   return [
     againstOther("single puts", single),
     { what: "single puts, to etcd's", ours: named(single, "quorate"), theirs },
+    againstOther("puts on new connections", reconnecting),
     againstOther("the client", client),
     ...ofBatches,
   ];
+}
+
+/** The limit is that of `deploy/`, and all keys fit below it. */
+async function measureLimit(): Promise<readonly Comparison[]> {
+  const limit = { ...ourNode, QUORATE_MAX_DATA_BYTES: "50000000" };
+  const limited = startQuorate(makeTempDirectory(), REPOSITORY, 18_401, limit);
+  const unlimited = startQuorate(makeTempDirectory(), REPOSITORY, 18_421, ourNode);
+  for (const system of [limited, unlimited]) {
+    for (const at of system.urls.keys()) await ready(system, at);
+  }
+  const contenders = [batchedPuts("a limit", limited, 64), batchedPuts("no limit", unlimited, 64)];
+  const rows = await table("service: a limit on the data", contenders, [256]);
+  const [ours, theirs] = [named(rows, "a limit"), named(rows, "no limit")];
+  return [{ what: "a limit on the data, to none", ours, theirs }];
 }
 
 /** The two servers of this tree. The portable one has the file and the TCP of the reference host. */
@@ -434,6 +459,7 @@ const PARTS = {
   throws: (root: string) => measureLoad(root, "throws", "one command in a hundred throws"),
   reads: measureReads,
   service: measureService,
+  limit: measureLimit,
 };
 const parts = Object.entries(PARTS).filter(([name]) => name === (values.only ?? name));
 const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
@@ -460,7 +486,7 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
   process.once(signal, () => void cleanUp().then(() => process.exit(130)));
 }
 const machine = `${cpus().length} x ${cpus()[0]?.model}, load average ${loadavg()[0]?.toFixed(1)}`;
-console.log(`Node ${process.version}, ${machine}; medians of ${rounds} rounds of ${seconds} s`);
+console.log(`Node ${process.version}, ${machine}; medians of ${rounds} rounds`);
 if (!existsSync(other)) cloneAndBuild(other, scratch, "ignore");
 const comparisons: Comparison[] = [];
 for (const [, measure] of parts) {

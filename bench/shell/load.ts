@@ -1,4 +1,5 @@
 /** Load: `wrk` with a script in Lua, and a loader that puts every key once. */
+import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,6 +25,8 @@ export interface Run {
   readonly inFlight: number;
   readonly seconds: number;
   readonly keys: number;
+  /** For `wrk`: each request has a connection of its own. */
+  readonly reconnects?: boolean;
 }
 
 interface Summary {
@@ -43,9 +46,14 @@ function luaText(text: string): string {
     .join(" .. key .. ");
 }
 
-/** The script: keys at random below `keys`, the same ones in every run; a line of JSON at the end. */
-function luaScript({ method, path, body }: Template, keys: number): string {
-  return `local headers = { ["Content-Type"] = "application/json" }
+/**
+ * The script draws random keys below `keys`, and prints a line of JSON at the end. Without a new
+ * seed, each run would write the same keys, and the server would hold fewer than its peer.
+ */
+function luaScript({ method, path, body }: Template, { keys, reconnects }: Run): string {
+  return `math.randomseed(${randomInt(2 ** 31)})
+local headers = { ["Content-Type"] = "application/json" }
+${reconnects ? 'headers["Connection"] = "close"' : ""}
 request = function()
   local key = string.format("%0${KEY_DIGITS}d", math.random(0, ${keys - 1}))
   local body = ${body === "" ? "nil" : luaText(body)}
@@ -70,7 +78,7 @@ export async function runLoad(
   place: string,
 ): Promise<Point> {
   const script = join(place, "load.lua");
-  writeFileSync(script, luaScript(template, run.keys));
+  writeFileSync(script, luaScript(template, run));
   const counts = ["-t", "1", "-c", String(run.inFlight), "-d", `${Math.ceil(run.seconds)}s`];
   const child = start("wrk", [...counts, "--timeout", "10s", "-s", script, url], {
     stdio: ["ignore", "pipe", "inherit"],

@@ -134,6 +134,11 @@ export function singlePuts(
   );
 }
 
+/** The same single puts over HTTP, each on a new connection. */
+export function withoutKeepAlive(contender: Contender): Contender {
+  return { ...contender, load: (run) => contender.load({ ...run, reconnects: true }) };
+}
+
 /** A prime: the keys of a batch lie far apart, and differ, as a `Txn` demands. */
 const STRIDE = 7919;
 
