@@ -40,7 +40,7 @@ import {
 import { expiryOf } from "./expiry.ts";
 import { serviceMachine } from "./machine.ts";
 import type { Address, ClusterState } from "./machines/cluster.ts";
-import type { KeyValueState } from "./machines/key-value.ts";
+import { type KeyValueState, sizedKeyValueMachine } from "./machines/key-value.ts";
 import { RecentEvents } from "./recent-events.ts";
 
 /** Where to listen. Port 0 takes any free port. */
@@ -138,12 +138,13 @@ export const runService = Effect.fnUntraced(function* (
   options: ServiceOptions,
 ): Effect.fn.Return<Service, StorageError | TransportError | ApiError | JournalError, Scope.Scope> {
   const { id, cluster, members, maxDataBytes } = options;
-  const dataLimit = maxDataBytes === undefined ? undefined : new DataLimit(maxDataBytes);
   const events = new RecentEvents();
   const logger = events.before(options.logger ?? processLogger);
+  const log = logFunctionOf(id, logger);
+  const dataLimit = maxDataBytes === undefined ? undefined : new DataLimit(maxDataBytes, log);
   const context = yield* servicesOf(options);
   const run = Effect.gen(function* () {
-    const server = yield* startReplica(options, logger, dataLimit);
+    const server = yield* startReplica(options, logger);
     const storage = yield* Storage;
     const registry = memberOf(storage, "peerRegistry");
     const isRemoved = (it: ServerId): boolean => registry?.isRemoved(it) ?? false;
@@ -158,7 +159,7 @@ export const runService = Effect.fnUntraced(function* (
     // The transport warns of the certificate for peers.
     const warn = (): void => {
       const { peer, client } = certificates;
-      warnOfExpiry(client && { ...peer, cert: client.cert }, logFunctionOf(id, logger));
+      warnOfExpiry(client && { ...peer, cert: client.cert }, log);
     };
     yield* Effect.forkScoped(daily(warn));
     const timing = timingOf(options.timing);
@@ -214,14 +215,12 @@ const servicesOf = Effect.fnUntraced(function* (options: ServiceOptions) {
 });
 
 /** Starts the Raft server. It also dials the book's addresses: 0.3.0 has stored no others. */
-const startReplica = Effect.fnUntraced(function* (
-  options: ServiceOptions,
-  logger: Logger,
-  dataLimit: DataLimit | undefined,
-) {
-  const { id, members } = options;
+const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logger: Logger) {
+  const { id, members, maxDataBytes } = options;
   let onApplied = (_: ClusterState<KeyValueState>): void => {};
-  const stateMachine = serviceMachine();
+  const stateMachine = serviceMachine(
+    maxDataBytes === undefined ? undefined : sizedKeyValueMachine(),
+  );
   const server = yield* makeInnerServer({
     id,
     stateMachine,
@@ -234,13 +233,11 @@ const startReplica = Effect.fnUntraced(function* (
     logger,
   });
   let book: ReadonlyMap<ServerId, Address> | null = null;
-  onApplied = (state) => {
-    dataLimit?.applied(state);
-    const { addresses } = state;
+  onApplied = ({ addresses }) => {
     if (addresses !== book) server.setPeers(peersOf(id, [...addresses, ...members]));
     book = addresses;
   };
-  // The snapshot at which it starts may have keys and addresses already.
+  // The snapshot at which it starts may have addresses already.
   onApplied(yield* server.stale);
   return server;
 });

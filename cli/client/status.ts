@@ -91,6 +91,20 @@ function warningsOf(
   return [`${id} is not a member: add it with quorate members add, or stop it`];
 }
 
+/** From this share of its limit on, the data is nearly full, as for `QuorateDataLimit`. */
+const NEARLY_FULL = 0.8;
+
+/** A line for each server with a limit on its data. The limits of two servers may differ. */
+function dataOf({ id, status }: ServerStatus): readonly string[] {
+  if (status?.data === undefined) return [];
+  const { bytes, maxBytes } = status.data;
+  const percent = Math.floor((100 * bytes) / Math.max(1, maxBytes));
+  const share = `${percent} % of its limit of ${bytesText(maxBytes)}`;
+  const size = `${id} has ${bytesText(bytes)} of data, ${share}`;
+  if (bytes < NEARLY_FULL * maxBytes) return [size];
+  return [`${size}: delete keys, or add memory and raise --max-data-bytes`];
+}
+
 function alarmsOf({ id, status }: ServerStatus): readonly string[] {
   return (status?.alarms ?? []).map((alarm) => `${id} raises an alarm: ${withCommands(alarm)}`);
 }
@@ -144,8 +158,9 @@ async function statusOf(context: ClientContext): Promise<Output> {
     returningIn(found.members).length === 0 &&
     voters.every(({ status }) => status && takesPart(status));
   const isHealthy = leader !== null && takePart && allVote && disagreements.length === 0;
+  const notes = [...servers.flatMap(dataOf), ...warnings, ...leadershipOf(found), ...disagreements];
   return {
-    text: [head, ...painted, ...warnings, ...leadershipOf(found), ...disagreements].join("\n"),
+    text: [head, ...painted, ...notes].join("\n"),
     json: { leader: leaderId, servers, disagreements },
     code: isHealthy ? EXIT.ok : EXIT.violated,
   };

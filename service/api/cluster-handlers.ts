@@ -10,6 +10,7 @@ import { VERSION } from "../../shell/version.ts";
 import { backupOf } from "../backup.ts";
 import { type Address, addressCommand, validateAddress } from "../machines/cluster.ts";
 import { withCommands } from "./advice.ts";
+import type { DataUsage } from "./data-limit.ts";
 import {
   type Answer,
   type ApiContext,
@@ -69,8 +70,14 @@ function status(context: ApiContext): Answer<AnswerTo<Cluster["status"]>> {
     version: VERSION,
     leader: leaderHint(context, state, leaderId),
     ...(disk === null ? {} : { disk }),
+    ...(context.dataLimit && { data: inWholeBytes(context.dataLimit.usageIn(state)) }),
     ...(expiry === null ? {} : { certificateExpires: new Date(expiry).toISOString() }),
   }));
+}
+
+/** A limit may be a fraction or infinite, and clients accept only whole numbers. */
+function inWholeBytes({ bytes, maxBytes }: DataUsage): DataUsage {
+  return { bytes, maxBytes: Math.min(Math.floor(maxBytes), Number.MAX_SAFE_INTEGER) };
 }
 
 /** Until a server has the address book, it lists its configured addresses. */

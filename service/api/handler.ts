@@ -14,17 +14,20 @@ import type { Address, ClusterResponse, ClusterState } from "../machines/cluster
 import type { KeyValueResponse, KeyValueState } from "../machines/key-value.ts";
 import type { KeyValueLimits } from "../machines/key-value-command.ts";
 import type { RecentEvent } from "../recent-events.ts";
+import type { DataLimit } from "./data-limit.ts";
 import type { MetricSources } from "./metrics.ts";
 import type { AnswerTo, Operation, Parameters } from "./operations.ts";
 import { type LeaderHint, Problem } from "./problem.ts";
 
 export type KeyValueServer = Server<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>>;
 
-export interface ApiContext extends MetricSources {
+export interface ApiContext extends Omit<MetricSources, "data"> {
   readonly server: InnerServer<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>> &
     Membership;
   readonly cluster: string;
   readonly keyValueLimits: KeyValueLimits;
+  /** Undefined if the size of the data has no limit. */
+  readonly dataLimit?: DataLimit | undefined;
   /** Addresses of servers that are not in the cluster's address book, or not yet. */
   readonly knownAddresses: ReadonlyMap<ServerId, Address>;
   /** Whether the kernel was configured with leaseReads. */

@@ -3,7 +3,7 @@
 import { Durations, Exposition } from "../../shell/metrics/exposition.ts";
 import { addResources } from "../../shell/metrics/server-metrics.ts";
 import type { DiskUsage } from "../../shell/storage/inspect.ts";
-import type { DataLimit } from "./data-limit.ts";
+import type { DataUsage } from "./data-limit.ts";
 
 interface Answered {
   readonly byStatus: Map<number, number>;
@@ -42,7 +42,7 @@ export class HttpMetrics {
 export interface MetricSources {
   readonly http: HttpMetrics;
   /** Undefined if the size of the data has no limit. */
-  readonly dataLimit?: DataLimit | undefined;
+  readonly data?: DataUsage | undefined;
   /** The disk space that the storage uses; null if it is not known. */
   readonly disk: () => DiskUsage | null;
   /** When the first certificate of this server expires, in milliseconds; null if it has none. */
@@ -54,8 +54,8 @@ export function serviceMetrics(context: MetricSources, ofServer = ""): string {
   // The server does not know the certificate for clients.
   addResources(out, context);
   context.http.addTo(out);
-  if (context.dataLimit) {
-    const { bytes, maxBytes } = context.dataLimit;
+  if (context.data) {
+    const { bytes, maxBytes } = context.data;
     out.gauge("quorate_data_bytes", bytes, "The size of the keys and values");
     out.gauge("quorate_data_limit_bytes", maxBytes, "The size beyond which writes are refused");
   }

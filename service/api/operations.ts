@@ -109,6 +109,8 @@ const Status = Schema.Struct({
   snapshotIndex: Int,
   /** Bytes of the files of the log and of snapshots; absent if the server cannot tell. */
   disk: optional(Schema.Struct({ log: Int, snapshots: Int })),
+  /** The size of its keys and values, and its `maxDataBytes`; absent if it has no limit. */
+  data: optional(Schema.Struct({ bytes: Int, maxBytes: Int })),
   configuration: Schema.Struct(configuration),
   /**
    * The server is no member any more since this entry; null if it is, or does not know. The first
@@ -241,7 +243,7 @@ const cluster = {
     method: "GET",
     path: "/v1/status",
     role: "read",
-    about: "The state of this server. `disk` is in bytes.",
+    about: "The state of this server. `disk` and `data` are in bytes.",
     answer: Status,
   },
   overview: {

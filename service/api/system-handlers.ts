@@ -34,7 +34,9 @@ export const systemHandlers: Handlers<typeof operations.system> = {
     const { metrics = metricsOf(context.server) } = context.server as Partial<
       RunningServer<unknown, unknown>
     >;
-    return Effect.map(metrics, (text) => serviceMetrics(context, text));
+    return Effect.map(Effect.zip(metrics, context.server.stale), ([text, state]) =>
+      serviceMetrics({ ...context, data: context.dataLimit?.usageIn(state) }, text),
+    );
   },
   page: () => Effect.succeed(clusterPage),
   openapi: () => Effect.sync(openApi),

@@ -11,6 +11,7 @@ import {
   SnapshotError,
   type StateMachine,
 } from "../../state-machine/index.ts";
+import { sizeOf } from "./data-size.ts";
 import {
   type KeyValueCommand,
   type KeyValueLimits,
@@ -42,6 +43,8 @@ export interface KeyValueState {
   readonly revision: number;
   /** It is never changed in place: a command changes a clone. */
   readonly items: Items;
+  /** The size of all keys and values. Only a server with `maxDataBytes` counts it. */
+  readonly bytes?: number;
 }
 
 /**
@@ -88,6 +91,22 @@ export function keyValueMachine(
   };
 }
 
+/** The key-value machine, whose states also have `bytes`. Snapshots do not contain that number. */
+export function sizedKeyValueMachine(): StateMachine<KeyValueState, KeyValueResponse> {
+  const machine = keyValueMachine();
+  return {
+    ...machine,
+    initial: withSize(machine.initial),
+    restore: (text) => withSize(machine.restore(text)),
+  };
+}
+
+function withSize(state: KeyValueState): KeyValueState {
+  let bytes = 0;
+  for (const [key, { value }] of state.items.entries()) bytes += sizeOf(key, value);
+  return { ...state, bytes };
+}
+
 function applyCommand(state: KeyValueState, command: KeyValueCommand): Step {
   const { key } = command;
   const item = state.items.get(key);
@@ -96,12 +115,12 @@ function applyCommand(state: KeyValueState, command: KeyValueCommand): Step {
     case "get":
       return { state, response: { kind: "value", value: item?.value ?? null, revision: current } };
     case "put":
-      return put(state, key, command.value, current);
+      return write(state, key, command.value, item);
     case "delete":
-      return remove(state, key, current);
+      return write(state, key, undefined, item);
     case "compare-and-set": {
       const detail = mismatch(command, item);
-      if (detail === null) return put(state, key, command.value, current);
+      if (detail === null) return write(state, key, command.value, item);
       return { state, response: { kind: "conflict", revision: current, detail } };
     }
     case "increment":
@@ -109,19 +128,27 @@ function applyCommand(state: KeyValueState, command: KeyValueCommand): Step {
   }
 }
 
-function put(state: KeyValueState, key: string, value: string, previous: number): Step {
+/** Replaces the item `old` of `key`. Without a value, it deletes the key. */
+function write(
+  state: KeyValueState,
+  key: string,
+  value: string | undefined,
+  old: Item | undefined,
+): Step {
   const revision = state.revision + 1;
+  const previous = old?.revision ?? 0;
+  const response = {
+    kind: "done",
+    revision: value === undefined ? 0 : revision,
+    previous,
+  } as const;
+  if (value === undefined && old === undefined) return { state, response };
   const items = state.items.clone();
-  items.set(key, { value, revision });
-  return { state: { revision, items }, response: { kind: "done", revision, previous } };
-}
-
-function remove(state: KeyValueState, key: string, previous: number): Step {
-  const response = { kind: "done", revision: 0, previous } as const;
-  if (previous === 0) return { state, response };
-  const items = state.items.clone();
-  items.delete(key);
-  return { state: { revision: state.revision + 1, items }, response };
+  if (value === undefined) items.delete(key);
+  else items.set(key, { value, revision });
+  if (state.bytes === undefined) return { state: { revision, items }, response };
+  const bytes = state.bytes + sizeOf(key, value) - sizeOf(key, old?.value);
+  return { state: { revision, items, bytes }, response };
 }
 
 function mismatch(
@@ -145,7 +172,7 @@ function increment(state: KeyValueState, key: string, by: number, item: Item | u
     const detail = before === null ? "the key holds no whole number" : "the sum is out of range";
     return { state, response: { kind: "conflict", revision: previous, detail } };
   }
-  const next = put(state, key, String(value), previous).state;
+  const next = write(state, key, String(value), item).state;
   return {
     state: next,
     response: { kind: "incremented", value, revision: next.revision, previous },

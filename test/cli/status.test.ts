@@ -119,6 +119,24 @@ it("a server that refuses the token is not called dead", async () => {
   expect(await statusAt(n1)).toMatchSnapshot();
 });
 
+it("the size of the data is shown beside its limit, with advice if it is nearly full", async () => {
+  const all = ["n1", "n2", "n3"];
+  const limited = (id: string, maxBytes: number) =>
+    saying(id, "n1", all, all, { data: { bytes: 2 ** 21, maxBytes } });
+  const { n1 } = await play({
+    n1: limited("n1", 2 ** 20),
+    n2: limited("n2", 2 ** 23),
+    n3: saying("n3", "n1", all),
+  });
+  const { code, stdout } = await quorate(["status", ...asking([n1])]);
+  expect(stdout.split("\n").filter((it) => it.includes("of data"))).toEqual([
+    "n1 has 2.0 MiB of data, 200 % of its limit of 1.0 MiB: " +
+      "delete keys, or add memory and raise --max-data-bytes",
+    "n2 has 2.0 MiB of data, 25 % of its limit of 8.0 MiB",
+  ]);
+  expect(code).toBe(0);
+});
+
 it("a server that is half way back is not shown as a healthy voter", async () => {
   const all = ["n1", "n2"];
   const returning = (id: string) => (urls: Readonly<Record<string, string>>) => {

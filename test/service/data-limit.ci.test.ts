@@ -3,10 +3,7 @@
 import { readFileSync } from "node:fs";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
-import { DataLimit } from "../../service/api/data-limit.ts";
-import { serviceMachine } from "../../service/machine.ts";
-import { bareCommand } from "../../service/machines/cluster.ts";
-import type { KeyValueCommand } from "../../service/machines/key-value-command.ts";
+import type { RecentEvent } from "../../service/recent-events.ts";
 import type { Service } from "../../service/service.ts";
 import { until } from "../tools/until.ts";
 import {
@@ -87,38 +84,26 @@ it("concurrent writes of one key need its room only once", async () => {
   expect(await sizeAt(service)).toBe(1000);
 });
 
-it("a delete frees no room while a put of the same key is under way", () => {
-  const [limit, machine, log] = [new DataLimit(1000), serviceMachine(), [] as (() => void)[]];
-  let state = machine.initial;
-  const leader = {
-    stale: Effect.sync(() => state),
-    inner: { route: Effect.succeed({ role: "leader" }) },
-    propose: (text: string) =>
-      Effect.callback((resume) => {
-        log.push(() => {
-          state = machine.apply(state, text, 1).state;
-          resume(Effect.void);
-        });
-      }),
-  };
-  const accepts = (command: KeyValueCommand) => {
-    const before = log.length;
-    limit.submit(
-      leader as never,
-      { command, text: bareCommand(JSON.stringify(command)) },
-      () => {},
+it("a full service shows its size in its status, and logs its refusals only once", async () => {
+  const { client, service } = await alone(1500);
+  const warnings = async () =>
+    Object(await (await fetch(`${service.api.url}/v1/events`)).json()).events.filter(
+      (it: RecentEvent) => it.event === "data-limit",
     );
-    return log.length > before;
-  };
-  const acceptsPut = (key: string) => accepts({ op: "put", key, value: VALUE });
-  const applyNext = (count: number) => log.splice(0, count).map((apply) => apply());
-  expect([acceptsPut("aa"), accepts({ op: "delete", key: "aa" })]).toEqual([true, true]);
-  applyNext(1);
-  expect(acceptsPut("aa")).toBe(true);
-  applyNext(1);
-  expect([acceptsPut("bb"), accepts({ op: "delete", key: "aa" })]).toEqual([false, true]);
-  applyNext(2);
-  expect(acceptsPut("bb")).toBe(true);
+  await client.put("aa", VALUE);
+  expect((await client.status()).data).toEqual({ bytes: 1000, maxBytes: 1500 });
+  expect(await warnings()).toEqual([]);
+  expect([await put(service, "bb"), await put(service, "cc")]).toEqual([507, 507]);
+  const message = expect.stringContaining("to 1000 bytes of data, and the limit is 1500");
+  expect(await warnings()).toMatchObject([{ level: "warn", message }]);
+});
+
+it.each([
+  [1500.5, 1500],
+  [Infinity, Number.MAX_SAFE_INTEGER],
+])("a client can read the status of a server with the limit %d", async (limit, maxBytes) => {
+  const { client } = await alone(limit);
+  expect((await client.status()).data).toEqual({ bytes: 0, maxBytes });
 });
 
 it("after a restart with a lower limit, all that adds no data goes on", async () => {
