@@ -111,9 +111,15 @@ class Connection {
     this.#isNew = false;
     // Node accepts one connection in each turn, so its client may have left long ago. Only the next
     // read shows that.
-    if (mayBeStale) return void setImmediate(() => setImmediate(() => this.#enqueue()));
+    if (mayBeStale) return void setImmediate(() => setImmediate(() => this.#enqueueLate()));
     this.#queuedAt = performance.now();
     this.#schedule(this.#begin);
+  }
+
+  /** The queue may have forgotten the accept by now, and would begin the request alone. */
+  #enqueueLate(): void {
+    this.#queue.accepted();
+    this.#enqueue();
   }
 
   readonly #begin = (): void => {
@@ -161,7 +167,8 @@ function keepParsing(socket: Socket & { _paused?: boolean }): void {
 
 export class Connections {
   readonly #slots: ConnectionSlots;
-  readonly #queue = new FairQueue();
+  /** With few free slots, further connections would evict those whose requests wait for them. */
+  readonly #queue = new FairQueue(() => this.#slots.size < this.#slots.max / 2);
   readonly #shedder = new LoadShedder();
   readonly #known = new Map<Socket, Connection>();
   #isDraining = false;
@@ -175,8 +182,7 @@ export class Connections {
   /** Accepts a connection, which may evict another. */
   readonly accept = (socket: Socket): void => {
     this.#slots.enter(socket)?.destroy();
-    // With few free slots, further connections would evict those whose requests wait for them.
-    if (this.#slots.size < this.#slots.max / 2) this.#queue.accepted();
+    this.#queue.accepted();
   };
 
   /** Takes over a connection that is about to carry HTTP: with TLS, after its handshake. */

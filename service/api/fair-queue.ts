@@ -18,6 +18,17 @@ export class FairQueue {
   #hasAccepted = false;
   /** While tasks wait for further connections: the time at which they run in any case. */
   #acceptsUntil: number | null = null;
+  /**
+   * How many tasks must run before any waits for connections again. Otherwise the server would
+   * accept more requests than it can begin, and then refuse patient clients as late.
+   */
+  #overdue = 0;
+  readonly #hasRoom: () => boolean;
+
+  /** Tasks wait for further connections only while `hasRoom` says that there is room for those. */
+  constructor(hasRoom: () => boolean = () => true) {
+    this.#hasRoom = hasRoom;
+  }
 
   /**
    * Node accepts one connection in each turn, and the writes of one turn share a proposal. If tasks
@@ -26,6 +37,7 @@ export class FairQueue {
    * the turn after the one that has accepted its connection.
    */
   accepted(): void {
+    if (!this.#hasRoom()) return;
     this.#hasAccepted = true;
     this.#beginSlice();
   }
@@ -56,7 +68,7 @@ export class FairQueue {
   }
 
   #waitsForConnections(): boolean {
-    if (!this.#hasAccepted || this.#waiting.size === 0) return false;
+    if (!this.#hasAccepted || this.#waiting.size === 0 || this.#overdue > 0) return false;
     this.#acceptsUntil ??= performance.now() + SLICE_MS;
     return performance.now() < this.#acceptsUntil;
   }
@@ -66,12 +78,16 @@ export class FairQueue {
     this.#sliceEnd = null;
     this.#hasAccepted = false;
     if (waits) return this.#beginSlice();
-    this.#acceptsUntil = null;
+    if (this.#acceptsUntil !== null) {
+      for (const tasks of this.#waiting.values()) this.#overdue += tasks.length;
+      this.#acceptsUntil = null;
+    }
     for (const [client, tasks] of this.#waiting) {
       if (!this.#hasTime()) return;
       const task = tasks.shift() as Task;
       this.#waiting.delete(client);
       if (tasks.length > 0) this.#waiting.set(client, tasks);
+      if (this.#overdue > 0) this.#overdue--;
       task();
       // A request's body arrives in the following ticks, whose work counts too.
       await new Promise((resolve) => process.nextTick(resolve));

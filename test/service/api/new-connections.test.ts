@@ -1,11 +1,13 @@
 /** Clients without keep-alive. The clock moves only when a test says so. */
-import { once } from "node:events";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { connect } from "node:net";
+import { text } from "node:stream/consumers";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { FairQueue } from "../../../service/api/fair-queue.ts";
-import { committing, type Hosted, host, hostOwn } from "./host.ts";
+import { LoadShedder } from "../../../service/api/load-shedder.ts";
+import { committing, type Hosted, host, hostOwn, stub } from "./host.ts";
 
 let now = 0;
 beforeEach(() => void vi.spyOn(performance, "now").mockImplementation(() => now));
@@ -20,21 +22,31 @@ async function expectAnswers({ api }: Hosted, clients: number): Promise<void> {
   const statuses = Array.from({ length: clients }, async () => {
     const socket = connect(api.port, "127.0.0.1");
     socket.write(PUT);
-    const [answer] = await once(socket, "data");
-    socket.destroy();
-    return `${answer}`.split(" ")[1];
+    return (await text(socket)).split(" ")[1];
   });
   expect(await Promise.all(statuses)).toEqual(Array(clients).fill("200"));
 }
 
-it("writes on new connections share their proposals", async () => {
+/** Makes each accept take time, so that a burst lasts for several slices. */
+function chargeAccepts(): void {
+  const tick = () => (now += 0.25);
+  subscribe("net.server.socket", tick);
+  onTestFinished(() => void unsubscribe("net.server.socket", tick));
+}
+
+it.each([
+  ["", false],
+  [", also after a client has given up", true],
+])("writes on new connections share their proposals%s", async (_, isShedding) => {
+  vi.spyOn(LoadShedder.prototype, "isActive", "get").mockReturnValue(isShedding);
   const hosted = await hostOwn();
   onTestFinished(hosted.close);
   const steps = () => Effect.runSync(hosted.server.counters)["kernel_steps"] as number;
+  chargeAccepts();
   const before = steps();
   await expectAnswers(hosted, 200);
   // A write that is proposed alone takes two steps.
-  expect(steps() - before).toBeLessThan(50);
+  expect(steps() - before).toBeLessThan(100);
 });
 
 it("a lone write on a new connection begins as soon as it is read", async () => {
@@ -55,6 +67,19 @@ it("a burst of more clients than there may be connections evicts none of them", 
   const hosted = await host(committing().server, { limits: { maxConnections: 20 } });
   onTestFinished(hosted.close);
   await expectAnswers(hosted, 100);
+});
+
+it("a burst that is more than the server can begin waits outside, and is not refused", async () => {
+  vi.spyOn(LoadShedder.prototype, "isActive", "get").mockReturnValue(true);
+  chargeAccepts();
+  const { propose } = committing().server;
+  const slowly = (command: string) => {
+    now += 1;
+    return propose(command);
+  };
+  const hosted = await host(stub({ propose: slowly }));
+  onTestFinished(hosted.close);
+  await expectAnswers(hosted, 300);
 });
 
 it("an endless stream of connections holds up a request for one slice only", async () => {
