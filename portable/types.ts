@@ -40,8 +40,8 @@ export interface ServerOptions<S, R, M = StateMachine<S, R>> {
    */
   readonly onLeader?: OnLeader | undefined;
   /**
-   * Called with each text that appears in `status().alarms`. Without it, the server writes one alarm
-   * to the console: that it can take no snapshot, so that its log grows in memory.
+   * Called with each text that appears in `status().alarms`. Without it, the server writes one
+   * alarm to the console: that it can take no snapshot, so that its log grows in memory.
    */
   readonly onAlarm?: ((alarm: string) => void) | undefined;
   /** In milliseconds. By default, 400 and a fifth of `electionTimeout`. */

@@ -2,11 +2,12 @@
  * The objects that a default snapshot has written, and the check that copies can replace them.
  *
  * A snapshot stores values, and never identity: an order that is both in a Map and in a queue would
- * come back as two orders. So such a state is refused. A state of plain JSON is not checked,
- * because programs rely on its snapshots. Whether a state is plain may show only at its last value,
- * so each object is listed at once, and checked later.
+ * come back as two orders. So such a state is refused, unless the order is a *constant*: it is
+ * frozen, it is a Date, or the machine is immutable. A state of plain JSON is not checked, because
+ * programs rely on its snapshots. Whether a state is plain may show only at its last value, so each
+ * object is listed at once, and checked later.
  */
-import { type Kind, kindOf, MAP, PLAIN, SET } from "./json-kinds.ts";
+import { DATE, hasToJson, KINDS, type Kind, kindOf, MAP, PLAIN, SET } from "./json-kinds.ts";
 
 export const OWN_FUNCTIONS = "write your own `snapshot` and `restore`";
 
@@ -17,7 +18,7 @@ const MAX_SET_SIZE = 1 << 20;
 /** To list the keys of a larger object or array for the check would cause a pause. */
 export const MAX_INSPECTED_FIELDS = 10_000;
 /** The columns of `Inventory.#table`. */
-const [OWNER, POSITION, SIZE, COLUMNS] = [0, 1, 2, 3];
+const [OWNER, POSITION, SIZE, KIND, COLUMNS] = [0, 1, 2, 3, 4];
 
 export function refusal(why: string): TypeError {
   return new TypeError(`the default snapshot cannot keep this state: ${why}`);
@@ -31,13 +32,20 @@ export class Inventory {
   /** A row for each value. It is outside the heap, which a large state may have nearly filled. */
   #table = new Int32Array(4 * COLUMNS);
   #checked = 0;
+  /** Dates are left out, and so are all objects of an immutable machine. */
   readonly #seen: Set<object>[] = [new Set()];
-  /** The frozen objects that are keys of a Map or members of a Set. */
-  readonly #frozenKeys = new Set<object>();
+  /** The number of each constant that is a key of a Map or a member of a Set. */
+  readonly #constantKeys = new Map<unknown, number>();
   /** The numbers of the byte arrays in each piece of memory. */
   readonly #views = new Map<ArrayBufferLike, number[]>();
   /** The first loss that `checkField` has found. It counts only if the state is not plain. */
   #fieldLoss: readonly [number: number, loss: string] | null = null;
+  readonly #isImmutable: boolean | undefined;
+
+  /** `isImmutable` is the machine's promise, or undefined if the machine is not known. */
+  constructor(isImmutable: boolean | undefined) {
+    this.#isImmutable = isImmutable;
+  }
 
   /**
    * Lists a value with `size` fields or items, and returns its number. It is at `position` in the
@@ -54,7 +62,10 @@ export class Inventory {
     this.#table[row + OWNER] = owner;
     this.#table[row + POSITION] = position;
     this.#table[row + SIZE] = size;
+    this.#table[row + KIND] = KINDS.indexOf(kind);
     this.isPlain &&= kind === PLAIN;
+    if (this.#isKey(number) && typeof value === "object" && this.#isConstant(value, kind))
+      this.#constantKeys.set(value, number);
     // With two checks for each new value, the check catches up without a pause.
     if (!this.isPlain) this.#checkUpTo(Math.min(number, this.#checked + 1));
     return number;
@@ -70,9 +81,14 @@ export class Inventory {
   *letters(): Generator<string> {
     if (this.#fieldLoss) this.#refuse(...this.#fieldLoss);
     for (let from = 0; from < this.#values.length; from += PART_LETTERS) {
-      const values = this.#values.slice(from, from + PART_LETTERS);
-      this.#checkUpTo(from + values.length - 1);
-      yield values.map((it) => (kindOf(it) as Kind).letter).join("");
+      const end = Math.min(from + PART_LETTERS, this.#values.length);
+      this.#checkUpTo(end - 1);
+      const letters: string[] = [];
+      for (let number = from; number < end; number++) {
+        if (this.#constantKeys.size > 0) this.#checkKey(number);
+        letters.push(this.#kindAt(number).letter);
+      }
+      yield letters.join("");
     }
     for (const numbers of this.#views.values()) if (numbers.length > 1) this.#checkViews(numbers);
   }
@@ -104,51 +120,84 @@ export class Inventory {
     return this.#table[number * COLUMNS + column] as number;
   }
 
+  #kindAt(number: number): Kind {
+    return KINDS[this.#cell(number, KIND)] as Kind;
+  }
+
   #pathOf(number: number): string {
     return this.pathAt(...this.#placeOf(number));
   }
 
   #checkUpTo(last: number): void {
     for (; this.#checked <= last; this.#checked++) {
-      const [number, value] = [this.#checked, this.#values[this.#checked]];
-      if (typeof value !== "object" || value === null) continue;
-      if (this.#seen.some((it) => it.has(value))) this.#checkRepeated(value, number);
-      else this.#checkNew(value, number);
+      const value = this.#values[this.#checked];
+      if (typeof value === "object" && value !== null) this.#check(value, this.#checked);
     }
   }
 
-  #checkNew(value: object, number: number): void {
-    if (this.#seen[0]?.add(value).size === MAX_SET_SIZE) this.#seen.unshift(new Set());
-    if (ArrayBuffer.isView(value)) {
+  #check(value: object, number: number): void {
+    const kind = this.#kindAt(number);
+    const mayChange = !this.#isImmutable && kind !== DATE;
+    if (mayChange && !this.#isNew(value) && !this.#isConstant(value, kind))
+      this.#refuseShared(this.#values.indexOf(value), number);
+    if (!ArrayBuffer.isView(value)) {
+      const loss = lossIn(value, kind, this.#cell(number, SIZE));
+      if (loss) this.#refuse(number, loss);
+    } else if (mayChange && value.byteLength > 0) {
       if (!this.#views.has(value.buffer)) this.#views.set(value.buffer, []);
-      if (value.byteLength > 0) this.#views.get(value.buffer)?.push(number);
-      return;
+      this.#views.get(value.buffer)?.push(number);
     }
-    if (Object.isFrozen(value) && this.#isKey(number)) this.#frozenKeys.add(value);
-    const loss = lossIn(value, this.#cell(number, SIZE));
-    if (loss) this.#refuse(number, loss);
+  }
+
+  /**
+   * The parts of a frozen object get their own check. Freezing does not protect the contents of a
+   * Map, a Set or a byte array. A Date could change too, but programs use it as a value.
+   */
+  #isConstant(value: unknown, kind: Kind): boolean {
+    if (this.#isImmutable || kind === DATE) return true;
+    return kind.itemsOf === undefined && Object.isFrozen(value);
+  }
+
+  /** Adds `value` to the objects that were seen, and says whether it was missing there. */
+  #isNew(value: object): boolean {
+    const seen = this.#seen;
+    for (let at = 1; at < seen.length; at++) if (seen[at]?.has(value)) return false;
+    const latest = seen[0] as Set<object>;
+    const { size } = latest;
+    if (latest.add(value).size === MAX_SET_SIZE) seen.unshift(new Set());
+    return latest.size > size;
+  }
+
+  /** Even a constant must be in only one place if a Map or a Set finds it by its identity. */
+  #checkKey(number: number): void {
+    const key = this.#constantKeys.get(this.#values[number]) ?? number;
+    if (key !== number) this.#refuseShared(Math.min(key, number), Math.max(key, number));
   }
 
   #refuse(number: number, loss: string): never {
     throw refusal(`${this.#pathOf(number)} ${loss}. Use plain data, or ${OWN_FUNCTIONS}`);
   }
 
-  /** A frozen object may be repeated. Its parts are then repeated too, and get their own check. */
-  #checkRepeated(value: object, number: number): void {
-    const canFreeze = kindOf(value)?.itemsOf === undefined;
-    const isConstant = canFreeze && Object.isFrozen(value);
-    if (isConstant && !this.#isKey(number) && !this.#frozenKeys.has(value)) return;
-    const first = this.#values.indexOf(value);
-    const both = `${this.#pathOf(first)} and ${this.#pathOf(number)}`;
+  #refuseShared(first: number, second: number): never {
+    const both = `${this.#pathOf(first)} and ${this.#pathOf(second)}`;
     const what = `${both} are one object, and a restart would make two of it`;
-    const advice = adviceOnSharing(canFreeze, this.#isKey(first) || this.#isKey(number));
+    const advice =
+      this.#isKey(first) || this.#isKey(second)
+        ? `or ${OWN_FUNCTIONS}. A Map or a Set finds an object by its identity`
+        : `store a deep copy from \`structuredClone\`, or ${OWN_FUNCTIONS}. ${this.#ifImmutable}`;
     throw refusal(`${what}. Keep it in one place and refer to it by an id, ${advice}`);
   }
 
+  get #ifImmutable(): string {
+    const advice = "If `apply` changes nothing in place, declare `isImmutable`";
+    if (this.#isImmutable !== undefined) return advice;
+    return `${advice}, and pass the machine: \`defaultSnapshot.call(machine, state)\``;
+  }
+
   #isKey(number: number): boolean {
-    const [owner, position] = this.#placeOf(number);
-    const kind = kindOf(this.#values[owner]);
-    return kind === SET || (kind === MAP && position % 2 === 0);
+    const owner = this.#cell(number, OWNER);
+    const kind = owner < 0 ? undefined : this.#kindAt(owner);
+    return kind === SET || (kind === MAP && this.#cell(number, POSITION) % 2 === 0);
   }
 
   /** Small Buffers lie side by side in one pool, so only an overlap counts as sharing. */
@@ -164,26 +213,19 @@ export class Inventory {
   }
 }
 
-function adviceOnSharing(canFreeze: boolean, isKey: boolean): string {
-  const noUse = "It does not help to freeze it, because";
-  if (isKey) return `or ${OWN_FUNCTIONS}. ${noUse} a Map or a Set finds an object by its identity`;
-  if (!canFreeze) return `store a copy, or ${OWN_FUNCTIONS}. ${noUse} it could still change`;
-  const when = "A restored object is not frozen, so freeze it each time that you share it";
-  return `store a copy, freeze it, or ${OWN_FUNCTIONS}. ${when}`;
-}
-
 /** What a copy of `value` would lack, apart from its identity. Null if it would lack nothing. */
-function lossIn(value: object, size: number): string | null {
-  const kind = kindOf(value);
-  if (kind === undefined) return "has a method `toJSON`";
+function lossIn(value: object, kind: Kind, size: number): string | null {
+  if (kind === PLAIN && hasToJson(value)) return "has a method `toJSON`";
   const isList = Array.isArray(value);
   // Among prototypes, only the `Array.prototype` of a realm is an array itself.
   if (isList && !Array.isArray(Object.getPrototypeOf(value))) return "is of a subclass of Array";
-  const [symbol] = Object.getOwnPropertySymbols(value);
+  const symbol = Object.getOwnPropertySymbols(value)[0];
   if (symbol !== undefined) return `has the key ${String(symbol)}`;
   if (size > MAX_INSPECTED_FIELDS && (!isList || showsOnlyItems(value))) return null;
   if (isList || kind.itemsOf) {
-    const added = Object.keys(value)[size];
+    // `Object.keys` would make a text of each index, so it runs only if a field was added.
+    if (isList && Object.values(value).length === size) return null;
+    const added = Object.keys(value).find((name, at) => at >= size && !isGuard(value, name));
     return added === undefined ? null : `has the added field \`${added}\``;
   }
   for (const name of Object.getOwnPropertyNames(value)) {
@@ -191,6 +233,12 @@ function lossIn(value: object, size: number): string | null {
     if (loss) return loss;
   }
   return null;
+}
+
+/** To freeze a Map or a Set, immer 10 hides each method that changes it behind one that throws. */
+function isGuard(owner: object, name: string): boolean {
+  const { add, clear, [name]: field } = owner as Record<string, unknown>;
+  return typeof field === "function" && field === add && field === clear && Object.isFrozen(owner);
 }
 
 function lossInField(owner: object, name: string): string | null {

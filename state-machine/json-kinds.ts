@@ -28,15 +28,30 @@ export const PLAIN: Kind = { letter: "-", revive: (it) => it };
 
 const WITHOUT_PROTOTYPE: Kind = { letter: "O", revive: (it) => Object.setPrototypeOf(it, null) };
 
-/** Keys and values take turns in the stand-in. */
+/** The keys and values of a Map in turn. A generator would take several times as long. */
+class KeysAndValues implements IterableIterator<unknown> {
+  readonly #keys: Iterator<unknown>;
+  readonly #values: Iterator<unknown>;
+  #isKey = false;
+
+  constructor(map: Map<unknown, unknown>) {
+    this.#keys = map.keys();
+    this.#values = map.values();
+  }
+
+  next(): IteratorResult<unknown> {
+    this.#isKey = !this.#isKey;
+    return this.#isKey ? this.#keys.next() : this.#values.next();
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+}
+
 export const MAP: Kind<Map<unknown, unknown>, unknown[]> = {
   letter: "M",
-  *itemsOf(map) {
-    for (const [key, value] of map) {
-      yield key;
-      yield value;
-    }
-  },
+  itemsOf: (map) => new KeysAndValues(map),
   revive(items) {
     const map = new Map<unknown, unknown>();
     for (let at = 0; at < items.length; at += 2) map.set(items[at], items[at + 1]);
@@ -50,7 +65,7 @@ export const SET: Kind<Set<unknown>, unknown[]> = {
   revive: (items) => new Set(items),
 };
 
-const DATE: Kind<Date, [number]> = {
+export const DATE: Kind<Date, [number]> = {
   letter: "D",
   itemsOf: (date) => [date.getTime()],
   revive: ([time]) => new Date(time),
@@ -90,9 +105,19 @@ function bytesOf(pieces: readonly string[]): Uint8Array {
   return bytes;
 }
 
-const KINDS = [PLAIN, WITHOUT_PROTOTYPE, MAP, SET, DATE, BIGINT, NOT_FINITE, BYTES, BUFFER];
+export const KINDS: readonly Kind[] = [
+  PLAIN,
+  WITHOUT_PROTOTYPE,
+  MAP,
+  SET,
+  DATE,
+  BIGINT,
+  NOT_FINITE,
+  BYTES,
+  BUFFER,
+];
 const BY_LETTER = new Map<string | undefined, Kind>(KINDS.map((it) => [it.letter, it]));
-const BY_CLASS_NAME = new Map<string, Kind>(
+export const BY_CLASS_NAME: ReadonlyMap<string, Kind> = new Map<string, Kind>(
   Object.entries({ Map: MAP, Set: SET, Date: DATE, Uint8Array: BYTES }),
 );
 const BY_PROTOTYPE = new Map<unknown, Kind>([
@@ -109,10 +134,17 @@ export function kindOf(value: unknown): Kind | undefined {
   if (typeof value === "bigint") return BIGINT;
   if (typeof value === "number") return NOT_FINITE;
   if (typeof value !== "object" || value === null) return undefined;
-  if (Array.isArray(value) || isPlain(value, "undefined-parts"))
-    return typeof (value as { toJSON?: unknown }).toJSON === "function" ? undefined : PLAIN;
-  const prototype = Object.getPrototypeOf(value);
-  return BY_PROTOTYPE.get(prototype) ?? kindInOtherRealm(prototype);
+  const prototype = Array.isArray(value) ? Object.prototype : Object.getPrototypeOf(value);
+  if (prototype !== Object.prototype) {
+    const builtIn = BY_PROTOTYPE.get(prototype);
+    if (builtIn !== undefined) return builtIn;
+    if (!isPlain(value, "undefined-parts")) return kindInOtherRealm(prototype);
+  }
+  return hasToJson(value) ? undefined : PLAIN;
+}
+
+export function hasToJson(value: object): boolean {
+  return typeof (value as { toJSON?: unknown }).toJSON === "function";
 }
 
 /** Under Jest, for example, `structuredClone` returns a Map of another realm. */

@@ -29,7 +29,8 @@ const END = ";";
 
 /**
  * The default snapshot of `state`. Throws TypeError at a part that it cannot keep, such as an
- * instance of a class. You need it only beside a `restore` of your own.
+ * instance of a class. You need it only beside a `restore` of your own. It reads `isImmutable` from
+ * `this`, so inside a `snapshot` of your own, write `defaultSnapshot.call(machine, state)`.
  * @example
  * ```ts
  * import { defaultRestore, defaultSnapshot } from "quorate/state-machine";
@@ -39,8 +40,8 @@ const END = ";";
  * console.log(restore(old).sold); // 0
  * ```
  */
-export function defaultSnapshot(state: unknown): string {
-  return [...jsonSnapshotParts(state, true)].join("");
+export function defaultSnapshot(this: unknown, state: unknown): string {
+  return [...jsonSnapshotParts(state, true, this)].join("");
 }
 
 /**
@@ -49,11 +50,16 @@ export function defaultSnapshot(state: unknown): string {
  */
 export function jsonSnapshot(this: unknown, state: unknown): string {
   const { restore = restoreJson } = Object(this);
-  return [...jsonSnapshotParts(state, restore === restoreJson)].join("");
+  return [...jsonSnapshotParts(state, restore === restoreJson, this)].join("");
 }
 
-export function* jsonSnapshotParts(state: unknown, allowsStandIns: boolean): Generator<string> {
-  const writer = new JsonWriter(allowsStandIns);
+export function* jsonSnapshotParts(
+  state: unknown,
+  allowsStandIns: boolean,
+  machine: unknown,
+): Generator<string> {
+  const isImmutable = machine === undefined ? undefined : Object(machine).isImmutable === true;
+  const writer = new JsonWriter(allowsStandIns, isImmutable);
   yield* writer.inventory.paced(writer.parts(state));
   if (writer.levels.some(({ gaps }) => gaps.size > 0)) yield* gapParts(writer.levels);
   if (writer.inventory.isPlain) return;
@@ -152,15 +158,18 @@ function insertFields(owner: Fields, names: readonly (string | undefined)[]): vo
 
 const ORDINARY = { writable: true, enumerable: true, configurable: true };
 
+/** The four digits of each ASCII character. */
+const WHITESPACE = Array.from({ length: 128 }, (_, code) =>
+  [6, 4, 2, 0].map((shift) => DIGITS.charAt((code >> shift) & 3)).join(""),
+);
+
 /** Escapes a JSON text to ASCII, and writes each character as four digits of whitespace. */
 function toWhitespace(json: string): string {
   const escaped = (it: string): string => `\\u${it.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  const digits = (it: string): string => {
-    const code = it.charCodeAt(0);
-    const digit = (shift: number): string => DIGITS.charAt((code >> shift) & 3);
-    return digit(6) + digit(4) + digit(2) + digit(0);
-  };
-  return json.replace(/[^ -~]/g, escaped).replace(/./g, digits);
+  const ascii = json.replace(/[^ -~]/g, escaped);
+  let text = "";
+  for (let at = 0; at < ascii.length; at++) text += WHITESPACE[ascii.charCodeAt(at)];
+  return text;
 }
 
 function fromWhitespace(text: string): string {

@@ -1,14 +1,22 @@
 /**
  * Writes the text of `JSON.stringify` in parts, with a stand-in for each value that JSON lacks. It
- * checks on its way that nothing is lost.
+ * checks on its way that nothing is lost. Commands may wait for it, so measure each change with
+ * `bench/snapshot.ts`.
  */
 import { validateJson } from "./json.ts";
 import { Inventory, MAX_INSPECTED_FIELDS, OWN_FUNCTIONS, refusal } from "./json-inventory.ts";
-import { type Kind, kindOf, PLAIN } from "./json-kinds.ts";
+import { BY_CLASS_NAME, DATE, type Kind, kindOf, PLAIN } from "./json-kinds.ts";
 
 const PART_CHARS = 1 << 13;
+const NOT_FLAT = PART_CHARS + 1;
+const MAX_SHORT_RUN = 4;
 /** Deeper than `JSON.stringify` gets on Node's default stack. */
 const MAX_DEPTH = 10_000;
+/** The rows of a table repeat their few names. An object that serves as a Map never does. */
+const MAX_LABELS = 1 << 10;
+/** Matches each text that may need an escape in JSON. */
+const ESCAPES = /["\\]|[^ -\ud7ff\ue000-\uffff]/;
+const ANY_TEXT = /^/;
 
 export type Fields = Record<string, unknown>;
 /** An `undefined` field: its position among the keys, its name, and the numbers of its owners. */
@@ -23,6 +31,9 @@ export interface Level {
   readonly gaps: Map<string, Gap>;
 }
 
+/** The text that precedes the value of a field. */
+type Label = readonly [ifFirst: string, ifLater: string];
+
 /** An object or array whose text has begun. */
 interface Open {
   readonly owner: Fields;
@@ -35,17 +46,21 @@ interface Open {
   readonly length: number;
   /** The position of the field that is being written. -1 before the first field. */
   position: number;
-  separator: "" | ",";
+  /** Whether a field has been written, so that the next one needs a comma. */
+  hasText: boolean;
 }
 
 /** Writes one value. The value must not change until its last part has been taken. */
 export class JsonWriter {
   readonly levels: Level[] = [];
-  readonly inventory: Inventory = new Inventory();
+  readonly inventory: Inventory;
   readonly #path: Open[] = [];
   readonly #allowsStandIns: boolean;
+  readonly #labels = new Map<string, Label>();
 
-  constructor(allowsStandIns = false) {
+  /** `isImmutable` is the machine's promise, or undefined if the machine is not known. */
+  constructor(allowsStandIns = false, isImmutable?: boolean) {
+    this.inventory = new Inventory(isImmutable);
     this.#allowsStandIns = allowsStandIns;
   }
 
@@ -56,43 +71,91 @@ export class JsonWriter {
   }
 
   #nextPart(): string {
+    const path = this.#path;
     let text = "";
-    while (this.#path.length > 0 && text.length < PART_CHARS) {
-      const open = this.#path.at(-1) as Open;
-      const item = open.items?.next();
-      open.position++;
-      if (item ? !item.done : open.position < open.length) {
-        text += this.#field(open, item);
-      } else {
-        this.#path.pop();
-        text += open.names === null ? "]" : "}";
-      }
+    while (path.length > 0 && text.length < PART_CHARS) {
+      const open = path[path.length - 1] as Open;
+      if (open.names === null) text += this.#nextItems(open, PART_CHARS - text.length);
+      else text += this.#nextField(open, open.names[++open.position]);
     }
+    // V8 keeps a sum of texts as a tree, until a match joins it. A caller that collects the parts
+    // would otherwise hold millions of nodes, whose garbage collection triples the time.
+    ANY_TEXT.test(text);
     return text;
   }
 
-  #field(open: Open, item: IteratorResult<unknown> | undefined): string {
-    const { owner, names, position, separator } = open;
-    const name = names?.[position] ?? position;
-    const value = item ? item.value : owner[name];
-    if (names && names.length > MAX_INSPECTED_FIELDS)
-      this.inventory.checkField(open.number, String(name));
-    // A gap is a field or item that exists and is `undefined`. A hole in an array is refused.
-    const isGap = value === undefined && (item !== undefined || name in owner);
-    if (isGap) this.#noteGap(position, String(name));
-    if (isGap && names !== null) return "";
-    open.separator = ",";
-    const label = names === null ? "" : `${JSON.stringify(name)}:`;
-    return separator + label + (isGap ? "null" : this.#begin(value));
+  #nextField(open: Open, name: string | undefined): string {
+    if (name === undefined) return this.#close("}");
+    const value = open.owner[name];
+    if (open.length > MAX_INSPECTED_FIELDS) this.inventory.checkField(open.number, name);
+    if (value === undefined && name in open.owner) {
+      this.#noteGap(open.position, name);
+      return "";
+    }
+    const label = this.#labelOf(name)[open.hasText ? 1 : 0];
+    open.hasText = true;
+    return label + this.#begin(value);
+  }
+
+  /**
+   * The next items of an array or a stand-in, in about `room` characters. Most items of a large
+   * state are *flat*: a primitive of JSON, or a small record of such primitives. One call of
+   * `JSON.stringify` writes a run of those much faster than this class does.
+   */
+  #nextItems(open: Open, room: number): string {
+    const { owner, items } = open;
+    const comma = open.position < 0 ? "" : ",";
+    const run: unknown[] = [];
+    let rest = "";
+    for (let left = room; left > 0 && rest === ""; ) {
+      const item = items?.next();
+      const position = ++open.position;
+      if (item ? item.done : position === open.length) {
+        rest = this.#close("]");
+        break;
+      }
+      const value = item ? item.value : owner[position];
+      const names = isRecord(value) ? Object.keys(value) : undefined;
+      const chars = names ? charsOfRecord(value, names) : charsOf(value);
+      if (chars >= NOT_FLAT) {
+        const text = names ? this.#open(value, PLAIN, names) : this.#item(open, value);
+        rest = position === 0 ? text : `,${text}`;
+      } else {
+        if (names) this.#list(value, PLAIN, names.length);
+        run.push(value);
+        left -= chars;
+      }
+    }
+    return run.length === 0 ? rest : comma + textOfRun(run) + rest;
+  }
+
+  #item({ owner, items, position }: Open, value: unknown): string {
+    // An item that is `undefined` is a gap, but a hole in an array is refused.
+    if (value !== undefined || !(items || position in owner)) return this.#begin(value);
+    this.#noteGap(position, String(position));
+    return "null";
+  }
+
+  #close(bracket: string): string {
+    this.#path.pop();
+    return bracket;
+  }
+
+  #labelOf(name: string): Label {
+    const known = this.#labels.get(name);
+    if (known !== undefined) return known;
+    const first = `${quoted(name)}:`;
+    const label: Label = [first, `,${first}`];
+    if (this.#labels.size < MAX_LABELS) this.#labels.set(name, label);
+    return label;
   }
 
   /** The opening bracket of an object or array, or the whole text of another value. */
   #begin(value: unknown): string {
-    if (typeof value === "string") return JSON.stringify(value);
+    if (typeof value === "string") return quoted(value);
+    if (isLiteral(value)) return `${value}`;
     // `JSON.stringify` writes 0, but `JSON.parse` reads the sign.
     if (Object.is(value, -0)) return "-0";
-    if (value === null || typeof value === "boolean" || Number.isFinite(value))
-      return JSON.stringify(value);
     const kind = kindOf(value);
     if (kind === undefined) return this.#whole(value);
     if (kind === PLAIN || this.#allowsStandIns) return this.#open(value as Fields, kind);
@@ -102,22 +165,38 @@ export class JsonWriter {
     );
   }
 
-  #open(owner: Fields, kind: Kind): string {
-    const depth = this.#path.length;
-    if (depth === MAX_DEPTH) throw new RangeError("it is nested too deeply, or contains itself");
-    this.levels[depth] ??= { count: 0, gaps: new Map() };
-    this.levels[depth].count++;
+  /** `keys` are those of `owner`, if the caller has listed them already. */
+  #open(owner: Fields, kind: Kind, keys?: readonly string[]): string {
+    const time = kind === DATE ? (owner as object as Date).getTime() : Number.NaN;
+    // Dates are so common that a valid one is written in one step.
+    if (!Number.isNaN(time)) {
+      this.#list(owner, kind, 0);
+      return `[${time}]`;
+    }
     const items = kind.itemsOf?.(owner as never)[Symbol.iterator]();
     // Listing the keys cannot be spread over several parts: even `for in` lists all keys before it
     // gives the first.
-    const names = items || Array.isArray(owner) ? null : Object.keys(owner);
+    const names = items || Array.isArray(owner) ? null : (keys ?? Object.keys(owner));
     const length = items ? 0 : ((names ?? owner).length as number);
     const number = this.#list(owner, kind, length);
-    this.#path.push({ owner, number, items, names, length, position: -1, separator: "" });
+    const depth = this.#path.length;
+    // A cycle soon repeats the object at half the depth (Floyd). To wait for `MAX_DEPTH` would
+    // write all that precedes the cycle thousands of times.
+    if (depth === MAX_DEPTH || this.#path[depth >> 1]?.owner === owner)
+      throw new RangeError("it is nested too deeply, or contains itself");
+    this.#path.push({ owner, number, items, names, length, position: -1, hasText: false });
     return names === null ? "[" : "{";
   }
 
+  /** Counts an object or array at its level, and returns its number in the inventory. */
   #list(value: unknown, kind: Kind, size: number): number {
+    const depth = this.#path.length;
+    this.levels[depth] ??= { count: 0, gaps: new Map() };
+    this.levels[depth].count++;
+    return this.#addToInventory(value, kind, size);
+  }
+
+  #addToInventory(value: unknown, kind: Kind, size: number): number {
     const open = this.#path.at(-1);
     return this.inventory.add(value, kind, open?.number ?? -1, open?.position ?? 0, size);
   }
@@ -128,7 +207,7 @@ export class JsonWriter {
       const kept = "plain objects, arrays, Map, Set, Date, bigint and Uint8Array";
       throw refusal(`${this.#describe(value)}. Use ${kept}, or ${OWN_FUNCTIONS}`);
     }
-    this.#list(value, PLAIN, 0);
+    this.#addToInventory(value, PLAIN, 0);
     return JSON.stringify(value) ?? "null";
   }
 
@@ -146,11 +225,56 @@ export class JsonWriter {
   }
 }
 
+function isRecord(value: unknown): value is Fields {
+  return typeof value === "object" && !Array.isArray(value) && kindOf(value) === PLAIN;
+}
+
+/** Whether `value` is no text, and JSON writes it as `String` does, without loss. */
+function isLiteral(value: unknown): boolean {
+  if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
+  return value === null || typeof value === "boolean";
+}
+
+/** About how many characters a primitive of JSON takes. `NOT_FLAT` for any other value. */
+function charsOf(value: unknown): number {
+  if (typeof value === "string") return value.length + 3;
+  return isLiteral(value) ? 12 : NOT_FLAT;
+}
+
+/** About how many characters a flat record takes. At least `NOT_FLAT` for any other record. */
+function charsOfRecord(record: Fields, names: readonly string[]): number {
+  let chars = 3;
+  for (const name of names) {
+    chars += name.length + 3 + charsOf(record[name]);
+    if (chars >= NOT_FLAT) break;
+  }
+  return chars;
+}
+
+/** A short list, or the key before a value that is not flat, is not worth a native call. */
+function textOfRun(run: readonly unknown[]): string {
+  if (run.length > MAX_SHORT_RUN) return JSON.stringify(run).slice(1, -1);
+  let text = "";
+  for (const it of run) {
+    if (text !== "") text += ",";
+    if (typeof it === "string") text += quoted(it);
+    else text += isLiteral(it) ? `${it}` : JSON.stringify(it);
+  }
+  return text;
+}
+
+function quoted(text: string): string {
+  return ESCAPES.test(text) ? JSON.stringify(text) : `"${text}"`;
+}
+
 function nameOf(value: unknown): string {
   if (value === undefined) return "missing";
   if (typeof value === "number") return String(value);
   if (typeof value !== "object" || value === null) return `a ${typeof value}`;
   if (Object.hasOwn(value, "toJSON")) return "an object with a method `toJSON`";
   const name: unknown = Object.getPrototypeOf(value)?.constructor?.name;
+  // Immutable.js has classes named Map and Set.
+  if (BY_CLASS_NAME.has(name as string))
+    return `an instance of a ${name} that is not the built-in one`;
   return name && name !== "Object" ? `an instance of ${name}` : "not a plain object";
 }

@@ -243,7 +243,7 @@ export class SnapshotCheck<S> {
     const text =
       `may lose changes after a restart: ${split}, and a snapshot makes two of it. ` +
       "Keep it in one place, and refer to it by an id. " +
-      "If `apply` never changes it, freeze it, or declare `isImmutable`";
+      "If `apply` changes nothing in place, declare `isImmutable`";
     this.#doubt("shared-object", text);
   }
 

@@ -11,9 +11,9 @@ export function snapshotParts<S>(machine: StateMachine<S, unknown>, state: S): I
   if (own !== undefined && own !== null) return own;
   // The default parts are chosen here, and are not a member of a typed machine. Such a member would
   // be copied into `{ ...typed, snapshot }`, and be used instead of that new `snapshot`.
-  if (machine.snapshot === defaultSnapshot) return jsonSnapshotParts(state, true);
+  if (machine.snapshot === defaultSnapshot) return jsonSnapshotParts(state, true, machine);
   if (machine.snapshot !== jsonSnapshot) return [machine.snapshot(state)];
-  return jsonSnapshotParts(state, machine.restore === restoreJson);
+  return jsonSnapshotParts(state, machine.restore === restoreJson, machine);
 }
 
 /** The first position where `text` differs from the joined `parts`, or -1 if they are equal. */

@@ -211,7 +211,12 @@ function keyText(key: unknown): string {
 
 /** Whether `apply` is likely to change this object in place, so that a copy of it would differ. */
 export function isChangeable(value: object): boolean {
-  if (value instanceof Date) return false;
+  if (isDate(value)) return false;
   if (!Object.isFrozen(value) || isCollection(value)) return true;
-  return !entriesIn(value).entries.every(([, part]) => Object.isFrozen(part));
+  return !entriesIn(value).entries.every(([, part]) => Object.isFrozen(part) || isDate(part));
+}
+
+/** Unlike `instanceof`, this knows the dates of another realm, as under Jest. */
+function isDate(value: unknown): boolean {
+  return typeBeyondJson(value) === "a Date" || value instanceof Date;
 }

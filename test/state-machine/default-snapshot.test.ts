@@ -5,11 +5,14 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { chunksOfText } from "../../shell/interfaces/snapshot-source.ts";
+import { withDefaultSnapshot } from "../../state-machine/default-snapshot.ts";
 import {
+  bytesMachine,
   checkDeterminism,
   defaultRestore,
   defaultSnapshot,
   SnapshotError,
+  type StateMachine,
   snapshotParts,
   typedMachine,
   withSessions,
@@ -70,41 +73,46 @@ describe("random states", () => {
   }
   const isBuiltIn = (it: unknown) =>
     [Map, Set, Date, Uint8Array].some((type) => it instanceof type);
+  const isConstant = (it: unknown) => it instanceof Date || (!isBuiltIn(it) && Object.isFrozen(it));
   const isJson = (it: unknown) =>
     Object(it) === it
       ? it instanceof Object && !isBuiltIn(it)
       : typeof it !== "bigint" && (typeof it !== "number" || Number.isFinite(it));
 
-  it("come back equal and in order, with the same text, unless identity matters in them", () => {
-    const seen = { plain: 0, kept: 0, frozenTwice: 0, refused: 0 };
-    const property = fc.property(graphs, (nodes) => {
-      const state = build(nodes);
-      const places = [...placesIn(state)];
-      const isPlain = places.every(({ value }) => isJson(value));
-      const twice = places.filter(
-        (one) =>
-          Object(one.value) === one.value &&
-          places.some((it) => it !== one && it.value === one.value),
-      );
-      if (
-        !isPlain &&
-        twice.some(({ value, isKey }) => isKey || isBuiltIn(value) || !Object.isFrozen(value))
-      ) {
-        seen.refused++;
-        return void expect(() => defaultSnapshot(state)).toThrow("are one object");
-      }
-      seen[isPlain ? "plain" : twice.length > 0 ? "frozenTwice" : "kept"]++;
-      const text = Buffer.from(defaultSnapshot(state)).toString();
-      expect(shown(defaultRestore(text))).toBe(shown(state));
-      // The restored state is equal, but has nothing frozen and nothing shared.
-      expect(defaultSnapshot(defaultRestore(text))).toBe(text);
-      expect(defaultSnapshot(build(nodes))).toBe(text);
-      if (isPlain) expect(JSON.stringify(JSON.parse(text))).toBe(JSON.stringify(state));
-      else expect(() => JSON.parse(text)).toThrow();
-    });
-    fc.assert(property, { seed: SEED, numRuns: 3000 });
-    for (const [name, count] of Object.entries(seen)) expect(count, name).toBeGreaterThan(5);
-  });
+  it.each([false, true])(
+    "come back equal, unless identity matters (immutable: %s)",
+    (isImmutable) => {
+      const machine = { isImmutable, snapshot: defaultSnapshot };
+      const seen = { plain: 0, kept: 0, constantTwice: 0, refused: 0 };
+      const property = fc.property(graphs, (nodes) => {
+        const state = build(nodes);
+        const places = [...placesIn(state)];
+        const isPlain = places.every(({ value }) => isJson(value));
+        const twice = places.filter(
+          (one) =>
+            Object(one.value) === one.value &&
+            places.some((it) => it !== one && it.value === one.value),
+        );
+        if (
+          !isPlain &&
+          twice.some(({ value, isKey }) => isKey || !(isImmutable || isConstant(value)))
+        ) {
+          seen.refused++;
+          return void expect(() => machine.snapshot(state)).toThrow("are one object");
+        }
+        seen[isPlain ? "plain" : twice.length > 0 ? "constantTwice" : "kept"]++;
+        const text = Buffer.from(machine.snapshot(state)).toString();
+        expect(shown(defaultRestore(text))).toBe(shown(state));
+        // The restored state is equal, but has nothing frozen and nothing shared.
+        expect(defaultSnapshot(defaultRestore(text))).toBe(text);
+        expect(machine.snapshot(build(nodes))).toBe(text);
+        if (isPlain) expect(JSON.stringify(JSON.parse(text))).toBe(JSON.stringify(state));
+        else expect(() => JSON.parse(text)).toThrow();
+      });
+      fc.assert(property, { seed: SEED, numRuns: 2000 });
+      for (const [name, count] of Object.entries(seen)) expect(count, name).toBeGreaterThan(5);
+    },
+  );
 });
 
 describe("version 1 of the form", () => {
@@ -149,12 +157,15 @@ it.each<[string, unknown]>([
     'state.byId.get("a") and state.queue[0] are one',
     { byId: new Map([["a", order]]), queue: [order] },
   ],
-  ["by an id, store a copy, freeze it, or write your own", [1n, order, order]],
+  ["by an id, store a deep copy from `structuredClone`, or write your own", [1n, order, order]],
   ["state[9] and state[10] are one", [...Array.from({ length: 9 }, () => ({})), order, order, 1n]],
   ["state[1].tags and state[2].tags are one", [1n, shallow, shallow]],
   ["state[0].keys()[0] and state[1] are one", [new Map([[frozen, 1]]), frozen]],
   ["state[0] and state[1].values()[0] are one", [frozen, new Set([frozen])]],
-  ["it could still change", [date, date]],
+  ["finds an object by its identity", [date, new Set([date])]],
+  ["`defaultSnapshot.call(machine, state)`", [1n, order, order]],
+  ["an instance of a Map that is not the built-in one", runInNewContext("new (class Map {})()")],
+  ["the added field `set`", Object.freeze(Object.assign(new Map(), { set() {} }))],
   ["state and state.get(1).cycle are one", cycle],
   ["state[1] and state[0] share their bytes", [bytes.subarray(3), bytes.subarray(0, 4)]],
   ["state.get(1) is an instance of Job", new Map([[1, new (class Job {})()]])],
@@ -193,6 +204,77 @@ it.each<[string, (size: number) => object]>([
     const healthy = [1n, JSON.parse(JSON.stringify(part))];
     expect(again(healthy)).toEqual(healthy);
   }
+});
+
+it("keeps a Map and a Set that immer 10 has frozen", () => {
+  const guard = () => expect.unreachable();
+  const guards = { delete: guard, clear: guard, add: guard, set: guard };
+  const make = () => [new Map([[1, 2]]), new Set([3])];
+  const state = make().map((it) => Object.freeze(Object.assign(it, guards)));
+  expect(shown(again(state))).toBe(shown(make()));
+});
+
+describe("a shared object", () => {
+  const checked = (machine: StateMachine<unknown, unknown>) => {
+    const check = new SnapshotCheck(machine);
+    const text = [...check.parts(machine.initial, snapshotParts(machine, machine.initial))].join(
+      "",
+    );
+    expect([text, check.doubts]).toEqual([machine.snapshot(machine.initial), []]);
+    return machine.restore(text);
+  };
+  const set = new Set([order]);
+  const initial: unknown = [shallow, shallow, bytes, bytes.subarray(2), 1n];
+  const named = { snapshot: defaultSnapshot, restore: defaultRestore };
+  const FORMS: Record<string, (own: { initial: unknown; apply: typeof apply }) => object> = {
+    text: withDefaultSnapshot,
+    typed: (own) => typedMachine({ ...own, command: z.null() }),
+    bytes: (own) => bytesMachine({ ...own, command: "bytes" }),
+  };
+
+  describe.each(Object.entries(FORMS))("of a machine with %s commands", (_, convert) => {
+    it.each([{}, named])("is kept only under `isImmutable`, also in sessions (%o)", (more) => {
+      const machines = (isImmutable: boolean) => {
+        const machine = convert({ initial, apply, ...{ isImmutable }, ...more }) as never;
+        return [machine, withSessions(machine, { maxSessions: 1 })] as StateMachine<
+          unknown,
+          unknown
+        >[];
+      };
+      for (const machine of machines(true)) expect(checked(machine)).toEqual(machine.initial);
+      for (const machine of machines(false))
+        expect(() => checked(machine)).toThrow(/one object.*declare `isImmutable`$/);
+    });
+  });
+
+  it("is refused under `isImmutable` as a member of a Set, however late that shows", () => {
+    const rows = Array.from({ length: 5000 }, () => ({}));
+    for (const state of [
+      [set, set],
+      [...rows, order, ...rows, set],
+    ])
+      expect(() => defaultSnapshot.call({ isImmutable: true }, state)).toThrow("by its identity");
+  });
+
+  it("in a cycle is refused under `isImmutable` after a few turns", () => {
+    const state = new Map<number, unknown>([[1, "x".repeat(1e6)]]);
+    state.set(2, [{ state }]);
+    const parts = snapshotParts(typedMachine({ ...options, isImmutable: true }), state);
+    let chars = 0;
+    expect(() => {
+      for (const part of parts) chars += part.length;
+    }).toThrow("contains itself");
+    expect(chars).toBeLessThan(4e6);
+  });
+
+  it("raises no doubt if it is a Date, also in a frozen object or of another realm", () => {
+    const [now, foreign] = [new Date(5), runInNewContext("new Date(6)")];
+    const stamp = Object.freeze({ now });
+    const state = [now, now, stamp, stamp, foreign, foreign];
+    expect(shown(checked(typedMachine({ ...options, initial: state as unknown })))).toBe(
+      shown(state),
+    );
+  });
 });
 
 it("a machine inside `withSessions` is told why it gets no default", () => {

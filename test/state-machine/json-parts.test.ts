@@ -25,6 +25,20 @@ it("no part is long, wherever the state is large", () => {
   expect(parts.join("")).toBe(JSON.stringify(state));
 });
 
+it("runs of flat rows keep their text, their short parts, and the places of other values", () => {
+  const odd = [-0, { zero: -0 }, { gap: undefined }, [1, "\n"], { at: new Date(5) }, undefined];
+  const rows = Array.from({ length: 3000 }, (_, at) =>
+    at % 7 === 0 ? structuredClone(odd[(at / 7) % odd.length]) : { at, text: '"ä\ud800', no: null },
+  );
+  const long = Array.from({ length: 20 }, () => ({ a: "x".repeat(6000), b: "y".repeat(6000) }));
+  const state = [new Map(rows.entries()), structuredClone(rows), long, Array(9000).fill(0.1 + 0.2)];
+  const parts = partsOf(state);
+  expect(machine.restore(parts.join(""))).toStrictEqual(state);
+  const ofValues = parts.filter((it) => it.trim() !== "");
+  expect(Math.max(...ofValues.map((it) => it.length))).toBeLessThan(20_000);
+  expect(() => partsOf([1n, ...rows, rows[1]])).toThrow("state[2] and state[3001] are one object");
+});
+
 it("undefined fields are listed breadth first, each with all its owners", () => {
   const state = {
     a: { deep: { x: undefined }, y: undefined },

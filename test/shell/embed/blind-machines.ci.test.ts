@@ -28,7 +28,6 @@ const REFUSED: Record<string, RegExp> = {
   "immutable tags with one empty Set": /state.get.* and state.get.* are one object/,
   "inventory class": /state is an instance of Inventory/,
   "auctions as instances in a Map": /state.get.* is an instance of Auction/,
-  "tickets with timestamps and optional fields": /created and .*updated are one object/,
 };
 /**
  * Its versions of plain JSON share objects that it never changes, which no server can know. The
