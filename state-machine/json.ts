@@ -126,9 +126,14 @@ export function withResponseRule<A>(given: ResponseRule, work: () => A): A {
   }
 }
 
-/** Whether `apply` got the state `before`, and has returned none. A promise has none either. */
+/**
+ * Whether `apply` got the state `before`, and has returned none.
+ * @throws TypeError for a promise. Such an `apply` has not ended, and may still change the state.
+ */
 export function lacksState(result: unknown, before: unknown): boolean {
   if (rule !== "any") return false;
+  if (typeof Object(result).then === "function")
+    throw new TypeError("`apply` is async. Return { state, response } at once");
   if (result === undefined || result === null) return true;
   return (result as { state?: unknown }).state === undefined && before !== undefined;
 }

@@ -165,7 +165,7 @@ function applyOnce<S, R extends JsonLike<R>>(
     return { state: { ...state, table }, response: { kind: "answered", response } };
   }
   const result = machine.apply(state.machine, command.command, index, version);
-  // Nothing below may throw: the table would forget the number, and a retry would run again.
+  // Once `apply` has ended, nothing may throw: the table would forget the command's number.
   if (lacksState(result, state.machine)) {
     const table = useSession(state.table, { client, sequence, response: undefined });
     return unanswered({ ...state, table }, command, "`apply` must return { state, response }");

@@ -30,6 +30,8 @@ import type { Monitor } from "./monitor.ts";
  * command that a warning quotes.
  */
 const EXCERPT_CHARS = 100;
+/** A member counts as down once it has missed so many reports. */
+const SILENT_REPORTS = 20;
 /** Stands for the cluster's id in a record, if the servers keep no identity. */
 const NO_ID = "none";
 
@@ -247,7 +249,7 @@ export class Recorder<S, R> {
     const hasStackMargin = isInSnapshots && members.every((id) => this.#monitor.takesNotices(id));
     const isStrict = this.#isStrict() || undefined;
     const { hasSessions } = this.#replica.settings;
-    const anyResponse = this.#takesAnyResponse() || undefined;
+    const anyResponse = this.#takesAnyResponse(now) || undefined;
     return {
       kind: "opening",
       by: config.id,
@@ -273,13 +275,14 @@ export class Recorder<S, R> {
   }
 
   /**
-   * Whether sessions may accept any response. They may not while a member is known to run a release
-   * before 0.9.0, which would stop at such a command.
+   * Whether sessions may accept any response. They may not while a member runs a release before
+   * 0.9.0, which would stop at such a command. A member that has long been silent counts as down.
    */
-  #takesAnyResponse(): boolean {
+  #takesAnyResponse(now: number): boolean {
+    const since = now - SILENT_REPORTS * this.#monitor.reportInterval;
     return this.#members().every((id) => {
       const heard = this.#monitor.heard(id);
-      return heard === undefined || heard.report?.anyResponse === true;
+      return heard === undefined || heard.at < since || heard.report?.anyResponse === true;
     });
   }
 
@@ -292,7 +295,7 @@ export class Recorder<S, R> {
     const { settings, at } = this.#replica;
     if (!settings.hasSessions || at.ledger.judge?.anyResponse) return false;
     const hasHeardAll = this.#members().every((id) => this.#monitor.heard(id));
-    if (hasHeardAll || !this.#takesAnyResponse()) return false;
+    if (hasHeardAll || !this.#takesAnyResponse(now)) return false;
     this.#awaitedSince ??= now;
     return now - this.#awaitedSince < 2 * this.#monitor.reportInterval;
   }

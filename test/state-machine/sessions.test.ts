@@ -335,7 +335,7 @@ describe("the machine inside", () => {
     expect(sent(withSessions(inner, { maxSessions: 1 }), 2).responses).toEqual([answer, answer]);
   });
 
-  it.each([undefined, null, { response: 1 }, Promise.resolve()])(
+  it.each([undefined, null, { response: 1 }, [1]])(
     "a command whose apply returns %o, and so no state, runs once",
     (result) => {
       const inner = tally([() => null]);
@@ -344,6 +344,12 @@ describe("the machine inside", () => {
       expect([runs, responses[0]]).toEqual([[1], stale("`apply` must return { state, response }")]);
     },
   );
+
+  it("an apply that returns a promise has not ended, and counts as one that throws", () => {
+    const apply = () => Promise.resolve({ state: [], response: null }) as never;
+    const machine = withSessions({ ...tally([]), apply }, { maxSessions: 1 });
+    expect(() => sent(machine, 1)).toThrow("`apply` is async");
+  });
 
   it("only a snapshot with a missing response has the format 2", () => {
     const snapshotAfter = (response: unknown) =>

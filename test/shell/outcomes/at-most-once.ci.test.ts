@@ -178,10 +178,12 @@ describe("a command that is sent several times runs once, whatever its response 
     }));
 });
 
-it("beside a member of 0.8.0 such a command fails as it does there, also in a replay", async () => {
+/** A cluster whose last server reports as 0.8.0 does, once the leader has noticed that. */
+async function besideEarlierRelease(size: number) {
   const machine = () => withSessions(tally([dated, dated]), sessions);
-  const { all, start, network, disks, errors } = await cluster([machine(), machine()]);
-  const asEarlier = Effect.map(Layer.build(network.transport("n2")), (context) => {
+  const servers = await cluster(Array.from({ length: size }, machine));
+  const { all, start, network, disks } = servers;
+  const asEarlier = Effect.map(Layer.build(network.transport(`n${size}`)), (context) => {
     const own = Context.get(context, Transport);
     const report: typeof own.report = (to, { anyResponse: _, ...rest }) => own.report?.(to, rest);
     return Context.make(Transport, { ...own, report });
@@ -192,8 +194,25 @@ it("beside a member of 0.8.0 such a command fails as it does there, also in a re
       .findLast((it) => it.includes("opening"))
       ?.includes("anyResponse");
   await all.n1.propose(openSession);
-  await start("n2", machine(), { transport: Layer.effectContext(asEarlier) } as object);
+  const timing = { electionTimeout: 600_000, heartbeatInterval: 5 };
+  await start(`n${size}`, machine(), {
+    timing,
+    transport: Layer.effectContext(asEarlier),
+  } as object);
   await until(() => !isOpenedForAny());
+  return { ...servers, machine, isOpenedForAny };
+}
+
+it("a member of 0.8.0 that is down does not keep its rule in force", async () => {
+  const { all, isOpenedForAny } = await besideEarlierRelease(3);
+  await all.n3.crash();
+  await until(isOpenedForAny);
+  for (const kind of ["answered", "refused"])
+    expect(await all.n1.propose(sessionCommand(1, 1, "0"))).toMatchObject({ kind });
+});
+
+it("beside a member of 0.8.0 such a command fails as it does there, also in a replay", async () => {
+  const { all, start, errors, machine, isOpenedForAny } = await besideEarlierRelease(2);
   for (const _ of "ab")
     await expect(all.n1.propose(sessionCommand(1, 1, "0"))).rejects.toThrow(MachineFailed);
 
