@@ -189,6 +189,31 @@ it.each([
   expect(server.status().alarms).toBeUndefined();
 });
 
+it("an immutable history that shares its tags comes back from each snapshot", async () => {
+  type Page = { body: string; tags: string[] };
+  const machine = {
+    command: z.string(),
+    isImmutable: true,
+    initial: { pages: new Map<string, Page>(), history: [] as Page[] },
+    apply({ pages, history }: { pages: Map<string, Page>; history: Page[] }, body: string) {
+      const old = pages.get("a") ?? { body: "", tags: ["draft"] };
+      const state = { pages: new Map([["a", { ...old, body }]]), history: [...history, old] };
+      return { state, response: null };
+    },
+  };
+  const { said, start } = site();
+  let expected = machine.initial;
+  for (const body of ["one", "two", "three"]) {
+    const server = await start(machine);
+    await server.session().propose(body);
+    expected = machine.apply(expected, body).state;
+    expect(await server.read()).toEqual(expected);
+    await server.takeSnapshot();
+    await server.stop();
+  }
+  expect(said).toEqual([]);
+});
+
 it("a job in two places gets one warning, also without a logger, and its snapshot", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
