@@ -17,6 +17,9 @@ const CHECKS_PER_TURN = 1 << 11;
 const MAX_SET_SIZE = 1 << 20;
 /** To list the keys of a larger object or array for the check would cause a pause. */
 export const MAX_INSPECTED_FIELDS = 10_000;
+/** A large snapshot may have so many objects for each field or item that is in memory. */
+const MAX_COPIES = 100;
+const LARGE = 1 << 20;
 /** The columns of `Inventory.#table`. */
 const [OWNER, POSITION, SIZE, KIND, COLUMNS] = [0, 1, 2, 3, 4];
 
@@ -32,8 +35,10 @@ export class Inventory {
   /** A row for each value. It is outside the heap, which a large state may have nearly filled. */
   #table = new Int32Array(4 * COLUMNS);
   #checked = 0;
-  /** Dates are left out, and so are all objects of an immutable machine. */
+  /** Dates are left out. */
   readonly #seen: Set<object>[] = [new Set()];
+  /** The fields and items of the objects in `#seen`. */
+  #seenSize = 0;
   /** The number of each constant that is a key of a Map or a member of a Set. */
   readonly #constantKeys = new Map<unknown, number>();
   /** The numbers of the byte arrays in each piece of memory. */
@@ -138,8 +143,8 @@ export class Inventory {
   #check(value: object, number: number): void {
     const kind = this.#kindAt(number);
     const mayChange = !this.#isImmutable && kind !== DATE;
-    if (mayChange && !this.#isNew(value) && !this.#isConstant(value, kind))
-      this.#refuseShared(this.#values.indexOf(value), number);
+    if (kind !== DATE && this.#isNew(value)) this.#seenSize += this.#cell(number, SIZE);
+    else if (kind !== DATE) this.#checkRepeated(value, kind, number);
     if (!ArrayBuffer.isView(value)) {
       const loss = lossIn(value, kind, this.#cell(number, SIZE));
       if (loss) this.#refuse(number, loss);
@@ -147,6 +152,15 @@ export class Inventory {
       if (!this.#views.has(value.buffer)) this.#views.set(value.buffer, []);
       this.#views.get(value.buffer)?.push(number);
     }
+  }
+
+  #checkRepeated(value: object, kind: Kind, number: number): void {
+    if (!this.#isConstant(value, kind)) this.#refuseShared(this.#values.indexOf(value), number);
+    // If each state keeps all earlier states, the text doubles with each command.
+    if (!this.#isImmutable || number < Math.max(LARGE, MAX_COPIES * this.#seenSize)) return;
+    const place = this.#pathOf(this.#values.indexOf(value));
+    const what = `${place} and other objects are shared so often that copies would fill the memory`;
+    throw refusal(`${what}. Keep no history inside a history, or ${OWN_FUNCTIONS}`);
   }
 
   /**
