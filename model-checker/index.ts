@@ -19,8 +19,15 @@ export type { ProgressStatistics } from "./raft/liveness/progress-check.ts";
 export * from "./raft/model/bounds.ts";
 export type { RunningLease } from "./raft/model/clocks.ts";
 export type { Budget, Environment } from "./raft/model/environment.ts";
-export * from "./raft/model/kernel.ts";
+export {
+  assertEffectsAtStart,
+  type Kernel,
+  type OwnKind,
+  type OwnProperty,
+  realKernel,
+} from "./raft/model/kernel.ts";
 export type { Network } from "./raft/model/network.ts";
+export { withProperties } from "./raft/model/own-properties.ts";
 export type { Down, Process, ServerEvent, Up } from "./raft/model/process.ts";
 export type { PropertySelection } from "./raft/model/property-selection.ts";
 export { historyAfterStep, type ServerStep } from "./raft/model/step-process.ts";

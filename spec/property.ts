@@ -130,7 +130,10 @@ export interface Views {
   readonly server: [server: ServerView];
   /** The logs of any two servers. */
   readonly pair: [mine: LogSpan, theirs: LogSpan];
-  /** Every call of the kernel. */
+  /**
+   * Every call of the kernel's `step`, also one that it refuses. A crash and a restart are no such
+   * calls, so a property over steps does not see a commit index fall at a restart.
+   */
   readonly step: [step: KernelStep];
   /** `wrap`: the sessions under test, the real ones unless given. */
   readonly history: [history: History, wrap?: typeof withSessions];
@@ -143,17 +146,26 @@ export interface Views {
   readonly "quorum-history": [server: LogView, history: CommittedHistory];
 }
 
+/** The views for a user's properties. Ours need only the narrower `Views`. */
+export interface AllViews extends Views {
+  /** All servers at one moment, in the order of their names. */
+  readonly cluster: [servers: readonly ServerView[]];
+}
+
 /** A property over one kind of view. */
-export interface AlwaysOver<Over extends keyof Views> extends Named {
+export interface AlwaysOver<Over extends keyof AllViews> extends Named {
   readonly kind: "always";
   readonly over: Over;
-  readonly holds: (...view: Views[Over]) => boolean;
+  readonly holds: (...view: AllViews[Over]) => boolean;
   /** The reason for a violation; null if the property holds. */
-  readonly why: (...view: Views[Over]) => Reason | null;
+  readonly why: (...view: AllViews[Over]) => Reason | null;
 }
 
 /** Must hold in every reachable state, or of every step. */
 export type Always = { readonly [Over in keyof Views]: AlwaysOver<Over> }[keyof Views];
+
+/** Whatever `invariant` makes. */
+export type Invariant = Always | AlwaysOver<"cluster">;
 
 /**
  * Declares a safety property. `predicate` returns true, or false through the tag `fail`. Checkers
@@ -171,18 +183,21 @@ export type Always = { readonly [Over in keyof Views]: AlwaysOver<Over> }[keyof 
  * );
  * ```
  */
-export function invariant<Over extends keyof Views>(
+export function invariant<Over extends keyof AllViews>(
   over: Over,
   name: string,
   rule: string,
-  predicate: (fail: Fail, ...view: Views[Over]) => boolean,
+  predicate: (fail: Fail, ...view: AllViews[Over]) => boolean,
 ): AlwaysOver<Over> {
+  if (typeof predicate !== "function") {
+    throw new TypeError(`"${name}" needs a function: invariant(view, name, rule, predicate)`);
+  }
   return {
     kind: "always",
     over,
     name,
     rule,
-    holds: predicate.bind(null, silent) as (...view: Views[Over]) => boolean,
+    holds: predicate.bind(null, silent) as (...view: AllViews[Over]) => boolean,
     why: (...view) => reasonOf((fail) => predicate(fail, ...view)),
   };
 }
@@ -248,9 +263,39 @@ export type Sometimes = Named & { readonly kind: "sometimes"; readonly needs: Ne
 export type Property = Always | Sometimes;
 
 /** A situation that shows in a state of the cluster, not in a step of one server. */
-export interface SituationOver<Over extends keyof Views> extends Named {
+export interface SituationOver<Over extends keyof AllViews> extends Named {
   readonly over: Over;
-  readonly reached: (...view: Views[Over]) => boolean;
+  readonly reached: (...view: AllViews[Over]) => boolean;
+}
+
+/** The views over which one can ask whether something can happen. */
+export type GoalView = Exclude<keyof AllViews, "quorum-history">;
+
+/** Whatever `reachable` makes. */
+export type Reachable = { readonly [Over in GoalView]: SituationOver<Over> }[GoalView];
+
+/**
+ * Declares a goal: the question whether some run reaches a view of which `reached` is true. A check
+ * answers with a shortest such run.
+ * @example
+ * ```ts
+ * import { reachable } from "quorate/spec";
+ *
+ * export const twoLeaders = reachable(
+ *   "cluster",
+ *   "Two Leaders",
+ *   "Two servers believe that they lead.",
+ *   (servers) => servers.filter(({ state }) => state?.role.kind === "leader").length > 1,
+ * );
+ * ```
+ */
+export function reachable<Over extends GoalView>(
+  over: Over,
+  name: string,
+  rule: string,
+  reached: (...view: AllViews[Over]) => boolean,
+): SituationOver<Over> {
+  return { over, name, rule, reached };
 }
 
 /** A situation that shows in the messages which leave a host at once when a message arrives. */

@@ -21,7 +21,7 @@ async function run(input: Input, session: Session): Promise<Conclusion> {
   const runMode = runnerFor(input);
   if (input.spill !== undefined) assertSpillable(input.spill);
   if (input.certificate !== undefined) assertWritable(input.certificate);
-  return runMode(input, session).catch((error) => blameKernelFile(input.kernel, error));
+  return runMode(input, session).catch((error) => blameKernelFile(input.kernel, error, input.with));
 }
 
 export const command = Command.make("check", parameters, (input) =>
@@ -43,6 +43,7 @@ export const command = Command.make("check", parameters, (input) =>
     },
     { command: "quorate check default --crashes 2", description: "A scope with a wider bound" },
     { command: "quorate check --kernel my-kernel/index.ts", description: "A changed kernel" },
+    { command: "quorate check --with questions.ts", description: "Your own invariants and goals" },
     { command: "quorate check smoke --json", description: "A short one, for programs" },
     { command: "quorate check --all", description: "Every scope, in some minutes" },
     {

@@ -21,6 +21,7 @@ import {
 import { adapterFlags } from "./adapter-flags.ts";
 import { boundFlags } from "./bound-flags.ts";
 import { kernelFlag } from "./kernel-file.ts";
+import { withFlag } from "./properties-file.ts";
 
 /** The ending of a file that exports a protocol. */
 const PROGRAM = /\.[cm]?[jt]s$/;
@@ -59,6 +60,7 @@ export const parameters = {
     "Put a seeded bug into the kernel and see it fail; without NAME: list them",
   ),
   kernel: kernelFlag,
+  with: withFlag,
   properties: optional(
     Flag.Literals("properties", propertySelections),
     "WHICH",

@@ -43,6 +43,11 @@ export async function loadKernelFile(file: string, bug: string | undefined): Pro
   if (places.some((other) => PARTS.some((name) => other[name] !== given[name]))) {
     throw new UsageError(`${file} exports two kernels: export the functions or an object of them`);
   }
+  if (Array.isArray(given["own"])) {
+    throw new UsageError(
+      `${file} uses withProperties: export the properties, and pass --with FILE`,
+    );
+  }
   const exports = PARTS.filter((name) => name in given);
   const wrong = exports.find((name) => typeof given[name] !== "function");
   if (wrong !== undefined) throw new UsageError(`${file}: ${wrong} is no function`);

@@ -72,6 +72,7 @@ const OF_CERTIFICATE = [
 const OF_SCOPE = [
   ...boundNames,
   ...SUBJECT,
+  "with",
   ...DEMANDS,
   ...SEARCH,
   "checkpoint",

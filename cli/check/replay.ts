@@ -34,6 +34,7 @@ import { readUserFile, writeUserFile } from "../common/user-files.ts";
 import { connectionFlags } from "./adapter-flags.ts";
 import { blameKernelFile } from "./blame-kernel.ts";
 import { kernelFlag, loadKernelFile } from "./kernel-file.ts";
+import { withFlag, withPropertiesFile } from "./properties-file.ts";
 import { conformanceOf, exploreLine } from "./run-check.ts";
 import { kernelFor } from "./seeded-bugs.ts";
 
@@ -44,6 +45,7 @@ const OTHER_KERNEL =
 interface Input {
   readonly file: string;
   readonly kernel?: string | undefined;
+  readonly with?: string | undefined;
   readonly verbose: boolean;
   readonly svg?: string | undefined;
   readonly adapter: Command.Command.Config.Infer<typeof connectionFlags>;
@@ -76,6 +78,8 @@ function dataOf(trace: Trace, outcome: Replayed | NotReplayed): object {
   return {
     replayed: outcome.ok,
     property: trace.property,
+    ...(trace.own && { own: trace.own }),
+    ...(outcome.ok && outcome.goals && { goals: outcome.goals }),
     bug: trace.bug ?? null,
     claim: trace.claim ?? null,
     violation: outcome.ok ? outcome.violation : null,
@@ -91,7 +95,7 @@ function dataOf(trace: Trace, outcome: Replayed | NotReplayed): object {
 
 function sentenceOf(
   { violation, steps }: Replayed,
-  { claim, properties }: Trace,
+  { claim, properties, own }: Trace,
   paint: Paint,
 ): string {
   const nothing = properties === "end-to-end" ? "no end-to-end property" : "nothing";
@@ -102,13 +106,25 @@ function sentenceOf(
   }
   if (violation === null)
     return `${paint("Replayed", "green")}: ${count}, and ${nothing} is violated`;
+  if (own === "goal") return `${paint("Reached", "green")}: ${violation}, by ${count}`;
   return `${paint("Violated", "red")}: ${titleOf(violation)}, by ${count}`;
+}
+
+/** What the run does to the user's goals, other than the one that its trace is about. */
+function goalLines({ goals = [], violation }: Replayed): readonly string[] {
+  return goals
+    .filter(({ name }) => name !== violation)
+    .map(({ name, reachedAfter: count }) =>
+      count === null
+        ? `This run does not reach ${name}.`
+        : `This run reaches ${name} after ${counted(count, "action")}.`,
+    );
 }
 
 function mismatchText(file: string, trace: Trace, { line, why, possible }: NotReplayed): string {
   const instead = possible.map((action) => `\n  ${action}`).join("");
   const choices = possible.length === 0 ? "" : `\npossible here, within the bounds:${instead}`;
-  const isOfRealKernel = trace.property === null || trace.bug !== undefined;
+  const isOfRealKernel = trace.property === null || trace.bug !== undefined || trace.own;
   const hint = isOfRealKernel ? "" : OTHER_KERNEL;
   return `${file}:${line}: does not replay: ${why}${choices}${hint}`;
 }
@@ -117,17 +133,20 @@ async function run(input: Input, { json, canColor }: Session): Promise<Conclusio
   const { file, verbose, svg, adapter } = input;
   const text = readUserFile(file);
   if (isAdapterTrace(text) || Object.values(adapter).some((it) => it !== undefined)) {
-    if (input.kernel !== undefined) throw new UsageError("--kernel does not go with an adapter");
+    const stray = (["kernel", "with"] as const).find((name) => input[name] !== undefined);
+    if (stray !== undefined) throw new UsageError(`--${stray} does not go with an adapter`);
     return (await import("./replay-adapter-trace.ts")).replayAdapterTrace(text, input);
   }
   assertFreshBuild();
   const trace = readTrace(file, text);
   const own = input.kernel === undefined ? null : await loadKernelFile(input.kernel, trace.bug);
-  const outcome = replay(
-    trace,
-    own?.kernel ?? (await kernelFor(trace.bug, trace.properties)),
-    await conformanceOf(trace),
-  );
+  if (trace.own !== undefined && input.with === undefined) {
+    const what = `your ${trace.own} "${trace.property}"`;
+    throw new UsageError(`${file} is about ${what}: add --with FILE, with the module that has it`);
+  }
+  const code = own?.kernel ?? (await kernelFor(trace.bug, trace.properties));
+  const kernel = await withPropertiesFile(code, input.with);
+  const outcome = replay(trace, kernel, await conformanceOf(trace));
   if (!json) for (const it of notCovered(trace, outcome.steps)) process.stderr.write(`${it}\n`);
   if (!outcome.ok) {
     if (json) printLines([jsonText(dataOf(trace, outcome))]);
@@ -138,11 +157,12 @@ async function run(input: Input, { json, canColor }: Session): Promise<Conclusio
   const verdict = sentenceOf(outcome, trace, paint(canColor));
   const bounds = boundsPhrases(trace.bounds).map((phrase) => `  ${phrase}`);
   return {
-    exitCode: outcome.violation === null ? EXIT.ok : EXIT.violated,
+    exitCode: outcome.violation === null || trace.own === "goal" ? EXIT.ok : EXIT.violated,
     data: () => dataOf(trace, outcome),
     verdict,
     lines: () => [
       ...(verbose ? [`${verdict}, within these bounds:`, ...bounds] : [`${verdict}.`]),
+      ...goalLines(outcome),
       "",
       ...counterexampleLines(outcome, screen(canColor), verbose),
       ...(own === null ? ["", exploreLine(file)] : []),
@@ -156,6 +176,7 @@ export const command = Command.make(
   {
     file: positional("file", "A trace, as check --trace saves it, or a list of actions"),
     kernel: kernelFlag,
+    with: withFlag,
     ...outputFlags,
     svg: textFlag("svg", "FILE", "Draw what happens as a picture"),
     verbose: switchFlag("verbose", "List the state diff of each step, and the bounds"),
@@ -163,7 +184,7 @@ export const command = Command.make(
   },
   (input) =>
     concluding(input, (session) =>
-      run(input, session).catch((error) => blameKernelFile(input.kernel, error)),
+      run(input, session).catch((error) => blameKernelFile(input.kernel, error, input.with)),
     ),
 ).pipe(
   Command.withDescription("Replay a saved trace, and draw it as a sequence chart"),

@@ -5,6 +5,7 @@ import { BEYOND_A_THROW } from "../../model-checker/raft/check/property-results.
 import type { CheckResult } from "../../model-checker/raft/check/result.ts";
 import { isExercisable } from "../../model-checker/raft/conformance/contract.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
+import type { OwnProperty } from "../../model-checker/raft/model/kernel.ts";
 import { boundsPhrases, omissionPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
 import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
@@ -16,9 +17,16 @@ import { duration, grouped, memory, rounded, statesText } from "../common/progre
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 
-/** `hasBug`: the kernel was given one. */
-export function judgeCheck(result: CheckResult, hasBug = false): Judgement {
-  const { verdict, distinct, stoppedBy, trace, unreached } = result;
+/** `hasBug`: the kernel was given one. `own`: the user's properties. */
+export function judgeCheck(
+  result: CheckResult,
+  hasBug = false,
+  own: readonly OwnProperty[] = [],
+): Judgement {
+  const { verdict, distinct, stoppedBy, trace } = result;
+  const isGoal = (name: string): boolean => own.some((it) => it.name === name);
+  const unreached = result.unreached.filter((name) => !isGoal(name));
+  const goals = result.unreached.filter(isGoal).map((name) => `"${name}"`);
   const every = result.selection === "end-to-end" ? "every end-to-end property" : "every property";
   const violated =
     trace?.property ?? result.properties.find((it) => it.result === "violated")?.name;
@@ -30,7 +38,10 @@ export function judgeCheck(result: CheckResult, hasBug = false): Judgement {
   return judge({
     violation: verdict === "violated" ? `Violated: ${titleOf(violated ?? "")}, by ${length}` : null,
     stop: verdict === "limit" ? { by: stoppedBy ?? "interrupted", soFar } : null,
-    gaps: unreached.length === 0 ? [] : [gap],
+    gaps: [
+      ...(goals.length === 0 ? [] : [`no run reaches ${goals.join(" or ")}`]),
+      ...(unreached.length === 0 ? [] : [gap]),
+    ],
     hasBug,
     holds: `${every} holds in all ${grouped(distinct)} reachable states`,
   });
@@ -43,18 +54,32 @@ export interface ReportStyle {
   /** List every property with its rule, and all figures. */
   readonly verbose: boolean;
   readonly screen: Screen;
+  /** The user's properties. */
+  readonly own?: readonly OwnProperty[];
 }
 
 /** The verdict with its bounds. */
 export function reportLines(result: CheckResult, style: ReportStyle): readonly string[] {
   return [
-    `${judgeCheck(result, style.hasBug).painted(style.paint)}, within these bounds:`,
+    `${judgeCheck(result, style.hasBug, style.own).painted(style.paint)}, within these bounds:`,
     ...boundsPhrases(result.bounds).map((phrase) => `  ${phrase}`),
     ...prefixLines(result),
     ...(result.verdict === "violated" ? [] : omissionLines(result.bounds, style.screen)),
     ...reductionLines(result),
     ...reachLines(result, style),
+    ...undecidedLines(result, style),
   ];
+}
+
+/** The goals that a search has not reached before it ended early. They may be reachable. */
+function undecidedLines(
+  { verdict, unreached }: CheckResult,
+  style: ReportStyle,
+): readonly string[] {
+  const open = unreached.filter((name) => style.own?.some((it) => it.name === name));
+  if (verdict === "exhausted" || open.length === 0) return [];
+  const text = `The search ended before it had decided these goals: ${open.join(", ")}.`;
+  return ["", ...wrapped(text, 0, style.screen.width, 2)];
 }
 
 /** Why the search ran again without a reduction. */
@@ -83,7 +108,10 @@ function reachLines(result: CheckResult, { screen }: ReportStyle): readonly stri
     .map(([bound, states]) => `${bound} ${percent(states / distinct)}`);
   const lists = {
     Unreached: unreached.filter((name) => name !== BEYOND_A_THROW),
-    Reached: witnesses.filter((name) => !unreached.includes(name)),
+    Reached: [
+      ...(result.runs ?? []).map(({ property }) => property),
+      ...witnesses.filter((name) => !unreached.includes(name)),
+    ],
     "States in which a bound cut a step off": cuts,
   };
   const lines = Object.entries(lists).flatMap(([label, items]) =>
@@ -220,5 +248,6 @@ function propertyLines({ name, result }: PropertyResult, style: ReportStyle): re
   const padded = result.padEnd(9);
   const colour = result === "violated" ? "red" : result === "unreached" ? "yellow" : null;
   const line = `    ${colour === null ? padded : paint(padded, colour)}  ${titleAndName(name)}`;
-  return [line, ...wrapped(ruleOf(name), 15, screen.width)];
+  const rule = style.own?.find((it) => it.name === name)?.rule ?? ruleOf(name);
+  return [line, ...wrapped(rule, 15, screen.width)];
 }

@@ -1,6 +1,7 @@
 /** Runs one check of Raft: progress, the checkpoint, the trace file and the report. */
 
 import { linkTo } from "../../explorer/model/link.ts";
+import { counted, wrapped } from "../../lib/text/format.ts";
 import type { Bug } from "../../model-checker/raft/catalog/bugs/bug.ts";
 import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/result.ts";
 import { CONFORMANCE, type Conformance } from "../../model-checker/raft/conformance/contract.ts";
@@ -22,6 +23,7 @@ import { quoted } from "../common/shell-quote.ts";
 import { paint, screen } from "../common/terminal.ts";
 import { writeUserFile } from "../common/user-files.ts";
 import type { CheckpointFile } from "./checkpoint-file.ts";
+import { filesOfGoals } from "./goal-runs.ts";
 import type { KernelFile } from "./kernel-file.ts";
 import { detailLines, judgeCheck, reportLines } from "./report.ts";
 
@@ -30,6 +32,8 @@ export interface Settings extends Session {
   /** The seeded bug that the kernel in `options` has, or null. */
   readonly bug: Bug | null;
   readonly kernelFile?: KernelFile | undefined;
+  /** The module with the user's properties. */
+  readonly withFile?: string | undefined;
   readonly verbose: boolean;
   /** Where to save a counterexample, or null. */
   readonly traceFile: string | null;
@@ -59,17 +63,62 @@ export async function runCheck(
   });
   const hint = checkpointFile?.finish(result) ?? null;
   const shrunk = result.trace === null ? null : await shrinkAndSave(result.trace, settings);
-  const shown = { ...result, trace: shrunk?.trace ?? null };
+  const goals = await savedGoals(result, settings);
+  const runs = result.runs && { runs: goals.map(({ run }) => run.trace) };
+  const shown = { ...result, trace: shrunk?.trace ?? null, ...runs };
   return {
-    ...judgeCheck(shown, settings.bug !== null),
+    ...judgeCheck(shown, settings.bug !== null, settings.options.kernel?.own),
     result,
     data: () => ({ ...subjectData(settings), ...shown }),
-    lines: () => [...humanLines(shown, shrunk, settings), ...(hint ? [hint] : [])],
+    lines: () => [...humanLines(shown, shrunk, goals, settings), ...(hint ? [hint] : [])],
   };
 }
 
-/** The lines that precede a report: they say whose code it is about. */
-export function subjectLines({ bug, kernelFile: own, options }: Settings): readonly string[] {
+/** The run to a goal, and the settings that name its own files. */
+interface SavedGoal {
+  readonly run: Shrunk;
+  readonly settings: Settings;
+}
+
+async function savedGoals(
+  { runs = [], trace }: CheckResult,
+  given: Settings,
+): Promise<readonly SavedGoal[]> {
+  const names = runs.map(({ property }) => property);
+  const traceFiles = filesOfGoals(given.traceFile, names, trace !== null);
+  const svgFiles = filesOfGoals(given.svgFile, names, trace !== null);
+  const goals: SavedGoal[] = [];
+  for (const [at, run] of runs.entries()) {
+    const settings = { ...given, traceFile: traceFiles[at] ?? null, svgFile: svgFiles[at] ?? null };
+    goals.push({ run: await shrinkAndSave(run, settings), settings });
+  }
+  return goals;
+}
+
+function goalLines({ run, settings }: SavedGoal): readonly string[] {
+  const { property, schedule } = run.trace;
+  const reached = paint(settings.canColor)("Reached", "green");
+  return [
+    `${reached}: ${property}, by ${counted(schedule.length, "action")}.`,
+    ...counterexampleReport(run, [""], settings),
+    ...(settings.svgFile === null ? [] : [`picture:   ${settings.svgFile}`]),
+    "",
+  ];
+}
+
+/** The lines that precede a report: they say whose code and whose properties it is about. */
+export function subjectLines(settings: Settings): readonly string[] {
+  const { withFile, options, canColor } = settings;
+  const names = options.kernel?.own?.map(({ name }) => name).join(", ");
+  if (names === undefined) return kernelLines(settings);
+  const { proposals, reads, changes } = options.bounds;
+  const isNumbered = Math.max(proposals, reads, changes.length) > 1;
+  const note = isNumbered ? " The search also takes the requests that a server refuses." : "";
+  const own = wrapped(`From ${withFile}: ${names}.${note}`, 0, screen(canColor).width);
+  return [...kernelLines(settings), ...own, ""];
+}
+
+function kernelLines({ bug, kernelFile: own, options }: Settings): readonly string[] {
   if (own !== undefined) {
     const isUnused = own.exports.includes("withSessions") && !options.bounds.sessions;
     const note = isUnused ? " Only a check with --sessions runs withSessions." : "";
@@ -81,10 +130,12 @@ export function subjectLines({ bug, kernelFile: own, options }: Settings): reado
 }
 
 /** The same for `--json`. */
-export function subjectData({ bug, kernelFile: own }: Settings): object {
+export function subjectData({ bug, kernelFile: own, withFile, options }: Settings): object {
+  const properties = options.kernel?.own?.map(({ name, own: kind }) => ({ name, kind }));
   return {
     bug: bug?.name ?? null,
     ...(own && { kernel: { file: own.file, exports: own.exports } }),
+    ...(properties && { with: { file: withFile, properties } }),
   };
 }
 
@@ -132,13 +183,16 @@ export async function shrinkAndSave(
 function humanLines(
   result: CheckResult,
   shrunk: Shrunk | null,
+  goals: readonly SavedGoal[],
   settings: Settings,
 ): readonly string[] {
-  const { bug, canColor, verbose } = settings;
-  const style = { paint: paint(canColor), hasBug: bug !== null, verbose, screen: screen(canColor) };
+  const { bug, canColor, verbose, options } = settings;
+  const looks = { paint: paint(canColor), screen: screen(canColor) };
+  const style = { ...looks, hasBug: bug !== null, verbose, own: options.kernel?.own ?? [] };
   const details = ["", ...detailLines(result, style)];
   return [
     ...subjectLines(settings),
+    ...goals.flatMap(goalLines),
     ...reportLines(result, style),
     ...(shrunk === null ? details : counterexampleReport(shrunk, details, settings)),
   ];
@@ -146,16 +200,19 @@ function humanLines(
 
 /** The chart of a counterexample, `details`, and how to see it again. */
 export function counterexampleReport(
-  { replayed, trace: { schedule, property } }: Shrunk,
+  { replayed, trace }: Shrunk,
   details: readonly string[],
-  { bug, canColor, verbose, traceFile, options, kernelFile }: Settings,
+  { bug, canColor, verbose, traceFile, options, kernelFile, withFile }: Settings,
 ): readonly string[] {
+  const { property, own, schedule } = trace;
   const link = linkTo({ bounds: options.bounds, ...(bug && { bug: bug.name }), schedule });
-  const flag = kernelFile === undefined ? "" : ` --kernel ${quoted(kernelFile.file)}`;
+  const flags =
+    (kernelFile === undefined ? "" : ` --kernel ${quoted(kernelFile.file)}`) +
+    (withFile === undefined ? "" : ` --with ${quoted(withFile)}`);
   const end =
     traceFile === null
-      ? "To save this counterexample and replay it, add --trace FILE."
-      : `reproduce: npx quorate replay ${quoted(traceFile)}${flag}`;
+      ? `To save this ${own === "goal" ? "run" : "counterexample"} and replay it, add --trace FILE.`
+      : `reproduce: npx quorate replay ${quoted(traceFile)}${flags}`;
   const chart = counterexampleLines(replayed, screen(canColor), verbose);
   // The explorer cannot load a kernel from a file.
   if (kernelFile !== undefined) return ["", ...chart, ...adviceOnRule(property), ...details, end];

@@ -152,7 +152,7 @@ function coverageLines(
   const reached = result.witnesses.filter((name) => !result.unreached.includes(name));
   const line = `Reached by concrete runs: ${titlesOf(reached)}`;
   const lines = reached.length === 0 ? [] : wrapped(line, 0, screen(canColor).width, 2);
-  const properties = verbose ? selectedProperties(result.selection) : [];
+  const properties = verbose ? selectedProperties(result.selection, {}) : [];
   const rules = new Set(properties.map(({ name, rule }) => `${titleAndName(name)}: ${rule}`));
   const listed = [...rules].flatMap((it) => wrapped(it, 2, screen(canColor).width, 4));
   return ["", ...lines, checkedLine(result), ...listed];

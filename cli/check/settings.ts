@@ -19,6 +19,7 @@ import { givenBounds } from "./bound-flags.ts";
 import { CheckpointFile, searchParameters } from "./checkpoint-file.ts";
 import { type Input, searchOptions } from "./flags.ts";
 import { loadKernelFile } from "./kernel-file.ts";
+import { withPropertiesFile } from "./properties-file.ts";
 import type { AllSettings, Task } from "./run-all-scopes.ts";
 import type { Settings } from "./run-check.ts";
 import type { ProtocolSettings } from "./run-protocol-check.ts";
@@ -70,18 +71,19 @@ export async function settingsFor(input: Input, session: Session): Promise<Setti
   const named = scopeIn(input) ?? usual;
   const asked = optionsFor(input, named, from);
   const own = input.kernel === undefined ? undefined : await loadKernelFile(input.kernel, bugName);
-  const options = { ...asked, kernel: own?.kernel ?? (await kernelFor(bugName, asked.properties)) };
+  const code = own?.kernel ?? (await kernelFor(bugName, asked.properties));
+  const options = { ...asked, kernel: await withPropertiesFile(code, input.with) };
   assertPrefixRuns({ scope: named.name, options }, file);
   const { verbose, checkpoint } = input;
-  // The kernel may change between two runs, and nothing would notice.
-  if (own && checkpoint !== undefined)
-    throw new UsageError("--kernel does not go with --checkpoint");
+  // The user's file may change between two runs, and nothing would notice.
+  if ((own || input.with !== undefined) && checkpoint !== undefined)
+    throw new UsageError(`${own ? "--kernel" : "--with"} does not go with --checkpoint`);
   for (const it of [checkpoint, input.trace, input.svg]) if (it !== undefined) assertWritable(it);
   const checkpointFile =
     checkpoint === undefined
       ? null
       : new CheckpointFile(checkpoint, searchParameters(options, bug?.name ?? null));
-  const files = { traceFile, svgFile, checkpointFile, kernelFile: own };
+  const files = { traceFile, svgFile, checkpointFile, kernelFile: own, withFile: input.with };
   return { ...session, options, bug, verbose, ...files };
 }
 

@@ -76,6 +76,11 @@ export function validateProperties(options: CheckOptions): string | null {
     const choices = propertySelections.join(" or ");
     return `properties must be ${choices}, not ${JSON.stringify(properties)}`;
   }
+  if (options.kernel?.own !== undefined) {
+    // A property may change between two runs, and nothing would notice.
+    if (options.checkpoint) return "a check with your own properties has no checkpoint";
+    if (options.progress === "only") return 'progress: "only" would skip your own properties';
+  }
   const other = (["conform", "progress", "fair"] as const).find((name) => options[name]);
   if (properties === "end-to-end" && other !== undefined) {
     return `the end-to-end properties are checked alone: turn ${other} off`;

@@ -165,7 +165,8 @@ function counterexampleOf(claim: Claim, run: readonly AnyAction[]): Counterexamp
   for (const [at, step] of steps.entries()) {
     const conforms = firstNonconformance(conformance, step.serverSteps) === null;
     const property =
-      violationOf(step, selectedProperties(properties)) ?? (conforms ? null : CONFORMANCE);
+      violationOf(step, selectedProperties(properties, step.world.kernel)) ??
+      (conforms ? null : CONFORMANCE);
     if (property === null) continue;
     const taken = steps.slice(0, at + 1);
     const { budget } = step.world.environment;

@@ -1,5 +1,6 @@
 import type { Message } from "../../../kernel/index.ts";
 import { expectedCollisions } from "../../../lib/tables/visited.ts";
+import { always } from "../../../spec/index.ts";
 import { requestsKeepTheContract } from "../../../spec/request-invariants.ts";
 import type { AnyProtocol } from "../../engine/auxiliary-state.ts";
 import type { Planned } from "../../engine/plan.ts";
@@ -14,7 +15,7 @@ import {
 } from "../conformance/contract.ts";
 import { FairProgressCheck } from "../liveness/fair-progress.ts";
 import { ProgressCheck } from "../liveness/progress-check.ts";
-import { realKernel } from "../model/kernel.ts";
+import { type Kernel, realKernel } from "../model/kernel.ts";
 import { featuresOff } from "../model/omissions.ts";
 import type { PossibleEvent } from "../model/possible-events.ts";
 import type { PropertySelection } from "../model/property-selection.ts";
@@ -27,19 +28,22 @@ import { optionsOf } from "./check-options.ts";
 import { clusterProtocol, networkBounds, violatedProperty } from "./cluster-protocol.ts";
 import { cutOffRules } from "./cut-off-rules.ts";
 import { KernelContract, ReductionError } from "./kernel-contract.ts";
+import { OwnSearch, searchForGoals } from "./own-search.ts";
 import { propertyResults } from "./property-results.ts";
 import type { CheckOptions, CheckRequest, CheckResult } from "./result.ts";
 import { conformanceFor, startFor } from "./setup.ts";
 
 /** A kernel step is slower than those of most protocols, above all with the conformance check. */
 const CALLS = { manyStates: 3_000_000, statesPerCall: 100 };
+/** The covering of a user's property makes each call about three times as costly. */
+const COVERED_CALLS = { manyStates: 9_000_000, statesPerCall: 300 };
 
 export { validateCheckOptions, validateProperties } from "./check-options.ts";
 
 /**
  * Visits every state within the bounds and evaluates every property of `spec/`. Throws `RangeError`
  * for options that are invalid or cannot be checked exhaustively, and `ProtocolError` for a kernel
- * that is not pure. One that depends on server names is checked without symmetry.
+ * or a property that is not pure. One that depends on server names is checked without symmetry.
  * @example
  * ```ts
  * import { check } from "quorate/model-checker";
@@ -53,7 +57,7 @@ export async function check(request: CheckRequest): Promise<CheckResult> {
   const options = optionsOf(request);
   const conformance = await conformanceFor(options);
   const search = (): Promise<CheckResult> =>
-    guardedSearch(startFor(options, conformance), options, conformance);
+    searchForGoals(options, (it) => guardedSearch(startFor(it, conformance), it, conformance));
   try {
     return await search();
   } catch (error) {
@@ -70,9 +74,11 @@ async function guardedSearch(
 ): Promise<CheckResult> {
   const { checkpoint, ...others } = options;
   const { kernel } = start.world;
-  const contract = new KernelContract(start.world, options.symmetry ?? true, options.prune);
+  const { symmetry = true, prune = true } = options;
+  const own = new OwnSearch(start, { symmetry, prune });
+  const contract = new KernelContract(own.world, symmetry, prune);
   // Either way the contract is tested. A kernel that is expected to keep it is called less often.
-  const shared = { ...options, sharesOrbits: kernel === realKernel };
+  const shared = { ...options, sharesOrbits: isReal(kernel) };
   const withoutReduction = async (breach: Error): Promise<CheckResult> => {
     if (!(breach instanceof ReductionError)) throw breach;
     const result = await guardedSearch(start, { ...others, ...breach.without }, conformance);
@@ -86,6 +92,8 @@ async function guardedSearch(
     return withoutReduction((await contract.test(options)).breach ?? (error as Error));
   }
   const { trace, verdict } = result;
+  const needless = own.falseAlarm(trace);
+  if (needless !== null) return withoutReduction(needless);
   if (verdict === "limit" || (trace && replay(trace, kernel, conformance).ok)) return result;
   // The test is not saved, so under a time limit a resumed search might never end.
   const limits = checkpoint ? { ...options, maxSeconds: Number.POSITIVE_INFINITY } : options;
@@ -94,6 +102,10 @@ async function guardedSearch(
   const stopped =
     stoppedBy && ({ verdict: "limit", stoppedBy, cutOff: null, trace: null } as const);
   return { ...result, ...stopped, seconds: result.seconds + seconds };
+}
+
+function isReal(kernel: Kernel): boolean {
+  return Object.entries(realKernel).every(([name, it]) => kernel[name as keyof Kernel] === it);
 }
 
 /** Searches from `start`. */
@@ -107,12 +119,14 @@ async function searchFrom(
     throw new CheckpointError("a search for progress has no checkpoint");
   }
   const { world } = start;
-  const progressCheck = progress ? new ProgressCheck(world.kernel, bounds, options) : null;
-  const fairCheck = fair ? new FairProgressCheck(world.kernel, bounds, options.maxStates) : null;
+  const { own: _, ...code } = world.kernel;
+  const progressCheck = progress ? new ProgressCheck(code, bounds, options) : null;
+  const fairCheck = fair ? new FairProgressCheck(code, bounds, options.maxStates) : null;
   const { properties: selection = "all", witnesses = [] } = options;
   const checks = { ...options, conformance, progressCheck, fairCheck, safety: progress !== "only" };
   const protocol = clusterProtocol(world, checks) as AnyProtocol;
-  const tuned = { ...options, ...CALLS, overApproximates: true };
+  const calls = world.kernel.own === undefined ? CALLS : COVERED_CALLS;
+  const tuned = { ...options, ...calls, overApproximates: true };
   const search = new ProtocolSearch(protocol, networkBounds(bounds), tuned, cutOffRules(world));
   const run = new Run(options);
   const isFull = (): boolean => (progressCheck?.isFull || fairCheck?.isFull) ?? false;
@@ -204,11 +218,14 @@ function counterexample(
     schedule.push(formatAction(world, inWorld));
     world = outcome.world;
     // The engine judges a step before its state, whose properties explain more than a clause does.
-    if (violated === requestsKeepTheContract.name) violated = firstViolation(outcome) ?? violated;
+    if (violated === requestsKeepTheContract.name)
+      violated = firstViolation(outcome, always) ?? violated;
   }
+  const own = world.kernel.own?.find(({ name }) => name === violated)?.own;
   return {
     bounds: start.replayBounds,
     property: violated,
+    ...(own && { own }),
     ...(properties === "all" ? {} : { properties }),
     schedule,
   };

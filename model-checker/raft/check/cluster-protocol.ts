@@ -4,13 +4,14 @@
  */
 import type { Message, ServerId } from "../../../kernel/index.ts";
 import {
-  type Always,
   type CommittedHistory,
   FAIR_PROGRESS,
+  type Invariant,
   isMajorityOfCommitted,
   type KernelStep,
   type LogView,
   logViewOf,
+  once,
   PROGRESS,
   type ServerView,
   type Situation,
@@ -152,8 +153,8 @@ export function clusterProtocol(
     },
     history: { initial: environment, after: (it, fact) => after(it, fact, bounds) },
     always: {
-      ...named(safety ? selectedProperties(properties) : [], (property) =>
-        alwaysOf(property, viewOfProcess, kernel),
+      ...named(safety ? selectedProperties(properties, kernel) : [], (property) =>
+        alwaysOf(property, viewOfProcess, kernel, names),
       ),
       ...(conformance === null ? {} : { [CONFORMANCE]: conforming }),
       ...(progressCheck === null
@@ -295,15 +296,21 @@ function everyKernelStep(
 }
 
 function alwaysOf(
-  property: Always,
+  property: Invariant,
   viewOfProcess: (process: Process) => ServerView,
   { withSessions }: Kernel,
+  servers: readonly ServerId[],
 ): ClusterProperty {
   switch (property.over) {
     case "step":
       return { over: "step", holds: everyKernelStep(property.holds, true) };
     case "server":
       return { over: "process", holds: (process) => property.holds(viewOfProcess(process)) };
+    case "cluster": {
+      // One process is part of many clusters, and a covering remembers its images by its view.
+      const keptView = once((process: Process) => ({ view: viewOfProcess(process) }));
+      return overAllServers((all) => property.holds(all.map((it) => keptView(it).view)), servers);
+    }
     case "pair":
       return { over: "pair", holds: (one, other) => property.holds(one.log, other.log) };
     case "history":

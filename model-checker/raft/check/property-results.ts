@@ -9,6 +9,7 @@ import {
 } from "../conformance/contract.ts";
 import { meets } from "../model/bounds.ts";
 import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
+import { realKernel, seeking } from "../model/kernel.ts";
 import { selectedProperties } from "../model/property-selection.ts";
 import { KERNEL_THROWS } from "./cluster-protocol.ts";
 import type { CheckOptions } from "./result.ts";
@@ -20,6 +21,7 @@ export const BEYOND_A_THROW = "the end of a step in which the kernel throws";
 export function propertyResults(
   {
     bounds,
+    kernel = realKernel,
     progress = false,
     fair = false,
     from,
@@ -31,7 +33,7 @@ export function propertyResults(
   conformance: ConformanceFigures | null,
 ): readonly PropertyResult[] {
   const safety = [
-    ...new Set(selectedProperties(properties).map(({ name }) => name)),
+    ...new Set(selectedProperties(properties, seeking(kernel, [])).map(({ name }) => name)),
     ...(properties === "all" ? [KERNEL_INVARIANTS] : []),
   ];
   const names = [

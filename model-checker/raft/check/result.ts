@@ -36,9 +36,9 @@ export interface CheckResult {
   readonly peakMemoryBytes: number;
   readonly exact: boolean;
   readonly symmetry: boolean;
-  /** Present if symmetry was turned off for the kernel: a call that depends on server names. */
+  /** Present if symmetry was turned off: the call or the property that tells servers apart. */
   readonly asymmetry?: string;
-  /** Present if pruning was turned off for the kernel: a call that reads what it leaves out. */
+  /** Present if pruning was turned off: a call or a property that reads what it leaves out. */
   readonly unpruned?: string;
   /** The features that the bounds turn off, such as `snapshots`. Every check sets it. */
   readonly featuresOff?: readonly string[];
@@ -67,12 +67,17 @@ export interface CheckResult {
   /** Null if Progress was not checked. */
   readonly progress: ProgressStatistics | null;
   readonly trace: Counterexample | null;
+  /**
+   * A shortest run to each goal of `withProperties` that was reached, the shortest first. The other
+   * goals are in `unreached`. Absent without goals.
+   */
+  readonly runs?: readonly Counterexample[];
 }
 
 /** What to check and when to stop. */
 export interface CheckOptions {
   readonly bounds: Bounds;
-  /** The kernel under test. Default: the real one. */
+  /** The kernel under test. Default: the real one. `withProperties` adds your own properties. */
   readonly kernel?: Kernel;
   /**
    * Start where this schedule ends. It uses no budget. If it is invalid, `check` throws a

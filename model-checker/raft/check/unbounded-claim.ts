@@ -31,6 +31,7 @@ export async function claimOf(
   const options = optionsOf(request);
   const other = BOUNDED_ONLY.find((name) => options[name]);
   if (other !== undefined) throw new RangeError(`${other} needs the bounded search: turn it off`);
+  if (options.kernel?.own) throw new RangeError("your own properties need the bounded search");
   const { properties, witnesses, prune } = options;
   const bounds: Bounds = { ...options.bounds, network: "unordered" };
   const conformance = await conformanceFor({ ...options, bounds });

@@ -5,8 +5,7 @@
 import { type Bounds, meets } from "../model/bounds.ts";
 import type { ServerStep } from "../model/step-process.ts";
 
-/** The name under which a transition that is no step of the specification is reported. */
-export const CONFORMANCE = "Conformance To The Specification";
+export { CONFORMANCE } from "../model/evaluate.ts";
 
 /** A transition that is no step of the specification. */
 export interface ConformanceViolation {

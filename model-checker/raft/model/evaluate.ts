@@ -4,25 +4,27 @@
  */
 import type { ServerId } from "../../../kernel/index.ts";
 import {
-  type Always,
+  type AllViews,
   type AlwaysOver,
-  always,
   committedConfiguration,
+  type Invariant,
   isMajorityOfCommitted,
   logViewOf,
   type Reason,
   type ServerView,
   type Sometimes,
   sometimes,
-  type Views,
   type Witness,
   witnessOf,
 } from "../../../spec/index.ts";
+import { selectedProperties } from "./property-selection.ts";
 import { viewOf } from "./step-process.ts";
 import type { Action, World, WorldStep } from "./world.ts";
 
 /** The name under which a throwing kernel is reported: it contradicted itself. */
 export const KERNEL_INVARIANTS = "Kernel Invariants";
+/** The name under which a transition that is no step of the specification is reported. */
+export const CONFORMANCE = "Conformance To The Specification";
 
 /** What properties see of all servers. */
 export function viewsOf(world: World): readonly ServerView[] {
@@ -34,15 +36,15 @@ export function viewsOf(world: World): readonly ServerView[] {
 }
 
 /** Evaluates a property on one view, which is of `servers`. */
-type Evaluate = <Over extends keyof Views>(
+type Evaluate = <Over extends keyof AllViews>(
   property: AlwaysOver<Over>,
   servers: readonly ServerId[],
-  ...view: Views[Over]
+  ...view: AllViews[Over]
 ) => boolean;
 
 /** Whether `property` holds in the outcome of a step, with `evaluate` applied to each view. */
 function holdsIn(
-  property: Always,
+  property: Invariant,
   { world, steps, server }: WorldStep,
   evaluate: Evaluate,
 ): boolean {
@@ -52,14 +54,11 @@ function holdsIn(
     case "step":
       return steps.every((step) => evaluate(property, [step.config.id], step));
     case "history":
-      return evaluate(
-        property,
-        server === null ? [] : [server],
-        history,
-        world.kernel.withSessions,
-      );
+      return evaluate(property, [server ?? "The cluster"], history, world.kernel.withSessions);
     case "server":
       return views.every((view) => evaluate(property, [view.id], view));
+    case "cluster":
+      return evaluate(property, [server ?? "The cluster"], views);
     case "pair": {
       const logs = views.map((view) => ({ id: view.id, log: logViewOf(view).log }));
       return logs.every((a, i) =>
@@ -81,7 +80,10 @@ function holdsIn(
 }
 
 /** The first property that the step into this world, or the world itself, violates, or null. */
-export function violationOf(outcome: WorldStep, properties = always): Always["name"] | null {
+export function violationOf(
+  outcome: WorldStep,
+  properties = selectedProperties("all", outcome.world.kernel),
+): string | null {
   if (outcome.broken !== null) return KERNEL_INVARIANTS;
   const verdict: Evaluate = (property, _, ...view) => property.holds(...view);
   return properties.find((property) => !holdsIn(property, outcome, verdict))?.name ?? null;
@@ -91,7 +93,7 @@ export function violationOf(outcome: WorldStep, properties = always): Always["na
  * Why the last step of `run` violates `property`. The run begins at the initial state, so that the
  * explanation can refer to earlier steps.
  */
-export function witnessIn(property: Always, run: readonly WorldStep[]): Witness | null {
+export function witnessIn(property: Invariant, run: readonly WorldStep[]): Witness | null {
   const outcome = run.at(-1);
   const found: { readonly reason: Reason; readonly servers: readonly ServerId[] }[] = [];
   const explain: Evaluate = (property, servers, ...view) => {

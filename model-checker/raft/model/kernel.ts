@@ -1,5 +1,6 @@
 /** The kernel that the servers of a world run: the real one, or one with a seeded bug. */
 import { durableAfter, type Effect, initialDurable, recover, step } from "../../../kernel/index.ts";
+import type { Invariant } from "../../../spec/index.ts";
 import { withSessions } from "../../../state-machine/index.ts";
 
 /** The code under test: all that a checker asks of a kernel. */
@@ -17,7 +18,21 @@ export interface Kernel {
    * enumerable: else `{ ...kernel, step }` would carry it along, and that `step` would not run.
    */
   readonly withoutAssertions?: Kernel;
+  /** @hidden The user's properties, which `withProperties` adds. */
+  readonly own?: readonly OwnProperty[];
 }
+
+/** What a user's property asks: whether something always holds, or whether it can happen. */
+export type OwnKind = "invariant" | "goal";
+
+/** @hidden A user's invariant, or the negation of her goal. */
+export type OwnProperty = Invariant & {
+  readonly own: OwnKind;
+  /** Whether a run ends where this is false. That is so for a goal only while a search seeks it. */
+  readonly isSought: boolean;
+  /** The user's own function. Unlike `holds`, it does not freeze its arguments. */
+  readonly unguarded: (first: object, second?: object) => unknown;
+};
 
 /** The kernel of this project, as it is. */
 export const realKernel: Kernel = {
@@ -27,6 +42,26 @@ export const realKernel: Kernel = {
   durableAfter,
   withSessions,
 };
+
+/** `kernel` with just these properties of the user's. */
+export function carrying(kernel: Kernel, own: readonly OwnProperty[]): Kernel {
+  const { withoutAssertions: plain } = kernel;
+  const value = plain && { ...plain, own };
+  return Object.defineProperty({ ...kernel, own }, "withoutAssertions", { value });
+}
+
+/** `kernel` for a run that ends at a goal with one of these names, and passes all other goals. */
+export function seeking(kernel: Kernel, names: readonly (string | null)[]): Kernel {
+  const own = kernel.own?.map((it) =>
+    it.own === "goal" ? { ...it, isSought: names.includes(it.name) } : it,
+  );
+  return own === undefined ? kernel : carrying(kernel, own);
+}
+
+/** The goals among the user's properties. */
+export function goalsOf({ own = [] }: Kernel): readonly OwnProperty[] {
+  return own.filter((it) => it.own === "goal");
+}
 
 const AT_START: readonly Effect["kind"][] = ["install-snapshot", "apply", "reset-timer", "ignored"];
 

@@ -1,7 +1,7 @@
 /**
  * The local events that are enabled at one server within the bounds. World and engine enumerate
  * this one list, in a fixed order. An event that a correct kernel ignores or rejects is left out
- * only if the kernel under test is seen to do so.
+ * only if the kernel under test is seen to do so, and no property of the user's could tell.
  */
 import {
   baseIndex,
@@ -17,7 +17,14 @@ import {
   type State,
   type Timer,
 } from "../../../kernel/index.ts";
-import { allTimers, awaitedTransfers, isAmong, neededTimers } from "../../../spec/index.ts";
+import {
+  allTimers,
+  awaitedTransfers,
+  hostAfter,
+  isAmong,
+  type KernelStep,
+  neededTimers,
+} from "../../../spec/index.ts";
 import { isEqual } from "../../search/canonical.ts";
 import {
   type Bounds,
@@ -29,7 +36,7 @@ import {
   targetOf,
 } from "./bounds.ts";
 import { type Budget, limitOf } from "./environment.ts";
-import type { Kernel } from "./kernel.ts";
+import type { Kernel, OwnProperty } from "./kernel.ts";
 import type { Process, ServerEvent, Up } from "./process.ts";
 import { settingsOf } from "./step-process.ts";
 
@@ -82,10 +89,10 @@ export function possibleEvents(
     return [free({ kind: "restart" }), ...others];
   }
   const config = settingsOf(kernelConfigOf(bounds, process.id), process);
-  const matters: Matters = (event) => !isWithoutEffect(kernel, config, process.state, event);
+  const matters: Matters = (event) => !isWithoutEffect(kernel, config, process, event);
   return [
     ...timers(config, process, bounds, matters),
-    ...requests(process, { bounds, budget }, matters),
+    ...requests(process, { bounds, budget }, matters, kernel.own !== undefined),
     ...snapshots(process.state, bounds, matters),
     ...reports(process, bounds, matters),
     ...(process.stream.length > 0 ? [free({ kind: "flush" })] : []),
@@ -109,7 +116,7 @@ const REQUESTS: readonly Event["kind"][] = [
 function isWithoutEffect(
   kernel: Kernel,
   config: KernelConfig,
-  state: State,
+  { state, host }: Up,
   event: Event,
 ): boolean {
   try {
@@ -118,11 +125,23 @@ function isWithoutEffect(
     const isRefused = REQUESTS.includes(event.kind)
       ? first?.kind === "reject" && first.request === event.kind && more.length === 0
       : effects.every(({ kind }) => kind === "ignored");
-    return isRefused && isEqual(after, state);
+    if (!isRefused || !isEqual(after, state)) return false;
+    if (kernel.own === undefined) return true;
+    return !isSeenBy(kernel.own, { config, host, before: state, event, after, effects });
   } catch {
     // Let it happen, so that it is reported.
     return false;
   }
+}
+
+/** Whether one of the user's properties could tell that this refused step was taken. */
+function isSeenBy(own: readonly OwnProperty[], step: KernelStep): boolean {
+  if (!isEqual(hostAfter(step), step.host)) return true;
+  return own.some((it) => {
+    // The history records a read even if it is refused.
+    if (it.over === "history") return step.event.kind === "read";
+    return it.over === "step" && !it.holds(step);
+  });
 }
 
 /**
@@ -153,14 +172,25 @@ function hasTermLeft({ currentTerm }: State, { terms }: Bounds): boolean {
   return currentTerm < terms;
 }
 
-/** The requests of clients and operators. They may ask any server for anything. */
-function requests({ state, id }: Up, limits: Limits, matters: Matters): readonly PossibleEvent[] {
+/**
+ * The requests of clients and operators. They may ask any server for anything. A refused request
+ * uses up its number, so the next one has another command, read or change. With `keepsNumbers` that
+ * is a step too, because a user's property may tell those apart.
+ */
+function requests(
+  { state, id }: Up,
+  limits: Limits,
+  matters: Matters,
+  keepsNumbers: boolean,
+): readonly PossibleEvent[] {
   const { bounds } = limits;
   const { role, leaderId } = state;
   const isLeader = role.kind === "leader";
+  const skipsNumber = ({ spends, ordinal }: PossibleEvent): boolean =>
+    keepsNumbers && spends !== null && ordinal !== null && ordinal + 1 < limitOf(bounds, spends);
   // Where a correct kernel may take a request, its rejection is a step too.
   const offered = (isExpected: boolean, events: readonly PossibleEvent[]) =>
-    isExpected ? events : events.filter(({ event }) => matters(event as Event));
+    isExpected ? events : events.filter((it) => skipsNumber(it) || matters(it.event as Event));
   const reads = numbered(limits, "reads", (n) => ({ kind: "read", read: readNamed(n) }));
   const targets = bounds.transfers > 0 ? serverNames(bounds) : [];
   const mayTransferTo = (to: ServerId): boolean =>

@@ -1,5 +1,5 @@
 /** Which safety properties a check or a replay evaluates. */
-import { type Always, always, endToEnd } from "../../../spec/index.ts";
+import { always, endToEnd, type Invariant } from "../../../spec/index.ts";
 import type { Kernel } from "./kernel.ts";
 
 /**
@@ -10,9 +10,16 @@ export type PropertySelection = "all" | "end-to-end";
 
 export const propertySelections: readonly PropertySelection[] = ["all", "end-to-end"];
 
-/** The properties of a selection. Clauses of one property share its name. */
-export function selectedProperties(selection: PropertySelection = "all"): readonly Always[] {
-  return selection === "all" ? always : endToEnd;
+/**
+ * The properties of a selection, and then the user's that `kernel` carries. Clauses of one property
+ * share its name.
+ */
+export function selectedProperties(
+  selection: PropertySelection | undefined,
+  { own }: Pick<Kernel, "own">,
+): readonly Invariant[] {
+  const ours = selection === "end-to-end" ? endToEnd : always;
+  return own === undefined ? ours : [...ours, ...own.filter(({ isSought }) => isSought)];
 }
 
 /** `kernel` as a selection runs it: for `end-to-end` without assertions, if it can do without. */

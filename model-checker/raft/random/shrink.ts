@@ -6,7 +6,7 @@ import { FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
 import { minimised, type Rerun } from "../../search/delta-debugging.ts";
 import { CONFORMANCE, type Conformance, firstNonconformance } from "../conformance/contract.ts";
 import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
-import { type Kernel, realKernel } from "../model/kernel.ts";
+import { type Kernel, realKernel, seeking } from "../model/kernel.ts";
 import { selectedKernel, selectedProperties } from "../model/property-selection.ts";
 import { type Action, initialWorld, perform, type World, type WorldStep } from "../model/world.ts";
 import { parseAction } from "../trace/schedule.ts";
@@ -23,8 +23,9 @@ export function shrink(
   conformance: Conformance | null = null,
 ): Counterexample {
   const { property, properties, schedule } = counterexample;
-  const kernel = selectedKernel(given, properties);
+  const kernel = seeking(selectedKernel(given, properties), [property]);
   if (property === PROGRESS || property === FAIR_PROGRESS) return counterexample;
+  if (schedule.length === 0) return counterexample;
   const bounds = { ...counterexample.bounds, messages: Number.POSITIVE_INFINITY };
   const start = initialWorld(bounds, kernel);
   const rerun: Rerun<Action> = (actions) => {
@@ -84,7 +85,7 @@ function violationIn(
   const isNonconforming = firstNonconformance(conformance, outcome.serverSteps) !== null;
   if (isNonconforming && wanted === CONFORMANCE) return CONFORMANCE;
   try {
-    const selected = selectedProperties(properties);
+    const selected = selectedProperties(properties, before.kernel);
     const first = violationAfter(before, outcome, selected);
     if (first === null) return isNonconforming ? CONFORMANCE : null;
     const named = selected.filter(({ name }) => name === wanted);

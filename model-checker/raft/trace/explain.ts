@@ -8,6 +8,7 @@ import {
 } from "../conformance/contract.ts";
 import { FAULTS_STOP, missingGoals, missingLines } from "../liveness/progress.ts";
 import { KERNEL_INVARIANTS, witnessIn } from "../model/evaluate.ts";
+import type { OwnKind } from "../model/kernel.ts";
 import { ENDLESS_WRITES } from "../model/step-process.ts";
 import type { WorldStep } from "../model/world.ts";
 import { lassoFrom, lassoLines } from "./lasso.ts";
@@ -15,6 +16,8 @@ import { lassoFrom, lassoLines } from "./lasso.ts";
 /** A witness, with further lines where a sentence is not enough. */
 export interface Explanation extends Witness {
   readonly details: readonly string[];
+  /** Present if the property is one of `withProperties`. */
+  readonly own?: { readonly kind: OwnKind; readonly rule: string };
 }
 
 /** Why the last step of `run`, which starts in the initial state, violates `property`. */
@@ -59,6 +62,9 @@ export function explain(
       details,
     );
   }
+  const own = outcome.world.kernel.own?.find(({ name }) => name === property);
+  const found = own && witnessIn(own, run);
+  if (own && found) return { ...found, details: [], own: { kind: own.own, rule: own.rule } };
   const clauses = [...new Set([...always, ...endToEnd])].filter(({ name }) => name === property);
   try {
     const witness = clauses.map((clause) => witnessIn(clause, run)).find((it) => it !== null);

@@ -17,7 +17,7 @@ import {
   selectedKernel,
   selectedProperties,
 } from "../model/property-selection.ts";
-import { initialWorld, perform, type World } from "../model/world.ts";
+import { environmentStep, initialWorld, perform, type World } from "../model/world.ts";
 import { formatAction, parseAction } from "./schedule.ts";
 import { highest } from "./server-status.ts";
 import { expandStabilize } from "./stabilize.ts";
@@ -124,6 +124,11 @@ export function startAfter(
       violation,
     };
   };
+  const selected = selectedProperties(properties, first.kernel);
+  // A search that starts after the prefix does not see the initial state.
+  const own = first.kernel.own?.filter(({ isSought }) => isSought) ?? [];
+  const atFirst = violationOf(environmentStep(world), own);
+  if (atFirst !== null) return ended(atFirst);
   for (const next of expandStabilize(prefix.actions, () => world)) {
     if ("fault" in next) return next;
     const { line, text, digest } = next;
@@ -143,9 +148,7 @@ export function startAfter(
     world = outcome.world;
     worlds.push(world);
     const isNonconforming = firstNonconformance(conformance, outcome.serverSteps) !== null;
-    const violation =
-      violationOf(outcome, selectedProperties(properties)) ??
-      (isNonconforming ? CONFORMANCE : null);
+    const violation = violationOf(outcome, selected) ?? (isNonconforming ? CONFORMANCE : null);
     if (violation !== null) return ended(violation);
   }
   const excess = excessOf(world, bounds);

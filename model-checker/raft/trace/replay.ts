@@ -5,11 +5,12 @@
  */
 import { KERNEL_REVISION } from "../../../kernel/index.ts";
 import { counted } from "../../../lib/text/format.ts";
-import { type Always, always, FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
+import { FAIR_PROGRESS, type Invariant, PROGRESS } from "../../../spec/index.ts";
 import { CONFORMANCE, type Conformance, firstNonconformance } from "../conformance/contract.ts";
 import { missingGoals } from "../liveness/progress.ts";
 import { KERNEL_INVARIANTS, violationOf } from "../model/evaluate.ts";
-import { realKernel } from "../model/kernel.ts";
+import { goalsOf, realKernel, seeking } from "../model/kernel.ts";
+import { PropertyError } from "../model/own-properties.ts";
 import { selectedKernel, selectedProperties } from "../model/property-selection.ts";
 import {
   type Action,
@@ -39,7 +40,10 @@ export interface ReplayStep {
   readonly changes: readonly string[];
 }
 
-/** A trace that replays exactly. `violation` is the property that its last action violates. */
+/**
+ * A trace that replays exactly. `violation` is the property that its last action violates, or the
+ * goal that it reaches.
+ */
 export interface Replayed {
   readonly ok: true;
   readonly steps: readonly ReplayStep[];
@@ -50,6 +54,8 @@ export interface Replayed {
   readonly lasso: Lasso | null;
   /** @deprecated Use `lasso`. */
   readonly endless: Lasso | null;
+  /** For each goal of `withProperties`: the number of actions that first reach it, or null. */
+  readonly goals?: readonly { readonly name: string; readonly reachedAfter: number | null }[];
 }
 
 /** A trace that does not replay exactly. */
@@ -75,11 +81,17 @@ export function replay(
 ): Replayed | NotReplayed {
   const trace = "schedule" in given ? traceOf(given) : given;
   const steps: ReplayStep[] = [];
-  let world = initialWorld(trace.bounds, selectedKernel(kernel, trace.properties));
+  const selected = seeking(selectedKernel(kernel, trace.properties), [trace.property]);
+  let world = initialWorld(trace.bounds, selected);
   const fail = (line: number, why: string, possible: readonly string[] = []): NotReplayed => {
     return { ok: false, steps, line, why, possible };
   };
-  const first = verdictMismatch(trace, 0, environmentStep(world), conformance);
+  const hasIt = kernel.own?.some((it) => it.name === trace.property && it.own === trace.own);
+  if (trace.own !== undefined && !hasIt) {
+    return fail(2, `the trace is about your ${trace.own} "${trace.property}", which is not given`);
+  }
+  const start = environmentStep(world);
+  const first = verdictMismatch(trace, 0, start, conformance);
   if (first !== null) return fail(lineAfter(trace, 0), first);
   for (const [i, recorded] of trace.actions.entries()) {
     const step = replayStep(world, recorded);
@@ -97,7 +109,13 @@ export function replay(
   const run = steps.length === 0 ? [environmentStep(world)] : steps.map(({ outcome }) => outcome);
   const explanation = property === null ? null : explain(property, run, conformance);
   const lasso = property === FAIR_PROGRESS ? lassoFrom(world) : null;
-  return { ok: true, steps, violation: property, explanation, lasso, endless: lasso };
+  const goals = goalsOf(kernel).map((goal) => {
+    const outcomes = [start, ...steps.map(({ outcome }) => outcome)];
+    const at = outcomes.findIndex((it) => violationOf(it, [goal]) === goal.name);
+    return { name: goal.name, reachedAfter: at < 0 ? null : at };
+  });
+  const end = { violation: property, explanation, lasso, endless: lasso };
+  return { ok: true, steps, ...end, ...(goals.length > 0 && { goals }) };
 }
 
 /** The checks that a replay left out, in sentences. */
@@ -154,7 +172,7 @@ function verdictMismatch(
   conformance: Conformance | null,
 ): string | null {
   const { property, actions } = trace;
-  const selected = selectedProperties(trace.properties);
+  const selected = selectedProperties(trace.properties, outcome.world.kernel);
   const isLast = count === actions.length;
   const isNonconforming = firstNonconformance(conformance, outcome.serverSteps) !== null;
   if (isLast && property === CONFORMANCE && isNonconforming) return null;
@@ -164,7 +182,9 @@ function verdictMismatch(
   const violated = firstViolation(outcome, selected) ?? (isNonconforming ? CONFORMANCE : null);
   if (violated === null) {
     return isLast && property !== null
-      ? `the trace says that its end violates ${property}, but nothing is violated`
+      ? trace.own === "goal"
+        ? `the trace says that its end reaches ${property}, but it does not`
+        : `the trace says that its end violates ${property}, but nothing is violated`
       : null;
   }
   if (property === null) return `this violates ${violated}, but the trace says "property none"`;
@@ -174,18 +194,26 @@ function verdictMismatch(
 }
 
 /** Whether the outcome violates this very property, whatever else it violates. */
-function violates(outcome: WorldStep, property: string, selected: readonly Always[]): boolean {
+function violates(outcome: WorldStep, property: string, selected: readonly Invariant[]): boolean {
   if (firstViolation(outcome, selected) === property) return true;
   const only = selected.filter(({ name }) => name === property);
   // One that throws on this state does not hold either.
   return outcome.broken === null && firstViolation(outcome, only) !== null;
 }
 
-/** As `violationOf`, but a state on which a property throws violates the kernel's invariants. */
-export function firstViolation(outcome: WorldStep, properties = always): string | null {
+/**
+ * As `violationOf`, but a state on which one of our properties throws violates the
+ * kernel's invariants.
+ * @throws ProtocolError if a property of the user's fails in itself.
+ */
+export function firstViolation(
+  outcome: WorldStep,
+  properties?: readonly Invariant[],
+): string | null {
   try {
     return violationOf(outcome, properties);
-  } catch {
+  } catch (error) {
+    if (error instanceof PropertyError) throw error;
     return KERNEL_INVARIANTS;
   }
 }

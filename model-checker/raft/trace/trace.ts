@@ -16,6 +16,9 @@
  * Version 2 adds one or both of two lines after `property`. `properties end-to-end`: a replay
  * evaluates only these. `kernel 2`: the revision of the kernel that the digests are of. A trace
  * without either, and without a bound in `LATER_BOUNDS`, is written as version 1.
+ *
+ * Version 3 is for a property of the user's. In the place of `property NAME`, it has
+ * `invariant NAME` or `goal NAME`.
  */
 import { KERNEL_REVISION } from "../../../kernel/index.ts";
 import { always, FAIR_PROGRESS, PROGRESS } from "../../../spec/index.ts";
@@ -30,6 +33,7 @@ import {
 } from "../model/bounds.ts";
 import { canonicalWorld } from "../model/canonical-world.ts";
 import { KERNEL_INVARIANTS } from "../model/evaluate.ts";
+import type { OwnKind } from "../model/kernel.ts";
 import type { Process } from "../model/process.ts";
 import { type PropertySelection, propertySelections } from "../model/property-selection.ts";
 import { prunedWorld } from "../model/pruning.ts";
@@ -39,6 +43,8 @@ import type { World } from "../model/world.ts";
 export interface Counterexample {
   readonly bounds: Bounds;
   readonly property: string;
+  /** Present if `property` is one of `withProperties`. A schedule ends by reaching a goal. */
+  readonly own?: OwnKind;
   /** The properties that were evaluated; absent: all. Others may fail on the way. */
   readonly properties?: PropertySelection;
   /** One action a line, in the schedule syntax. */
@@ -65,6 +71,8 @@ export interface TraceAction {
 export interface Trace {
   /** The always property that the last action violates, or null. */
   readonly property: string | null;
+  /** Present if `property` is one of `withProperties`. */
+  readonly own?: OwnKind;
   /** The properties to evaluate; absent: all. */
   readonly properties?: PropertySelection;
   /** The `KERNEL_REVISION` that the digests are of; absent where that is not known. */
@@ -85,6 +93,7 @@ export interface TraceSyntaxError {
 
 const HEADER = "quorate trace 1";
 const HEADER_2 = "quorate trace 2";
+const HEADER_3 = "quorate trace 3";
 const UNLIMITED = "unlimited";
 const NO_CHANGES = "none";
 const DIGEST = /^[0-9a-f]{12}$/;
@@ -163,7 +172,7 @@ function withoutRounds(process: Process): Process {
 }
 
 /** A counterexample, or a schedule that is not known to violate anything. */
-export type Schedule = Pick<Counterexample, "bounds" | "schedule" | "properties"> & {
+export type Schedule = Pick<Counterexample, "bounds" | "schedule" | "properties" | "own"> & {
   readonly property: string | null;
   readonly bug?: string;
   readonly claim?: Claim;
@@ -171,7 +180,7 @@ export type Schedule = Pick<Counterexample, "bounds" | "schedule" | "properties"
 
 /** A schedule as a trace, each action at the line where it will be written. */
 export function traceOf(
-  { property, properties, bug, claim, bounds, schedule }: Schedule,
+  { property, own, properties, bug, claim, bounds, schedule }: Schedule,
   digests: readonly string[] = [],
 ): Trace {
   const kernel = digests.length > 0 ? KERNEL_REVISION : undefined;
@@ -183,6 +192,7 @@ export function traceOf(
     digest: digests[i] ?? null,
   }));
   const optional = {
+    ...(own && { own }),
     ...(properties && { properties }),
     ...(kernel && { kernel }),
     ...(bug && { bug }),
@@ -193,12 +203,13 @@ export function traceOf(
 
 /** The text of a trace, or of a counterexample. */
 export function formatTrace(trace: Trace | Schedule): string {
-  const { property, properties, kernel, bug, claim, bounds, actions } =
+  const { property, own, properties, kernel, bug, claim, bounds, actions } =
     "schedule" in trace ? traceOf(trace) : trace;
   const names = writtenBounds(bounds);
+  const isFirst = properties === undefined && kernel === undefined && !hasLaterBounds(bounds);
   const lines = [
-    properties === undefined && kernel === undefined && !hasLaterBounds(bounds) ? HEADER : HEADER_2,
-    `property ${property ?? "none"}`,
+    own !== undefined ? HEADER_3 : isFirst ? HEADER : HEADER_2,
+    `${own ?? "property"} ${property ?? "none"}`,
     ...(properties === undefined ? [] : [`properties ${properties}`]),
     ...(kernel === undefined ? [] : [`kernel ${kernel}`]),
     ...(bug === undefined ? [] : [`bug ${bug}`]),
@@ -242,17 +253,18 @@ export function parseSchedule(text: string): readonly TraceAction[] | TraceSynta
 export function parseTrace(text: string): Trace | TraceSyntaxError {
   const lines = linesOf(text).filter((line) => line.text !== "");
   const [first, second] = lines;
-  if (first?.text !== HEADER && first?.text !== HEADER_2) {
+  if (first === undefined || ![HEADER, HEADER_2, HEADER_3].includes(first.text)) {
     const found = first === undefined ? "nothing" : `"${first.text}"`;
     return { line: first?.number ?? 1, fault: `expected "${HEADER}", found ${found}` };
   }
-  const property = parseProperty(second, first.number + 1);
-  if (typeof property === "object" && property !== null) return property;
+  const isOwn = first.text === HEADER_3;
+  const subject = (isOwn ? parseOwnProperty : parseProperty)(second, first.number + 1);
+  if ("fault" in subject) return subject;
   let bounds: Bounds = defaultBounds;
   const seen = new Set<string>();
   const actions: TraceAction[] = [];
   const rest = lines.slice(2);
-  const selection = first.text === HEADER ? {} : parseVersion2(rest, first.number + 2);
+  const selection = first.text === HEADER ? {} : parseVersion2(rest, first.number + 2, isOwn);
   if ("fault" in selection) return selection;
   const [, bug] = /^bug\s+(\S+)$/.exec(rest[0]?.text ?? "") ?? [];
   if (bug !== undefined) rest.shift();
@@ -272,20 +284,22 @@ export function parseTrace(text: string): Trace | TraceSyntaxError {
       actions.push(action);
     }
   }
-  return { property, ...selection, ...(bug && { bug }), ...(claim && { claim }), bounds, actions };
+  const head = { ...subject, ...selection, ...(bug && { bug }), ...(claim && { claim }) };
+  return { ...head, bounds, actions };
 }
 
-/** Takes the lines that version 2 adds from the front of `lines`. */
+/** Takes the lines that version 2 adds from the front of `lines`. Version 3 may lack them. */
 function parseVersion2(
   lines: Line[],
   expectedAt: number,
+  areOptional: boolean,
 ): Pick<Trace, "properties" | "kernel"> | TraceSyntaxError {
   const namesKernel = (): boolean => /^kernel\b/.test(lines[0]?.text ?? "");
   // A later bound alone makes a trace one of version 2.
   const isByBound = lines.some(({ text }) =>
     LATER_BOUNDS.some((it) => text.startsWith(`bound ${boundLabel(it)} `)),
   );
-  if (isByBound && !/^(properties|kernel)\b/.test(lines[0]?.text ?? "")) return {};
+  if ((isByBound || areOptional) && !/^(properties|kernel)\b/.test(lines[0]?.text ?? "")) return {};
   const selection = namesKernel() ? {} : parseSelection(lines.shift(), expectedAt);
   if ("fault" in selection || !namesKernel()) return selection;
   const { number, text } = lines.shift() as Line;
@@ -312,10 +326,18 @@ function claimOf(line: string): Claim | null {
   return rule === undefined || what === undefined ? null : { rule, what };
 }
 
-function parseProperty(
-  line: Line | undefined,
-  expectedAt: number,
-): string | null | TraceSyntaxError {
+type Subject = Pick<Trace, "property" | "own">;
+
+function parseOwnProperty(line: Line | undefined, expectedAt: number): Subject | TraceSyntaxError {
+  const [own, ...words] = line?.text.split(/\s+/) ?? [];
+  const property = words.join(" ");
+  if ((own === "invariant" || own === "goal") && property !== "") return { property, own };
+  const found = line === undefined ? "the end" : `"${line.text}"`;
+  const fault = `expected "invariant NAME" or "goal NAME", found ${found}`;
+  return { line: line?.number ?? expectedAt, fault };
+}
+
+function parseProperty(line: Line | undefined, expectedAt: number): Subject | TraceSyntaxError {
   const [word, ...words] = line?.text.split(/\s+/) ?? [];
   const name = words.join(" ");
   if (word !== "property" || name === "") {
@@ -323,7 +345,7 @@ function parseProperty(
     const message = `expected "property NAME" or "property none", found ${found}`;
     return { line: line?.number ?? expectedAt, fault: message };
   }
-  if (name === "none") return null;
+  if (name === "none") return { property: null };
   const known = [
     ...always.map((it) => it.name),
     KERNEL_INVARIANTS,
@@ -331,7 +353,7 @@ function parseProperty(
     PROGRESS,
     FAIR_PROGRESS,
   ];
-  if (known.includes(name)) return name;
+  if (known.includes(name)) return { property: name };
   const message = `there is no property "${name}"; there are none, ${known.join(", ")}`;
   return { line: line?.number ?? expectedAt, fault: message };
 }

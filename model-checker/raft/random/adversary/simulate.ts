@@ -4,8 +4,7 @@
  */
 
 import {
-  type Always,
-  always,
+  type Invariant,
   isMajorityOfCommitted,
   type LogView,
   logViewOf,
@@ -14,7 +13,8 @@ import {
 } from "../../../../spec/index.ts";
 import type { Bounds } from "../../model/bounds.ts";
 import { KERNEL_INVARIANTS, reachedBy, viewsOf, violationOf } from "../../model/evaluate.ts";
-import { realKernel } from "../../model/kernel.ts";
+import { goalsOf, realKernel } from "../../model/kernel.ts";
+import { PropertyError } from "../../model/own-properties.ts";
 import {
   type PropertySelection,
   selectedKernel,
@@ -57,7 +57,8 @@ export function startSimulation(
   properties: PropertySelection = "all",
 ): Simulation {
   const world = initialWorld(bounds, selectedKernel(kernel, properties));
-  const violation = violationOf(environmentStep(world), selectedProperties(properties));
+  const violation = violationOf(environmentStep(world), selectedProperties(properties, kernel));
+  noteGoals(environmentStep(world), reached);
   return {
     world,
     properties,
@@ -80,13 +81,15 @@ export function act(run: Simulation, action: Action): boolean {
   run.world = outcome.world;
   noteTimers(run, outcome);
   const wanted = sometimes.filter(({ name }) => !run.reached.has(name));
-  const selected = selectedProperties(run.properties);
+  const selected = selectedProperties(run.properties, before.kernel);
   try {
     run.violation = violationAfter(before, outcome, selected);
     run.detail = outcome.broken ?? "";
     if (run.violation !== null) return true;
     for (const name of reachedBy(before, action, outcome, wanted)) run.reached.add(name);
+    noteGoals(outcome, run.reached);
   } catch (error) {
+    if (error instanceof PropertyError) throw error;
     const throwing =
       selected.find((it) => throws(() => violationAfter(before, outcome, [it]))) ??
       wanted.find((it) => throws(() => reachedBy(before, action, outcome, [it])));
@@ -95,6 +98,13 @@ export function act(run: Simulation, action: Action): boolean {
     run.detail = unreadableState(throwing.name, error);
   }
   return true;
+}
+
+/** Adds the names of the user's goals that `outcome` reaches. */
+function noteGoals(outcome: WorldStep, reached: Set<string>): void {
+  for (const goal of goalsOf(outcome.world.kernel)) {
+    if (!reached.has(goal.name) && violationOf(outcome, [goal]) !== null) reached.add(goal.name);
+  }
 }
 
 function throws(work: () => unknown): boolean {
@@ -137,7 +147,7 @@ export function scheduleOf(
 export function violationAfter(
   before: World,
   outcome: WorldStep,
-  properties = always,
+  properties = selectedProperties("all", before.kernel),
 ): string | null {
   if (outcome.broken !== null) return KERNEL_INVARIANTS;
   if (outcome.server === null) return null;
@@ -165,7 +175,7 @@ interface Change {
   readonly isSameHistory: boolean;
 }
 
-function holdsAfter(property: Exclude<Always, { over: "step" }>, change: Change): boolean {
+function holdsAfter(property: Exclude<Invariant, { over: "step" }>, change: Change): boolean {
   const { world, views, logs, position, isSameHistory } = change;
   const { history } = world.environment;
   const [view, log] = [views[position], logs[position]];
@@ -173,6 +183,8 @@ function holdsAfter(property: Exclude<Always, { over: "step" }>, change: Change)
   switch (property.over) {
     case "server":
       return property.holds(view);
+    case "cluster":
+      return property.holds(views);
     case "pair":
       return logs.every(
         (other) =>

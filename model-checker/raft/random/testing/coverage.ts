@@ -8,7 +8,7 @@ import type { Simulation } from "../adversary/simulate.ts";
 export interface Coverage {
   readonly runs: number;
   readonly steps: number;
-  /** The situations (`sometimes` of `quorate/spec`) that some run reached, sorted. */
+  /** The situations (`sometimes` of `quorate/spec`, and your goals) that were reached, sorted. */
   readonly reached: readonly string[];
   /** Those that no run reached: nothing is known about the kernel there. */
   readonly unreached: readonly string[];
@@ -19,8 +19,13 @@ export interface Coverage {
 export class CoverageCounter {
   /** Runs add to this set. */
   readonly reached = new Set<string>();
+  readonly #situations: readonly Named[];
   #runs = 0;
   #steps = 0;
+
+  constructor(goals: readonly Named[] = []) {
+    this.#situations = [...sometimes, ...goals];
+  }
 
   count({ actions }: Simulation): void {
     this.#runs += 1;
@@ -28,7 +33,7 @@ export class CoverageCounter {
   }
 
   get coverage(): Coverage {
-    return coverageOf({ runs: this.#runs, steps: this.#steps }, sometimes, this.reached);
+    return coverageOf({ runs: this.#runs, steps: this.#steps }, this.#situations, this.reached);
   }
 }
 

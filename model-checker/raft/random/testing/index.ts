@@ -10,6 +10,7 @@ export type { Bug, Change, Patch } from "../../catalog/bugs/bug.ts";
 export { bugNamed, bugs } from "../../catalog/bugs/index.ts";
 export { kernelWith } from "../../catalog/bugs/load.ts";
 export { type Kernel, realKernel } from "../../model/kernel.ts";
+export { withProperties } from "../../model/own-properties.ts";
 export type { Plan } from "../adversary/adversary.ts";
 export type { Coverage } from "./coverage.ts";
 export type { SeededRuns } from "./moves.ts";

@@ -26,11 +26,19 @@ export function requireKernel(kernel: Kernel): void {
   throw new TypeError(`the kernel lacks ${missing.join(", ")}: pass { ...realKernel, ...yours }`);
 }
 
+/** @throws TypeError if `kernel` has properties of the user's, which `test` would not evaluate. */
+export function refuseOwnProperties(kernel: Kernel, test: string): void {
+  if (kernel.own === undefined) return;
+  throw new TypeError(
+    `${test} runs no cluster, so it cannot check your properties: use kernelProperty`,
+  );
+}
+
 /** In `{ ...realKernel, ...yours }`, a wrong name leaves the real kernel, which passes. */
 function refuseUnusedExports(kernel: Kernel): void {
   const parts = Object.keys(realKernel) as (keyof Kernel)[];
   const replaced = parts.filter((name) => kernel[name] !== realKernel[name]);
-  const others = Object.keys(kernel).filter((name) => !(name in realKernel));
+  const others = Object.keys(kernel).filter((name) => !(name in realKernel) && name !== "own");
   const typo = misspelledExport(others, replaced);
   if (typo !== null) throw new TypeError(typo);
   // All of `quorate/kernel`, spread into the object, is the real kernel on purpose.

@@ -1,7 +1,7 @@
 /** Random schedules as a property of fast-check, and as one call. */
 
 import * as fc from "fast-check";
-import { type Kernel, realKernel } from "../../model/kernel.ts";
+import { goalsOf, type Kernel, realKernel } from "../../model/kernel.ts";
 import { type PropertySelection, propertySelections } from "../../model/property-selection.ts";
 import type { Action, World } from "../../model/world.ts";
 import { type Plan, simulate } from "../adversary/adversary.ts";
@@ -28,6 +28,7 @@ export type KernelProperty = PropertyOf<Plan> & { coverage(): Coverage };
 /**
  * The property that `kernel` keeps every safety property after every step of a random schedule, and
  * that the cluster converges once faults stop. A failing run throws a shrunk `KernelViolation`.
+ * It checks the invariants of `withProperties` too, and `coverage` says which goals it reached.
  * @throws RangeError for an impossible option, and TypeError for an incomplete kernel.
  * @example
  * ```ts
@@ -51,7 +52,7 @@ export function kernelProperty(
       `properties must be ${propertySelections.join(" or ")}, not ${properties}`,
     );
   }
-  const counter = new CoverageCounter();
+  const counter = new CoverageCounter(goalsOf(kernel));
   // Removing actions gives shorter counterexamples than shrinking the numbers that chose them.
   const plans = fc.noShrink(schedules(size)).map((plan) => {
     const text = (): string => `a schedule of ${plan.bounds.servers} voters`;

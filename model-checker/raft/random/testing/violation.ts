@@ -27,10 +27,13 @@ export class KernelViolation extends Error {
     const property = run.violation ?? "";
     const schedule = scheduleOf(bounds, decisiveActions(run), kernel);
     // A replay evaluates only safety properties.
-    const isSafety = property === KERNEL_INVARIANTS || always.some((it) => it.name === property);
+    const own = kernel.own?.find((it) => it.name === property)?.own;
+    const isOurs = property === KERNEL_INVARIANTS || always.some((it) => it.name === property);
+    const isSafety = isOurs || own !== undefined;
     const selection = run.properties !== "all" && { properties: run.properties };
-    const trace = traceOf({ property: isSafety ? property : null, ...selection, bounds, schedule });
-    const isRule = !selection && isSafety && !endToEnd.some((it) => it.name === property);
+    const subject = { property: isSafety ? property : null, ...(own && { own }) };
+    const trace = traceOf({ ...subject, ...selection, bounds, schedule });
+    const isRule = !selection && isOurs && !endToEnd.some((it) => it.name === property);
     const replayed = replay(trace, kernel);
     const detail = property === LIVENESS ? `Faults stop here. Then, ${run.detail}.` : run.detail;
     const lines = replayed.ok

@@ -35,6 +35,8 @@ export function counterexampleLines(
   screen: Screen,
   verbose = false,
 ): readonly string[] {
+  const isGoal = explanation?.own?.kind === "goal";
+  const rule = explanation?.own?.rule ?? ruleOf(violation ?? "");
   const why =
     violation === null || explanation === null
       ? []
@@ -45,8 +47,8 @@ export function counterexampleLines(
             .slice(0, lasso === null ? undefined : 1)
             .flatMap((line) => wrapped(line, 2, screen.width, 4)),
           "",
-          ...wrapped(`${titleOf(violation)}: ${ruleOf(violation)}`, 2, screen.width),
-          "",
+          // The explanation of a goal is its rule.
+          ...(isGoal ? [] : [...wrapped(`${titleOf(violation)}: ${rule}`, 2, screen.width), ""]),
         ];
   const legend = chartLegend(screen).map((line) => `  ${line}`);
   const part = (heading: string, own: readonly PlayedStep[]): readonly string[] =>
@@ -65,7 +67,7 @@ export function counterexampleLines(
   return [
     ...why,
     ...(verbose ? [...scheduleLines(steps, screen), ""] : []),
-    ...sequenceChart(chartOf(steps, explanation?.steps), violation, screen),
+    ...sequenceChart(chartOf(steps, explanation?.steps), violation, screen, isGoal),
     "",
     ...legend,
   ];

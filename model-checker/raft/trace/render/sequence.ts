@@ -98,17 +98,19 @@ function column({ gutter, gap }: Layout, position: number): number {
   return gutter + position * gap;
 }
 
-/** `violation` is the property that the last step violates, or null. */
+/** `violation` is the property that the last step violates, the goal that it reaches, or null. */
 export function sequenceChart(
   chart: Chart,
   violation: string | null,
   screen: Screen,
+  isGoal = false,
 ): readonly string[] {
   const layout = layoutFor(chart, screen);
   const heading = headingOf(layout, chart);
   const rows = chart.rows.flatMap((row) => rowLines(layout, row, chart.servers[row.at ?? -1]));
   const last = chart.rows.at(-1)?.statuses ?? chart.start;
-  const end = [{ text: `^ violates ${titleOf(violation ?? "")}`, tone: "mark" }] as const;
+  const verb = isGoal ? "reaches" : "violates";
+  const end = [{ text: `^ ${verb} ${titleOf(violation ?? "")}`, tone: "mark" }] as const;
   return [
     heading,
     ...rows,

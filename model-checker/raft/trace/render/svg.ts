@@ -45,7 +45,8 @@ export function pictureOf(
   violation: string | null,
   explanation: Explanation | null,
 ): string {
-  const title = violation === null ? "Every property holds" : `${titleOf(violation)} is violated`;
+  const how = explanation?.own?.kind === "goal" ? "reached" : "violated";
+  const title = violation === null ? "Every property holds" : `${titleOf(violation)} is ${how}`;
   return svgOf(chartOf(steps, explanation?.steps), { title, explanation });
 }
 

@@ -1,0 +1,262 @@
+/** A user's invariants and goals, in the library. */
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { lastIndex, type State } from "../../../../kernel/index.ts";
+import {
+  type Bounds,
+  check,
+  checkUnbounded,
+  defaultBounds,
+  formatTrace,
+  parsePrefix,
+  parseTrace,
+  realKernel,
+  replay,
+  type Trace,
+  withProperties,
+} from "../../../../model-checker/index.ts";
+import {
+  bugNamed,
+  fuzzKernel,
+  kernelProperty,
+  kernelWith,
+  sessionProperty,
+  stepProperty,
+} from "../../../../model-checker/raft/random/testing/index.ts";
+import {
+  electionSafety,
+  type Invariant,
+  invariant,
+  type Reachable,
+  reachable,
+  SERVER,
+  type ServerView,
+} from "../../../../spec/index.ts";
+import { SEED } from "../../../tools/seed.ts";
+import { shortestRun } from "./plain-search.ts";
+
+const small: Bounds = {
+  ...defaultBounds,
+  ...{ terms: 1, log: 1, proposals: 0, crashes: 0, messages: 2, loss: true },
+  ...{ preVote: false, checkQuorum: false, heartbeats: false },
+};
+const two: Bounds = { ...small, servers: 2 };
+
+const leads = ({ state }: ServerView) => state?.role.kind === "leader";
+const peersOf = (state: State | null) => (state?.role.kind === "leader" ? state.role.peers : []);
+const kernelOf = (...properties: (Invariant | Reachable)[]) =>
+  withProperties(realKernel, properties);
+const never = (name: string, isBad: (server: ServerView) => unknown) =>
+  invariant("server", name, `${name}.`, (_, server) => !isBad(server));
+const aLeader = reachable("server", "A Leader", "Some server leads.", leads);
+const noLeader = invariant("server", "No Leader", "No server leads.", (fail, server) => {
+  return !leads(server) || fail`${SERVER} leads`;
+});
+
+describe("no reduction hides a violation", () => {
+  it.for<[Invariant, number | null, Partial<Bounds>?]>([
+    [never("n3 leads", (it) => it.id === "n3" && leads(it)), 4],
+    [
+      never("a peer missed one timeout", (it) => peersOf(it.state).some((p) => p.silentFor === 1)),
+      7,
+    ],
+    [never("n3 reaches term 2", (it) => it.id === "n3" && it.durable.currentTerm > 1), null, two],
+    [
+      invariant("step", "a follower of a leader gets a proposal", "", (_, { event, after }) => {
+        return (
+          event.kind !== "propose" || after.role.kind !== "follower" || after.leaderId === null
+        );
+      }),
+      6,
+      { log: 2, proposals: 1 },
+    ],
+    [
+      never("the second command is stored without the first", ({ durable }) =>
+        JSON.stringify(durable.entries[1]?.payload ?? "").includes('"b"'),
+      ),
+      5,
+      { servers: 2, log: 2, proposals: 2 },
+    ],
+    [
+      invariant("history", "a read is refused", "", (_, { reads }) => {
+        return reads.every(({ outcome }) => outcome !== "rejected");
+      }),
+      1,
+      { reads: 1 },
+    ],
+    [
+      invariant("history", "n2 is elected", "", (_, { leaders }) => !leaders.flat().includes("n2")),
+      4,
+    ],
+    [
+      invariant("cluster", "n3 leads while n1 is in no term", "", (_, [n1, , n3]) => {
+        return !leads(n3!) || n1!.durable.currentTerm > 0;
+      }),
+      4,
+    ],
+  ])("%#", async ([property, length, more]) => {
+    const bounds = { ...small, ...more };
+    expect(shortestRun(bounds, property)).toBe(length);
+    for (const reduce of [false, "at once"] as const) {
+      const { verdict, trace } = await check({ bounds, reduce, kernel: kernelOf(property) });
+      expect([verdict, trace?.schedule.length ?? null]).toEqual([
+        length === null ? "exhausted" : "violated",
+        length,
+      ]);
+    }
+  });
+
+  it("and the result says which reduction a property has turned off", async () => {
+    const byName = never("n3 leads", (it) => it.id === "n3" && leads(it));
+    const byCount = never("silence", (it) => peersOf(it.state).some((p) => p.silentFor === 1));
+    expect(await check({ bounds: small, kernel: kernelOf(byName) })).toMatchObject({
+      symmetry: false,
+      asymmetry: 'the property "n3 leads" tells servers apart',
+    });
+    expect(await check({ bounds: small, kernel: kernelOf(byCount) })).toMatchObject({
+      symmetry: true,
+      unpruned: 'the property "silence" reads how long a peer was silent',
+    });
+  });
+
+  it("a true invariant keeps the reductions, and the states", async () => {
+    const short = never("a long log", ({ state }) => state && lastIndex(state.log) > 1);
+    const { distinct } = await check({ bounds: small });
+    const result = await check({ bounds: small, kernel: kernelOf(short) });
+    expect(result).toMatchObject({ verdict: "exhausted", distinct, symmetry: true });
+    expect(result.properties).toContainEqual({
+      name: "a long log",
+      kind: "always",
+      result: "holds",
+    });
+  });
+});
+
+describe("goals", () => {
+  const twoTerms = reachable("server", "Term 2", "", (it) => it.durable.currentTerm === 2);
+  const atFirst = reachable("cluster", "Calm", "", (all) =>
+    all.every((it) => !it.durable.votedFor),
+  );
+
+  it("each get a shortest run, or are unreached", async () => {
+    const kernel = kernelOf(aLeader, twoTerms, atFirst);
+    const { verdict, runs = [], unreached, trace } = await check({ bounds: two, kernel });
+    expect([verdict, trace, unreached]).toEqual(["exhausted", null, ["Term 2"]]);
+    expect(runs.map((it) => [it.property, it.schedule.length])).toEqual([
+      ["Calm", 0],
+      ["A Leader", 3],
+    ]);
+    const saved = formatTrace(runs[1]!);
+    expect(saved).toMatch(/^quorate trace 3\ngoal A Leader\n/);
+    expect(replay(parseTrace(saved) as Trace, kernel)).toMatchObject({
+      violation: "A Leader",
+      goals: [{ reachedAfter: 3 }, { reachedAfter: null }, { reachedAfter: 0 }],
+    });
+    expect(replay(runs[1]!)).toMatchObject({ ok: false, why: /"A Leader", which is not given/ });
+  });
+
+  it("are reached within a prefix too, and do not end it", async () => {
+    const from = parsePrefix("timeout n1\ndeliver n1 n2 request-vote#1");
+    const request = { bounds: two, kernel: kernelOf(atFirst, aLeader), from: from as Trace };
+    const { runs = [], verdict } = await check(request);
+    expect([verdict, ...runs.map((it) => it.schedule.length)]).toEqual(["exhausted", 0, 3]);
+  });
+
+  it("do not hide a seeded bug, also with the end-to-end properties", async () => {
+    const kernel = withProperties(await kernelWith(bugNamed("vote-twice")), [aLeader]);
+    const bounds = { ...small, messages: 3 };
+    const { trace, runs } = await check({ bounds, kernel, properties: "end-to-end" });
+    expect([trace?.property, runs?.length]).toEqual(["Election Safety", 1]);
+  });
+});
+
+describe("a faulty property gets an error that names it", () => {
+  let calls = 0;
+  let highest = 0;
+  const sloppy = new Function("server", "server.durable.currentTerm = 7; return true");
+
+  it.for<[string, (server: ServerView) => unknown, RegExp]>([
+    [
+      "throws",
+      (it) => it.state!.role.kind !== "leader" || JSON.parse("{"),
+      /throws.*\n.*\n.*timeout/,
+    ],
+    ["returns a number", (it) => it.durable.entries.length, /it returns 0\n.*initial state/],
+    ["is async", async () => true, /a promise|work for later/],
+    ["sorts in place", (it) => (it.host.timers as string[]).push("x") > 0, /changes its arguments/],
+    ["writes in sloppy mode", sloppy as () => boolean, /changes its arguments/],
+    ["counts its calls", () => ++calls < 12, /not deterministic/],
+    [
+      "remembers a term",
+      ({ durable }) => {
+        highest = Math.max(highest, durable.currentTerm);
+        return durable.currentTerm === highest;
+      },
+      /not deterministic/,
+    ],
+    ["draws a number", () => Math.random() < 0.999_999, /depends on Math.random/],
+    ["reads the clock", () => Date.now() < 4e12, /depends on Date.now/],
+  ])("one that %s", async ([, predicate, message]) => {
+    const mine = invariant("server", "Mine", "", (_, server) => predicate(server) as boolean);
+    const error = await check({ bounds: two, kernel: kernelOf(mine) }).catch((it) => it);
+    expect(error.message).toMatch(/^the property "Mine": /);
+    expect(error.message).toMatch(message);
+  });
+
+  it("but not one that logs the time, or throws only where no run leads", async () => {
+    const lines: string[] = [];
+    const mine = invariant("server", "Mine", "", (_, { state }) => {
+      lines[0] = new Date().toISOString();
+      if (peersOf(state).some((it) => it.matchIndex === 0 && it.silentFor === 0 && !it.id)) throw 1;
+      return true;
+    });
+    expect((await check({ bounds: two, kernel: kernelOf(mine) })).verdict).toBe("exhausted");
+  });
+
+  it.for<[unknown, string]>([
+    [leads, "is no property"],
+    [electionSafety, 'another property has the name "Election Safety"'],
+    [{ ...aLeader, name: "a # b" }, "must be words on a line"],
+    [{ ...aLeader, over: "network" }, 'has the view "network"'],
+  ])("withProperties refuses %o", ([property, message]) => {
+    expect(() => kernelOf(property as Invariant)).toThrow(message);
+  });
+});
+
+describe("no mode drops a property in silence", () => {
+  const kernel = kernelOf(noLeader);
+
+  it("those that cannot evaluate it refuse it", async () => {
+    const checkpoint = { load: () => null, save() {} } as never;
+    await expect(checkUnbounded({ bounds: two, kernel })).rejects.toThrow("bounded search");
+    await expect(check({ bounds: two, kernel, checkpoint })).rejects.toThrow("no checkpoint");
+    await expect(check({ bounds: two, kernel, progress: "only" })).rejects.toThrow("would skip");
+    await expect(stepProperty(kernel)).rejects.toThrow("use kernelProperty");
+    expect(() => sessionProperty(kernel)).toThrow("use kernelProperty");
+  });
+
+  it("a changed step keeps the properties of its kernel", async () => {
+    const step: typeof kernel.step = (...given) => realKernel.step(...given);
+    const { trace } = await check({ bounds: two, kernel: { ...kernel, step } });
+    expect(trace).toMatchObject({ property: "No Leader", own: "invariant" });
+  });
+
+  it("random schedules check an invariant, and count the goals that they reach", () => {
+    const { violation } = fuzzKernel(kernel, { runs: 5, seed: SEED });
+    expect(violation?.message).toMatch(/^No Leader is violated.*\n\n {2}n\d leads\./);
+    expect(replay(violation!.trace, kernel).ok).toBe(true);
+
+    const nowhere = reachable("cluster", "Nobody", "", (all) => all.length === 0);
+    const property = kernelProperty(kernelOf(aLeader, nowhere));
+    fc.assert(property, { numRuns: 2 });
+    expect(property.coverage().reached).toContain("A Leader");
+    expect(property.coverage().unreached).toContain("Nobody");
+  });
+
+  it("random schedules name a property that throws", () => {
+    const faulty = never("Mine", (it) => leads(it) && JSON.parse("{"));
+    expect(() => fuzzKernel(kernelOf(faulty), { runs: 5, seed: SEED })).toThrow(
+      /"Mine": it throws/,
+    );
+  });
+});
