@@ -73,6 +73,7 @@ import {
   singlePuts,
   withoutKeepAlive,
 } from "./writes/contenders.ts";
+import { printCostOfLimit } from "./writes/data-limit.ts";
 import { meanTrip } from "./writes/delays.ts";
 import { distantService } from "./writes/distant-service.ts";
 import { watchLargeState } from "./writes/large-state.ts";
@@ -422,18 +423,10 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
   ];
 }
 
-/** The limit is that of `deploy/`, and all keys fit below it. */
+/** Only of this tree. */
 async function measureLimit(): Promise<readonly Comparison[]> {
-  const limit = { ...ourNode, QUORATE_MAX_DATA_BYTES: "50000000" };
-  const limited = startQuorate(makeTempDirectory(), REPOSITORY, 18_401, limit);
-  const unlimited = startQuorate(makeTempDirectory(), REPOSITORY, 18_421, ourNode);
-  for (const system of [limited, unlimited]) {
-    for (const at of system.urls.keys()) await ready(system, at);
-  }
-  const contenders = [batchedPuts("a limit", limited, 64), batchedPuts("no limit", unlimited, 64)];
-  const rows = await table("service: a limit on the data", contenders, [256]);
-  const [ours, theirs] = [named(rows, "a limit"), named(rows, "no limit")];
-  return [{ what: "a limit on the data, to none", ours, theirs }];
+  await printCostOfLimit(ourNode);
+  return [];
 }
 
 /** The two servers of this tree. The portable one has the file and the TCP of the reference host. */
