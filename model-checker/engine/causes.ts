@@ -11,18 +11,18 @@ import type { Path, Step } from "./saved-states.ts";
  * of its process, and of each step that takes a message which it has sent.
  */
 export function causesOf(path: Path, moves: Moves): readonly Step[] {
-  const actors = new Set([path.last.candidate.actor]);
-  const taken = new Set<number>();
+  const actors = [path.last.candidate.actor];
+  const taken: number[] = [];
   const causes: Step[] = [];
   for (let link: Path | null = path; link !== null; link = link.before) {
     const { candidate, slot } = link.last;
     // A loss counts as a step of the receiver, because it clears a FIFO link for later messages.
     const isNeeded =
-      actors.has(candidate.actor) ||
-      (candidate.kind !== "lose" && moves.sentBy(slot).some((packet) => taken.has(packet)));
+      actors.includes(candidate.actor) ||
+      (candidate.kind !== "lose" && moves.sendsAny(slot, taken));
     if (!isNeeded) continue;
-    actors.add(candidate.actor);
-    taken.add(candidate.packet);
+    if (!actors.includes(candidate.actor)) actors.push(candidate.actor);
+    taken.push(candidate.packet);
     causes.push(link.last);
   }
   return causes.reverse();

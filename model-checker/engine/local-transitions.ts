@@ -12,7 +12,7 @@ import { type Permutation, renamed } from "../protocol/symmetry.ts";
 import { isEqual } from "../search/canonical.ts";
 import { InternTable, type Rename } from "../search/intern-table.ts";
 import { type AnyProtocol, AuxiliaryStates, CRASHES } from "./auxiliary-state.ts";
-import { NO_CHANGE, NO_MOVE, UNKNOWN } from "./layout.ts";
+import { EMPTY_SET, NO_CHANGE, NO_MOVE, UNKNOWN } from "./layout.ts";
 import { type Move, Moves } from "./moves.ts";
 import { Network } from "./network.ts";
 import { PropertyEvaluator } from "./property-evaluator.ts";
@@ -221,7 +221,9 @@ export class LocalTransitions {
       ? from
       : this.processes.intern({ name, process: step.next });
     const change = auxiliary.changeOf(budget, name, step.seen ?? []);
-    const triggered = evaluator.ofStep({ ...step, name, before, event });
+    const triggered = evaluator.seesSteps
+      ? evaluator.ofStep({ ...step, name, before, event })
+      : EMPTY_SET;
     const sent = this.packetsOf(name, step.sent ?? []);
     return this.add(action, { actor, from, to, arrives, sent, change, triggered, quotes });
   }
@@ -231,7 +233,7 @@ export class LocalTransitions {
     const mayRepeat = move.arrives !== NO_MOVE && (this.bounds.duplications ?? 0) > 0;
     const changeAgain = mayRepeat ? this.auxiliary.duplicated(move.change) : NO_CHANGE;
     this.actions.push(action);
-    return this.moves.add({ ...move, changeAgain });
+    return this.moves.add(Object.assign(move, { changeAgain }));
   }
 
   private packetsOf(from: string, sent: readonly Sending<unknown>[]): readonly number[] {

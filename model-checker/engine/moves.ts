@@ -103,6 +103,33 @@ export class Moves {
     return this.sent.data.subarray(from, from + (this.cells[slot * WIDTH + SENT_COUNT] as number));
   }
 
+  /**
+   * `packets`, followed by those that the move of `slot` sends. With `isSet`, only by those that
+   * are new. It is `packets` itself if that adds none.
+   */
+  withSent(packets: readonly number[], slot: number, isSet: boolean): readonly number[] {
+    const from = this.cells[slot * WIDTH + SENT_FROM] as number;
+    const end = from + (this.cells[slot * WIDTH + SENT_COUNT] as number);
+    let all: number[] | null = null;
+    for (let at = from; at < end; at++) {
+      const packet = this.sent.data[at] as number;
+      if (isSet && packets.includes(packet)) continue;
+      all ??= packets.slice();
+      all.push(packet);
+    }
+    return all ?? packets;
+  }
+
+  /** Whether the move of `slot` sends one of `packets`. */
+  sendsAny(slot: number, packets: readonly number[]): boolean {
+    const from = this.cells[slot * WIDTH + SENT_FROM] as number;
+    const end = from + (this.cells[slot * WIDTH + SENT_COUNT] as number);
+    for (let at = from; at < end; at++) {
+      if (packets.includes(this.sent.data[at] as number)) return true;
+    }
+    return false;
+  }
+
   /** Whether `slot` is a move of `process` that changes, sends, reports and triggers nothing. */
   isIdle(process: number, slot: number): boolean {
     const { cells } = this;

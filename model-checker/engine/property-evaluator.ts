@@ -126,17 +126,17 @@ export class PropertyEvaluator {
     properties: readonly IndexedProperty<T>[],
     answer: (property: T) => boolean,
   ): number {
-    if (properties.length === 0) return EMPTY_SET;
-    const isTrue = (property: T): boolean => {
+    const triggered: number[] = [];
+    for (const { property, isAlways, index } of properties) {
+      let isTrue = false;
       try {
-        return answer(property);
+        isTrue = answer(property);
       } catch (error) {
-        if (this.isSpeculative) return false;
-        throw error;
+        if (!this.isSpeculative) throw error;
       }
-    };
-    const triggered = properties.filter(({ property, isAlways }) => isTrue(property) !== isAlways);
-    return this.setFor(triggered.map(({ index }) => index));
+      if (isTrue !== isAlways) triggered.push(index);
+    }
+    return triggered.length === 0 ? EMPTY_SET : this.setFor(triggered);
   }
 
   /** A process was interned; ids come in order. */
@@ -164,6 +164,11 @@ export class PropertyEvaluator {
   /** Whether no property sees more than two processes, or one process and the history. */
   get isPairwise(): boolean {
     return [this.overQuorum, this.overAll, this.overProcesses].every((it) => it.length === 0);
+  }
+
+  /** Whether some property is over steps. */
+  get seesSteps(): boolean {
+    return this.overStep.length > 0;
   }
 
   /** Whether some property sees processes whole. */
@@ -246,14 +251,18 @@ export class PropertyEvaluator {
     return this.properties.filter((it) => !it.isAlways && !seen.has(it.index)).map((it) => it.name);
   }
 
-  /** The property that a state violates, or null. */
-  onState(processes: ArrayLike<number>, auxiliary: number): string | null {
+  /**
+   * The property that a state violates, or null. If only the process at the position `changed`
+   * differs from a state that was evaluated, the pairs of the other processes are skipped.
+   */
+  onState(processes: ArrayLike<number>, auxiliary: number, changed?: number): string | null {
     const history = this.auxiliary.historyOf.data[auxiliary] as number;
-    const ids = Array.from(processes);
+    const ids: readonly number[] = Array.isArray(processes) ? processes : Array.from(processes);
     let violation: string | null = null;
     for (const id of ids) violation ??= this.noteAny(this.setOf.data[id] as number);
     if (this.overHistory.length > 0) violation ??= this.noteAny(this.onHistory(history));
-    if (this.overPair.length > 0) violation ??= this.pairs(ids);
+    if (this.overPair.length > 0)
+      violation ??= changed === undefined ? this.pairs(ids) : this.pairsWith(ids, changed);
     for (const id of this.overBoth.length > 0 ? ids : [])
       violation ??= this.noteAny(this.onProcessAndHistory(id, history));
     for (const indexed of this.overQuorum) violation ??= this.quorum(indexed, ids, history);
@@ -277,6 +286,17 @@ export class PropertyEvaluator {
     }
     for (const a of views) {
       for (const b of views) if (a !== b) violation ??= this.noteAny(this.pair(a, b));
+    }
+    return violation;
+  }
+
+  private pairsWith(processes: readonly number[], changed: number): string | null {
+    const a = this.viewOf.data[processes[changed] as number] as number;
+    let violation: string | null = null;
+    for (let at = 0; at < processes.length; at++) {
+      if (at === changed) continue;
+      const b = this.viewOf.data[processes[at] as number] as number;
+      violation ??= this.noteAny(this.pair(a, b)) ?? this.noteAny(this.pair(b, a));
     }
     return violation;
   }

@@ -6,7 +6,14 @@ import type { AnyProtocol } from "./auxiliary-state.ts";
 import { causesOf } from "./causes.ts";
 import { actionsOf, type Planned, planOf } from "./plan.ts";
 import { type Path, type Reached, type Saved, SavedStates, type Step } from "./saved-states.ts";
-import { equalSpeeds, randomSpeeds, type Scheduler, withPartitions } from "./schedulers.ts";
+import {
+  DrawnSpeeds,
+  drawnIndex,
+  equalSpeeds,
+  randomSpeeds,
+  type Scheduler,
+  withPartitions,
+} from "./schedulers.ts";
 import type { Task } from "./task.ts";
 import { type Candidate, Walker, type WalkState, type WalkStep } from "./walker.ts";
 
@@ -40,8 +47,9 @@ export class RandomRuns {
   private readonly walker: Walker;
   private readonly start: Reached;
   private readonly saved: SavedStates | null;
-  /** A property over steps is evaluated on every step of a visited state, taken or not. */
-  private readonly triesAllSteps: boolean;
+  private readonly drawnSpeeds = new DrawnSpeeds();
+  /** The speeds of the candidates of one state. */
+  private speeds = new Float64Array(0);
 
   /** Without `savesStates`, a run depends only on its seed, and on no earlier run. */
   constructor(protocol: AnyProtocol, bounds: ProtocolBounds, savesStates = false) {
@@ -54,8 +62,6 @@ export class RandomRuns {
     const sent = this.task.initial.map(() => []);
     this.start = { state: this.walker.first, path: null, depth: 0, sent };
     this.saved = savesStates ? new SavedStates() : null;
-    const properties = [protocol.always, protocol.sometimes ?? {}].flatMap(Object.values);
-    this.triesAllSteps = properties.some(({ over }) => over === "step");
   }
 
   /**
@@ -113,35 +119,32 @@ export class RandomRuns {
     let reached = this.start;
     for (const { candidate } of causes) {
       const { state } = reached;
-      const same = this.walker.candidatesIn(state).filter((it) => it.label === candidate.label);
-      const step = this.firstPossible(state, same);
+      const step = this.firstPossible(state, this.walker.alikeIn(state, candidate));
       if (step === null) return null;
       reached = this.after(reached, step);
-      const property = this.violatedBy(step) ?? this.newViolationIn(step.next, state);
+      const property = this.violatedBy(step) ?? this.newViolationIn(step, state);
       if (property !== null) return { property, path: reached.path };
     }
     saved.trimmed = reached;
     return null;
   }
 
-  private after({ path, depth, sent }: Reached, { next, ...last }: WalkStep): Reached {
-    const { actor, kind } = last.candidate;
-    const known = sent[actor] as readonly number[];
-    const isNoted = this.saved !== null && kind !== "lose";
-    const fresh = isNoted
-      ? this.task.moves.sentBy(last.slot).filter((it) => !known.includes(it))
-      : [];
+  private after({ path, depth, sent }: Reached, step: WalkStep): Reached {
+    const { candidate, slot, removed, triggered, next } = step;
+    const before = sent[candidate.actor] as readonly number[];
+    const isNoted = this.saved !== null && candidate.kind !== "lose";
+    const known = isNoted ? this.task.moves.withSent(before, slot, true) : before;
     return {
       state: next,
-      path: { last, before: path },
+      path: { last: { candidate, slot, removed, triggered }, before: path },
       depth: depth + 1,
-      sent: fresh.length === 0 ? sent : sent.with(actor, [...known, ...fresh]),
+      sent: known === before ? sent : sent.with(candidate.actor, known),
     };
   }
 
   private schedulerAmong(makers: typeof FROM_SAVED, random: () => number): Scheduler {
     const make = makers[Math.floor(random() * makers.length)] ?? randomSpeeds;
-    return make(random, this.task.initial.length);
+    return make(random, this.task.initial.length, this.drawnSpeeds);
   }
 
   private walk(
@@ -159,7 +162,7 @@ export class RandomRuns {
       this.steps++;
       scheduler.took(candidate);
       reached = this.after(reached, step);
-      const property = this.violatedBy(step) ?? this.newViolationIn(next, state);
+      const property = this.violatedBy(step) ?? this.newViolationIn(step, state);
       if (property !== null) return { property, path: reached.path };
       const { actor } = candidate;
       const isNew = next.processes[actor] !== state.processes[actor] || reached.sent !== sent;
@@ -171,17 +174,20 @@ export class RandomRuns {
   /** A step that changes the state or violates a property; null if there is none. */
   private choose(state: WalkState, scheduler: Scheduler, random: () => number): WalkStep | null {
     const candidates = this.walker.candidatesIn(state);
-    for (const candidate of this.triesAllSteps ? candidates : []) {
+    // A property over steps is evaluated on every step of a visited state, taken or not.
+    for (const candidate of this.task.transitions.evaluator.seesSteps ? candidates : []) {
       const step = this.walker.take(state, candidate);
       if (step !== null && this.violatedBy(step) !== null) return step;
     }
-    const speeds = candidates.map((it) => scheduler.speedOf(it));
-    while (candidates.length > 0) {
-      const at = drawnIndex(speeds, random);
+    const count = candidates.length;
+    if (this.speeds.length < count) this.speeds = new Float64Array(2 * count);
+    const { speeds } = this;
+    for (let at = 0; at < count; at++) speeds[at] = scheduler.speedOf(candidates[at] as Candidate);
+    for (let left = count; left > 0; left--) {
+      const at = drawnIndex(speeds, count, random);
       const step = this.walker.take(state, candidates[at] as Candidate);
       if (step !== null && (step.next !== state || this.violatedBy(step) !== null)) return step;
-      candidates.splice(at, 1);
-      speeds.splice(at, 1);
+      speeds[at] = 0;
     }
     return null;
   }
@@ -195,9 +201,9 @@ export class RandomRuns {
   }
 
   /** No property sees the network, so most deliveries and losses need no evaluation. */
-  private newViolationIn(next: WalkState, before: WalkState): string | null {
-    const looksAlike = next.processes === before.processes && next.auxiliary === before.auxiliary;
-    return looksAlike ? null : this.violationIn(next);
+  private newViolationIn({ next, candidate }: WalkStep, before: WalkState): string | null {
+    if (next.processes === before.processes && next.auxiliary === before.auxiliary) return null;
+    return this.task.transitions.evaluator.onState(next.processes, next.auxiliary, candidate.actor);
   }
 
   /** Without an earlier step, later messages have other numbers. So a second pass is lenient. */
@@ -243,17 +249,6 @@ export class RandomRuns {
 
 function origin({ reached, trimmed }: Saved, random: () => number): Reached {
   return trimmed !== null && random() < TRIMMED_SHARE ? trimmed : reached;
-}
-
-/** An index of `weights`, with a probability in proportion to its weight. */
-function drawnIndex(weights: readonly number[], random: () => number): number {
-  let left = random() * weights.reduce((sum, it) => sum + it, 0);
-  let at = 0;
-  for (; at < weights.length - 1; at++) {
-    left -= weights[at] as number;
-    if (left < 0) break;
-  }
-  return at;
 }
 
 /** Whether both bring a message from the same sender to the same receiver. */

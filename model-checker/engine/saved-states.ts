@@ -32,9 +32,10 @@ export interface Saved {
   reached: Reached;
   /** `reached` with only the steps that caused the situation. Null until a run needs it. */
   trimmed: Reached | null;
-  /** How often runs have come into this situation, and how often they have gone on from it. */
+  /** How often runs have come into this situation. */
   arrivals: number;
-  departures: number;
+  /** Its position among the saved states. */
+  readonly at: number;
 }
 
 /** Bounds the memory. Beyond so many, a new situation replaces a random one. */
@@ -44,6 +45,11 @@ const RIVALS = 64;
 
 export class SavedStates {
   private readonly all: Saved[] = [];
+  /**
+   * By position: how often runs have come into the situation or gone on from it. `choose` reads
+   * many of these numbers, so they lie together.
+   */
+  private readonly visits = new Int32Array(MOST_SAVED);
   private readonly bySituation = new Map<number, Saved>();
 
   /** Notes a state in which the process at `actor` has just changed, or sent something new. */
@@ -56,26 +62,27 @@ export class SavedStates {
     if (known !== undefined) {
       // So each state that has had this situation is equally likely to be the saved one.
       if (random() * ++known.arrivals < 1) Object.assign(known, { reached, trimmed: null });
+      (this.visits[known.at] as number)++;
       return;
     }
     const at = this.all.length < MOST_SAVED ? this.all.length : Math.floor(random() * MOST_SAVED);
     this.bySituation.delete(this.all[at]?.situation ?? -1);
-    this.all[at] = { situation, reached, trimmed: null, arrivals: 1, departures: 0 };
+    this.all[at] = { situation, reached, trimmed: null, arrivals: 1, at };
+    this.visits[at] = 1;
     this.bySituation.set(situation, this.all[at]);
   }
 
   /** A state to go on from; undefined if none is saved yet. */
   choose(random: () => number): Saved | undefined {
-    if (this.all.length === 0) return undefined;
-    const draw = (): Saved => this.all[Math.floor(random() * this.all.length)] as Saved;
-    const visits = ({ arrivals, departures }: Saved): number => arrivals + departures;
-    let chosen = draw();
+    const { all, visits } = this;
+    if (all.length === 0) return undefined;
+    let chosen = Math.floor(random() * all.length);
     for (let drawn = 1; drawn < RIVALS; drawn++) {
-      const rival = draw();
-      if (visits(rival) < visits(chosen)) chosen = rival;
+      const rival = Math.floor(random() * all.length);
+      if ((visits[rival] as number) < (visits[chosen] as number)) chosen = rival;
     }
-    chosen.departures++;
-    return chosen;
+    (visits[chosen] as number)++;
+    return all[chosen];
   }
 }
 

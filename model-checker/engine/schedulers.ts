@@ -11,8 +11,49 @@ export interface Scheduler {
   took(candidate: Candidate): void;
 }
 
-/** Makes the scheduler of one run of a protocol with so many processes. */
-export type SchedulerMaker = (random: () => number, processCount: number) => Scheduler;
+/**
+ * Makes the scheduler of one run of a protocol with so many processes. All schedulers of a search
+ * share `speeds`, so only the latest one can be used.
+ */
+export type SchedulerMaker = (
+  random: () => number,
+  processCount: number,
+  speeds: DrawnSpeeds,
+) => Scheduler;
+
+/** Speeds by the label of an action. A `Map` for each of the many short runs would be slower. */
+export class DrawnSpeeds {
+  /** Two cells for each label: the generation in which its speed was set, and that speed. */
+  private cells = new Float64Array(1024);
+  private generation = 1;
+
+  clear(): void {
+    this.generation++;
+  }
+
+  /** 0 if the label has no speed. */
+  get(label: number): number {
+    const at = cellOf(label);
+    const isSet = at < this.cells.length && this.cells[at] === this.generation;
+    return isSet ? (this.cells[at + 1] as number) : 0;
+  }
+
+  set(label: number, speed: number): void {
+    const at = cellOf(label);
+    if (at >= this.cells.length) {
+      const old = this.cells;
+      this.cells = new Float64Array(2 * at);
+      this.cells.set(old);
+    }
+    this.cells[at] = this.generation;
+    this.cells[at + 1] = speed;
+  }
+}
+
+/** Negative labels and the others take turns. */
+function cellOf(label: number): number {
+  return label < 0 ? -4 * label - 2 : 4 * label;
+}
 
 /** The speeds of one run lie between 1 and e^-spread, so that some messages are very late. */
 const SPREADS = [3, 6, 12];
@@ -33,19 +74,19 @@ function oneOf(values: readonly number[], random: () => number): number {
 }
 
 /** Each action has a random speed, and keeps it until it happens. */
-export const randomSpeeds: SchedulerMaker = (random) => {
+export const randomSpeeds: SchedulerMaker = (random, _processCount, speeds) => {
   const spread = oneOf(SPREADS, random);
   const rarity = oneOf(RARITIES, random);
-  const speeds = new Map<number, number>();
+  speeds.clear();
   return {
     speedOf({ label, isRare }) {
       const known = speeds.get(label);
-      if (known !== undefined) return known;
+      if (known !== 0) return known;
       const speed = Math.exp(-spread * random()) * (isRare ? rarity : 1);
       speeds.set(label, speed);
       return speed;
     },
-    took: ({ label }) => void speeds.delete(label),
+    took: ({ label }) => speeds.set(label, 0),
   };
 };
 
@@ -60,8 +101,8 @@ export const equalSpeeds: SchedulerMaker = (random) => {
  * hears nothing, which many bugs of consensus protocols need.
  */
 export function withPartitions(make: SchedulerMaker): SchedulerMaker {
-  return (random, processCount) => {
-    const inner = make(random, processCount);
+  return (random, processCount, speeds) => {
+    const inner = make(random, processCount, speeds);
     const churn = oneOf(CHURNS, random);
     const draw = (): readonly boolean[] =>
       random() < PARTITIONED_SHARE
@@ -80,4 +121,21 @@ export function withPartitions(make: SchedulerMaker): SchedulerMaker {
       },
     };
   };
+}
+
+/** One of the first `count` indexes, with a probability in proportion to its weight. */
+export function drawnIndex(
+  weights: ArrayLike<number>,
+  count: number,
+  random: () => number,
+): number {
+  let sum = 0;
+  for (let at = 0; at < count; at++) sum += weights[at] as number;
+  let left = random() * sum;
+  let drawn = 0;
+  for (let at = 0; at < count && left >= 0; at++) {
+    if (weights[at] !== 0) drawn = at;
+    left -= weights[at] as number;
+  }
+  return drawn;
 }

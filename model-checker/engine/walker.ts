@@ -6,17 +6,7 @@
 import type { ProtocolBounds } from "../protocol/protocol.ts";
 import { countOf } from "../protocol/reference-model.ts";
 import { Interned } from "../search/interned.ts";
-import {
-  CHANGE,
-  CHANGE_AGAIN,
-  LOSS,
-  NONE,
-  QUOTES,
-  SENT_COUNT,
-  TO,
-  TRIGGERED,
-  WIDTH,
-} from "./layout.ts";
+import { CHANGE, CHANGE_AGAIN, LOSS, NONE, QUOTES, TO, TRIGGERED, WIDTH } from "./layout.ts";
 import type { OwnMove } from "./local-transitions.ts";
 import type { Task } from "./task.ts";
 
@@ -104,6 +94,8 @@ export class Walker {
       const key = rules.isFifo ? (links.data[packet] as number) : packet;
       // A packet for a Byzantine process only stays to be quoted.
       if (receivers.data[packet] === NONE || metAt[key] === now) continue;
+      // An array with holes would be slow.
+      while (metAt.length < key) metAt.push(0);
       metAt[key] = now;
       for (const candidate of this.candidatesFor(packet)) found.push(candidate);
     }
@@ -121,10 +113,8 @@ export class Walker {
     const { kind, packet, actor } = candidate;
     const isConsumed = kind === "lose" || (kind === "deliver" && !rules.isDuplicating);
     const removed = isConsumed ? packet : NONE;
-    const left = isConsumed
-      ? state.packets.toSpliced(state.packets.indexOf(packet), 1)
-      : state.packets;
     if (kind === "lose") {
+      const left = without(state.packets, removed);
       if (left.length > rules.capacity) return null;
       return { candidate, slot: LOSS, removed, triggered: 0, next: { ...state, packets: left } };
     }
@@ -135,7 +125,7 @@ export class Walker {
     if (cell(QUOTES) !== 0 && !this.canQuote(state, cell(QUOTES))) return null;
     const change = cell(kind === "duplicate" ? CHANGE_AGAIN : CHANGE);
     const auxiliary = transitions.auxiliary.after(state.auxiliary, change);
-    const packets = cell(SENT_COUNT) === 0 ? left : this.withSent(left, slot);
+    const packets = moves.withSent(without(state.packets, removed), slot, rules.isSet);
     if (auxiliary < 0 || packets.length > rules.capacity) return null;
     const processes =
       cell(TO) === process ? state.processes : state.processes.with(actor, cell(TO));
@@ -145,14 +135,20 @@ export class Walker {
     return { candidate, slot, removed, triggered: cell(TRIGGERED), next };
   }
 
-  /** `packets` itself if the move of `slot` adds none to them. */
-  private withSent(packets: readonly number[], slot: number): readonly number[] {
-    const { moves, rules } = this.task;
-    const all = packets.slice();
-    for (const packet of moves.sentBy(slot)) {
-      if (!rules.isSet || !packets.includes(packet)) all.push(packet);
+  /** The candidates in `state` that have the label of `wanted`. It seldom has to list them all. */
+  alikeIn(state: WalkState, wanted: Candidate): readonly Candidate[] {
+    const { kind, actor, packet, label } = wanted;
+    if (kind === "own") {
+      return this.ownOf(actor, state.processes[actor] as number).filter((it) => it.label === label);
     }
-    return all.length === packets.length ? packets : all;
+    const isFirst = !this.task.rules.isFifo || this.firstOnLink(state, packet) === packet;
+    return isFirst && state.packets.includes(packet) ? [wanted] : [];
+  }
+
+  /** The oldest packet in flight with the sender and the receiver of `packet`. */
+  firstOnLink({ packets }: WalkState, packet: number): number | undefined {
+    const links = this.task.transitions.network.links.data;
+    return packets.find((it) => links[it] === links[packet]);
   }
 
   /** Whether every message that a Byzantine message quotes was sent. */
@@ -200,6 +196,10 @@ export class Walker {
     });
     return this.own[process];
   }
+}
+
+function without(packets: readonly number[], packet: number): readonly number[] {
+  return packet === NONE ? packets : packets.toSpliced(packets.indexOf(packet), 1);
 }
 
 function slotOf(own: Own): number {
