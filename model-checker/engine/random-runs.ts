@@ -4,12 +4,14 @@ import type { ProtocolBounds } from "../protocol/protocol.ts";
 import { minimised } from "../search/delta-debugging.ts";
 import type { AnyProtocol } from "./auxiliary-state.ts";
 import { causesOf } from "./causes.ts";
+import { Episodes } from "./episodes.ts";
 import { actionsOf, type Planned, planOf } from "./plan.ts";
 import { type Path, type Reached, type Saved, SavedStates, type Step } from "./saved-states.ts";
 import {
   DrawnSpeeds,
   drawnIndex,
   equalSpeeds,
+  oneOf,
   randomSpeeds,
   type Scheduler,
   withPartitions,
@@ -34,6 +36,16 @@ const STEPS_FROM_SAVED = 10;
  */
 const TRIMMED_SHARE = 0.8;
 
+/** The share of episodes: of the work where runs save states, and otherwise of the runs. */
+const EPISODES_SHARE = 0.5;
+/** Episodes can be very cheap. They must still leave some of a given number of runs to the rest. */
+const MOST_EPISODES_IN_A_ROW = 3;
+/** A new call of the protocol takes about as long as so many steps that the tables know. */
+const STEPS_PER_CALL = 20;
+
+/** The next step of a run; null ends the run. */
+type Chooser = (state: WalkState) => WalkStep | null;
+
 interface Failure {
   readonly property: string;
   readonly path: Path | null;
@@ -47,6 +59,8 @@ export class RandomRuns {
   private readonly walker: Walker;
   private readonly start: Reached;
   private readonly saved: SavedStates | null;
+  private workOfEpisodes = 0;
+  private episodesInARow = 0;
   private readonly drawnSpeeds = new DrawnSpeeds();
   /** The speeds of the candidates of one state. */
   private speeds = new Float64Array(0);
@@ -73,20 +87,55 @@ export class RandomRuns {
     length: number,
   ): { readonly property: string; readonly path: readonly Planned[] } | null {
     const random = randomNumbers(seed);
-    const failure =
-      this.saved !== null && random() < SAVED_SHARE
-        ? this.goOn(this.saved, random, length)
-        : this.begin(random, length);
+    const property = this.violationIn(this.start.state);
+    const failure = property === null ? this.search(random, length) : { property, path: null };
     if (failure === null) return null;
     const edges = this.shrunk(failure).map((step) => ({ ...step, packets: [] }));
     return { property: failure.property, path: actionsOf(this.task, edges) };
   }
 
+  private search(random: () => number, length: number): Failure | null {
+    const { saved } = this;
+    if (saved === null) {
+      return random() < EPISODES_SHARE
+        ? this.inEpisodes(random, length)
+        : this.begin(random, length);
+    }
+    const before = this.work;
+    const isDue = this.workOfEpisodes < EPISODES_SHARE * before;
+    if (isDue && this.episodesInARow++ < MOST_EPISODES_IN_A_ROW) {
+      const failure = this.inEpisodes(random, length);
+      this.workOfEpisodes += this.work - before;
+      return failure;
+    }
+    this.episodesInARow = 0;
+    return random() < SAVED_SHARE ? this.goOn(saved, random, length) : this.begin(random, length);
+  }
+
+  /** Stands for the time so far. A clock would keep a seed from repeating its runs. */
+  private get work(): number {
+    return this.steps + STEPS_PER_CALL * this.task.transitions.calls;
+  }
+
   private begin(random: () => number, length: number): Failure | null {
-    const property = this.violationIn(this.start.state);
-    if (property !== null) return { property, path: null };
-    const scheduler = this.schedulerAmong(FROM_THE_START, random);
-    return this.walk(this.start, scheduler, random, { steps: length, mostDepth: length });
+    const chooser = this.chooserAmong(FROM_THE_START, random);
+    return this.walk(this.start, chooser, random, { steps: length, mostDepth: length });
+  }
+
+  /**
+   * Episodes use up the budgets in few steps. So they begin again in the initial state while half
+   * of the steps are left. They save no states: the two searches find different bugs.
+   */
+  private inEpisodes(random: () => number, length: number): Failure | null {
+    for (let left = length; left > length / 2; ) {
+      const before = this.steps;
+      const episodes = new Episodes(this.task, this.walker, random);
+      const limits = { steps: left, mostDepth: length };
+      const failure = this.walk(this.start, (it) => episodes.stepIn(it), random, limits, null);
+      if (failure !== null) return failure;
+      left -= Math.max(1, this.steps - before);
+    }
+    return null;
   }
 
   private goOn(saved: SavedStates, random: () => number, length: number): Failure | null {
@@ -94,11 +143,11 @@ export class RandomRuns {
       const from = saved.choose(random);
       if (from === undefined) return this.begin(random, length);
       const before = this.steps;
-      const scheduler = this.schedulerAmong(FROM_SAVED, random);
+      const chooser = this.chooserAmong(FROM_SAVED, random);
       const steps = Math.min(left, STEPS_FROM_SAVED);
       const failure =
         this.trim(from) ??
-        this.walk(origin(from, random), scheduler, random, { steps, mostDepth: length });
+        this.walk(origin(from, random), chooser, random, { steps, mostDepth: length });
       if (failure !== null) return failure;
       // A saved state may have no step.
       left -= Math.max(1, this.steps - before);
@@ -142,31 +191,45 @@ export class RandomRuns {
     };
   }
 
-  private schedulerAmong(makers: typeof FROM_SAVED, random: () => number): Scheduler {
-    const make = makers[Math.floor(random() * makers.length)] ?? randomSpeeds;
-    return make(random, this.task.initial.length, this.drawnSpeeds);
+  private chooserAmong(makers: typeof FROM_SAVED, random: () => number): Chooser {
+    const scheduler = oneOf(makers, random)(random, this.task.initial.length, this.drawnSpeeds);
+    return (state) => {
+      const step = this.choose(state, scheduler, random);
+      if (step !== null) scheduler.took(step.candidate);
+      return step;
+    };
   }
 
   private walk(
     from: Reached,
-    scheduler: Scheduler,
+    chooser: Chooser,
     random: () => number,
     { steps, mostDepth }: { readonly steps: number; readonly mostDepth: number },
+    saved = this.saved,
   ): Failure | null {
     const lastDepth = Math.min(from.depth + steps, mostDepth);
     for (let reached = from; reached.depth < lastDepth; ) {
       const { state, sent } = reached;
-      const step = this.choose(state, scheduler, random);
+      const step = this.violatingStepIn(state) ?? chooser(state);
       if (step === null) return null;
       const { candidate, next } = step;
       this.steps++;
-      scheduler.took(candidate);
       reached = this.after(reached, step);
       const property = this.violatedBy(step) ?? this.newViolationIn(step, state);
       if (property !== null) return { property, path: reached.path };
       const { actor } = candidate;
       const isNew = next.processes[actor] !== state.processes[actor] || reached.sent !== sent;
-      if (isNew && reached.depth < mostDepth) this.saved?.note(reached, actor, random);
+      if (isNew && reached.depth < mostDepth) saved?.note(reached, actor, random);
+    }
+    return null;
+  }
+
+  /** A property over steps is evaluated on every step of a visited state, taken or not. */
+  private violatingStepIn(state: WalkState): WalkStep | null {
+    if (!this.task.transitions.evaluator.seesSteps) return null;
+    for (const candidate of this.walker.candidatesIn(state)) {
+      const step = this.walker.take(state, candidate);
+      if (step !== null && this.violatedBy(step) !== null) return step;
     }
     return null;
   }
@@ -174,11 +237,6 @@ export class RandomRuns {
   /** A step that changes the state or violates a property; null if there is none. */
   private choose(state: WalkState, scheduler: Scheduler, random: () => number): WalkStep | null {
     const candidates = this.walker.candidatesIn(state);
-    // A property over steps is evaluated on every step of a visited state, taken or not.
-    for (const candidate of this.task.transitions.evaluator.seesSteps ? candidates : []) {
-      const step = this.walker.take(state, candidate);
-      if (step !== null && this.violatedBy(step) !== null) return step;
-    }
     const count = candidates.length;
     if (this.speeds.length < count) this.speeds = new Float64Array(2 * count);
     const { speeds } = this;
@@ -186,7 +244,7 @@ export class RandomRuns {
     for (let left = count; left > 0; left--) {
       const at = drawnIndex(speeds, count, random);
       const step = this.walker.take(state, candidates[at] as Candidate);
-      if (step !== null && (step.next !== state || this.violatedBy(step) !== null)) return step;
+      if (step !== null && this.walker.matters(state, step)) return step;
       speeds[at] = 0;
     }
     return null;

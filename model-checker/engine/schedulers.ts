@@ -69,8 +69,8 @@ const PARTITIONED_SHARE = 0.7;
 /** A message across a partition is very slow. It still arrives if nothing else can happen. */
 const ACROSS = 1e-6;
 
-function oneOf(values: readonly number[], random: () => number): number {
-  return values[Math.floor(random() * values.length)] as number;
+export function oneOf<T>(values: readonly T[], random: () => number): T {
+  return values[Math.floor(random() * values.length)] as T;
 }
 
 /** Each action has a random speed, and keeps it until it happens. */

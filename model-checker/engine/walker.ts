@@ -45,7 +45,7 @@ export interface WalkStep {
 }
 
 /** An input, a crash or a Byzantine message of one local state. */
-interface Own extends Candidate {
+export interface Own extends Candidate {
   readonly move: OwnMove;
   /** The change of the auxiliary state that only uses up its budget. */
   readonly cost: number;
@@ -83,14 +83,14 @@ export class Walker {
   }
 
   /** All actions that may be possible. Their order depends only on the run that led to `state`. */
-  candidatesIn({ processes, packets, auxiliary }: WalkState): Candidate[] {
+  candidatesIn(state: WalkState): Candidate[] {
     const { transitions, rules } = this.task;
     const found: Candidate[] = [];
     const { links, receivers } = transitions.network;
     const { metAt } = this;
     const now = ++this.listings;
     // Only the first packet of each FIFO link can arrive, and one copy stands for all equal ones.
-    for (const packet of packets) {
+    for (const packet of state.packets) {
       const key = rules.isFifo ? (links.data[packet] as number) : packet;
       // A packet for a Byzantine process only stays to be quoted.
       if (receivers.data[packet] === NONE || metAt[key] === now) continue;
@@ -99,6 +99,14 @@ export class Walker {
       metAt[key] = now;
       for (const candidate of this.candidatesFor(packet)) found.push(candidate);
     }
+    for (const own of this.ownIn(state)) found.push(own);
+    return found;
+  }
+
+  /** The inputs, crashes and Byzantine messages that have budget left. */
+  ownIn({ processes, auxiliary }: WalkState): Own[] {
+    const { transitions } = this.task;
+    const found: Own[] = [];
     for (let actor = 0; actor < processes.length; actor++) {
       for (const own of this.ownOf(actor, processes[actor] as number)) {
         if (transitions.auxiliary.after(auxiliary, own.cost) >= 0) found.push(own);
@@ -108,14 +116,18 @@ export class Walker {
   }
 
   /** The step of one of the candidates in `state`; null if the protocol or a bound rules it out. */
-  take(state: WalkState, candidate: Candidate): WalkStep | null {
+  take(
+    state: WalkState,
+    candidate: Candidate,
+    capacity = this.task.rules.capacity,
+  ): WalkStep | null {
     const { transitions, moves, rules } = this.task;
     const { kind, packet, actor } = candidate;
     const isConsumed = kind === "lose" || (kind === "deliver" && !rules.isDuplicating);
     const removed = isConsumed ? packet : NONE;
     if (kind === "lose") {
       const left = without(state.packets, removed);
-      if (left.length > rules.capacity) return null;
+      if (left.length > capacity) return null;
       return { candidate, slot: LOSS, removed, triggered: 0, next: { ...state, packets: left } };
     }
     const process = state.processes[actor] as number;
@@ -126,13 +138,26 @@ export class Walker {
     const change = cell(kind === "duplicate" ? CHANGE_AGAIN : CHANGE);
     const auxiliary = transitions.auxiliary.after(state.auxiliary, change);
     const packets = moves.withSent(without(state.packets, removed), slot, rules.isSet);
-    if (auxiliary < 0 || packets.length > rules.capacity) return null;
+    if (auxiliary < 0 || packets.length > capacity) return null;
     const processes =
       cell(TO) === process ? state.processes : state.processes.with(actor, cell(TO));
     const isSame =
       processes === state.processes && packets === state.packets && auxiliary === state.auxiliary;
     const next = isSame ? state : { processes, packets, auxiliary };
     return { candidate, slot, removed, triggered: cell(TRIGGERED), next };
+  }
+
+  /** Whether a step from `state` changes it or violates a property, as a step that throws does. */
+  matters(state: WalkState, { next, triggered }: WalkStep): boolean {
+    return next !== state || this.task.transitions.evaluator.note(triggered) !== null;
+  }
+
+  /** Whether only the bound on the messages in flight rules the step of `candidate` out. */
+  lacksRoom(state: WalkState, candidate: Candidate): boolean {
+    const { capacity } = this.task.rules;
+    if (capacity === Number.POSITIVE_INFINITY) return false;
+    const step = this.take(state, candidate, Number.POSITIVE_INFINITY);
+    return step !== null && step.next.packets.length > capacity;
   }
 
   /** The candidates in `state` that have the label of `wanted`. It seldom has to list them all. */
@@ -159,7 +184,8 @@ export class Walker {
     return quoted.every((signature) => packets.some((it) => signatures.data[it] === signature));
   }
 
-  private candidatesFor(packet: number): readonly Candidate[] {
+  /** The delivery of `packet`, and then its duplication and its loss if the network has those. */
+  candidatesFor(packet: number): readonly Candidate[] {
     const known = this.ofPacket[packet];
     if (known !== undefined) return known;
     const { transitions, rules } = this.task;

@@ -1,6 +1,7 @@
 /** Protocols with published bugs, with the default options. */
 import { expect, test } from "vitest";
 import { abd } from "../../../bench/protocols/abd.ts";
+import { CHAIN_BOUNDS, chain } from "../../../bench/protocols/chain.ts";
 import { lease } from "../../../bench/protocols/lease.ts";
 import { OR_SET_BOUNDS, orSet } from "../../../bench/protocols/or-set.ts";
 import { VIEWSTAMPED_BOUNDS, viewstamped } from "../../../bench/protocols/viewstamped.ts";
@@ -50,6 +51,16 @@ test("random runs find Zab's bug of 23 steps within 500,000 steps, for two of th
     if (violation !== null && steps <= 500_000) found.push(violation.steps.length);
   }
   expect(found.map((length) => length >= 23 && length < 35)).toEqual([true, true]);
+});
+
+test("random runs find the fork among ten replicas in 1,000 runs, for two of three seeds", async () => {
+  let finds = 0;
+  for (let seed = 1; seed <= 3 && finds < 2; seed++) {
+    const limits = { seed, runs: 1000, steps: 200 };
+    const { violation } = await checkRandomly(chain as AnyProtocol, CHAIN_BOUNDS, limits);
+    if (violation?.property === "committed blocks lie on one chain") finds++;
+  }
+  expect(finds).toBe(2);
 });
 
 test("the first tenth of the random runs is short, and the others have the full length", async () => {
