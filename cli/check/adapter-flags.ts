@@ -26,7 +26,7 @@ export const adapterFlags = {
   runs: limitFlag(
     "runs",
     "N",
-    "With --random: how many (default: 600; for FILE.ts 100,000, or 30 seconds)",
+    "With --random: how many (default: 600; for FILE.ts 100,000 a thread, or 30 seconds)",
   ),
   steps: countFlag(
     "steps",

@@ -93,7 +93,7 @@ export const parameters = {
   ),
   threads: countFlag(
     "threads",
-    "How many threads a long search uses, or --all (default: one a core)",
+    "How many threads a long search uses, or --all (default: one a core; with --random one)",
   ),
   checkpoint: textFlag(
     "checkpoint",

@@ -156,7 +156,17 @@ const MODES: readonly [Mode, ...Mode[]] = [
   {
     about: "Random runs of it, for bounds that are too large to search",
     when: ["file", "random"],
-    takes: ["messages", "crashes", "duplications", "runs", "steps", "seed", ...LIMITS, "trace"],
+    takes: [
+      "messages",
+      "crashes",
+      "duplications",
+      "runs",
+      "steps",
+      "seed",
+      "threads",
+      ...LIMITS,
+      "trace",
+    ],
     run: (input, session) => runRandomProtocol(input, protocolSettings(input, session)),
   },
   {

@@ -1,4 +1,3 @@
-import { counted } from "../../lib/text/format.ts";
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import type { ProgressHandle } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
@@ -15,6 +14,8 @@ const LOAD_HANG_SECONDS = 30;
 export async function checkWithWatchdog(
   request: Omit<ProtocolRequest, "running">,
   { signal, show }: ProgressHandle,
+  /** Gets the progress of random runs, which several threads show in one line. */
+  onRuns?: (runs: number) => void,
 ): Promise<ProtocolOutcome> {
   const running = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   const worker = Worker.thread<ProtocolRequest, ProtocolOutcome, ProtocolProgress>(
@@ -22,11 +23,10 @@ export async function checkWithWatchdog(
     import.meta.url,
   );
   signal.addEventListener("abort", () => running.set([1], 2));
-  const isRandom = typeof request.mode === "object" && "random" in request.mode;
   const functions = new Map<number, string>();
   const onProgress = (it: ProtocolProgress): void => {
     if ("name" in it) functions.set(it.number, it.name);
-    else if (isRandom) show(counted(it.status.distinct, "run"));
+    else if (onRuns !== undefined) onRuns(it.status.distinct);
     else if (it.status.mergedCalls !== undefined) show(mergingLine(it.status));
     else if (request.mode !== "bounded") show(boxesLine(it.status));
     else show(`${progressLine(it.status)}  ${it.status.hint ?? ""}`.trimEnd());

@@ -18,6 +18,7 @@ import { validateProtocol } from "./validate-protocol.ts";
 export const DEFAULT_STEPS = 200;
 /** The first runs are short: where a counter grows, one long run costs as much as dozens. */
 const MOST_SHORT_RUNS = 200;
+const RUNS_PER_SHORT_RUN = 10;
 const SHORT_STEPS = 25;
 
 /** What random runs of a protocol have covered. */
@@ -155,6 +156,11 @@ export interface RandomResult extends ProtocolCoverage {
   readonly violation: AnyViolation | null;
 }
 
+/** A finite number of runs with which the same seed makes the runs of `made` again. */
+export function runsToRepeat(given: RandomOptions, made: ProtocolCoverage): number {
+  return Math.min(given.runs, Math.max(made.runs, MOST_SHORT_RUNS * RUNS_PER_SHORT_RUN));
+}
+
 /** Makes runs up to the first violation or a limit. Progress reports count them as `distinct`. */
 export async function checkRandomly(
   protocol: AnyProtocol,
@@ -165,7 +171,7 @@ export async function checkRandomly(
   const run = new Run(options);
   const check = new RandomCheck(protocol, bounds, { ...options, savesStates: true });
   const counts = { distinct: 0, generated: 0, depth: 0, queue: 0 };
-  const shortRuns = Math.min(MOST_SHORT_RUNS, Math.floor(runs / 10));
+  const shortRuns = Math.min(MOST_SHORT_RUNS, Math.floor(runs / RUNS_PER_SHORT_RUN));
   function* work(): Generator<void, AnyViolation | null> {
     for (const draw = randomIntegers(seed); counts.distinct < runs; counts.distinct++) {
       const length = counts.distinct < shortRuns ? Math.min(SHORT_STEPS, steps) : steps;
