@@ -21,6 +21,7 @@ const BENCHMARKS = new Map<string, Benchmark>([
   ["promotion", { file: "promotion.ts", needsBuild: true }],
   ["proof-edits", { file: "proof-edits/run.ts" }],
   ["protocols", { file: "protocols/run.ts", needsBuild: true }],
+  ["questions", { file: "questions.ts" }],
   ["shell-bugs", { file: "shell-bugs/run.ts" }],
   ["snapshot", { file: "snapshot.ts" }],
   ["stored", { file: "stored.ts", needsBuild: true }],
