@@ -142,13 +142,78 @@ function kindOf(message: unknown): unknown {
 
 /** The fields that differ, or the whole process where it has none. */
 function changes(old: unknown, now: unknown): string {
+  if (encode(old) === encode(now)) return "";
+  const fields = Array.isArray(now) ? null : changedParts("", old, now)?.map(partText);
+  return (changesInside("", old, now) ?? fields)?.join(", ") ?? textOf(now);
+}
+
+type ChangedPart = readonly [path: string, old: unknown, now: unknown];
+
+function partText([path, , now]: ChangedPart): string {
+  return `${path}: ${textOf(now)}`;
+}
+
+/** The fields or items that differ. Null if the two values differ in shape. */
+function changedParts(path: string, old: unknown, now: unknown): readonly ChangedPart[] | null {
+  const differs = ([, one, other]: ChangedPart): boolean => encode(one) !== encode(other);
+  if (Array.isArray(old) && Array.isArray(now) && old.length === now.length) {
+    return now.map((it, i): ChangedPart => [`${path}[${i}]`, old[i], it]).filter(differs);
+  }
   const [before, after] = [fieldsOf(old), fieldsOf(now)];
   if (before === null || after === null || (old as Fields)[TYPE] !== (now as Fields)[TYPE]) {
-    return encode(old) === encode(now) ? "" : textOf(now);
+    return null;
   }
-  const names = [...new Set([...Object.keys(before), ...Object.keys(after)])];
-  const changed = names.filter((name) => encode(before[name]) !== encode(after[name]));
-  return changed.map((name) => `${name}: ${textOf(after[name])}`).join(", ");
+  return [...new Set([...Object.keys(before), ...Object.keys(after)])]
+    .map((name): ChangedPart => [path ? `${path}.${name}` : name, before[name], after[name]])
+    .filter(differs);
+}
+
+/** What differs in a value, if that includes a Set or a Map. Any other value is shown whole. */
+function changesInside(path: string, old: unknown, now: unknown): readonly string[] | null {
+  const edits = editsOf(old, now);
+  if (edits !== null) return [path === "" ? edits : `${path}: ${edits}`];
+  const parts = changedParts(path, old, now) ?? [];
+  const inside = parts.map((it) => changesInside(...it));
+  if (inside.every((it) => it === null)) return null;
+  return parts.flatMap((it, i) => inside[i] ?? partText(it));
+}
+
+/**
+ * Such as `Set {add a, delete b}` or `Map {set a => 1}`. Null unless both values are Sets or both
+ * are Maps, and if such edits would hide a change of their order.
+ */
+function editsOf(old: unknown, now: unknown): string | null {
+  const [before, after] = [entriesOf(old), entriesOf(now)];
+  if (before === null || after === null) return null;
+  const name = classNameOf(now as Fields);
+  const keptOf = (one: Entries, other: Entries): string =>
+    encode([...one.keys()].filter((id) => other.has(id)));
+  if (name !== classNameOf(old as Fields) || keptOf(before, after) !== keptOf(after, before)) {
+    return null;
+  }
+  const deleted = [...before].filter(([id]) => !after.has(id));
+  const written = [...after].flatMap(([id, [key, value]]) => {
+    const was = before.get(id);
+    if (was !== undefined && encode(was[1]) === encode(value)) return [];
+    if (name === "Set") return `add ${textOf(key)}`;
+    const inside = was && changesInside("", was[1], value);
+    if (inside) return `at ${textOf(key)} (${inside.join(", ")})`;
+    return `set ${textOf(key)} => ${textOf(value)}`;
+  });
+  const edits = [...deleted.map(([, [key]]) => `delete ${textOf(key)}`), ...written];
+  return `${name} {${edits.join(", ")}}`;
+}
+
+/** The entries of a collection, by the canonical text of their keys. */
+type Entries = ReadonlyMap<string, readonly unknown[]>;
+
+/** Null unless `value` is a plain Set or Map whose keys all look different. */
+function entriesOf(value: unknown): Entries | null {
+  if (!isRecord(value) || !["Set", "Map"].includes(classNameOf(value) ?? "")) return null;
+  const { [TYPE]: _, [ITEMS]: items = [], [ENTRIES]: entries = [], ...rest } = value;
+  const all = [...(items as unknown[]).map((it) => [it, true]), ...(entries as unknown[][])];
+  const byKey = new Map(all.map((entry) => [encode(entry[0]), entry]));
+  return byKey.size === all.length && Object.keys(rest).length === 0 ? byKey : null;
 }
 
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
