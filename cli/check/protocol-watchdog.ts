@@ -1,7 +1,7 @@
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import type { ProgressHandle } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { duration, grouped, progressLine } from "../common/progress.ts";
+import { duration, progressLine, rounded } from "../common/progress.ts";
 import { Worker, WorkerExited } from "../common/workers.ts";
 import type { ProtocolOutcome, ProtocolProgress, ProtocolRequest } from "./protocol-worker.ts";
 import { boxesLine } from "./unbounded-report.ts";
@@ -13,7 +13,7 @@ const LOAD_HANG_SECONDS = 30;
 /** @throws UsageError if the protocol is invalid, or hangs at an interrupt or the time limit. */
 export async function checkWithWatchdog(
   request: Omit<ProtocolRequest, "running">,
-  { signal, show }: ProgressHandle,
+  { signal, show, tell }: ProgressHandle,
   /** Gets the progress of random runs, which several threads show in one line. */
   onRuns?: (runs: number) => void,
 ): Promise<ProtocolOutcome> {
@@ -24,7 +24,14 @@ export async function checkWithWatchdog(
   );
   signal.addEventListener("abort", () => running.set([1], 2));
   const functions = new Map<number, string>();
+  const told = new Set<string>();
   const onProgress = (it: ProtocolProgress): void => {
+    // The progress line is cut to the width of the terminal, so the cure gets a line that stays.
+    const advice = "status" in it && it.status.mergingCost?.advice;
+    if (advice && !told.has(advice)) {
+      told.add(advice);
+      tell(`${advice}.`);
+    }
     if ("name" in it) functions.set(it.number, it.name);
     else if (onRuns !== undefined) onRuns(it.status.distinct);
     else if (it.status.mergedCalls !== undefined) show(mergingLine(it.status));
@@ -61,6 +68,10 @@ export async function checkWithWatchdog(
   }
 }
 
-function mergingLine({ mergedCalls = 0, seconds }: CheckStatus): string {
-  return `trying orders and permutations: ${grouped(mergedCalls)} calls  ${duration(seconds)}`;
+function mergingLine({ mergedCalls = 0, mergingCost, seconds }: CheckStatus): string {
+  const { limit = Number.POSITIVE_INFINITY, costliest } = mergingCost ?? {};
+  const most = Number.isFinite(limit) ? ` of at most ${rounded(limit)}` : "";
+  const calls = `${rounded(mergedCalls)}${most} calls`;
+  const where = costliest === undefined ? "" : `  mostly ${costliest}`;
+  return `trying orders: ${calls}  ${duration(seconds)}${where}`;
 }

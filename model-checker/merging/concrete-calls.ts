@@ -81,8 +81,9 @@ export class ConcreteCalls {
     const moved = [...names].filter(([from, to]) => from !== to).map(([from]) => from);
     return new AsymmetryError(
       `${text}: protocol.symmetry says that ${moved.join(" and ")} are interchangeable, but ` +
-        "this call tells them apart. Leave out `symmetry`, or neither compare names with < nor " +
-        "sort them",
+        `this call tells them apart. Every text that equals a name, such as "${moved[0]}", is ` +
+        "taken for that process: if a message, an input or a field only happens to be called so, " +
+        "rename it. Otherwise neither compare names with < nor sort them, or leave out `symmetry`",
     );
   }
 

@@ -5,6 +5,7 @@ import { CallTable, type FlatFunction, type Parameter } from "./call-table.ts";
 import { CallValues } from "./call-values.ts";
 import { Closure } from "./closure.ts";
 import { type CallSetup, ConcreteCalls } from "./concrete-calls.ts";
+import { costliestIn, type FunctionCost } from "./costs.ts";
 import { NameGroup } from "./name-group.ts";
 import { Results } from "./results.ts";
 
@@ -17,6 +18,9 @@ export interface MergingSetup extends CallSetup {
 /** Notes that a function has returned `result` for these arguments. */
 export type NoteCall = (args: readonly unknown[], result: number) => void;
 
+/** An estimate reads the whole table, so it is renewed only when the work has grown so much. */
+const ESTIMATE_GROWTH = 1.25;
+
 export class MergedCalls {
   readonly results = new Results();
   readonly values: CallValues;
@@ -25,6 +29,8 @@ export class MergedCalls {
   private readonly table = new CallTable(this.results);
   private readonly calls: ConcreteCalls;
   private readonly closure: Closure;
+  private estimate: FunctionCost | null = null;
+  private nextEstimate = 0;
 
   constructor(setup: MergingSetup) {
     const { names, permutations, rename, isPacked } = setup;
@@ -44,6 +50,16 @@ export class MergedCalls {
   /** How many calls `confirm` has made. */
   get made(): number {
     return this.closure.calls;
+  }
+
+  /** The function that `confirm` has to call most often. Null before `confirm` has begun. */
+  get costliest(): FunctionCost | null {
+    const work = this.table.size + this.made;
+    if (this.made > 0 && work >= this.nextEstimate) {
+      this.nextEstimate = ESTIMATE_GROWTH * work;
+      this.estimate = costliestIn(this.table, this.values.variants);
+    }
+    return this.estimate;
   }
 
   /** @throws TypeError if there is no such process. */

@@ -52,7 +52,7 @@ export class NotedProtocol {
     const caught = withCaughtAssertions(given);
     const properties = (part: "always" | "sometimes" | "eventually"): AnyProtocol["always"] =>
       mapRecord(checked[part] ?? {}, (it, name) =>
-        this.property(`${part} ${JSON.stringify(name)}`, it, caught[part]?.[name] as AnyProperty),
+        this.property(propertyTitle(part, name), it, caught[part]?.[name] as AnyProperty),
       );
     this.protocol = {
       ...checked,
@@ -238,6 +238,11 @@ export class NotedProtocol {
       else noteInput([name, process, this.inputs.keyOf(event.input)], result);
     };
   }
+}
+
+/** How reports call a property, such as `always "all decide alike"`. */
+export function propertyTitle(part: string, name: string): string {
+  return `${part} ${JSON.stringify(name)}`;
 }
 
 /** `call`, with each result noted. */

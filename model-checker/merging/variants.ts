@@ -75,6 +75,11 @@ export class Variants {
     return value?.variants.slice(0, value.admitted) ?? [];
   }
 
+  /** How many variants of a value have been reached, or 1 if none has. */
+  countOf(normal: number): number {
+    return this.byNormalForm.get(normal)?.variants.length ?? 1;
+  }
+
   timeOf(variant: number): number {
     return variant < 0 ? 0 : (this.times.data[variant] as number);
   }

@@ -20,7 +20,7 @@ import { type Extent, MergingProtocol } from "./merging-protocol.ts";
 import type { ProtocolOptions } from "./options.ts";
 import { Overrun } from "./overrun.ts";
 import type { AnyResult, AnyViolation } from "./result.ts";
-import { withStrength } from "./strength.ts";
+import { withNote, withStrength } from "./strength.ts";
 import { type SymmetryUse, symmetryUseOf } from "./symmetry-use.ts";
 
 /** The state limit of the search on a duplicating network that covers an infinite one. */
@@ -112,7 +112,7 @@ export class BoundedCheck {
   private async afterStop(stoppedBy: ProtocolStopReason): Promise<AnyResult> {
     const mayBeginAgain = this.options.checkpoint === undefined && !this.overrun.hasHappened;
     await this.confirm(mayBeginAgain ? "part" : "none");
-    return this.unviolated(stoppedBy);
+    return withNote(this.unviolated(stoppedBy), this.checked.cost?.advice);
   }
 
   private async afterLastState(): Promise<AnyResult> {
@@ -133,7 +133,10 @@ export class BoundedCheck {
     const stoppedBy = await this.confirm("all", options.checkpoint && withGap);
     const { lasso, gaps } = liveness.value;
     if (lasso !== null) return this.violatedBy(lasso);
-    if (stoppedBy !== null) return stopped(stoppedBy, "not every order and permutation was tried");
+    if (stoppedBy !== null) {
+      const result = stopped(stoppedBy, "not every order and permutation was tried");
+      return withNote(result, checked.advice);
+    }
     const untried = checked.untried ?? search.unboundedGrowth?.untried ?? null;
     return withStrength({ ...safe, gaps: [...safe.gaps, ...gaps] }, untried, options);
   }

@@ -14,10 +14,10 @@ import { packingOf } from "../protocol/values/packed-protocol.ts";
 import type { Rename } from "../search/intern-table.ts";
 import type { Counts, Run } from "../search/run-search.ts";
 import { inSlices } from "../search/slices.ts";
-import type { StopReason } from "../search/verdict.ts";
+import type { CheckStatus, StopReason } from "../search/verdict.ts";
 import { CheckedProtocol, type ContractOptions, failedReplay } from "./checked-protocol.ts";
 import { RESERVED_NAMES, withOwnErrors, withTestedImages } from "./checked-rename.ts";
-import { inexactText, type MergingOptions, untriedText } from "./strength.ts";
+import { costAdvice, inexactText, type MergingOptions, untriedText } from "./strength.ts";
 
 export interface MergingProtocolOptions extends ContractOptions, MergingOptions {
   readonly symmetry?: boolean;
@@ -36,6 +36,8 @@ const CALLS_PER_NOTED = 10;
 /** An unfinished search confirms a part after so many calls, and each time that they quadruple. */
 const FIRST_PART = 1000;
 const CALLS_PER_NOTED_IN_PART = 3;
+/** Fewer calls of one function take about a second, and deserve no advice. */
+const CHEAP_CALLS = 50_000;
 
 export class MergingProtocol extends CheckedProtocol {
   declare readonly protocol: AnyProtocol;
@@ -92,6 +94,26 @@ export class MergingProtocol extends CheckedProtocol {
     return this.part === null ? undefined : this.merged.made;
   }
 
+  /** Names the function that is costliest to confirm, and the cure. Null before the first call. */
+  get advice(): string | null {
+    const { costliest } = this.merged;
+    return costliest && costAdvice(costliest, this.protocol);
+  }
+
+  /**
+   * The cost is high if permutations make it grow faster than the limit, or if orders double it.
+   * Twice is enough, because an early estimate knows only a few of the orders.
+   */
+  get cost(): CheckStatus["mergingCost"] {
+    const { costliest, noted } = this.merged;
+    if (costliest === null) return undefined;
+    const { calls, callsInOneOrder } = costliest;
+    const isHigh =
+      calls > CHEAP_CALLS && (calls > CALLS_PER_NOTED * noted || calls > 2 * callsInOneOrder);
+    const advice = isHigh ? this.advice : null;
+    return { limit: this.limitFor("all"), costliest: costliest.title, advice };
+  }
+
   /**
    * A search with an unsound merging may be long or endless, so it confirms a part now and then.
    * This does one slice of that, if one is due. Returns whether the search has to wait for more.
@@ -114,10 +136,14 @@ export class MergingProtocol extends CheckedProtocol {
   async confirm(run: Run, counts: Counts, extent: Extent = "all"): Promise<StopReason | null> {
     const { merged } = this;
     const { distinct, generated, depth, queue } = counts;
+    const costNow = (): CheckStatus["mergingCost"] => this.cost;
     const progress = {
       ...{ distinct, generated, depth, queue },
       get mergedCalls(): number {
         return merged.made;
+      },
+      get mergingCost(): CheckStatus["mergingCost"] {
+        return costNow();
       },
     };
     this.contracts.throwIfBroken(null);
@@ -130,7 +156,7 @@ export class MergingProtocol extends CheckedProtocol {
     const confirmed = await run.finish(inSlices(merged.confirm(limit)), progress);
     if ("stoppedBy" in confirmed) return confirmed.stoppedBy;
     const { inexact } = merged.values.table;
-    if (confirmed.value !== null) this.untried = untriedText(confirmed.value, limit);
+    if (confirmed.value !== null) this.untried = untriedText(confirmed.value, limit, this.advice);
     else this.untried = inexact && inexactText(inexact);
     return null;
   }

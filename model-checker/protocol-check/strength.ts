@@ -1,4 +1,7 @@
 /** Whether a check that has passed says "Verified" or "Tested". */
+import type { AnyProtocol } from "../engine/auxiliary-state.ts";
+import type { FunctionCost } from "../merging/costs.ts";
+import { propertyTitle } from "../merging/noted-protocol.ts";
 import { counted } from "../protocol/format-bounds.ts";
 
 /** What to do if a search has merged more orders and permutations than can be tried. */
@@ -20,14 +23,44 @@ export interface MergingOptions {
  */
 export type Strength = "verified" | "tested";
 
+const ONE_ORDER = "give a record all its keys from the start, and keep a Set or a Map sorted";
+const VIEW = "give the protocol a `view` that drops the fields that this property does not read";
+
+/** By the `over` of a property that sees several values at once: how to let it see less. */
+const TO_SEE_LESS: Readonly<Record<string, string>> = {
+  pair: VIEW,
+  all: VIEW,
+  "process-history": VIEW,
+  quorum: VIEW,
+  processes: 'change its `over` to "all", and let a `view` drop the fields that it does not read',
+};
+
+/** What makes the function of `cost` cheaper to confirm, as a clause. */
+function cureFor({ title, calls, callsInOneOrder }: FunctionCost, protocol: AnyProtocol): string {
+  const over = (["always", "sometimes", "eventually"] as const)
+    .flatMap((part) => Object.entries(protocol[part] ?? {}).map((it) => [part, ...it] as const))
+    .find(([part, name]) => title === propertyTitle(part, name))?.[2].over;
+  const isOfSymmetry = calls === callsInOneOrder && (protocol.symmetry ?? []).length > 0;
+  const general = isOfSymmetry ? "list fewer processes in `symmetry`" : ONE_ORDER;
+  const toSeeLess = over && TO_SEE_LESS[over];
+  return toSeeLess ? `${toSeeLess}. Or ${general}` : general;
+}
+
+/** Names the function whose calls make the confirmation of the merging long, and the cure. */
+export function costAdvice(cost: FunctionCost, protocol: AnyProtocol): string {
+  return (
+    `Trying every order and permutation takes the most calls of ${cost.title}. ` +
+    `To get "Verified" with fewer calls, ${cureFor(cost, protocol)}`
+  );
+}
+
 /** The note of a check whose closure has reached its limit at `call`. */
-export function untriedText(call: string, limit: number): string {
+export function untriedText(call: string, limit: number, advice: string | null): string {
   return (
     "Not every order and permutation was tried, because that takes more than " +
     `${counted(limit, "call")}. The limit was reached at ${call}. ` +
-    'To get "Verified", give a record all its keys from the start, and keep a Set or a Map ' +
-    "sorted. Let a property over several processes see less, by a narrower `over` or a " +
-    "`view`. Or raise the limit with --max-merged-calls, or with the option maxMergedCalls"
+    (advice === null ? 'To get "Verified", raise' : `${advice}. Or raise`) +
+    " the limit with --max-merged-calls, or with the option maxMergedCalls"
   );
 }
 
@@ -43,6 +76,11 @@ interface Remarks {
   readonly gaps: readonly string[];
   readonly notes: readonly string[];
   readonly unreached?: readonly string[];
+}
+
+/** `result` with one more note, if there is one. */
+export function withNote<R extends Remarks>(result: R, note: string | null | undefined): R {
+  return note ? { ...result, notes: [...result.notes, note] } : result;
 }
 
 /** The result of a check that has ended without a violation, with the strength that it earns. */

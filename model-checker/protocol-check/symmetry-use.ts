@@ -10,7 +10,8 @@ export const SYMMETRY_OFF = "Symmetry is off";
 const HOW_TO_KEEP_IT =
   "Give interchangeable processes the same initial state. Keep names in a Set or as the keys of " +
   "an object, or compute a list of peers in `step`: an array in the state tells them apart by " +
-  "its order. Let no entry of bounds.inputs contain such a name";
+  "its order. Let no entry of bounds.inputs contain such a name, and rename a value or a field " +
+  "that only happens to equal one";
 
 export interface SymmetryUse {
   /** The protocol with the symmetry sets that the search is to use. */

@@ -83,8 +83,8 @@ export class Run {
     this.turn = seconds + TURN_SECONDS;
     const memoryBytes = memoryInUse();
     this.peakMemoryBytes = Math.max(this.peakMemoryBytes, memoryBytes);
-    const { distinct, generated, depth, queue, prepared, mergedCalls } = search;
-    const counts = { distinct, generated, depth, queue, prepared, mergedCalls };
+    const { distinct, generated, depth, queue, prepared, mergedCalls, mergingCost } = search;
+    const counts = { distinct, generated, depth, queue, prepared, mergedCalls, mergingCost };
     limits.onProgress?.({ ...counts, seconds, memoryBytes });
     const reason = reasonToStop(limits, seconds, memoryBytes, moreBytes);
     if (reason === null) await nextTurn();

@@ -30,6 +30,17 @@ export interface CheckStatus {
   readonly prepared?: number | undefined;
   /** Only while a check of a protocol confirms its merging: the calls that it has made for that. */
   readonly mergedCalls?: number | undefined;
+  /** Only in a check of a protocol, once it has begun to confirm its merging: what that costs. */
+  readonly mergingCost?:
+    | {
+        /** The most calls that the confirmation may make, as far as the search has come. */
+        readonly limit: number;
+        /** The function that needs the most calls. */
+        readonly costliest: string;
+        /** Sentences that name this function and the cure. Null while the cost is low. */
+        readonly advice: string | null;
+      }
+    | undefined;
   readonly seconds: number;
   readonly memoryBytes: number;
 }

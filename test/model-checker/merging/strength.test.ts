@@ -106,6 +106,64 @@ it.each([checkProtocol, checkProtocolUnbounded])(
   },
 );
 
+describe("the cost of a confirmation", () => {
+  const names = ["n1", "n2", "n3", "n4"];
+  const counter = {
+    processes: Object.fromEntries(names.map((name) => [name, {}])),
+    inputs: (name: string, counts: object) => (name in counts ? [] : ["add"]),
+    step(name: string, counts: object, { message }: { message?: object }) {
+      if (message !== undefined) return { next: { ...counts, ...message } };
+      const others = names.filter((it) => it !== name);
+      return { next: { ...counts, [name]: 1 }, sent: toAll(others, { [name]: 1 }) };
+    },
+    always: {
+      "n counts": { over: "all", holds: (all: object) => Object.keys(all).length === 4 },
+    },
+    symmetry: [names],
+  } as unknown as AnyProtocol;
+  const bounds = { network: "unordered-duplicating" } as const;
+
+  it("is in the progress and in the report of a stopped check, with its cure", async () => {
+    const stop = new AbortController();
+    let advice = "";
+    const { stoppedBy, notes } = await checkProtocol(counter, bounds, {
+      signal: stop.signal,
+      onProgress({ mergingCost }) {
+        advice ||= mergingCost?.advice ?? "";
+        if (advice !== "") stop.abort();
+      },
+    });
+    expect(advice).toMatch(/calls of always "n counts".*`view`/);
+    expect(stoppedBy).toBe("interrupted");
+    expect(notes).toContain(advice);
+  });
+
+  it("falls with the view that the advice asks for", async () => {
+    const narrow = { ...counter, view: () => 0 };
+    const result = await checkProtocol(narrow, bounds, { maxMergedCalls: 20_000 });
+    expect(result).toMatchObject({ strength: "verified", notes: [] });
+  });
+
+  it("gets no advice of a view if the costly function is no property", async () => {
+    const { notes } = await checkProtocol(HEALTHY, {}, TOO_FEW);
+    expect(notes[0]).toMatch(/most calls of step.*all its keys from the start/);
+    expect(notes[0]).not.toContain("view");
+  });
+});
+
+it("a message that happens to equal the name of a process gets the advice to rename it", async () => {
+  const { strength, notes } = await checkProtocol<string, string, string, never, null, string>({
+    processes: { server: "up", left: "idle", right: "idle" },
+    inputs: (_name, state) => (state === "idle" ? ["leave"] : []),
+    step: (name) =>
+      name === "server" ? { next: "alone" } : { next: "gone", sent: toAll(["server"], "left") },
+    always: { fine: { over: "process", holds: () => true } },
+    symmetry: [["left", "right"]],
+  });
+  expect(strength).toBe("verified");
+  expect(notes[0]).toMatch(/^Symmetry is off.*such as "left".*a message.*rename it/);
+});
+
 it("a violation stands if the search that keeps orders cannot finish", async () => {
   const sizeOf = (state: unknown) => Object.keys(Object(state)).length;
   const { violation } = await checkProtocol(
