@@ -1,6 +1,16 @@
 import { Header } from "./header.tsx";
 import { play } from "./model/autopilot.ts";
-import { act, choose, chosen, firstViolationAt, frame, runHistory, world } from "./model/store.ts";
+import {
+  act,
+  choose,
+  chosen,
+  firstViolationAt,
+  frame,
+  runHistory,
+  violation,
+  violations,
+  world,
+} from "./model/store.ts";
 import { toggleIsolation, userActionsFor } from "./model/user-actions.ts";
 import { onDrop } from "./view/files.tsx";
 import { Inboxes } from "./view/inboxes.tsx";
@@ -72,9 +82,10 @@ export function listen(): void {
 
 export function App() {
   const isBroken = firstViolationAt.value !== null;
+  const isReached = violations.value.size === 1 && violation.value?.own === "goal";
   return (
     <div
-      class={`page ${isBroken ? "is-broken" : ""}`}
+      class={`page ${isBroken ? "is-broken" : ""} ${isReached ? "is-reached" : ""}`}
       style={`--n:${world.value.processes.length}`}
     >
       <Header />

@@ -9,6 +9,7 @@ import * as Command from "effect/cli/Command";
 import * as Option from "effect/Option";
 import { linkTo } from "../../explorer/model/link.ts";
 import { OWN } from "../../explorer/protocols/own.ts";
+import { isProtocolTrace } from "../../model-checker/protocol-check/trace-file.ts";
 import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { parsePrefix } from "../../model-checker/raft/trace/prefix.ts";
@@ -16,9 +17,9 @@ import { assertFreshBuild } from "../common/build-record.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { positional, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
+import { quoted } from "../common/shell-quote.ts";
 import { printLines } from "../common/terminal.ts";
 import { readUserFile, writeUserFile } from "../common/user-files.ts";
-import { loadProtocol } from "./protocol-file.ts";
 import type { ServedModules } from "./served-modules.ts";
 
 /** A protocol that the page loads from this server, and the run that it opens with. */
@@ -26,6 +27,7 @@ type Modules = Pick<ServedModules, "url" | "textAt"> & { readonly address?: stri
 
 interface Input {
   readonly run: Option.Option<string>;
+  readonly replay?: string | undefined;
   readonly noOpen: boolean;
   readonly port?: string | undefined;
   readonly out?: string | undefined;
@@ -42,7 +44,7 @@ async function pageText(): Promise<string> {
 }
 
 /** An address of the explorer: a URL fragment. */
-const LINK = /^[a-z0-9-]+([!@+~=][^\s]*)?$/;
+const LINK = /^[a-z0-9-]+([!@+~=&][^\s]*)?$/;
 
 /** The URL fragment for a file, or `run` itself if it is a fragment. */
 function linkFor(run: string): string {
@@ -50,6 +52,12 @@ function linkFor(run: string): string {
   const text = readUserFile(run);
   if (text.includes("\n----")) {
     throw new UsageError(`${run} is a script: open it in the page, under File`);
+  }
+  if (isProtocolTrace(text)) {
+    throw new UsageError(
+      `${run} holds only the steps of a run. Name the file of its protocol too: ` +
+        `quorate explore FILE.ts --replay ${quoted(run)}`,
+    );
   }
   const prefix = parsePrefix(text);
   if ("fault" in prefix) throw new UsageError(`${run}:${prefix.line}: ${prefix.fault}`);
@@ -115,24 +123,28 @@ function openBrowser(address: string): void {
 }
 
 /** The user's protocol, if `run` names a program or an adapter's trace. */
-async function modulesOf(run: string | undefined): Promise<Modules | null> {
-  if (run === undefined) return null;
-  if (!/\.[mc]?[jt]s$/.test(run)) {
-    // A pipe can be read only once.
-    const text = statSync(run, { throwIfNoEntry: false })?.isFile() ? readUserFile(run) : "";
-    if (!isAdapterTrace(text)) return null;
-    return (await import("./explore-adapter-trace.ts")).adapterTraceModule(text, run);
+async function modulesOf(run: string | undefined, replay?: string): Promise<Modules | null> {
+  if (run !== undefined && /\.[mc]?[jt]s$/.test(run)) {
+    // Only this needs esbuild.
+    return (await import("./explore-protocol.ts")).protocolModule(run, replay);
   }
-  // Only this needs esbuild.
-  const { ServedModules } = await import("./served-modules.ts");
-  await loadProtocol(run);
-  return ServedModules.of(run);
+  if (replay !== undefined) {
+    throw new UsageError(
+      "--replay needs the file of a protocol: " +
+        `quorate explore FILE.ts --replay ${quoted(replay)}. Pass a trace of Raft without --replay`,
+    );
+  }
+  if (run === undefined) return null;
+  // A pipe can be read only once.
+  const text = statSync(run, { throwIfNoEntry: false })?.isFile() ? readUserFile(run) : "";
+  if (!isAdapterTrace(text)) return null;
+  return (await import("./explore-adapter-trace.ts")).adapterTraceModule(text, run);
 }
 
-async function explore({ run: given, noOpen, port, out }: Input): Promise<void> {
+async function explore({ run: given, replay, noOpen, port, out }: Input): Promise<void> {
   const wanted = portOf(port);
   const run = Option.getOrUndefined(given);
-  const modules = await modulesOf(run);
+  const modules = await modulesOf(run, replay);
   if (modules === null) assertFreshBuild();
   const link =
     run === undefined ? "" : `#${modules === null ? linkFor(run) : (modules.address ?? OWN)}`;
@@ -161,6 +173,7 @@ export const command = Command.make(
     run: Argument.optional(
       positional("run", "A trace, a schedule, the address that a check printed, or a protocol"),
     ),
+    replay: textFlag("replay", "FILE", "Play the run of a protocol that check --trace has saved"),
     noOpen: switchFlag("no-open", "Print the address, and open no browser"),
     port: textFlag("port", "N", "Serve at this port (default: any free port)"),
     out: textFlag(
@@ -177,5 +190,6 @@ export const command = Command.make(
     { command: "quorate explore violation.trace", description: "A counterexample" },
     { command: "quorate explore figure-8-overwritten", description: "One of the stories" },
     { command: "quorate explore my-protocol.ts", description: "A protocol of your own" },
+    { command: "quorate explore my-protocol.ts --replay bug.json", description: "Its saved run" },
   ]),
 );

@@ -205,7 +205,13 @@ export function counterexampleReport(
   { bug, canColor, verbose, traceFile, options, kernelFile, withFile }: Settings,
 ): readonly string[] {
   const { property, own, schedule } = trace;
-  const link = linkTo({ bounds: options.bounds, ...(bug && { bug: bug.name }), schedule });
+  const subject = own && { property, own };
+  const link = linkTo({
+    ...subject,
+    bounds: options.bounds,
+    ...(bug && { bug: bug.name }),
+    schedule,
+  });
   const flags =
     (kernelFile === undefined ? "" : ` --kernel ${quoted(kernelFile.file)}`) +
     (withFile === undefined ? "" : ` --with ${quoted(withFile)}`);

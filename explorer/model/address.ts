@@ -1,8 +1,8 @@
 /**
  * An address is a run encoded as a URL fragment. `figure-8-overwritten!figure-8@30` is a story with
  * a seeded bug, at step 30. `5!vote-twice~t1.d12v` is a user's steps on five servers. `+12~t3`
- * branches off a story after its step 12. `=3f2a` is the digest of the state that was shown. An
- * audit's claim follows `&`.
+ * branches off a story after its step 12. `=3f2a` is the digest of the state that was shown. A
+ * claim follows `&`.
  */
 import { digestOfWorld } from "../../model-checker/raft/trace/trace.ts";
 import { claimIn, withClaim } from "./claim.ts";

@@ -1,5 +1,6 @@
 /** Imports runs from traces, schedules and scripts, and exports them. */
 
+import { isProtocolTrace } from "../../model-checker/protocol-check/trace-file.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { environmentStep } from "../../model-checker/raft/model/world.ts";
 import { pictureOf } from "../../model-checker/raft/trace/render/svg.ts";
@@ -18,9 +19,10 @@ import {
   type TraceSyntaxError,
   traceOf,
 } from "../../model-checker/raft/trace/trace.ts";
-import { claimIn, withClaim } from "./claim.ts";
+import { withClaim } from "./claim.ts";
 import { clusterName } from "./cluster.ts";
-import { type Frame, initialRun, type Run, runLines } from "./run.ts";
+import { claimOf } from "./link.ts";
+import { type Frame, initialRun, type Run, runLines, type Violation } from "./run.ts";
 import { readLines, storyNamed } from "./stories.ts";
 
 interface ParsedFile {
@@ -35,10 +37,15 @@ interface ParsedFile {
  * @throws RangeError that names the line of a syntax error.
  */
 export function runOf(text: string): Run {
+  if (isProtocolTrace(text)) {
+    throw new RangeError("it is a run of a protocol. Use quorate explore FILE.ts --replay TRACE");
+  }
   const { start, bug, lines, claim } = isTrace(text) ? ofTrace(text) : ofScript(text);
   const fresh = initialRun(start, bug);
   const run = { ...fresh, ...runLines(fresh.frames.slice(0, 1), lines), userFrom: 1 };
-  return claim === undefined ? run : withClaim(run, run.frames.length - 1, claim);
+  // A claim is about the last step, which a run that stops early has not reached.
+  if (claim === undefined || run.stopped !== null) return run;
+  return withClaim(run, run.frames.length - 1, claim);
 }
 
 function orThrow<T extends object>(parsed: T | TraceSyntaxError): T {
@@ -51,7 +58,9 @@ function linesOf(actions: readonly TraceAction[]): ParsedFile["lines"] {
 }
 
 function ofTrace(text: string): ParsedFile {
-  const { bounds, bug = null, actions, claim } = orThrow(parseTrace(text));
+  const trace = orThrow(parseTrace(text));
+  const { bounds, bug = null, actions } = trace;
+  const claim = claimOf(trace);
   return { start: clusterName(bounds), bug, lines: linesOf(actions), ...(claim && { claim }) };
 }
 
@@ -95,6 +104,10 @@ export function whyNoTrace({ start }: Run): string | null {
   return startsEmpty ? null : "this story begins with stored logs, which a trace cannot hold";
 }
 
+function claimedAt({ frames }: Run, at: number): Violation | undefined {
+  return frames[at]?.broken.find(({ claim }) => claim !== undefined);
+}
+
 /** For `quorate replay` and `quorate check --from`. */
 export function traceTextOf(run: Run, at: number): string {
   const frames = exportedFrames(run, at);
@@ -102,10 +115,10 @@ export function traceTextOf(run: Run, at: number): string {
   const property = happened.at(-1)?.broken[0]?.name ?? null;
   const schedule = happened.map(({ text }) => text);
   const digests = happened.map(({ outcome }) => digestOfWorld(outcome.world));
-  const audited = claimIn(run);
+  const { name, own, claim } = claimedAt(run, happened.length) ?? {};
   const more = {
     ...(run.bug !== null && { bug: run.bug }),
-    ...(audited?.at === happened.length && { claim: audited.claim }),
+    ...(own && name ? { own, property: name } : claim && { claim }),
   };
   return formatTrace(traceOf({ property, bounds: boundsOf(frames), schedule, ...more }, digests));
 }
@@ -134,6 +147,6 @@ export function svgTextOf(run: Run, at: number): string {
   const steps = frames.flatMap(({ action, outcome }, i) =>
     action === null ? [] : [{ action, before: (frames[i - 1] as Frame).outcome.world, outcome }],
   );
-  const violation = frames.at(-1)?.broken[0];
+  const violation = claimedAt(run, steps.length) ?? frames.at(-1)?.broken[0];
   return pictureOf(steps, violation?.name ?? null, violation?.why ?? null);
 }

@@ -2,6 +2,7 @@
  * A run is an immutable list of frames, one for each action, so moving through it costs nothing.
  */
 import type { Message } from "../../kernel/index.ts";
+import type { OwnKind } from "../../model-checker/raft/model/kernel.ts";
 import {
   type Action,
   environmentStep,
@@ -38,8 +39,10 @@ export interface Violation {
   readonly name: string;
   readonly rule: string;
   readonly why: Explanation;
-  /** Set if an audit reported the violation. The kernel here violates nothing. */
+  /** Set if an audit or a check has reported this, and the page cannot work it out. */
   readonly claim?: Claim;
+  /** Set if `name` is a user's own property. A goal is reached here, and not violated. */
+  readonly own?: OwnKind;
 }
 
 /** A state of the cluster, and the action that led to it. */

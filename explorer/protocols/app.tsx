@@ -9,7 +9,7 @@ import { isForPage, timeKeys } from "../view/keys.ts";
 import { PlaybackControls } from "../view/playback-controls.tsx";
 import { howItWorks, protocolGroups, protocolNamed } from "./catalog.ts";
 import { OWN } from "./own.ts";
-import type { Option } from "./run.ts";
+import { goalsOf, type Option } from "./run.ts";
 import {
   addressNow,
   at,
@@ -82,12 +82,12 @@ function ProtocolHeader() {
 }
 
 export function ProtocolApp() {
-  const { name, entry, frames } = run.value;
+  const { name, entry, frames, lasso } = run.value;
   const names = Object.keys(entry.protocol.processes);
   const { violated, state } = frame.value.visit;
   return (
     <div
-      class={`page protocol ${violated === null ? "" : "is-broken"}`}
+      class={`page protocol ${violated === null && lasso === null ? "" : "is-broken"}`}
       style={`--n:${names.length}`}
     >
       <ProtocolHeader />
@@ -113,6 +113,12 @@ export function ProtocolApp() {
               <p>The last step led to a state in which this does not hold.</p>
             </section>
           )}
+          {lasso !== null && (
+            <section class="violation" role="alert">
+              <h2>Violated: {lasso.property} (liveness)</h2>
+              <p>{lassoText(lasso.again, frames.length - 1)}</p>
+            </section>
+          )}
           <section class="story is-opening">
             <p>{entry.about}</p>
             <p>{howItWorks(name)}</p>
@@ -134,6 +140,17 @@ export function ProtocolApp() {
       </div>
     </div>
   );
+}
+
+/** How a run of so many `steps` misses its goal. */
+function lassoText(again: number, steps: number): string {
+  if (again === steps) {
+    const where = steps === 0 ? "in the initial state" : `after step ${steps}`;
+    return `The run ends ${where}, short of this goal: nothing more has to happen.`;
+  }
+  const cycle =
+    again + 1 === steps ? `Step ${steps} repeats` : `Steps ${again + 1} to ${steps} repeat`;
+  return `${cycle} for ever, and never ${again + 1 === steps ? "reaches" : "reach"} this goal.`;
 }
 
 function isOf(name: string, action: ProtocolAction<unknown, unknown>): boolean {
@@ -266,6 +283,7 @@ function statusText(): string {
     case "progress":
       return `${grouped(status.distinct)} states in ${Math.round(status.seconds)} s: nothing yet`;
     case "found":
+      if (status.again !== undefined) return `Found a fair run that violates "${status.property}".`;
       return `The shortest run: ${status.actions.length} steps violate "${status.property}".`;
     case "failed":
       return `The check failed: ${status.why}.`;
@@ -296,9 +314,9 @@ function limits(): string {
   return `At most: ${most}.${merged}${faulty}`;
 }
 
-/** The `always` and `sometimes` properties. */
+/** The `always`, `eventually` and `sometimes` properties. */
 function Properties() {
-  const { protocol } = run.value.entry;
+  const { protocol, lasso } = run.value;
   const seen = run.value.frames.slice(0, at.value + 1).flatMap(({ visit }) => visit.reached);
   return (
     <section>
@@ -307,6 +325,11 @@ function Properties() {
         {Object.keys(protocol.always).map((name) => (
           <li key={name} class={frame.value.visit.violated === name ? "is-broken" : ""}>
             {name}
+          </li>
+        ))}
+        {goalsOf(run.value).map((name) => (
+          <li key={`eventually ${name}`} class={lasso?.property === name ? "is-broken" : "is-open"}>
+            Eventually: {name}
           </li>
         ))}
       </ul>
@@ -326,12 +349,17 @@ function Properties() {
 
 /** All steps of the run, including later ones. */
 function StepList() {
-  const { frames } = run.value;
+  const { frames, lasso } = run.value;
   if (frames.length === 1) return null;
+  const again = lasso?.again ?? Number.POSITIVE_INFINITY;
   return (
     <ol class="steps" aria-label="Steps">
       {frames.slice(1).map(({ action }, i) => (
-        <li key={i} class={i + 1 > at.value ? "is-future" : ""}>
+        <li
+          key={i}
+          class={`${i + 1 > at.value ? "is-future" : ""} ${i >= again ? "is-cycle" : ""}`}
+        >
+          {i === again && <p class="lasso">Then, for ever:</p>}
           <button
             type="button"
             aria-current={i + 1 === at.value ? "step" : undefined}
@@ -341,6 +369,7 @@ function StepList() {
           </button>
         </li>
       ))}
+      {again === frames.length - 1 && <li class="lasso">Nothing more has to happen.</li>}
     </ol>
   );
 }

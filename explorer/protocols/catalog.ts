@@ -14,8 +14,13 @@ import {
   normalizeBounds,
   normalizeProtocol,
 } from "../../model-checker/protocol/deprecated-spellings.ts";
+import { boundsText } from "../../model-checker/protocol/format-bounds.ts";
 import type { Protocol, ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
-import { OWN } from "./own.ts";
+import {
+  type ProtocolTrace,
+  parseProtocolTrace,
+} from "../../model-checker/protocol-check/trace-file.ts";
+import { OWN, SAVED_TRACE } from "./own.ts";
 
 export interface ProtocolEntry {
   readonly title: string;
@@ -24,6 +29,8 @@ export interface ProtocolEntry {
   readonly bounds: ProtocolBounds;
   /** One recorded run of another library: there is nothing to search. */
   readonly isRecording?: boolean;
+  /** The counterexample that the page opens with. `bounds` are then the saved ones. */
+  readonly saved?: ProtocolTrace;
 }
 
 /** Examples under one heading, by their names in URL fragments. */
@@ -130,14 +137,23 @@ export function protocolNamed(name: string): ProtocolEntry | undefined {
 }
 
 export function howItWorks(name: string): string | undefined {
+  const { saved, bounds = {} } = all.get(name) ?? {};
+  if (saved !== undefined) return `Its saved bounds apply here: ${boundsText(bounds)}.`;
   return protocolGroups.find(({ protocols }) => name in protocols)?.how;
 }
 
 /** Adds the protocol in a file that the command serves at `url`. */
 export async function loadOwn(url: string): Promise<void> {
-  const { protocol, bounds = {}, recording } = await import(url);
+  const { protocol, bounds = {}, recording, [SAVED_TRACE]: text } = await import(url);
+  const saved = text === undefined ? undefined : parseProtocolTrace(text);
   const title = url.slice(url.lastIndexOf("/") + 1);
-  const about = recording ?? "Your protocol. What can go wrong?";
-  const own = entry(title, about, normalizeProtocol(protocol), normalizeBounds(bounds));
-  all.set(OWN, { ...own, isRecording: recording !== undefined });
+  const about =
+    saved === undefined ? (recording ?? "Your protocol. What can go wrong?") : "Your saved run.";
+  const own = entry(
+    title,
+    about,
+    normalizeProtocol(protocol),
+    normalizeBounds(saved?.bounds ?? bounds),
+  );
+  all.set(OWN, { ...own, isRecording: recording !== undefined, ...(saved && { saved }) });
 }

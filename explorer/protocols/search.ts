@@ -1,10 +1,9 @@
 /** Model-checks a protocol. This runs in a worker. */
-import { mapPayload } from "../../model-checker/protocol/values/map-values.ts";
-import { packContent } from "../../model-checker/protocol/values/pack.ts";
 import { checkProtocol } from "../../model-checker/protocol-check/check-protocol.ts";
+import { type ProtocolTrace, traceOf } from "../../model-checker/protocol-check/trace-file.ts";
 import { type Unfinished, withinLimits } from "../model/search-limits.ts";
 import { loadOwn } from "./catalog.ts";
-import { type Action, initialRun } from "./run.ts";
+import { initialRun } from "./run.ts";
 
 /** The protocol's name, and the URL of the user's own. */
 export interface ProtocolSearchRequest {
@@ -14,7 +13,7 @@ export interface ProtocolSearchRequest {
 
 export type ProtocolReport =
   | Unfinished
-  | { readonly kind: "found"; readonly property: string; readonly actions: readonly Action[] }
+  | ({ readonly kind: "found" } & ProtocolTrace)
   | {
       readonly kind: "none";
       readonly distinct: number;
@@ -41,7 +40,6 @@ export function searchProtocol(
       const untried = result.strength === "tested" ? result.notes : null;
       return { kind: "none", distinct, isAll: verdict === "exhausted", untried, caveats };
     }
-    const actions = violation.steps.map(({ action }) => mapPayload(action, packContent));
-    return { kind: "found", property: violation.property, actions };
+    return { kind: "found", ...traceOf(bounds, violation) };
   });
 }

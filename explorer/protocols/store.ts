@@ -43,7 +43,7 @@ export function open(next: Cursor<ProtocolRun>): void {
 /** Takes a step. Later frames are dropped, unless the next one is this very step. */
 export function choose(option: Option): void {
   if (run.value.frames[at.value + 1]?.choice === option.choice) go(at.value + 1);
-  else runHistory.branch(option);
+  else runHistory.branch(option, { lasso: null });
 }
 
 /** Starts or pauses playback. */
@@ -68,7 +68,7 @@ export function checkAll(): void {
   worker = startSearchWorker<ProtocolReport>(request, (data) => {
     report.value = data;
     if (data.kind !== "found") return;
-    open({ run: replayed(run.value, data.actions), at: 0 });
+    open({ run: replayed(name, data), at: 0 });
     if (!isPlaying.value) play();
   });
 }

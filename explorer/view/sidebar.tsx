@@ -11,6 +11,7 @@ import { always, PROGRESS } from "../../spec/index.ts";
 import { type Excerpt, excerpts, patches } from "../content.ts";
 import { isPlaying, play } from "../model/autopilot.ts";
 import { type Challenge, challenges } from "../model/challenges.ts";
+import { ownIn } from "../model/claim.ts";
 import type { Rule } from "../model/rules.ts";
 import { coreProperties } from "../model/run.ts";
 import { startSearch } from "../model/search-client.ts";
@@ -267,7 +268,7 @@ function Stopped() {
 function ViolationAlert() {
   const found = violation.value;
   if (found === null) return null;
-  const { name, rule, why, position } = found;
+  const { name, rule, why, position, own } = found;
   const { bug } = run.value;
   const isDone = name === challenge.value?.breaks;
   const isOnTheWay = challenge.value !== undefined && !isDone;
@@ -281,17 +282,19 @@ function ViolationAlert() {
     <section class="violation" role="alert">
       {isIntro.value && <p class="lead">{INTRO.result}</p>}
       {isDone && <p class="lead">{challenge.value?.done}</p>}
-      <h2>Violated: {titleOf(name)}</h2>
+      <h2>
+        {own === "goal" ? "Reached" : "Violated"}: {titleOf(name)}
+      </h2>
       <p>{why.sentence}</p>
       <Details lines={why.details} />
       <p class="rule">{rule}</p>
       {position !== at.value && (
         <button type="button" onClick={() => go(position)}>
-          Go to step {position}, the violation
+          Go to step {position}, the {own === "goal" ? "goal" : "violation"}
         </button>
       )}
       {isOnTheWay && <p>The bug shows. Go on to your goal.</p>}
-      {position === at.value && bug !== null && !isOnTheWay && (
+      {position === at.value && bug !== null && !isOnTheWay && own === undefined && (
         <button type="button" class="next" onClick={repair}>
           See the same without the bug
         </button>
@@ -327,6 +330,19 @@ const ALWAYS = [
   ...[CONFORMANCE, PROGRESS].map((name) => ({ name, rule: ruleOf(name) })),
 ];
 
+/** The page cannot evaluate it, so it never gets a tick. */
+function OwnProperty() {
+  const found = ownIn(run.value);
+  if (found === undefined) return null;
+  const isViolated = found.own === "invariant" && violations.value.has(found.name);
+  return (
+    <li class={isViolated ? "is-broken" : "is-open"}>
+      Your {found.own}: {found.name}
+      <small>{found.why.sentence}</small>
+    </li>
+  );
+}
+
 function Properties() {
   const isBroken = (name: string): boolean => violations.value.has(name);
   const isCore = (name: string): boolean => coreProperties.some((it) => it.name === name);
@@ -336,6 +352,7 @@ function Properties() {
     <section class="properties">
       <h2>Properties</h2>
       <ul>
+        <OwnProperty />
         {first.map(({ name, rule }) => (
           <li key={name} class={isBroken(name) ? "is-broken" : ""} title={rule}>
             {titleOf(name)}

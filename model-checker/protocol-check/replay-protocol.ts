@@ -127,7 +127,7 @@ function follow(
   for (const [i, wanted] of actions.entries()) {
     const visit = visits[i];
     if (visit?.violated !== null) break;
-    const step = stepFor(wanted, model, visit);
+    const step = stepFor(wanted, model.steps(visit));
     if (step === undefined) break;
     const [action, next] = step;
     visits.push(next);
@@ -137,14 +137,13 @@ function follow(
 }
 
 /** Among equal actions, one with the same order of keys is preferred. */
-function stepFor(
+export function stepFor<Next>(
   wanted: Action,
-  model: AnyModel,
-  visit: AnyVisit,
-): readonly [Action, AnyVisit] | undefined {
+  steps: Iterable<readonly [Action, Next]>,
+): readonly [Action, Next] | undefined {
   const payloadOf = (it: Action): unknown => Object(it).message ?? Object(it).input;
-  let equal: readonly [Action, AnyVisit] | undefined;
-  for (const step of model.steps(visit)) {
+  let equal: readonly [Action, Next] | undefined;
+  for (const step of steps) {
     const action = contentOf(step[0]);
     if (!isEqual(action, wanted)) continue;
     if (isIdentical(payloadOf(action), payloadOf(wanted))) return step;
@@ -154,9 +153,9 @@ function stepFor(
 }
 
 /** Whether a fair run can stay among the states of `cycle`, and never reach the goal. */
-function missesGoal(
+export function missesGoal(
   protocol: AnyProtocol,
-  { property, bounds }: ProtocolTrace,
+  { property, bounds }: Pick<ProtocolTrace, "property" | "bounds">,
   model: AnyModel,
   cycle: readonly AnyVisit[],
 ): boolean {

@@ -35,6 +35,11 @@ export function formatProtocolTrace(bounds: ProtocolBounds, violation: AnyViolat
   return `${JSON.stringify({ format: FORMAT, ...traceOf(bounds, violation) }, null, 2)}\n`;
 }
 
+/** Whether `text` is meant as such a trace, even if it is damaged. */
+export function isProtocolTrace(text: string): boolean {
+  return text.trimStart().startsWith("{") && text.includes(`"${FORMAT}"`);
+}
+
 /** The caller validates the bounds. @throws ProtocolError if `text` is no trace. */
 export function parseProtocolTrace(text: string): ProtocolTrace {
   try {

@@ -3,15 +3,14 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
-import { file } from "../cli/run.ts";
+import { file, quorate } from "../cli/run.ts";
 import { hasChromium, launchChromium, PAGE_TIMEOUT_MS } from "../tools/chromium.ts";
 import { writeProject } from "../tools/typescript-project.ts";
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 
-/** The page of a file, after a click on its check. */
-async function checkedPage(protocol: string) {
-  const words = [pathOf("cli/main.ts"), "explore", "--no-open", protocol];
+async function pageOf(...args: string[]) {
+  const words = [pathOf("cli/main.ts"), "explore", "--no-open", ...args];
   const server = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });
   onTestFinished(() => void server.kill());
   const [line] = await Promise.race([once(server.stdout, "data"), once(server, "exit")]);
@@ -20,6 +19,12 @@ async function checkedPage(protocol: string) {
   const page = await browser.newPage();
   page.setDefaultTimeout(PAGE_TIMEOUT_MS);
   await page.goto(/http:\S+/.exec(String(line))?.[0] ?? "");
+  return page;
+}
+
+/** The page of a file, after a click on its check. */
+async function checkedPage(protocol: string) {
+  const page = await pageOf(protocol);
   await page.getByRole("button", { name: "Check every interleaving" }).click();
   return page;
 }
@@ -56,4 +61,70 @@ it.skipIf(!hasChromium)('the page says "Tested" if it cannot try every order', a
   expect(await page.getByText(/Tested|Every property|failed|are more/).textContent()).toMatch(
     /^Tested: no violation in 512 states.*To get "Verified"/,
   );
+});
+
+/** The client asks again and again, and the server always says that it is busy. */
+const busyServer = (more = "") => `export const protocol = {
+  processes: { client: "idle", server: "up" },
+  inputs: (_name, state) => (state === "idle" ? ["ask"] : []),
+  step: (name, state) =>
+    name === "server"
+      ? { next: state, sent: [{ to: "client", message: "busy" }] }
+      : { next: "waiting", sent: [{ to: "server", message: "request" }] },
+  always: { "the server is up": { over: "process", holds: (state) => state !== "down" } },
+  eventually: { "it is answered": { over: "process", holds: (state) => state !== "waiting" } },
+};
+${more}`;
+
+it.skipIf(!hasChromium)(
+  "the page marks the steps that repeat, until the user branches",
+  async () => {
+    const page = await checkedPage(
+      file("busy.mjs", busyServer("export const bounds = { loss: false };")),
+    );
+    expect(await page.getByRole("alert").textContent()).toContain("Steps 2 to 3 repeat for ever");
+    expect(await page.locator(".steps .is-cycle").count()).toBe(2);
+    expect(await page.locator(".properties .is-broken").textContent()).toContain("it is answered");
+
+    await page.waitForURL(/\+0\.1/);
+    await page.reload();
+    await page.getByRole("button", { name: /^3\. / }).click();
+    expect(await page.getByRole("alert").textContent()).toContain("Steps 2 to 3 repeat for ever");
+
+    await page.getByLabel("server").getByRole("button").click();
+    expect(await page.locator(".properties .is-open").textContent()).toContain("it is answered");
+    expect(await page.getByRole("alert").count()).toBe(0);
+  },
+);
+
+it.skipIf(!hasChromium)("the page plays a saved dead end, and notices its fix", async () => {
+  const silent = busyServer('export const bounds = { network: "unordered-duplicating" };').replace(
+    '[{ to: "client", message: "busy" }]',
+    "[]",
+  );
+  const [protocol, trace] = [file("lossy.mjs", silent), file("lossy.json")];
+  await quorate(["check", protocol, "--trace", trace]);
+  const page = await pageOf(protocol, "--replay", trace);
+  expect(await page.getByRole("alert").textContent()).toMatch(/The run ends after step \d/);
+  expect(await page.locator(".steps .lasso").textContent()).toBe("Nothing more has to happen.");
+
+  file("lossy.mjs", silent.replace('state !== "waiting"', "true"));
+  await page.waitForURL(/\+0\./);
+  await page.reload();
+  await page.locator(".properties .is-open").waitFor();
+});
+
+it.skipIf(!hasChromium)("the page plays a random run within its saved bounds", async () => {
+  const source = `import { protocol as durable } from ${JSON.stringify(pathOf("examples/protocols/two-phase-commit.ts"))};
+    const { restart, ...forgetful } = durable;
+    export const protocol = forgetful;`;
+  const [protocol, trace] = [file("forgets.mjs", source), file("forgets.json")];
+  const flags = ["--random", "--seed", "1", "--crashes", "1", "--trace", trace];
+  const { stdout } = await quorate(["check", protocol, ...flags]);
+  const words = /quorate explore (.*)/.exec(stdout)?.[1]?.split(" ") ?? [];
+  expect(words).toEqual([protocol, "--replay", trace]);
+
+  const page = await pageOf(...words);
+  expect(await page.getByRole("alert").textContent()).toContain("Violated: all decide alike");
+  expect(await page.getByLabel("Steps", { exact: true }).textContent()).toContain("crashes");
 });

@@ -5,14 +5,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import { ServedModules } from "../../cli/check/served-modules.ts";
-import {
-  addressOf,
-  initialRun,
-  type ProtocolRun,
-  parseProtocolAddress,
-  replayed,
-} from "../../explorer/protocols/run.ts";
+import { addressOf, parseProtocolAddress, replayed } from "../../explorer/protocols/run.ts";
 import { type ProtocolReport, searchProtocol } from "../../explorer/protocols/search.ts";
+import { refusalOf } from "../cli/run.ts";
 import { suiteFolder } from "../tools/folders.ts";
 
 async function lastReport(name: string): Promise<ProtocolReport> {
@@ -30,14 +25,14 @@ describe("a protocol in the explorer", () => {
     "plays how %s violates its property, and its address does the same",
     async (name, property) => {
       const found = await lastReport(name);
-      const actions = found.kind === "found" ? found.actions : [];
-      const run = replayed(initialRun(name) as ProtocolRun, actions);
+      if (found.kind !== "found") throw new Error(found.kind);
+      const run = replayed(name, found);
       expect(run.frames.at(-1)?.visit.violated).toBe(property);
 
       const again = parseProtocolAddress(addressOf({ run, at: 2 }));
 
       expect(again?.at).toBe(2);
-      expect(again?.run.frames.map(({ action }) => action)).toEqual([null, ...actions]);
+      expect(again?.run.frames.map(({ action }) => action)).toEqual([null, ...found.actions]);
     },
   );
 
@@ -73,6 +68,17 @@ describe("modules that a page gets from the command", () => {
     expect(text).toContain("most = 3;");
     expect(await modules.textAt(`/modules${pathToFileURL(secret).pathname}`)).toBeNull();
     expect(await modules.textAt("/favicon.ico")).toBeNull();
+  });
+
+  it("come with a saved run only if the command gets both, and they fit", async () => {
+    const saved = { format: "quorate-protocol-trace", version: 1, bounds: {}, actions: [] };
+    const trace = write("bug.json", JSON.stringify({ ...saved, property: "gone" }));
+    const advice = /quorate explore FILE\.ts --replay \S*bug\.json/;
+    expect(await refusalOf(["explore", trace])).toMatch(advice);
+    expect(await refusalOf(["explore", "--replay", trace])).toMatch(advice);
+    const source = "export const protocol = { processes: { a: 0 }, step: () => null, always: {} };";
+    const words = ["explore", write("other.mjs", source), "--replay", trace];
+    expect(await refusalOf(words)).toContain('violates "gone", but there is no such property');
   });
 
   it("name a package that is not installed", async () => {
