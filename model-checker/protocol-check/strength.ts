@@ -50,7 +50,7 @@ function cureFor({ title, calls, callsInOneOrder }: FunctionCost, protocol: AnyP
 export function costAdvice(cost: FunctionCost, protocol: AnyProtocol): string {
   return (
     `Trying every order and permutation takes the most calls of ${cost.title}. ` +
-    `To get "Verified" with fewer calls, ${cureFor(cost, protocol)}`
+    `To get "Verified", and sooner, ${cureFor(cost, protocol)}`
   );
 }
 
