@@ -49,6 +49,7 @@ export class MergingProtocol extends CheckedProtocol {
   untried: string | null = "The merging of orders and names was not confirmed";
   private readonly merged: MergedCalls;
   private readonly options: MergingProtocolOptions;
+  private isCostly = false;
   private nextPart = FIRST_PART;
   private part: Generator<void, unknown> | null = null;
 
@@ -101,16 +102,14 @@ export class MergingProtocol extends CheckedProtocol {
   }
 
   /**
-   * The cost is high if permutations make it grow faster than the limit, or if orders double it.
-   * Twice is enough, because an early estimate knows only a few of the orders.
+   * The cost is high once a single function needs more calls than the early parts may make. It
+   * stays high, because the estimate lags behind the search between two parts.
    */
   get cost(): CheckStatus["mergingCost"] {
     const { costliest, noted } = this.merged;
     if (costliest === null) return undefined;
-    const { calls, callsInOneOrder } = costliest;
-    const isHigh =
-      calls > CHEAP_CALLS && (calls > CALLS_PER_NOTED * noted || calls > 2 * callsInOneOrder);
-    const advice = isHigh ? this.advice : null;
+    this.isCostly ||= costliest.calls > Math.max(CHEAP_CALLS, CALLS_PER_NOTED_IN_PART * noted);
+    const advice = this.isCostly ? this.advice : null;
     return { limit: this.limitFor("all"), costliest: costliest.title, advice };
   }
 
