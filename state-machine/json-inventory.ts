@@ -17,7 +17,7 @@ const CHECKS_PER_TURN = 1 << 11;
 const MAX_SET_SIZE = 1 << 20;
 /** To list the keys of a larger object or array for the check would cause a pause. */
 export const MAX_INSPECTED_FIELDS = 10_000;
-/** A large snapshot may have so many objects for each field or item that is in memory. */
+/** A large snapshot may have so many copies for each field, item or entry that is in memory. */
 const MAX_COPIES = 100;
 const LARGE = 1 << 20;
 /** The columns of `Inventory.#table`. */
@@ -37,8 +37,10 @@ export class Inventory {
   #checked = 0;
   /** Dates are left out. */
   readonly #seen: Set<object>[] = [new Set()];
-  /** The fields and items of the objects in `#seen`. */
+  /** The fields, items and entries of the objects in `#seen`. */
   #seenSize = 0;
+  /** How often an object that is not frozen was written again. */
+  #copies = 0;
   /** The number of each constant that is a key of a Map or a member of a Set. */
   readonly #constantKeys = new Map<unknown, number>();
   /** The numbers of the byte arrays in each piece of memory. */
@@ -143,8 +145,10 @@ export class Inventory {
   #check(value: object, number: number): void {
     const kind = this.#kindAt(number);
     const mayChange = !this.#isImmutable && kind !== DATE;
-    if (kind !== DATE && this.#isNew(value)) this.#seenSize += this.#cell(number, SIZE);
-    else if (kind !== DATE) this.#checkRepeated(value, kind, number);
+    if (kind !== DATE && this.#isNew(value)) {
+      const isCollection = kind === MAP || kind === SET;
+      this.#seenSize += isCollection ? (value as Set<unknown>).size : this.#cell(number, SIZE);
+    } else if (kind !== DATE) this.#checkRepeated(value, kind, number);
     if (!ArrayBuffer.isView(value)) {
       const loss = lossIn(value, kind, this.#cell(number, SIZE));
       if (loss) this.#refuse(number, loss);
@@ -156,8 +160,10 @@ export class Inventory {
 
   #checkRepeated(value: object, kind: Kind, number: number): void {
     if (!this.#isConstant(value, kind)) this.#refuseShared(this.#values.indexOf(value), number);
+    // Programs have always been free to share frozen objects.
+    if (Object.isFrozen(value)) return;
     // If each state keeps all earlier states, the text doubles with each command.
-    if (!this.#isImmutable || number < Math.max(LARGE, MAX_COPIES * this.#seenSize)) return;
+    if (++this.#copies < Math.max(LARGE, MAX_COPIES * this.#seenSize)) return;
     const place = this.#pathOf(this.#values.indexOf(value));
     const what = `${place} and other objects are shared so often that copies would fill the memory`;
     throw refusal(`${what}. Keep no history inside a history, or ${OWN_FUNCTIONS}`);

@@ -4,9 +4,10 @@ import { defaultSnapshot } from "../../state-machine/index.ts";
 
 const snapshotOf = (state: unknown) => defaultSnapshot.call({ isImmutable: true }, state);
 
-it("more than a million places may share one object", () => {
-  const cells = new Array(1_100_000).fill({});
-  expect(snapshotOf({ at: new Date(0), cells }).length).toBeGreaterThan(3_300_000);
+it("the entries of a large Map may share objects, more than a million times", () => {
+  const plan = [{}, {}, {}, {}, {}];
+  const plans = new Map(Array.from({ length: 180_000 }, (_, at) => [at, plan]));
+  expect(snapshotOf(plans).length).toBeGreaterThan(180_000 * JSON.stringify(plan).length);
 });
 
 it("a history of whole states, whose text doubles with each command, is refused", () => {
