@@ -8,7 +8,7 @@ import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
 import { referenceModel } from "../../model-checker/protocol/reference-model.ts";
 import { withCaughtAssertions } from "../../model-checker/protocol/throwing-properties.ts";
 import { PackedProtocol } from "../../model-checker/protocol/values/packed-protocol.ts";
-import { missesGoal, stepFor } from "../../model-checker/protocol-check/replay-protocol.ts";
+import { endlessFrom, stepFor } from "../../model-checker/protocol-check/replay-protocol.ts";
 import type { ProtocolTrace } from "../../model-checker/protocol-check/trace-file.ts";
 import { encode } from "../../model-checker/search/canonical.ts";
 import type { Model } from "../../model-checker/search/reference-search.ts";
@@ -124,9 +124,9 @@ function followed(name: string, trace: ProtocolTrace, keepsKeyOrder: boolean): P
 function withLasso(run: ProtocolRun, property = "", again = Number.NaN): ProtocolRun {
   const { protocol, entry, model, frames } = run;
   if (!goalsOf(run).includes(property) || !(again < frames.length)) return run;
-  const cycle = frames.slice(again).map(({ visit }) => visit);
-  const isMissed = missesGoal(protocol, { property, bounds: entry.bounds }, model, cycle);
-  return isMissed ? { ...run, lasso: { property, again } } : run;
+  const visits = frames.map(({ visit }) => visit);
+  const start = endlessFrom(protocol, { property, bounds: entry.bounds, again }, model, visits);
+  return start === null ? run : { ...run, lasso: { property, again: start } };
 }
 
 export function goalsOf({ protocol }: ProtocolRun): readonly string[] {

@@ -113,8 +113,26 @@ export function followTrace(
   }
   if (next !== undefined) return { ...result, impossible: actionText(next) };
   if (again === undefined) return result;
-  const isEndless = missesGoal(checked.protocol, trace, model, visits.slice(again));
-  return isEndless ? { ...result, violation: { property, ...run, again } } : result;
+  const start = endlessFrom(checked.protocol, { ...trace, again }, model, visits);
+  return start === null ? result : { ...result, violation: { property, ...run, again: start } };
+}
+
+/**
+ * The step from which the run of `visits` misses the goal for ever, or null. After a change of the
+ * protocol, the saved cycle may have become a shorter one, or a dead end.
+ */
+export function endlessFrom(
+  protocol: AnyProtocol,
+  trace: Pick<ProtocolTrace, "property" | "bounds"> & { readonly again: number },
+  model: AnyModel,
+  visits: readonly AnyVisit[],
+): number | null {
+  const isEndless = (from: number): boolean =>
+    missesGoal(protocol, trace, model, visits.slice(from));
+  if (!isEndless(trace.again)) return null;
+  const texts = visits.map(model.encode as (visit: AnyVisit) => string);
+  const closing = [...texts.keys()].slice(trace.again).filter((at) => texts[at] === texts.at(-1));
+  return closing.find(isEndless) ?? trace.again;
 }
 
 /** Up to a violation, or to an action that cannot happen. */
@@ -153,7 +171,7 @@ export function stepFor<Next>(
 }
 
 /** Whether a fair run can stay among the states of `cycle`, and never reach the goal. */
-export function missesGoal(
+function missesGoal(
   protocol: AnyProtocol,
   { property, bounds }: Pick<ProtocolTrace, "property" | "bounds">,
   model: AnyModel,

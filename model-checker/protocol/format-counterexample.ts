@@ -163,8 +163,10 @@ function changedParts(path: string, old: unknown, now: unknown): readonly Change
   if (before === null || after === null || (old as Fields)[TYPE] !== (now as Fields)[TYPE]) {
     return null;
   }
-  return [...new Set([...Object.keys(before), ...Object.keys(after)])]
-    .map((name): ChangedPart => [path ? `${path}.${name}` : name, before[name], after[name]])
+  // A record may have a key such as `constructor`, which the other record only inherits.
+  const [was, is] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
+  return [...new Set([...was.keys(), ...is.keys()])]
+    .map((name): ChangedPart => [path ? `${path}.${name}` : name, was.get(name), is.get(name)])
     .filter(differs);
 }
 
@@ -180,7 +182,7 @@ function changesInside(path: string, old: unknown, now: unknown): readonly strin
 
 /**
  * Such as `Set {add a, delete b}` or `Map {set a => 1}`. Null unless both values are Sets or both
- * are Maps, and if such edits would hide a change of their order.
+ * are Maps, and if the entries that stay have changed their order.
  */
 function editsOf(old: unknown, now: unknown): string | null {
   const [before, after] = [entriesOf(old), entriesOf(now)];

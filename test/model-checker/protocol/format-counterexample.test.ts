@@ -20,6 +20,7 @@ it.each([
   ["Set {{}, {}}", set({}), set({}, {})],
   ["votes: {a: 1, b: 1}", { votes: { a: 1 } }, { votes: { a: 1, b: 1 } }],
   ["[1, 3]", [1, 2], [1, 3]],
+  ["counts: {constructor: 1}", { counts: {} }, { counts: { constructor: 1 } }],
 ])("a step shows its change as %s", (text, before: unknown, next: unknown) => {
   const protocol = { processes: { x: before }, step: () => ({ next }), always: {} };
   const state = { processes: { x: next }, packets: [], history: null, spent: {} };
