@@ -89,12 +89,16 @@ export function possibleEvents(
     return [free({ kind: "restart" }), ...others];
   }
   const config = settingsOf(kernelConfigOf(bounds, process.id), process);
-  const matters: Matters = (event) => !isWithoutEffect(kernel, config, process, event);
+  const { own } = kernel;
+  const matters: Matters = (event) => !isWithoutEffect(kernel, config, process, event, own);
+  const isSeenRefusal: Matters | null = own
+    ? (event) => isWithoutEffect(kernel, config, process, event) && matters(event)
+    : null;
   return [
     ...timers(config, process, bounds, matters),
-    ...requests(process, { bounds, budget }, matters, kernel.own !== undefined),
+    ...requests(process, { bounds, budget }, matters, isSeenRefusal),
     ...snapshots(process.state, bounds, matters),
-    ...reports(process, bounds, matters),
+    ...reports(process, bounds, matters, own !== undefined),
     ...(process.stream.length > 0 ? [free({ kind: "flush" })] : []),
     ...(bounds.crashes > 0 ? [paid({ kind: "crash" }, "crashes")] : []),
   ];
@@ -112,12 +116,16 @@ const REQUESTS: readonly Event["kind"][] = [
   "campaign",
 ] satisfies readonly Request[];
 
-/** Whether the kernel keeps its state, and only rejects the request or ignores the other event. */
+/**
+ * Whether the kernel keeps its state, and only rejects the request or ignores the other event, and
+ * none of the user's properties `own` could tell.
+ */
 function isWithoutEffect(
   kernel: Kernel,
   config: KernelConfig,
   { state, host }: Up,
   event: Event,
+  own?: readonly OwnProperty[],
 ): boolean {
   try {
     const { state: after, effects } = kernel.step(config, state, event);
@@ -126,8 +134,8 @@ function isWithoutEffect(
       ? first?.kind === "reject" && first.request === event.kind && more.length === 0
       : effects.every(({ kind }) => kind === "ignored");
     if (!isRefused || !isEqual(after, state)) return false;
-    if (kernel.own === undefined) return true;
-    return !isSeenBy(kernel.own, { config, host, before: state, event, after, effects });
+    if (own === undefined) return true;
+    return !isSeenBy(own, { config, host, before: state, event, after, effects });
   } catch {
     // Let it happen, so that it is reported.
     return false;
@@ -173,21 +181,24 @@ function hasTermLeft({ currentTerm }: State, { terms }: Bounds): boolean {
 }
 
 /**
- * The requests of clients and operators. They may ask any server for anything. A refused request
- * uses up its number, so the next one has another command, read or change. With `keepsNumbers` that
- * is a step too, because a user's property may tell those apart.
+ * The requests of clients and operators. They may ask any server for anything. `isSeenRefusal` is
+ * null unless the user has properties. With those, a refused request is also a step if it uses up a
+ * number, because the next request then has another command, read or change.
  */
 function requests(
   { state, id }: Up,
   limits: Limits,
   matters: Matters,
-  keepsNumbers: boolean,
+  isSeenRefusal: Matters | null,
 ): readonly PossibleEvent[] {
   const { bounds } = limits;
   const { role, leaderId } = state;
   const isLeader = role.kind === "leader";
   const skipsNumber = ({ spends, ordinal }: PossibleEvent): boolean =>
-    keepsNumbers && spends !== null && ordinal !== null && ordinal + 1 < limitOf(bounds, spends);
+    isSeenRefusal !== null &&
+    spends !== null &&
+    ordinal !== null &&
+    ordinal + 1 < limitOf(bounds, spends);
   // Where a correct kernel may take a request, its rejection is a step too.
   const offered = (isExpected: boolean, events: readonly PossibleEvent[]) =>
     isExpected ? events : events.filter((it) => skipsNumber(it) || matters(it.event as Event));
@@ -196,7 +207,10 @@ function requests(
   const mayTransferTo = (to: ServerId): boolean =>
     isLeader && role.transferTo === null && to !== id && isVoter(configurationOf(state), to);
   const isAble = wouldCampaign(state, id);
-  const mayAsk = bounds.campaigns > 0 && (!isAble || hasTermLeft(state, bounds));
+  // A campaign that is refused needs no new term.
+  const mayAsk =
+    bounds.campaigns > 0 &&
+    (!isAble || hasTermLeft(state, bounds) || isSeenRefusal?.({ kind: "campaign" }));
   return [
     ...offered(isLeader, proposals(limits)),
     ...targets.flatMap((to) =>
@@ -248,14 +262,22 @@ function snapshots(state: State, bounds: Bounds, matters: Matters): readonly Pos
   return events;
 }
 
-/** The reports on peers that a host may give. They may come when its server no longer leads. */
+/**
+ * The reports on peers that a host may give. They may come when its server no longer leads. Our
+ * properties need only a few kinds of late report, but a user's may tell any two apart.
+ */
 function reports(
   { state, host, id }: Up,
   bounds: Bounds,
   matters: Matters,
+  hasOwnProperties: boolean,
 ): readonly PossibleEvent[] {
   const others = serverNames(bounds).filter((name) => name !== id);
-  const late = lateTransfers(state, others).filter((it) => !isAmong(awaitedTransfers(state), it));
+  const few = lateTransfers(state, others);
+  const more = hasOwnProperties
+    ? pastTransfers(state, others).filter((it) => !isAmong(few, it))
+    : [];
+  const late = [...few, ...more].filter((it) => !isAmong(awaitedTransfers(state), it));
   const disconnections = (bounds.disconnections > 0 ? others : []).map(
     (peer) => ({ kind: "peer-unreachable", peer }) as const,
   );
@@ -287,6 +309,19 @@ function lateTransfers(
     { peer, term, lastIndex: Math.min(last, nextIndex - 1) - 1 },
     { peer, term: term - 1, lastIndex: Math.min(last, nextIndex - 1) },
   ]);
+}
+
+/** Every transfer that this server can have begun. */
+function pastTransfers(
+  { log, currentTerm }: State,
+  others: readonly ServerId[],
+): readonly SnapshotTransfer[] {
+  const upTo = (last: number): readonly number[] => Array.from({ length: last }, (_, i) => i + 1);
+  return others.flatMap((peer) =>
+    upTo(currentTerm).flatMap((term) =>
+      upTo(baseIndex(log)).map((lastIndex) => ({ peer, term, lastIndex })),
+    ),
+  );
 }
 
 /** The bound that the process exceeds, or null. */
