@@ -192,12 +192,14 @@ export function invariant<Over extends keyof AllViews>(
   if (typeof predicate !== "function") {
     throw new TypeError(`"${name}" needs a function: invariant(view, name, rule, predicate)`);
   }
+  const holds = predicate.bind(null, silent) as (...view: AllViews[Over]) => boolean;
   return {
     kind: "always",
     over,
     name,
     rule,
-    holds: predicate.bind(null, silent) as (...view: AllViews[Over]) => boolean,
+    // The check of a user's property calls `predicate` with a stricter `fail`.
+    holds: Object.assign(holds, { predicate }),
     why: (...view) => reasonOf((fail) => predicate(fail, ...view)),
   };
 }

@@ -6,6 +6,7 @@ import {
   always,
   type CommittedHistory,
   FAIR_PROGRESS,
+  type Fail,
   type Invariant,
   type Part,
   PROGRESS,
@@ -90,6 +91,10 @@ function validateProperty(property: unknown, others: readonly OwnProperty[]): st
   if (!views.some((it) => it === over)) {
     return `"${name}" has the view ${JSON.stringify(over)}: expected one of ${views.join(", ")}`;
   }
+  const most = over === "pair" || String(over).endsWith("history") ? 2 : 1;
+  if (!isInvariant && (reached as Predicate).length > most) {
+    return `"${name}" has a parameter too many: the function of a goal gets no \`fail\``;
+  }
   const names = [...always, ...situations, ...others].map((it) => it.name);
   const isTaken = [...names, KERNEL_INVARIANTS, CONFORMANCE, PROGRESS, FAIR_PROGRESS].includes(
     name,
@@ -101,7 +106,7 @@ function validateProperty(property: unknown, others: readonly OwnProperty[]): st
 function guarded(property: Invariant | Reachable): OwnProperty {
   const { over, name, rule } = property;
   const isGoal = !("holds" in property);
-  const test = (isGoal ? property.reached : property.holds) as Predicate<unknown>;
+  const test = isGoal ? (property.reached as Predicate) : strictly(property.holds as Predicate);
   const fail = (why: string, cause?: unknown): never => {
     throw new PropertyError(`the property "${name}": ${why}`, { cause });
   };
@@ -117,6 +122,7 @@ function guarded(property: Invariant | Reachable): OwnProperty {
       return given(frozen(first), frozen({ founding, committed }));
     } catch (error) {
       const why = messageOf(error);
+      if (error instanceof PropertyError) return fail(why);
       const isWrite = error instanceof TypeError && FROZEN.test(why);
       return fail(isWrite ? `${CHANGES_ITS_ARGUMENTS} (${why})` : `it throws: ${why}`, error);
     }
@@ -136,6 +142,32 @@ function guarded(property: Invariant | Reachable): OwnProperty {
   const own = isGoal ? "goal" : "invariant";
   const functions = { holds, why, unguarded: test };
   return { kind: "always", over, name, rule, own, isSought: !isGoal, ...functions } as OwnProperty;
+}
+
+/**
+ * `holds` with a `fail` that notices two slips, which would make an invariant true everywhere: a
+ * predicate that takes `fail` for its view, and one that calls `fail` as if it threw.
+ */
+function strictly(holds: Predicate): Predicate<unknown> {
+  const { predicate } = holds as { predicate?: (fail: Fail, ...view: unknown[]) => unknown };
+  if (predicate === undefined) return holds;
+  let hasFailed = false;
+  const noting: Fail = () => {
+    hasFailed = true;
+    return false;
+  };
+  const fail = new Proxy(noting, {
+    get(target, key) {
+      if (key === "call" || key === "apply" || key === "bind") return target[key];
+      throw new PropertyError("its first parameter is `fail`, and the view comes second");
+    },
+  });
+  return (first, second) => {
+    hasFailed = false;
+    const result = predicate(fail, first, second);
+    if (!hasFailed || result !== true) return result;
+    throw new PropertyError("it calls `fail`, and then returns true. Return the result of `fail`");
+  };
 }
 
 /** A program in JavaScript may put any value into the sentence of `fail`, such as a null. */

@@ -1,7 +1,7 @@
 /** A user's invariants and goals, in the library. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { lastIndex, type State } from "../../../../kernel/index.ts";
+import { baseIndex, lastIndex, type State } from "../../../../kernel/index.ts";
 import {
   type Bounds,
   check,
@@ -25,6 +25,7 @@ import {
 } from "../../../../model-checker/raft/random/testing/index.ts";
 import {
   electionSafety,
+  type Fail,
   type Invariant,
   invariant,
   type Reachable,
@@ -104,6 +105,28 @@ describe("no reduction hides a violation", () => {
         length,
       ]);
     }
+  });
+
+  it("a campaign is refused in the last term too", async () => {
+    const refused = reachable("step", "Refused", "", ({ before, event, effects }) => {
+      const isRefusal = effects.some(
+        (it) => it.kind === "reject" && it.reason === "leader-contact",
+      );
+      return event.kind === "campaign" && before.leaderId !== null && isRefusal;
+    });
+    const bounds = { ...two, campaigns: 1, checkQuorum: true, leaseReads: true };
+    const { runs, verdict } = await check({ bounds, conform: true, kernel: kernelOf(refused) });
+    expect([verdict, runs?.[0]?.schedule.at(-1)]).toEqual(["exhausted", "campaign n2"]);
+  });
+
+  it("a report on any earlier snapshot may come late", async () => {
+    const late = invariant("step", "Late", "", (_, { event, before }) => {
+      const isAhead = baseIndex(before.log) === 3 && peersOf(before)[0]?.matchIndex === 3;
+      return !(isAhead && event.kind === "snapshot-sent" && event.lastIndex === 1);
+    });
+    const bounds = { ...two, servers: 1, learners: 1, proposals: 2, log: 3, snapshots: 1 };
+    const { trace } = await check({ bounds, kernel: kernelOf(late) });
+    expect(trace?.schedule.at(-1)).toMatch(/^snapshot-sent n1/);
   });
 
   it("and the result says which reduction a property has turned off", async () => {
@@ -203,20 +226,26 @@ describe("a faulty property gets an error that names it", () => {
     expect(error.message).toMatch(message);
   });
 
-  it("but not one that logs the time, or throws only where no run leads", async () => {
+  it.for<[(fail: Fail, server: ServerView) => boolean, string]>([
+    [(server) => !Object(server).state, "its first parameter is `fail`"],
+    [(fail, server) => (leads(server) && fail`it leads`) || true, "and then returns true"],
+  ])("one that misuses `fail`: %s", async ([predicate, message]) => {
+    const kernel = kernelOf(invariant("server", "Mine", "", predicate));
+    await expect(check({ bounds: two, kernel })).rejects.toThrow(message);
+  });
+
+  it("but not one that logs the time", async () => {
     const lines: string[] = [];
-    const mine = invariant("server", "Mine", "", (_, { state }) => {
-      lines[0] = new Date().toISOString();
-      if (peersOf(state).some((it) => it.matchIndex === 0 && it.silentFor === 0 && !it.id)) throw 1;
-      return true;
-    });
+    const mine = invariant("server", "Mine", "", () => lines.push(new Date().toISOString()) > 0);
     expect((await check({ bounds: two, kernel: kernelOf(mine) })).verdict).toBe("exhausted");
+    expect(lines).not.toEqual([]);
   });
 
   it.for<[unknown, string]>([
     [leads, "is no property"],
     [electionSafety, 'another property has the name "Election Safety"'],
     [{ ...aLeader, name: "a # b" }, "must be words on a line"],
+    [{ ...aLeader, reached: (_: unknown, it: unknown) => !it }, "gets no `fail`"],
     [{ ...aLeader, over: "network" }, 'has the view "network"'],
   ])("withProperties refuses %o", ([property, message]) => {
     expect(() => kernelOf(property as Invariant)).toThrow(message);
