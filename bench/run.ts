@@ -14,6 +14,7 @@ const BENCHMARKS = new Map<string, Benchmark>([
   ["batches", { file: "batches/run.ts" }],
   ["bugs", { file: "seeded-bugs.ts" }],
   ["checkers", { file: "checkers.ts" }],
+  ["deep-bugs", { file: "deep-bugs/run.ts" }],
   ["liveness", { file: "liveness.ts", needsBuild: true }],
   ["log", { file: "log.ts" }],
   ["memory", { file: "memory.ts", needsBuild: true }],
