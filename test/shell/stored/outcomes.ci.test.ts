@@ -59,7 +59,7 @@ it("a failure stays one under laxer code", async () => {
   expect([await rows(all.n2), errors]).toEqual([["ann"], []]);
 });
 
-it.each(["command", "response"])("a %s that is too deep fails, and stops nobody", async (what) => {
+it.each(["command", "response"])("a %s that is too deep stops nobody", async (what) => {
   const { all, found, start, add, errors } = await hosts((file) =>
     sqliteMachine({
       file,
@@ -74,10 +74,14 @@ it.each(["command", "response"])("a %s that is too deep fails, and stops nobody"
   await (await found()).propose(openSession);
   await start("n2");
   await add("n2");
-  await expect(all.n1.propose(sessionCommand(1, 1, nested(20_000)))).rejects.toThrow(MachineFailed);
+  const deep = () => all.n1.propose(sessionCommand(1, 1, nested(20_000)));
+  // `apply` throws at such a command. With such a response it returns, and so runs only once.
+  if (what === "command") await expect(deep()).rejects.toThrow(MachineFailed);
+  else expect([(await deep()).kind, (await deep()).kind]).toEqual(["answered", "refused"]);
   await (await start("n1")).ready();
   await all.n1.propose(sessionCommand(1, 2, nested(2)));
-  expect([await rows(all.n1), await rows(all.n2), errors]).toEqual([["[[]]"], ["[[]]"], []]);
+  const stored = what === "command" ? ["[[]]"] : [nested(20_000), "[[]]"];
+  expect([await rows(all.n1), await rows(all.n2), errors]).toEqual([stored, stored, []]);
 });
 
 it("a server with a success that its successor has overruled stops, and is quarantined", async () => {
