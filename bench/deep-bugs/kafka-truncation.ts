@@ -13,7 +13,7 @@ import {
 } from "../../model-checker/protocol/protocol.ts";
 
 const isFixed = process.env["FIXED"] === "1";
-const brokers = ["a", "b", "c", "d", "e", "f", "g"];
+const brokers = [..."abcdefghijklmnop"];
 
 interface Broker {
   role: "controller" | "idle" | "leader" | "truncating" | "following";
