@@ -42,8 +42,8 @@ type JsonField<T, K extends keyof T> =
 
 /**
  * Where `undefined` is accepted: nowhere, in the fields of objects, or in all parts, which are
- * those fields and the items of arrays. `response` accepts it in fields, accepts -0 too, and limits
- * the depth. All but the first also accept the plain objects of another realm, as in Jest.
+ * those fields and the items of arrays. `response` accepts it in fields, and accepts -0 too. All
+ * but the first also accept the plain objects of another realm, as in Jest.
  */
 type Allowance = "nothing" | "undefined-fields" | "undefined-parts" | "response";
 
@@ -58,19 +58,19 @@ export function validateJson(
   value: unknown,
   allowed: Allowance,
   path = "",
-  depth = 0,
+  levels = Number.POSITIVE_INFINITY,
 ): string | null {
   if (value === null || typeof value === "boolean" || typeof value === "string") return null;
   if (Object.is(value, -0)) return allowed === "response" ? null : located(path, "-0");
   if (typeof value === "number")
     return Number.isFinite(value) ? null : located(path, String(value));
   if (typeof value !== "object") return located(path, typeof value);
-  if (allowed === "response" && depth === MAX_RESPONSE_DEPTH) return "nested too deeply";
+  if (levels === 0) return "nested too deeply";
   if (Array.isArray(value)) {
     // `map` and `entries` would skip holes in the array, which JSON cannot keep.
     for (let i = 0; i < value.length; i++) {
       if (value[i] === undefined && i in value && allowed === "undefined-parts") continue;
-      const error = validateJson(value[i], allowed, `${path}[${i}]`, depth + 1);
+      const error = validateJson(value[i], allowed, `${path}[${i}]`, levels - 1);
       if (error !== null) return error;
     }
     return null;
@@ -78,7 +78,7 @@ export function validateJson(
   if (!isPlain(value, allowed)) return located(path, "not a plain object");
   for (const [name, part] of Object.entries(value)) {
     if (part === undefined && allowed !== "nothing") continue;
-    const error = validateJson(part, allowed, `${path}.${name}`, depth + 1);
+    const error = validateJson(part, allowed, `${path}.${name}`, levels - 1);
     if (error !== null) return error;
   }
   return null;
@@ -89,10 +89,6 @@ export function isPlain(value: object, allowed: Allowance): boolean {
   if (prototype === Object.prototype) return true;
   if (prototype === null || allowed === "nothing") return false;
   return Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === "Object";
-}
-
-function isJson(value: unknown): boolean {
-  return validateJson(value, "nothing") === null;
 }
 
 /** Throws TypeError, with the place, if `value` has more than JSON and what is `allowed`. */
@@ -147,12 +143,16 @@ export function keptResponse<R>(response: R, isImmutable: boolean): (R & Json) |
   if (rule !== "any") {
     const error = validateJson(response, rule === "json" ? "undefined-fields" : "nothing");
     if (error !== null) throw new TypeError(`${REFUSED_RESPONSE}: ${error}`);
-    return jsonCopyOf(response, isImmutable);
   }
+  const levels = rule === "any" ? MAX_RESPONSE_DEPTH : Number.POSITIVE_INFINITY;
   try {
-    if (validateJson(response, "response") !== null) return undefined;
-    return jsonCopyOf(response, isImmutable);
-  } catch {
+    const needsNoCopy = isImmutable || typeof response !== "object";
+    if (needsNoCopy && validateJson(response, "nothing", "", levels) === null)
+      return response as R & Json;
+    if (validateJson(response, "response", "", levels) !== null) return undefined;
+    return JSON.parse(JSON.stringify(response)) as R & Json;
+  } catch (error) {
+    if (rule !== "any") throw error;
     // A getter of the response has thrown, or it contains a revoked proxy, as a draft of immer is.
     return undefined;
   }
@@ -161,11 +161,6 @@ export function keptResponse<R>(response: R, isImmutable: boolean): (R & Json) |
 /** Whether `keptResponse` has kept the response. The prover models this call. */
 export function isKept<J>(kept: J | undefined): kept is J {
   return kept !== undefined;
-}
-
-function jsonCopyOf<R>(response: R, isImmutable: boolean): R & Json {
-  const needsNone = (isImmutable || typeof response !== "object") && isJson(response);
-  return (needsNone ? response : JSON.parse(JSON.stringify(response))) as R & Json;
 }
 
 function located(path: string, what: string): string {
