@@ -55,7 +55,7 @@ it.each([
   ["a further parameter of nextTick", "is asked what is due", "host/state", "number)", "0, x = 0)"],
   ["a further parameter of a function", COMMAND, SESSIONS, "version) =>", "version, x) =>"],
   ["an optional parameter of a function", COMMAND, SESSIONS, "text, index,", "text, index = 0,"],
-  ["a further argument", COMMAND, SESSIONS, "    version,\n  );", "    version, client);"],
+  ["a further argument", COMMAND, SESSIONS, "version);\n  // Once", "version, client);\n//"],
   ["a further argument", "takes read", "host/kernel-steps", "kernel, event)", "kernel, event, 1)"],
   ["the field skips", "takes read", "host/kernel-steps", "effects } =", "effects, skips } ="],
 ])("refuses %s", (reason, title, file, find, replace) => {
