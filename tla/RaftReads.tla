@@ -141,7 +141,7 @@ ReadLemmas ==
    after it. So their timeout makes that lease timer due. The leader's next event must then be
    lease-timeout.
 
-   `quorate prove` leaves this half out: spec/induction/ proves leases of the kernel itself. *)
+   `quorate prove` leaves this half out: spec/proof/ proves leases of the kernel itself. *)
 
 VARIABLES
     promise,              \* by position in a queue, the leasePromise of that view. 0: none

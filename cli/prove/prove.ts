@@ -50,7 +50,7 @@ It runs the TypeScript of kernel/ on symbolic values, and Z3 shows that every ca
 contract in spec/contract/. Further conditions show that servers which keep it have the safety
 properties of Raft, for any number of servers, terms and entries. So the answers of host/ are true
 and linearizable, and sessions apply a command at most once. Each call also does its duties in
-spec/duties/, by which the ranks of progress fall. It needs the package z3-solver.
+spec/progress/duties/, by which the ranks of progress fall. It needs the package z3-solver.
 
   Proved    every condition holds; the theorem is printed, with what it assumes
   Refuted   Node ran a call that breaks the contract; it is printed, also as a test

@@ -3,7 +3,7 @@ import { isAbsolute } from "node:path";
 import { inspect, isDeepStrictEqual } from "node:util";
 import type { Effect } from "../../kernel/index.ts";
 import type { LemmaCall, Refutation } from "../../prover/raft/prove-case.ts";
-import type { PlainState } from "../../spec/calls.ts";
+import type { PlainState } from "../../spec/properties/calls.ts";
 
 const source = (value: unknown, breakLength: number): string =>
   inspect(value, { depth: null, maxArrayLength: null, breakLength, compact: 10 });

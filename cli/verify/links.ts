@@ -32,7 +32,7 @@ export const LINKS = {
       "A connected quorum elects a leader, catches followers up and finishes requests.",
     limits:
       "Any number of servers, terms, entries and messages, for hosts that keep its assumptions. " +
-      "A machine checks the induction for spec/induction/cluster.ts. The other inductions are on " +
+      "A machine checks the induction for spec/statement/cluster.ts. The other inductions are on " +
       "paper, and so is the last step of progress, from a falling rank to its goal.",
     assumptions: [],
     hasBug: true,

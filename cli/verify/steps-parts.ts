@@ -2,7 +2,7 @@
 
 import { counted } from "../../lib/text/format.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
-import { staleArrivals } from "../../spec/stale-messages.ts";
+import { staleArrivals } from "../../spec/properties/stale-messages.ts";
 import { unreachedGap } from "../common/judge.ts";
 import { grouped } from "../common/progress.ts";
 import { type Claim, type Outcome, outcome, type Part } from "./part.ts";

@@ -1,7 +1,8 @@
 /** Which goals only progress rests on. A test shows that no other goal has one as a premise. */
+
 import { dutyRules, endRules, sleepRules, wakeRules } from "../../spec/clients/progress-rules.ts";
-import { DUTIES } from "../../spec/duties/evaluate.ts";
-import { acceptance, limits, timersRun, timersStart } from "../../spec/liveness/theorem.ts";
+import { DUTIES } from "../../spec/progress/duties/evaluate.ts";
+import { acceptance, limits, timersRun, timersStart } from "../../spec/progress/theorem.ts";
 import { nameOf } from "./formulas.ts";
 
 /** Safety includes answers, sessions and leases. */

@@ -2,7 +2,7 @@
  * The graph of the proof: a goal rests on the premises before it in its case, and a premise on the
  * goals that its grounds name. It compares names and clauses, not arguments.
  */
-import { ALL_ASSUMPTIONS } from "../../spec/assumptions.ts";
+import { ALL_ASSUMPTIONS } from "../../spec/statement/assumptions.ts";
 import { isPremise, type Line } from "./argument.ts";
 import type { Ground, Name } from "./grounds.ts";
 

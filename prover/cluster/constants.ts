@@ -1,9 +1,9 @@
 /**
  * The cases that prove `QUORUM_FACTS` of `quorums.ts`. Here a quorum is what `isQuorum` of
- * `spec/quorum-words.ts` says, by counting.
+ * `spec/statement/quorum-words.ts` says, by counting.
  */
 
-import { areNear, isQuorum, isReordered } from "../../spec/quorum-words.ts";
+import { areNear, isQuorum, isReordered } from "../../spec/statement/quorum-words.ts";
 import { sentence } from "../argument/argument.ts";
 import { DEFINITION, proved } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";

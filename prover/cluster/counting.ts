@@ -1,5 +1,5 @@
 /** Lemmas about counts, on which quorums rest. Z3 checks the base and the step of each. */
-import { isQuorum } from "../../spec/quorum-words.ts";
+import { isQuorum } from "../../spec/statement/quorum-words.ts";
 import { by, named, type Premise, type Sentence, sentence } from "../argument/argument.ts";
 import { exportsOf, that } from "../argument/formulas.ts";
 import { ABOVE, DEFINITION, hypothesis, proved } from "../argument/grounds.ts";
@@ -28,8 +28,8 @@ import type { Arr, Value } from "../symbolic/values.ts";
 import type { Link, LinkCase } from "./link.ts";
 import { any, anyInt, listOf, termOf, unknown } from "./values.ts";
 
-const { isVoter } = exportsOf("spec/cluster", "electable");
-const { haveSameVoters } = exportsOf("spec/cluster", "members");
+const { isVoter } = exportsOf("spec/progress", "electable");
+const { haveSameVoters } = exportsOf("spec/proof/cluster", "members");
 
 export type NameSet = (id: Value) => Term;
 type Holds = (position: Term) => Term;

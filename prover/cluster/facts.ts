@@ -1,4 +1,4 @@
-/** How a case of the induction on paper takes a formula of `spec/induction/proof/facts.ts`. */
+/** How a case of the induction on paper takes a formula of `spec/proof/model/facts.ts`. */
 
 import { that, type Values } from "../argument/formulas.ts";
 import { BY_INVARIANT, claimOf, proved } from "../argument/grounds.ts";
@@ -15,7 +15,7 @@ export const withFacts = (it: LinkCase): LinkCase => ({
   ...it,
   explore(link) {
     const isSame = (a: Value, b: Value): Term => eq(codeOf(a), codeOf(b));
-    link.load(["spec/induction/proof/facts.ts"], { "spec/induction/primitives.ts": { isSame } });
+    link.load(["spec/proof/model/facts.ts"], { "spec/statement/primitives.ts": { isSame } });
     it.explore(link);
   },
 });

@@ -1,6 +1,6 @@
 /** The premises for a step that ends as a leader, which is the only event that extends a log. */
-import { isLinked } from "../../spec/cluster/link.ts";
-import { coreAt } from "../../spec/cluster/moves.ts";
+import { isLinked } from "../../spec/proof/cluster/link.ts";
+import { coreAt } from "../../spec/proof/cluster/moves.ts";
 import { restated, that } from "../argument/formulas.ts";
 import { BY_EVENTS, BY_INVARIANT } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";

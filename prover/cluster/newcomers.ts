@@ -1,7 +1,10 @@
-/** The cases for `spec/cluster/newcomers.ts`, which end in `joinedAsNewcomer`. */
+/** The cases for `spec/progress/newcomers.ts`, which end in `joinedAsNewcomer`. */
 
-import { isLinked, wasReached } from "../../spec/cluster/link.ts";
-import { joinedAsNewcomer } from "../../spec/cluster/live-quorum.ts";
+import { isWellFormed } from "../../spec/cluster/well-formed.ts";
+import { effectRules } from "../../spec/contract/effects.ts";
+import { receiverRules, senderRules } from "../../spec/contract/recipients.ts";
+import { bootstrapped, holds } from "../../spec/contract/storage.ts";
+import { joinedAsNewcomer } from "../../spec/progress/live-quorum.ts";
 import {
   changesFollowCommits,
   followsAChange,
@@ -9,18 +12,15 @@ import {
   isNoFounder,
   joinsInOrder,
   startsApart,
-} from "../../spec/cluster/newcomers.ts";
-import { isWellFormed } from "../../spec/cluster/well-formed.ts";
-import { effectRules } from "../../spec/contract/effects.ts";
-import { receiverRules, senderRules } from "../../spec/contract/recipients.ts";
-import { bootstrapped, holds } from "../../spec/contract/storage.ts";
+} from "../../spec/progress/newcomers.ts";
+import { isLinked, wasReached } from "../../spec/proof/cluster/link.ts";
 import {
   committedIsALog,
   committedTermsGrow,
   foundingStays,
   logComesFromLeaders,
   logsMatch,
-} from "../../spec/induction/proof/facts.ts";
+} from "../../spec/proof/model/facts.ts";
 import { by, type Formula, named, sentence } from "../argument/argument.ts";
 import { nameOf, that } from "../argument/formulas.ts";
 import {

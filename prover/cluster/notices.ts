@@ -6,11 +6,11 @@ import {
   listsEveryMember,
   sendsRightly,
 } from "../../spec/cluster/history.ts";
-import { wasReached } from "../../spec/cluster/link.ts";
 import { knowsALeader, namesALeader, removing } from "../../spec/cluster/requests.ts";
 import { effectRules } from "../../spec/contract/effects.ts";
 import { noticeRules, requestRules } from "../../spec/contract/requests.ts";
 import { bootstrapped, holds } from "../../spec/contract/storage.ts";
+import { wasReached } from "../../spec/proof/cluster/link.ts";
 import { by, named, type Premise } from "../argument/argument.ts";
 import { nameOf, that } from "../argument/formulas.ts";
 import {

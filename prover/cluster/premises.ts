@@ -1,13 +1,20 @@
 /** The premises that many cases begin with: a server in a cluster, and a call of its kernel. */
 
-import { isLinked, lastTerm, pastOf, roleOf, sameView, viewOf } from "../../spec/cluster/link.ts";
-import { allAreInForce, latestIsInForce } from "../../spec/cluster/members.ts";
-import { mayHappen } from "../../spec/cluster/messages.ts";
 import { invariant } from "../../spec/contract/invariant.ts";
 import { rules } from "../../spec/contract/rules.ts";
 import { recovered } from "../../spec/contract/storage.ts";
 import { base, last, leads } from "../../spec/contract/terms.ts";
-import { logsMatch, serverKnows, storedWasSent } from "../../spec/induction/proof/facts.ts";
+import {
+  isLinked,
+  lastTerm,
+  pastOf,
+  roleOf,
+  sameView,
+  viewOf,
+} from "../../spec/proof/cluster/link.ts";
+import { allAreInForce, latestIsInForce } from "../../spec/proof/cluster/members.ts";
+import { mayHappen } from "../../spec/proof/cluster/messages.ts";
+import { logsMatch, serverKnows, storedWasSent } from "../../spec/proof/model/facts.ts";
 import { named } from "../argument/argument.ts";
 import { restated, that } from "../argument/formulas.ts";
 import { assumed, BY_EVENTS, BY_INVARIANT, BY_STEP, proved } from "../argument/grounds.ts";

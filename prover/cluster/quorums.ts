@@ -119,7 +119,7 @@ export class Quorums {
     this.#given(QUORUMS.grow, QUORUM_FACTS.grow(a, b, this.#run.fresh("Str", "more")));
   }
 
-  /** What runs in the place of a function of `spec/quorum-words.ts`. */
+  /** What runs in the place of a function of `spec/statement/quorum-words.ts`. */
   replace(name: string, declared: Callable): Callable {
     const run = this.#run;
     if (name === "isQuorum") {

@@ -1,7 +1,6 @@
 /** The cases for `spec/cluster/requests.ts` that are about entries: proposed, new and committed. */
 
 import { isPlaceRight, placeAfter } from "../../spec/cluster/history.ts";
-import { wasReached } from "../../spec/cluster/link.ts";
 import { keepsTheDisk, onlyAppends, summaryOf } from "../../spec/cluster/overtaking.ts";
 import {
   appendsOnce,
@@ -17,7 +16,6 @@ import {
   requesting,
   sending,
 } from "../../spec/cluster/requests.ts";
-import { application } from "../../spec/cluster/theorem.ts";
 import {
   noticeRules,
   outcomeRules,
@@ -26,6 +24,7 @@ import {
 } from "../../spec/contract/requests.ts";
 import { writeRules } from "../../spec/contract/rules.ts";
 import { appliedAfter, latest } from "../../spec/contract/terms.ts";
+import { wasReached } from "../../spec/proof/cluster/link.ts";
 import {
   committedArePlaces,
   committedIsALog,
@@ -34,7 +33,8 @@ import {
   logComesFromLeaders,
   termsGrow,
   winnerIsFirst,
-} from "../../spec/induction/proof/facts.ts";
+} from "../../spec/proof/model/facts.ts";
+import { application } from "../../spec/statement/safety.ts";
 import { by, named, type Sentence, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
 import {

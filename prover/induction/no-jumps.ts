@@ -1,6 +1,6 @@
 /**
  * Whatever the contract says, it must let no term or index jump in a step. This obligation derives
- * the formulas of `spec/induction/numbers.ts` from the goals of the cases of `step`. The cases of
+ * the formulas of `spec/statement/numbers.ts` from the goals of the cases of `step`. The cases of
  * the kernel's other functions show those formulas themselves.
  */
 import {
@@ -8,7 +8,7 @@ import {
   isSmallEvent,
   isSmallState,
   mostAfter,
-} from "../../spec/induction/numbers.ts";
+} from "../../spec/statement/numbers.ts";
 import { by, named } from "../argument/argument.ts";
 import { exportsOf, that } from "../argument/formulas.ts";
 import { BY_STEP, DEFINITION } from "../argument/grounds.ts";
@@ -20,7 +20,7 @@ import { app, forgetTerms } from "../smt/terms.ts";
 import { rec } from "../symbolic/values.ts";
 import type { Obligation } from "./rule.ts";
 
-const { sceneOf } = exportsOf("spec/liveness", "terms");
+const { sceneOf } = exportsOf("spec/progress", "terms");
 
 export const NO_JUMPS: Obligation = {
   title: "no term or index jumps",

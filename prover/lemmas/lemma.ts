@@ -1,4 +1,4 @@
-/** A lemma of `spec/clients/`, run on all arguments of some shapes. */
+/** A lemma of `spec/`, run on all arguments of some shapes. */
 import { dirname } from "node:path";
 import { Argument, type Formula, named } from "../argument/argument.ts";
 import { nameOf } from "../argument/formulas.ts";
@@ -109,8 +109,8 @@ export class LemmaRun {
     this.program = new Program(run, sourcesFor(lemma, sources), {
       models: {
         "kernel/vector.ts": vectorModel(run),
-        "spec/contract/logic.ts": logicModel(run),
-        "spec/cluster/voters.ts": {},
+        "spec/statement/logic.ts": logicModel(run),
+        "spec/statement/voters.ts": {},
         "spec/clients/identity.ts": IDENTITY_MODEL,
         [WORDS]: this.#words(),
         ...around?.models,

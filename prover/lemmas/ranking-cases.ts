@@ -1,8 +1,8 @@
-/** The cases of `spec/rankings/`. */
+/** The cases of `spec/progress/rankings/`. */
 
 import type { Moment } from "../../spec/clients/timer-rules.ts";
-import { type Deeds, KINDS } from "../../spec/duties/deeds.ts";
-import * as rankings from "../../spec/rankings/index.ts";
+import { type Deeds, KINDS } from "../../spec/progress/duties/deeds.ts";
+import * as rankings from "../../spec/progress/rankings/index.ts";
 import * as kernel from "../raft/shapes.ts";
 import {
   anyVariant,

@@ -1,5 +1,5 @@
-/** Checks the duties of a step: what it must do for progress, by the clauses of `spec/duties/`. */
-import { DUTIES } from "../../spec/duties/evaluate.ts";
+/** Checks the duties of a step: what it must do for progress, by `spec/progress/duties/`. */
+import { DUTIES } from "../../spec/progress/duties/evaluate.ts";
 import { type Formula, named, sentence } from "../argument/argument.ts";
 import { exportsOf, that } from "../argument/formulas.ts";
 import { BEFORE, proved, RUN } from "../argument/grounds.ts";
@@ -9,14 +9,14 @@ import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts"
 import { STEP } from "./calls.ts";
 import { DUTY_HINTS, type Observer, type Subject } from "./subject.ts";
 
-const { deedsOf, KINDS, moveOf } = exportsOf("spec/duties", "deeds");
-const { flow, hasAName } = exportsOf("spec/duties", "flow");
-const { peerIn, sceneOf } = exportsOf("spec/liveness", "terms");
-const { acceptance, timersRun, timersStart } = exportsOf("spec/liveness", "theorem");
+const { deedsOf, KINDS, moveOf } = exportsOf("spec/progress/duties", "deeds");
+const { flow, hasAName } = exportsOf("spec/progress/duties", "flow");
+const { peerIn, sceneOf } = exportsOf("spec/progress", "terms");
+const { acceptance, timersRun, timersStart } = exportsOf("spec/progress", "theorem");
 
 /**
  * The invariant that the duties need. The goals of safety also assume it. So it is built in this
- * one place, and is the same formula before and after a step, whatever `spec/duties/` says.
+ * one place, and is the same formula before and after a step, whatever the duties say.
  */
 function flowOf(subject: Subject, state: Value): Formula {
   const { config, watch } = subject;

@@ -16,7 +16,6 @@ import type {
   Term,
 } from "../../kernel/index.ts";
 import { arePeersRight } from "../../spec/contract/invariant.ts";
-import { all, at, count, first, some } from "../../spec/contract/logic.ts";
 import {
   ascend,
   type Clauses,
@@ -28,6 +27,7 @@ import {
   sameConfiguration,
   sameMembers,
 } from "../../spec/contract/terms.ts";
+import { all, at, count, first, some } from "../../spec/statement/logic.ts";
 
 /** A loop after `round` rounds. */
 interface Loop<Args, Item, Variables> {

@@ -34,7 +34,7 @@ const FROM_THE_SURROUNDINGS: readonly Row[] = [
   [/^floor$/, SESSION],
 ];
 
-/** `spec/induction/numbers.ts` ties these to the terms and indexes that have really occurred. */
+/** `spec/statement/numbers.ts` ties these to the terms and indexes that have really occurred. */
 const TIED: readonly Row[] = [
   // In a loop these are tied to the end of the log, which the call may have extended.
   [/^peers\[\]\.(matchIndex|nextIndex)$/, 2 * COUNT + 1],

@@ -1,4 +1,4 @@
-/** The logical meaning of the functions in `spec/contract/logic.ts`, and of a cluster's `Past`. */
+/** The logical meaning of the functions in `spec/statement/logic.ts`, and of a cluster's `Past`. */
 import {
   app,
   eq,

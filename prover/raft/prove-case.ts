@@ -1,6 +1,6 @@
 /** Decides one case: proves it, or finds a call that breaks the contract in Node. */
 import type { Z3Package } from "../../lib/z3.ts";
-import { type ContractCall, type ContractKernel, judgeCall } from "../../spec/calls.ts";
+import { type ContractCall, type ContractKernel, judgeCall } from "../../spec/properties/calls.ts";
 import type { Line } from "../argument/argument.ts";
 import { discharge } from "../discharge.ts";
 import { findInputs, findWitness, toBreak } from "../inputs.ts";
@@ -28,7 +28,7 @@ export interface Prover {
   readonly onOpen?: (label: string) => void;
 }
 
-/** A call of a lemma of `spec/clients/`, with its arguments by name. */
+/** A call of a lemma of `spec/`, with its arguments by name. */
 export interface LemmaCall {
   readonly name: "lemma";
   readonly lemma: { readonly file: string; readonly name: string };

@@ -25,7 +25,7 @@ import type {
   State,
   Vector,
 } from "../../kernel/index.ts";
-import type { Watch } from "../../spec/liveness/terms.ts";
+import type { Watch } from "../../spec/progress/terms.ts";
 import { add, and, app, bool, every, FALSE, len, num, ONE, type Term, ZERO } from "../smt/terms.ts";
 import {
   anyVariant,

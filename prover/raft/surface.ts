@@ -1,6 +1,6 @@
 /** Refuses a changed kernel that has exports, or reads fields of inputs, which no case covers. */
 import type * as kernel from "../../kernel/index.ts";
-import type { ContractCall } from "../../spec/calls.ts";
+import type { ContractCall } from "../../spec/properties/calls.ts";
 import type { Program } from "../interpreter/program.ts";
 import type { Shape } from "../symbolic/shapes.ts";
 import { ABSENT, Arr, Rec, refuse, SEALED, Union, type Value } from "../symbolic/values.ts";

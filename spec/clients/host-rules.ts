@@ -2,11 +2,11 @@
 import type { Action, HostSettings } from "../../host/index.ts";
 import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/index.ts";
 import { onlyAppends, passesAppends, summaryOf } from "../cluster/overtaking.ts";
-import { all, at, sameNames, some } from "../contract/logic.ts";
 import { isWriteOf } from "../contract/rules.ts";
 import { eachSetting } from "../contract/storage.ts";
 import { type Clauses, each, last } from "../contract/terms.ts";
 import { areInRange } from "../contract/well-formed.ts";
+import { all, at, sameNames, some } from "../statement/logic.ts";
 import {
   type Books,
   type Call,

@@ -13,11 +13,11 @@ import {
   isCommittedAsItIs,
   requesting,
 } from "../cluster/requests.ts";
-import { reading } from "../cluster/theorem.ts";
 import { invariant } from "../contract/invariant.ts";
-import { all, at } from "../contract/logic.ts";
 import { type Step, writeRules } from "../contract/rules.ts";
 import { last, sameLog } from "../contract/terms.ts";
+import { all, at } from "../statement/logic.ts";
+import { reading } from "../statement/safety.ts";
 import { answered, answerRules } from "./answer-rules.ts";
 import { type Answers, type Books, decided, type Input } from "./books.ts";
 import { committedOf, hasBounds, hasEffects, type Life, leadsTo, ofEffects } from "./life.ts";

@@ -2,8 +2,8 @@
 import { isKept } from "../../state-machine/json.ts";
 import type { SessionCommand } from "../../state-machine/session-command.ts";
 import type { SessionResponse } from "../../state-machine/sessions.ts";
-import { at, some } from "../contract/logic.ts";
 import { type Clauses, each } from "../contract/terms.ts";
+import { at, some } from "../statement/logic.ts";
 import { contentOf, isNull, isSame } from "./identity.ts";
 import type { PlainTable } from "./plain-table.ts";
 

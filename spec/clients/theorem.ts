@@ -3,8 +3,8 @@
  * `quorate prove` proves this very text. `session-rules.ts` has `atMostOnce`.
  */
 import type { Event, LogIndex, State } from "../../kernel/index.ts";
-import { at } from "../contract/logic.ts";
 import { type Clauses, entry, last, sameEntry, sameLog } from "../contract/terms.ts";
+import { at } from "../statement/logic.ts";
 import { type AnyAnswer, isResponseAt, ofWatched } from "./answer-rules.ts";
 import type { Answers, Input } from "./books.ts";
 import { isCommitted, type Life } from "./life.ts";

@@ -9,9 +9,9 @@ import type {
   State,
   Term,
 } from "../../kernel/index.ts";
-import { all, at, some } from "../contract/logic.ts";
 import { base, type Clauses, excludes, has, last, leads } from "../contract/terms.ts";
-import type { Committed, Core, History } from "./core.ts";
+import type { Committed, Core, History } from "../proof/model/core.ts";
+import { all, at, some } from "../statement/logic.ts";
 
 export function isCommittedAt(g: Committed, index: LogIndex, term: Term): boolean {
   return index >= 1 && index <= g.lastCommitted && g.committed(index).term === term;

@@ -8,7 +8,6 @@ import type {
   ServerId,
   State,
 } from "../../kernel/index.ts";
-import { all, at, sameNames } from "../contract/logic.ts";
 import {
   base,
   type Clauses,
@@ -27,9 +26,10 @@ import {
   sameLog,
   targetOf,
 } from "../contract/terms.ts";
-import type { Committed, History } from "./core.ts";
+import { isEntry } from "../proof/cluster/link.ts";
+import type { Committed, History } from "../proof/model/core.ts";
+import { all, at, sameNames } from "../statement/logic.ts";
 import { isCommittedAt, isVacant, type Place, type Seat } from "./history.ts";
-import { isEntry } from "./link.ts";
 
 export type { Committed };
 

@@ -1,6 +1,5 @@
 /** Invariants which ensure that no server refuses a peer's configuration, or its own disk. */
 import type { Event, State } from "../../kernel/index.ts";
-import { at } from "../contract/logic.ts";
 import { base, type Clauses, each, entry, inLog } from "../contract/terms.ts";
 import {
   hasSoundChanges,
@@ -8,6 +7,7 @@ import {
   isSoundBase,
   isSoundEntry,
 } from "../contract/well-formed.ts";
+import { at } from "../statement/logic.ts";
 
 /** Holds of each state that a server was ever in. */
 export function isWellFormed(s: State): Clauses {

@@ -1,6 +1,6 @@
 /** What a step may tell its host to do, and in which order. */
 import type { Effect, LogIndex, Message, Term } from "../../kernel/index.ts";
-import { at } from "./logic.ts";
+import { at } from "../statement/logic.ts";
 import { follows, type Step, tookEntries } from "./rules.ts";
 import { areInLog, type Clauses, has, isBaseOf, last, leads, messageOf, termAt } from "./terms.ts";
 

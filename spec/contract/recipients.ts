@@ -1,5 +1,5 @@
 /**
- * A leader sends entries only to members, which `spec/cluster/newcomers.ts` relies on. The clauses
+ * A leader sends entries only to members, which `spec/progress/newcomers.ts` relies on. The clauses
  * must hold for every server `id`.
  */
 import type { Effect, ServerId, State } from "../../kernel/index.ts";

@@ -9,7 +9,7 @@ import type {
   State,
   Term,
 } from "../../kernel/index.ts";
-import { all, at, first, some } from "./logic.ts";
+import { all, at, first, some } from "../statement/logic.ts";
 import {
   areInLog,
   areNear,

@@ -15,11 +15,11 @@ import type {
   Term,
   Timer,
 } from "../../kernel/index.ts";
-import { base, each, keeps, last, sameMembers, termAt } from "../log-words.ts";
-import { all, at } from "./logic.ts";
+import { base, each, keeps, last, sameMembers, termAt } from "../statement/log-words.ts";
+import { all, at } from "../statement/logic.ts";
 
-export * from "../log-words.ts";
-export * from "../quorum-words.ts";
+export * from "../statement/log-words.ts";
+export * from "../statement/quorum-words.ts";
 
 /** What the servers of a cluster have done so far. No server knows it. TLA+: `RaftCore.tla`. */
 export interface Past {

@@ -8,7 +8,7 @@ import type {
   Message,
   ServerId,
 } from "../../kernel/index.ts";
-import { all, at } from "./logic.ts";
+import { all, at } from "../statement/logic.ts";
 import { each } from "./terms.ts";
 
 /** Whether no name is empty or stands twice in one role, and no voter is a learner. */

@@ -10,7 +10,7 @@ import { and, eq, not, str, type Term, TRUE } from "../../prover/smt/terms.ts";
 import { concrete } from "../../prover/symbolic/concrete.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { field } from "../../prover/symbolic/operators.ts";
-import { judgeCall } from "../../spec/calls.ts";
+import { judgeCall } from "../../spec/properties/calls.ts";
 
 const SIZE = 2;
 const sources = sourcesOf();

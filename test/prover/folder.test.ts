@@ -36,7 +36,7 @@ it("reads subfolders, a plain package.json, and a folder that is given by a link
 });
 
 it.each([
-  ...["../kernel/log.ts", "../copy/log.ts", "./../kernel/log.ts", "../spec/contract/logic.ts"],
+  ...["../kernel/log.ts", "../copy/log.ts", "./../kernel/log.ts", "../spec/statement/logic.ts"],
   ...["./sub//../log.ts", "./Log.ts", "./log", "./log.js", "./log.ts/", "./log.ts?a"],
   ...["./%6cog.ts", "/log.ts", "#log", "log.ts"],
 ])("refuses an import of %s", (specifier) => {

@@ -30,7 +30,7 @@ const FAULTS: Record<string, Fault[]> = {
       "true",
     ],
   ],
-  "spec/induction/cluster.ts": [
+  "spec/statement/cluster.ts": [
     ["a host that skips an effect", "the event feed", "position + 1", "position + 2"],
     [
       "a batch that counts as no proposal",
@@ -108,7 +108,7 @@ const FAULTS: Record<string, Fault[]> = {
     ["a restart under another name", "the event start", " || config.id !== id", ""],
     ["other founders", "the first cluster", "votersOf(members(id)) === votersOf(founders)", "true"],
   ],
-  "spec/induction/clocks.ts": [
+  "spec/statement/clocks.ts": [
     ["a clock that is 1 ms too fast", "the event tick", "time >= before", "time > before"],
     [
       "a lease that lasts 1 ms longer",
@@ -182,7 +182,7 @@ const FAULTS: Record<string, Fault[]> = {
       "isHeld",
     ],
   ],
-  "spec/cluster/theorem.ts": [
+  "spec/statement/safety.ts": [
     ["a false property", "lemma twoStates", "b.currentTerm < a.currentTerm || ", ""],
   ],
   "spec/contract/rules.ts": [
@@ -227,7 +227,7 @@ const FAULTS: Record<string, Fault[]> = {
       /open.*isNoCampaign/,
     ],
   ],
-  "spec/induction/proof/predicates.ts": [
+  "spec/proof/cluster/predicates.ts": [
     [
       "a premise without a source",
       "the event step",
@@ -242,7 +242,7 @@ const FAULTS: Record<string, Fault[]> = {
       /open.*isDutiful/,
     ],
   ],
-  "spec/induction/proof/steps.ts": [
+  "spec/proof/cluster/steps.ts": [
     ["swapped states", "lemma kernelSteps", "byWrite(g, c, s, n,", "byWrite(g, c, n, s,"],
     [
       "a view whose vote is a number",
@@ -252,7 +252,7 @@ const FAULTS: Record<string, Fault[]> = {
       /ends early/,
     ],
   ],
-  "spec/induction/proof/leaders.ts": [
+  "spec/proof/cluster/leaders.ts": [
     [
       "a call of the kernel that may throw",
       "the event step",
@@ -262,7 +262,7 @@ const FAULTS: Record<string, Fault[]> = {
     ],
     ["swapped kinds", "lemma anyStep", "kernelSteps(g, c, s,", "kernelSteps(g, s, c,", /no Config/],
   ],
-  "spec/induction/proof/model-state.ts": [
+  "spec/proof/model/state.ts": [
     ["a second vote", "lemma modelWrites", " && b.vote === a.vote", ""],
     [
       "a vote for a shorter log",
@@ -287,7 +287,7 @@ const FAULTS: Record<string, Fault[]> = {
       /the kind "Servers"/,
     ],
   ],
-  "spec/induction/proof/model-actions.ts": [
+  "spec/proof/model/actions.ts": [
     ["votes at first", "lemma modelBegins", "voted: () => false", "voted: () => true"],
     ["a request for another log", "lemma modelWrites", "i === b.last - 1", "i === b.last"],
     [
@@ -304,7 +304,7 @@ const FAULTS: Record<string, Fault[]> = {
       /open.*Kept others/,
     ],
   ],
-  "spec/induction/proof/model-steps.ts": [
+  "spec/proof/model/steps.ts": [
     ["a follower commits by itself", "lemma modelMoves", " && g.isCommitted(b.term, i)", ""],
     [
       "an election changes the voters",
@@ -328,7 +328,7 @@ const FAULTS: Record<string, Fault[]> = {
       "|| n - 1 <= g.stored",
     ],
   ],
-  "spec/induction/proof/model-safety.ts": [
+  "spec/proof/model/safety.ts": [
     ["a winner without a quorum", "lemma hasOneWinner", " && Quorum(lastEntryOf(g, id), q)", ""],
     [
       "a set that throws",
@@ -338,7 +338,7 @@ const FAULTS: Record<string, Fault[]> = {
       /may be undefined/,
     ],
   ],
-  "spec/induction/proof/model-invariant.ts": [
+  "spec/proof/model/invariant.ts": [
     ["a change without a commit", "lemma staysNear", "config) && g.hasCommit(t, n)", "config)"],
     [
       "a commit without a quorum",
@@ -347,7 +347,7 @@ const FAULTS: Record<string, Fault[]> = {
       "true",
     ],
   ],
-  "spec/induction/proof/model-reads.ts": [
+  "spec/proof/model/reads.ts": [
     [
       "a quorum that had moved on",
       "lemma readIsCovered",
@@ -361,7 +361,7 @@ const FAULTS: Record<string, Fault[]> = {
       "leads: Lawful(f)",
     ],
   ],
-  "spec/induction/proof/facts.ts": [
+  "spec/proof/model/facts.ts": [
     [
       "logs that always match",
       "lemma byLogsMatch",
@@ -375,11 +375,11 @@ const FAULTS: Record<string, Fault[]> = {
       "false",
     ],
   ],
-  "spec/induction/proof/invariant.ts": [
+  "spec/proof/cluster/invariant.ts": [
     ["swapped states of the model", "the event step", "stateStays(g, h,", "stateStays(h, g,"],
     ["a clause missing from the invariant", "the event step", "model: isValid(g),", ""],
   ],
-  "spec/induction/proof/ghost.ts": [
+  "spec/proof/cluster/ghost.ts": [
     [
       "two fields of the ghost with one symbol",
       "the properties",
@@ -395,7 +395,7 @@ const FAULTS: Record<string, Fault[]> = {
       /no constant/,
     ],
   ],
-  "spec/induction/proof/events.ts": [
+  "spec/proof/cluster/events.ts": [
     ["an event without a proof", "the event crash", "  crash:", "  other:", /without a proof/],
     ["a new message without a proof", "the event send", "if (!Told(g, m)) fold(Told, g, m);", ""],
     [
@@ -426,12 +426,12 @@ const defines = (n: string) =>
   `const f = define(record("Box", { n: "Int" }), "Int", (k) => ({ n: ${n} }));`;
 
 function outcomeOfLemma(text: string, sources = real) {
-  const file = "spec/induction/proof/index.ts";
+  const file = "spec/proof/cluster/index.ts";
   const imports = `
-    import { all, at, count, first } from "../../contract/logic.ts";
+    import { all, at, count, first } from "../../statement/logic.ts";
     import { isQuorum } from "../../contract/terms.ts";
-    import { modelWrites as writes } from "./model-steps.ts";
-    import { isSame } from "../primitives.ts";
+    import { modelWrites as writes } from "../model/steps.ts";
+    import { isSame } from "../../statement/primitives.ts";
     import { ALL, any, define, entryOf, fold, have, inBoth, isNear, isQuorumOf, lemma, predicate, record, unfold, value } from "../tactics.ts";`;
   return outcomeOf("lemma bad", new Map(sources).set(file, real.get(file) + imports + text));
 }
@@ -594,9 +594,9 @@ it("a quorum on an impossible path says nothing about other paths", async () => 
 
 it("a function of the ghost cannot take a relation, which has no number", async () => {
   const sources = new Map(
-    edited("spec/induction/proof/ghost.ts", 'g: "Model",', 'g: "Model", f: ["Relation", "Bool"],'),
+    edited("spec/proof/cluster/ghost.ts", 'g: "Model",', 'g: "Model", f: ["Relation", "Bool"],'),
   );
-  const file = "spec/induction/proof/invariant.ts";
+  const file = "spec/proof/cluster/invariant.ts";
   sources.set(file, real.get(file)!.replace("...ofLogs(", "odd: ghost.f(() => true), $&"));
   expect(await outcomeOf("the properties", sources)).toMatch(/refused.*Relation/);
 });
@@ -627,7 +627,7 @@ it("the cases of step have no premise for safety that the rule does not demand",
 });
 
 it("quorums of half the voters are not near themselves", async () => {
-  const sources = edited("spec/quorum-words.ts", "* 2 > voters", "* 2 >= voters");
+  const sources = edited("spec/statement/quorum-words.ts", "* 2 > voters", "* 2 >= voters");
   const { decide } = caseNamed("link: nearness is reflexive and symmetric");
   const { open } = await decide({ ...prover, sources, pins: {} });
   expect(open).toEqual(["Near is reflexive and symmetric"]);
@@ -651,7 +651,7 @@ it.each([
   sources.set(
     terms,
     `${real.get(terms)}
-    import { ${name} as trusted } from "../quorum-words.ts";
+    import { ${name} as trusted } from "../statement/quorum-words.ts";
     export function ${name}(a, b, c) { return (${definition})(a, b, c); }`,
   );
   expect(await isProved("initialDurable", sources)).toBe(true);

@@ -41,14 +41,11 @@ test.each([
 });
 
 test("no module is loaded in the middle of a case, where its constants could throw", () => {
-  const late = "spec/liveness/theorem.ts";
+  const late = "spec/progress/theorem.ts";
   const sources = new Map(
-    [...real].map(([file, text]) => [
-      file,
-      text.replace('liveness/theorem.ts"', 'liveness/copy.ts"'),
-    ]),
+    [...real].map(([file, text]) => [file, text.replace('"../theorem.ts"', '"../copy.ts"')]),
   );
-  sources.set("spec/liveness/copy.ts", real.get(late)!);
+  sources.set("spec/progress/copy.ts", real.get(late)!);
   sources.set(
     late,
     `function checkSettings() { throw new Error("late"); }

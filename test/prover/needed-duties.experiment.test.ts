@@ -10,7 +10,7 @@ import { caseNamed, close, isProved, prover, real, withoutClause, z3 } from "./c
 
 afterAll(close);
 
-const page = readFileSync(new URL("../../spec/duties/README.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../spec/progress/duties/README.md", import.meta.url), "utf8");
 const rows = rowsUnder(page, "Clause").flatMap(([name = "", , lemma]) =>
   lemma === undefined ? [] : { duty: name.slice(1, -1), lemma },
 );

@@ -341,7 +341,7 @@ test("a large index in a loop, among the peers of a role that is no leader", asy
   }`;
   const replace = "(rounds(t) && message.term === 777) || $&";
   const prover = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);
-  for (const file of ["prover/raft/hints.ts", "spec/duties/hints.ts"]) {
+  for (const file of ["prover/raft/hints.ts", "spec/progress/duties/hints.ts"]) {
     const text = prover.sources.get(file)!;
     prover.sources.set(file, text.replace(/function ofPeers.*/, "$& return {};"));
   }

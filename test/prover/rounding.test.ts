@@ -5,7 +5,7 @@ import { kernelConfig } from "../../kernel/index.ts";
 import { KERNEL_BOUNDS, LEMMA_BOUNDS } from "../../prover/raft/input-bounds.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { floorAt } from "../../shell/identity/record.ts";
-import { ASSUMPTIONS_WITH_HOST } from "../../spec/assumptions.ts";
+import { ASSUMPTIONS_WITH_HOST } from "../../spec/statement/assumptions.ts";
 import { type Arguments, anyGrowingBody, largeArguments } from "./subset-programs.ts";
 import { checkPrograms, demandExact, explore, inNode } from "./subset-runs.ts";
 

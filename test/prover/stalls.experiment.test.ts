@@ -5,7 +5,7 @@ import { CHAIN } from "../../prover/chain.ts";
 import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
 import { RANKING_LEMMAS } from "../../prover/lemmas/ranking-cases.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
-import * as milestones from "../../spec/liveness/milestones.ts";
+import * as milestones from "../../spec/progress/milestones.ts";
 import { caseNamed, close, edited, prover } from "./chain.ts";
 import type { Edit } from "./host-edits.ts";
 

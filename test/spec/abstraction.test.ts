@@ -8,7 +8,7 @@ import {
   recover,
   step,
 } from "../../kernel/index.ts";
-import { abstractServer, type HostView } from "../../spec/abstraction.ts";
+import { abstractServer, type HostView } from "../../spec/properties/abstraction.ts";
 
 const SERVERS = ["a", "b", "c"];
 const fromB = { from: "b", to: "a", term: 1, voteGranted: true };

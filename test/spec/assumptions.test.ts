@@ -4,7 +4,7 @@ import {
   ALL_ASSUMPTIONS,
   ASSUMPTIONS_WITH_HOST,
   NOT_PROVED_OF_CODE,
-} from "../../spec/assumptions.ts";
+} from "../../spec/statement/assumptions.ts";
 
 const assumed = Object.entries(ALL_ASSUMPTIONS).filter(([name]) => !(name in NOT_PROVED_OF_CODE));
 

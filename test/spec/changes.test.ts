@@ -1,8 +1,8 @@
 /** One membership change at a time holds where it should, and can fail. */
 import { describe, expect, it } from "vitest";
 import type { Configuration, Entry } from "../../kernel/index.ts";
-import { oneChangeAtATime } from "../../spec/changes.ts";
 import { logViewOf } from "../../spec/index.ts";
+import { oneChangeAtATime } from "../../spec/properties/changes.ts";
 import { cluster, command, configurationEntry, joint, server } from "../kernel/build.ts";
 import { viewOf } from "./build.ts";
 

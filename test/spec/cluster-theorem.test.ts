@@ -8,13 +8,13 @@ import {
   kernelConfig,
   recover,
 } from "../../kernel/index.ts";
-import { plainState, stateFrom } from "../../spec/calls.ts";
-import type { History } from "../../spec/cluster/core.ts";
 import { placeAfter } from "../../spec/cluster/history.ts";
 import * as requests from "../../spec/cluster/requests.ts";
-import { application, reading, safety, stepSafety } from "../../spec/cluster/theorem.ts";
 import { falseIn } from "../../spec/contract/evaluate.ts";
 import type { Clauses } from "../../spec/contract/terms.ts";
+import type { History } from "../../spec/proof/model/core.ts";
+import { plainState, stateFrom } from "../../spec/properties/calls.ts";
+import { application, reading, safety, stepSafety } from "../../spec/statement/safety.ts";
 
 const members = { voters: ["a", "b", "c"], outgoingVoters: [], learners: [] };
 const first = plainState(recover(kernelConfig("a"), initialDurable(members)).state);

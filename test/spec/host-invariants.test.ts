@@ -1,8 +1,8 @@
 /** The host record, and the invariants that relate it to the server's state. */
 import { describe, expect, it } from "vitest";
 import type { Event, Message, State, Timer } from "../../kernel/index.ts";
-import { hostInvariants } from "../../spec/host-invariants.ts";
 import { hostAfter, type KernelStep, type ServerView } from "../../spec/index.ts";
+import { hostInvariants } from "../../spec/properties/host-invariants.ts";
 import {
   acknowledgedBy,
   after,

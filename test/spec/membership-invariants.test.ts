@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { Configuration, Entry, Event, Peer, State } from "../../kernel/index.ts";
 import { membershipInvariants } from "../../spec/index.ts";
-import type { KernelStep, ServerView } from "../../spec/property.ts";
+import type { KernelStep, ServerView } from "../../spec/properties/property.ts";
 import {
   acknowledgedBy,
   allPersisted,

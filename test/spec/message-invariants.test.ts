@@ -1,8 +1,8 @@
 /** Every invariant of messages holds of what correct servers send each other, and can fail. */
 import { describe, expect, it } from "vitest";
 import { step } from "../../kernel/index.ts";
-import { messageInvariants } from "../../spec/message-invariants.ts";
-import type { KernelStep } from "../../spec/property.ts";
+import { messageInvariants } from "../../spec/properties/message-invariants.ts";
+import type { KernelStep } from "../../spec/properties/property.ts";
 import {
   acknowledgedBy,
   cluster,

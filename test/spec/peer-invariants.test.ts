@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import type { Effect, Peer, State } from "../../kernel/index.ts";
 import type { KernelStep } from "../../spec/index.ts";
-import { peerInvariants } from "../../spec/peer-invariants.ts";
+import { peerInvariants } from "../../spec/properties/peer-invariants.ts";
 import {
   acknowledgedBy,
   cluster,

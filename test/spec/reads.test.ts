@@ -8,8 +8,8 @@ import {
   record,
 } from "../../model-checker/raft/model/environment.ts";
 import type { KernelStep, ServerView } from "../../spec/index.ts";
-import { readsAreLinearizable } from "../../spec/reads.ts";
-import { readsInvariants } from "../../spec/reads-invariants.ts";
+import { readsAreLinearizable } from "../../spec/properties/reads.ts";
+import { readsInvariants } from "../../spec/properties/reads-invariants.ts";
 import {
   acknowledgedBy,
   after,

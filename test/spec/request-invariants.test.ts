@@ -5,7 +5,7 @@ import { kernelWith } from "../../model-checker/raft/catalog/bugs/load.ts";
 import { scopeNamed } from "../../model-checker/raft/catalog/scopes.ts";
 import { check } from "../../model-checker/raft/check/check.ts";
 import { scopeOptions } from "../../model-checker/raft/check/scope-options.ts";
-import { requestsKeepTheContract } from "../../spec/request-invariants.ts";
+import { requestsKeepTheContract } from "../../spec/properties/request-invariants.ts";
 import { leaderOf, propose, server } from "../kernel/build.ts";
 import { bareStep, reasonsOf, stepOf, tampered } from "./build.ts";
 import { wrongRequests } from "./wrong-requests.ts";

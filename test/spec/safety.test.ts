@@ -1,17 +1,23 @@
 /** The safety properties hold where they should, and can fail. */
 import { describe, expect, it } from "vitest";
 import { type Entry, initialDurable } from "../../kernel/index.ts";
-import { committedEntriesAreDurable } from "../../spec/durability.ts";
 import { logViewOf, payloadText, sameEntry } from "../../spec/index.ts";
-import { entriesOf } from "../../spec/logs.ts";
-import type { Always, CommittedEntry, History, LogSpan, LogView } from "../../spec/property.ts";
+import { committedEntriesAreDurable } from "../../spec/properties/durability.ts";
+import { entriesOf } from "../../spec/properties/logs.ts";
+import type {
+  Always,
+  CommittedEntry,
+  History,
+  LogSpan,
+  LogView,
+} from "../../spec/properties/property.ts";
 import {
   electionSafety,
   leaderAppendOnly,
   leaderCompleteness,
   logMatching,
   stateMachineSafety,
-} from "../../spec/safety.ts";
+} from "../../spec/properties/safety.ts";
 import { cluster, command, configurationEntry, entries, leaderOf, noOp } from "../kernel/build.ts";
 import { bareStep, viewOf } from "./build.ts";
 

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import type { Event } from "../../kernel/index.ts";
 import { always, type KernelStep, sometimes } from "../../spec/index.ts";
-import { sameData } from "../../spec/same-data.ts";
+import { sameData } from "../../spec/statement/same-data.ts";
 import {
   acknowledgedBy,
   after,

@@ -1,9 +1,9 @@
 /** The invariants on snapshots, limits and responses hold for the kernel, and can be violated. */
 import { describe, expect, it } from "vitest";
 import type { Effect, Event, Message, Snapshot, State } from "../../kernel/index.ts";
-import { flowInvariants } from "../../spec/flow-invariants.ts";
 import type { Always, KernelStep, ServerView } from "../../spec/index.ts";
-import { snapshotInvariants } from "../../spec/snapshot-invariants.ts";
+import { flowInvariants } from "../../spec/properties/flow-invariants.ts";
+import { snapshotInvariants } from "../../spec/properties/snapshot-invariants.ts";
 import {
   acknowledgedBy,
   after,

@@ -1,6 +1,6 @@
 /** A message of an earlier term changes nothing, and the rule can fail. */
 import { expect, it } from "vitest";
-import { staleArrivals, staleMessagesChangeNothing } from "../../spec/stale-messages.ts";
+import { staleArrivals, staleMessagesChangeNothing } from "../../spec/properties/stale-messages.ts";
 import { leaderOf, oneOfEach, server } from "../kernel/build.ts";
 import { receiptOf, sending, tampered } from "./build.ts";
 

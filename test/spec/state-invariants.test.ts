@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import type { Peer, State } from "../../kernel/index.ts";
 import { append } from "../../kernel/vector.ts";
-import type { ServerView } from "../../spec/property.ts";
-import { stateInvariants } from "../../spec/state-invariants.ts";
+import type { ServerView } from "../../spec/properties/property.ts";
+import { stateInvariants } from "../../spec/properties/state-invariants.ts";
 import {
   acknowledgedBy,
   candidateOf,

@@ -1,8 +1,8 @@
 /** Every step invariant holds of steps that the kernel takes, and can fail. */
 import { describe, expect, it } from "vitest";
 import type { Event, Message, State } from "../../kernel/index.ts";
-import type { KernelStep } from "../../spec/property.ts";
-import { stepInvariants } from "../../spec/step-invariants.ts";
+import type { KernelStep } from "../../spec/properties/property.ts";
+import { stepInvariants } from "../../spec/properties/step-invariants.ts";
 import {
   acknowledgedBy,
   candidateOf,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { Effect, Event } from "../../kernel/index.ts";
 import type { KernelStep } from "../../spec/index.ts";
-import { transferInvariants } from "../../spec/transfer-invariants.ts";
+import { transferInvariants } from "../../spec/properties/transfer-invariants.ts";
 import {
   acknowledgedBy,
   after,

@@ -13,8 +13,8 @@ import { counted } from "../../lib/text/format.ts";
 import { type Bounds, type Scope, scopes, serverNames } from "../../model-checker/index.ts";
 import { shipped } from "../../model-checker/raft/catalog/scopes/scope.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
-import { features, meetingsOf } from "../../spec/features.ts";
-import { messageKinds, staleInEveryRole } from "../../spec/stale-messages.ts";
+import { features, meetingsOf } from "../../spec/properties/features.ts";
+import { messageKinds, staleInEveryRole } from "../../spec/properties/stale-messages.ts";
 
 export const PAGE = new URL("../../cli/README.md", import.meta.url);
 export const SCOPES = new URL("../../docs/scopes.md", import.meta.url);

@@ -1,6 +1,6 @@
 /**
- * The end-to-end properties of `spec/end-to-end.ts`, on the views of any Raft implementation. Each
- * function returns null if its property holds, and else says what is wrong.
+ * The end-to-end properties of `spec/properties/end-to-end.ts`, on the views of any Raft
+ * implementation. Each function returns null if its property holds, and else says what is wrong.
  */
 import { counted } from "../../../lib/text/format.ts";
 import type { History } from "./history.ts";

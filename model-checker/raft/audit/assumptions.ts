@@ -1,6 +1,6 @@
 /** What journals show of the assumptions under which `quorate prove` proves a cluster safe. */
 import { type Event, type KernelConfig, lastIndex, type ServerId } from "../../../kernel/index.ts";
-import { ASSUMPTIONS, type Assumption } from "../../../spec/assumptions.ts";
+import { ASSUMPTIONS, type Assumption } from "../../../spec/statement/assumptions.ts";
 import type { Host } from "./host.ts";
 import { KeySet, keyOf } from "./key-set.ts";
 import type { Observer, Transition } from "./replay.ts";

@@ -1,5 +1,5 @@
 /** The types of an audit's report. */
-import type { Assumption } from "../../../spec/assumptions.ts";
+import type { Assumption } from "../../../spec/statement/assumptions.ts";
 
 /** A line of a journal. */
 export interface JournalPosition {

@@ -1,6 +1,6 @@
 /**
  * Progress, `AG EF goals`: from every state that the search finds, the cluster can reach all goals
- * of `spec/progress.ts` once faults stop.
+ * of `spec/properties/progress.ts` once faults stop.
  *
  * **The last fault loses all messages in flight**, and servers that are down restart. A cluster
  * must recover without these messages, because the network may lose them all. Then it can also

@@ -4,7 +4,7 @@
  */
 import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../../kernel/index.ts";
 import type { CommittedEntry, History, ReadRecord } from "../../../spec/index.ts";
-import { sameConfiguration } from "../../../spec/logs.ts";
+import { sameConfiguration } from "../../../spec/properties/logs.ts";
 import { type Bounds, bootstrapConfiguration } from "./bounds.ts";
 import { type ClockObservation, leasesAfter, type RunningLease } from "./clocks.ts";
 

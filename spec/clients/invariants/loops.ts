@@ -14,7 +14,6 @@ import type {
   Timer,
 } from "../../../kernel/index.ts";
 import { slice, type Vector } from "../../../kernel/vector.ts";
-import { all, at, some } from "../../contract/logic.ts";
 import { isWriteOf } from "../../contract/rules.ts";
 import {
   base,
@@ -27,6 +26,7 @@ import {
   sameBase,
   sameEntry,
 } from "../../contract/terms.ts";
+import { all, at, some } from "../../statement/logic.ts";
 import { answerRules, ofWatched } from "../answer-rules.ts";
 import type { Answers, Books, Call } from "../books.ts";
 import { passRules, turnRules } from "../host-rules.ts";

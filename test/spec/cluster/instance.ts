@@ -4,9 +4,9 @@
  */
 import { join } from "node:path";
 import type { Configuration, Payload, ServerId } from "../../../kernel/index.ts";
-import type { Core, CoreEntry, History, View } from "../../../spec/cluster/core.ts";
-import { type Voters, votersOf } from "../../../spec/cluster/voters.ts";
 import { isQuorum } from "../../../spec/contract/terms.ts";
+import type { Core, CoreEntry, History, View } from "../../../spec/proof/model/core.ts";
+import { type Voters, votersOf } from "../../../spec/statement/voters.ts";
 import { newContext } from "../../../tla-checker/evaluator/compiler.ts";
 import { bind, compile, compileAction } from "../../../tla-checker/evaluator/context.ts";
 import { Machine, type TlaState } from "../../../tla-checker/evaluator/machine.ts";

@@ -1,11 +1,11 @@
-/** `spec/cluster/live-quorum.ts` on a real run, for each set of the servers that are up. */
+/** `spec/progress/live-quorum.ts` on a real run, for each set of the servers that are up. */
 import type { Configuration, ServerId, State } from "../../../kernel/index.ts";
-import type { Core, History } from "../../../spec/cluster/core.ts";
-import { campaigns, isUpToDate, isVoter } from "../../../spec/cluster/electable.ts";
-import { lastTerm } from "../../../spec/cluster/link.ts";
-import * as claims from "../../../spec/cluster/live-quorum.ts";
-import { all } from "../../../spec/contract/logic.ts";
 import { type Clauses, last, latest } from "../../../spec/contract/terms.ts";
+import { campaigns, isUpToDate, isVoter } from "../../../spec/progress/electable.ts";
+import * as claims from "../../../spec/progress/live-quorum.ts";
+import { lastTerm } from "../../../spec/proof/cluster/link.ts";
+import type { Core, History } from "../../../spec/proof/model/core.ts";
+import { all } from "../../../spec/statement/logic.ts";
 
 type States = ReadonlyMap<ServerId, State>;
 

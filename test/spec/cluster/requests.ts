@@ -1,10 +1,10 @@
 /** `spec/cluster/requests.ts` and its invariants on a real run, for all places and seats. */
 import type { Effect, ServerId, State } from "../../../kernel/index.ts";
-import type { Core, History } from "../../../spec/cluster/core.ts";
 import * as history from "../../../spec/cluster/history.ts";
 import * as requests from "../../../spec/cluster/requests.ts";
-import { all } from "../../../spec/contract/logic.ts";
 import { type Clauses, inLog, last, rejectedAfter } from "../../../spec/contract/terms.ts";
+import type { Core, History } from "../../../spec/proof/model/core.ts";
+import { all } from "../../../spec/statement/logic.ts";
 import type { HostEvent } from "./host-events.ts";
 import type { Universe } from "./instance.ts";
 

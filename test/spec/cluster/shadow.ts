@@ -10,19 +10,19 @@
  * | calls `recover` after a crash | `Crash`, then `Step` to `plainView` |
  */
 import type { Durable, KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
-import { fitsItsLeader, fitsItsReceiver } from "../../../spec/cluster/arrivals.ts";
-import type { Core, History, View } from "../../../spec/cluster/core.ts";
-import * as link from "../../../spec/cluster/link.ts";
-import { latestIsInForce, votersFollowChanges } from "../../../spec/cluster/members.ts";
-import { isTrue, mayHappen } from "../../../spec/cluster/messages.ts";
-import * as moves from "../../../spec/cluster/moves.ts";
-import { application, safety, stepSafety } from "../../../spec/cluster/theorem.ts";
 import { brokenClauses, falseIn, unmetAssumptions } from "../../../spec/contract/evaluate.ts";
 import { invariant } from "../../../spec/contract/invariant.ts";
-import { all } from "../../../spec/contract/logic.ts";
 import { bootstrapped, holds, recovered } from "../../../spec/contract/storage.ts";
 import { appliedAfter, type Clauses, last, leads } from "../../../spec/contract/terms.ts";
 import { isSoundDisk } from "../../../spec/contract/well-formed.ts";
+import { fitsItsLeader, fitsItsReceiver } from "../../../spec/progress/arrivals.ts";
+import * as link from "../../../spec/proof/cluster/link.ts";
+import { latestIsInForce, votersFollowChanges } from "../../../spec/proof/cluster/members.ts";
+import { isTrue, mayHappen } from "../../../spec/proof/cluster/messages.ts";
+import * as moves from "../../../spec/proof/cluster/moves.ts";
+import type { Core, History, View } from "../../../spec/proof/model/core.ts";
+import { all } from "../../../spec/statement/logic.ts";
+import { application, safety, stepSafety } from "../../../spec/statement/safety.ts";
 import type { TlaState } from "../../../tla-checker/evaluator/machine.ts";
 import type { Plain } from "../../../tla-checker/values/plain.ts";
 import type { Call, HostEvent } from "./host-events.ts";

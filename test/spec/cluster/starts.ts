@@ -1,12 +1,12 @@
 /** `spec/cluster/well-formed.ts` and `newcomers.ts` on a real run, for each server as the watched. */
 import type { Configuration, Effect, ServerId, State } from "../../../kernel/index.ts";
-import type { Core, History } from "../../../spec/cluster/core.ts";
-import { lastTerm } from "../../../spec/cluster/link.ts";
-import * as newcomers from "../../../spec/cluster/newcomers.ts";
 import { isWellFormed } from "../../../spec/cluster/well-formed.ts";
 import { type Clauses, last } from "../../../spec/contract/terms.ts";
 import { hasSoundChanges } from "../../../spec/contract/well-formed.ts";
-import { sent } from "../../../spec/liveness/terms.ts";
+import * as newcomers from "../../../spec/progress/newcomers.ts";
+import { sent } from "../../../spec/progress/terms.ts";
+import { lastTerm } from "../../../spec/proof/cluster/link.ts";
+import type { Core, History } from "../../../spec/proof/model/core.ts";
 
 export class Starts {
   readonly #first = new Map<ServerId, Configuration>();

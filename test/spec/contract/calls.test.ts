@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import * as kernel from "../../../kernel/index.ts";
-import { plainState } from "../../../spec/calls.ts";
 import { type ContractCall, judgeCall } from "../../../spec/index.ts";
+import { plainState } from "../../../spec/properties/calls.ts";
 
 const config = kernel.kernelConfig("n1", { preVote: false });
 const members = { voters: ["n1", "n2", "n3"], outgoingVoters: [], learners: [] };

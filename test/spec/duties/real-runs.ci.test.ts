@@ -5,9 +5,9 @@ import { bugs } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
 import { tryLemma } from "../../../spec/clients/words.ts";
 import { messageOf } from "../../../spec/contract/terms.ts";
-import { type Deeds, deedsOf, KINDS } from "../../../spec/duties/deeds.ts";
-import { sceneOf, sent, type Watch } from "../../../spec/liveness/terms.ts";
-import * as lemmas from "../../../spec/rankings/index.ts";
+import { type Deeds, deedsOf, KINDS } from "../../../spec/progress/duties/deeds.ts";
+import * as lemmas from "../../../spec/progress/rankings/index.ts";
+import { sceneOf, sent, type Watch } from "../../../spec/progress/terms.ts";
 import { neglectedIn, stepsOf, type Taken, watchesOf } from "./steps.ts";
 
 const SCOPES = ["stale-answers", "snapshot", "reads", "membership", "backtracking", "features"];

@@ -6,8 +6,8 @@ import { scopeOptions } from "../../../model-checker/raft/check/scope-options.ts
 import { realKernel } from "../../../model-checker/raft/model/kernel.ts";
 import { forwardedBy, roundOf, waitingIn } from "../../../spec/contract/reads.ts";
 import { last, latest, messageOf } from "../../../spec/contract/terms.ts";
-import { neglectedDuties, unmetFlow } from "../../../spec/duties/evaluate.ts";
-import { sceneOf, type Watch } from "../../../spec/liveness/terms.ts";
+import { neglectedDuties, unmetFlow } from "../../../spec/progress/duties/evaluate.ts";
+import { sceneOf, type Watch } from "../../../spec/progress/terms.ts";
 
 export interface Taken {
   readonly config: KernelConfig;

@@ -7,7 +7,7 @@ import {
   type Message,
 } from "../../../kernel/index.ts";
 import { falseIn } from "../../../spec/contract/evaluate.ts";
-import { keepsRulesOfReads, properties, writeOf } from "../../../spec/induction/cluster.ts";
+import { keepsRulesOfReads, properties, writeOf } from "../../../spec/statement/cluster.ts";
 import { votersNamed, Walk } from "./walk.ts";
 
 const LEASES = { leaseReads: true, checkQuorum: true, minimumElectionTimeout: 400 };

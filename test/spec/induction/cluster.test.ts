@@ -16,9 +16,9 @@ import {
 } from "../../../kernel/index.ts";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import * as shapes from "../../../prover/raft/shapes.ts";
-import { isFounded, properties, type Turn } from "../../../spec/induction/cluster.ts";
-import * as numbers from "../../../spec/induction/numbers.ts";
-import { sameData } from "../../../spec/same-data.ts";
+import { isFounded, properties, type Turn } from "../../../spec/statement/cluster.ts";
+import * as numbers from "../../../spec/statement/numbers.ts";
+import { sameData } from "../../../spec/statement/same-data.ts";
 import { MILESTONES, votersNamed, Walk } from "./walk.ts";
 
 const NAMES = ["a", "b", "__proto__", "d é", "e", "f"];

@@ -14,8 +14,8 @@ import {
   type State,
 } from "../../../kernel/index.ts";
 import { hasLease } from "../../../spec/contract/reads.ts";
-import { keepsRulesOfReads, writeOf } from "../../../spec/induction/cluster.ts";
-import { sameData } from "../../../spec/same-data.ts";
+import { keepsRulesOfReads, writeOf } from "../../../spec/statement/cluster.ts";
+import { sameData } from "../../../spec/statement/same-data.ts";
 import { Walk } from "./walk.ts";
 
 export class Replay {

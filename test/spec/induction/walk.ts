@@ -8,7 +8,7 @@ import {
   isFounded,
   properties,
   type Turn,
-} from "../../../spec/induction/cluster.ts";
+} from "../../../spec/statement/cluster.ts";
 
 type Events = typeof EVENTS;
 type Rest<Name extends keyof Events> =

@@ -1,5 +1,5 @@
-/** Scopes with many features at once, so that each two meet: see `spec/features.ts`. */
-import { features, meetingsOf } from "../../../../spec/features.ts";
+/** Scopes with many features at once, so that each two meet: see `spec/properties/features.ts`. */
+import { features, meetingsOf } from "../../../../spec/properties/features.ts";
 import type { Bounds } from "../../model/bounds.ts";
 import { N1_LEADS, type Scope, shipped } from "./scope.ts";
 

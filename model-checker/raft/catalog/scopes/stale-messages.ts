@@ -1,6 +1,6 @@
 /** Scopes in which every kind of message arrives in a later term, at a server in every role. */
 import type { Message } from "../../../../kernel/index.ts";
-import { messageKinds, staleInEveryRole } from "../../../../spec/stale-messages.ts";
+import { messageKinds, staleInEveryRole } from "../../../../spec/properties/stale-messages.ts";
 import { type Scope, shipped } from "./scope.ts";
 
 /** n1 leads terms 1 and 2, and n2 term 3. One message of each kind stays in flight from before. */

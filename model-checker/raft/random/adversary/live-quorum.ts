@@ -13,7 +13,7 @@ import {
   type ServerId,
 } from "../../../../kernel/index.ts";
 import { committedConfiguration } from "../../../../spec/index.ts";
-import { sameConfiguration } from "../../../../spec/logs.ts";
+import { sameConfiguration } from "../../../../spec/properties/logs.ts";
 import { type Bounds, serverNames } from "../../model/bounds.ts";
 import type { Process } from "../../model/process.ts";
 import type { World } from "../../model/world.ts";

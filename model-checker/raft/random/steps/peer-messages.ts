@@ -18,7 +18,7 @@ import {
   type Term,
   termAt,
 } from "../../../../kernel/index.ts";
-import { messageKinds } from "../../../../spec/stale-messages.ts";
+import { messageKinds } from "../../../../spec/properties/stale-messages.ts";
 import type { Draw } from "./draw.ts";
 import { type Place, readName } from "./local-events.ts";
 import { DURATIONS, NAMES } from "./setup.ts";

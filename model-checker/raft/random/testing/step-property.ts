@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { baseIndex, type KernelConfig, lastIndex } from "../../../../kernel/index.ts";
 import { sometimes } from "../../../../spec/index.ts";
-import { staleArrivals } from "../../../../spec/stale-messages.ts";
+import { staleArrivals } from "../../../../spec/properties/stale-messages.ts";
 import { readSpecification } from "../../conformance/conformance.ts";
 import { KERNEL_INVARIANTS } from "../../model/evaluate.ts";
 import type { Kernel } from "../../model/kernel.ts";

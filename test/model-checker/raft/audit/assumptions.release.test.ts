@@ -14,7 +14,7 @@ import { audit } from "../../../../model-checker/raft/audit/audit.ts";
 import type { AuditReport } from "../../../../model-checker/raft/audit/report.ts";
 import { previousRun } from "../../../../shell/journal/journal.ts";
 import { JournalWriter } from "../../../../shell/journal/writer.ts";
-import { ASSUMPTIONS } from "../../../../spec/assumptions.ts";
+import { ASSUMPTIONS } from "../../../../spec/statement/assumptions.ts";
 import { quorate } from "../../../cli/run.ts";
 import type { ClusterOptions } from "../../../shell/driver/cluster.ts";
 import {

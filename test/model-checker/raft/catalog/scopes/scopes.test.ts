@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type Bounds, meets, scopeNamed, scopes } from "../../../../../model-checker/index.ts";
 import { bugs } from "../../../../../model-checker/raft/catalog/bugs/index.ts";
-import { features, meetingsOf } from "../../../../../spec/features.ts";
 import { situations, sometimes } from "../../../../../spec/index.ts";
-import { messageKinds, staleInEveryRole } from "../../../../../spec/stale-messages.ts";
+import { features, meetingsOf } from "../../../../../spec/properties/features.ts";
+import { messageKinds, staleInEveryRole } from "../../../../../spec/properties/stale-messages.ts";
 import { publishedRows, settingsOf } from "../../../../tools/evidence.ts";
 
 const quick = scopes.filter(({ isLong }) => !isLong);

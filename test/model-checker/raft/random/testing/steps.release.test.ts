@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { kernelWith, realKernel, StepViolation, stepProperty } from "quorate/testing";
 import { expect, it } from "vitest";
 import { step } from "../../../../../kernel/index.ts";
-import { messageKinds } from "../../../../../spec/stale-messages.ts";
+import { messageKinds } from "../../../../../spec/properties/stale-messages.ts";
 import { planWith } from "../../../../cli/verify/reports.ts";
 
 const parts = planWith({ plan: "quick", only: ["steps"] }).selected;
