@@ -22,10 +22,10 @@ type Fault = [what: string, title: string, find: string, replace: string, outcom
 
 const FAULTS: Record<string, Fault[]> = {
   "spec/contract/reads.ts": [
-    ["a read without a quorum", "lemma stepKeepsReads", "isBy(s) || isBy(n)", "true"],
+    ["a read without a quorum", "lemma stepKeepsReadInvariant", "isBy(s) || isBy(n)", "true"],
     [
       "a response to an old round",
-      "lemma stepKeepsReads",
+      "lemma stepKeepsReadInvariant",
       "isPrefix(round.context, m.context)",
       "true",
     ],
@@ -34,7 +34,7 @@ const FAULTS: Record<string, Fault[]> = {
     ["a host that skips an effect", "the event feed", "position + 1", "position + 2"],
     [
       "a batch that counts as no proposal",
-      "lemma stepInventsNothing",
+      "lemma stepInventsNoCommand",
       "event.commands.includes(command)",
       "false",
     ],
@@ -131,7 +131,7 @@ const FAULTS: Record<string, Fault[]> = {
     ["an early end of a promise", "the event step", "state.leasePromise === undefined", "true"],
     [
       "a promise that is 1 ms too short",
-      "lemma stepStartsTimers",
+      "lemma timerSummaryMatchesEffects",
       "duration < (",
       "duration + 1 < (",
     ],
@@ -170,11 +170,11 @@ const FAULTS: Record<string, Fault[]> = {
     ],
     [
       "a lease across a change of members",
-      "lemma stepCountsResponses",
+      "lemma leaseNeedsQuorumOfResponses",
       "leaseEndsAtAChange:",
       "leaseEndsAtAChange: true ||",
     ],
-    ["a promise that holds one timer back", "lemma stepNamesRounds", "started.election, ", ""],
+    ["a promise that holds one timer back", "lemma stepTracksRoundNames", "started.election, ", ""],
     [
       "a restart that frees a server",
       "lemma startRenewsPromise",
@@ -183,26 +183,36 @@ const FAULTS: Record<string, Fault[]> = {
     ],
   ],
   "spec/statement/safety.ts": [
-    ["a false property", "lemma twoStates", "b.currentTerm < a.currentTerm || ", ""],
+    ["a false property", "lemma anyTwoStatesAreSafe", "b.currentTerm < a.currentTerm || ", ""],
   ],
   "spec/contract/rules.ts": [
-    ["two votes in a term", "lemma onVoteRequest", "oneVotePerTerm:", "oneVotePerTerm: true ||"],
+    [
+      "two votes in a term",
+      "lemma modelFollowsVoteRequest",
+      "oneVotePerTerm:",
+      "oneVotePerTerm: true ||",
+    ],
     [
       "Figure 8",
-      "lemma commits",
+      "lemma modelFollowsCommit",
       "termAt(s, index) === s.currentTerm &&\n    isQuorum",
       "isQuorum",
     ],
-    ["no quorum of votes", "lemma begins", "|| wasElected()", '|| s.role.kind === "candidate"'],
+    [
+      "no quorum of votes",
+      "lemma modelStartsLeaderStep",
+      "|| wasElected()",
+      '|| s.role.kind === "candidate"',
+    ],
     [
       "any change of members",
-      "lemma appendsOne",
+      "lemma modelAppendsNextEntry",
       "areNear(configuration, latest(n).configuration) &&",
       "",
     ],
     [
       "a quorum of half a configuration",
-      "lemma kernelSteps",
+      "lemma stepKeepsContract",
       "termNeverFalls:",
       "odd: leads(s) ? !isQuorum({ voters: [] }, () => true) : false, termNeverFalls:",
       /without a value/,
@@ -216,12 +226,12 @@ const FAULTS: Record<string, Fault[]> = {
     ],
   ],
   "spec/contract/effects.ts": [
-    ["an early vote", "lemma onVoteRequest", "isOfTerm = waits && ", "isOfTerm = "],
+    ["an early vote", "lemma modelFollowsVoteRequest", "isOfTerm = waits && ", "isOfTerm = "],
   ],
   "spec/contract/invariant.ts": [
     [
       "it assumes more of an event",
-      "lemma kernelSteps",
+      "lemma stepKeepsContract",
       "acknowledgementWasGiven:",
       'isNoCampaign: event.kind !== "campaign", acknowledgementWasGiven:',
       /open.*isNoCampaign/,
@@ -236,23 +246,23 @@ const FAULTS: Record<string, Fault[]> = {
     ],
     [
       "a step without the premises of the duties",
-      "lemma kernelSteps",
+      "lemma stepKeepsContract",
       "isDutiful(c, s)",
       "true",
       /open.*isDutiful/,
     ],
   ],
   "spec/proof/cluster/steps.ts": [
-    ["swapped states", "lemma kernelSteps", "byWrite(g, c, s, n,", "byWrite(g, c, n, s,"],
+    ["swapped states", "lemma stepKeepsContract", "byWrite(g, c, s, n,", "byWrite(g, c, n, s,"],
     [
       "a view whose vote is a number",
-      "lemma onHeartbeat",
+      "lemma modelFollowsHeartbeat",
       "numbered(b)",
       "numbered({ ...b, vote: 5 })",
       /ends early/,
     ],
   ],
-  "spec/proof/cluster/leaders.ts": [
+  "spec/proof/cluster/leader-steps.ts": [
     [
       "a call of the kernel that may throw",
       "the event step",
@@ -260,103 +270,139 @@ const FAULTS: Record<string, Fault[]> = {
       "",
       /open.*kernel returns/,
     ],
-    ["swapped kinds", "lemma anyStep", "kernelSteps(g, c, s,", "kernelSteps(g, s, c,", /no Config/],
+    [
+      "swapped kinds",
+      "lemma modelFollowsEveryStep",
+      "kernelSteps(g, c, s,",
+      "kernelSteps(g, s, c,",
+      /no Config/,
+    ],
   ],
-  "spec/proof/model/state.ts": [
-    ["a second vote", "lemma modelWrites", " && b.vote === a.vote", ""],
+  "spec/proof/model/definitions.ts": [
+    ["a second vote", "lemma writeKeepsInvariant", " && b.vote === a.vote", ""],
     [
       "a vote for a shorter log",
-      "lemma modelWrites",
+      "lemma writeKeepsInvariant",
       "!isBefore(b.upToTerm, b.upTo, a.lastTerm, a.last)",
       "b.upToTerm >= a.lastTerm",
     ],
-    ["a late message cuts a log", "lemma modelWrites", "shares(g, a, b.term, i) ?", "false ?"],
-    ["a term that falls", "lemma modelMoves", "a.term <= b.term &&", ""],
+    [
+      "a late message cuts a log",
+      "lemma writeKeepsInvariant",
+      "shares(g, a, b.term, i) ?",
+      "false ?",
+    ],
+    ["a term that falls", "lemma moveKeepsInvariant", "a.term <= b.term &&", ""],
     [
       "a kind that replaces another",
-      "lemma modelBegins",
+      "lemma firstModelHasInvariant",
       'record("Servers"',
       'record("State"',
       /a second kind/,
     ],
     [
       "a kind of sets of itself",
-      "lemma modelBegins",
+      "lemma firstModelHasInvariant",
       '["Name", "Bool"]',
       '["Servers", "Bool"]',
       /the kind "Servers"/,
     ],
   ],
   "spec/proof/model/actions.ts": [
-    ["votes at first", "lemma modelBegins", "voted: () => false", "voted: () => true"],
-    ["a request for another log", "lemma modelWrites", "i === b.last - 1", "i === b.last"],
+    ["votes at first", "lemma firstModelHasInvariant", "voted: () => false", "voted: () => true"],
+    ["a request for another log", "lemma writeKeepsInvariant", "i === b.last - 1", "i === b.last"],
     [
       "a leader outlives its crash",
-      "lemma modelCrashes",
+      "lemma crashKeepsInvariant",
       'p === id ? "follower"',
       'false ? "follower"',
     ],
     [
       "a step changes other roles",
-      "lemma modelMoves",
+      "lemma moveKeepsInvariant",
       "role : g.role(p)",
       'role : "follower"',
       /open.*Kept others/,
     ],
   ],
-  "spec/proof/model/steps.ts": [
-    ["a follower commits by itself", "lemma modelMoves", " && g.isCommitted(b.term, i)", ""],
+  "spec/proof/model/action-lemmas.ts": [
+    [
+      "a follower commits by itself",
+      "lemma moveKeepsInvariant",
+      " && g.isCommitted(b.term, i)",
+      "",
+    ],
     [
       "an election changes the voters",
-      "lemma modelElects",
+      "lemma electionKeepsInvariant",
       " && it.config === lastEntryOf(g, id).config",
       "",
     ],
-    ["a change to far voters", "lemma modelAppends", "isNear: stays", "isNear: true"],
-    ["a change before a commit", "lemma modelAppends", "ownCommit: stays", "ownCommit: true"],
-    ["two changes at once", "lemma modelAppends", "steadyVoters: stays", "steadyVoters: true"],
+    ["a change to far voters", "lemma appendKeepsInvariant", "isNear: stays", "isNear: true"],
+    [
+      "a change before a commit",
+      "lemma appendKeepsInvariant",
+      "ownCommit: stays",
+      "ownCommit: true",
+    ],
+    [
+      "two changes at once",
+      "lemma appendKeepsInvariant",
+      "steadyVoters: stays",
+      "steadyVoters: true",
+    ],
     [
       "Figure 8",
-      "lemma modelCommits",
+      "lemma commitKeepsInvariant",
       "isPlace(g, memoryOf(g, id).term, n)",
       "n < memoryOf(g, id).last",
     ],
     [
       "a quorum that lacks the entry",
-      "lemma modelCommits",
+      "lemma commitKeepsInvariant",
       "|| n <= g.stored",
       "|| n - 1 <= g.stored",
     ],
   ],
-  "spec/proof/model/safety.ts": [
-    ["a winner without a quorum", "lemma hasOneWinner", " && Quorum(lastEntryOf(g, id), q)", ""],
+  "spec/proof/model/leader-completeness.ts": [
+    [
+      "a winner without a quorum",
+      "lemma winnersTermHasNoLeader",
+      " && Quorum(lastEntryOf(g, id), q)",
+      "",
+    ],
     [
       "a set that throws",
-      "lemma begins",
+      "lemma modelStartsLeaderStep",
       "(p) => g.voted(p, t, id)",
       '(p) => { if (p === "a") throw new Error(); return g.voted(p, t, id); }',
       /may be undefined/,
     ],
   ],
   "spec/proof/model/invariant.ts": [
-    ["a change without a commit", "lemma staysNear", "config) && g.hasCommit(t, n)", "config)"],
+    [
+      "a change without a commit",
+      "lemma laterVotersAreNear",
+      "config) && g.hasCommit(t, n)",
+      "config)",
+    ],
     [
       "a commit without a quorum",
-      "lemma leaderIsUnpassed",
+      "lemma electionMissesNoNearCommit",
       "Quorum(g.entry(t, index), quorum)",
       "true",
     ],
   ],
-  "spec/proof/model/reads.ts": [
+  "spec/proof/model/read-index.ts": [
     [
       "a quorum that had moved on",
-      "lemma readIsCovered",
+      "lemma readIndexCoversCommits",
       "termOnDisk(p) <= t",
       "termOnDisk(p) <= t + 1",
     ],
     [
       "a read in an unrelated model",
-      "lemma hasNoSuccessor",
+      "lemma noLaterLeaderWithoutVotes",
       "leads: precedes(f, g)",
       "leads: Lawful(f)",
     ],
@@ -364,13 +410,13 @@ const FAULTS: Record<string, Fault[]> = {
   "spec/proof/model/facts.ts": [
     [
       "logs that always match",
-      "lemma byLogsMatch",
+      "lemma leadersLogsMatch",
       "!leaderHas(g, u, g.entry(t, i).term, i)",
       "i > g.last(u)",
     ],
     [
       "a quorum of any voters",
-      "lemma byNoQuorumIsBehind",
+      "lemma everyQuorumHasUpToDateServer",
       "votersOf(members) !== g.committed(g.lastCommitted).config",
       "false",
     ],
@@ -531,7 +577,7 @@ it.each<[string, string, RegExp]>([
   [
     "takes an action without its guard",
     lemma('writes(g, "a")', "shows: () => true"),
-    /open.*premise of modelWrites/,
+    /open.*premise of writeKeepsInvariant/,
   ],
   ["makes an entry of what is no state", lemma('entryOf(0, 0, { kind: "other" }, 1)'), /no State/],
   [

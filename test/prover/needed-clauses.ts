@@ -5,24 +5,24 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   "request-vote-response to candidate": ["voteWasGiven"],
   "persisted to candidate": ["ownVoteIsStored", "votesWereGiven"],
   "persisted to leader": ["ownEntriesAreStored", "votersAreTracked"],
-  "induction: lemma inForce": [
+  "induction: lemma configurationsMatchModel": [
     "commitIsInLog",
     "configurationsBegin",
     "configurationsAscend",
     "configurationsAreInLog",
     "configurationsAreComplete",
   ],
-  "induction: lemma kernelSteps": ["changesAreWrittenFirst", "diskFollowsTheServer"],
-  "induction: lemma linkStays": ["baseIsRight", "entriesAreRight"],
+  "induction: lemma stepKeepsContract": ["changesAreWrittenFirst", "diskFollowsTheServer"],
+  "induction: lemma logStaysInModel": ["baseIsRight", "entriesAreRight"],
   "snapshot-taken to follower": ["termsAscend"],
   "heartbeat-timeout to follower": ["readsHaveALeader"],
   "request-vote-request to pre-candidate": ["campaignerHearsNoLeader"],
-  "induction: lemma onOther": [
+  "induction: lemma modelFollowsOtherEvents": [
     "candidateVotedForItself",
     "campaignHasNewTerm",
     "logChangesByTheRules",
   ],
-  "induction: lemma begins": [
+  "induction: lemma modelStartsLeaderStep": [
     "leaderIsItself",
     "leaderWasElected",
     "membersChangeByTheRules",
@@ -31,7 +31,7 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   "heartbeat-timeout to leader": ["peersAreRight"],
   "propose-configuration to leader": ["jointIsLeft"],
   "heartbeat-response to leader": ["leaseIsRight", "onlyMembersAreTracked", "windowIsOpen"],
-  "induction: lemma onVoteRequest": [
+  "induction: lemma modelFollowsVoteRequest": [
     "termNeverFalls",
     "oneVotePerTerm",
     "senderIsTrue",
@@ -43,15 +43,15 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "heartbeatCommitsOnlyWhatMatches",
     "snapshotIsTheLeaders",
   ],
-  "induction: lemma onHeartbeat": ["commitIsJustified"],
-  "induction: lemma stepFeeds": [
+  "induction: lemma modelFollowsHeartbeat": ["commitIsJustified"],
+  "induction: lemma stepAppliesInOrder": [
     "appliesWhatIsCommitted",
     "installsItsBase",
     "appliesInOrder",
     "snapshotIsAhead",
     "appliesAllThatIsCommitted",
   ],
-  "induction: lemma stepKeepsReads": [
+  "induction: lemma stepKeepsReadInvariant": [
     "waitingReadsWereAsked",
     "roundIsRight",
     "heartbeatNamesItsRound",
@@ -62,12 +62,12 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "readIndexIsConfirmed",
     "readIsConfirmed",
   ],
-  "induction: lemma stepNamesRounds": [
+  "induction: lemma stepTracksRoundNames": [
     "leaseBeginsWithItsRound",
     "heartbeatAsksForAPromise",
     "responseIsPromised",
   ],
-  "induction: lemma stepCountsResponses": [
+  "induction: lemma leaseNeedsQuorumOfResponses": [
     "leaseRoundHasAName",
     "leaseIsConfirmed",
     "leaseEndsAtAChange",
@@ -83,10 +83,10 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "boundServerDoesNotVote",
     "transferWasAskedFor",
   ],
-  "induction: lemma restarts": ["startsAsStored", "startsAsFollower"],
+  "induction: lemma modelFollowsRestart": ["startsAsStored", "startsAsFollower"],
   "induction: lemma startRenewsPromise": ["startsBound"],
   "induction: lemma startsWithoutReads": ["startsWithoutReads"],
-  "induction: lemma startFeeds": ["loadsItsSnapshot"],
+  "induction: lemma startAppliesInOrder": ["loadsItsSnapshot"],
   "induction: the first cluster": ["beginsEmpty"],
   "link: a step does what was asked, or refuses": [
     "commandsAreAppendedWhole",

@@ -5,7 +5,7 @@ import { type Cluster, proposes, type Turn } from "../../statement/cluster.ts";
 import { first } from "../../statement/logic.ts";
 import { fold, lemma, predicate, unfold, value } from "../tactics.ts";
 import { type Hypothesis, type Probe, probeOf } from "./ghost.ts";
-import { Holds, mayStep, messageAt, sendsAt } from "./predicates.ts";
+import { DiskHolds, mayStep, messageAt, sendsAt } from "./predicates.ts";
 import { knowContract } from "./steps.ts";
 
 const isOther = ({ payload }: Entry, command: string): boolean =>
@@ -13,73 +13,86 @@ const isOther = ({ payload }: Entry, command: string): boolean =>
 
 export const LogLacks = predicate({
   takes: "State Name",
-  body: (s, command) => inLog(s, (i) => isOther(entry(s, i), command)),
+  body: (state, command) => inLog(state, (index) => isOther(entry(state, index), command)),
 });
 
 export const MessageLacks = predicate({
   takes: "Message Name",
-  body: (m, command) =>
-    m.kind !== "append-entries-request" || each(m.entries, (it) => isOther(it, command)),
+  body: (message, command) =>
+    message.kind !== "append-entries-request" ||
+    each(message.entries, (it) => isOther(it, command)),
 });
 
-const turnLacks = ({ state, effects }: Omit<Turn, "config">, j: number, command: string): boolean =>
+const turnLacks = (
+  { state, effects }: Omit<Turn, "config">,
+  effectIndex: number,
+  command: string,
+): boolean =>
   LogLacks(state, command) &&
-  (!sendsAt(effects, j) || MessageLacks(messageAt(effects, j), command));
+  (!sendsAt(effects, effectIndex) || MessageLacks(messageAt(effects, effectIndex), command));
 
-export function ofCommands(cluster: Cluster, { id, k, j, message, text }: Probe): Clauses {
+export function ofCommands(
+  cluster: Cluster,
+  { id, turnNumber, effectIndex, message, text }: Probe,
+): Clauses {
   if (cluster.requests.wasProposed(text)) return {};
   return {
-    turnsLackIt: k < 0 || k > cluster.lastTurn(id) || turnLacks(cluster.turn(id, k), j, text),
+    turnsLackIt:
+      turnNumber < 0 ||
+      turnNumber > cluster.lastTurn(id) ||
+      turnLacks(cluster.turn(id, turnNumber), effectIndex, text),
     messagesLackIt: !cluster.wasSent(message) || MessageLacks(message, text),
   };
 }
 
-export const stepInventsNothing = lemma({
+export const stepInventsNoCommand = lemma({
   takes: "Model Config State Event Int Name",
-  given: (g, c, s, e, _j, command) =>
-    mayStep(g, c, s, e) &&
-    LogLacks(s, command) &&
-    !proposes(e, command) &&
-    (e.kind !== "message" || MessageLacks(e.message, command)),
-  shows: (_g, c, s, e, j, command) => turnLacks(step(c, s, e), j, command),
-  proof: (g, c, s, e, j, command) => {
-    const { state: n, effects } = step(c, s, e);
-    knowContract(g, c, s, e, j, "rules effectRules");
-    unfold(LogLacks, s, command);
-    if (e.kind === "message") unfold(MessageLacks, e.message, command);
-    fold(LogLacks, n, command);
-    unfold(LogLacks, n, command);
-    if (sendsAt(effects, j)) fold(MessageLacks, messageAt(effects, j), command);
+  given: (model, config, state, event, _effectIndex, command) =>
+    mayStep(model, config, state, event) &&
+    LogLacks(state, command) &&
+    !proposes(event, command) &&
+    (event.kind !== "message" || MessageLacks(event.message, command)),
+  shows: (_model, config, state, event, effectIndex, command) =>
+    turnLacks(step(config, state, event), effectIndex, command),
+  proof: (model, config, state, event, effectIndex, command) => {
+    const { state: next, effects } = step(config, state, event);
+    knowContract(model, config, state, event, effectIndex, "rules effectRules");
+    unfold(LogLacks, state, command);
+    if (event.kind === "message") unfold(MessageLacks, event.message, command);
+    fold(LogLacks, next, command);
+    unfold(LogLacks, next, command);
+    if (sendsAt(effects, effectIndex)) fold(MessageLacks, messageAt(effects, effectIndex), command);
   },
 });
 
-export const startInventsNothing = lemma({
+export const startInventsNoCommand = lemma({
   takes: "Disk State State Name",
-  given: (disk, s, n, command) =>
-    Holds(disk, n) && (disk.entries.length === 0 || (Holds(disk, s) && LogLacks(s, command))),
-  shows: (_disk, _s, n, command) => LogLacks(n, command),
-  proof: (disk, s, n, command) => {
-    unfold(Holds, disk, n);
+  given: (disk, state, next, command) =>
+    DiskHolds(disk, next) &&
+    (disk.entries.length === 0 || (DiskHolds(disk, state) && LogLacks(state, command))),
+  shows: (_disk, _state, next, command) => LogLacks(next, command),
+  proof: (disk, state, next, command) => {
+    unfold(DiskHolds, disk, next);
     if (disk.entries.length > 0) {
-      unfold(Holds, disk, s);
-      unfold(LogLacks, s, command);
+      unfold(DiskHolds, disk, state);
+      unfold(LogLacks, state, command);
     }
-    fold(LogLacks, n, command);
+    fold(LogLacks, next, command);
   },
 });
 
 /** Takes the first command in the log of `id` that nobody proposed, and refutes it. */
 export function concludeCommands(cluster: Cluster, before: Hypothesis, id: ServerId): void {
-  const k = cluster.lastTurn(id);
-  const { state } = cluster.turn(id, k);
-  const isInvented = (i: number): boolean => {
-    const { payload } = entry(state, i);
+  const turnNumber = cluster.lastTurn(id);
+  const { state } = cluster.turn(id, turnNumber);
+  const isInvented = (index: number): boolean => {
+    const { payload } = entry(state, index);
     return payload.kind === "command" && !cluster.requests.wasProposed(payload.command);
   };
   const index = value(() => first(base(state) + 1, last(state) + 1, isInvented));
   if (index > last(state)) return;
   const { payload } = entry(state, index);
   if (payload.kind !== "command") return;
-  before(probeOf({ part: "commands", id, k, text: payload.command }));
+  before(probeOf({ part: "commands", id, turnNumber, text: payload.command }));
   unfold(LogLacks, state, payload.command);
 }

@@ -13,12 +13,21 @@ import {
 import { type Cluster, type Founding, proposes, writeOf } from "../../statement/cluster.ts";
 import { isSame } from "../../statement/primitives.ts";
 import { votersOf } from "../../statement/voters.ts";
+import { firstModelHasInvariant } from "../model/action-lemmas.ts";
 import { firstModel } from "../model/actions.ts";
-import { byLogsMatch, byOneLeader, byServerKnows } from "../model/fact-lemmas.ts";
+import {
+  atMostOneLeaderPerTerm,
+  leadersLogsMatch,
+  memoryAgreesWithHistory,
+} from "../model/fact-lemmas.ts";
 import { hasNoEntries } from "../model/facts.ts";
-import { Disks, Lawful, Promises, Reach } from "../model/invariant.ts";
-import { leaderIsComplete } from "../model/safety.ts";
-import { modelBegins } from "../model/steps.ts";
+import {
+  DisksMatchHistory,
+  HighestCommits,
+  ModelInvariant,
+  PromisesAreRecorded,
+} from "../model/invariant.ts";
+import { leaderHasCommittedEntries } from "../model/leader-completeness.ts";
 import {
   any,
   appliedBefore,
@@ -29,12 +38,11 @@ import {
   lemma,
   unfold,
 } from "../tactics.ts";
-import { concludeCommands, startInventsNothing, stepInventsNothing } from "./commands.ts";
-import { endsViews, Quiet, restarts } from "./disks.ts";
+import { concludeCommands, startInventsNoCommand, stepInventsNoCommand } from "./commands.ts";
+import { modelFollowsRestart, modelFollowsWrites, StartIsQuiet } from "./disks.ts";
 import { type Choice, type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
-import { inForce, know, reached, tip } from "./growth.ts";
-import { carry, ofTurn, withNewTurn } from "./invariant.ts";
-import { anyStep } from "./leaders.ts";
+import { carryInvariant, ofTurn, withNewTurn } from "./invariant.ts";
+import { modelFollowsEveryStep } from "./leader-steps.ts";
 import {
   leasesAfterStep,
   movePromises,
@@ -43,50 +51,63 @@ import {
   stepKeepsLeases,
   writeKeepsLeases,
 } from "./lease-events.ts";
-import { appliedAtStart, knowMachine, startFeeds, stepFeeds } from "./machines.ts";
+import {
+  configurationsMatchModel,
+  knowState,
+  lastTermOf,
+  stateInMemoryIsRecorded,
+} from "./monotonicity.ts";
 import {
   AppendOnly,
   after,
-  Expected,
-  Grows,
-  InForce,
-  Inv,
-  Keeps,
-  Kept,
-  LatestInForce,
+  ConfigurationsMatch,
+  EventIsValid,
+  isCurrentState,
+  LatestConfigurationMatches,
   logsFollow,
+  MessageIsTrue,
+  ModelGrows,
+  matchesModel,
   messageAt,
+  NeedsNoWrite,
   NO_TERM,
-  Reached,
-  ready,
-  Safe,
-  SameLogs,
-  Sends,
-  sound,
-  Told,
-  Voters,
-  Writes,
+  OtherLogsUnchanged,
+  QueuesKept,
+  SafetyBetween,
+  SendsAreTrue,
+  ServerInvariant,
+  StateIsRecorded,
+  VotersFollowEntries,
+  WriteStores,
 } from "./predicates.ts";
 import { concludeReads, keepReads, readsAfter, startsWithoutReads } from "./reads.ts";
+import {
+  appliedAtStart,
+  knowMachine,
+  startAppliesInOrder,
+  stepAppliesInOrder,
+} from "./state-machines.ts";
 
-export function atFirst(f: Founding, founded: (id: ServerId) => void): Choice {
+export function atFirst(founding: Founding, founded: (id: ServerId) => void): Choice {
   const rest = any("Model");
-  const founding = entryOf(0, votersOf(f.founders));
-  const g = firstModel(rest, founding);
-  modelBegins(rest, founding);
-  const check = ({ id, t }: Probe): void => {
+  const foundingEntry = entryOf(0, votersOf(founding.founders));
+  const model = firstModel(rest, foundingEntry);
+  firstModelHasInvariant(rest, foundingEntry);
+  const check = ({ id, term }: Probe): void => {
     founded(id);
-    byInitialDurable(f.members(id));
-    have(() => hasNoEntries(g, t) && g.entry(0, 0).config === votersOf(f.founders));
-    fold(Voters, g);
-    fold(Grows, g, g);
+    byInitialDurable(founding.members(id));
+    have(
+      () => hasNoEntries(model, term) && model.entry(0, 0).config === votersOf(founding.founders),
+    );
+    fold(VotersFollowEntries, model);
+    fold(ModelGrows, model, model);
   };
   const grant = { state: any("State"), event: any("Event") };
   const ghost: Ghost = {
-    g,
+    model,
     position: () => 0,
     applied: () => 0,
-    moment: () => g,
+    moment: () => model,
     early: () => () => false,
     answer: () => -1,
     grant: () => grant,
@@ -106,60 +127,77 @@ export const KEEPS = {
     ghost: Ghost,
     before: Hypothesis,
     id: ServerId,
-    e: Event,
-    k: number,
+    event: Event,
+    turnNumber: number,
   ): Choice => {
-    const { g } = ghost;
+    const { model } = ghost;
     const now = cluster.lastTurn(id);
-    const message = e.kind === "message" ? e.message : any("Message");
-    const { config: c, state: s } = cluster.turn(id, now);
+    const message = event.kind === "message" ? event.message : any("Message");
+    const { config, state } = cluster.turn(id, now);
     ofTurn(cluster, before, id, now, now, 0, any("Message"));
-    ofTurn(cluster, before, id, k, k, 0, message);
-    const h = anyStep(g, c, s, e);
-    const n = after(c, s, e);
-    reached(h, c, n);
-    unfold(Reached, h, id, n);
-    const withReads = readsAfter(cluster, leasesAfterStep(cluster, ghost, id, e), id, e, n);
-    const next = withNewTurn(withReads, h, id, now + 1, (j) => appliedBefore(c, s, e, j));
-    have(() => Expected(g, c, s, e) && Grows(g, next.g) && logsFollow(g, next.g, s, n));
-    const change = { cluster, before, ghost, next, id };
+    ofTurn(cluster, before, id, turnNumber, turnNumber, 0, message);
+    const newModel = modelFollowsEveryStep(model, config, state, event);
+    const next = after(config, state, event);
+    stateInMemoryIsRecorded(newModel, config, next);
+    unfold(StateIsRecorded, newModel, id, next);
+    const withReads = readsAfter(
+      cluster,
+      leasesAfterStep(cluster, ghost, id, event),
+      id,
+      event,
+      next,
+    );
+    const nextGhost = withNewTurn(withReads, newModel, id, now + 1, (effectIndex) =>
+      appliedBefore(config, state, event, effectIndex),
+    );
+    have(
+      () =>
+        EventIsValid(model, config, state, event) &&
+        ModelGrows(model, nextGhost.model) &&
+        logsFollow(model, nextGhost.model, state, next),
+    );
+    const change = { cluster, before, ghost, next: nextGhost, id };
     const check = (probe: Probe): void => {
-      carry(cluster, before, ghost, h, id, g.now(id), probe);
-      const { part, j, text } = probe;
-      unfold(Sends, h, c, s, e, j);
-      before({ ...probe, id, k: now, j: -1, message });
-      stepFeeds(g, c, s, e, j);
-      if (part === "commands" && !cluster.requests.wasProposed(text) && !proposes(e, text))
-        stepInventsNothing(g, c, s, e, j, text);
-      if (part === "reads") keepReads(change, e, probe);
-      if (part === "leases") stepKeepsLeases(change, e, probe);
+      carryInvariant(cluster, before, ghost, newModel, id, model.now(id), probe);
+      const { part, effectIndex, text } = probe;
+      unfold(SendsAreTrue, newModel, config, state, event, effectIndex);
+      before({ ...probe, id, turnNumber: now, effectIndex: -1, message });
+      stepAppliesInOrder(model, config, state, event, effectIndex);
+      if (part === "commands" && !cluster.requests.wasProposed(text) && !proposes(event, text))
+        stepInventsNoCommand(model, config, state, event, effectIndex, text);
+      if (part === "reads") keepReads(change, event, probe);
+      if (part === "leases") stepKeepsLeases(change, event, probe);
     };
-    return { ghost: next, check };
+    return { ghost: nextGhost, check };
   },
 
   write: (cluster: Cluster, ghost: Ghost, before: Hypothesis, id: ServerId): Choice => {
-    const [{ g, position }, k] = [ghost, cluster.lastDurable(id) + 1];
-    const [s, { config, state: n }, write] = [
-      cluster.turn(id, k - 1).state,
-      cluster.turn(id, k),
-      writeOf(cluster.turn(id, k)),
+    const [{ model, position }, turnNumber] = [ghost, cluster.lastDurable(id) + 1];
+    const [state, { config, state: next }, write] = [
+      cluster.turn(id, turnNumber - 1).state,
+      cluster.turn(id, turnNumber),
+      writeOf(cluster.turn(id, turnNumber)),
     ];
-    ofTurn(cluster, before, id, k - 1, k, 0, any("Message"));
-    ofTurn(cluster, before, id, k, cluster.lastTurn(id), 0, any("Message"));
-    const h = endsViews(g, id, position(id, k));
-    if (k > 0 && write === null) unfold(Keeps, s, n, cluster.disk(id));
-    if (k > 0 && write !== null) unfold(Writes, s, n, write, cluster.disk(id));
-    unfold(Kept, g, h, id, g.now(id), id, position(id, k));
-    unfold(Inv, g, config, n);
-    unfold(Lawful, h);
-    unfold(Disks, h, id);
-    const next = { ...ghost, g: h };
-    have(() => Grows(g, next.g) && SameLogs(g, next.g, NO_TERM));
+    ofTurn(cluster, before, id, turnNumber - 1, turnNumber, 0, any("Message"));
+    ofTurn(cluster, before, id, turnNumber, cluster.lastTurn(id), 0, any("Message"));
+    const newModel = modelFollowsWrites(model, id, position(id, turnNumber));
+    if (turnNumber > 0 && write === null) unfold(NeedsNoWrite, state, next, cluster.disk(id));
+    if (turnNumber > 0 && write !== null) unfold(WriteStores, state, next, write, cluster.disk(id));
+    unfold(QueuesKept, model, newModel, id, model.now(id), id, position(id, turnNumber));
+    unfold(ServerInvariant, model, config, next);
+    unfold(ModelInvariant, newModel);
+    unfold(DisksMatchHistory, newModel, id);
+    const nextGhost = { ...ghost, model: newModel };
+    have(
+      () =>
+        ModelGrows(model, nextGhost.model) && OtherLogsUnchanged(model, nextGhost.model, NO_TERM),
+    );
     const check = (probe: Probe): void => {
-      carry(cluster, before, ghost, h, id, g.now(id), probe);
-      if (probe.part === "leases") writeKeepsLeases({ cluster, before, ghost, next, id }, probe);
+      carryInvariant(cluster, before, ghost, newModel, id, model.now(id), probe);
+      if (probe.part === "leases")
+        writeKeepsLeases({ cluster, before, ghost, next: nextGhost, id }, probe);
     };
-    return { ghost: next, check };
+    return { ghost: nextGhost, check };
   },
 
   send: (
@@ -167,23 +205,27 @@ export const KEEPS = {
     ghost: Ghost,
     before: Hypothesis,
     id: ServerId,
-    k: number,
-    j: number,
+    turnNumber: number,
+    effectIndex: number,
   ): Choice => {
-    const [{ g, position }, m] = [ghost, messageAt(cluster.turn(id, k).effects, j)];
-    ofTurn(cluster, before, id, k, cluster.lastDurable(id), j, m);
-    unfold(Lawful, g);
-    unfold(Promises, g, id, position(id, k));
-    if (!Told(g, m)) fold(Told, g, m);
-    const settled = m.kind === "heartbeat-response" ? k : -1;
-    const next = movePromises(cluster, ghost, id, settled, cluster.lastDurable(id));
-    have(() => isSame(g, next.g));
+    const [{ model, position }, message] = [
+      ghost,
+      messageAt(cluster.turn(id, turnNumber).effects, effectIndex),
+    ];
+    ofTurn(cluster, before, id, turnNumber, cluster.lastDurable(id), effectIndex, message);
+    unfold(ModelInvariant, model);
+    unfold(PromisesAreRecorded, model, id, position(id, turnNumber));
+    if (!MessageIsTrue(model, message)) fold(MessageIsTrue, model, message);
+    const settled = message.kind === "heartbeat-response" ? turnNumber : -1;
+    const nextGhost = movePromises(cluster, ghost, id, settled, cluster.lastDurable(id));
+    have(() => isSame(model, nextGhost.model));
     const check = (probe: Probe): void => {
       before(probe);
-      before({ ...probe, id, k, j });
-      if (probe.part === "leases") sendKeepsLeases({ cluster, before, ghost, next, id }, probe);
+      before({ ...probe, id, turnNumber, effectIndex });
+      if (probe.part === "leases")
+        sendKeepsLeases({ cluster, before, ghost, next: nextGhost, id }, probe);
     };
-    return { ghost: next, check };
+    return { ghost: nextGhost, check };
   },
 
   feed: (cluster: Cluster, ghost: Ghost, before: Hypothesis, id: ServerId): Choice => {
@@ -199,59 +241,69 @@ export const KEEPS = {
     ghost: Ghost,
     before: Hypothesis,
     id: ServerId,
-    c: KernelConfig,
+    config: KernelConfig,
   ): Choice => {
-    const { g } = ghost;
+    const { model } = ghost;
     const done = cluster.lastDurable(id);
     const disk = cluster.disk(id);
     ofTurn(cluster, before, id, done, done, 0, any("Message"));
-    const h = restarts(
-      g,
+    const newModel = modelFollowsRestart(
+      model,
       cluster.turn(id, done).config,
       cluster.turn(id, done).state,
-      c,
+      config,
       disk,
       done < 0,
     );
-    const n = recover(c, disk).state;
-    reached(h, c, n);
-    unfold(Reached, h, id, n);
-    startsWithoutReads(c, disk);
+    const next = recover(config, disk).state;
+    stateInMemoryIsRecorded(newModel, config, next);
+    unfold(StateIsRecorded, newModel, id, next);
+    startsWithoutReads(config, disk);
     const withoutLost = movePromises(cluster, ghost, id, cluster.lastTurn(id), -1);
-    const next = withNewTurn(withoutLost, h, id, done + 1, (j) => appliedAtStart(n, j));
-    have(() => Grows(g, next.g) && SameLogs(g, next.g, NO_TERM));
+    const nextGhost = withNewTurn(withoutLost, newModel, id, done + 1, (effectIndex) =>
+      appliedAtStart(next, effectIndex),
+    );
+    have(
+      () =>
+        ModelGrows(model, nextGhost.model) && OtherLogsUnchanged(model, nextGhost.model, NO_TERM),
+    );
     const check = (probe: Probe): void => {
-      carry(cluster, before, ghost, h, id, g.done(id), probe);
-      unfold(Quiet, c, disk, probe.j);
-      unfold(Quiet, c, disk, 0);
-      startFeeds(c, disk, probe.j);
-      if (probe.part === "leases") startKeepsLeases({ cluster, before, ghost, next, id }, c, probe);
+      carryInvariant(cluster, before, ghost, newModel, id, model.done(id), probe);
+      unfold(StartIsQuiet, config, disk, probe.effectIndex);
+      unfold(StartIsQuiet, config, disk, 0);
+      startAppliesInOrder(config, disk, probe.effectIndex);
+      if (probe.part === "leases")
+        startKeepsLeases({ cluster, before, ghost, next: nextGhost, id }, config, probe);
       if (cluster.requests.wasProposed(probe.text)) return;
-      before({ ...probe, part: "commands", id, k: done });
-      startInventsNothing(disk, cluster.turn(id, done).state, n, probe.text);
+      before({ ...probe, part: "commands", id, turnNumber: done });
+      startInventsNoCommand(disk, cluster.turn(id, done).state, next, probe.text);
     };
-    return { ghost: next, check };
+    return { ghost: nextGhost, check };
   },
 };
 
 /** The four properties that compare two states. */
-export const twoStates = lemma({
+export const anyTwoStatesAreSafe = lemma({
   takes: "Model Config State Config State",
-  given: (g, old, a, c, b) =>
-    sound(g, old, a) && Reached(g, old.id, a) && ready(g, c, b) && Reached(g, c.id, b),
-  shows: (_g, old, a, c, b) => Safe(old.id, a, c.id, b),
-  proof: (g, old, a, c, b) => {
-    know(g, old, a);
-    know(g, c, b);
-    unfold(Reached, g, old.id, a);
-    unfold(Reached, g, c.id, b);
-    byOneLeader(g, old.id, c.id, b.currentTerm);
-    byLogsMatch(g, tip(a), tip(b));
-    byServerKnows(g, c.id, b.currentTerm);
-    leaderIsComplete(g, b.currentTerm);
-    unfold(Lawful, g);
-    unfold(Reach, g, a.currentTerm, b.currentTerm, a.commitIndex);
-    fold(Safe, old.id, a, c.id, b);
+  given: (model, otherConfig, other, config, state) =>
+    matchesModel(model, otherConfig, other) &&
+    StateIsRecorded(model, otherConfig.id, other) &&
+    isCurrentState(model, config, state) &&
+    StateIsRecorded(model, config.id, state),
+  shows: (_model, otherConfig, other, config, state) =>
+    SafetyBetween(otherConfig.id, other, config.id, state),
+  proof: (model, otherConfig, other, config, state) => {
+    knowState(model, otherConfig, other);
+    knowState(model, config, state);
+    unfold(StateIsRecorded, model, otherConfig.id, other);
+    unfold(StateIsRecorded, model, config.id, state);
+    atMostOneLeaderPerTerm(model, otherConfig.id, config.id, state.currentTerm);
+    leadersLogsMatch(model, lastTermOf(other), lastTermOf(state));
+    memoryAgreesWithHistory(model, config.id, state.currentTerm);
+    leaderHasCommittedEntries(model, state.currentTerm);
+    unfold(ModelInvariant, model);
+    unfold(HighestCommits, model, other.currentTerm, state.currentTerm, other.commitIndex);
+    fold(SafetyBetween, otherConfig.id, other, config.id, state);
   },
 });
 
@@ -261,28 +313,28 @@ export function concludes(
   ghost: Ghost,
   before: Hypothesis,
   id: ServerId,
-  old: KernelConfig,
-  a: State,
+  otherConfig: KernelConfig,
+  other: State,
 ): void {
-  if (!cluster.isUp(id) || !cluster.wasIn(old, a)) return;
+  if (!cluster.isUp(id) || !cluster.wasIn(otherConfig, other)) return;
   const [now, { config, state }] = [cluster.lastTurn(id), cluster.turn(id, cluster.lastTurn(id))];
   ofTurn(cluster, before, id, now, now, 0, any("Message"));
-  before(probeOf({ config: old, state: a }));
-  const { g } = ghost;
-  inForce(g, config, state);
-  have(() => InForce(g, state) && LatestInForce(g, state));
-  twoStates(g, old, a, config, state);
-  unfold(Safe, old.id, a, id, state);
+  before(probeOf({ config: otherConfig, state: other }));
+  const { model } = ghost;
+  configurationsMatchModel(model, config, state);
+  have(() => ConfigurationsMatch(model, state) && LatestConfigurationMatches(model, state));
+  anyTwoStatesAreSafe(model, otherConfig, other, config, state);
+  unfold(SafetyBetween, otherConfig.id, other, id, state);
   const previous = cluster.turn(id, Math.max(0, now - 1));
   ofTurn(cluster, before, id, Math.max(0, now - 1), now, 0, any("Message"));
   if (now > 0) unfold(AppendOnly, previous.state, state);
-  unfold(Inv, g, previous.config, previous.state);
-  unfold(Inv, g, config, state);
-  unfold(Inv, g, old, a);
+  unfold(ServerInvariant, model, previous.config, previous.state);
+  unfold(ServerInvariant, model, config, state);
+  unfold(ServerInvariant, model, otherConfig, other);
   knowMachine(cluster, ghost, before, id);
   const { turn } = cluster.machine(id);
   ofTurn(cluster, before, id, turn, turn, 0, any("Message"));
-  unfold(Inv, g, cluster.turn(id, turn).config, cluster.turn(id, turn).state);
+  unfold(ServerInvariant, model, cluster.turn(id, turn).config, cluster.turn(id, turn).state);
   concludeCommands(cluster, before, id);
   concludeReads(cluster, before, id);
 }

@@ -3,7 +3,7 @@ import type { Event, KernelConfig, Message, ServerId, State } from "../../../ker
 import { any, type Model, type Relation } from "../tactics.ts";
 
 export interface Ghost {
-  readonly g: Model;
+  readonly model: Model;
   /** Where the view of each turn is in the model's queue. A turn may add no view, or many. */
   readonly position: (id: ServerId, turn: number) => number;
   /** How far the state machine is before each effect. */
@@ -16,17 +16,17 @@ export interface Ghost {
   readonly answer: (leader: ServerId, id: ServerId) => number;
   /** The step that gave a leader its lease. */
   readonly grant: (leader: ServerId) => { readonly state: State; readonly event: Event };
-  /** The first term from `t` on whose leader has given up leases, or 0. It may send TimeoutNow. */
-  readonly invitation: (t: number) => { readonly term: number; readonly by: ServerId };
+  /** The first term from `term` on whose leader has given up leases, or 0. It may send TimeoutNow. */
+  readonly invitation: (term: number) => { readonly term: number; readonly by: ServerId };
 }
 
-/** The invariant holds for all of these. `k` and `l` are turns, and `j` is an effect of `k`. */
+/** The invariant holds for all of these. `turnNumber` and `laterTurn` are turns, and `effectIndex` is an effect of `turnNumber`. */
 export interface Probe {
   readonly part: "logs" | "machines" | "commands" | "reads" | "leases";
   readonly id: ServerId;
-  readonly k: number;
-  readonly l: number;
-  readonly j: number;
+  readonly turnNumber: number;
+  readonly laterTurn: number;
+  readonly effectIndex: number;
   readonly message: Message;
   readonly config: KernelConfig;
   readonly state: State;
@@ -34,7 +34,7 @@ export interface Probe {
   readonly text: string;
   readonly origin: ServerId;
   /** A term, and a time on the clock of `id`. */
-  readonly t: number;
+  readonly term: number;
   readonly time: number;
 }
 
@@ -48,7 +48,7 @@ export interface Choice {
 }
 
 export const GHOST = {
-  g: "Model",
+  model: "Model",
   position: ["Name Int", "Int"],
   applied: ["Name Int Int", "Int"],
   moment: ["Name Name", "Model"],
@@ -61,21 +61,21 @@ export const GHOST = {
 export const PROBE = {
   part: "Name",
   id: "Name",
-  k: "Int",
-  l: "Int",
-  j: "Int",
+  turnNumber: "Int",
+  laterTurn: "Int",
+  effectIndex: "Int",
   message: "Message",
   config: "Config",
   state: "State",
   text: "Name",
   origin: "Name",
-  t: "Int",
+  term: "Int",
   time: "Int",
 };
 
 /** A probe of which only these fields matter. */
 export function probeOf(fields: Partial<Probe>): Probe {
   const values = { message: any("Message"), config: any("Config"), state: any("State") };
-  const numbers = { k: 0, l: 0, j: 0, t: 0, time: 0 };
+  const numbers = { turnNumber: 0, laterTurn: 0, effectIndex: 0, term: 0, time: 0 };
   return { part: "logs", id: "", origin: "", text: "", ...numbers, ...values, ...fields };
 }

@@ -10,27 +10,33 @@ import {
 import { hasGivenUp } from "../../contract/leases.ts";
 import { hasLease } from "../../contract/reads.ts";
 import type { Cluster } from "../../statement/cluster.ts";
-import { byOneLeader, byServerKnows } from "../model/fact-lemmas.ts";
-import { Disks, Lawful } from "../model/invariant.ts";
+import { atMostOneLeaderPerTerm, memoryAgreesWithHistory } from "../model/fact-lemmas.ts";
+import { DisksMatchHistory, ModelInvariant } from "../model/invariant.ts";
 import { any, fold, type Model, unfold } from "../tactics.ts";
-import { Abstains, AllAbstain, abstains, isFreed, leaseIsExclusive } from "./abstention.ts";
 import { type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
-import { byTransitivity, stands } from "./growth.ts";
 import {
   askedBy,
   keepsLease,
+  leaseNeedsQuorumOfResponses,
   nameOfRound,
   promises,
-  stepCountsResponses,
+  ReadIsWaiting,
   stepKeepsPromises,
-  stepNamesRounds,
-  Waits,
+  stepTracksRoundNames,
 } from "./lease-steps.ts";
+import { startedBy, startRenewsPromise, timerSummaryMatchesEffects } from "./lease-timers.ts";
+import {
+  BackersCastNoLaterVote,
+  CastsNoLaterVote,
+  isFreed,
+  leaseExcludesLaterCommits,
+  promiserStillCastsNoVote,
+} from "./lease-votes.ts";
 import { lastOf } from "./leases.ts";
-import { after, Grows, Holds, Kept } from "./predicates.ts";
-import { startedBy, startRenewsPromise, stepStartsTimers } from "./timers.ts";
+import { advanceIsReflexive, growthIsTransitive } from "./monotonicity.ts";
+import { after, DiskHolds, ModelGrows, QueuesKept } from "./predicates.ts";
 
-/** An event at the server `id`, which takes the ghost to `next`. */
+/** An event at the server `id`, which takes the ghost to `nextGhost`. */
 export interface Change {
   readonly cluster: Cluster;
   readonly before: Hypothesis;
@@ -39,118 +45,191 @@ export interface Change {
   readonly id: ServerId;
 }
 
-export function leasesAfterStep(cluster: Cluster, ghost: Ghost, id: ServerId, e: Event): Ghost {
-  const { config: c, state: s } = lastOf(cluster, id);
-  const n = after(c, s, e);
-  const answer: Ghost["answer"] = (leader, p) => {
-    const old = ghost.answer(leader, p);
-    if (leader === id) return startedBy(c, s, e).lease ? -1 : old;
-    const { config, state } = lastOf(cluster, leader);
-    const isFirst = p === id && old < 0 && promises(c, s, e, state.currentTerm, askedBy(config));
+export function leasesAfterStep(cluster: Cluster, ghost: Ghost, id: ServerId, event: Event): Ghost {
+  const { config, state } = lastOf(cluster, id);
+  const next = after(config, state, event);
+  const answer: Ghost["answer"] = (leader, server) => {
+    const old = ghost.answer(leader, server);
+    if (leader === id) return startedBy(config, state, event).lease ? -1 : old;
+    const { config: leaderConfig, state: leaderState } = lastOf(cluster, leader);
+    const isFirst =
+      server === id &&
+      old < 0 &&
+      promises(config, state, event, leaderState.currentTerm, askedBy(leaderConfig));
     return isFirst ? cluster.lastTurn(id) + 1 : old;
   };
-  const invitation: Ghost["invitation"] = (t) => {
-    const [old, term] = [ghost.invitation(t), n.currentTerm];
-    return hasGivenUp(c, n) && t <= term && !isFreed(old.term, term) ? { term, by: id } : old;
+  const invitation: Ghost["invitation"] = (term) => {
+    const [old, nextTerm] = [ghost.invitation(term), next.currentTerm];
+    return hasGivenUp(config, next) && term <= nextTerm && !isFreed(old.term, nextTerm)
+      ? { term: nextTerm, by: id }
+      : old;
   };
   const grant: Ghost["grant"] = (leader) =>
-    leader === id && !keepsLease(c, s, e) ? { state: s, event: e } : ghost.grant(leader);
+    leader === id && !keepsLease(config, state, event)
+      ? { state: state, event: event }
+      : ghost.grant(leader);
   return { ...ghost, answer, invitation, grant };
 }
 
-/** Each promise that `id` made in a pending turn up to `k` now counts from the turn `to`. */
+/** Each promise that `id` made in a pending turn up to `turnNumber` now counts from the turn `to`. */
 export function movePromises(
   cluster: Cluster,
   ghost: Ghost,
   id: ServerId,
-  k: number,
+  turnNumber: number,
   to: number,
 ): Ghost {
-  const answer: Ghost["answer"] = (leader, p) => {
-    const old = ghost.answer(leader, p);
-    return p === id && cluster.lastDurable(id) < old && old <= k ? to : old;
+  const answer: Ghost["answer"] = (leader, server) => {
+    const old = ghost.answer(leader, server);
+    return server === id && cluster.lastDurable(id) < old && old <= turnNumber ? to : old;
   };
   return { ...ghost, answer };
 }
 
-/** What the model says of the inviter and of the votes of `p` stays true. */
-function carryLeases({ ghost, next }: Change, p: ServerId, t: number): void {
-  const { term, by } = ghost.invitation(t);
-  unfold(Grows, ghost.g, next.g, by, "", term, 0, 0);
-  abstains(ghost.g, next.g, p, t, term, next.invitation(t).term);
+/** What the model says of the inviter and of the votes of `server` stays true. */
+function carryLeases({ ghost, next: nextGhost }: Change, server: ServerId, term: number): void {
+  const { term: inviteTerm, by } = ghost.invitation(term);
+  unfold(ModelGrows, ghost.model, nextGhost.model, by, "", inviteTerm, 0, 0);
+  promiserStillCastsNoVote(
+    ghost.model,
+    nextGhost.model,
+    server,
+    term,
+    inviteTerm,
+    nextGhost.invitation(term).term,
+  );
 }
 
-/** Learns that `p` has stored its promise, if the step counts it for the leader of `t`. */
-function knowBacker(change: Change, e: Event, p: ServerId, t: number): void {
+/** Learns that `server` has stored its promise, if the step counts it for the leader of `term`. */
+function knowBacker(change: Change, event: Event, server: ServerId, term: number): void {
   const { cluster, before, ghost, id } = change;
-  const { config: c, state: s } = lastOf(cluster, id);
-  const message = e.kind === "message" ? e.message : any("Message");
-  const { state, event } = ghost.grant(id);
-  before(probeOf({ part: "leases", id: p, k: -1, t, origin: id, text: nameOfRound(s), message }));
-  stepCountsResponses(ghost.g, c, s, e, state, event, p);
-  byServerKnows(ghost.g, id, t);
-  carryLeases(change, p, t);
+  const { config, state } = lastOf(cluster, id);
+  const message = event.kind === "message" ? event.message : any("Message");
+  const { state: grantState, event: grantEvent } = ghost.grant(id);
+  before(
+    probeOf({
+      part: "leases",
+      id: server,
+      turnNumber: -1,
+      term,
+      origin: id,
+      text: nameOfRound(state),
+      message,
+    }),
+  );
+  leaseNeedsQuorumOfResponses(ghost.model, config, state, event, grantState, grantEvent, server);
+  memoryAgreesWithHistory(ghost.model, id, term);
+  carryLeases(change, server, term);
 }
 
-export function stepKeepsLeases(change: Change, e: Event, probe: Probe): void {
+export function stepKeepsLeases(change: Change, event: Event, probe: Probe): void {
   const { cluster, before, ghost, id } = change;
-  const { config: c, state: s } = lastOf(cluster, id);
+  const { config, state } = lastOf(cluster, id);
   const now = cluster.clocks.now(id);
-  before({ ...probe, part: "leases", id, k: cluster.lastTurn(id), j: -1, time: now });
-  stepStartsTimers(ghost.g, c, s, e, step(c, s, e).effects.length, probe.time - now);
-  stepNamesRounds(ghost.g, c, s, e, probe.j, probe.origin, probe.text);
-  stepKeepsPromises(ghost.g, c, s, e, probe.j);
-  knowBacker(change, e, probe.id, probe.t);
+  before({
+    ...probe,
+    part: "leases",
+    id,
+    turnNumber: cluster.lastTurn(id),
+    effectIndex: -1,
+    time: now,
+  });
+  timerSummaryMatchesEffects(
+    ghost.model,
+    config,
+    state,
+    event,
+    step(config, state, event).effects.length,
+    probe.time - now,
+  );
+  stepTracksRoundNames(
+    ghost.model,
+    config,
+    state,
+    event,
+    probe.effectIndex,
+    probe.origin,
+    probe.text,
+  );
+  stepKeepsPromises(ghost.model, config, state, event, probe.effectIndex);
+  knowBacker(change, event, probe.id, probe.term);
 }
 
-/** If the step ends with a lease, no later leader had committed in the earlier state `f`. */
-export function knowLease(change: Change, e: Event, f: Model): void {
-  const { cluster, ghost, next, id } = change;
-  const { config: c, state: s } = lastOf(cluster, id);
-  const [g, h, n, t] = [ghost.g, next.g, after(c, s, e), s.currentTerm];
-  stepKeepsPromises(g, c, s, e, -1);
-  if (!hasLease(n)) return;
-  const [{ state, event }, { term: w, by }] = [next.grant(id), next.invitation(t)];
-  fold(AllAbstain, h, c, state, event, t, w, (p, u, candidate) => {
-    knowBacker(change, e, p, t);
-    unfold(Kept, g, h, id, g.now(id), p, 0);
-    byServerKnows(h, id, t);
-    unfold(Lawful, h);
-    unfold(Disks, h, id);
-    if (Abstains(h, p, t, w)) unfold(Abstains, h, p, t, w, u, candidate);
-  });
-  byOneLeader(h, id, by, t);
-  byTransitivity(f, g, h);
-  leaseIsExclusive(f, h, c, state, event, n, w, by);
+/** If the step ends with a lease, no later leader had committed in the earlier state `oldModel`. */
+export function knowLease(change: Change, event: Event, oldModel: Model): void {
+  const { cluster, ghost, next: nextGhost, id } = change;
+  const { config, state } = lastOf(cluster, id);
+  const [model, newModel, next, term] = [
+    ghost.model,
+    nextGhost.model,
+    after(config, state, event),
+    state.currentTerm,
+  ];
+  stepKeepsPromises(model, config, state, event, -1);
+  if (!hasLease(next)) return;
+  const [{ state: grantState, event: grantEvent }, { term: inviteTerm, by }] = [
+    nextGhost.grant(id),
+    nextGhost.invitation(term),
+  ];
+  fold(
+    BackersCastNoLaterVote,
+    newModel,
+    config,
+    grantState,
+    grantEvent,
+    term,
+    inviteTerm,
+    (server, voteTerm, candidate) => {
+      knowBacker(change, event, server, term);
+      unfold(QueuesKept, model, newModel, id, model.now(id), server, 0);
+      memoryAgreesWithHistory(newModel, id, term);
+      unfold(ModelInvariant, newModel);
+      unfold(DisksMatchHistory, newModel, id);
+      if (CastsNoLaterVote(newModel, server, term, inviteTerm))
+        unfold(CastsNoLaterVote, newModel, server, term, inviteTerm, voteTerm, candidate);
+    },
+  );
+  atMostOneLeaderPerTerm(newModel, id, by, term);
+  growthIsTransitive(oldModel, model, newModel);
+  leaseExcludesLaterCommits(
+    oldModel,
+    newModel,
+    config,
+    grantState,
+    grantEvent,
+    next,
+    inviteTerm,
+    by,
+  );
 }
 
 export function writeKeepsLeases(change: Change, probe: Probe): void {
   const { cluster, before, id } = change;
-  before({ ...probe, part: "leases", k: cluster.lastDurable(id) + 1, j: -1 });
-  carryLeases(change, probe.id, probe.t);
+  before({ ...probe, part: "leases", turnNumber: cluster.lastDurable(id) + 1, effectIndex: -1 });
+  carryLeases(change, probe.id, probe.term);
 }
 
 function knowDisk({ cluster, before, id }: Change, probe: Probe): void {
-  const k = cluster.lastDurable(id);
-  before({ ...probe, part: "leases", id, k, j: -1 });
-  if (k >= 0) unfold(Holds, cluster.disk(id), cluster.turn(id, k).state);
+  const turnNumber = cluster.lastDurable(id);
+  before({ ...probe, part: "leases", id, turnNumber, effectIndex: -1 });
+  if (turnNumber >= 0) unfold(DiskHolds, cluster.disk(id), cluster.turn(id, turnNumber).state);
 }
 
 export function sendKeepsLeases(change: Change, probe: Probe): void {
   const { before, ghost, id } = change;
   knowDisk(change, probe);
-  before({ ...probe, part: "leases", k: ghost.answer(probe.origin, id), j: -1 });
-  stands(ghost.g, id, 0);
-  carryLeases(change, probe.id, probe.t);
+  before({ ...probe, part: "leases", turnNumber: ghost.answer(probe.origin, id), effectIndex: -1 });
+  advanceIsReflexive(ghost.model, id, 0);
+  carryLeases(change, probe.id, probe.term);
 }
 
-export function startKeepsLeases(change: Change, c: KernelConfig, probe: Probe): void {
+export function startKeepsLeases(change: Change, config: KernelConfig, probe: Probe): void {
   const { cluster, id } = change;
   const disk = cluster.disk(id);
-  const n = recover(c, disk).state;
+  const next = recover(config, disk).state;
   knowDisk(change, probe);
-  unfold(Holds, disk, n);
-  startRenewsPromise(c, disk, probe.time - cluster.clocks.now(id));
-  if (Waits(n, id, probe.text)) unfold(Waits, n, id, probe.text);
-  carryLeases(change, probe.id, probe.t);
+  unfold(DiskHolds, disk, next);
+  startRenewsPromise(config, disk, probe.time - cluster.clocks.now(id));
+  if (ReadIsWaiting(next, id, probe.text)) unfold(ReadIsWaiting, next, id, probe.text);
+  carryLeases(change, probe.id, probe.term);
 }

@@ -13,95 +13,121 @@ import { hasLease, isAmong, roundOf, sameRead, waitingIn } from "../../contract/
 import { isQuorum, latest, leads, messageOf } from "../../contract/terms.ts";
 import { at } from "../../statement/logic.ts";
 import { fold, lemma, predicate, unfold, value } from "../tactics.ts";
+import { startedBy } from "./lease-timers.ts";
 import { after, mayStep, messageAt, sendsAt } from "./predicates.ts";
 import { knowContract } from "./steps.ts";
-import { startedBy } from "./timers.ts";
 
-export const askedBy = (c: KernelConfig): number => c.minimumElectionTimeout ?? 0;
+export const askedBy = (config: KernelConfig): number => config.minimumElectionTimeout ?? 0;
 
 /** A round of heartbeats that may give a lease is named by a read of the leader's own. */
 const beginsWith = (context: readonly ReadName[], name: ReadName): boolean =>
   context.length > 0 && sameRead(at(context, 0), name);
 
-export function hasRound(s: State, name: ReadName): boolean {
-  const round = roundOf(s);
+export function hasRound(state: State, name: ReadName): boolean {
+  const round = roundOf(state);
   return round !== null && beginsWith(round.context, name);
 }
 
-export function nameOfRound(s: State): string {
-  const round = roundOf(s);
+export function nameOfRound(state: State): string {
+  const round = roundOf(state);
   return round !== null && round.context.length > 0 ? at(round.context, 0).read : "";
 }
 
-export const seeksLease = (s: State): boolean => roundOf(s)?.givesLease === true;
+export const seeksLease = (state: State): boolean => roundOf(state)?.givesLease === true;
 
-export const isRequest = (m: Message, name: ReadName): boolean =>
-  m.kind === "heartbeat-request" && m.from === name.origin && beginsWith(m.context, name);
+export const isRequest = (message: Message, name: ReadName): boolean =>
+  message.kind === "heartbeat-request" &&
+  message.from === name.origin &&
+  beginsWith(message.context, name);
 
-export const isResponse = (m: Message, name: ReadName): boolean =>
-  m.kind === "heartbeat-response" && m.to === name.origin && beginsWith(m.context, name);
+export const isResponse = (message: Message, name: ReadName): boolean =>
+  message.kind === "heartbeat-response" &&
+  message.to === name.origin &&
+  beginsWith(message.context, name);
 
 /** The term whose leader has, by this message, invited a successor. Else 0. */
-export function invitationIn(m: Message | null): number {
-  if (m?.kind === "timeout-now-request") return m.term;
-  return m?.kind === "request-vote-request" && m.leadershipTransfer ? m.term - 1 : 0;
+export function invitationIn(message: Message | null): number {
+  if (message?.kind === "timeout-now-request") return message.term;
+  return message?.kind === "request-vote-request" && message.leadershipTransfer
+    ? message.term - 1
+    : 0;
 }
 
 /** The step promises the leader of `term` to refuse votes for `ms`. */
-export function promises(c: KernelConfig, s: State, e: Event, term: number, ms: number): boolean {
-  const [n, { election, minimum }] = [after(c, s, e), startedBy(c, s, e)];
-  const promised = Math.min(n.leasePromise ?? 0, election, minimum);
-  return n.currentTerm === term && isBound(n) && ms <= promised;
+export function promises(
+  config: KernelConfig,
+  state: State,
+  event: Event,
+  term: number,
+  ms: number,
+): boolean {
+  const [next, { election, minimum }] = [
+    after(config, state, event),
+    startedBy(config, state, event),
+  ];
+  const promised = Math.min(next.leasePromise ?? 0, election, minimum);
+  return next.currentTerm === term && isBound(next) && ms <= promised;
 }
 
 /** The read is in no round yet. */
-export const Waits = predicate({
+export const ReadIsWaiting = predicate({
   takes: "State Name Name",
-  body: (s, origin, read) => isAmong(waitingIn(s), { origin, read }),
+  body: (state, origin, read) => isAmong(waitingIn(state), { origin, read }),
 });
 
-function knowWaits(s: State, origin: ServerId, read: string): void {
-  if (Waits(s, origin, read)) unfold(Waits, s, origin, read);
-  if (value(() => isAmong(waitingIn(s), { origin, read }))) fold(Waits, s, origin, read);
+function knowWaits(state: State, origin: ServerId, read: string): void {
+  if (ReadIsWaiting(state, origin, read)) unfold(ReadIsWaiting, state, origin, read);
+  if (value(() => isAmong(waitingIn(state), { origin, read })))
+    fold(ReadIsWaiting, state, origin, read);
 }
 
 /** A name goes from waiting into a round, and from there into heartbeats and their responses. */
-export const stepNamesRounds = lemma({
+export const stepTracksRoundNames = lemma({
   takes: "Model Config State Event Int Name Name",
-  given: (g, c, s, e) => mayStep(g, c, s, e),
-  shows: (_g, c, s, e, j, origin, read) => {
-    const { state: n, effects } = step(c, s, e);
+  given: (model, config, state, event) => mayStep(model, config, state, event),
+  shows: (_model, config, state, event, effectIndex, origin, read) => {
+    const { state: next, effects } = step(config, state, event);
     const [own, name] = [
-      { origin: c.id, read },
+      { origin: config.id, read },
       { origin, read },
     ];
-    const [m, out] = [messageOf(e), sendsAt(effects, j) ? messageAt(effects, j) : null];
-    const isOffered = Waits(s, c.id, read) || (e.kind === "read" && e.read === read);
-    const isTaken = hasRound(s, own) || (isOffered && !Waits(n, c.id, read));
-    const mayOpen = startedBy(c, s, e).lease ? isOffered : seeksLease(s) && hasRound(s, own);
+    const [message, out] = [
+      messageOf(event),
+      sendsAt(effects, effectIndex) ? messageAt(effects, effectIndex) : null,
+    ];
+    const isOffered =
+      ReadIsWaiting(state, config.id, read) || (event.kind === "read" && event.read === read);
+    const isTaken = hasRound(state, own) || (isOffered && !ReadIsWaiting(next, config.id, read));
+    const mayOpen = startedBy(config, state, event).lease
+      ? isOffered
+      : seeksLease(state) && hasRound(state, own);
     const asks = out !== null && isRequest(out, own);
     const responds = out !== null && isResponse(out, name);
-    const asked = requestIn(m);
+    const asked = requestIn(message);
     return {
-      waits: !Waits(n, c.id, read) || isOffered,
-      round: !hasRound(n, own) || isTaken,
-      opens: !seeksLease(n) || !hasRound(n, own) || mayOpen,
-      sender: out === null || out.from === c.id,
-      request: !asks || (isTaken && out.term === n.currentTerm),
-      asks: !asks || !seeksLease(n) || requestIn(out) === askedBy(c),
-      response: !responds || (m !== null && isRequest(m, name)),
-      promise: !responds || m === null || asked === null || promises(c, s, e, m.term, asked),
+      waits: !ReadIsWaiting(next, config.id, read) || isOffered,
+      round: !hasRound(next, own) || isTaken,
+      opens: !seeksLease(next) || !hasRound(next, own) || mayOpen,
+      sender: out === null || out.from === config.id,
+      request: !asks || (isTaken && out.term === next.currentTerm),
+      asks: !asks || !seeksLease(next) || requestIn(out) === askedBy(config),
+      response: !responds || (message !== null && isRequest(message, name)),
+      promise:
+        !responds ||
+        message === null ||
+        asked === null ||
+        promises(config, state, event, message.term, asked),
     };
   },
-  proof: (g, c, s, e, j, _origin, read) => {
-    knowWaits(s, c.id, read);
-    knowWaits(after(c, s, e), c.id, read);
+  proof: (model, config, state, event, effectIndex, _origin, read) => {
+    knowWaits(state, config.id, read);
+    knowWaits(after(config, state, event), config.id, read);
     knowContract(
-      g,
-      c,
-      s,
-      e,
-      j,
+      model,
+      config,
+      state,
+      event,
+      effectIndex,
       "readRules leaseRules effectRules readEffectRules leaseEffectRules",
     );
   },
@@ -110,71 +136,96 @@ export const stepNamesRounds = lemma({
 /** Only a timeout or an invitation frees a server, and only a leader without leases invites. */
 export const stepKeepsPromises = lemma({
   takes: "Model Config State Event Int",
-  given: (g, c, s, e) => mayStep(g, c, s, e),
-  shows: (_g, c, s, e, j) => {
-    const { state: n, effects } = step(c, s, e);
-    const heard = invitationIn(messageOf(e));
-    const told = sendsAt(effects, j) ? invitationIn(messageAt(effects, j)) : 0;
-    const isOver = e.kind === "election-timeout" || e.kind === "minimum-election-timeout";
-    const [isFree, isInvited] = [isOver || !isBound(s), n.currentTerm === heard + 1];
-    const isSameTerm = n.currentTerm === s.currentTerm;
+  given: (model, config, state, event) => mayStep(model, config, state, event),
+  shows: (_model, config, state, event, effectIndex) => {
+    const { state: next, effects } = step(config, state, event);
+    const heard = invitationIn(messageOf(event));
+    const told = sendsAt(effects, effectIndex) ? invitationIn(messageAt(effects, effectIndex)) : 0;
+    const isOver = event.kind === "election-timeout" || event.kind === "minimum-election-timeout";
+    const [isFree, isInvited] = [isOver || !isBound(state), next.currentTerm === heard + 1];
+    const isSameTerm = next.currentTerm === state.currentTerm;
     return {
-      term: s.currentTerm <= n.currentTerm,
-      promise: isOver || s.leasePromise === undefined || s.leasePromise <= (n.leasePromise ?? 0),
-      bound: isFree || isBound(n) || (isInvited && !isSameTerm),
-      vote: isFree || n.votedFor === null || (isSameTerm && s.votedFor !== null) || isInvited,
-      invites: told === 0 || told === heard || (told === n.currentTerm && hasGivenUp(c, n)),
+      term: state.currentTerm <= next.currentTerm,
+      promise:
+        isOver ||
+        state.leasePromise === undefined ||
+        state.leasePromise <= (next.leasePromise ?? 0),
+      bound: isFree || isBound(next) || (isInvited && !isSameTerm),
+      vote:
+        isFree || next.votedFor === null || (isSameTerm && state.votedFor !== null) || isInvited,
+      invites:
+        told === 0 || told === heard || (told === next.currentTerm && hasGivenUp(config, next)),
       leads:
-        !leads(n) ||
-        (isSameTerm && n.currentTerm >= 1 && (leads(s) || s.role.kind === "candidate")),
-      givesUp: !hasGivenUp(c, s) || !leads(n) || hasGivenUp(c, n),
-      chosen: !relies(n) || (!hasGivenUp(c, n) && (c.minimumElectionTimeout ?? 1) >= 1),
-      timer: !relies(n) || startedBy(c, s, e).lease || (relies(s) && e.kind !== "lease-timeout"),
+        !leads(next) ||
+        (isSameTerm && next.currentTerm >= 1 && (leads(state) || state.role.kind === "candidate")),
+      givesUp: !hasGivenUp(config, state) || !leads(next) || hasGivenUp(config, next),
+      chosen:
+        !relies(next) || (!hasGivenUp(config, next) && (config.minimumElectionTimeout ?? 1) >= 1),
+      timer:
+        !relies(next) ||
+        startedBy(config, state, event).lease ||
+        (relies(state) && event.kind !== "lease-timeout"),
     };
   },
-  proof: (g, c, s, e, j) =>
-    knowContract(g, c, s, e, j, "invariant rules leaseRules leaseEffectRules"),
+  proof: (model, config, state, event, effectIndex) =>
+    knowContract(
+      model,
+      config,
+      state,
+      event,
+      effectIndex,
+      "invariant rules leaseRules leaseEffectRules",
+    ),
 });
 
-export const isCounted = (s: State, p: ServerId): boolean =>
-  seeksLease(s) && roundOf(s)?.acknowledgedBy.includes(p) === true;
+export const isCounted = (state: State, server: ServerId): boolean =>
+  seeksLease(state) && roundOf(state)?.acknowledgedBy.includes(server) === true;
 
-/** By the end of this step, `p` has responded to the round that was to give a lease. */
-export function backs(c: KernelConfig, s: State, e: Event, p: ServerId): boolean {
-  const name = { origin: c.id, read: nameOfRound(s) };
-  const responds = e.kind === "message" && e.message.from === p && isResponse(e.message, name);
-  const goesOn = !startedBy(c, s, e).lease && seeksLease(s) && hasRound(s, name);
-  return goesOn && (isCounted(s, p) || responds);
+/** By the end of this step, `server` has responded to the round that was to give a lease. */
+export function backs(config: KernelConfig, state: State, event: Event, server: ServerId): boolean {
+  const name = { origin: config.id, read: nameOfRound(state) };
+  const responds =
+    event.kind === "message" && event.message.from === server && isResponse(event.message, name);
+  const goesOn =
+    !startedBy(config, state, event).lease && seeksLease(state) && hasRound(state, name);
+  return goesOn && (isCounted(state, server) || responds);
 }
 
-/** The step from `s` has given the lease that `n` has. */
-export const Granted = predicate({
+/** The step from `state` has given the lease that `next` has. */
+export const LeaseHasQuorum = predicate({
   takes: "Config State Event State",
-  body: (c, s, e, n) => isQuorum(latest(n).configuration, (p) => p === c.id || backs(c, s, e, p)),
+  body: (config, state, event, next) =>
+    isQuorum(
+      latest(next).configuration,
+      (server) => server === config.id || backs(config, state, event, server),
+    ),
 });
 
-export const keepsLease = (c: KernelConfig, s: State, e: Event): boolean =>
-  hasLease(s) && !startedBy(c, s, e).lease;
+export const keepsLease = (config: KernelConfig, state: State, event: Event): boolean =>
+  hasLease(state) && !startedBy(config, state, event).lease;
 
-/** If `s` has a lease, the event `cause` gave it in the state `old`. */
-export const stepCountsResponses = lemma({
+/** If `state` has a lease, the event `cause` gave it in the state `old`. */
+export const leaseNeedsQuorumOfResponses = lemma({
   takes: "Model Config State Event State Event Name",
-  given: (g, c, s, e) => mayStep(g, c, s, e),
-  shows: (_g, c, s, e, old, cause, p) => {
-    const n = after(c, s, e);
-    const stays = !Granted(c, old, cause, s) || Granted(c, old, cause, n);
+  given: (model, config, state, event) => mayStep(model, config, state, event),
+  shows: (_model, config, state, event, old, cause, server) => {
+    const next = after(config, state, event);
+    const stays =
+      !LeaseHasQuorum(config, old, cause, state) || LeaseHasQuorum(config, old, cause, next);
     return {
-      counts: !isCounted(n, p) || backs(c, s, e, p),
-      quorum: !hasLease(n) || (keepsLease(c, s, e) ? stays : Granted(c, s, e, n)),
+      counts: !isCounted(next, server) || backs(config, state, event, server),
+      quorum:
+        !hasLease(next) ||
+        (keepsLease(config, state, event) ? stays : LeaseHasQuorum(config, state, event, next)),
     };
   },
-  proof: (g, c, s, e, old, cause) => {
-    const n = after(c, s, e);
-    knowContract(g, c, s, e, -1, "invariant leaseRules");
-    if (!hasLease(n)) return;
-    if (!keepsLease(c, s, e)) return fold(Granted, c, s, e, n);
-    if (!Granted(c, old, cause, s)) return;
-    unfold(Granted, c, old, cause, s);
-    fold(Granted, c, old, cause, n);
+  proof: (model, config, state, event, old, cause) => {
+    const next = after(config, state, event);
+    knowContract(model, config, state, event, -1, "invariant leaseRules");
+    if (!hasLease(next)) return;
+    if (!keepsLease(config, state, event)) return fold(LeaseHasQuorum, config, state, event, next);
+    if (!LeaseHasQuorum(config, old, cause, state)) return;
+    unfold(LeaseHasQuorum, config, old, cause, state);
+    fold(LeaseHasQuorum, config, old, cause, next);
   },
 });

@@ -7,27 +7,27 @@ import { hasGivenUp, isBound, relies, requestIn } from "../../contract/leases.ts
 import { hasLease } from "../../contract/reads.ts";
 import { type Clauses, leads } from "../../contract/terms.ts";
 import type { Cluster, Turn } from "../../statement/cluster.ts";
-import { Abstains, isFreed, mayVote } from "./abstention.ts";
 import type { Ghost, Probe } from "./ghost.ts";
 import {
   askedBy,
   backs,
-  Granted,
   hasRound,
   invitationIn,
   isCounted,
   isRequest,
   isResponse,
+  LeaseHasQuorum,
+  ReadIsWaiting,
   seeksLease,
-  Waits,
 } from "./lease-steps.ts";
+import { CastsNoLaterVote, isFreed, mayVote } from "./lease-votes.ts";
 import { messageAt, sendsAt } from "./predicates.ts";
 
 export const lastOf = (cluster: Cluster, id: ServerId): Turn =>
   cluster.turn(id, cluster.lastTurn(id));
 
 export function ofLeases(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
-  if (!cluster.requests.areNamesUnique || !cluster.clocks.areRulesKept || probe.t < 1) return {};
+  if (!cluster.requests.areNamesUnique || !cluster.clocks.areRulesKept || probe.term < 1) return {};
   return {
     ...ofInvitations(cluster, ghost, probe),
     ...ofRounds(cluster, ghost, probe),
@@ -36,16 +36,18 @@ export function ofLeases(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses 
   };
 }
 
-/** The message of the effect `j` in the turn `k`, which may not have left yet. */
-function queuedAt(cluster: Cluster, { id, k, j }: Probe): Message | null {
-  const { effects } = cluster.turn(id, k);
-  return k >= 0 && k <= cluster.lastTurn(id) && sendsAt(effects, j) ? messageAt(effects, j) : null;
+/** The message of the effect `effectIndex` in the turn `turnNumber`, which may not have left yet. */
+function queuedAt(cluster: Cluster, { id, turnNumber, effectIndex }: Probe): Message | null {
+  const { effects } = cluster.turn(id, turnNumber);
+  return turnNumber >= 0 && turnNumber <= cluster.lastTurn(id) && sendsAt(effects, effectIndex)
+    ? messageAt(effects, effectIndex)
+    : null;
 }
 
-function isRunning(cluster: Cluster, { origin, t }: Probe): boolean {
+function isRunning(cluster: Cluster, { origin, term }: Probe): boolean {
   const { state } = lastOf(cluster, origin);
   const isTimed = cluster.clocks.leaseTimer(origin) === "running";
-  return cluster.isUp(origin) && relies(state) && state.currentTerm === t && isTimed;
+  return cluster.isUp(origin) && relies(state) && state.currentTerm === term && isTimed;
 }
 
 function isStored(cluster: Cluster, { answer }: Ghost, { origin, id }: Probe): boolean {
@@ -54,16 +56,16 @@ function isStored(cluster: Cluster, { answer }: Ghost, { origin, id }: Probe): b
   );
 }
 
-function ofInvitations(cluster: Cluster, { g, invitation }: Ghost, probe: Probe): Clauses {
-  const { t, message } = probe;
-  const { term, by } = invitation(t);
+function ofInvitations(cluster: Cluster, { model, invitation }: Ghost, probe: Probe): Clauses {
+  const { term, message } = probe;
+  const { term: inviteTerm, by } = invitation(term);
   const { config, state } = lastOf(cluster, by);
-  const stillLeads = cluster.isUp(by) && leads(state) && state.currentTerm === term;
-  const isNoted = (m: Message | null): boolean =>
-    invitationIn(m) < t || isFreed(term, invitationIn(m) + 1);
+  const stillLeads = cluster.isUp(by) && leads(state) && state.currentTerm === inviteTerm;
+  const isNoted = (it: Message | null): boolean =>
+    invitationIn(it) < term || isFreed(inviteTerm, invitationIn(it) + 1);
   return {
-    inviterLed: term === 0 || (t <= term && g.hasLed(by, term)),
-    inviterGaveUp: term === 0 || !stillLeads || hasGivenUp(config, state),
+    inviterLed: inviteTerm === 0 || (term <= inviteTerm && model.hasLed(by, inviteTerm)),
+    inviterGaveUp: inviteTerm === 0 || !stillLeads || hasGivenUp(config, state),
     queuedInvitation: isNoted(queuedAt(cluster, probe)),
     sentInvitation: !cluster.wasSent(message) || isNoted(message),
   };
@@ -71,17 +73,18 @@ function ofInvitations(cluster: Cluster, { g, invitation }: Ghost, probe: Probe)
 
 /** A new round takes a name that no message has yet. So each response to it is a new promise. */
 function ofRounds(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
-  const { id, k, t, message, origin, text } = probe;
+  const { id, turnNumber, term, message, origin, text } = probe;
   const name = { origin, read: text };
   const { config, state } = lastOf(cluster, origin);
-  const waits = cluster.isUp(origin) && Waits(state, origin, text);
+  const waits = cluster.isUp(origin) && ReadIsWaiting(state, origin, text);
   const isUsed = cluster.requests.wasAsked(origin, text) && !waits;
   const isOpen = isRunning(cluster, probe) && seeksLease(state) && hasRound(state, name);
-  const asksRightly = (m: Message): boolean =>
-    !isRequest(m, name) ||
-    (isUsed && (!isOpen || (m.term === t && requestIn(m) === askedBy(config))));
-  const respondsRightly = (m: Message, hasPromised: boolean): boolean =>
-    !isResponse(m, name) || (isUsed && (!isOpen || m.from !== id || id === origin || hasPromised));
+  const asksRightly = (it: Message): boolean =>
+    !isRequest(it, name) ||
+    (isUsed && (!isOpen || (it.term === term && requestIn(it) === askedBy(config))));
+  const respondsRightly = (it: Message, hasPromised: boolean): boolean =>
+    !isResponse(it, name) ||
+    (isUsed && (!isOpen || it.from !== id || id === origin || hasPromised));
   const [queued, answer] = [queuedAt(cluster, probe), ghost.answer(origin, id)];
   const isSent = cluster.wasSent(message);
   return {
@@ -90,7 +93,7 @@ function ofRounds(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
     sender: queued === null || queued.from === id,
     queuedRequest: queued === null || asksRightly(queued),
     sentRequest: !isSent || asksRightly(message),
-    queuedResponse: queued === null || respondsRightly(queued, 0 <= answer && answer <= k),
+    queuedResponse: queued === null || respondsRightly(queued, 0 <= answer && answer <= turnNumber),
     sentResponse: !isSent || respondsRightly(message, isStored(cluster, ghost, probe)),
   };
 }
@@ -107,29 +110,31 @@ function ofHolder(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
     namesItsTimeout: !config.leaseReads || config.minimumElectionTimeout !== undefined,
     leaseTimer: !relies(state) || leaseTimer(origin) === "running" || leaseTimer(origin) === "due",
     timeLeft: !runs || (0 < left && left <= askedBy(config)),
-    granted: !hasLease(state) || Granted(config, grant.state, grant.event, state),
+    granted: !hasLease(state) || LeaseHasQuorum(config, grant.state, grant.event, state),
     counted: !runs || !isCounted(state, id) || isStored(cluster, ghost, probe),
     backer: !runs || !isBacker || isStored(cluster, ghost, probe),
   };
 }
 
 function ofPromise(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
-  const { id, k, t, time, origin } = probe;
+  const { id, turnNumber, term, time, origin } = probe;
   const answer = ghost.answer(origin, id);
   if (!isRunning(cluster, probe) || id === origin || answer < 0) return {};
   const { now, isHeldBack, leaseLimit } = cluster.clocks;
-  const w = ghost.invitation(t).term;
-  const [{ state }, memory] = [cluster.turn(id, k), lastOf(cluster, id).state];
-  const isSince = answer <= k && k <= cluster.lastTurn(id);
+  const inviteTerm = ghost.invitation(term).term;
+  const [{ state }, memory] = [cluster.turn(id, turnNumber), lastOf(cluster, id).state];
+  const isSince = answer <= turnNumber && turnNumber <= cluster.lastTurn(id);
   const isAhead = now(id) <= time && time < leaseLimit(origin, id);
   return {
-    answered: answer <= cluster.lastTurn(id) && cluster.turn(id, answer).state.currentTerm === t,
-    keepsTerm: !isSince || t <= state.currentTerm,
+    answered: answer <= cluster.lastTurn(id) && cluster.turn(id, answer).state.currentTerm === term,
+    keepsTerm: !isSince || term <= state.currentTerm,
     keepsPromise: !isSince || askedBy(lastOf(cluster, origin).config) <= (state.leasePromise ?? 0),
-    writesNoVote: !isSince || state.votedFor === null || mayVote(t, w, state.currentTerm),
-    isBound: isBound(memory) || isFreed(w, memory.currentTerm),
+    writesNoVote:
+      !isSince || state.votedFor === null || mayVote(term, inviteTerm, state.currentTerm),
+    isBound: isBound(memory) || isFreed(inviteTerm, memory.currentTerm),
     holdsElection: !isAhead || isHeldBack(id, "election", time),
     holdsMinimum: !isAhead || isHeldBack(id, "minimum-election", time),
-    abstains: answer > cluster.lastDurable(id) || Abstains(ghost.g, id, t, w),
+    abstains:
+      answer > cluster.lastDurable(id) || CastsNoLaterVote(ghost.model, id, term, inviteTerm),
   };
 }

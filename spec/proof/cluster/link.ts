@@ -26,43 +26,43 @@ import { at } from "../../statement/logic.ts";
 import { votersOf } from "../../statement/voters.ts";
 import type { Core, CoreEntry, History, HostRole, View } from "../model/core.ts";
 
-export const lastTerm = (s: State): Term => termAt(s, last(s));
+export const lastTerm = (state: State): Term => termAt(state, last(state));
 
 export function roleOf({ role }: State): HostRole {
   return role.kind === "pre-candidate" ? "follower" : role.kind;
 }
 
-/** The view of `s`. What a state does not determine is taken from `rest`. */
-export function viewOf(s: State, rest: View): View {
+/** The view of `state`. What a state does not determine is taken from `rest`. */
+export function viewOf(state: State, rest: View): View {
   return {
     ...rest,
-    term: s.currentTerm,
-    hasVoted: s.votedFor !== null,
-    vote: s.votedFor ?? rest.vote,
-    last: last(s) + 1,
-    lastTerm: lastTerm(s),
-    commit: s.commitIndex + 1,
+    term: state.currentTerm,
+    hasVoted: state.votedFor !== null,
+    vote: state.votedFor ?? rest.vote,
+    last: last(state) + 1,
+    lastTerm: lastTerm(state),
+    commit: state.commitIndex + 1,
   };
 }
 
 /** Whether the views agree in all that a state determines. */
-export function sameView(a: View, b: View): boolean {
+export function sameView(view: View, other: View): boolean {
   return (
-    a.term === b.term &&
-    a.hasVoted === b.hasVoted &&
-    (!a.hasVoted || a.vote === b.vote) &&
-    a.last === b.last &&
-    a.lastTerm === b.lastTerm &&
-    a.commit === b.commit
+    view.term === other.term &&
+    view.hasVoted === other.hasVoted &&
+    (!view.hasVoted || view.vote === other.vote) &&
+    view.last === other.last &&
+    view.lastTerm === other.lastTerm &&
+    view.commit === other.commit
   );
 }
 
 /**
- * The history of the cluster that the contract of server `self` refers to, read from the core `g`:
+ * The history of the cluster that the contract of server `self` refers to, read from the core `model`:
  * how far each server has stored each leader's log, and who has voted for `self` in which term.
  */
-export function pastOf(g: Core, self: ServerId): Past {
-  return { stored: g.stored, voted: (id, term) => g.voted(id, term, self) };
+export function pastOf(model: Core, self: ServerId): Past {
+  return { stored: model.stored, voted: (id, term) => model.voted(id, term, self) };
 }
 
 export function isEntry({ term, value }: CoreEntry, index: LogIndex, it: Entry): boolean {
@@ -79,14 +79,16 @@ export function areVoters({ config }: CoreEntry, members: Configuration): boolea
 }
 
 /** Holds of each state: its log is a piece of the log of the leader that made its last entry. */
-export function isLinked(g: Core, s: State): Clauses {
-  const coreEntry = (index: LogIndex): CoreEntry => g.entry(lastTerm(s), index);
-  const isInside = last(s) <= g.last(lastTerm(s));
+export function isLinked(model: Core, state: State): Clauses {
+  const coreEntry = (index: LogIndex): CoreEntry => model.entry(lastTerm(state), index);
+  const isInside = last(state) <= model.last(lastTerm(state));
   return {
     length: isInside,
-    baseTerm: !isInside || coreEntry(base(s)).term === s.log.baseTerm,
-    baseVoters: !isInside || areVoters(coreEntry(base(s)), at(s.configurations, 0).configuration),
-    entries: !isInside || inLog(s, (i) => isEntry(coreEntry(i), i, entry(s, i))),
+    baseTerm: !isInside || coreEntry(base(state)).term === state.log.baseTerm,
+    baseVoters:
+      !isInside || areVoters(coreEntry(base(state)), at(state.configurations, 0).configuration),
+    entries:
+      !isInside || inLog(state, (index) => isEntry(coreEntry(index), index, entry(state, index))),
   };
 }
 
@@ -94,20 +96,21 @@ export function isLinked(g: Core, s: State): Clauses {
  * Holds for good of each state that server `id` was ever in: if the server leads, or has committed
  * an entry, the model has recorded that.
  */
-export function wasReached(g: Core & History, id: ServerId, s: State): Clauses {
-  const { commitIndex, currentTerm } = s;
-  const isInside = commitIndex === 0 || commitIndex <= g.lastCommitted;
-  const isCommitted = (i: LogIndex): boolean =>
-    i > commitIndex || isEntry(g.committed(i), i, entry(s, i));
+export function wasReached(model: Core & History, id: ServerId, state: State): Clauses {
+  const { commitIndex, currentTerm } = state;
+  const isInside = commitIndex === 0 || commitIndex <= model.lastCommitted;
+  const isCommitted = (index: LogIndex): boolean =>
+    index > commitIndex || isEntry(model.committed(index), index, entry(state, index));
   return {
-    led: !leads(s) || g.hasLed(id, currentTerm),
-    commit: isInside && g.isCommitted(currentTerm, commitIndex),
-    committedBase: !isInside || base(s) === 0 || g.committed(base(s)).term === s.log.baseTerm,
-    committedEntries: !isInside || inLog(s, isCommitted),
+    led: !leads(state) || model.hasLed(id, currentTerm),
+    commit: isInside && model.isCommitted(currentTerm, commitIndex),
+    committedBase:
+      !isInside || base(state) === 0 || model.committed(base(state)).term === state.log.baseTerm,
+    committedEntries: !isInside || inLog(state, isCommitted),
   };
 }
 
 /** The last entry that is committed anywhere. Until there is one, it is the founding entry. */
-export const commitIndexOf = (g: History): LogIndex => Math.max(0, g.lastCommitted);
-export const commitOf = (g: Core & History): CoreEntry =>
-  g.lastCommitted < 0 ? g.entry(0, 0) : g.committed(g.lastCommitted);
+export const commitIndexOf = (model: History): LogIndex => Math.max(0, model.lastCommitted);
+export const commitOf = (model: Core & History): CoreEntry =>
+  model.lastCommitted < 0 ? model.entry(0, 0) : model.committed(model.lastCommitted);

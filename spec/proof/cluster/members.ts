@@ -14,96 +14,122 @@ import { votersOf } from "../../statement/voters.ts";
 import type { Core } from "../model/core.ts";
 import { areVoters, lastTerm } from "./link.ts";
 
-/** Whether `c` and `d` have the same voters in any order, and therefore the same quorums. */
-export function haveSameVoters(c: Configuration, d: Configuration): boolean {
-  const areSame = (a: readonly ServerId[], b: readonly ServerId[]): boolean =>
-    sameNames(a, b) || isReordered(a, b);
-  return areSame(c.voters, d.voters) && areSame(c.outgoingVoters, d.outgoingVoters);
-}
-
-function isChangeAt(g: Core, term: Term, index: LogIndex): boolean {
-  return g.entry(term, index).value.kind === "configuration";
-}
-
-/** The voters at `i` are those at `j`, or a change lies between. */
-export function staysOrChanges(g: Core, term: Term, i: LogIndex, j: LogIndex): boolean {
+/** Whether `members` and `other` have the same voters in any order, and therefore the same quorums. */
+export function haveSameVoters(members: Configuration, other: Configuration): boolean {
+  const areSame = (ids: readonly ServerId[], otherIds: readonly ServerId[]): boolean =>
+    sameNames(ids, otherIds) || isReordered(ids, otherIds);
   return (
-    i < 0 ||
-    j <= i ||
-    j > g.last(term) ||
-    g.entry(term, i).config === g.entry(term, j).config ||
-    some(i + 1, j + 1, (k) => isChangeAt(g, term, k))
+    areSame(members.voters, other.voters) && areSame(members.outgoingVoters, other.outgoingVoters)
   );
 }
 
-export function changesNameTheirVoters(g: Core, term: Term): boolean {
-  return all(1, g.last(term) + 1, (i) => {
-    const { value, config } = g.entry(term, i);
+function isChangeAt(model: Core, term: Term, index: LogIndex): boolean {
+  return model.entry(term, index).value.kind === "configuration";
+}
+
+/** The voters at `index` are those at `laterIndex`, or a change lies between. */
+export function staysOrChanges(
+  model: Core,
+  term: Term,
+  index: LogIndex,
+  laterIndex: LogIndex,
+): boolean {
+  return (
+    index < 0 ||
+    laterIndex <= index ||
+    laterIndex > model.last(term) ||
+    model.entry(term, index).config === model.entry(term, laterIndex).config ||
+    some(index + 1, laterIndex + 1, (between) => isChangeAt(model, term, between))
+  );
+}
+
+export function changesNameTheirVoters(model: Core, term: Term): boolean {
+  return all(1, model.last(term) + 1, (index) => {
+    const { value, config } = model.entry(term, index);
     return value.kind !== "configuration" || votersOf(value.configuration) === config;
   });
 }
 
 /** Holds of each leader's log: the voters change only at configuration entries, as those say. */
-export function votersFollowChanges(g: Core, term: Term): Clauses {
+export function votersFollowChanges(model: Core, term: Term): Clauses {
   return {
-    changes: changesNameTheirVoters(g, term),
-    others: all(0, g.last(term) + 1, (j) => all(0, j, (i) => staysOrChanges(g, term, i, j))),
+    changes: changesNameTheirVoters(model, term),
+    others: all(0, model.last(term) + 1, (later) =>
+      all(0, later, (index) => staysOrChanges(model, term, index, later)),
+    ),
   };
 }
 
-const indexAt = (s: State, k: number): LogIndex => at(s.configurations, k).index;
-const isListed = (s: State, k: number): boolean => k >= 0 && k < s.configurations.length;
+const indexAt = (state: State, position: number): LogIndex =>
+  at(state.configurations, position).index;
+const isListed = (state: State, position: number): boolean =>
+  position >= 0 && position < state.configurations.length;
 
-/** Whether a configuration after that at `k` is in force by `index`. */
-function isReplaced(s: State, k: number, index: LogIndex): boolean {
-  return some(k + 1, s.configurations.length, (j) => indexAt(s, j) <= index);
+/** Whether a configuration after that at `position` is in force by `index`. */
+function isReplaced(state: State, position: number, index: LogIndex): boolean {
+  return some(position + 1, state.configurations.length, (later) => indexAt(state, later) <= index);
 }
 
-export function areInRange(s: State): boolean {
-  return each(s.configurations, ({ index }) => index >= base(s) && index <= last(s));
+export function areInRange(state: State): boolean {
+  return each(state.configurations, ({ index }) => index >= base(state) && index <= last(state));
 }
 
-export function changesAreListed(g: Core, s: State): boolean {
+export function changesAreListed(model: Core, state: State): boolean {
   return inLog(
-    s,
-    (i) =>
-      !isChangeAt(g, lastTerm(s), i) ||
-      some(1, s.configurations.length, (k) => indexAt(s, k) === i),
+    state,
+    (index) =>
+      !isChangeAt(model, lastTerm(state), index) ||
+      some(1, state.configurations.length, (position) => indexAt(state, position) === index),
   );
 }
 
-export function beginsRight(g: Core, s: State, k: number): boolean {
-  if (!isListed(s, k)) return true;
-  const { index, configuration } = at(s.configurations, k);
-  return areVoters(g.entry(lastTerm(s), index), configuration);
+export function beginsRight(model: Core, state: State, position: number): boolean {
+  if (!isListed(state, position)) return true;
+  const { index, configuration } = at(state.configurations, position);
+  return areVoters(model.entry(lastTerm(state), index), configuration);
 }
 
-export function noChangeBetween(g: Core, s: State, k: number, index: LogIndex): boolean {
-  if (!isListed(s, k) || index > last(s) || isReplaced(s, k, index)) return true;
-  return all(indexAt(s, k) + 1, index + 1, (i) => !isChangeAt(g, lastTerm(s), i));
+export function noChangeBetween(
+  model: Core,
+  state: State,
+  position: number,
+  index: LogIndex,
+): boolean {
+  if (!isListed(state, position) || index > last(state) || isReplaced(state, position, index))
+    return true;
+  return all(
+    indexAt(state, position) + 1,
+    index + 1,
+    (between) => !isChangeAt(model, lastTerm(state), between),
+  );
 }
 
 /**
- * Whether the server's `k`th configuration, if in force at `index`, has the core's voters there.
+ * Whether the server's `position`th configuration, if in force at `index`, has the core's voters there.
  */
-export function isInForce(g: Core, s: State, k: number, index: LogIndex): boolean {
-  if (!isListed(s, k) || index < indexAt(s, k) || index > last(s)) return true;
+export function isInForce(model: Core, state: State, position: number, index: LogIndex): boolean {
+  if (!isListed(state, position) || index < indexAt(state, position) || index > last(state))
+    return true;
   return (
-    isReplaced(s, k, index) ||
-    areVoters(g.entry(lastTerm(s), index), at(s.configurations, k).configuration)
+    isReplaced(state, position, index) ||
+    areVoters(model.entry(lastTerm(state), index), at(state.configurations, position).configuration)
   );
 }
 
 /** `isInForce` for every position. */
-export function allAreInForce(g: Core, s: State, index: LogIndex): boolean {
-  return all(0, s.configurations.length, (k) => isInForce(g, s, k, index));
+export function allAreInForce(model: Core, state: State, index: LogIndex): boolean {
+  return all(0, state.configurations.length, (position) =>
+    isInForce(model, state, position, index),
+  );
 }
 
-export function latestIsInForce(g: Core, s: State): boolean {
-  const { index, configuration } = latest(s);
+export function latestIsInForce(model: Core, state: State): boolean {
+  const { index, configuration } = latest(state);
   return (
-    index >= base(s) &&
-    index <= last(s) &&
-    all(index, last(s) + 1, (i) => areVoters(g.entry(lastTerm(s), i), configuration))
+    index >= base(state) &&
+    index <= last(state) &&
+    all(index, last(state) + 1, (later) =>
+      areVoters(model.entry(lastTerm(state), later), configuration),
+    )
   );
 }

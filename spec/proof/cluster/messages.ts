@@ -14,63 +14,63 @@ import { all, at } from "../../statement/logic.ts";
 import type { Core, View } from "../model/core.ts";
 import { areVoters, isEntry } from "./link.ts";
 
-function isOfLeader(g: Core, leaderTerm: Term, index: LogIndex, term: Term): boolean {
+function isOfLeader(model: Core, leaderTerm: Term, index: LogIndex, term: Term): boolean {
   return (
-    g.hasLeader(leaderTerm) &&
+    model.hasLeader(leaderTerm) &&
     leaderTerm >= 0 &&
     index >= 0 &&
-    index <= g.last(leaderTerm) &&
-    g.entry(leaderTerm, index).term === term
+    index <= model.last(leaderTerm) &&
+    model.entry(leaderTerm, index).term === term
   );
 }
 
-function mayCommit(g: Core, term: Term, index: LogIndex): boolean {
-  return index <= 0 || g.isCommitted(term, index);
+function mayCommit(model: Core, term: Term, index: LogIndex): boolean {
+  return index <= 0 || model.isCommitted(term, index);
 }
 
 /**
- * Whether what `m` says is true of the cluster. Kinds of message that have no case here are not
+ * Whether what `message` says is true of the cluster. Kinds of message that have no case here are not
  * constrained by it, and may even be made up.
  */
-export function isTrue(g: Core, m: Message): boolean {
-  const { from, term } = m;
-  switch (m.kind) {
+export function isTrue(model: Core, message: Message): boolean {
+  const { from, term } = message;
+  switch (message.kind) {
     case "request-vote-request":
       return (
         term >= 0 &&
-        m.lastLogIndex >= 0 &&
-        m.lastLogTerm >= 0 &&
-        g.requested(from, term, m.lastLogIndex, m.lastLogTerm)
+        message.lastLogIndex >= 0 &&
+        message.lastLogTerm >= 0 &&
+        model.requested(from, term, message.lastLogIndex, message.lastLogTerm)
       );
     case "request-vote-response":
-      return !m.voteGranted || (term >= 0 && g.voted(from, term, m.to));
+      return !message.voteGranted || (term >= 0 && model.voted(from, term, message.to));
     case "append-entries-request":
       return (
-        isOfLeader(g, term, m.prevLogIndex, m.prevLogTerm) &&
-        mayCommit(g, term, m.leaderCommit) &&
-        m.prevLogIndex + m.entries.length <= g.last(term) &&
-        all(0, m.entries.length, (k) => {
-          const index = m.prevLogIndex + 1 + k;
-          return isEntry(g.entry(term, index), index, at(m.entries, k));
+        isOfLeader(model, term, message.prevLogIndex, message.prevLogTerm) &&
+        mayCommit(model, term, message.leaderCommit) &&
+        message.prevLogIndex + message.entries.length <= model.last(term) &&
+        all(0, message.entries.length, (offset) => {
+          const index = message.prevLogIndex + 1 + offset;
+          return isEntry(model.entry(term, index), index, at(message.entries, offset));
         })
       );
     case "append-entries-accepted":
-      return term >= 0 && m.matchIndex <= g.stored(from, term);
+      return term >= 0 && message.matchIndex <= model.stored(from, term);
     case "append-entries-rejected":
-      return m.prevLogIndex <= g.last(term);
+      return message.prevLogIndex <= model.last(term);
     case "heartbeat-request":
       return (
         term >= 0 &&
-        g.hasLeader(term) &&
-        mayCommit(g, term, m.leaderCommit) &&
-        m.leaderCommit <= g.stored(m.to, term)
+        model.hasLeader(term) &&
+        mayCommit(model, term, message.leaderCommit) &&
+        message.leaderCommit <= model.stored(message.to, term)
       );
     case "install-snapshot-request": {
-      const { lastIndex, lastTerm, configuration } = m.snapshot;
+      const { lastIndex, lastTerm, configuration } = message.snapshot;
       return (
-        isOfLeader(g, term, lastIndex, lastTerm) &&
-        mayCommit(g, term, lastIndex) &&
-        areVoters(g.entry(term, lastIndex), configuration)
+        isOfLeader(model, term, lastIndex, lastTerm) &&
+        mayCommit(model, term, lastIndex) &&
+        areVoters(model.entry(term, lastIndex), configuration)
       );
     }
     default:
@@ -78,22 +78,22 @@ export function isTrue(g: Core, m: Message): boolean {
   }
 }
 
-/** Whether `m` is true once the write of the view `b` of server `id` has ended. */
-export function isPromised(id: ServerId, b: View, m: Message): boolean {
-  if (m.from !== id || m.term !== b.term || m.term < 0) return false;
-  switch (m.kind) {
+/** Whether `message` is true once the write of the view `view` of server `id` has ended. */
+export function isPromised(id: ServerId, view: View, message: Message): boolean {
+  if (message.from !== id || message.term !== view.term || message.term < 0) return false;
+  switch (message.kind) {
     case "request-vote-request":
       return (
-        b.promise === "ask" &&
-        m.lastLogIndex >= 0 &&
-        m.lastLogTerm >= 0 &&
-        m.lastLogIndex + 1 === b.last &&
-        m.lastLogTerm === b.lastTerm
+        view.promise === "ask" &&
+        message.lastLogIndex >= 0 &&
+        message.lastLogTerm >= 0 &&
+        message.lastLogIndex + 1 === view.last &&
+        message.lastLogTerm === view.lastTerm
       );
     case "request-vote-response":
-      return b.promise === "grant" && m.to === b.vote;
+      return view.promise === "grant" && message.to === view.vote;
     case "append-entries-accepted":
-      return b.promise === "take" && m.matchIndex < b.upTo;
+      return view.promise === "take" && message.matchIndex < view.upTo;
     default:
       return false;
   }
@@ -105,12 +105,12 @@ type Written = Pick<PersistEffect, "currentTerm" | "lastIndex" | "lastTerm">;
  * Whether a `persisted` event reports a write that is durable. That stays true, so the event may
  * come at any later time, or twice.
  */
-export function hasEnded(g: Core, id: ServerId, write: Written): boolean {
+export function hasEnded(model: Core, id: ServerId, write: Written): boolean {
   const { currentTerm, lastIndex, lastTerm } = write;
   return (
-    currentTerm <= g.termOnDisk(id) &&
+    currentTerm <= model.termOnDisk(id) &&
     lastTerm <= currentTerm &&
-    (lastTerm !== currentTerm || lastTerm < 1 || lastIndex <= g.stored(id, lastTerm))
+    (lastTerm !== currentTerm || lastTerm < 1 || lastIndex <= model.stored(id, lastTerm))
   );
 }
 
@@ -118,7 +118,7 @@ export function hasEnded(g: Core, id: ServerId, write: Written): boolean {
  * Whether server `id` can get `event`: a message must be true, and a `persisted` must report a
  * write that has ended. Other events are not constrained here.
  */
-export function mayHappen(g: Core, id: ServerId, event: Event): boolean {
-  if (event.kind === "message") return isTrue(g, event.message);
-  return event.kind !== "persisted" || hasEnded(g, id, event);
+export function mayHappen(model: Core, id: ServerId, event: Event): boolean {
+  if (event.kind === "message") return isTrue(model, event.message);
+  return event.kind !== "persisted" || hasEnded(model, id, event);
 }

@@ -27,24 +27,26 @@ const NO_PROMISE: View = {
   upToTerm: 0,
 };
 
-export const plainView = (s: State): View => viewOf(s, NO_PROMISE);
+export const plainView = (state: State): View => viewOf(state, NO_PROMISE);
 
 /** The view after a step that does not end as a leader. */
-export function nextView(s: State, event: Event, n: State): View {
-  const [b, m] = [plainView(n), messageOf(event)];
-  if (n.role.kind === "candidate" && n.currentTerm > s.currentTerm) return { ...b, promise: "ask" };
-  if (m?.kind === "request-vote-request") {
-    const { lastLogIndex, lastLogTerm } = m;
+export function nextView(state: State, event: Event, next: State): View {
+  const [view, message] = [plainView(next), messageOf(event)];
+  if (next.role.kind === "candidate" && next.currentTerm > state.currentTerm)
+    return { ...view, promise: "ask" };
+  if (message?.kind === "request-vote-request") {
+    const { lastLogIndex, lastLogTerm } = message;
     const isUpToDate =
-      lastLogTerm > b.lastTerm || (lastLogTerm === b.lastTerm && lastLogIndex >= last(n));
-    if (n.votedFor !== m.from || n.currentTerm !== m.term || !isUpToDate) return b;
-    return { ...b, promise: "grant", upTo: lastLogIndex + 1, upToTerm: lastLogTerm };
+      lastLogTerm > view.lastTerm || (lastLogTerm === view.lastTerm && lastLogIndex >= last(next));
+    if (next.votedFor !== message.from || next.currentTerm !== message.term || !isUpToDate)
+      return view;
+    return { ...view, promise: "grant", upTo: lastLogIndex + 1, upToTerm: lastLogTerm };
   }
-  if (m?.kind === "append-entries-request" && tookEntries(s, n, m)) {
-    return { ...b, promise: "take", upTo: m.prevLogIndex + m.entries.length + 1 };
+  if (message?.kind === "append-entries-request" && tookEntries(state, next, message)) {
+    return { ...view, promise: "take", upTo: message.prevLogIndex + message.entries.length + 1 };
   }
-  const hasSnapshot = m?.kind === "install-snapshot-request" && follows(n, m);
-  return hasSnapshot ? { ...b, promise: "take", upTo: n.commitIndex + 1 } : b;
+  const hasSnapshot = message?.kind === "install-snapshot-request" && follows(next, message);
+  return hasSnapshot ? { ...view, promise: "take", upTo: next.commitIndex + 1 } : view;
 }
 
 /** A moment within a leader's step: how far it has appended and committed. */
@@ -54,58 +56,60 @@ export interface Stage {
 }
 
 /** The entry of the core for a new entry of the leader. */
-export function appendedAt(g: Core, s: State, n: State, index: LogIndex): CoreEntry {
-  const { payload } = entry(n, index);
+export function appendedAt(model: Core, state: State, next: State, index: LogIndex): CoreEntry {
+  const { payload } = entry(next, index);
   const config =
     payload.kind === "configuration"
       ? votersOf(payload.configuration)
-      : g.entry(lastTerm(s), last(s)).config;
-  return { term: s.currentTerm, value: payload, config };
+      : model.entry(lastTerm(state), last(state)).config;
+  return { term: state.currentTerm, value: payload, config };
 }
 
-/** The core at `stage` of a leader's step. `g` is the core before that step. */
-export function coreAt(g: Core, s: State, n: State, stage: Stage): Core {
-  const own = s.currentTerm;
-  const hasCommitted = stage.commit > s.commitIndex;
+/** The core at `stage` of a leader's step. `model` is the core before that step. */
+export function coreAt(model: Core, state: State, next: State, stage: Stage): Core {
+  const own = state.currentTerm;
+  const hasCommitted = stage.commit > state.commitIndex;
   return {
-    last: (term) => (term === own ? stage.last : g.last(term)),
+    last: (term) => (term === own ? stage.last : model.last(term)),
     entry: (term, index) => {
-      if (term !== own) return g.entry(term, index);
-      return index <= last(s) ? g.entry(lastTerm(s), index) : appendedAt(g, s, n, index);
+      if (term !== own) return model.entry(term, index);
+      return index <= last(state)
+        ? model.entry(lastTerm(state), index)
+        : appendedAt(model, state, next, index);
     },
-    hasLeader: (term) => term === own || g.hasLeader(term),
+    hasLeader: (term) => term === own || model.hasLeader(term),
     isCommitted: (term, index) =>
-      g.isCommitted(term, index) || (hasCommitted && own <= term && index <= stage.commit),
-    requested: g.requested,
-    voted: g.voted,
-    stored: g.stored,
-    termOnDisk: g.termOnDisk,
+      model.isCommitted(term, index) || (hasCommitted && own <= term && index <= stage.commit),
+    requested: model.requested,
+    voted: model.voted,
+    stored: model.stored,
+    termOnDisk: model.termOnDisk,
   };
 }
 
 /** The leader's view at `stage`. */
-export function viewAt(s: State, stage: Stage, rest: View): View {
-  const view = viewOf(s, rest);
-  return { ...view, last: stage.last + 1, lastTerm: s.currentTerm, commit: stage.commit + 1 };
+export function viewAt(state: State, stage: Stage, rest: View): View {
+  const view = viewOf(state, rest);
+  return { ...view, last: stage.last + 1, lastTerm: state.currentTerm, commit: stage.commit + 1 };
 }
 
 /** Whether the step appends a configuration with other voters. */
-export function changesVoters(g: Core, s: State, n: State): boolean {
-  const { config } = g.entry(lastTerm(s), last(s));
-  return last(n) > last(s) && appendedAt(g, s, n, last(n)).config !== config;
+export function changesVoters(model: Core, state: State, next: State): boolean {
+  const { config } = model.entry(lastTerm(state), last(state));
+  return last(next) > last(state) && appendedAt(model, state, next, last(next)).config !== config;
 }
 
 /**
  * The leader's commit index in the model at the moment when it appends. That is the index from
  * before the step, unless the voters change: the model must then take its `Commit` first.
  */
-export function commitBefore(g: Core, s: State, n: State): LogIndex {
-  const { index, configuration } = latest(s);
-  const { commitIndex, currentTerm } = s;
-  const hasStored = (id: string): boolean => g.stored(id, currentTerm) >= n.commitIndex;
+export function commitBefore(model: Core, state: State, next: State): LogIndex {
+  const { index: changeIndex, configuration } = latest(state);
+  const { commitIndex, currentTerm } = state;
+  const hasStored = (id: string): boolean => model.stored(id, currentTerm) >= next.commitIndex;
   const isByOldVoters = isQuorum(configuration, hasStored);
-  const isOwn = (i: LogIndex): boolean => termAt(s, i) === currentTerm;
-  const firstOwn = first(Math.max(index, commitIndex), last(s) + 1, isOwn);
-  if (!changesVoters(g, s, n)) return commitIndex;
-  return isByOldVoters ? n.commitIndex : firstOwn;
+  const isOwn = (index: LogIndex): boolean => termAt(state, index) === currentTerm;
+  const firstOwn = first(Math.max(changeIndex, commitIndex), last(state) + 1, isOwn);
+  if (!changesVoters(model, state, next)) return commitIndex;
+  return isByOldVoters ? next.commitIndex : firstOwn;
 }

@@ -23,7 +23,7 @@ import { all, at } from "../../statement/logic.ts";
 import { isSame } from "../../statement/primitives.ts";
 import { safety, stepSafety } from "../../statement/safety.ts";
 import type { CoreEntry, View } from "../model/core.ts";
-import { Lawful } from "../model/invariant.ts";
+import { ModelInvariant } from "../model/invariant.ts";
 import { isDutiful, type Model, predicate, returns } from "../tactics.ts";
 import {
   isEntry,
@@ -39,275 +39,341 @@ import { changesNameTheirVoters, isInForce, latestIsInForce, staysOrChanges } fr
 import { hasEnded, isPromised, isTrue } from "./messages.ts";
 import { coreAt } from "./moves.ts";
 
-export const after = (c: KernelConfig, s: State, e: Event): State => step(c, s, e).state;
+export const after = (config: KernelConfig, state: State, event: Event): State =>
+  step(config, state, event).state;
 
-const stepOf = (g: Model, c: KernelConfig, s: State, e: Event): Step => ({
-  config: c,
-  s,
-  event: e,
-  n: after(c, s, e),
-  past: pastOf(g, c.id),
+const stepOf = (model: Model, config: KernelConfig, state: State, event: Event): Step => ({
+  config: config,
+  s: state,
+  event: event,
+  n: after(config, state, event),
+  past: pastOf(model, config.id),
 });
 
 export const isSend = (it: Effect): boolean => it.kind === "send" || it.kind === "send-snapshot";
 
-export const within = (j: number, effects: readonly Effect[]): boolean =>
-  j >= 0 && j < effects.length;
+export const within = (effectIndex: number, effects: readonly Effect[]): boolean =>
+  effectIndex >= 0 && effectIndex < effects.length;
 
-export const sendsAt = (effects: readonly Effect[], j: number): boolean =>
-  within(j, effects) && isSend(at(effects, j));
+export const sendsAt = (effects: readonly Effect[], effectIndex: number): boolean =>
+  within(effectIndex, effects) && isSend(at(effects, effectIndex));
 
-export const messageAt = (effects: readonly Effect[], j: number): Message =>
-  (at(effects, j) as Effect & { message: Message }).message;
+export const messageAt = (effects: readonly Effect[], effectIndex: number): Message =>
+  (at(effects, effectIndex) as Effect & { message: Message }).message;
 
-export const Usable = predicate({
+export const ValidSettings = predicate({
   takes: "Config",
-  body: (c) => settings(c),
+  body: (config) => settings(config),
 });
 
 /** The state has the contract's invariant. */
-export const Inv = predicate({
+export const ServerInvariant = predicate({
   takes: "Model Config State",
-  body: (g, c, s) => ({ ...ofServer(c, s, pastOf(g, c.id)), isDutiful: isDutiful(c, s) }),
+  body: (model, config, state) => ({
+    ...ofServer(config, state, pastOf(model, config.id)),
+    isDutiful: isDutiful(config, state),
+  }),
 });
 
-export const Linked = predicate({
+export const LogIsInModel = predicate({
   takes: "Model State",
-  body: (g, s) => isLinked(g, s),
+  body: (model, state) => isLinked(model, state),
 });
 
-export const Reached = predicate({
+export const StateIsRecorded = predicate({
   takes: "Model Name State",
-  body: (g, id, s) => wasReached(g, id, s),
+  body: (model, id, state) => wasReached(model, id, state),
 });
 
 /** The message is true. */
-export const Told = predicate({
+export const MessageIsTrue = predicate({
   takes: "Model Message",
-  body: (g, m) => isTrue(g, m) && (m.kind !== "append-entries-rejected" || m.term >= 0),
+  body: (model, message) =>
+    isTrue(model, message) && (message.kind !== "append-entries-rejected" || message.term >= 0),
 });
 
-export const Holds = predicate({
+export const DiskHolds = predicate({
   takes: "Disk State",
-  body: (disk, s) => holds(disk, s),
+  body: (disk, state) => holds(disk, state),
 });
 
 export const AppendOnly = predicate({
   takes: "State State",
-  body: (s, n) => stepSafety(s, n),
+  body: (state, next) => stepSafety(state, next),
 });
 
-export const Safe = predicate({
+export const SafetyBetween = predicate({
   takes: "Name State Name State",
-  body: (p, a, id, b) => safety({ id: p, state: a }, { id, state: b }),
+  body: (otherId, other, id, state) => safety({ id: otherId, state: other }, { id, state: state }),
 });
 
 /** The event is as the contract assumes. */
-export const Expected = predicate({
+export const EventIsValid = predicate({
   takes: "Model Config State Event",
-  body: (g, c, s, e) => given(c, s, e, pastOf(g, c.id)),
+  body: (model, config, state, event) => given(config, state, event, pastOf(model, config.id)),
 });
 
 /** All premises of the contract of `step`. */
-export const mayStep = (g: Model, c: KernelConfig, s: State, e: Event): boolean =>
-  Usable(c) && Inv(g, c, s) && Expected(g, c, s, e);
+export const mayStep = (model: Model, config: KernelConfig, state: State, event: Event): boolean =>
+  ValidSettings(config) &&
+  ServerInvariant(model, config, state) &&
+  EventIsValid(model, config, state, event);
 
 /** The step keeps the contract's rules for states. */
-export const Stepped = predicate({
+export const StepKeepsRules = predicate({
   takes: "Model Config State Event",
-  body: (g, c, s, e) => rules(stepOf(g, c, s, e)),
+  body: (model, config, state, event) => rules(stepOf(model, config, state, event)),
 });
 
 /** Each message of the step keeps the contract's rules for effects. */
-export const Allowed = predicate({
+export const SendsKeepRules = predicate({
   takes: "Model Config State Event",
   all: "Int",
-  body: (g, c, s, e, j) => {
-    const { effects } = step(c, s, e);
-    return sendsAt(effects, j) ? effectRules(stepOf(g, c, s, e), at(effects, j)) : {};
+  body: (model, config, state, event, effectIndex) => {
+    const { effects } = step(config, state, event);
+    return sendsAt(effects, effectIndex)
+      ? effectRules(stepOf(model, config, state, event), at(effects, effectIndex))
+      : {};
   },
 });
 
-/** A disk that holds `s` also holds `n`. */
-export const Keeps = predicate({
+/** A disk that holds `state` also holds `next`. */
+export const NeedsNoWrite = predicate({
   takes: "State State",
   all: "Disk",
-  body: (s, n, disk) => !Holds(disk, s) || Holds(disk, n),
+  body: (state, next, disk) => !DiskHolds(disk, state) || DiskHolds(disk, next),
 });
 
-/** The write turns a disk that holds `s` into one that holds `n`. */
-export const Writes = predicate({
+/** The write turns a disk that holds `state` into one that holds `next`. */
+export const WriteStores = predicate({
   takes: "State State Effect",
   all: "Disk",
-  body: (s, n, write, disk) =>
-    !Holds(disk, s) ||
+  body: (state, next, write, disk) =>
+    !DiskHolds(disk, state) ||
     (write.kind === "persist" &&
       returns(durableAfter, disk, write) &&
-      Holds(durableAfter(disk, write), n)),
+      DiskHolds(durableAfter(disk, write), next)),
 });
 
 /** In each leader's log, the voters change only at configuration entries. */
-export const Voters = predicate({
+export const VotersFollowEntries = predicate({
   takes: "Model",
   all: "Int Int Int",
-  body: (g, t, i, j) => ({
-    changes: t < 0 || changesNameTheirVoters(g, t),
-    others: t < 0 || staysOrChanges(g, t, i, j),
+  body: (model, term, index, laterIndex) => ({
+    changes: term < 0 || changesNameTheirVoters(model, term),
+    others: term < 0 || staysOrChanges(model, term, index, laterIndex),
   }),
 });
 
 /** The configurations that the state lists are those that the model has in force. */
-export const InForce = predicate({
+export const ConfigurationsMatch = predicate({
   takes: "Model State",
   all: "Int Int",
-  body: (g, s, k, i) => isInForce(g, s, k, i),
+  body: (model, state, position, index) => isInForce(model, state, position, index),
 });
 
-export const LatestInForce = predicate({
+export const LatestConfigurationMatches = predicate({
   takes: "Model State",
-  body: (g, s) => latestIsInForce(g, s),
+  body: (model, state) => latestIsInForce(model, state),
 });
 
-/** A view of `p` with the term `t` may have ended between `g` and `h`. */
-const mayHaveWritten = (g: Model, h: Model, p: ServerId, t: number): boolean =>
-  h.done(p) === g.done(p) + 1
-    ? t === h.termOnDisk(p)
-    : g.done(p) < h.done(p) && g.termOnDisk(p) <= t;
+/** A view of `server` with the term `term` may have ended between `model` and `newModel`. */
+const mayHaveWritten = (model: Model, newModel: Model, server: ServerId, term: number): boolean =>
+  newModel.done(server) === model.done(server) + 1
+    ? term === newModel.termOnDisk(server)
+    : model.done(server) < newModel.done(server) && model.termOnDisk(server) <= term;
 
-/** `h` has forgotten nothing that `g` records, and only writes have added votes. */
-export const Grows = predicate({
+/** `newModel` has forgotten nothing that `model` records, and only writes have added votes. */
+export const ModelGrows = predicate({
   takes: "Model Model",
   all: "Name Name Int Int Int",
-  body: (g, h, p, q, t, u, i) => ({
-    reach: g.reach(t) <= h.reach(t),
-    election: t < 0 || !g.hasLeader(t) || g.election(t).index === h.election(t).index,
-    last: t < 0 || g.last(t) <= h.last(t),
-    log: t < 0 || all(0, g.last(t) + 1, (k) => isSame(g.entry(t, k), h.entry(t, k))),
-    hasLeader: t < 0 || !g.hasLeader(t) || h.hasLeader(t),
-    isCommitted: t < 0 || i < 0 || !g.isCommitted(t, i) || h.isCommitted(t, i),
-    requested: t < 0 || i < 0 || u < 0 || !g.requested(p, t, i, u) || h.requested(p, t, i, u),
-    voted: t < 0 || !g.voted(p, t, q) || h.voted(p, t, q),
-    newVote: t < 0 || g.voted(p, t, q) || !h.voted(p, t, q) || mayHaveWritten(g, h, p, t),
-    done: g.done(p) < h.done(p) || (g.done(p) === h.done(p) && g.termOnDisk(p) === h.termOnDisk(p)),
-    stored: t < 0 || g.stored(p, t) <= h.stored(p, t),
-    termOnDisk: g.termOnDisk(p) <= h.termOnDisk(p),
-    hasLed: t < 0 || !g.hasLed(p, t) || h.hasLed(p, t),
-    lastCommitted: g.lastCommitted <= h.lastCommitted,
-    committed: all(0, g.lastCommitted + 1, (k) => isSame(g.committed(k), h.committed(k))),
+  body: (model, newModel, server, candidate, term, lastTerm, index) => ({
+    highestCommit: model.highestCommit(term) <= newModel.highestCommit(term),
+    election:
+      term < 0 ||
+      !model.hasLeader(term) ||
+      model.election(term).index === newModel.election(term).index,
+    last: term < 0 || model.last(term) <= newModel.last(term),
+    log:
+      term < 0 ||
+      all(0, model.last(term) + 1, (at) => isSame(model.entry(term, at), newModel.entry(term, at))),
+    hasLeader: term < 0 || !model.hasLeader(term) || newModel.hasLeader(term),
+    isCommitted:
+      term < 0 || index < 0 || !model.isCommitted(term, index) || newModel.isCommitted(term, index),
+    requested:
+      term < 0 ||
+      index < 0 ||
+      lastTerm < 0 ||
+      !model.requested(server, term, index, lastTerm) ||
+      newModel.requested(server, term, index, lastTerm),
+    voted:
+      term < 0 || !model.voted(server, term, candidate) || newModel.voted(server, term, candidate),
+    newVote:
+      term < 0 ||
+      model.voted(server, term, candidate) ||
+      !newModel.voted(server, term, candidate) ||
+      mayHaveWritten(model, newModel, server, term),
+    done:
+      model.done(server) < newModel.done(server) ||
+      (model.done(server) === newModel.done(server) &&
+        model.termOnDisk(server) === newModel.termOnDisk(server)),
+    stored: term < 0 || model.stored(server, term) <= newModel.stored(server, term),
+    termOnDisk: model.termOnDisk(server) <= newModel.termOnDisk(server),
+    hasLed: term < 0 || !model.hasLed(server, term) || newModel.hasLed(server, term),
+    lastCommitted: model.lastCommitted <= newModel.lastCommitted,
+    committed: all(0, model.lastCommitted + 1, (at) =>
+      isSame(model.committed(at), newModel.committed(at)),
+    ),
   }),
 });
 
-export const precedes = (f: Model, g: Model): boolean => Lawful(f) && Grows(f, g);
+export const precedes = (oldModel: Model, model: Model): boolean =>
+  ModelInvariant(oldModel) && ModelGrows(oldModel, model);
 
 /** All that holds of the model alone. */
-export const isValid = (g: Model): boolean => Lawful(g) && Voters(g);
+export const isValid = (model: Model): boolean =>
+  ModelInvariant(model) && VotersFollowEntries(model);
 
-export const isView = (a: View, b: View): boolean =>
-  sameView(a, b) &&
-  a.vote === b.vote &&
-  a.promise === b.promise &&
-  a.upTo === b.upTo &&
-  a.upToTerm === b.upToTerm;
+export const isView = (view: View, other: View): boolean =>
+  sameView(view, other) &&
+  view.vote === other.vote &&
+  view.promise === other.promise &&
+  view.upTo === other.upTo &&
+  view.upToTerm === other.upToTerm;
 
 /** Only the queue of `id` changes, and only after position `to`. */
-export const Kept = predicate({
+export const QueuesKept = predicate({
   takes: "Model Model Name Int",
   all: "Name Int",
-  body: (g, h, id, to, p, k) => ({
+  body: (model, newModel, id, to, server, position) => ({
     others:
-      p === id || (h.now(p) === g.now(p) && h.done(p) === g.done(p) && h.role(p) === g.role(p)),
-    views: k < 0 || (p === id && k > to) || isView(h.view(p, k), g.view(p, k)),
+      server === id ||
+      (newModel.now(server) === model.now(server) &&
+        newModel.done(server) === model.done(server) &&
+        newModel.role(server) === model.role(server)),
+    views:
+      position < 0 ||
+      (server === id && position > to) ||
+      isView(newModel.view(server, position), model.view(server, position)),
   }),
 });
 
 /** No leader's log has grown, except that of the term `own`, which may be `NO_TERM`. */
-export const SameLogs = predicate({
+export const OtherLogsUnchanged = predicate({
   takes: "Model Model Int",
   all: "Int",
-  body: (g, h, own, t) => t < 0 || t === own || h.last(t) === g.last(t),
+  body: (model, newModel, own, term) =>
+    term < 0 || term === own || newModel.last(term) === model.last(term),
 });
 
 export const NO_TERM = -1;
 
-/** After a leader's step from `s` to `n`, `h` has the logs and the commits of `coreAt`. */
-export const Extends = predicate({
+/** After a leader's step from `state` to `next`, `newModel` has the logs and the commits of `coreAt`. */
+export const LogsFollowLeader = predicate({
   takes: "Model Model State State",
   all: "Int Int",
-  body: (g, h, s, n, t, i) => {
-    if (t < 0 || i < 0) return {};
-    const core = coreAt(g, s, n, { last: last(n), commit: n.commitIndex });
-    const isAsInH = ({ term, value, config }: CoreEntry): boolean =>
-      isEntry(h.entry(t, i), i, { index: i, term, payload: value }) &&
-      h.entry(t, i).config === config;
+  body: (model, newModel, state, next, term, index) => {
+    if (term < 0 || index < 0) return {};
+    const core = coreAt(model, state, next, { last: last(next), commit: next.commitIndex });
+    const isAsInH = ({ term: entryTerm, value, config }: CoreEntry): boolean =>
+      isEntry(newModel.entry(term, index), index, {
+        index: index,
+        term: entryTerm,
+        payload: value,
+      }) && newModel.entry(term, index).config === config;
     return {
-      last: h.last(t) === core.last(t),
-      entry: i > core.last(t) || isAsInH(core.entry(t, i)),
-      isCommitted: !core.isCommitted(t, i) || h.isCommitted(t, i),
+      last: newModel.last(term) === core.last(term),
+      entry: index > core.last(term) || isAsInH(core.entry(term, index)),
+      isCommitted: !core.isCommitted(term, index) || newModel.isCommitted(term, index),
     };
   },
 });
 
 /** What a step does to the leaders' logs. Only the arguments on paper need this. */
-export const logsFollow = (g: Model, h: Model, s: State, n: State): boolean =>
-  leads(n) ? Extends(g, h, s, n) : SameLogs(g, h, NO_TERM);
+export const logsFollow = (model: Model, newModel: Model, state: State, next: State): boolean =>
+  leads(next)
+    ? LogsFollowLeader(model, newModel, state, next)
+    : OtherLogsUnchanged(model, newModel, NO_TERM);
 
-/** The view at position `k` in the queue of `id` is that of `s`. */
-export const mirrors = (g: Model, id: ServerId, k: number, s: State): boolean =>
-  last(s) >= base(s) && sameView(g.view(id, k), viewOf(s, g.view(id, k)));
+/** The view at position `position` in the queue of `id` is that of `state`. */
+export const hasViewOf = (model: Model, id: ServerId, position: number, state: State): boolean =>
+  last(state) >= base(state) &&
+  sameView(model.view(id, position), viewOf(state, model.view(id, position)));
 
-export const inMemory = (g: Model, id: ServerId, s: State): boolean =>
-  g.now(id) >= 0 && mirrors(g, id, g.now(id), s) && g.role(id) === roleOf(s);
+export const inMemory = (model: Model, id: ServerId, state: State): boolean =>
+  model.now(id) >= 0 &&
+  hasViewOf(model, id, model.now(id), state) &&
+  model.role(id) === roleOf(state);
 
-export const sound = (g: Model, c: KernelConfig, s: State): boolean => Inv(g, c, s) && Linked(g, s);
+export const matchesModel = (model: Model, config: KernelConfig, state: State): boolean =>
+  ServerInvariant(model, config, state) && LogIsInModel(model, state);
 
-/** The server has the sound state `s` in memory, so it can take a step. */
-export const ready = (g: Model, c: KernelConfig, s: State): boolean =>
-  sound(g, c, s) && isValid(g) && inMemory(g, c.id, s);
+/** The server has the sound state `state` in memory, so it can take a step. */
+export const isCurrentState = (model: Model, config: KernelConfig, state: State): boolean =>
+  matchesModel(model, config, state) && isValid(model) && inMemory(model, config.id, state);
 
 /** What the event asserts is true. */
-export const heard = (g: Model, id: ServerId, e: Event): boolean =>
-  e.kind === "message" ? Told(g, e.message) : e.kind !== "persisted" || hasEnded(g, id, e);
+export const eventIsTrue = (model: Model, id: ServerId, event: Event): boolean =>
+  event.kind === "message"
+    ? MessageIsTrue(model, event.message)
+    : event.kind !== "persisted" || hasEnded(model, id, event);
 
-export const stepping = (g: Model, c: KernelConfig, s: State, e: Event): boolean =>
-  ready(g, c, s) && Stepped(g, c, s, e) && Inv(g, c, after(c, s, e));
+export const isContractStep = (
+  model: Model,
+  config: KernelConfig,
+  state: State,
+  event: Event,
+): boolean =>
+  isCurrentState(model, config, state) &&
+  StepKeepsRules(model, config, state, event) &&
+  ServerInvariant(model, config, after(config, state, event));
 
-/** The model went from `g` to `h` by actions of `id`, which kept its views up to `to`. */
-export const moved = (g: Model, h: Model, id: ServerId, to: number): boolean =>
-  Grows(g, h) && isValid(h) && Kept(g, h, id, to);
+/** The model went from `model` to `newModel` by actions of `id`, which kept its views up to `to`. */
+export const advances = (model: Model, newModel: Model, id: ServerId, to: number): boolean =>
+  ModelGrows(model, newModel) && isValid(newModel) && QueuesKept(model, newModel, id, to);
 
 /** Those actions only added views. */
-export const pushed = (g: Model, h: Model, id: ServerId): boolean =>
-  moved(g, h, id, g.now(id)) && h.done(id) === g.done(id) && g.now(id) <= h.now(id);
+export const addsViews = (model: Model, newModel: Model, id: ServerId): boolean =>
+  advances(model, newModel, id, model.now(id)) &&
+  newModel.done(id) === model.done(id) &&
+  model.now(id) <= newModel.now(id);
 
 /** The message waits for the write of `view`, whose end will make it true. */
 export const waits = (id: ServerId, view: View, it: Effect): boolean =>
   it.kind === "send" && !it.early && isPromised(id, view, it.message);
 
-export const sendsRight = (
-  g: Model,
+export const sendIsTrue = (
+  model: Model,
   id: ServerId,
-  k: number,
+  position: number,
   effects: readonly Effect[],
-  j: number,
+  effectIndex: number,
 ): boolean =>
-  !sendsAt(effects, j) ||
-  waits(id, g.view(id, k), at(effects, j)) ||
-  Told(g, messageAt(effects, j));
+  !sendsAt(effects, effectIndex) ||
+  waits(id, model.view(id, position), at(effects, effectIndex)) ||
+  MessageIsTrue(model, messageAt(effects, effectIndex));
 
-/** `write`, or the lack of one, takes the disk from `s` to `n`. */
-export const carries = (s: State, n: State, write: PersistEffect | null): boolean =>
+/** `write`, or the lack of one, takes the disk from `state` to `next`. */
+export const writeLeadsTo = (state: State, next: State, write: PersistEffect | null): boolean =>
   write === null
-    ? Keeps(s, n)
-    : Writes(s, n, write) &&
-      write.currentTerm === n.currentTerm &&
-      write.lastIndex === last(n) &&
-      write.lastTerm === lastTermOrZero(n);
+    ? NeedsNoWrite(state, next)
+    : WriteStores(state, next, write) &&
+      write.currentTerm === next.currentTerm &&
+      write.lastIndex === last(next) &&
+      write.lastTerm === lastTermOrZero(next);
 
-const lastTermOrZero = (s: State): number => (last(s) >= base(s) ? lastTerm(s) : 0);
+const lastTermOrZero = (state: State): number => (last(state) >= base(state) ? lastTerm(state) : 0);
 
-/** Each message of the step is true in `h`, or will be when it leaves. */
-export const Sends = predicate({
+/** Each message of the step is true in `newModel`, or will be when it leaves. */
+export const SendsAreTrue = predicate({
   takes: "Model Config State Event",
   all: "Int",
-  body: (h, c, s, e, j) => sendsRight(h, c.id, h.now(c.id), step(c, s, e).effects, j),
+  body: (newModel, config, state, event, effectIndex) =>
+    sendIsTrue(
+      newModel,
+      config.id,
+      newModel.now(config.id),
+      step(config, state, event).effects,
+      effectIndex,
+    ),
 });

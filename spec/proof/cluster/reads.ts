@@ -20,7 +20,7 @@ import { isTimely } from "../../statement/clocks.ts";
 import { type Cluster, isFreshAnswer, keepsRulesOfReads } from "../../statement/cluster.ts";
 import { at, first } from "../../statement/logic.ts";
 import { canRecover } from "../../statement/primitives.ts";
-import { coversUpTo, isLatest, readIsCovered } from "../model/reads.ts";
+import { coversUpTo, isLatest, readIndexCoversCommits } from "../model/read-index.ts";
 import {
   any,
   byRecover,
@@ -32,20 +32,27 @@ import {
   value,
 } from "../tactics.ts";
 import { type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
-import { byTransitivity, growsAt, inForce, know, recallServer, stands } from "./growth.ts";
+import { knowQuorums } from "./leader-stages.ts";
 import { type Change, knowLease } from "./lease-events.ts";
 import {
+  advanceIsReflexive,
+  configurationsMatchModel,
+  growsAt,
+  growthIsTransitive,
+  knowState,
+  recallServer,
+} from "./monotonicity.ts";
+import {
   after,
-  Grows,
+  isCurrentState,
   isSend,
-  LatestInForce,
+  LatestConfigurationMatches,
+  ModelGrows,
   mayStep,
   messageAt,
   precedes,
-  ready,
   within,
 } from "./predicates.ts";
-import { knowQuorums } from "./stages.ts";
 import { knowContract } from "./steps.ts";
 import {
   areReadsLinked,
@@ -55,19 +62,19 @@ import {
   sendsTheTruthOfReads,
   type Watch,
   watchAfter,
-} from "./watch.ts";
+} from "./watched-read.ts";
 
 /** A `Watch` as arguments of a lemma. `asked` ignores its third name. */
-type Watched = [f: Model, origin: ServerId, read: string, asked: Relation, early: Relation];
+type Watched = [oldModel: Model, origin: ServerId, read: string, asked: Relation, early: Relation];
 
-function watchOf(...[f, origin, read, asked, early]: Watched): Watch {
+function watchOf(...[oldModel, origin, read, asked, early]: Watched): Watch {
   const wasAsked = (name: ReadName): boolean => asked(name.origin, name.read, "");
   return {
     read: { origin, read },
     moment: {
-      termOnDisk: f.termOnDisk,
-      coversUpTo: (t, i) => coversUpTo(f, t, i),
-      lastCommitted: Math.max(0, f.lastCommitted),
+      termOnDisk: oldModel.termOnDisk,
+      coversUpTo: (term, index) => coversUpTo(oldModel, term, index),
+      lastCommitted: Math.max(0, oldModel.lastCommitted),
     },
     wasAsked,
     isEarly: (leader, name) =>
@@ -80,21 +87,26 @@ function watchedIn({ requests }: Cluster, ghost: Ghost, origin: ServerId, read: 
   return [ghost.moment(origin, read), origin, read, asked, ghost.early(origin, read)];
 }
 
-/** The watched read after the server `id` has taken the event `e`, and gone to the state `n`. */
-function watchedAfter(watched: Watched, id: ServerId, e: Event, n: State): Watched {
-  const { wasAsked, isEarly } = watchAfter(watchOf(...watched), id, e, n);
+/** The watched read after the server `id` has taken the event `event`, and gone to the state `next`. */
+function watchedAfter(watched: Watched, id: ServerId, event: Event, next: State): Watched {
+  const { wasAsked, isEarly } = watchAfter(watchOf(...watched), id, event, next);
   const asked: Relation = (origin, read) => wasAsked({ origin, read });
   const early: Relation = (leader, origin, read) => isEarly(leader, { origin, read });
   return [watched[0], watched[1], watched[2], asked, early];
 }
 
-/** The effect `j` of the server `id` tells the truth about the watched read. */
-function tellsOfReads(watch: Watch, id: ServerId, effects: readonly Effect[], j: number): Clauses {
-  if (!within(j, effects)) return {};
-  const it = at(effects, j);
+/** The effect `effectIndex` of the server `id` tells the truth about the watched read. */
+function tellsOfReads(
+  watch: Watch,
+  id: ServerId,
+  effects: readonly Effect[],
+  effectIndex: number,
+): Clauses {
+  if (!within(effectIndex, effects)) return {};
+  const it = at(effects, effectIndex);
   // One clause for each kind of message keeps the conditions small.
   const tells = (kind: Message["kind"]): boolean =>
-    !isSend(it) || messageAt(effects, j).kind !== kind || sendsTheTruthOfReads(watch, it);
+    !isSend(it) || messageAt(effects, effectIndex).kind !== kind || sendsTheTruthOfReads(watch, it);
   const isAnswer = it.kind === "read-ready" && sameRead(watch.read, { origin: id, read: it.read });
   return {
     heartbeat: tells("heartbeat-request"),
@@ -108,151 +120,199 @@ function tellsOfReads(watch: Watch, id: ServerId, effects: readonly Effect[], j:
 }
 
 export function ofReads(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
-  const { id, k, j, message, origin, text } = probe;
+  const { id, turnNumber, effectIndex, message, origin, text } = probe;
   const { hadLeases, committedBefore } = cluster.requests;
   if (!keepsRulesOfReads(cluster)) return {};
   const watch = watchOf(...watchedIn(cluster, ghost, origin, text));
   const now = cluster.lastTurn(id);
   const { config, state } = cluster.turn(id, now);
   return {
-    moment: precedes(ghost.moment(origin, text), ghost.g),
+    moment: precedes(ghost.moment(origin, text), ghost.model),
     noted: !hasBegun(watch) || committedBefore(origin, text) <= watch.moment.lastCommitted,
     hadLeases: !cluster.isUp(id) || !config.leaseReads || hadLeases,
     sentOfReads: !cluster.wasSent(message) || isTrueOfReads(watch, message),
     ...(cluster.isUp(id) ? areReadsLinked(watch, id, state) : {}),
-    ...(k >= 0 && k <= now ? tellsOfReads(watch, id, cluster.turn(id, k).effects, j) : {}),
+    ...(turnNumber >= 0 && turnNumber <= now
+      ? tellsOfReads(watch, id, cluster.turn(id, turnNumber).effects, effectIndex)
+      : {}),
   };
 }
 
-/** Learns what the model says of a read, for a server with the state `s` in memory. */
-function recallReads(f: Model, g: Model, c: KernelConfig, s: State, index: number): void {
-  know(g, c, s);
-  inForce(g, c, s);
-  unfold(LatestInForce, g, s);
-  recallServer(g, c, s, s.currentTerm);
-  readIsCovered(f, g, c.id, s.currentTerm, index);
+/** Learns what the model says of a read, for a server with the state `state` in memory. */
+function recallReads(
+  oldModel: Model,
+  model: Model,
+  config: KernelConfig,
+  state: State,
+  index: number,
+): void {
+  knowState(model, config, state);
+  configurationsMatchModel(model, config, state);
+  unfold(LatestConfigurationMatches, model, state);
+  recallServer(model, config, state, state.currentTerm);
+  readIndexCoversCommits(oldModel, model, config.id, state.currentTerm, index);
 }
 
-/** What the model says about a read that a step answers, or puts into a round, at index `i`. */
-export const indexIsFresh = lemma({
+/** What the model says about a read that a step answers, or puts into a round, at index `index`. */
+export const stepsReadIndexIsFresh = lemma({
   takes: "Model Model Model Config State Event Int",
-  given: (f, g, h, c, s, e) =>
-    mayStep(g, c, s, e) &&
-    ready(g, c, s) &&
-    ready(h, c, after(c, s, e)) &&
-    precedes(f, g) &&
-    Grows(g, h),
-  shows: (f, _g, _h, c, s, e, i) => {
-    const n = after(c, s, e);
-    const wasNotBeyond = (id: ServerId): boolean => f.termOnDisk(id) <= s.currentTerm;
-    const covers = i >= 0 && coversUpTo(f, s.currentTerm, i);
+  given: (oldModel, model, newModel, config, state, event) =>
+    mayStep(model, config, state, event) &&
+    isCurrentState(model, config, state) &&
+    isCurrentState(newModel, config, after(config, state, event)) &&
+    precedes(oldModel, model) &&
+    ModelGrows(model, newModel),
+  shows: (oldModel, _model, _newModel, config, state, event, index) => {
+    const next = after(config, state, event);
+    const wasNotBeyond = (id: ServerId): boolean => oldModel.termOnDisk(id) <= state.currentTerm;
+    const covers = index >= 0 && coversUpTo(oldModel, state.currentTerm, index);
     const isFreshBy = (it: State): boolean =>
       !leads(it) ||
       !isQuorum(latest(it).configuration, wasNotBeyond) ||
       !covers ||
-      i >= f.lastCommitted;
+      index >= oldModel.lastCommitted;
     return {
-      term: wasNotBeyond(c.id) && (!leads(n) || n.currentTerm === s.currentTerm),
+      term: wasNotBeyond(config.id) && (!leads(next) || next.currentTerm === state.currentTerm),
       covers:
-        !leads(n) || i < s.commitIndex || i > n.commitIndex || !has(n, i, n.currentTerm) || covers,
-      byOldQuorum: isFreshBy(s),
-      byNewQuorum: isFreshBy(n),
+        !leads(next) ||
+        index < state.commitIndex ||
+        index > next.commitIndex ||
+        !has(next, index, next.currentTerm) ||
+        covers,
+      byOldQuorum: isFreshBy(state),
+      byNewQuorum: isFreshBy(next),
     };
   },
-  proof: (f, g, h, c, s, e, i) => {
-    const n = after(c, s, e);
-    knowContract(g, c, s, e, -1, "rules");
-    growsAt(g, h, s.currentTerm);
-    byTransitivity(f, g, h);
-    recallReads(f, g, c, s, i);
-    knowQuorums(g, s.currentTerm);
-    have(() => !leads(n) || (n.commitIndex <= last(s) && n.currentTerm === s.currentTerm));
-    recallReads(f, h, c, n, i);
+  proof: (oldModel, model, newModel, config, state, event, index) => {
+    const next = after(config, state, event);
+    knowContract(model, config, state, event, -1, "rules");
+    growsAt(model, newModel, state.currentTerm);
+    growthIsTransitive(oldModel, model, newModel);
+    recallReads(oldModel, model, config, state, index);
+    knowQuorums(model, state.currentTerm);
+    have(
+      () =>
+        !leads(next) || (next.commitIndex <= last(state) && next.currentTerm === state.currentTerm),
+    );
+    recallReads(oldModel, newModel, config, next, index);
   },
 });
 
-/** The index at which the effect `j` answers a read, or 0. */
-function answeredAt(effects: readonly Effect[], j: number): number {
-  if (!within(j, effects)) return 0;
-  const it = at(effects, j);
+/** The index at which the effect `effectIndex` answers a read, or 0. */
+function answeredAt(effects: readonly Effect[], effectIndex: number): number {
+  if (!within(effectIndex, effects)) return 0;
+  const it = at(effects, effectIndex);
   if (it.kind === "read-ready") return it.index;
   return it.kind === "send" && it.message.kind === "read-index-response" ? it.message.index : 0;
 }
 
-export const stepKeepsReads = lemma({
+export const stepKeepsReadInvariant = lemma({
   takes: "Model Model Config State Event Int Model Name Name Relation Relation",
-  given: (g, h, c, s, e, _j, ...watched) => ({
-    steps: mayStep(g, c, s, e) && ready(g, c, s) && ready(h, c, after(c, s, e)),
-    lease: !hasLease(after(c, s, e)) || isLatest(watched[0], s.currentTerm),
-    order: precedes(watched[0], g) && Grows(g, h),
-    arrives: mayHappenToReads(watchOf(...watched), c.id, e),
-    ...areReadsLinked(watchOf(...watched), c.id, s),
+  given: (model, newModel, config, state, event, _effectIndex, ...watched) => ({
+    steps:
+      mayStep(model, config, state, event) &&
+      isCurrentState(model, config, state) &&
+      isCurrentState(newModel, config, after(config, state, event)),
+    lease: !hasLease(after(config, state, event)) || isLatest(watched[0], state.currentTerm),
+    order: precedes(watched[0], model) && ModelGrows(model, newModel),
+    arrives: mayHappenToReads(watchOf(...watched), config.id, event),
+    ...areReadsLinked(watchOf(...watched), config.id, state),
   }),
-  shows: (_g, _h, c, s, e, j, ...watched) => {
-    const { state: n, effects } = step(c, s, e);
-    const watch = watchOf(...watchedAfter(watched, c.id, e, n));
-    return { ...areReadsLinked(watch, c.id, n), ...tellsOfReads(watch, c.id, effects, j) };
+  shows: (_model, _newModel, config, state, event, effectIndex, ...watched) => {
+    const { state: next, effects } = step(config, state, event);
+    const watch = watchOf(...watchedAfter(watched, config.id, event, next));
+    return {
+      ...areReadsLinked(watch, config.id, next),
+      ...tellsOfReads(watch, config.id, effects, effectIndex),
+    };
   },
-  proof: (g, h, c, s, e, j, f) => {
-    const { state: n, effects } = step(c, s, e);
-    const answered = value(() => answeredAt(effects, j));
-    indexIsFresh(f, g, h, c, s, e, answered);
-    indexIsFresh(f, g, h, c, s, e, roundOf(n)?.index ?? 0);
-    knowContract(g, c, s, e, j, "readRules effectRules readEffectRules noticeRules");
+  proof: (model, newModel, config, state, event, effectIndex, oldModel) => {
+    const { state: next, effects } = step(config, state, event);
+    const answered = value(() => answeredAt(effects, effectIndex));
+    stepsReadIndexIsFresh(oldModel, model, newModel, config, state, event, answered);
+    stepsReadIndexIsFresh(
+      oldModel,
+      model,
+      newModel,
+      config,
+      state,
+      event,
+      roundOf(next)?.index ?? 0,
+    );
+    knowContract(
+      model,
+      config,
+      state,
+      event,
+      effectIndex,
+      "readRules effectRules readEffectRules noticeRules",
+    );
   },
 });
 
 export const startsWithoutReads = lemma({
   takes: "Config Disk",
-  given: (c, disk) => canRecover(c, disk),
-  shows: (c, disk) => {
-    const { role } = recover(c, disk).state;
+  given: (config, disk) => canRecover(config, disk),
+  shows: (config, disk) => {
+    const { role } = recover(config, disk).state;
     return role.kind === "follower" && role.reads.length === 0;
   },
-  proof: (c, disk) => byRecover(any("Model"), c, disk),
+  proof: (config, disk) => byRecover(any("Model"), config, disk),
 });
 
 /** Until a read is asked, its moment moves on with the model. */
 function withMoments({ requests }: Cluster, ghost: Ghost): Ghost {
   const moment = (origin: ServerId, read: string): Model =>
-    requests.wasAsked(origin, read) ? ghost.moment(origin, read) : ghost.g;
+    requests.wasAsked(origin, read) ? ghost.moment(origin, read) : ghost.model;
   return { ...ghost, moment };
 }
 
-/** The ghost's record of reads after a step of `id` to the state `n`. */
+/** The ghost's record of reads after a step of `id` to the state `next`. */
 export function readsAfter(
   cluster: Cluster,
   ghost: Ghost,
   id: ServerId,
-  e: Event,
-  n: State,
+  event: Event,
+  next: State,
 ): Ghost {
   const early = (origin: ServerId, read: string): Relation =>
-    watchedAfter(watchedIn(cluster, ghost, origin, read), id, e, n)[4];
+    watchedAfter(watchedIn(cluster, ghost, origin, read), id, event, next)[4];
   return { ...withMoments(cluster, ghost), early };
 }
 
-/** Uses `stepKeepsReads` for the step of `id`, unless that step breaks an assumption. */
-export function keepReads(change: Change, e: Event, { origin, text, j }: Probe): void {
-  const { cluster, ghost, next, id } = change;
+/** Uses `stepKeepsReadInvariant` for the step of `id`, unless that step breaks an assumption. */
+export function keepReads(
+  change: Change,
+  event: Event,
+  { origin, text, effectIndex }: Probe,
+): void {
+  const { cluster, ghost, next: nextGhost, id } = change;
   const { hadLeases, wasAsked } = cluster.requests;
   const { config, state } = cluster.turn(id, cluster.lastTurn(id));
-  if (!keepsRulesOfReads(cluster) || (e.kind === "read" && wasAsked(id, e.read))) return;
-  if (hadLeases && !isTimely(cluster.clocks, id, state, e)) return;
+  if (!keepsRulesOfReads(cluster) || (event.kind === "read" && wasAsked(id, event.read))) return;
+  if (hadLeases && !isTimely(cluster.clocks, id, state, event)) return;
   const watched = watchedIn(cluster, withMoments(cluster, ghost), origin, text);
-  stands(ghost.g, id, 0);
-  knowLease(change, e, watched[0]);
-  stepKeepsReads(ghost.g, next.g, config, state, e, j, ...watched);
+  advanceIsReflexive(ghost.model, id, 0);
+  knowLease(change, event, watched[0]);
+  stepKeepsReadInvariant(
+    ghost.model,
+    nextGhost.model,
+    config,
+    state,
+    event,
+    effectIndex,
+    ...watched,
+  );
 }
 
 /** Takes the first stale answer in the last turn of `id`, and refutes it by watching its read. */
 export function concludeReads(cluster: Cluster, before: Hypothesis, id: ServerId): void {
-  const k = cluster.lastTurn(id);
-  const { effects } = cluster.turn(id, k);
+  const turnNumber = cluster.lastTurn(id);
+  const { effects } = cluster.turn(id, turnNumber);
   const isStale = (it: number): boolean => !isFreshAnswer(cluster, id, at(effects, it));
-  const j = value(() => first(0, effects.length, isStale));
-  if (!within(j, effects)) return;
-  const it = at(effects, j);
+  const effectIndex = value(() => first(0, effects.length, isStale));
+  if (!within(effectIndex, effects)) return;
+  const it = at(effects, effectIndex);
   const text = it.kind === "read-ready" ? it.read : "";
-  before(probeOf({ part: "reads", id, k, j, origin: id, text }));
+  before(probeOf({ part: "reads", id, turnNumber, effectIndex, origin: id, text }));
 }

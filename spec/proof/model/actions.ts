@@ -2,8 +2,8 @@
 import type { ServerId } from "../../../kernel/index.ts";
 import { define, type Model } from "../tactics.ts";
 import type { CoreEntry, HostRole, View } from "./core.ts";
+import { MODEL } from "./definitions.ts";
 import { memoryOf } from "./facts.ts";
-import { MODEL } from "./state.ts";
 
 const FIRST_VIEW: View = {
   term: 0,
@@ -20,10 +20,10 @@ const FIRST_VIEW: View = {
 /** `rest` supplies the fields that mean nothing yet. */
 export const firstModel = define(MODEL, "Model Entry", (rest, founding) => ({
   ...rest,
-  last: (t) => (t === 0 ? 0 : -1),
+  last: (term) => (term === 0 ? 0 : -1),
   entry: () => founding,
   hasLeader: () => false,
-  isCommitted: (_t, i) => i <= 0,
+  isCommitted: (_term, index) => index <= 0,
   requested: () => false,
   voted: () => false,
   stored: () => 0,
@@ -36,93 +36,115 @@ export const firstModel = define(MODEL, "Model Entry", (rest, founding) => ({
   now: () => 0,
   role: () => "follower",
   hasCommit: () => false,
-  reach: () => 0,
+  highestCommit: () => 0,
 }));
 
-/** The memory of `id` becomes `b`, and a write of `b` joins its queue. */
-const withView = (g: Model, id: ServerId, b: View, role: HostRole): Model => ({
-  ...g,
-  view: (p, k) => (p === id && k === g.now(id) + 1 ? b : g.view(p, k)),
-  now: (p) => (p === id ? g.now(id) + 1 : g.now(p)),
-  role: (p) => (p === id ? role : g.role(p)),
+/** The memory of `id` becomes `view`, and a write of `view` joins its queue. */
+const withView = (model: Model, id: ServerId, view: View, role: HostRole): Model => ({
+  ...model,
+  view: (server, position) =>
+    server === id && position === model.now(id) + 1 ? view : model.view(server, position),
+  now: (server) => (server === id ? model.now(id) + 1 : model.now(server)),
+  role: (server) => (server === id ? role : model.role(server)),
 });
 
-export const afterMove = define(MODEL, "Model Name View Name", (g, id, b, role) =>
-  withView(g, id, { ...b }, role as HostRole),
+export const afterMove = define(MODEL, "Model Name View Name", (model, id, view, role) =>
+  withView(model, id, { ...view }, role as HostRole),
 );
 
-export const afterCrash = define(MODEL, "Model Name", (g, id) => ({
-  ...g,
-  now: (p) => (p === id ? g.done(id) : g.now(p)),
-  role: (p) => (p === id ? "follower" : g.role(p)),
+export const afterCrash = define(MODEL, "Model Name", (model, id) => ({
+  ...model,
+  now: (server) => (server === id ? model.done(id) : model.now(server)),
+  role: (server) => (server === id ? "follower" : model.role(server)),
 }));
 
 /** The oldest write ends. Only now does the model record what its view promised. */
-export const afterWrite = define(MODEL, "Model Name", (g, id) => {
-  const b = g.view(id, g.done(id) + 1);
-  const does = (promise: View["promise"], p: ServerId, t: number): boolean =>
-    b.promise === promise && p === id && t === b.term;
+export const afterWrite = define(MODEL, "Model Name", (model, id) => {
+  const view = model.view(id, model.done(id) + 1);
+  const does = (promise: View["promise"], server: ServerId, term: number): boolean =>
+    view.promise === promise && server === id && term === view.term;
   return {
-    ...g,
-    done: (p) => (p === id ? g.done(id) + 1 : g.done(p)),
-    termOnDisk: (p) => (p === id ? b.term : g.termOnDisk(p)),
-    requested: (p, t, i, u) =>
-      g.requested(p, t, i, u) || (does("ask", p, t) && i === b.last - 1 && u === b.lastTerm),
-    voted: (p, t, c) =>
-      g.voted(p, t, c) || ((does("ask", p, t) || does("grant", p, t)) && c === b.vote),
-    stored: (p, t) => (does("take", p, t) ? Math.max(g.stored(p, t), b.upTo - 1) : g.stored(p, t)),
+    ...model,
+    done: (server) => (server === id ? model.done(id) + 1 : model.done(server)),
+    termOnDisk: (server) => (server === id ? view.term : model.termOnDisk(server)),
+    requested: (server, term, index, lastTerm) =>
+      model.requested(server, term, index, lastTerm) ||
+      (does("ask", server, term) && index === view.last - 1 && lastTerm === view.lastTerm),
+    voted: (server, term, candidate) =>
+      model.voted(server, term, candidate) ||
+      ((does("ask", server, term) || does("grant", server, term)) && candidate === view.vote),
+    stored: (server, term) =>
+      does("take", server, term)
+        ? Math.max(model.stored(server, term), view.upTo - 1)
+        : model.stored(server, term),
   };
 });
 
-export const longerView = (a: View): View => ({
-  ...a,
-  last: a.last + 1,
-  lastTerm: a.term,
+export const longerView = (memory: View): View => ({
+  ...memory,
+  last: memory.last + 1,
+  lastTerm: memory.term,
   promise: "take",
-  upTo: a.last + 1,
+  upTo: memory.last + 1,
 });
 
-export const committedView = (a: View, n: number): View => ({
-  ...a,
-  commit: n + 1,
+export const committedView = (memory: View, commitIndex: number): View => ({
+  ...memory,
+  commit: commitIndex + 1,
   promise: "none",
 });
 
 /** A leader acts at once, before its disk knows. */
-function withEntry(g: Model, id: ServerId, it: CoreEntry): Model {
-  const a = memoryOf(g, id);
-  const isNew = (t: number, i: number): boolean => t === a.term && i === a.last;
+function withEntry(model: Model, id: ServerId, it: CoreEntry): Model {
+  const memory = memoryOf(model, id);
+  const isNew = (term: number, index: number): boolean =>
+    term === memory.term && index === memory.last;
   return {
-    ...withView(g, id, longerView(a), "leader"),
-    last: (t) => (t === a.term ? a.last : g.last(t)),
-    entry: (t, i) => (isNew(t, i) ? it : g.entry(t, i)),
-    basis: (t, i) => (isNew(t, i) ? g.reach(t) : g.basis(t, i)),
+    ...withView(model, id, longerView(memory), "leader"),
+    last: (term) => (term === memory.term ? memory.last : model.last(term)),
+    entry: (term, index) => (isNew(term, index) ? it : model.entry(term, index)),
+    commitAtAppend: (term, index) =>
+      isNew(term, index) ? model.highestCommit(term) : model.commitAtAppend(term, index),
   };
 }
 
 export const afterAppend = define(MODEL, "Model Name Entry", withEntry);
 
-export const afterElection = define(MODEL, "Model Name Entry Servers", (g, id, it, quorum) => {
-  const { term, last, lastTerm } = memoryOf(g, id);
-  const entry: Model["entry"] = (t, i) => (t === term ? g.entry(lastTerm, i) : g.entry(t, i));
+export const afterElection = define(MODEL, "Model Name Entry Servers", (model, id, it, quorum) => {
+  const { term: ownTerm, last, lastTerm } = memoryOf(model, id);
+  const entry: Model["entry"] = (term, index) =>
+    term === ownTerm ? model.entry(lastTerm, index) : model.entry(term, index);
   return {
-    ...withEntry({ ...g, entry }, id, it),
-    hasLeader: (t) => t === term || g.hasLeader(t),
-    hasLed: (p, t) => (p === id && t === term) || g.hasLed(p, t),
-    leader: (t) => (t === term ? id : g.leader(t)),
-    election: (t) => (t === term ? { quorum, index: last - 1 } : g.election(t)),
+    ...withEntry({ ...model, entry }, id, it),
+    hasLeader: (term) => term === ownTerm || model.hasLeader(term),
+    hasLed: (server, term) => (server === id && term === ownTerm) || model.hasLed(server, term),
+    leader: (term) => (term === ownTerm ? id : model.leader(term)),
+    election: (term) => (term === ownTerm ? { quorum, index: last - 1 } : model.election(term)),
   };
 });
 
-export const afterCommit = define(MODEL, "Model Name Int Servers", (g, id, n, quorum) => {
-  const a = memoryOf(g, id);
-  return {
-    ...withView(g, id, committedView(a, n), "leader"),
-    hasCommit: (t, i) => (t === a.term && i === n) || g.hasCommit(t, i),
-    commit: (t, i) => (t === a.term && i === n ? { quorum, index: a.last - 1 } : g.commit(t, i)),
-    isCommitted: (t, i) => (a.term <= t && i <= n) || g.isCommitted(t, i),
-    reach: (t) => (a.term <= t ? Math.max(g.reach(t), n) : g.reach(t)),
-    committed: (i) => (i <= g.lastCommitted ? g.committed(i) : g.entry(a.term, i)),
-    lastCommitted: Math.max(g.lastCommitted, n),
-  };
-});
+export const afterCommit = define(
+  MODEL,
+  "Model Name Int Servers",
+  (model, id, commitIndex, quorum) => {
+    const memory = memoryOf(model, id);
+    return {
+      ...withView(model, id, committedView(memory, commitIndex), "leader"),
+      hasCommit: (term, index) =>
+        (term === memory.term && index === commitIndex) || model.hasCommit(term, index),
+      commit: (term, index) =>
+        term === memory.term && index === commitIndex
+          ? { quorum, index: memory.last - 1 }
+          : model.commit(term, index),
+      isCommitted: (term, index) =>
+        (memory.term <= term && index <= commitIndex) || model.isCommitted(term, index),
+      highestCommit: (term) =>
+        memory.term <= term
+          ? Math.max(model.highestCommit(term), commitIndex)
+          : model.highestCommit(term),
+      committed: (index) =>
+        index <= model.lastCommitted ? model.committed(index) : model.entry(memory.term, index),
+      lastCommitted: Math.max(model.lastCommitted, commitIndex),
+    };
+  },
+);

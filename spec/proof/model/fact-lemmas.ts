@@ -2,6 +2,7 @@
 
 import { all, first } from "../../statement/logic.ts";
 import { ALL, define, fold, type Lemma, lemma, type Model, unfold, value } from "../tactics.ts";
+import { isPending, lastCommitTerm, Quorum, SERVERS } from "./definitions.ts";
 import {
   commitsReachBack,
   committedArePlaces,
@@ -20,249 +21,271 @@ import {
   termsGrow,
   winnerIsFirst,
 } from "./facts.ts";
-import { keptBefore } from "./frame.ts";
 import {
-  keepsStored,
+  CommittedIsALeadersLog,
+  DisksKeepAcknowledged,
+  HighestCommits,
+  keepsAcknowledged,
   knowEntry,
   knowModel,
   knowMove,
   knowQueue,
   knowRole,
-  Lawful,
-  Leaders,
-  Logs,
-  Origins,
-  Prefixes,
-  Reach,
-  Requests,
-  Sequence,
-  Stored,
-  Survives,
-  Views,
+  LaterLeadersHave,
+  LeaderLogShape,
+  LeadersWereElected,
+  LogMatching,
+  ModelInvariant,
+  OneVoteRequestPerTerm,
+  ViewsFollowRules,
+  ViewsHaveCommitted,
 } from "./invariant.ts";
 import {
-  Complete,
-  commitsAgree,
   countVotes,
-  hasOneWinner,
-  isComplete,
-  leaderIsComplete,
-  shared,
-  staysNear,
-  Unpassed,
-  witnessOf,
-} from "./safety.ts";
-import { isPending, lastCommitTerm, Quorum, SERVERS } from "./state.ts";
+  inBothQuorums,
+  inCommitQuorum,
+  LeaderCompleteness,
+  laterLeaderHasCommittedPrefix,
+  laterVotersAreNear,
+  leaderCompletenessHolds,
+  leaderHasCommittedEntries,
+  NoNearCommitAfter,
+  winnersTermHasNoLeader,
+} from "./leader-completeness.ts";
+import { leadersHadEntryBefore } from "./preservation.ts";
 
-const given = (g: Model, ..._others: unknown[]): boolean => Lawful(g);
+const given = (model: Model, ..._others: unknown[]): boolean => ModelInvariant(model);
 
-export const byFoundingStays = lemma({
+export const logsBeginWithFoundingEntry = lemma({
   takes: "Model Int",
   given,
   shows: foundingStays,
-  proof(g, t) {
-    knowModel(g);
-    unfold(Sequence, g);
-    unfold(Logs, g, 0, 0);
-    unfold(Logs, g, t, 0);
-    unfold(Logs, g, lastCommitTerm(g), 0);
+  proof(model, term) {
+    knowModel(model);
+    unfold(CommittedIsALeadersLog, model);
+    unfold(LeaderLogShape, model, 0, 0);
+    unfold(LeaderLogShape, model, term, 0);
+    unfold(LeaderLogShape, model, lastCommitTerm(model), 0);
   },
 });
 
-export const byOneLeader = lemma({
+export const atMostOneLeaderPerTerm = lemma({
   takes: "Model Name Name Int",
   given,
   shows: oneLeader,
-  proof(g, p, q, t) {
-    knowModel(g);
-    unfold(Leaders, g, t, p);
-    unfold(Leaders, g, t, q);
+  proof(model, server, other, term) {
+    knowModel(model);
+    unfold(LeadersWereElected, model, term, server);
+    unfold(LeadersWereElected, model, term, other);
   },
 });
 
-export const byLogComesFromLeaders = lemma({
+export const logMatchesCreatorsLog = lemma({
   takes: "Model Int",
   given,
   shows: logComesFromLeaders,
-  proof(g, t) {
-    knowModel(g);
-    unfold(Origins, g, t, ALL);
+  proof(model, term) {
+    knowModel(model);
+    unfold(LogMatching, model, term, ALL);
   },
 });
 
-export const byLogsMatch = lemma({
+export const leadersLogsMatch = lemma({
   takes: "Model Int Int",
   given,
   shows: logsMatch,
-  proof(g, t, u) {
-    byLogComesFromLeaders(g, t);
-    byLogComesFromLeaders(g, u);
+  proof(model, term, otherTerm) {
+    logMatchesCreatorsLog(model, term);
+    logMatchesCreatorsLog(model, otherTerm);
   },
 });
 
-export const byTermsGrow = lemma({
+export const termsInLogNeverFall = lemma({
   takes: "Model Int",
   given,
   shows: termsGrow,
-  proof(g, t) {
-    const falls = (i: number): boolean =>
-      !all(0, i + 1, (j) => g.entry(t, j).term <= g.entry(t, i).term);
-    const i = value(() => first(0, g.last(t) + 1, falls));
-    knowModel(g);
-    unfold(Origins, g, t, i);
-    unfold(Origins, g, g.entry(t, i).term, ALL);
+  proof(model, term) {
+    const falls = (index: number): boolean =>
+      !all(
+        0,
+        index + 1,
+        (earlier) => model.entry(term, earlier).term <= model.entry(term, index).term,
+      );
+    const index = value(() => first(0, model.last(term) + 1, falls));
+    knowModel(model);
+    unfold(LogMatching, model, term, index);
+    unfold(LogMatching, model, model.entry(term, index).term, ALL);
   },
 });
 
-export const byStoredWasSent = lemma({
+export const storedIsWithinLeadersLog = lemma({
   takes: "Model Name Int",
   given,
   shows: storedWasSent,
-  proof(g, id, t) {
-    knowModel(g);
-    unfold(Stored, g, id, t, 0);
+  proof(model, id, term) {
+    knowModel(model);
+    unfold(DisksKeepAcknowledged, model, id, term, 0);
   },
 });
 
-export const byCommitsReachBack = lemma({
+export const commitCoversEarlierIndexes = lemma({
   takes: "Model Int Int Int",
   given,
   shows: commitsReachBack,
-  proof(g, t, u, i) {
-    knowModel(g);
-    unfold(Reach, g, t, u, i);
-    unfold(Reach, g, u, u, ALL);
+  proof(model, term, laterTerm, index) {
+    knowModel(model);
+    unfold(HighestCommits, model, term, laterTerm, index);
+    unfold(HighestCommits, model, laterTerm, laterTerm, ALL);
   },
 });
 
-export const byCommittedIsALog = lemma({
+export const logsMatchCommittedLog = lemma({
   takes: "Model Int",
   given,
   shows: committedIsALog,
-  proof(g, t) {
-    knowModel(g);
-    unfold(Sequence, g);
-    byLogsMatch(g, t, lastCommitTerm(g));
+  proof(model, term) {
+    knowModel(model);
+    unfold(CommittedIsALeadersLog, model);
+    leadersLogsMatch(model, term, lastCommitTerm(model));
   },
 });
 
-export const byCommittedTermsGrow = lemma({
+export const committedTermsNeverFall = lemma({
   takes: "Model",
   given,
   shows: committedTermsGrow,
-  proof(g) {
-    knowModel(g);
-    unfold(Sequence, g);
-    byTermsGrow(g, lastCommitTerm(g));
+  proof(model) {
+    knowModel(model);
+    unfold(CommittedIsALeadersLog, model);
+    termsInLogNeverFall(model, lastCommitTerm(model));
   },
 });
 
-export const byCommittedArePlaces = lemma({
+export const committedEntriesHaveCreators = lemma({
   takes: "Model",
   given,
   shows: committedArePlaces,
-  proof(g) {
-    knowModel(g);
-    unfold(Sequence, g);
-    byLogComesFromLeaders(g, lastCommitTerm(g));
+  proof(model) {
+    knowModel(model);
+    unfold(CommittedIsALeadersLog, model);
+    logMatchesCreatorsLog(model, lastCommitTerm(model));
   },
 });
 
-export const byCurrentLogIsComplete = lemma({
+export const upToDateLogHasLastCommit = lemma({
   takes: "Model Int Int",
   given,
   shows: currentLogIsComplete,
-  proof(g, t, i) {
-    knowModel(g);
-    unfold(Sequence, g);
-    byFoundingStays(g, t);
-    commitsAgree(g, lastCommitTerm(g), g.lastCommitted, t);
-    unfold(Logs, g, t, i);
-    unfold(Logs, g, t, g.lastCommitted);
+  proof(model, term, index) {
+    knowModel(model);
+    unfold(CommittedIsALeadersLog, model);
+    logsBeginWithFoundingEntry(model, term);
+    laterLeaderHasCommittedPrefix(model, lastCommitTerm(model), model.lastCommitted, term);
+    unfold(LeaderLogShape, model, term, index);
+    unfold(LeaderLogShape, model, term, model.lastCommitted);
   },
 });
 
-/** An inner induction along the queue, from the disk to the view `k`. */
-export const queueKeepsStored: Lemma<"Model Name Int Int Int", ""> = lemma({
+/** An inner induction along the queue, from the disk to the view `position`. */
+export const pendingViewsKeepAcknowledged: Lemma<"Model Name Int Int Int", ""> = lemma({
   takes: "Model Name Int Int Int",
-  rank: (g, id, k) => k - g.done(id),
-  given: (g, id, k) => Lawful(g) && isPending(g, id, k),
-  shows: (g, id, k, t, i) => ({
-    term: g.termOnDisk(id) <= g.view(id, k).term,
-    ...keepsStored(g, id, g.view(id, k), t, i),
+  rank: (model, id, position) => position - model.done(id),
+  given: (model, id, position) => ModelInvariant(model) && isPending(model, id, position),
+  shows: (model, id, position, term, index) => ({
+    term: model.termOnDisk(id) <= model.view(id, position).term,
+    ...keepsAcknowledged(model, id, model.view(id, position), term, index),
   }),
-  proof(g, id, k, t, i) {
-    knowModel(g);
-    knowQueue(g, id);
-    unfold(Stored, g, id, t, i);
-    if (k === g.done(id)) return;
-    const a = g.view(id, k - 1);
-    const b = g.view(id, k);
-    queueKeepsStored(g, id, k - 1, t, i);
-    unfold(Views, g, id, k);
-    keptBefore(g, g, t, i, b.term, a.term);
-    if (Survives(g, t, i, b.term)) unfold(Survives, g, t, i, b.term, b.term);
-    knowMove(g, a, b, i);
+  proof(model, id, position, term, index) {
+    knowModel(model);
+    knowQueue(model, id);
+    unfold(DisksKeepAcknowledged, model, id, term, index);
+    if (position === model.done(id)) return;
+    const before = model.view(id, position - 1);
+    const after = model.view(id, position);
+    pendingViewsKeepAcknowledged(model, id, position - 1, term, index);
+    unfold(ViewsFollowRules, model, id, position);
+    leadersHadEntryBefore(model, model, term, index, after.term, before.term);
+    if (LaterLeadersHave(model, term, index, after.term))
+      unfold(LaterLeadersHave, model, term, index, after.term, after.term);
+    knowMove(model, before, after, index);
   },
 });
 
-export const byServerKnows = lemma({
+export const memoryAgreesWithHistory = lemma({
   takes: "Model Name Int",
   given,
   shows: serverKnows,
-  proof(g, id, t) {
-    const { term, commit } = memoryOf(g, id);
-    knowModel(g);
-    knowRole(g, id);
-    unfold(Reach, g, term, t, commit - 1);
-    unfold(Prefixes, g, id, g.now(id));
-    leaderIsComplete(g, t);
-    byStoredWasSent(g, id, term);
-    queueKeepsStored(g, id, g.now(id), term, g.stored(id, term));
+  proof(model, id, term) {
+    const { term: ownTerm, commit } = memoryOf(model, id);
+    knowModel(model);
+    knowRole(model, id);
+    unfold(HighestCommits, model, ownTerm, term, commit - 1);
+    unfold(ViewsHaveCommitted, model, id, model.now(id));
+    leaderHasCommittedEntries(model, term);
+    storedIsWithinLeadersLog(model, id, ownTerm);
+    pendingViewsKeepAcknowledged(model, id, model.now(id), ownTerm, model.stored(id, ownTerm));
   },
 });
 
-export const byWinnerIsFirst = lemma({
+export const winnersTermHasNoLog = lemma({
   takes: "Model Name Members",
   given,
   shows: winnerIsFirst,
-  proof(g, id, members) {
-    if (value(() => winnerIsFirst(g, id, members))) return;
-    const { term, last, lastTerm } = memoryOf(g, id);
-    knowModel(g);
-    knowRole(g, id);
-    hasOneWinner(g, id, countVotes(g, id, term));
-    unfold(Requests, g, id, term, last - 1, lastTerm, 0, 0);
+  proof(model, id, members) {
+    if (value(() => winnerIsFirst(model, id, members))) return;
+    const { term, last, lastTerm } = memoryOf(model, id);
+    knowModel(model);
+    knowRole(model, id);
+    winnersTermHasNoLeader(model, id, countVotes(model, id, term));
+    unfold(OneVoteRequestPerTerm, model, id, term, last - 1, lastTerm, 0, 0);
   },
 });
 
-const thoseBehind = define(SERVERS, "Model", (g) => ({ has: (p) => isBehind(g, p) }));
+const thoseBehind = define(SERVERS, "Model", (model) => ({
+  has: (server) => isBehind(model, server),
+}));
 
 /** The last commit may have counted later voters, but only near ones. */
-export const byNoQuorumIsBehind = lemma({
+export const everyQuorumHasUpToDateServer = lemma({
   takes: "Model Members",
   given,
   shows: noQuorumIsBehind,
-  proof(g, members) {
-    if (value(() => noQuorumIsBehind(g, members))) return;
-    const t = lastCommitTerm(g);
-    const n = g.lastCommitted;
-    const q = thoseBehind(g);
-    knowModel(g);
-    unfold(Sequence, g);
-    byFoundingStays(g, 0);
-    fold(Quorum, g.committed(n), q);
-    if (n === 0) return knowQueue(g, shared(g.committed(n), q, g.committed(n), q));
+  proof(model, members) {
+    if (value(() => noQuorumIsBehind(model, members))) return;
+    const term = lastCommitTerm(model);
+    const commitIndex = model.lastCommitted;
+    const quorum = thoseBehind(model);
+    knowModel(model);
+    unfold(CommittedIsALeadersLog, model);
+    logsBeginWithFoundingEntry(model, 0);
+    fold(Quorum, model.committed(commitIndex), quorum);
+    if (commitIndex === 0)
+      return knowQueue(
+        model,
+        inBothQuorums(model.committed(commitIndex), quorum, model.committed(commitIndex), quorum),
+      );
 
-    const p = witnessOf(g, t, n, g.committed(n), q);
-    const { term, lastTerm } = memoryOf(g, p);
-    const last = Math.max(t, term);
-    isComplete(g, last);
-    fold(Unpassed, g, t, n, t, (u, i) => unfold(Reach, g, u, u, i));
-    staysNear(g, t, n, t, g.commit(t, n).index, t, last);
-    fold(Survives, g, t, n, term, (w) => unfold(Complete, g, last, t, n, w));
-    knowQueue(g, p);
-    queueKeepsStored(g, p, g.now(p), t, n);
-    knowEntry(g, lastTerm, n);
+    const server = inCommitQuorum(model, term, commitIndex, model.committed(commitIndex), quorum);
+    const { term: ownTerm, lastTerm } = memoryOf(model, server);
+    const upToTerm = Math.max(term, ownTerm);
+    leaderCompletenessHolds(model, upToTerm);
+    fold(NoNearCommitAfter, model, term, commitIndex, term, (otherTerm, index) =>
+      unfold(HighestCommits, model, otherTerm, otherTerm, index),
+    );
+    laterVotersAreNear(
+      model,
+      term,
+      commitIndex,
+      term,
+      model.commit(term, commitIndex).index,
+      term,
+      upToTerm,
+    );
+    fold(LaterLeadersHave, model, term, commitIndex, ownTerm, (laterTerm) =>
+      unfold(LeaderCompleteness, model, upToTerm, term, commitIndex, laterTerm),
+    );
+    knowQueue(model, server);
+    pendingViewsKeepAcknowledged(model, server, model.now(server), term, commitIndex);
+    knowEntry(model, lastTerm, commitIndex);
   },
 });

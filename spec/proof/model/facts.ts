@@ -12,121 +12,157 @@ import type { Core, History, Queues, View } from "./core.ts";
 
 type Model = Core & History & Queues;
 
-export const memoryOf = (g: Queues, id: ServerId): View => g.view(id, g.now(id));
+export const memoryOf = (model: Queues, id: ServerId): View => model.view(id, model.now(id));
 
-export const votersIn = (g: Core, v: View): Voters => g.entry(v.lastTerm, v.last - 1).config;
+export const votersIn = (model: Core, view: View): Voters =>
+  model.entry(view.lastTerm, view.last - 1).config;
 
-/** The log of the leader of `u` has an entry of the term `t` at `i`. */
-export const leaderHas = (g: Core, u: Term, t: Term, i: LogIndex): boolean =>
-  0 <= i && i <= g.last(u) && g.entry(u, i).term === t;
+/** The log of the leader of `leaderTerm` has an entry of the term `entryTerm` at `index`. */
+export const leaderHas = (
+  model: Core,
+  leaderTerm: Term,
+  entryTerm: Term,
+  index: LogIndex,
+): boolean =>
+  0 <= index &&
+  index <= model.last(leaderTerm) &&
+  model.entry(leaderTerm, index).term === entryTerm;
 
-export const isPlace = (g: Core, t: Term, i: LogIndex): boolean => leaderHas(g, t, t, i);
+export const leaderCreated = (model: Core, term: Term, index: LogIndex): boolean =>
+  leaderHas(model, term, term, index);
 
-export const viewHas = (g: Core, v: View, t: Term, i: LogIndex): boolean =>
-  i < v.last && leaderHas(g, v.lastTerm, t, i);
+export const viewHas = (model: Core, view: View, term: Term, index: LogIndex): boolean =>
+  index < view.last && leaderHas(model, view.lastTerm, term, index);
 
-/** The log of `v` has the entry that the leader of `t` has at `i`. */
-export const shares = (g: Core, v: View, t: Term, i: LogIndex): boolean =>
-  i <= g.last(t) && viewHas(g, v, g.entry(t, i).term, i);
+/** The log of `view` has the entry that the leader of `term` has at `index`. */
+export const shares = (model: Core, view: View, term: Term, index: LogIndex): boolean =>
+  index <= model.last(term) && viewHas(model, view, model.entry(term, index).term, index);
 
 /** This holds of the first model only. */
-export const hasNoEntries = (g: Core, t: Term): boolean => g.last(t) === (t === 0 ? 0 : -1);
+export const hasNoEntries = (model: Core, term: Term): boolean =>
+  model.last(term) === (term === 0 ? 0 : -1);
 
-export function foundingStays(g: Core & History, t: Term): Clauses {
-  const founding = g.entry(0, 0);
+export function foundingStays(model: Core & History, term: Term): Clauses {
+  const founding = model.entry(0, 0);
   return {
-    first: g.last(0) === 0 && founding.term === 0,
-    inLogs: g.last(t) < 0 || isSame(g.entry(t, 0), founding),
-    isCommitted: g.lastCommitted >= 0 && isSame(g.committed(0), founding),
-    lastTerm: g.committed(g.lastCommitted).term >= 0,
+    first: model.last(0) === 0 && founding.term === 0,
+    inLogs: model.last(term) < 0 || isSame(model.entry(term, 0), founding),
+    isCommitted: model.lastCommitted >= 0 && isSame(model.committed(0), founding),
+    lastTerm: model.committed(model.lastCommitted).term >= 0,
   };
 }
 
-export const oneLeader = (g: History, p: ServerId, q: ServerId, t: Term): boolean =>
-  !g.hasLed(p, t) || !g.hasLed(q, t) || p === q;
+export const oneLeader = (model: History, server: ServerId, other: ServerId, term: Term): boolean =>
+  !model.hasLed(server, term) || !model.hasLed(other, term) || server === other;
 
 /** `holds`, for all `j <= i <= last`. */
-const inPairs = (last: LogIndex, holds: (i: LogIndex, j: LogIndex) => boolean): boolean =>
-  all(0, last + 1, (i) => all(0, i + 1, (j) => holds(i, j)));
+const inPairs = (last: LogIndex, holds: (index: LogIndex, earlier: LogIndex) => boolean): boolean =>
+  all(0, last + 1, (index) => all(0, index + 1, (earlier) => holds(index, earlier)));
 
-export const logsMatch = (g: Core, t: Term, u: Term): boolean =>
+export const logsMatch = (model: Core, term: Term, otherTerm: Term): boolean =>
   inPairs(
-    g.last(t),
-    (i, j) => !leaderHas(g, u, g.entry(t, i).term, i) || isSame(g.entry(t, j), g.entry(u, j)),
+    model.last(term),
+    (index, earlier) =>
+      !leaderHas(model, otherTerm, model.entry(term, index).term, index) ||
+      isSame(model.entry(term, earlier), model.entry(otherTerm, earlier)),
   );
 
-export const logComesFromLeaders = (g: Core, u: Term): boolean =>
-  inPairs(g.last(u), (i, j) => {
-    const t = g.entry(u, i).term;
-    return 0 <= t && t <= u && i <= g.last(t) && isSame(g.entry(u, j), g.entry(t, j));
+export const logComesFromLeaders = (model: Core, term: Term): boolean =>
+  inPairs(model.last(term), (index, earlier) => {
+    const entryTerm = model.entry(term, index).term;
+    return (
+      0 <= entryTerm &&
+      entryTerm <= term &&
+      index <= model.last(entryTerm) &&
+      isSame(model.entry(term, earlier), model.entry(entryTerm, earlier))
+    );
   });
 
-export const termsGrow = (g: Core, t: Term): boolean =>
-  inPairs(g.last(t), (i, j) => g.entry(t, j).term <= g.entry(t, i).term);
-
-export function storedWasSent(g: Core, id: ServerId, t: Term): boolean {
-  const i = g.stored(id, t);
-  return i === 0 || (0 < i && i <= g.last(t) && t <= g.termOnDisk(id));
-}
-
-export const commitsReachBack = (g: Core & History, t: Term, u: Term, i: LogIndex): boolean =>
-  !g.isCommitted(t, i) ||
-  (i <= g.lastCommitted && (u < t || all(0, i + 1, (j) => g.isCommitted(u, j))));
-
-export const committedIsALog = (g: Core & History, t: Term): boolean =>
+export const termsGrow = (model: Core, term: Term): boolean =>
   inPairs(
-    g.lastCommitted,
-    (i, j) => !leaderHas(g, t, g.committed(i).term, i) || isSame(g.entry(t, j), g.committed(j)),
+    model.last(term),
+    (index, earlier) => model.entry(term, earlier).term <= model.entry(term, index).term,
   );
 
-export const committedTermsGrow = (g: History): boolean =>
-  inPairs(g.lastCommitted, (i, j) => g.committed(j).term <= g.committed(i).term);
+export function storedWasSent(model: Core, id: ServerId, term: Term): boolean {
+  const index = model.stored(id, term);
+  return index === 0 || (0 < index && index <= model.last(term) && term <= model.termOnDisk(id));
+}
 
-export const committedArePlaces = (g: Core & History): boolean =>
+export const commitsReachBack = (
+  model: Core & History,
+  term: Term,
+  laterTerm: Term,
+  index: LogIndex,
+): boolean =>
+  !model.isCommitted(term, index) ||
+  (index <= model.lastCommitted &&
+    (laterTerm < term || all(0, index + 1, (earlier) => model.isCommitted(laterTerm, earlier))));
+
+export const committedIsALog = (model: Core & History, term: Term): boolean =>
+  inPairs(
+    model.lastCommitted,
+    (index, earlier) =>
+      !leaderHas(model, term, model.committed(index).term, index) ||
+      isSame(model.entry(term, earlier), model.committed(earlier)),
+  );
+
+export const committedTermsGrow = (model: History): boolean =>
+  inPairs(
+    model.lastCommitted,
+    (index, earlier) => model.committed(earlier).term <= model.committed(index).term,
+  );
+
+export const committedArePlaces = (model: Core & History): boolean =>
   all(
     0,
-    g.lastCommitted + 1,
-    (i) => g.committed(i).term >= 0 && isPlace(g, g.committed(i).term, i),
+    model.lastCommitted + 1,
+    (index) =>
+      model.committed(index).term >= 0 && leaderCreated(model, model.committed(index).term, index),
   );
 
 /** Whether a log with this end is as up-to-date as the committed sequence. TLA+: IsCurrent. */
-export const isCurrent = (g: Core & History, term: Term, index: LogIndex): boolean =>
-  term > commitOf(g).term || (term === commitOf(g).term && index >= commitIndexOf(g));
+export const isCurrent = (model: Core & History, term: Term, index: LogIndex): boolean =>
+  term > commitOf(model).term || (term === commitOf(model).term && index >= commitIndexOf(model));
 
-export function currentLogIsComplete(g: Core & History, t: Term, i: LogIndex): boolean {
-  const n = g.lastCommitted;
-  if (!isPlace(g, t, i) || !isCurrent(g, t, i)) return true;
-  return n <= i && isSame(g.entry(t, n), g.committed(n));
+export function currentLogIsComplete(model: Core & History, term: Term, index: LogIndex): boolean {
+  const commitIndex = model.lastCommitted;
+  if (!leaderCreated(model, term, index) || !isCurrent(model, term, index)) return true;
+  return (
+    commitIndex <= index && isSame(model.entry(term, commitIndex), model.committed(commitIndex))
+  );
 }
 
-export function serverKnows(g: Model, id: ServerId, t: Term): Clauses {
-  const v = memoryOf(g, id);
-  const stored = g.stored(id, v.term);
-  const hasItsTerm = g.hasLeader(v.term) && g.hasLed(id, v.term) && v.lastTerm === v.term;
-  const hasAsked = g.termOnDisk(id) < v.term || g.voted(id, v.term, id);
+export function serverKnows(model: Model, id: ServerId, term: Term): Clauses {
+  const view = memoryOf(model, id);
+  const stored = model.stored(id, view.term);
+  const hasItsTerm =
+    model.hasLeader(view.term) && model.hasLed(id, view.term) && view.lastTerm === view.term;
+  const hasAsked = model.termOnDisk(id) < view.term || model.voted(id, view.term, id);
   return {
-    place: isPlace(g, v.lastTerm, v.last - 1),
-    term: g.termOnDisk(id) <= v.term,
-    commit: g.isCommitted(v.term, v.commit - 1),
-    laterLeader: !g.hasLeader(t) || t < v.term || shares(g, v, t, v.commit - 1),
-    stored: stored === 0 || shares(g, v, v.term, stored),
-    leader: g.role(id) !== "leader" || (hasItsTerm && v.last - 1 === g.last(v.term)),
-    candidate: g.role(id) !== "candidate" || (hasAsked && !g.hasLed(id, v.term)),
+    place: leaderCreated(model, view.lastTerm, view.last - 1),
+    term: model.termOnDisk(id) <= view.term,
+    commit: model.isCommitted(view.term, view.commit - 1),
+    laterLeader:
+      !model.hasLeader(term) || term < view.term || shares(model, view, term, view.commit - 1),
+    stored: stored === 0 || shares(model, view, view.term, stored),
+    leader: model.role(id) !== "leader" || (hasItsTerm && view.last - 1 === model.last(view.term)),
+    candidate: model.role(id) !== "candidate" || (hasAsked && !model.hasLed(id, view.term)),
   };
 }
 
 /** The term of a candidate with a quorum of votes has no log yet. */
-export function winnerIsFirst(g: Model, id: ServerId, members: Configuration): boolean {
-  const v = memoryOf(g, id);
-  const hasWon = isQuorum(members, (p) => g.voted(p, v.term, id));
-  if (g.role(id) !== "candidate" || votersOf(members) !== votersIn(g, v)) return true;
-  return !hasWon || g.last(v.term) < 0;
+export function winnerIsFirst(model: Model, id: ServerId, members: Configuration): boolean {
+  const view = memoryOf(model, id);
+  const hasWon = isQuorum(members, (server) => model.voted(server, view.term, id));
+  if (model.role(id) !== "candidate" || votersOf(members) !== votersIn(model, view)) return true;
+  return !hasWon || model.last(view.term) < 0;
 }
 
-export const isBehind = (g: Model, id: ServerId): boolean =>
-  !isCurrent(g, memoryOf(g, id).lastTerm, memoryOf(g, id).last - 1);
+export const isBehind = (model: Model, id: ServerId): boolean =>
+  !isCurrent(model, memoryOf(model, id).lastTerm, memoryOf(model, id).last - 1);
 
 /** Each quorum of the last committed configuration has a server with all that is committed. */
-export const noQuorumIsBehind = (g: Model, members: Configuration): boolean =>
-  !isQuorum(members, (p) => isBehind(g, p)) ||
-  votersOf(members) !== g.committed(g.lastCommitted).config;
+export const noQuorumIsBehind = (model: Model, members: Configuration): boolean =>
+  !isQuorum(members, (server) => isBehind(model, server)) ||
+  votersOf(members) !== model.committed(model.lastCommitted).config;

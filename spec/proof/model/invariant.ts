@@ -8,15 +8,6 @@ import { isSame } from "../../statement/primitives.ts";
 import { isNear, type Model, predicate, unfold } from "../tactics.ts";
 import type { View } from "./core.ts";
 import {
-  hasNoEntries,
-  isPlace,
-  leaderHas,
-  memoryOf,
-  shares,
-  storedWasSent,
-  viewHas,
-} from "./facts.ts";
-import {
   agree,
   diskOf,
   hasCommitted,
@@ -26,311 +17,398 @@ import {
   Quorum,
   sameLog,
   votersOfCommit,
-} from "./state.ts";
+} from "./definitions.ts";
+import {
+  hasNoEntries,
+  leaderCreated,
+  leaderHas,
+  memoryOf,
+  shares,
+  storedWasSent,
+  viewHas,
+} from "./facts.ts";
 
-/** Each leader after `t`, up to `last`, has the entry of `t` at `i`. */
-export const Survives = predicate({
+/** Each leader after `term`, up to `upToTerm`, has the entry of `term` at `index`. */
+export const LaterLeadersHave = predicate({
   takes: "Model Int Int Int",
   all: "Int",
-  body: (g, t, i, last, w) => !(t < w && w <= last && g.hasLeader(w)) || leaderHas(g, w, t, i),
+  body: (model, term, index, upToTerm, laterTerm) =>
+    !(term < laterTerm && laterTerm <= upToTerm && model.hasLeader(laterTerm)) ||
+    leaderHas(model, laterTerm, term, index),
 });
 
 /** A server votes once in a term, and its disk remembers the vote. */
-export const Votes = predicate({
+export const OneVotePerTerm = predicate({
   takes: "Model",
   all: "Name Int Name Name",
-  body(g, p, t, a, b) {
-    const { term, hasVoted, vote } = diskOf(g, p);
-    if (!g.voted(p, t, a)) return true;
-    const isOnDisk = t < term || (t === term && hasVoted && vote === a);
-    return isOnDisk && t <= g.termOnDisk(a) && (a === b || !g.voted(p, t, b));
+  body(model, server, term, candidate, rival) {
+    const { term: diskTerm, hasVoted, vote } = diskOf(model, server);
+    if (!model.voted(server, term, candidate)) return true;
+    const isOnDisk = term < diskTerm || (term === diskTerm && hasVoted && vote === candidate);
+    return (
+      isOnDisk &&
+      term <= model.termOnDisk(candidate) &&
+      (candidate === rival || !model.voted(server, term, rival))
+    );
   },
 });
 
 /** A candidate names one last entry for a term. */
-export const Requests = predicate({
+export const OneVoteRequestPerTerm = predicate({
   takes: "Model",
   all: "Name Int Int Int Int Int",
-  body: (g, c, t, i, u, j, v) =>
-    !g.requested(c, t, i, u) ||
-    (t <= g.termOnDisk(c) &&
-      u < t &&
-      isPlace(g, u, i) &&
-      (!g.requested(c, t, j, v) || (i === j && u === v))),
+  body: (model, candidate, term, lastIndex, lastTerm, otherIndex, otherTerm) =>
+    !model.requested(candidate, term, lastIndex, lastTerm) ||
+    (term <= model.termOnDisk(candidate) &&
+      lastTerm < term &&
+      leaderCreated(model, lastTerm, lastIndex) &&
+      (!model.requested(candidate, term, otherIndex, otherTerm) ||
+        (lastIndex === otherIndex && lastTerm === otherTerm))),
 });
 
 /** Up to each entry, a log is that of the leader who made the entry. */
-export const Origins = predicate({
+export const LogMatching = predicate({
   takes: "Model",
   all: "Int Int",
-  body(g, t, i) {
-    const { term } = g.entry(t, i);
-    return i < 0 || i > g.last(t) || (0 <= term && term <= t && agree(g, t, term, i));
+  body(model, term, index) {
+    const { term: entryTerm } = model.entry(term, index);
+    return (
+      index < 0 ||
+      index > model.last(term) ||
+      (0 <= entryTerm && entryTerm <= term && agree(model, term, entryTerm, index))
+    );
   },
 });
 
 /** A leader's log is the one with which it was elected, and then entries of its own. */
-export const Logs = predicate({
+export const LeaderLogShape = predicate({
   takes: "Model",
   all: "Int Int",
-  body(g, t, i) {
-    const { index, quorum } = g.election(t);
-    const base = g.entry(t, index);
+  body(model, term, index) {
+    const { index: electedAt, quorum } = model.election(term);
+    const base = model.entry(term, electedAt);
     return {
-      founding: g.entry(0, 0).term === 0 && (g.last(t) < 0 || isSame(g.entry(t, 0), g.entry(0, 0))),
-      size: g.hasLeader(t) ? 1 <= t && 0 <= index && index < g.last(t) : hasNoEntries(g, t),
-      own: !g.hasLeader(t) || isPlace(g, t, i) === (index < i && i <= g.last(t)),
+      founding:
+        model.entry(0, 0).term === 0 &&
+        (model.last(term) < 0 || isSame(model.entry(term, 0), model.entry(0, 0))),
+      size: model.hasLeader(term)
+        ? 1 <= term && 0 <= electedAt && electedAt < model.last(term)
+        : hasNoEntries(model, term),
+      own:
+        !model.hasLeader(term) ||
+        leaderCreated(model, term, index) === (electedAt < index && index <= model.last(term)),
       quorum:
-        !g.hasLeader(t) || (Quorum(base, quorum) && g.entry(t, index + 1).config === base.config),
+        !model.hasLeader(term) ||
+        (Quorum(base, quorum) && model.entry(term, electedAt + 1).config === base.config),
     };
   },
 });
 
-export const Leaders = predicate({
+export const LeadersWereElected = predicate({
   takes: "Model",
   all: "Int Name",
-  body: (g, t, p) => ({
-    one: g.hasLed(p, t) === (g.hasLeader(t) && g.leader(t) === p),
-    term: !g.hasLed(p, t) || t <= g.termOnDisk(p),
-    votes: !(g.hasLeader(t) && g.election(t).quorum.has(p)) || g.voted(p, t, g.leader(t)),
+  body: (model, term, server) => ({
+    one: model.hasLed(server, term) === (model.hasLeader(term) && model.leader(term) === server),
+    term: !model.hasLed(server, term) || term <= model.termOnDisk(server),
+    votes:
+      !(model.hasLeader(term) && model.election(term).quorum.has(server)) ||
+      model.voted(server, term, model.leader(term)),
   }),
 });
 
-/** `p` acknowledged an entry of `t`, and no leader up to `last` lacks it. */
-const isOwed = (g: Model, p: ServerId, t: number, i: number, last: number): boolean =>
-  1 <= i && i <= g.stored(p, t) && isPlace(g, t, i) && Survives(g, t, i, last);
+/** `server` acknowledged an entry of `term`, and no leader up to `upToTerm` lacks it. */
+const mustKeep = (
+  model: Model,
+  server: ServerId,
+  term: number,
+  index: number,
+  upToTerm: number,
+): boolean =>
+  1 <= index &&
+  index <= model.stored(server, term) &&
+  leaderCreated(model, term, index) &&
+  LaterLeadersHave(model, term, index, upToTerm);
 
-/** The view `b` still has what `p` acknowledged. */
-export const keepsStored = (g: Model, p: ServerId, b: View, t: number, i: number): Clauses => ({
-  inTerm: i < 1 || i > g.stored(p, t) || t !== b.term || shares(g, b, t, i),
-  later: !isOwed(g, p, t, i, b.term) || viewHas(g, b, t, i),
+/** The view `view` still has what `server` acknowledged. */
+export const keepsAcknowledged = (
+  model: Model,
+  server: ServerId,
+  view: View,
+  term: number,
+  index: number,
+): Clauses => ({
+  inTerm:
+    index < 1 ||
+    index > model.stored(server, term) ||
+    term !== view.term ||
+    shares(model, view, term, index),
+  later: !mustKeep(model, server, term, index, view.term) || viewHas(model, view, term, index),
 });
 
-export const Stored = predicate({
+export const DisksKeepAcknowledged = predicate({
   takes: "Model",
   all: "Name Int Int",
-  body: (g, p, t, i) => ({
-    sent: storedWasSent(g, p, t),
-    ...keepsStored(g, p, diskOf(g, p), t, i),
+  body: (model, server, term, index) => ({
+    sent: storedWasSent(model, server, term),
+    ...keepsAcknowledged(model, server, diskOf(model, server), term, index),
   }),
 });
 
 /** A candidate has each entry that one of its voters owes. */
-export const Candidates = predicate({
+export const CandidatesHaveAcknowledged = predicate({
   takes: "Model",
   all: "Name Int Int Name Int Int Int",
-  body: (g, p, t, i, c, u, k, v) =>
-    !(isOwed(g, p, t, i, u) && t < u && g.voted(p, u, c) && g.requested(c, u, k, v)) ||
-    (i <= k && leaderHas(g, v, t, i)),
+  body: (model, server, term, index, candidate, laterTerm, lastIndex, lastTerm) =>
+    !(
+      mustKeep(model, server, term, index, laterTerm) &&
+      term < laterTerm &&
+      model.voted(server, laterTerm, candidate) &&
+      model.requested(candidate, laterTerm, lastIndex, lastTerm)
+    ) ||
+    (index <= lastIndex && leaderHas(model, lastTerm, term, index)),
 });
 
 /** So has a leader. */
-export const Elected = predicate({
+export const LeadersHaveAcknowledged = predicate({
   takes: "Model",
   all: "Name Int Int Int",
-  body: (g, p, t, i, u) =>
-    !(isOwed(g, p, t, i, u - 1) && t < u && g.hasLeader(u) && g.election(u).quorum.has(p)) ||
-    leaderHas(g, u, t, i),
+  body: (model, server, term, index, laterTerm) =>
+    !(
+      mustKeep(model, server, term, index, laterTerm - 1) &&
+      term < laterTerm &&
+      model.hasLeader(laterTerm) &&
+      model.election(laterTerm).quorum.has(server)
+    ) || leaderHas(model, laterTerm, term, index),
 });
 
 /** A leader commits an entry of its own, which a quorum has stored. */
-export const Commits = predicate({
+export const CommitsHaveQuorums = predicate({
   takes: "Model",
   all: "Int Int Name",
-  body(g, t, n, p) {
-    if (!g.hasCommit(t, n)) return {};
-    const { index, quorum } = g.commit(t, n);
+  body(model, term, commitIndex, server) {
+    if (!model.hasCommit(term, commitIndex)) return {};
+    const { index, quorum } = model.commit(term, commitIndex);
     return {
-      own: g.hasLeader(t) && 1 <= n && isPlace(g, t, n) && n <= index && isPlace(g, t, index),
-      quorum: Quorum(g.entry(t, index), quorum) && (!quorum.has(p) || n <= g.stored(p, t)),
+      own:
+        model.hasLeader(term) &&
+        1 <= commitIndex &&
+        leaderCreated(model, term, commitIndex) &&
+        commitIndex <= index &&
+        leaderCreated(model, term, index),
+      quorum:
+        Quorum(model.entry(term, index), quorum) &&
+        (!quorum.has(server) || commitIndex <= model.stored(server, term)),
     };
   },
 });
 
 /** The voters change to near ones, after the old ones have committed in the same term. */
-export const Changes = predicate({
+export const ChangesFollowCommits = predicate({
   takes: "Model",
   all: "Int Int Int",
-  body(g, t, j, i) {
-    const old = g.entry(t, j - 1).config;
-    const { config } = g.entry(t, j);
-    if (j <= 0 || !isPlace(g, t, j) || config === old) return true;
-    const n = g.basis(t, j);
-    const isSteady = i < n || j <= i || g.entry(t, i).config === old;
-    return isNear(old, config) && g.hasCommit(t, n) && votersOfCommit(g, t, n) === old && isSteady;
+  body(model, term, changeIndex, index) {
+    const old = model.entry(term, changeIndex - 1).config;
+    const { config } = model.entry(term, changeIndex);
+    if (changeIndex <= 0 || !leaderCreated(model, term, changeIndex) || config === old) return true;
+    const commitIndex = model.commitAtAppend(term, changeIndex);
+    const isSteady =
+      index < commitIndex || changeIndex <= index || model.entry(term, index).config === old;
+    return (
+      isNear(old, config) &&
+      model.hasCommit(term, commitIndex) &&
+      votersOfCommit(model, term, commitIndex) === old &&
+      isSteady
+    );
   },
 });
 
 /** All that Leader Completeness rests on. */
-export const Orderly = predicate({
+export const HistoryInvariant = predicate({
   takes: "Model",
-  body: (g) =>
-    Votes(g) &&
-    Requests(g) &&
-    Origins(g) &&
-    Logs(g) &&
-    Leaders(g) &&
-    Stored(g) &&
-    Candidates(g) &&
-    Elected(g) &&
-    Commits(g) &&
-    Changes(g),
+  body: (model) =>
+    OneVotePerTerm(model) &&
+    OneVoteRequestPerTerm(model) &&
+    LogMatching(model) &&
+    LeaderLogShape(model) &&
+    LeadersWereElected(model) &&
+    DisksKeepAcknowledged(model) &&
+    CandidatesHaveAcknowledged(model) &&
+    LeadersHaveAcknowledged(model) &&
+    CommitsHaveQuorums(model) &&
+    ChangesFollowCommits(model),
 });
 
 /** The committed entries are those of the leader who committed the last of them. */
-export const Sequence = predicate({
+export const CommittedIsALeadersLog = predicate({
   takes: "Model",
-  body: (g) =>
-    hasCommitted(g, lastCommitTerm(g), g.lastCommitted) &&
-    0 <= g.lastCommitted &&
-    isSame(g.committed(0), g.entry(0, 0)) &&
-    (g.lastCommitted === 0 || g.hasCommit(lastCommitTerm(g), g.lastCommitted)),
+  body: (model) =>
+    hasCommitted(model, lastCommitTerm(model), model.lastCommitted) &&
+    0 <= model.lastCommitted &&
+    isSame(model.committed(0), model.entry(0, 0)) &&
+    (model.lastCommitted === 0 || model.hasCommit(lastCommitTerm(model), model.lastCommitted)),
 });
 
-export const Reach = predicate({
+export const HighestCommits = predicate({
   takes: "Model",
   all: "Int Int Int",
-  body(g, t, u, n) {
-    const { term } = g.committed(g.reach(t));
+  body(model, term, otherTerm, index) {
+    const { term: entryTerm } = model.committed(model.highestCommit(term));
     return {
-      range: 0 <= g.reach(t) && g.reach(t) <= g.lastCommitted,
-      isACommit: g.reach(t) === 0 || (term <= t && g.hasCommit(term, g.reach(t))),
-      isHighest: !g.hasCommit(t, n) || n <= g.reach(t),
-      grows: u < t || g.reach(t) <= g.reach(u),
-      isCommitted: g.isCommitted(t, n) === n <= g.reach(t),
+      range: 0 <= model.highestCommit(term) && model.highestCommit(term) <= model.lastCommitted,
+      isACommit:
+        model.highestCommit(term) === 0 ||
+        (entryTerm <= term && model.hasCommit(entryTerm, model.highestCommit(term))),
+      isHighest: !model.hasCommit(term, index) || index <= model.highestCommit(term),
+      grows: otherTerm < term || model.highestCommit(term) <= model.highestCommit(otherTerm),
+      isCommitted: model.isCommitted(term, index) === index <= model.highestCommit(term),
     };
   },
 });
 
-export const Disks = predicate({
+export const DisksMatchHistory = predicate({
   takes: "Model",
   all: "Name",
-  body(g, p) {
-    const { term, last, lastTerm } = diskOf(g, p);
+  body(model, server) {
+    const { term, last, lastTerm } = diskOf(model, server);
     return {
-      queue: 0 <= g.done(p) && g.done(p) <= g.now(p),
-      term: g.termOnDisk(p) === term,
-      ownTermIsStored: term < 1 || lastTerm !== term || last - 1 <= g.stored(p, term),
+      queue: 0 <= model.done(server) && model.done(server) <= model.now(server),
+      term: model.termOnDisk(server) === term,
+      ownTermIsStored: term < 1 || lastTerm !== term || last - 1 <= model.stored(server, term),
     };
   },
 });
 
 /** Each view names an entry that exists, and follows from the view before it. */
-export const Views = predicate({
+export const ViewsFollowRules = predicate({
   takes: "Model",
   all: "Name Int",
-  body(g, p, k) {
-    if (!isPending(g, p, k)) return {};
-    const b = g.view(p, k);
+  body(model, server, position) {
+    if (!isPending(model, server, position)) return {};
+    const view = model.view(server, position);
     return {
-      place: isPlace(g, b.lastTerm, b.last - 1),
-      terms: 0 <= b.lastTerm && b.lastTerm <= b.term && b.term <= memoryOf(g, p).term,
-      move: k === g.done(p) || isMove(g, p, g.view(p, k - 1), b),
-      commit: 1 <= b.commit && b.commit <= b.last && b.commit - 1 <= g.reach(b.term),
+      place: leaderCreated(model, view.lastTerm, view.last - 1),
+      terms:
+        0 <= view.lastTerm &&
+        view.lastTerm <= view.term &&
+        view.term <= memoryOf(model, server).term,
+      move:
+        position === model.done(server) ||
+        isMove(model, server, model.view(server, position - 1), view),
+      commit:
+        1 <= view.commit &&
+        view.commit <= view.last &&
+        view.commit - 1 <= model.highestCommit(view.term),
     };
   },
 });
 
 /** Each view has what it calls committed. */
-export const Prefixes = predicate({
+export const ViewsHaveCommitted = predicate({
   takes: "Model",
   all: "Name Int",
-  body: (g, p, k) =>
-    !isPending(g, p, k) || hasCommitted(g, g.view(p, k).lastTerm, g.view(p, k).commit - 1),
+  body: (model, server, position) =>
+    !isPending(model, server, position) ||
+    hasCommitted(
+      model,
+      model.view(server, position).lastTerm,
+      model.view(server, position).commit - 1,
+    ),
 });
 
 /** The messages that waited for a write are true when they leave. */
-export const Promises = predicate({
+export const PromisesAreRecorded = predicate({
   takes: "Model",
   all: "Name Int",
-  body(g, p, k) {
-    if (k > g.done(p)) return {};
-    const b = g.view(p, k);
+  body(model, server, position) {
+    if (position > model.done(server)) return {};
+    const view = model.view(server, position);
     return {
-      ask: b.promise !== "ask" || g.requested(p, b.term, b.last - 1, b.lastTerm),
-      grant: b.promise !== "grant" || g.voted(p, b.term, b.vote),
-      take: b.promise !== "take" || b.upTo - 1 <= g.stored(p, b.term),
+      ask:
+        view.promise !== "ask" || model.requested(server, view.term, view.last - 1, view.lastTerm),
+      grant: view.promise !== "grant" || model.voted(server, view.term, view.vote),
+      take: view.promise !== "take" || view.upTo - 1 <= model.stored(server, view.term),
     };
   },
 });
 
 /** A candidate keeps the log that it asks with. Its request is queued, or has left. */
-export const Campaigns = predicate({
+export const CandidatesKeepTheirLog = predicate({
   takes: "Model",
   all: "Name Int",
-  body(g, p, k) {
-    if (g.role(p) !== "candidate") return {};
-    const { term, last, lastTerm } = memoryOf(g, p);
-    const b = g.view(p, k);
-    const isInTerm = isPending(g, p, k) && b.term === term;
-    const hasAsked = g.requested(p, term, last - 1, lastTerm) && g.voted(p, term, p);
-    const willAsk = b.promise === "ask" || g.view(p, k - 1).term === term;
+  body(model, server, position) {
+    if (model.role(server) !== "candidate") return {};
+    const { term, last, lastTerm } = memoryOf(model, server);
+    const view = model.view(server, position);
+    const isInTerm = isPending(model, server, position) && view.term === term;
+    const hasAsked =
+      model.requested(server, term, last - 1, lastTerm) && model.voted(server, term, server);
+    const willAsk = view.promise === "ask" || model.view(server, position - 1).term === term;
     return {
-      isNew: !g.hasLed(p, term),
-      log: !isInTerm || sameLog(b, memoryOf(g, p)),
-      asks: !isInTerm || (k === g.done(p) ? hasAsked : willAsk),
+      isNew: !model.hasLed(server, term),
+      log: !isInTerm || sameLog(view, memoryOf(model, server)),
+      asks: !isInTerm || (position === model.done(server) ? hasAsked : willAsk),
     };
   },
 });
 
 /** A leader's memory has the whole log of its term, and all of its commits. */
-export const Reigns = predicate({
+export const LeadersHoldTheirLog = predicate({
   takes: "Model",
   all: "Name Int",
-  body(g, p, n) {
-    if (g.role(p) !== "leader") return {};
-    const { term, last, lastTerm, commit } = memoryOf(g, p);
+  body(model, server, commitIndex) {
+    if (model.role(server) !== "leader") return {};
+    const { term, last, lastTerm, commit } = memoryOf(model, server);
     return {
-      log: g.hasLed(p, term) && lastTerm === term && last - 1 === g.last(term),
-      commits: !g.hasCommit(term, n) || n < commit,
+      log: model.hasLed(server, term) && lastTerm === term && last - 1 === model.last(term),
+      commits: !model.hasCommit(term, commitIndex) || commitIndex < commit,
     };
   },
 });
 
 /** The whole invariant. */
-export const Lawful = predicate({
+export const ModelInvariant = predicate({
   takes: "Model",
-  body: (g) =>
-    Orderly(g) &&
-    Sequence(g) &&
-    Reach(g) &&
-    Disks(g) &&
-    Views(g) &&
-    Prefixes(g) &&
-    Promises(g) &&
-    Campaigns(g) &&
-    Reigns(g),
+  body: (model) =>
+    HistoryInvariant(model) &&
+    CommittedIsALeadersLog(model) &&
+    HighestCommits(model) &&
+    DisksMatchHistory(model) &&
+    ViewsFollowRules(model) &&
+    ViewsHaveCommitted(model) &&
+    PromisesAreRecorded(model) &&
+    CandidatesKeepTheirLog(model) &&
+    LeadersHoldTheirLog(model),
 });
 
-export function knowModel(g: Model): void {
-  unfold(Lawful, g);
-  unfold(Orderly, g);
+export function knowModel(model: Model): void {
+  unfold(ModelInvariant, model);
+  unfold(HistoryInvariant, model);
 }
 
-export function knowEntry(g: Model, t: number, i: number): void {
-  unfold(Origins, g, t, i);
-  unfold(Logs, g, t, i);
+export function knowEntry(model: Model, term: number, index: number): void {
+  unfold(LogMatching, model, term, index);
+  unfold(LeaderLogShape, model, term, index);
 }
 
-export function knowQueue(g: Model, p: ServerId): void {
-  unfold(Disks, g, p);
-  unfold(Views, g, p, g.done(p));
-  unfold(Views, g, p, g.now(p));
+export function knowQueue(model: Model, server: ServerId): void {
+  unfold(DisksMatchHistory, model, server);
+  unfold(ViewsFollowRules, model, server, model.done(server));
+  unfold(ViewsFollowRules, model, server, model.now(server));
 }
 
-export function knowRole(g: Model, p: ServerId): void {
-  const { term } = memoryOf(g, p);
-  knowQueue(g, p);
-  unfold(Campaigns, g, p, g.done(p));
-  unfold(Reigns, g, p, g.reach(term));
-  unfold(Leaders, g, term, p);
-  unfold(Logs, g, term, g.last(term));
+export function knowRole(model: Model, server: ServerId): void {
+  const { term } = memoryOf(model, server);
+  knowQueue(model, server);
+  unfold(CandidatesKeepTheirLog, model, server, model.done(server));
+  unfold(LeadersHoldTheirLog, model, server, model.highestCommit(term));
+  unfold(LeadersWereElected, model, term, server);
+  unfold(LeaderLogShape, model, term, model.last(term));
 }
 
-/** Learns why a move from `a` to `b` keeps the entry `i` of the leader's log. */
-export function knowMove(g: Model, a: View, b: View, i: number): void {
-  unfold(Origins, g, a.lastTerm, i);
-  unfold(Origins, g, b.term, i);
-  unfold(Origins, g, a.lastTerm, b.upTo - 1);
-  unfold(Origins, g, b.term, b.upTo - 1);
+/** Learns why a move from `before` to `after` keeps the entry `index` of the leader's log. */
+export function knowMove(model: Model, before: View, after: View, index: number): void {
+  unfold(LogMatching, model, before.lastTerm, index);
+  unfold(LogMatching, model, after.term, index);
+  unfold(LogMatching, model, before.lastTerm, after.upTo - 1);
+  unfold(LogMatching, model, after.term, after.upTo - 1);
 }

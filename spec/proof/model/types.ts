@@ -20,7 +20,7 @@ export interface Model extends Core, History, Queues {
   readonly hasCommit: (term: Term, index: LogIndex) => boolean;
   readonly commit: (term: Term, index: LogIndex) => Decision;
   /** The highest index that a leader up to `term` has committed. */
-  readonly reach: (term: Term) => LogIndex;
-  /** The `reach` of a leader when it appended this entry. */
-  readonly basis: (term: Term, index: LogIndex) => LogIndex;
+  readonly highestCommit: (term: Term) => LogIndex;
+  /** The `highestCommit` of a leader when it appended this entry. */
+  readonly commitAtAppend: (term: Term, index: LogIndex) => LogIndex;
 }

@@ -42,12 +42,13 @@ export interface Watch {
 
 export const hasBegun = ({ read, wasAsked }: Watch): boolean => wasAsked(read);
 
-/** The watch after server `id` took `event`, and went to the state `n`. */
-export function watchAfter(watch: Watch, id: ServerId, event: Event, n: State): Watch {
+/** The watch after server `id` took `event`, and went to the state `next`. */
+export function watchAfter(watch: Watch, id: ServerId, event: Event, next: State): Watch {
   const wasAsked = (name: ReadName): boolean =>
     watch.wasAsked(name) ||
     (event.kind === "read" && name.origin === id && name.read === event.read);
-  const isUnused = (name: ReadName): boolean => name.origin === id && isAmong(waitingIn(n), name);
+  const isUnused = (name: ReadName): boolean =>
+    name.origin === id && isAmong(waitingIn(next), name);
   const isEarly = (leader: ServerId, name: ReadName): boolean =>
     watch.isEarly(leader, name) ||
     (leader === id && !wasAsked(watch.read) && wasAsked(name) && !isUnused(name));
@@ -62,20 +63,21 @@ function areEarly(watch: Watch, leader: ServerId, context: readonly ReadName[]):
  * Holds of the present state of each server. Above all, a round with the watched read counts only
  * servers whose disks had no later term than the leader's when that read was asked.
  */
-export function areReadsLinked(watch: Watch, id: ServerId, s: State): Clauses {
+export function areReadsLinked(watch: Watch, id: ServerId, state: State): Clauses {
   const { wasAsked, moment } = watch;
-  const round = roundOf(s);
+  const round = roundOf(state);
   const isWatched = round !== null && isAmong(round.reads, watch.read);
   return {
-    forwarded: each(forwardedBy(s), (read) => wasAsked({ origin: id, read })),
-    waiting: each(waitingIn(s), wasAsked),
-    unused: each(waitingIn(s), (name) => name.origin !== id || !watch.isEarly(id, name)),
+    forwarded: each(forwardedBy(state), (read) => wasAsked({ origin: id, read })),
+    waiting: each(waitingIn(state), wasAsked),
+    unused: each(waitingIn(state), (name) => name.origin !== id || !watch.isEarly(id, name)),
     inRound: round === null || each(round.reads, wasAsked),
     earlyContext: round === null || hasBegun(watch) || areEarly(watch, id, round.context),
     lateContext: !isWatched || !areEarly(watch, id, round.context),
     responses:
-      !isWatched || each(round.acknowledgedBy, (peer) => moment.termOnDisk(peer) <= s.currentTerm),
-    index: !isWatched || (round.index >= 0 && moment.coversUpTo(s.currentTerm, round.index)),
+      !isWatched ||
+      each(round.acknowledgedBy, (peer) => moment.termOnDisk(peer) <= state.currentTerm),
+    index: !isWatched || (round.index >= 0 && moment.coversUpTo(state.currentTerm, round.index)),
   };
 }
 
@@ -88,23 +90,24 @@ function isFresh({ read, moment }: Watch, name: ReadName, index: LogIndex): bool
 }
 
 /** What is true of a message when it leaves its host, and ever after. */
-export function isTrueOfReads(watch: Watch, m: Message): boolean {
-  switch (m.kind) {
+export function isTrueOfReads(watch: Watch, message: Message): boolean {
+  switch (message.kind) {
     case "heartbeat-request":
-      return hasBegun(watch) || areEarly(watch, m.from, m.context);
+      return hasBegun(watch) || areEarly(watch, message.from, message.context);
     case "heartbeat-response":
       return (
-        areEarly(watch, m.to, m.context) ||
-        (hasBegun(watch) && watch.moment.termOnDisk(m.from) <= m.term)
+        areEarly(watch, message.to, message.context) ||
+        (hasBegun(watch) && watch.moment.termOnDisk(message.from) <= message.term)
       );
     case "read-index-request": {
-      const name = { origin: m.from, read: m.read };
-      const showsItsTerm = !sameRead(name, watch.read) || watch.moment.termOnDisk(m.from) <= m.term;
+      const name = { origin: message.from, read: message.read };
+      const showsItsTerm =
+        !sameRead(name, watch.read) || watch.moment.termOnDisk(message.from) <= message.term;
       return watch.wasAsked(name) && showsItsTerm;
     }
     case "read-index-response": {
-      const name = { origin: m.to, read: m.read };
-      return watch.wasAsked(name) && isFresh(watch, name, m.index);
+      const name = { origin: message.to, read: message.read };
+      return watch.wasAsked(name) && isFresh(watch, name, message.index);
     }
     default:
       return true;
