@@ -17,6 +17,7 @@ const parameters = {
     Flag.withDescription("Only the cases with this in their title; may be repeated"),
     Flag.atLeast(0),
   ),
+  theorem: switchFlag("theorem", "Print the whole theorem with its assumptions, and prove nothing"),
   list: switchFlag("list", "Print the titles of the cases"),
   explain: textFlag("explain", "CASE", "Print its premises and goals, and where each is proved"),
   smt: textFlag("smt", "DIR", "Write the proved conditions there, in SMT-LIB"),
@@ -52,7 +53,7 @@ properties of Raft, for any number of servers, terms and entries. So the answers
 and linearizable, and sessions apply a command at most once. Each call also does its duties in
 spec/progress/duties/, by which the ranks of progress fall. It needs the package z3-solver.
 
-  Proved    every condition holds; the theorem is printed, with what it assumes
+  Proved    every condition holds, and so does the theorem that --theorem prints
   Refuted   Node ran a call that breaks the contract; it is printed, also as a test
   Unknown   a condition is neither proved nor refuted
   Refused   the source has a construct outside the subset: see prover/README.md

@@ -169,7 +169,7 @@ export class LemmaRun {
     };
   }
 
-  /** Only the pinned folder of the lemma states anything: not the code, and no hint. */
+  /** Only the trusted folder of the lemma states anything: not the code, and no hint. */
   #formula(callable: Value, args: readonly Value[]): Formula {
     const { place, mode, binders } = this.run;
     const isOfLemma = dirname(place) === dirname(nameOf(this.#lemma.proves).file);

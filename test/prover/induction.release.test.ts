@@ -1,4 +1,4 @@
-/** The proof and the contract need no trust: each planted fault leaves an obligation unproved. */
+/** A mistake in the proof or the contract shows: each planted fault leaves a condition open. */
 import { afterAll, expect, it } from "vitest";
 import { clusterCase, inductionCases } from "../../prover/chain.ts";
 import { coverageOf } from "../../prover/induction/coverage.ts";
