@@ -241,24 +241,29 @@ const FAULTS: Record<string, Fault[]> = {
     [
       "a premise without a source",
       "the event step",
-      "isValid(g) && inMemory",
-      "isValid(g) && s.commitIndex > 0 && inMemory",
+      "isValid(model) && inMemory",
+      "isValid(model) && state.commitIndex > 0 && inMemory",
     ],
     [
       "a step without the premises of the duties",
       "lemma stepKeepsContract",
-      "isDutiful(c, s)",
+      "isDutiful(config, state)",
       "true",
       /open.*isDutiful/,
     ],
   ],
   "spec/proof/cluster/steps.ts": [
-    ["swapped states", "lemma stepKeepsContract", "byWrite(g, c, s, n,", "byWrite(g, c, n, s,"],
+    [
+      "swapped states",
+      "lemma stepKeepsContract",
+      "byWrite(model, config, state, next,",
+      "byWrite(model, config, next, state,",
+    ],
     [
       "a view whose vote is a number",
       "lemma modelFollowsHeartbeat",
-      "numbered(b)",
-      "numbered({ ...b, vote: 5 })",
+      "asArgument(view)",
+      "asArgument({ ...view, vote: 5 })",
       /ends early/,
     ],
   ],
@@ -266,33 +271,33 @@ const FAULTS: Record<string, Fault[]> = {
     [
       "a call of the kernel that may throw",
       "the event step",
-      "returns(step, c, s, e) &&",
+      "returns(step, config, state, event) &&",
       "",
       /open.*kernel returns/,
     ],
     [
       "swapped kinds",
       "lemma modelFollowsEveryStep",
-      "kernelSteps(g, c, s,",
-      "kernelSteps(g, s, c,",
+      "stepKeepsContract(model, config, state,",
+      "stepKeepsContract(model, state, config,",
       /no Config/,
     ],
   ],
   "spec/proof/model/definitions.ts": [
-    ["a second vote", "lemma writeKeepsInvariant", " && b.vote === a.vote", ""],
+    ["a second vote", "lemma writeKeepsInvariant", " && after.vote === before.vote", ""],
     [
       "a vote for a shorter log",
       "lemma writeKeepsInvariant",
-      "!isBefore(b.upToTerm, b.upTo, a.lastTerm, a.last)",
-      "b.upToTerm >= a.lastTerm",
+      "!isBefore(after.upToTerm, after.upTo, before.lastTerm, before.last)",
+      "after.upToTerm >= before.lastTerm",
     ],
     [
       "a late message cuts a log",
       "lemma writeKeepsInvariant",
-      "shares(g, a, b.term, i) ?",
+      "shares(model, before, after.term, index) ?",
       "false ?",
     ],
-    ["a term that falls", "lemma moveKeepsInvariant", "a.term <= b.term &&", ""],
+    ["a term that falls", "lemma moveKeepsInvariant", "before.term <= after.term &&", ""],
     [
       "a kind that replaces another",
       "lemma firstModelHasInvariant",
@@ -310,32 +315,37 @@ const FAULTS: Record<string, Fault[]> = {
   ],
   "spec/proof/model/actions.ts": [
     ["votes at first", "lemma firstModelHasInvariant", "voted: () => false", "voted: () => true"],
-    ["a request for another log", "lemma writeKeepsInvariant", "i === b.last - 1", "i === b.last"],
+    [
+      "a request for another log",
+      "lemma writeKeepsInvariant",
+      "index === view.last - 1",
+      "index === view.last",
+    ],
     [
       "a leader outlives its crash",
       "lemma crashKeepsInvariant",
-      'p === id ? "follower"',
+      'server === id ? "follower"',
       'false ? "follower"',
     ],
     [
       "a step changes other roles",
       "lemma moveKeepsInvariant",
-      "role : g.role(p)",
+      "role : model.role(server)",
       'role : "follower"',
-      /open.*Kept others/,
+      /open.*QueuesKept others/,
     ],
   ],
   "spec/proof/model/action-lemmas.ts": [
     [
       "a follower commits by itself",
       "lemma moveKeepsInvariant",
-      " && g.isCommitted(b.term, i)",
+      "model.isCommitted(after.term, index) &&",
       "",
     ],
     [
       "an election changes the voters",
       "lemma electionKeepsInvariant",
-      " && it.config === lastEntryOf(g, id).config",
+      " && it.config === lastEntryOf(model, id).config",
       "",
     ],
     ["a change to far voters", "lemma appendKeepsInvariant", "isNear: stays", "isNear: true"],
@@ -345,37 +355,32 @@ const FAULTS: Record<string, Fault[]> = {
       "ownCommit: stays",
       "ownCommit: true",
     ],
-    [
-      "two changes at once",
-      "lemma appendKeepsInvariant",
-      "steadyVoters: stays",
-      "steadyVoters: true",
-    ],
+    ["two changes at once", "lemma appendKeepsInvariant", "steadyVoters:", "steadyVoters: true ||"],
     [
       "Figure 8",
       "lemma commitKeepsInvariant",
-      "isPlace(g, memoryOf(g, id).term, n)",
-      "n < memoryOf(g, id).last",
+      "leaderCreated(model, memoryOf(model, id).term, commitIndex)",
+      "commitIndex < memoryOf(model, id).last",
     ],
     [
       "a quorum that lacks the entry",
       "lemma commitKeepsInvariant",
-      "|| n <= g.stored",
-      "|| n - 1 <= g.stored",
+      "|| commitIndex <= model.stored",
+      "|| commitIndex - 1 <= model.stored",
     ],
   ],
   "spec/proof/model/leader-completeness.ts": [
     [
       "a winner without a quorum",
       "lemma winnersTermHasNoLeader",
-      " && Quorum(lastEntryOf(g, id), q)",
+      "Quorum(lastEntryOf(model, id), quorum) &&",
       "",
     ],
     [
       "a set that throws",
       "lemma modelStartsLeaderStep",
-      "(p) => g.voted(p, t, id)",
-      '(p) => { if (p === "a") throw new Error(); return g.voted(p, t, id); }',
+      "(server) => model.voted(server, term, id)",
+      '(server) => { if (server === "a") throw new Error(); return model.voted(server, term, id); }',
       /may be undefined/,
     ],
   ],
@@ -383,13 +388,13 @@ const FAULTS: Record<string, Fault[]> = {
     [
       "a change without a commit",
       "lemma laterVotersAreNear",
-      "config) && g.hasCommit(t, n)",
-      "config)",
+      "model.hasCommit(term, commitIndex) &&",
+      "",
     ],
     [
       "a commit without a quorum",
       "lemma electionMissesNoNearCommit",
-      "Quorum(g.entry(t, index), quorum)",
+      "Quorum(model.entry(term, index), quorum)",
       "true",
     ],
   ],
@@ -397,33 +402,38 @@ const FAULTS: Record<string, Fault[]> = {
     [
       "a quorum that had moved on",
       "lemma readIndexCoversCommits",
-      "termOnDisk(p) <= t",
-      "termOnDisk(p) <= t + 1",
+      "termOnDisk(server) <= term",
+      "termOnDisk(server) <= term + 1",
     ],
     [
       "a read in an unrelated model",
       "lemma noLaterLeaderWithoutVotes",
-      "leads: precedes(f, g)",
-      "leads: Lawful(f)",
+      "precedes(oldModel, model) &&",
+      "ModelInvariant(oldModel) &&",
     ],
   ],
   "spec/proof/model/facts.ts": [
     [
       "logs that always match",
       "lemma leadersLogsMatch",
-      "!leaderHas(g, u, g.entry(t, i).term, i)",
-      "i > g.last(u)",
+      "!leaderHas(model, otherTerm, model.entry(term, index).term, index)",
+      "index > model.last(otherTerm)",
     ],
     [
       "a quorum of any voters",
       "lemma everyQuorumHasUpToDateServer",
-      "votersOf(members) !== g.committed(g.lastCommitted).config",
+      "votersOf(members) !== model.committed(model.lastCommitted).config",
       "false",
     ],
   ],
   "spec/proof/cluster/invariant.ts": [
-    ["swapped states of the model", "the event step", "stateStays(g, h,", "stateStays(h, g,"],
-    ["a clause missing from the invariant", "the event step", "model: isValid(g),", ""],
+    [
+      "swapped states of the model",
+      "the event step",
+      "stateStaysRecorded(model, newModel,",
+      "stateStaysRecorded(newModel, model,",
+    ],
+    ["a clause missing from the invariant", "the event step", "model: isValid(model),", ""],
   ],
   "spec/proof/cluster/ghost.ts": [
     [
@@ -443,12 +453,17 @@ const FAULTS: Record<string, Fault[]> = {
   ],
   "spec/proof/cluster/events.ts": [
     ["an event without a proof", "the event crash", "  crash:", "  other:", /without a proof/],
-    ["a new message without a proof", "the event send", "if (!Told(g, m)) fold(Told, g, m);", ""],
+    [
+      "a new message without a proof",
+      "the event send",
+      "if (!MessageIsTrue(model, message)) fold(MessageIsTrue, model, message);",
+      "",
+    ],
     [
       "a ghost that depends on the probe",
       "the event crash",
       "  crash:",
-      "  crash: (_, ghost) => { let k = 0; return { ghost: { ...ghost, position: () => k }, check: (it) => { k = it.k; } }; }, other:",
+      "  crash: (_, ghost) => { let k = 0; return { ghost: { ...ghost, position: () => k }, check: (it) => { k = it.turnNumber; } }; }, other:",
       /change of the variable k/,
     ],
   ],
@@ -476,7 +491,7 @@ function outcomeOfLemma(text: string, sources = real) {
   const imports = `
     import { all, at, count, first } from "../../statement/logic.ts";
     import { isQuorum } from "../../contract/terms.ts";
-    import { modelWrites as writes } from "../model/steps.ts";
+    import { writeKeepsInvariant as writes } from "../model/action-lemmas.ts";
     import { isSame } from "../../statement/primitives.ts";
     import { ALL, any, define, entryOf, fold, have, inBoth, isNear, isQuorumOf, lemma, predicate, record, unfold, value } from "../tactics.ts";`;
   return outcomeOf("lemma bad", new Map(sources).set(file, real.get(file) + imports + text));
@@ -640,7 +655,11 @@ it("a quorum on an impossible path says nothing about other paths", async () => 
 
 it("a function of the ghost cannot take a relation, which has no number", async () => {
   const sources = new Map(
-    edited("spec/proof/cluster/ghost.ts", 'g: "Model",', 'g: "Model", f: ["Relation", "Bool"],'),
+    edited(
+      "spec/proof/cluster/ghost.ts",
+      'model: "Model",',
+      'model: "Model", f: ["Relation", "Bool"],',
+    ),
   );
   const file = "spec/proof/cluster/invariant.ts";
   sources.set(file, real.get(file)!.replace("...ofLogs(", "odd: ghost.f(() => true), $&"));

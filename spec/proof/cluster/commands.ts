@@ -11,11 +11,13 @@ import { knowContract } from "./steps.ts";
 const isOther = ({ payload }: Entry, command: string): boolean =>
   payload.kind !== "command" || payload.command !== command;
 
+/** No entry in the state's log has this command. */
 export const LogLacks = predicate({
   takes: "State Name",
   body: (state, command) => inLog(state, (index) => isOther(entry(state, index), command)),
 });
 
+/** No entry in the message has this command. */
 export const MessageLacks = predicate({
   takes: "Message Name",
   body: (message, command) =>
@@ -31,6 +33,9 @@ const turnLacks = (
   LogLacks(state, command) &&
   (!sendsAt(effects, effectIndex) || MessageLacks(messageAt(effects, effectIndex), command));
 
+/**
+ * The part of the invariant about commands: if nobody proposed `text`, no turn or message has it.
+ */
 export function ofCommands(
   cluster: Cluster,
   { id, turnNumber, effectIndex, message, text }: Probe,
@@ -45,6 +50,10 @@ export function ofCommands(
   };
 }
 
+/**
+ * If a command is not in a server's log, and the event neither proposes it nor brings it in a
+ * message, then it is not in the log after the step, nor in any message that the step sends.
+ */
 export const stepInventsNoCommand = lemma({
   takes: "Model Config State Event Int Name",
   given: (model, config, state, event, _effectIndex, command) =>
@@ -65,6 +74,10 @@ export const stepInventsNoCommand = lemma({
   },
 });
 
+/**
+ * A command is not in the log of a recovered state if the disk has no entries, or stores an earlier
+ * state whose log lacked the command.
+ */
 export const startInventsNoCommand = lemma({
   takes: "Disk State State Name",
   given: (disk, state, next, command) =>

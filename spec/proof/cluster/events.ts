@@ -88,6 +88,7 @@ import {
   stepAppliesInOrder,
 } from "./state-machines.ts";
 
+/** The first cluster has the invariant, with the first model as its ghost. */
 export function atFirst(founding: Founding, founded: (id: ServerId) => void): Choice {
   const rest = any("Model");
   const foundingEntry = entryOf(0, votersOf(founding.founders));
@@ -282,7 +283,11 @@ export const KEEPS = {
   },
 };
 
-/** The four properties that compare two states. */
+/**
+ * Take any state that any server was in, and the current state of any server. If both match the
+ * model and are recorded in it, then Election Safety, Log Matching, Leader Completeness and State
+ * Machine Safety hold between them. Each follows from the same property of the model.
+ */
 export const anyTwoStatesAreSafe = lemma({
   takes: "Model Config State Config State",
   given: (model, otherConfig, other, config, state) =>

@@ -1,4 +1,7 @@
-/** The ghost and the probe of the invariant: see `prover/induction/rule.ts`. */
+/**
+ * The *ghost* is what the proof keeps beside a cluster. The *probe* holds the variables of the
+ * invariant's "for all". See `prover/induction/rule.ts`.
+ */
 import type { Event, KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
 import { any, type Model, type Relation } from "../tactics.ts";
 
@@ -16,11 +19,16 @@ export interface Ghost {
   readonly answer: (leader: ServerId, id: ServerId) => number;
   /** The step that gave a leader its lease. */
   readonly grant: (leader: ServerId) => { readonly state: State; readonly event: Event };
-  /** The first term from `term` on whose leader has given up leases, or 0. It may send TimeoutNow. */
+  /**
+   * The first term from `term` on whose leader has given up leases, or 0. It may send TimeoutNow.
+   */
   readonly invitation: (term: number) => { readonly term: number; readonly by: ServerId };
 }
 
-/** The invariant holds for all of these. `turnNumber` and `laterTurn` are turns, and `effectIndex` is an effect of `turnNumber`. */
+/**
+ * The invariant holds for all values of these. `turnNumber` and `laterTurn` are turns of the server
+ * `id`, and `effectIndex` is the position of an effect in the first of them.
+ */
 export interface Probe {
   readonly part: "logs" | "machines" | "commands" | "reads" | "leases";
   readonly id: ServerId;

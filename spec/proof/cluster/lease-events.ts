@@ -71,7 +71,9 @@ export function leasesAfterStep(cluster: Cluster, ghost: Ghost, id: ServerId, ev
   return { ...ghost, answer, invitation, grant };
 }
 
-/** Each promise that `id` made in a pending turn up to `turnNumber` now counts from the turn `to`. */
+/**
+ * Each promise that `id` made in a pending turn up to `turnNumber` now counts from the turn `to`.
+ */
 export function movePromises(
   cluster: Cluster,
   ghost: Ghost,

@@ -17,6 +17,7 @@ import { startedBy } from "./lease-timers.ts";
 import { after, mayStep, messageAt, sendsAt } from "./predicates.ts";
 import { knowContract } from "./steps.ts";
 
+/** For how many milliseconds a leader with these settings asks its followers to refuse votes. */
 export const askedBy = (config: KernelConfig): number => config.minimumElectionTimeout ?? 0;
 
 /** A round of heartbeats that may give a lease is named by a read of the leader's own. */
@@ -69,7 +70,7 @@ export function promises(
   return next.currentTerm === term && isBound(next) && ms <= promised;
 }
 
-/** The read is in no round yet. */
+/** The read waits at this leader, and is in no round of heartbeats yet. */
 export const ReadIsWaiting = predicate({
   takes: "State Name Name",
   body: (state, origin, read) => isAmong(waitingIn(state), { origin, read }),
@@ -81,7 +82,14 @@ function knowWaits(state: State, origin: ServerId, read: string): void {
     fold(ReadIsWaiting, state, origin, read);
 }
 
-/** A name goes from waiting into a round, and from there into heartbeats and their responses. */
+/**
+ * In a step, the name of a round of heartbeats moves only one way: from a new or waiting read into
+ * the leader's round, from there into its heartbeats, and from a heartbeat into the response.
+ *
+ * A round that seeks a lease opens only as the lease timer starts, and its heartbeats ask for the
+ * leader's minimum election timeout. A server that responds to such a heartbeat promises to refuse
+ * votes for that long.
+ */
 export const stepTracksRoundNames = lemma({
   takes: "Model Config State Event Int Name Name",
   given: (model, config, state, event) => mayStep(model, config, state, event),
@@ -133,7 +141,15 @@ export const stepTracksRoundNames = lemma({
   },
 });
 
-/** Only a timeout or an invitation frees a server, and only a leader without leases invites. */
+/**
+ * A step keeps a server's promise not to vote. The promise does not shrink, and the server stays
+ * bound and casts no new vote, unless an election timer has ended or a leader has invited a
+ * successor by TimeoutNow.
+ *
+ * Only a leader that has given up leases for its term invites, and others only pass an invitation
+ * on. A leader that relies on a lease has not given up, and its lease timer runs. Terms never fall,
+ * and only a candidate becomes leader, in its own term.
+ */
 export const stepKeepsPromises = lemma({
   takes: "Model Config State Event Int",
   given: (model, config, state, event) => mayStep(model, config, state, event),
@@ -191,7 +207,10 @@ export function backs(config: KernelConfig, state: State, event: Event, server: 
   return goesOn && (isCounted(state, server) || responds);
 }
 
-/** The step from `state` has given the lease that `next` has. */
+/**
+ * The leader and the servers that back its lease by the end of the step from `state` are a quorum
+ * of the latest configuration of `next`.
+ */
 export const LeaseHasQuorum = predicate({
   takes: "Config State Event State",
   body: (config, state, event, next) =>
@@ -204,7 +223,12 @@ export const LeaseHasQuorum = predicate({
 export const keepsLease = (config: KernelConfig, state: State, event: Event): boolean =>
   hasLease(state) && !startedBy(config, state, event).lease;
 
-/** If `state` has a lease, the event `cause` gave it in the state `old`. */
+/**
+ * A leader counts a server for a lease only if that server has responded to the present round. A
+ * leader that has a lease after a step has either just got it from a quorum of such servers, or
+ * keeps its old lease, whose backers are still a quorum of its configuration. The event `cause`
+ * gave that old lease, in the state `old`.
+ */
 export const leaseNeedsQuorumOfResponses = lemma({
   takes: "Model Config State Event State Event Name",
   given: (model, config, state, event) => mayStep(model, config, state, event),

@@ -23,7 +23,12 @@ export const startedBy = (config: KernelConfig, state: State, event: Event): Sta
 const isHeld = (effects: readonly Effect[], end: number, timer: Timer, ms: number): boolean =>
   some(0, end, (effectIndex) => holdsBack(at(effects, effectIndex), timer, ms));
 
-/** An inner induction over the effects before `end`. */
+/**
+ * The contract's summary of the timers that a step has started agrees with the step's effects
+ * before `end`. It reports a lease timer exactly if an effect starts one. If it reports an election
+ * timer or a minimum election timer of more than `ms`, an effect holds that timer back for `ms`.
+ * The proof is an induction over the effects.
+ */
 export const timerSummaryMatchesEffects: Lemma<"Model Config State Event Int Int", ""> = lemma({
   takes: "Model Config State Event Int Int",
   rank: (_model, _config, _state, _event, end) => end,
@@ -46,6 +51,10 @@ export const timerSummaryMatchesEffects: Lemma<"Model Config State Event Int Int
   },
 });
 
+/**
+ * A server that starts with a lease promise on its disk is bound by it again: it refuses votes, and
+ * holds both election timers back for the whole promised time.
+ */
 export const startRenewsPromise = lemma({
   takes: "Config Disk Int",
   given: (config, disk) => canRecover(config, disk),

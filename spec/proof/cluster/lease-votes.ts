@@ -1,6 +1,7 @@
 /**
- * A server that has promised the leader of term `t` votes in no later term, unless a leader has
- * invited a successor. `w` is the first term from `t` on whose leader may have done so, or 0.
+ * A server that has made a promise to the leader of `term` votes in no later term, unless a leader
+ * has invited a successor by TimeoutNow. `inviteTerm` is the first term from `term` on whose leader
+ * may have done so, or 0.
  */
 
 import type { ServerId } from "../../../kernel/index.ts";
@@ -25,12 +26,15 @@ import { backs, LeaseHasQuorum } from "./lease-steps.ts";
 import { configurationsMatchModel, growsAt, knowState } from "./monotonicity.ts";
 import { isCurrentState, LatestConfigurationMatches, ModelGrows, precedes } from "./predicates.ts";
 
+/** Whether an invitation from an earlier term frees servers to vote in `term`. */
 export const isFreed = (inviteTerm: number, term: number): boolean =>
   0 < inviteTerm && inviteTerm < term;
 
+/** Whether a promise to the leader of `term` allows a vote in `voteTerm`. */
 export const mayVote = (term: number, inviteTerm: number, voteTerm: number): boolean =>
   voteTerm <= term || isFreed(inviteTerm, voteTerm);
 
+/** The server has no vote on record in a term after `term`, except in terms after an invitation. */
 export const CastsNoLaterVote = predicate({
   takes: "Model Name Int Int",
   all: "Int Name",
@@ -40,7 +44,11 @@ export const CastsNoLaterVote = predicate({
     mayVote(term, inviteTerm, voteTerm),
 });
 
-/** `newInviteTerm` is `inviteTerm` in the later state `newModel`. */
+/**
+ * Whether the disk of `server` in `newModel` has no term after `term`, or else the server had cast
+ * no later vote, and its disk has gained none that the promise forbids. The invitation may have
+ * moved to the earlier term `newInviteTerm`.
+ */
 function goesOn(
   model: Model,
   newModel: Model,
@@ -63,6 +71,11 @@ function goesOn(
   );
 }
 
+/**
+ * When the model grows, a server still has no vote on record after `term`, except after an
+ * invitation, provided that it had none and its disk has gained none, or that its disk has no later
+ * term at all. The reason is that only a write adds a vote to the model.
+ */
 export const promiserStillCastsNoVote = lemma({
   takes: "Model Model Name Int Int Int",
   given: (model, newModel) => precedes(model, newModel) && ModelInvariant(newModel),
@@ -84,7 +97,10 @@ export const promiserStillCastsNoVote = lemma({
   },
 });
 
-/** The leader abstains, and so does each server that backs its lease. */
+/**
+ * Neither the leader nor a server that backs its lease has a vote on record after `term`, except in
+ * terms after an invitation.
+ */
 export const BackersCastNoLaterVote = predicate({
   takes: "Model Config State Event Int Int",
   all: "Name Int Name",
@@ -98,6 +114,13 @@ const backersOf = define(SERVERS, "Config State Event", (config, state, event) =
   has: (server) => server === config.id || backs(config, state, event, server),
 }));
 
+/**
+ * If a quorum backs a leader's lease, and none of it has voted in a later term except after a later
+ * leader's invitation, then no leader of a later term has committed more, now or at any earlier
+ * moment. So the leader may answer reads alone.
+ *
+ * The first later leader would have needed a vote from that quorum, before anybody could invite.
+ */
 export const leaseExcludesLaterCommits = lemma({
   takes: "Model Model Config State Event State Int Name",
   given: (oldModel, newModel, config, state, event, next, inviteTerm, inviter) => ({

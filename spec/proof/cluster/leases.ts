@@ -1,5 +1,5 @@
 /**
- * The invariant of leases. The probe names a leader `origin` of the term `t`, its round `text`, and
+ * The invariant of leases. The probe names a leader `origin` of `term`, its round `text`, and
  * another server `id`. While the leader's timer runs, a server that it counts keeps its promise.
  */
 import type { Message, ServerId } from "../../../kernel/index.ts";
@@ -26,6 +26,9 @@ import { messageAt, sendsAt } from "./predicates.ts";
 export const lastOf = (cluster: Cluster, id: ServerId): Turn =>
   cluster.turn(id, cluster.lastTurn(id));
 
+/**
+ * The part of the invariant about leases. It holds while hosts keep the rules for names and time.
+ */
 export function ofLeases(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
   if (!cluster.requests.areNamesUnique || !cluster.clocks.areRulesKept || probe.term < 1) return {};
   return {
@@ -36,7 +39,9 @@ export function ofLeases(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses 
   };
 }
 
-/** The message of the effect `effectIndex` in the turn `turnNumber`, which may not have left yet. */
+/**
+ * The message of the effect `effectIndex` in the turn `turnNumber`, which may not have left yet.
+ */
 function queuedAt(cluster: Cluster, { id, turnNumber, effectIndex }: Probe): Message | null {
   const { effects } = cluster.turn(id, turnNumber);
   return turnNumber >= 0 && turnNumber <= cluster.lastTurn(id) && sendsAt(effects, effectIndex)
@@ -56,6 +61,7 @@ function isStored(cluster: Cluster, { answer }: Ghost, { origin, id }: Probe): b
   );
 }
 
+/** Each TimeoutNow goes back to a leader that has given up leases for its term. */
 function ofInvitations(cluster: Cluster, { model, invitation }: Ghost, probe: Probe): Clauses {
   const { term, message } = probe;
   const { term: inviteTerm, by } = invitation(term);
@@ -98,6 +104,9 @@ function ofRounds(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
   };
 }
 
+/**
+ * A leader with a lease has a timer that ends in time, and a quorum that has stored its promise.
+ */
 function ofHolder(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
   const { id, origin } = probe;
   if (!cluster.isUp(origin)) return {};
@@ -116,6 +125,7 @@ function ofHolder(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
   };
 }
 
+/** While the leader's timer runs, a server that has promised neither votes nor campaigns. */
 function ofPromise(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
   const { id, turnNumber, term, time, origin } = probe;
   const answer = ghost.answer(origin, id);

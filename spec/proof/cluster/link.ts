@@ -58,8 +58,9 @@ export function sameView(view: View, other: View): boolean {
 }
 
 /**
- * The history of the cluster that the contract of server `self` refers to, read from the core `model`:
- * how far each server has stored each leader's log, and who has voted for `self` in which term.
+ * The history of the cluster that the contract of server `self` refers to, read from the core
+ * `model`: how far each server has stored each leader's log, and who has voted for `self` in which
+ * term.
  */
 export function pastOf(model: Core, self: ServerId): Past {
   return { stored: model.stored, voted: (id, term) => model.voted(id, term, self) };

@@ -14,7 +14,9 @@ import { votersOf } from "../../statement/voters.ts";
 import type { Core } from "../model/core.ts";
 import { areVoters, lastTerm } from "./link.ts";
 
-/** Whether `members` and `other` have the same voters in any order, and therefore the same quorums. */
+/**
+ * Whether `members` and `other` have the same voters in any order, and therefore the same quorums.
+ */
 export function haveSameVoters(members: Configuration, other: Configuration): boolean {
   const areSame = (ids: readonly ServerId[], otherIds: readonly ServerId[]): boolean =>
     sameNames(ids, otherIds) || isReordered(ids, otherIds);
@@ -105,7 +107,8 @@ export function noChangeBetween(
 }
 
 /**
- * Whether the server's `position`th configuration, if in force at `index`, has the core's voters there.
+ * Whether the server's `position`th configuration, if in force at `index`, has the core's voters
+ * there.
  */
 export function isInForce(model: Core, state: State, position: number, index: LogIndex): boolean {
   if (!isListed(state, position) || index < indexAt(state, position) || index > last(state))

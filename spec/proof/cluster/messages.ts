@@ -29,8 +29,8 @@ function mayCommit(model: Core, term: Term, index: LogIndex): boolean {
 }
 
 /**
- * Whether what `message` says is true of the cluster. Kinds of message that have no case here are not
- * constrained by it, and may even be made up.
+ * Whether what `message` says is true of the cluster. Kinds of message that have no case here are
+ * not constrained by it, and may even be made up.
  */
 export function isTrue(model: Core, message: Message): boolean {
   const { from, term } = message;

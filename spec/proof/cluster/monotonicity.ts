@@ -33,6 +33,7 @@ import {
   VotersFollowEntries,
 } from "./predicates.ts";
 
+/** Learns the invariant of one server for `state`, and how its log lies in the model. */
 export function knowState(model: Model, config: KernelConfig, state: State): void {
   unfold(ServerInvariant, model, config, state);
   unfold(LogIsInModel, model, state);
@@ -43,6 +44,10 @@ export const lastTermOf = (state: State): number => value(() => lastTerm(state))
 export const growsAt = (model: Model, newModel: Model, term: number): void =>
   unfold(ModelGrows, model, newModel, "", "", term, 0, 0);
 
+/**
+ * A state that has the invariant of one server keeps it when the model grows. That invariant only
+ * asks that certain votes and acknowledgements are on record, and records stay.
+ */
 export const serverInvariantStaysTrue = lemma({
   takes: "Model Model Config State",
   given: (model, newModel, config, state) =>
@@ -55,6 +60,10 @@ export const serverInvariantStaysTrue = lemma({
   },
 });
 
+/**
+ * If a state has the invariant of one server, and its log is a piece of a leader's log in the
+ * model, both stay true when the model grows. Leaders only append.
+ */
 export const logStaysInModel = lemma({
   takes: "Model Model Config State",
   given: (model, newModel, config, state) =>
@@ -68,6 +77,10 @@ export const logStaysInModel = lemma({
   },
 });
 
+/**
+ * If a state matches the model, and the model has recorded its leadership and its commits, all of
+ * that stays true when the model grows. So the properties can speak of states of the past.
+ */
 export const stateStaysRecorded = lemma({
   takes: "Model Model Config State",
   given: (model, newModel, config, state) =>
@@ -92,6 +105,10 @@ function indexIn(message: Message): number {
   return "leaderCommit" in message ? message.leaderCommit : 0;
 }
 
+/**
+ * A message that is true stays true when the model grows. That is why it may arrive late, or more
+ * than once.
+ */
 export const messageStaysTrue = lemma({
   takes: "Model Model Message",
   given: (model, newModel, message) => ModelGrows(model, newModel) && MessageIsTrue(model, message),
@@ -113,7 +130,7 @@ export const messageStaysTrue = lemma({
   },
 });
 
-/** `advances` is reflexive. */
+/** A valid model `advances` to itself: doing nothing forgets nothing, and keeps all queues. */
 export const advanceIsReflexive = lemma({
   takes: "Model Name Int",
   given: (model) => isValid(model),
@@ -124,6 +141,10 @@ export const advanceIsReflexive = lemma({
   },
 });
 
+/**
+ * If the model grows from a first state to a second, and from there to a third, it grows from the
+ * first to the third.
+ */
 export const growthIsTransitive = lemma({
   takes: "Model Model Model",
   given: (_oldModel, model, newModel) => ModelGrows(model, newModel),
@@ -138,7 +159,10 @@ export const growthIsTransitive = lemma({
   },
 });
 
-/** `advances` is transitive. */
+/**
+ * Two advances of the model by actions of the same server make one advance. It keeps the server's
+ * views up to `to`, if the first did and the second kept at least as many.
+ */
 export const advanceIsTransitive = lemma({
   takes: "Model Model Model Name Int Int",
   given: (oldModel, model, newModel, id, to, later) =>
@@ -153,7 +177,9 @@ export const advanceIsTransitive = lemma({
   },
 });
 
-/** `OtherLogsUnchanged` is transitive. From `model` to `newModel`, only the log of `next` has grown. */
+/**
+ * `OtherLogsUnchanged` is transitive. From `model` to `newModel`, only the log of `next` has grown.
+ */
 export function chainLogs(
   oldModel: Model,
   model: Model,
@@ -167,6 +193,10 @@ export function chainLogs(
   });
 }
 
+/**
+ * If the model grows and no leader's log changes, it stays true that the voters change only at
+ * configuration entries.
+ */
 export const sameLogsKeepVoters = lemma({
   takes: "Model Model",
   given: (model, newModel) =>
@@ -192,6 +222,11 @@ export function recallServer(model: Model, config: KernelConfig, state: State, t
   unfold(HighestCommits, model, term, term, ALL);
 }
 
+/**
+ * If a state matches the model, each configuration that it lists, and above all its latest, has the
+ * voters that the model has at the same indexes. So the kernel and the model count the same
+ * quorums. The reason is that the state lists each configuration entry of its log.
+ */
 export const configurationsMatchModel = lemma({
   takes: "Model Config State",
   given: (model, config, state) => matchesModel(model, config, state) && VotersFollowEntries(model),
@@ -217,7 +252,10 @@ export const configurationsMatchModel = lemma({
   },
 });
 
-/** The model has recorded all that a state in memory has led or committed. */
+/**
+ * The model has recorded what the state in a server's memory claims. If it leads, the server is on
+ * record as the leader of its term. Up to its commit index, its log is the committed log.
+ */
 export const stateInMemoryIsRecorded = lemma({
   takes: "Model Config State",
   given: (model, config, state) =>

@@ -1,5 +1,5 @@
 /**
- * The actions of the model that one step of the kernel is, from the state `s` to `n`.
+ * The actions of the model that one step of the kernel is, from `state` to `next`.
  *
  * | The step ends | The actions, by their names in `tla/RaftHosts.tla` |
  * | --- | --- |

@@ -1,6 +1,8 @@
 /**
- * The predicates of the proof. In this folder, `g` and `h` are an earlier and a later state of the
- * model. A server with the settings `c` takes the event `e`, and goes from the state `s` to `n`.
+ * The predicates that relate the kernel's states, messages and disks to the model.
+ *
+ * In this folder, `model` and `newModel` are an earlier and a later state of the model. A server
+ * with the settings `config` takes `event`, and goes from `state` to `next`.
  */
 
 import {
@@ -39,6 +41,7 @@ import { changesNameTheirVoters, isInForce, latestIsInForce, staysOrChanges } fr
 import { hasEnded, isPromised, isTrue } from "./messages.ts";
 import { coreAt } from "./moves.ts";
 
+/** The state that `step` returns. */
 export const after = (config: KernelConfig, state: State, event: Event): State =>
   step(config, state, event).state;
 
@@ -61,12 +64,13 @@ export const sendsAt = (effects: readonly Effect[], effectIndex: number): boolea
 export const messageAt = (effects: readonly Effect[], effectIndex: number): Message =>
   (at(effects, effectIndex) as Effect & { message: Message }).message;
 
+/** The settings are as the contract assumes. */
 export const ValidSettings = predicate({
   takes: "Config",
   body: (config) => settings(config),
 });
 
-/** The state has the contract's invariant. */
+/** The state has the invariant of one server, from `spec/contract/invariant.ts`. */
 export const ServerInvariant = predicate({
   takes: "Model Config State",
   body: (model, config, state) => ({
@@ -75,39 +79,50 @@ export const ServerInvariant = predicate({
   }),
 });
 
+/** The state's log is a piece of the log of the leader who created its last entry. */
 export const LogIsInModel = predicate({
   takes: "Model State",
   body: (model, state) => isLinked(model, state),
 });
 
+/**
+ * The model has recorded what the state claims. If the state leads, `id` has led its term. Up to
+ * its commit index, its log is the committed log.
+ */
 export const StateIsRecorded = predicate({
   takes: "Model Name State",
   body: (model, id, state) => wasReached(model, id, state),
 });
 
-/** The message is true. */
+/** What the message asserts, such as a vote or a leader's entries, is recorded in the model. */
 export const MessageIsTrue = predicate({
   takes: "Model Message",
   body: (model, message) =>
     isTrue(model, message) && (message.kind !== "append-entries-rejected" || message.term >= 0),
 });
 
+/** The disk stores this state: its term, its vote, its snapshot and its log. */
 export const DiskHolds = predicate({
   takes: "Disk State",
   body: (disk, state) => holds(disk, state),
 });
 
+/** Leader Append-Only holds from `state` to `next`. */
 export const AppendOnly = predicate({
   takes: "State State",
   body: (state, next) => stepSafety(state, next),
 });
 
+/**
+ * Election Safety, Log Matching, Leader Completeness and State Machine Safety hold between the
+ * state `other` of one server and the present `state` of a server.
+ */
 export const SafetyBetween = predicate({
   takes: "Name State Name State",
   body: (otherId, other, id, state) => safety({ id: otherId, state: other }, { id, state: state }),
 });
 
-/** The event is as the contract assumes. */
+/** The event is as the contract assumes: for example, a vote that arrives was really given. */
 export const EventIsValid = predicate({
   takes: "Model Config State Event",
   body: (model, config, state, event) => given(config, state, event, pastOf(model, config.id)),
@@ -119,7 +134,7 @@ export const mayStep = (model: Model, config: KernelConfig, state: State, event:
   ServerInvariant(model, config, state) &&
   EventIsValid(model, config, state, event);
 
-/** The step keeps the contract's rules for states. */
+/** The step keeps the contract's rules for the next state. */
 export const StepKeepsRules = predicate({
   takes: "Model Config State Event",
   body: (model, config, state, event) => rules(stepOf(model, config, state, event)),
@@ -137,14 +152,14 @@ export const SendsKeepRules = predicate({
   },
 });
 
-/** A disk that holds `state` also holds `next`. */
+/** Any disk that stores `state` also stores `next`. */
 export const NeedsNoWrite = predicate({
   takes: "State State",
   all: "Disk",
   body: (state, next, disk) => !DiskHolds(disk, state) || DiskHolds(disk, next),
 });
 
-/** The write turns a disk that holds `state` into one that holds `next`. */
+/** The write turns any disk that stores `state` into one that stores `next`. */
 export const WriteStores = predicate({
   takes: "State State Effect",
   all: "Disk",
@@ -155,7 +170,7 @@ export const WriteStores = predicate({
       DiskHolds(durableAfter(disk, write), next)),
 });
 
-/** In each leader's log, the voters change only at configuration entries. */
+/** In each leader's log, the voters change only at configuration entries, and as those say. */
 export const VotersFollowEntries = predicate({
   takes: "Model",
   all: "Int Int Int",
@@ -165,13 +180,19 @@ export const VotersFollowEntries = predicate({
   }),
 });
 
-/** The configurations that the state lists are those that the model has in force. */
+/**
+ * Each configuration that the state lists has the model's voters, at each index where it is in
+ * force. A server that joins may list one without voters.
+ */
 export const ConfigurationsMatch = predicate({
   takes: "Model State",
   all: "Int Int",
   body: (model, state, position, index) => isInForce(model, state, position, index),
 });
 
+/**
+ * The state's latest configuration has the model's voters, from its index to the end of the log.
+ */
 export const LatestConfigurationMatches = predicate({
   takes: "Model State",
   body: (model, state) => latestIsInForce(model, state),
@@ -183,7 +204,10 @@ const mayHaveWritten = (model: Model, newModel: Model, server: ServerId, term: n
     ? term === newModel.termOnDisk(server)
     : model.done(server) < newModel.done(server) && model.termOnDisk(server) <= term;
 
-/** `newModel` has forgotten nothing that `model` records, and only writes have added votes. */
+/**
+ * `newModel` has forgotten nothing that `model` records: leaders, their entries, requests, votes,
+ * acknowledgements and commits. Only writes have added votes.
+ */
 export const ModelGrows = predicate({
   takes: "Model Model",
   all: "Name Name Int Int Int",
@@ -227,6 +251,7 @@ export const ModelGrows = predicate({
   }),
 });
 
+/** `oldModel` is an earlier state of `model`, and has the invariant. */
 export const precedes = (oldModel: Model, model: Model): boolean =>
   ModelInvariant(oldModel) && ModelGrows(oldModel, model);
 
@@ -234,6 +259,7 @@ export const precedes = (oldModel: Model, model: Model): boolean =>
 export const isValid = (model: Model): boolean =>
   ModelInvariant(model) && VotersFollowEntries(model);
 
+/** Whether the views are equal in all fields. */
 export const isView = (view: View, other: View): boolean =>
   sameView(view, other) &&
   view.vote === other.vote &&
@@ -241,7 +267,7 @@ export const isView = (view: View, other: View): boolean =>
   view.upTo === other.upTo &&
   view.upToTerm === other.upToTerm;
 
-/** Only the queue of `id` changes, and only after position `to`. */
+/** Only the queue and the role of `id` change, and its queue only after the position `to`. */
 export const QueuesKept = predicate({
   takes: "Model Model Name Int",
   all: "Name Int",
@@ -268,7 +294,10 @@ export const OtherLogsUnchanged = predicate({
 
 export const NO_TERM = -1;
 
-/** After a leader's step from `state` to `next`, `newModel` has the logs and the commits of `coreAt`. */
+/**
+ * After a leader's step from `state` to `next`, `newModel` has the logs and the commits of
+ * `coreAt`.
+ */
 export const LogsFollowLeader = predicate({
   takes: "Model Model State State",
   all: "Int Int",
@@ -300,15 +329,19 @@ export const hasViewOf = (model: Model, id: ServerId, position: number, state: S
   last(state) >= base(state) &&
   sameView(model.view(id, position), viewOf(state, model.view(id, position)));
 
+/** The model has the view and the role of `state` as the memory of `id`. */
 export const inMemory = (model: Model, id: ServerId, state: State): boolean =>
   model.now(id) >= 0 &&
   hasViewOf(model, id, model.now(id), state) &&
   model.role(id) === roleOf(state);
 
+/** The state has the invariant of one server, and its log is in the model. */
 export const matchesModel = (model: Model, config: KernelConfig, state: State): boolean =>
   ServerInvariant(model, config, state) && LogIsInModel(model, state);
 
-/** The server has the sound state `state` in memory, so it can take a step. */
+/**
+ * The state matches a valid model, and is the one in the server's memory, so it can take a step.
+ */
 export const isCurrentState = (model: Model, config: KernelConfig, state: State): boolean =>
   matchesModel(model, config, state) && isValid(model) && inMemory(model, config.id, state);
 
@@ -318,6 +351,7 @@ export const eventIsTrue = (model: Model, id: ServerId, event: Event): boolean =
     ? MessageIsTrue(model, event.message)
     : event.kind !== "persisted" || hasEnded(model, id, event);
 
+/** The server's current state takes a step that keeps the contract's rules and its invariant. */
 export const isContractStep = (
   model: Model,
   config: KernelConfig,
@@ -328,11 +362,13 @@ export const isContractStep = (
   StepKeepsRules(model, config, state, event) &&
   ServerInvariant(model, config, after(config, state, event));
 
-/** The model went from `model` to `newModel` by actions of `id`, which kept its views up to `to`. */
+/**
+ * The model went from `model` to `newModel` by actions of `id`, which kept its views up to `to`.
+ */
 export const advances = (model: Model, newModel: Model, id: ServerId, to: number): boolean =>
   ModelGrows(model, newModel) && isValid(newModel) && QueuesKept(model, newModel, id, to);
 
-/** Those actions only added views. */
+/** The model advanced by actions of `id` that only added views to its queue. */
 export const addsViews = (model: Model, newModel: Model, id: ServerId): boolean =>
   advances(model, newModel, id, model.now(id)) &&
   newModel.done(id) === model.done(id) &&
@@ -342,6 +378,10 @@ export const addsViews = (model: Model, newModel: Model, id: ServerId): boolean 
 export const waits = (id: ServerId, view: View, it: Effect): boolean =>
   it.kind === "send" && !it.early && isPromised(id, view, it.message);
 
+/**
+ * If this effect sends a message, the message is true now, or waits for the write of the view at
+ * `position`, which will make it true.
+ */
 export const sendIsTrue = (
   model: Model,
   id: ServerId,
@@ -364,7 +404,7 @@ export const writeLeadsTo = (state: State, next: State, write: PersistEffect | n
 
 const lastTermOrZero = (state: State): number => (last(state) >= base(state) ? lastTerm(state) : 0);
 
-/** Each message of the step is true in `newModel`, or will be when it leaves. */
+/** Each message of the step is true in the model after the step, or will be when it leaves. */
 export const SendsAreTrue = predicate({
   takes: "Model Config State Event",
   all: "Int",

@@ -1,6 +1,6 @@
 /**
- * Reads are linearizable. The probe names one read, the *watched* one, and `watch.ts` has the
- * formulas about it. `f` is the state of the model just before that read was asked.
+ * Reads are linearizable. The probe names one read, the *watched* one, and `watched-read.ts` has
+ * the formulas about it. `oldModel` is the model just before that read was asked.
  */
 
 import {
@@ -87,7 +87,9 @@ function watchedIn({ requests }: Cluster, ghost: Ghost, origin: ServerId, read: 
   return [ghost.moment(origin, read), origin, read, asked, ghost.early(origin, read)];
 }
 
-/** The watched read after the server `id` has taken the event `event`, and gone to the state `next`. */
+/**
+ * The watched read after the server `id` has taken the event `event`, and gone to the state `next`.
+ */
 function watchedAfter(watched: Watched, id: ServerId, event: Event, next: State): Watched {
   const { wasAsked, isEarly } = watchAfter(watchOf(...watched), id, event, next);
   const asked: Relation = (origin, read) => wasAsked({ origin, read });
@@ -119,6 +121,9 @@ function tellsOfReads(
   };
 }
 
+/**
+ * The part of the invariant about reads: states and messages tell the truth of the watched read.
+ */
 export function ofReads(cluster: Cluster, ghost: Ghost, probe: Probe): Clauses {
   const { id, turnNumber, effectIndex, message, origin, text } = probe;
   const { hadLeases, committedBefore } = cluster.requests;
@@ -153,7 +158,15 @@ function recallReads(
   readIndexCoversCommits(oldModel, model, config.id, state.currentTerm, index);
 }
 
-/** What the model says about a read that a step answers, or puts into a round, at index `index`. */
+/**
+ * `readIndexCoversCommits`, for a step of the kernel and a read that was asked in `oldModel`.
+ *
+ * `term`: the server's disk then had no later term, and a step that ends as a leader keeps its
+ * term. `covers`: an entry of the leader's own term, between its old and its new commit index,
+ * covers all that leaders up to its term had committed. `byOldQuorum`, `byNewQuorum`: if also a
+ * quorum of the leader's configuration, before or after the step, had no later term, the index
+ * covers all that anybody had committed.
+ */
 export const stepsReadIndexIsFresh = lemma({
   takes: "Model Model Model Config State Event Int",
   given: (oldModel, model, newModel, config, state, event) =>
@@ -206,6 +219,13 @@ function answeredAt(effects: readonly Effect[], effectIndex: number): number {
   return it.kind === "send" && it.message.kind === "read-index-response" ? it.message.index : 0;
 }
 
+/**
+ * A step keeps the invariant of the watched read, for the next state and for each effect. Above
+ * all, if it answers that read, the index covers all that was committed when the read was asked.
+ *
+ * A response that carries the read's name was sent after the read was asked, so a quorum of them
+ * shows that no later leader had committed. For a leader with a lease, that is a premise.
+ */
 export const stepKeepsReadInvariant = lemma({
   takes: "Model Model Config State Event Int Model Name Name Relation Relation",
   given: (model, newModel, config, state, event, _effectIndex, ...watched) => ({
@@ -250,6 +270,7 @@ export const stepKeepsReadInvariant = lemma({
   },
 });
 
+/** A server that starts from its disk is a follower, and has no pending reads. */
 export const startsWithoutReads = lemma({
   takes: "Config Disk",
   given: (config, disk) => canRecover(config, disk),

@@ -10,7 +10,10 @@ import { type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
 import { mayStep, within } from "./predicates.ts";
 import { knowContract } from "./steps.ts";
 
-/** The effect is right for a state machine that is at `applied`, and takes it to `appliedNext`. */
+/**
+ * For a state machine that has the entries up to `applied`, the effect applies only the next
+ * committed entries or a later committed snapshot. It takes the machine to `appliedNext`.
+ */
 export const AppliesInOrder = predicate({
   takes: "State Int Effect Int",
   body: (state, applied, it, appliedNext) => ({
@@ -19,7 +22,10 @@ export const AppliesInOrder = predicate({
   }),
 });
 
-/** The same for the effect `effectIndex` of a turn. `applied` is the machine's index before each effect. */
+/**
+ * This effect of a turn has `AppliesInOrder`, and all effects together take the machine to the
+ * commit index. `applied` is the machine's index before each effect.
+ */
 function feeds(
   { state, effects }: Omit<Turn, "config">,
   applied: (effectIndex: number) => number,
@@ -37,6 +43,7 @@ function feeds(
   );
 }
 
+/** The part of the invariant about state machines: each turn goes on where the last one ended. */
 export function ofMachines(
   cluster: Cluster,
   { applied }: Ghost,
@@ -62,6 +69,11 @@ export function ofMachines(
   };
 }
 
+/**
+ * The effects of a step take a state machine from the old commit index to the new one. Each gives
+ * it only the next committed entries or a later committed snapshot, so no entry is skipped or
+ * repeated.
+ */
 export const stepAppliesInOrder = lemma({
   takes: "Model Config State Event Int",
   given: (model, config, state, event) => mayStep(model, config, state, event),
@@ -93,6 +105,10 @@ export const stepAppliesInOrder = lemma({
 export const appliedAtStart = (next: State, effectIndex: number): number =>
   effectIndex === 0 ? 0 : next.commitIndex;
 
+/**
+ * The effects of `recover` take an empty state machine to the recovered commit index, by loading
+ * the disk's snapshot if there is one. They give it nothing that is uncommitted or out of order.
+ */
 export const startAppliesInOrder = lemma({
   takes: "Config Disk Int",
   given: (config, disk) => canRecover(config, disk),

@@ -1,4 +1,4 @@
-/** The effects of the model's actions. Their guards are in `model-steps.ts`. */
+/** What each action does to the model. The guards are the premises in `action-lemmas.ts`. */
 import type { ServerId } from "../../../kernel/index.ts";
 import { define, type Model } from "../tactics.ts";
 import type { CoreEntry, HostRole, View } from "./core.ts";
@@ -17,7 +17,7 @@ const FIRST_VIEW: View = {
   upToTerm: 0,
 };
 
-/** `rest` supplies the fields that mean nothing yet. */
+/** The model before any action. `rest` supplies the fields that mean nothing yet. */
 export const firstModel = define(MODEL, "Model Entry", (rest, founding) => ({
   ...rest,
   last: (term) => (term === 0 ? 0 : -1),
@@ -48,10 +48,12 @@ const withView = (model: Model, id: ServerId, view: View, role: HostRole): Model
   role: (server) => (server === id ? role : model.role(server)),
 });
 
+/** The server goes to a new view in memory, as a follower or a candidate. */
 export const afterMove = define(MODEL, "Model Name View Name", (model, id, view, role) =>
   withView(model, id, { ...view }, role as HostRole),
 );
 
+/** The server loses each view that is not on its disk, and becomes a follower. */
 export const afterCrash = define(MODEL, "Model Name", (model, id) => ({
   ...model,
   now: (server) => (server === id ? model.done(id) : model.now(server)),
@@ -80,6 +82,7 @@ export const afterWrite = define(MODEL, "Model Name", (model, id) => {
   };
 });
 
+/** A leader's view after it has appended one entry. */
 export const longerView = (memory: View): View => ({
   ...memory,
   last: memory.last + 1,
@@ -88,6 +91,7 @@ export const longerView = (memory: View): View => ({
   upTo: memory.last + 1,
 });
 
+/** A leader's view after it has committed up to `commitIndex`. */
 export const committedView = (memory: View, commitIndex: number): View => ({
   ...memory,
   commit: commitIndex + 1,
@@ -108,8 +112,10 @@ function withEntry(model: Model, id: ServerId, it: CoreEntry): Model {
   };
 }
 
+/** The leader `id` appends the entry to the log of its term. */
 export const afterAppend = define(MODEL, "Model Name Entry", withEntry);
 
+/** The candidate's log, with one entry of its own added, becomes the log of its term. */
 export const afterElection = define(MODEL, "Model Name Entry Servers", (model, id, it, quorum) => {
   const { term: ownTerm, last, lastTerm } = memoryOf(model, id);
   const entry: Model["entry"] = (term, index) =>
@@ -123,6 +129,7 @@ export const afterElection = define(MODEL, "Model Name Entry Servers", (model, i
   };
 });
 
+/** The leader `id` commits up to `commitIndex`, which `quorum` has stored. */
 export const afterCommit = define(
   MODEL,
   "Model Name Int Servers",

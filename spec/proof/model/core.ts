@@ -14,7 +14,7 @@ export interface CoreEntry {
 
 /**
  * The *core*: the record of what the disks and the leaders of a cluster have done so far. It only
- * grows. The formulas of this folder call it `model`.
+ * grows.
  */
 export interface Core {
   /**

@@ -1,4 +1,4 @@
-/** The kinds of the model, and words about it. `t`, `u`, `v` and `w` are terms. */
+/** The kinds of the model, as the prover needs them, and definitions about logs and views. */
 import type { ServerId } from "../../../kernel/index.ts";
 import { all } from "../../statement/logic.ts";
 import { isSame } from "../../statement/primitives.ts";
@@ -54,7 +54,7 @@ const viewWith = define(
     ({ term, hasVoted, vote, last, lastTerm, commit, promise, upTo, upToTerm }) as View,
 );
 
-/** The same view, in the form that a lemma can take. */
+/** The same view, in the form that a lemma can take as an argument. */
 export const asArgument = (view: View): View =>
   viewWith(
     view.term,
@@ -68,16 +68,20 @@ export const asArgument = (view: View): View =>
     view.upToTerm,
   );
 
+/** The set is a quorum of the voters that are in force at this entry. */
 export const Quorum = predicate({
   takes: "Entry Servers",
   body: (it, quorum) => isQuorumOf(it.config, quorum.has),
 });
 
+/** The view on the disk of `id`: the oldest in its queue. */
 export const diskOf = (model: Model, id: ServerId): View => model.view(id, model.done(id));
 
+/** Whether the position is in the queue of `id`, from its disk to its memory, both included. */
 export const isPending = (model: Model, id: ServerId, position: number): boolean =>
   model.done(id) <= position && position <= model.now(id);
 
+/** Orders entries by term and then by index, as Raft does to find the more up-to-date log. */
 export const isBefore = (
   term: number,
   index: number,
@@ -85,9 +89,11 @@ export const isBefore = (
   otherIndex: number,
 ): boolean => term < otherTerm || (term === otherTerm && index < otherIndex);
 
+/** The voters whose quorum the leader of `term` counted when it committed `commitIndex`. */
 export const votersOfCommit = (model: Model, term: number, commitIndex: number): Voters =>
   model.entry(term, model.commit(term, commitIndex).index).config;
 
+/** The term of the last committed entry. */
 export const lastCommitTerm = (model: Model): number => model.committed(model.lastCommitted).term;
 
 /** Two leaders have the same entries up to `upTo`. */
@@ -102,10 +108,14 @@ export const hasCommitted = (model: Model, term: number, upTo: number): boolean 
   upTo <= model.lastCommitted &&
   all(0, upTo + 1, (index) => isSame(model.entry(term, index), model.committed(index)));
 
+/** By Log Matching, the index and the term of the last entry determine a log. */
 export const sameLog = (view: View, other: View): boolean =>
   view.last === other.last && view.lastTerm === other.lastTerm;
 
-/** A server changes its log only to that of its leader, and cuts no log that has the entry. */
+/**
+ * The rule of AppendEntries. The server takes its leader's log up to `after.upTo`. If it already
+ * has that entry, its log stays as it is. Otherwise its log now ends with that entry.
+ */
 function mayTake(model: Model, before: View, after: View): boolean {
   const index = after.upTo - 1;
   const endsThere =
@@ -114,12 +124,17 @@ function mayTake(model: Model, before: View, after: View): boolean {
   return isSent && (shares(model, before, after.term, index) ? sameLog(before, after) : endsThere);
 }
 
+/** The election restriction: a vote goes to a request whose log is at least as up-to-date. */
 const mayGrant = (model: Model, before: View, after: View): boolean =>
   after.hasVoted &&
   model.requested(after.vote, after.term, after.upTo - 1, after.upToTerm) &&
   !isBefore(after.upToTerm, after.upTo, before.lastTerm, before.last);
 
-/** The view `after` may follow `before` in the queue of `id`. */
+/**
+ * Raft's rules for one server, which say when the view `after` may follow `before`. The term never
+ * falls. A vote stays for the rest of its term. A candidate asks in a new term, and votes for
+ * itself. Only AppendEntries, or a leader's own append, changes the log.
+ */
 export const isMove = (model: Model, id: ServerId, before: View, after: View): boolean =>
   before.term <= after.term &&
   (before.term < after.term ||

@@ -56,6 +56,10 @@ import { leadersHadEntryBefore } from "./preservation.ts";
 
 const given = (model: Model, ..._others: unknown[]): boolean => ModelInvariant(model);
 
+/**
+ * Each leader's log and the committed log begin with the founding entry, which is the only entry of
+ * term 0. The last committed entry has no negative term.
+ */
 export const logsBeginWithFoundingEntry = lemma({
   takes: "Model Int",
   given,
@@ -69,6 +73,7 @@ export const logsBeginWithFoundingEntry = lemma({
   },
 });
 
+/** Election Safety in the model: two servers that have led the same term are the same server. */
 export const atMostOneLeaderPerTerm = lemma({
   takes: "Model Name Name Int",
   given,
@@ -80,6 +85,10 @@ export const atMostOneLeaderPerTerm = lemma({
   },
 });
 
+/**
+ * Up to any of its entries, a leader's log equals the log of the leader who created that entry. No
+ * entry has a later term than the leader whose log it is in.
+ */
 export const logMatchesCreatorsLog = lemma({
   takes: "Model Int",
   given,
@@ -90,6 +99,10 @@ export const logMatchesCreatorsLog = lemma({
   },
 });
 
+/**
+ * Log Matching in the model: if the logs of two leaders have entries of the same term at an index,
+ * they are equal up to that index. Both equal the log of that entry's creator.
+ */
 export const leadersLogsMatch = lemma({
   takes: "Model Int Int",
   given,
@@ -100,6 +113,7 @@ export const leadersLogsMatch = lemma({
   },
 });
 
+/** In a leader's log, the terms of the entries never fall as the index rises. */
 export const termsInLogNeverFall = lemma({
   takes: "Model Int",
   given,
@@ -118,6 +132,10 @@ export const termsInLogNeverFall = lemma({
   },
 });
 
+/**
+ * What a server has stored in a term does not reach beyond the log of that term's leader. If it has
+ * stored anything in the term, its disk has reached that term.
+ */
 export const storedIsWithinLeadersLog = lemma({
   takes: "Model Name Int",
   given,
@@ -128,6 +146,10 @@ export const storedIsWithinLeadersLog = lemma({
   },
 });
 
+/**
+ * An index that is committed as of some term lies within the committed log. It and all earlier
+ * indexes are also committed as of each later term.
+ */
 export const commitCoversEarlierIndexes = lemma({
   takes: "Model Int Int Int",
   given,
@@ -139,6 +161,10 @@ export const commitCoversEarlierIndexes = lemma({
   },
 });
 
+/**
+ * Log Matching for the committed log: if a leader's log has an entry with the index and the term of
+ * a committed entry, it equals the committed log up to that index.
+ */
 export const logsMatchCommittedLog = lemma({
   takes: "Model Int",
   given,
@@ -150,6 +176,7 @@ export const logsMatchCommittedLog = lemma({
   },
 });
 
+/** In the committed log, the terms of the entries never fall as the index rises. */
 export const committedTermsNeverFall = lemma({
   takes: "Model",
   given,
@@ -161,6 +188,7 @@ export const committedTermsNeverFall = lemma({
   },
 });
 
+/** Each committed entry was created, at its index, by the leader of the entry's term. */
 export const committedEntriesHaveCreators = lemma({
   takes: "Model",
   given,
@@ -172,6 +200,10 @@ export const committedEntriesHaveCreators = lemma({
   },
 });
 
+/**
+ * A log whose last entry is at least as up-to-date as the last committed entry, by term and then by
+ * index, contains that committed entry. This follows from Leader Completeness.
+ */
 export const upToDateLogHasLastCommit = lemma({
   takes: "Model Int Int",
   given,
@@ -186,7 +218,11 @@ export const upToDateLogHasLastCommit = lemma({
   },
 });
 
-/** An inner induction along the queue, from the disk to the view `position`. */
+/**
+ * Each view in a server's queue, from its disk to its memory, still has the entries that the server
+ * has acknowledged, unless a later leader lacked them. Its term is at least that on the disk. The
+ * proof is an induction along the queue.
+ */
 export const pendingViewsKeepAcknowledged: Lemma<"Model Name Int Int Int", ""> = lemma({
   takes: "Model Name Int Int Int",
   rank: (model, id, position) => position - model.done(id),
@@ -211,6 +247,14 @@ export const pendingViewsKeepAcknowledged: Lemma<"Model Name Int Int Int", ""> =
   },
 });
 
+/**
+ * The view in a server's memory agrees with what the model has recorded.
+ *
+ * Its last entry exists, and its term is at least that on its disk. Its commit index is committed,
+ * and each leader of its term or a later one has that entry. It still has what it has stored in its
+ * term. A leader has the whole log of its term. A candidate has not led its term, and has voted for
+ * itself once the term is on disk.
+ */
 export const memoryAgreesWithHistory = lemma({
   takes: "Model Name Int",
   given,
@@ -227,6 +271,10 @@ export const memoryAgreesWithHistory = lemma({
   },
 });
 
+/**
+ * If a candidate has the votes of a quorum of its configuration, its term has no leader's log yet.
+ * This is `winnersTermHasNoLeader`, for a configuration of the kernel.
+ */
 export const winnersTermHasNoLog = lemma({
   takes: "Model Name Members",
   given,
@@ -245,7 +293,13 @@ const thoseBehind = define(SERVERS, "Model", (model) => ({
   has: (server) => isBehind(model, server),
 }));
 
-/** The last commit may have counted later voters, but only near ones. */
+/**
+ * Each quorum of the last committed configuration has a server whose log is at least as up-to-date
+ * as the committed log.
+ *
+ * The last commit may have counted later voters, but only near ones. So its quorum shares a server
+ * with this one, and that server has kept the entry.
+ */
 export const everyQuorumHasUpToDateServer = lemma({
   takes: "Model Members",
   given,

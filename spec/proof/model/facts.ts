@@ -1,6 +1,6 @@
 /**
- * What holds of the model after each event of a run, for all further arguments. The induction on
- * paper uses it. In `fact-lemmas.ts`, `byOneLeader` proves `oneLeader`, and so on.
+ * Facts that hold in every state of the model, for all further arguments. The lemmas of
+ * `fact-lemmas.ts` prove them, and say each in words. The arguments on paper use them too.
  */
 import type { Configuration, LogIndex, ServerId, Term } from "../../../kernel/index.ts";
 import { type Clauses, isQuorum } from "../../contract/terms.ts";
@@ -12,8 +12,10 @@ import type { Core, History, Queues, View } from "./core.ts";
 
 type Model = Core & History & Queues;
 
+/** The view in the memory of `id`: the newest in its queue. */
 export const memoryOf = (model: Queues, id: ServerId): View => model.view(id, model.now(id));
 
+/** The voters at the last entry of the view's log. */
 export const votersIn = (model: Core, view: View): Voters =>
   model.entry(view.lastTerm, view.last - 1).config;
 
@@ -28,9 +30,11 @@ export const leaderHas = (
   index <= model.last(leaderTerm) &&
   model.entry(leaderTerm, index).term === entryTerm;
 
+/** Whether the leader of `term` has created an entry at `index`: the entry (term, index). */
 export const leaderCreated = (model: Core, term: Term, index: LogIndex): boolean =>
   leaderHas(model, term, term, index);
 
+/** Whether the view's log has an entry of `term` at `index`. */
 export const viewHas = (model: Core, view: View, term: Term, index: LogIndex): boolean =>
   index < view.last && leaderHas(model, view.lastTerm, term, index);
 
@@ -38,7 +42,7 @@ export const viewHas = (model: Core, view: View, term: Term, index: LogIndex): b
 export const shares = (model: Core, view: View, term: Term, index: LogIndex): boolean =>
   index <= model.last(term) && viewHas(model, view, model.entry(term, index).term, index);
 
-/** This holds of the first model only. */
+/** The term has no log, except that term 0 has the founding entry. */
 export const hasNoEntries = (model: Core, term: Term): boolean =>
   model.last(term) === (term === 0 ? 0 : -1);
 
@@ -55,7 +59,7 @@ export function foundingStays(model: Core & History, term: Term): Clauses {
 export const oneLeader = (model: History, server: ServerId, other: ServerId, term: Term): boolean =>
   !model.hasLed(server, term) || !model.hasLed(other, term) || server === other;
 
-/** `holds`, for all `j <= i <= last`. */
+/** Whether `holds` is true for all `earlier <= index <= last`. */
 const inPairs = (last: LogIndex, holds: (index: LogIndex, earlier: LogIndex) => boolean): boolean =>
   all(0, last + 1, (index) => all(0, index + 1, (earlier) => holds(index, earlier)));
 
@@ -159,6 +163,7 @@ export function winnerIsFirst(model: Model, id: ServerId, members: Configuration
   return !hasWon || model.last(view.term) < 0;
 }
 
+/** Whether the log in the memory of `id` is less up-to-date than the committed log. */
 export const isBehind = (model: Model, id: ServerId): boolean =>
   !isCurrent(model, memoryOf(model, id).lastTerm, memoryOf(model, id).last - 1);
 

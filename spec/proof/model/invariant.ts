@@ -1,6 +1,8 @@
 /**
  * The invariant of the model. It mostly records what each action checked. Leader Completeness is no
- * part of it, but follows by induction on terms, in `model-safety.ts`.
+ * part of it, but follows by induction on terms, in `leader-completeness.ts`.
+ *
+ * "The entry (term, index)" is the entry that the leader of `term` created at `index`.
  */
 import type { ServerId } from "../../../kernel/index.ts";
 import type { Clauses } from "../../contract/terms.ts";
@@ -28,7 +30,7 @@ import {
   viewHas,
 } from "./facts.ts";
 
-/** Each leader after `term`, up to `upToTerm`, has the entry of `term` at `index`. */
+/** Each leader of a term after `term`, up to `upToTerm`, has the entry (term, index). */
 export const LaterLeadersHave = predicate({
   takes: "Model Int Int Int",
   all: "Int",
@@ -37,7 +39,10 @@ export const LaterLeadersHave = predicate({
     leaderHas(model, laterTerm, term, index),
 });
 
-/** A server votes once in a term, and its disk remembers the vote. */
+/**
+ * A server votes for at most one candidate in a term. Its disk still has that vote, or a later
+ * term. The candidate's disk has reached the term too.
+ */
 export const OneVotePerTerm = predicate({
   takes: "Model",
   all: "Name Int Name Name",
@@ -53,7 +58,10 @@ export const OneVotePerTerm = predicate({
   },
 });
 
-/** A candidate names one last entry for a term. */
+/**
+ * All RequestVotes of a candidate in one term name the same last entry. That entry exists and is of
+ * an earlier term, and the candidate's disk has reached the term of the request.
+ */
 export const OneVoteRequestPerTerm = predicate({
   takes: "Model",
   all: "Name Int Int Int Int Int",
@@ -66,7 +74,10 @@ export const OneVoteRequestPerTerm = predicate({
         (lastIndex === otherIndex && lastTerm === otherTerm))),
 });
 
-/** Up to each entry, a log is that of the leader who made the entry. */
+/**
+ * Log Matching: up to any of its entries, a leader's log equals the log of the leader who created
+ * that entry, whose term is not later.
+ */
 export const LogMatching = predicate({
   takes: "Model",
   all: "Int Int",
@@ -80,7 +91,11 @@ export const LogMatching = predicate({
   },
 });
 
-/** A leader's log is the one with which it was elected, and then entries of its own. */
+/**
+ * A leader's log begins with the founding entry. It is the log with which the leader was elected,
+ * and then at least one entry of the leader's own term, the first of which keeps the voters. A
+ * quorum of those voters elected it. A term without a leader has no entries.
+ */
 export const LeaderLogShape = predicate({
   takes: "Model",
   all: "Int Int",
@@ -104,6 +119,10 @@ export const LeaderLogShape = predicate({
   },
 });
 
+/**
+ * Only one server has led a term, and its disk has reached that term. Each member of the quorum
+ * that elected it has voted for it.
+ */
 export const LeadersWereElected = predicate({
   takes: "Model",
   all: "Int Name",
@@ -116,7 +135,10 @@ export const LeadersWereElected = predicate({
   }),
 });
 
-/** `server` acknowledged an entry of `term`, and no leader up to `upToTerm` lacks it. */
+/**
+ * Whether `server` has acknowledged the entry (term, index) in that term, and each later leader up
+ * to `upToTerm` has the entry. Then none of those leaders can have made the server delete it.
+ */
 const mustKeep = (
   model: Model,
   server: ServerId,
@@ -129,7 +151,10 @@ const mustKeep = (
   leaderCreated(model, term, index) &&
   LaterLeadersHave(model, term, index, upToTerm);
 
-/** The view `view` still has what `server` acknowledged. */
+/**
+ * `view` still has the entry that `server` acknowledged to the leader of `term`: always while it is
+ * in that term, and later if `mustKeep` says so.
+ */
 export const keepsAcknowledged = (
   model: Model,
   server: ServerId,
@@ -145,6 +170,10 @@ export const keepsAcknowledged = (
   later: !mustKeep(model, server, term, index, view.term) || viewHas(model, view, term, index),
 });
 
+/**
+ * A server has acknowledged only entries that the leader had. Its disk still has them, unless a
+ * later leader lacked them.
+ */
 export const DisksKeepAcknowledged = predicate({
   takes: "Model",
   all: "Name Int Int",
@@ -154,7 +183,11 @@ export const DisksKeepAcknowledged = predicate({
   }),
 });
 
-/** A candidate has each entry that one of its voters owes. */
+/**
+ * If a server acknowledged an entry, and voted in a later term, the log that the candidate named
+ * has that entry, provided that all leaders up to that term have it. The reason is the election
+ * restriction (§5.4.1 of the Raft paper).
+ */
 export const CandidatesHaveAcknowledged = predicate({
   takes: "Model",
   all: "Name Int Int Name Int Int Int",
@@ -168,7 +201,10 @@ export const CandidatesHaveAcknowledged = predicate({
     (index <= lastIndex && leaderHas(model, lastTerm, term, index)),
 });
 
-/** So has a leader. */
+/**
+ * If a server acknowledged an entry, and was in the quorum that elected a later leader, that leader
+ * has the entry, provided that all leaders in between have it.
+ */
 export const LeadersHaveAcknowledged = predicate({
   takes: "Model",
   all: "Name Int Int Int",
@@ -181,7 +217,10 @@ export const LeadersHaveAcknowledged = predicate({
     ) || leaderHas(model, laterTerm, term, index),
 });
 
-/** A leader commits an entry of its own, which a quorum has stored. */
+/**
+ * A leader commits only an entry of its own term (§5.4.2 of the Raft paper), which a quorum has
+ * stored. The quorum is one of the voters at `index`, the leader's last entry at that time.
+ */
 export const CommitsHaveQuorums = predicate({
   takes: "Model",
   all: "Int Int Name",
@@ -202,7 +241,11 @@ export const CommitsHaveQuorums = predicate({
   },
 });
 
-/** The voters change to near ones, after the old ones have committed in the same term. */
+/**
+ * The rule for a change of voters. The new voters are near the old ones. Before it appended the
+ * change, the leader had committed an entry of its own term with a quorum of the old voters, and no
+ * other change lies between that entry and this one.
+ */
 export const ChangesFollowCommits = predicate({
   takes: "Model",
   all: "Int Int Int",
@@ -222,7 +265,7 @@ export const ChangesFollowCommits = predicate({
   },
 });
 
-/** All that Leader Completeness rests on. */
+/** The invariants about votes, leaders' logs and commits: all that Leader Completeness rests on. */
 export const HistoryInvariant = predicate({
   takes: "Model",
   body: (model) =>
@@ -238,7 +281,7 @@ export const HistoryInvariant = predicate({
     ChangesFollowCommits(model),
 });
 
-/** The committed entries are those of the leader who committed the last of them. */
+/** The committed log is a prefix of the log of the leader who committed its last entry. */
 export const CommittedIsALeadersLog = predicate({
   takes: "Model",
   body: (model) =>
@@ -248,6 +291,10 @@ export const CommittedIsALeadersLog = predicate({
     (model.lastCommitted === 0 || model.hasCommit(lastCommitTerm(model), model.lastCommitted)),
 });
 
+/**
+ * `highestCommit(term)` is the highest index that a leader up to `term` has committed, or 0. So it
+ * never falls from one term to the next, and `isCommitted` holds exactly up to it.
+ */
 export const HighestCommits = predicate({
   takes: "Model",
   all: "Int Int Int",
@@ -265,6 +312,10 @@ export const HighestCommits = predicate({
   },
 });
 
+/**
+ * A server's queue is not empty, and `termOnDisk` is the term of the view on its disk. If the log
+ * on disk ends with an entry of that term, all of it counts as stored in that term.
+ */
 export const DisksMatchHistory = predicate({
   takes: "Model",
   all: "Name",
@@ -278,7 +329,11 @@ export const DisksMatchHistory = predicate({
   },
 });
 
-/** Each view names an entry that exists, and follows from the view before it. */
+/**
+ * Each view in a server's queue ends with an entry that exists, and follows from the view before it
+ * by `isMove`. Its commit index is within its log, and within what leaders up to its term have
+ * committed.
+ */
 export const ViewsFollowRules = predicate({
   takes: "Model",
   all: "Name Int",
@@ -302,7 +357,7 @@ export const ViewsFollowRules = predicate({
   },
 });
 
-/** Each view has what it calls committed. */
+/** Up to its commit index, the log of each view in a server's queue is the committed log. */
 export const ViewsHaveCommitted = predicate({
   takes: "Model",
   all: "Name Int",
@@ -315,7 +370,10 @@ export const ViewsHaveCommitted = predicate({
     ),
 });
 
-/** The messages that waited for a write are true when they leave. */
+/**
+ * Once a view is on disk, the model has recorded its request for votes, its vote or its
+ * acknowledgement. So the messages that waited for the write are true when they leave.
+ */
 export const PromisesAreRecorded = predicate({
   takes: "Model",
   all: "Name Int",
@@ -331,7 +389,10 @@ export const PromisesAreRecorded = predicate({
   },
 });
 
-/** A candidate keeps the log that it asks with. Its request is queued, or has left. */
+/**
+ * A candidate has not led its term, and its log does not change in that term. Its request for
+ * votes, with its vote for itself, is on disk or in its queue.
+ */
 export const CandidatesKeepTheirLog = predicate({
   takes: "Model",
   all: "Name Int",
@@ -351,7 +412,7 @@ export const CandidatesKeepTheirLog = predicate({
   },
 });
 
-/** A leader's memory has the whole log of its term, and all of its commits. */
+/** A leader's memory has the whole log of its term, and all of that term's commits. */
 export const LeadersHoldTheirLog = predicate({
   takes: "Model",
   all: "Name Int",
@@ -365,7 +426,7 @@ export const LeadersHoldTheirLog = predicate({
   },
 });
 
-/** The whole invariant. */
+/** The whole invariant of the model. */
 export const ModelInvariant = predicate({
   takes: "Model",
   body: (model) =>
@@ -380,22 +441,26 @@ export const ModelInvariant = predicate({
     LeadersHoldTheirLog(model),
 });
 
+/** Learns each predicate of the invariant by name. A proof then unfolds those that it needs. */
 export function knowModel(model: Model): void {
   unfold(ModelInvariant, model);
   unfold(HistoryInvariant, model);
 }
 
+/** Learns where the entry at `index` in the log of the leader of `term` comes from. */
 export function knowEntry(model: Model, term: number, index: number): void {
   unfold(LogMatching, model, term, index);
   unfold(LeaderLogShape, model, term, index);
 }
 
+/** Learns the invariant for the disk and the memory of `server`. */
 export function knowQueue(model: Model, server: ServerId): void {
   unfold(DisksMatchHistory, model, server);
   unfold(ViewsFollowRules, model, server, model.done(server));
   unfold(ViewsFollowRules, model, server, model.now(server));
 }
 
+/** Learns `knowQueue`, and what holds of `server` if it is a candidate or a leader. */
 export function knowRole(model: Model, server: ServerId): void {
   const { term } = memoryOf(model, server);
   knowQueue(model, server);

@@ -1,4 +1,11 @@
-/** Leader Completeness and Election Safety follow from the invariant of one state of the model. */
+/**
+ * Leader Completeness and Election Safety, also across changes of members. Both follow from the
+ * invariant of one state of the model. `../README.md` tells the argument in words.
+ *
+ * Entries are ordered by term and then by index. Two sets of voters are *near* if each quorum of
+ * one shares a server with each quorum of the other. The *base* is the entry that an argument
+ * starts from, mostly the last entry of a candidate.
+ */
 import type { ServerId } from "../../../kernel/index.ts";
 import {
   byNearness,
@@ -44,7 +51,7 @@ import {
 } from "./invariant.ts";
 import type { Servers } from "./types.ts";
 
-/** Leader Completeness, for the leaders up to `upToTerm`. */
+/** Each leader up to `upToTerm` has each entry that the leader of an earlier term committed. */
 export const LeaderCompleteness = predicate({
   takes: "Model Int",
   all: "Int Int Int",
@@ -57,7 +64,10 @@ export const LeaderCompleteness = predicate({
     ) || leaderHas(model, laterTerm, term, commitIndex),
 });
 
-/** Up to the term `upToTerm`, no configuration near that of the entry (v, k) committed a later one. */
+/**
+ * No leader up to `upToTerm` has committed an entry that comes after the base entry with a quorum
+ * of voters that are near the base entry's voters.
+ */
 export const NoNearCommitAfter = predicate({
   takes: "Model Int Int Int",
   all: "Int Int",
@@ -69,7 +79,7 @@ export const NoNearCommitAfter = predicate({
     ) || !isNear(model.entry(baseTerm, baseIndex).config, votersOfCommit(model, term, commitIndex)),
 });
 
-/** A server in both sets, if they are quorums of entries with near voters. */
+/** Returns a server that is in both sets, if they are quorums of entries with near voters. */
 export function inBothQuorums(
   entry: CoreEntry,
   quorum: Servers,
@@ -82,7 +92,10 @@ export function inBothQuorums(
   return inBoth(entry.config, quorum.has, otherEntry.config, otherQuorum.has);
 }
 
-/** The same, where the second set is the quorum that committed (t, n). */
+/**
+ * Returns a server that is in `quorum`, and in the quorum that committed the entry (term,
+ * commitIndex), if their voters are near.
+ */
 export function inCommitQuorum(
   model: Model,
   term: number,
@@ -96,6 +109,14 @@ export function inCommitQuorum(
   return server;
 }
 
+/**
+ * Take the last entry with which a leader was elected, and assume Leader Completeness for earlier
+ * terms. Then no earlier leader has committed an entry after that one with voters near that entry's
+ * voters.
+ *
+ * This is the argument of §5.4.3 of the Raft paper. The quorum of such a commit would share a
+ * server with the quorum of the election, so the leader would have had the committed entry.
+ */
 export const electionMissesNoNearCommit = lemma({
   takes: "Model Int Int",
   given: (model, leaderTerm, upToTerm) =>
@@ -134,7 +155,15 @@ export const electionMissesNoNearCommit = lemma({
   },
 });
 
-/** All entries after an unpassed one have a configuration near its own. */
+/**
+ * If no entry after the base entry was committed by voters near the base entry's, then every entry
+ * after it has voters near the base entry's. This is for entries and commits up to the term
+ * `noCommitUpTo`, and assumes Leader Completeness up to there.
+ *
+ * To get two changes away from the base, a leader would first have to commit with the voters that
+ * are one change away, and those are near. The proof is an induction back along the log. Where that
+ * log branched off before the base, the two entries swap their roles.
+ */
 export const laterVotersAreNear: Lemma<"Model Int Int Int Int Int Int", ""> = lemma({
   takes: "Model Int Int Int Int Int Int",
   rank: (_model, _baseTerm, baseIndex, _term, index) => baseIndex + index,
@@ -195,6 +224,15 @@ export const laterVotersAreNear: Lemma<"Model Int Int Int Int Int Int", ""> = le
   },
 });
 
+/**
+ * Leader Completeness, up to any term: a leader has each entry that the leader of an earlier term
+ * committed, whatever changes of members lie between.
+ *
+ * By induction on terms. Suppose that the leader was elected with a last entry that comes before
+ * the committed one. Then the voters of the commit are near the voters of the election
+ * (`laterVotersAreNear`), which `electionMissesNoNearCommit` rules out. Otherwise the creator of
+ * that last entry had the committed entry, and Log Matching hands it on.
+ */
 export const leaderCompletenessHolds: Lemma<"Model Int", ""> = lemma({
   takes: "Model Int",
   rank: (_model, upToTerm) => upToTerm,
@@ -237,6 +275,10 @@ export const leaderCompletenessHolds: Lemma<"Model Int", ""> = lemma({
     }),
 });
 
+/**
+ * If the leader of `term` has committed an index, the leader of that or any later term has the same
+ * log up to the index. This is Leader Completeness joined with Log Matching.
+ */
 export const laterLeaderHasCommittedPrefix = lemma({
   takes: "Model Int Int Int",
   given: (model) => HistoryInvariant(model),
@@ -252,6 +294,10 @@ export const laterLeaderHasCommittedPrefix = lemma({
   },
 });
 
+/**
+ * The log of a term's leader begins with the committed log, as far as leaders of that term or
+ * earlier ones have committed it. This is Leader Completeness in the form that other lemmas use.
+ */
 export const leaderHasCommittedEntries = lemma({
   takes: "Model Int",
   given: (model) => ModelInvariant(model),
@@ -268,9 +314,11 @@ export const leaderHasCommittedEntries = lemma({
   },
 });
 
+/** The last entry in the memory of `id`. Its voters are those that the server counts. */
 export const lastEntryOf = (model: Model, id: ServerId): CoreEntry =>
   model.entry(memoryOf(model, id).lastTerm, memoryOf(model, id).last - 1);
 
+/** Each server of the set has a vote on record for `id`, in the present term of `id`. */
 export const AllVoted = predicate({
   takes: "Model Name Servers",
   all: "Name",
@@ -278,6 +326,7 @@ export const AllVoted = predicate({
     !quorum.has(server) || model.voted(server, memoryOf(model, id).term, id),
 });
 
+/** Whether `id` is a candidate, and the set is a quorum of its voters that has voted for it. */
 export const hasWon = (model: Model, id: ServerId, quorum: Servers): boolean =>
   model.role(id) === "candidate" &&
   Quorum(lastEntryOf(model, id), quorum) &&
@@ -295,6 +344,13 @@ export function countVotes(model: Model, id: ServerId, term: number): Servers {
   return quorum;
 }
 
+/**
+ * Election Safety: if a candidate has the votes of a quorum, its term has no leader yet. Also, the
+ * candidate's term is on its disk.
+ *
+ * The voters of an earlier winner would be near the candidate's voters (`laterVotersAreNear`). So
+ * the two quorums would share a server, which votes only once in a term.
+ */
 export const winnersTermHasNoLeader = lemma({
   takes: "Model Name Servers",
   given: (model, id, quorum) => ModelInvariant(model) && hasWon(model, id, quorum),

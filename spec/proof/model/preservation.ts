@@ -1,4 +1,7 @@
-/** The instances of the old invariant that give the new one, when `id` takes `g` to `h`. */
+/**
+ * The part of the proof that all actions share. For each predicate of the invariant, it names the
+ * facts about `model` from which the predicate follows for `newModel`, after an action of `id`.
+ */
 import type { ServerId } from "../../../kernel/index.ts";
 import { ModelGrows, QueuesKept } from "../cluster/predicates.ts";
 import { fold, type Model, unfold } from "../tactics.ts";
@@ -32,9 +35,12 @@ import {
 interface Hints {
   /** Learns what the guard says of a member of its quorum. */
   readonly member?: (server: ServerId) => void;
-  /** Learns why the disk keeps the entry (t, i). */
+  /** Learns why the disk keeps the entry (term, index). */
   readonly disk?: (term: number, index: number) => void;
-  /** Learns why a new vote in `otherTerm`, for the log (v, k), respects the entry (t, i). */
+  /**
+   * Learns why a new vote in `otherTerm`, for a log with this end, respects the entry (term,
+   * index).
+   */
   readonly vote?: (
     term: number,
     index: number,
@@ -44,7 +50,10 @@ interface Hints {
   ) => void;
 }
 
-/** Leaders append only entries of their own term, so what they have in `newModel` they had in `model`. */
+/**
+ * Derives `LaterLeadersHave` for `model` from that for `newModel`. Leaders append only entries of
+ * their own term, so a later leader that has the entry now had it before.
+ */
 export function leadersHadEntryBefore(
   model: Model,
   newModel: Model,
@@ -192,7 +201,10 @@ function keepAcknowledged(
   );
 }
 
-/** The rest of the invariant, and that `id` keeps its views up to `to`. */
+/**
+ * Shows the rest of `ModelInvariant`, that the model has grown, and that `id` keeps its views up to
+ * the position `to`.
+ */
 export function keepOtherInvariants(model: Model, newModel: Model, id: ServerId, to: number): void {
   fold(ModelGrows, model, newModel);
   fold(QueuesKept, model, newModel, id, to);

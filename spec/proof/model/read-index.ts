@@ -1,4 +1,7 @@
-/** What the model `g` says about a read that was asked when the model was `f`. */
+/**
+ * Why a leader's read index is fresh. `oldModel` is the model when the read was asked, and `model`
+ * is a later state of it.
+ */
 
 import { ModelGrows, precedes } from "../cluster/predicates.ts";
 import {
@@ -52,7 +55,7 @@ export function knowLastCommit(oldModel: Model, term: number): void {
   unfold(HighestCommits, oldModel, term, term, 0);
 }
 
-/** No member of `quorum` has voted in a term after `term`, up to `upToTerm`. */
+/** No server of the set has voted in a term after `term`, up to `upToTerm`. */
 export const NoLaterVotes = predicate({
   takes: "Model Servers Int Int",
   all: "Name Int Name",
@@ -63,7 +66,13 @@ export const NoLaterVotes = predicate({
     !oldModel.voted(server, laterTerm, candidate),
 });
 
-/** The first leader after `id` needed a vote from each quorum of `id`. */
+/**
+ * Let `id` be a leader now. If, at some earlier moment, no server of one of its quorums had voted
+ * in a later term (up to `upToTerm`), then no such term had a leader at that moment.
+ *
+ * The voters of the first later leader would be near those of `id`, so it would have needed a vote
+ * from that quorum.
+ */
 export const noLaterLeaderWithoutVotes: Lemma<"Model Model Name Servers Int Int", ""> = lemma({
   takes: "Model Model Name Servers Int Int",
   rank: (_oldModel, _model, _id, _quorum, _upToTerm, laterTerm) => laterTerm,
@@ -110,15 +119,24 @@ export const noLaterLeaderWithoutVotes: Lemma<"Model Model Name Servers Int Int"
   },
 });
 
+/** The servers whose disks have no term after `term`. */
 const notBeyond = define(SERVERS, "Model Int", (oldModel, term) => ({
   has: (server) => oldModel.termOnDisk(server) <= term,
 }));
 
+/** Whether `id` leads, and a quorum of its voters had no term after `term` in `oldModel`. */
 const isConfirmed = (oldModel: Model, model: Model, id: string, term: number): boolean =>
   isQuorumOf(lastEntryOf(model, id).config, notBeyond(oldModel, term).has) &&
   model.role(id) === "leader";
 
-/** The argument for ReadIndex, for a server in the term `term` and an index `index`. */
+/**
+ * The argument for ReadIndex (§6.4 of the thesis), about a read that was asked in `oldModel`.
+ *
+ * `term`: the server's disk then had no later term than the server has now. `covers`: if a leader
+ * has an entry of its own term at `index`, at or after its commit index, then no leader up to its
+ * term had committed beyond `index`. `latest`: if a quorum of the leader's voters had no later term
+ * on disk, then no later leader had committed more.
+ */
 export const readIndexCoversCommits = lemma({
   takes: "Model Model Name Int Int",
   given: (oldModel, model) => precedes(oldModel, model) && ModelInvariant(model),

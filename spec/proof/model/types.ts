@@ -1,7 +1,8 @@
-/** The types of the records that `model-state.ts` declares. */
+/** The types of the records that `definitions.ts` declares. */
 import type { LogIndex, ServerId, Term } from "../../../kernel/index.ts";
 import type { Core, History, Queues } from "./core.ts";
 
+/** A set of servers. */
 export interface Servers {
   readonly has: (id: ServerId) => boolean;
 }
