@@ -11,12 +11,10 @@ import type { LinkCase } from "./link.ts";
 import { NEWCOMER_CASES } from "./newcomers.ts";
 import { NOTICE_CASES } from "./notices.ts";
 import { REQUEST_CASES } from "./requests.ts";
-import { WELL_FORMED_CASES } from "./well-formed.ts";
 
 export const LINK_CASES: readonly LinkCase[] = [
   ...REQUEST_CASES.map(withFacts),
   ...NOTICE_CASES,
-  ...WELL_FORMED_CASES,
   ...NEWCOMER_CASES.map(withFacts),
   ...ELECTABLE_CASES.map(withFacts),
   ...COUNTING_CASES,

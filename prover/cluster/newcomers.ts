@@ -1,6 +1,5 @@
 /** The cases for `spec/progress/newcomers.ts`, which end in `joinedAsNewcomer`. */
 
-import { isWellFormed } from "../../spec/cluster/well-formed.ts";
 import { effectRules } from "../../spec/contract/effects.ts";
 import { receiverRules, senderRules } from "../../spec/contract/recipients.ts";
 import { bootstrapped, holds } from "../../spec/contract/storage.ts";
@@ -14,6 +13,7 @@ import {
   startsApart,
 } from "../../spec/progress/newcomers.ts";
 import { isLinked, wasReached } from "../../spec/proof/cluster/link.ts";
+import { isWellFormed } from "../../spec/proof/cluster/well-formed.ts";
 import {
   committedIsALog,
   committedTermsGrow,
@@ -152,7 +152,7 @@ const joined: LinkCase = {
     const { core: g, state: s, lastTerm } = anyServer(link);
     const x = anyJoiner(link.id);
     link.given(that(isNoFounder, x, fieldAt(g, "entry", ZERO, ZERO)), assumed("newcomers"));
-    link.given(that(isWellFormed, s), BEFORE);
+    link.given(that(isWellFormed, s), BY_INVARIANT, assumed("settings"));
     link.given(that(joinsInOrder, g, x, link.id, s), BEFORE);
     recall(link, foundingStays, g, lastTerm);
     link.show(that(joinedAsNewcomer, g, link.id, s));

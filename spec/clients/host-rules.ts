@@ -5,8 +5,8 @@ import { onlyAppends, passesAppends, summaryOf } from "../cluster/overtaking.ts"
 import { isWriteOf } from "../contract/rules.ts";
 import { eachSetting } from "../contract/storage.ts";
 import { type Clauses, each, last } from "../contract/terms.ts";
-import { areInRange } from "../contract/well-formed.ts";
 import { all, at, sameNames, some } from "../statement/logic.ts";
+import { areInRange } from "../statement/valid-starts.ts";
 import {
   type Books,
   type Call,

@@ -9,19 +9,8 @@ import type {
   ServerId,
 } from "../../kernel/index.ts";
 import { all, at } from "../statement/logic.ts";
+import { areInRange, hasSoundNames } from "../statement/valid-starts.ts";
 import { each } from "./terms.ts";
-
-/** Whether no name is empty or stands twice in one role, and no voter is a learner. */
-export function hasSoundNames({ voters, outgoingVoters, learners }: Configuration): boolean {
-  const areNames = (list: readonly ServerId[]): boolean =>
-    all(0, list.length, (k) => at(list, k) !== "" && list.indexOf(at(list, k)) === k);
-  return (
-    areNames(voters) &&
-    areNames(outgoingVoters) &&
-    areNames(learners) &&
-    each(learners, (it) => !voters.includes(it))
-  );
-}
 
 export function isSound(members: Configuration): boolean {
   return members.voters.length > 0 && hasSoundNames(members);
@@ -42,22 +31,6 @@ export function isSoundEntry({ payload }: Entry): boolean {
 export function hasSoundChanges(m: Message): boolean {
   if (m.kind === "install-snapshot-request") return isSound(m.snapshot.configuration);
   return m.kind !== "append-entries-request" || each(m.entries, isSoundEntry);
-}
-
-/** Whether `id` is not empty, and each setting that is given lies in its documented range. */
-export function areInRange(id: ServerId, options: Partial<KernelConfig> | undefined): boolean {
-  const isFrom = (least: number, value: number | undefined): boolean => (value ?? least) >= least;
-  return (
-    id !== "" &&
-    isFrom(1, options?.maxEntriesPerMessage) &&
-    isFrom(0, options?.maxCharsPerMessage) &&
-    isFrom(1, options?.maxInFlight) &&
-    isFrom(0, options?.maxCharsInFlight) &&
-    isFrom(0, options?.maxCommandChars) &&
-    isFrom(0, options?.maxUncommittedChars) &&
-    isFrom(1, options?.maxPendingReads) &&
-    isFrom(1, options?.minimumElectionTimeout)
-  );
 }
 
 /**

@@ -146,6 +146,8 @@ export declare function byStep(
   names: string,
 ): void;
 export declare function byRecover(model: Model, config: KernelConfig, disk: Durable): void;
+/** Learns that `recover` returns, unless the contract lets it refuse these arguments. */
+export declare function byRefusal(config: KernelConfig, disk: Durable): void;
 export declare function byWrite(
   model: Model,
   config: KernelConfig,

@@ -18,6 +18,7 @@
  * Not claimed here: that the cluster makes progress, what a client is told, and what the bytes of a
  * snapshot hold. The kernel sees only a snapshot's index, so the host must get those bytes right.
  */
+
 import {
   type Configuration,
   type Durable,
@@ -42,10 +43,13 @@ import {
   type Clocks,
   FIRST_CLOCKS,
 } from "./clocks.ts";
+import { firstHistory, type History, withStart, withStep } from "./history.ts";
 import { appliedAfter, base, type Clauses, each, entry } from "./log-words.ts";
 import { all, at } from "./logic.ts";
 import { canRecover, isSame } from "./primitives.ts";
 import { application, safety, stepSafety } from "./safety.ts";
+import { sendsItsSnapshot } from "./snapshots.ts";
+import { areInRange, hasSoundNames } from "./valid-starts.ts";
 import { votersOf } from "./voters.ts";
 
 /** One call of `recover` or `step`: the settings that it got, and what it returned. */
@@ -95,6 +99,7 @@ export interface Cluster {
   /** Whether the server `config.id` was ever in this state, even if a crash then undid it. */
   readonly wasIn: (config: KernelConfig, state: State) => boolean;
   readonly requests: Requests;
+  readonly history: History;
   /** Only reads with leases depend on this: see `clocks.ts`. */
   readonly clocks: Clocks;
 }
@@ -134,6 +139,7 @@ export function firstCluster({ members, noTurn }: Founding): Cluster {
       areNamesUnique: true,
       hadLeases: false,
     },
+    history: firstHistory(members),
     clocks: FIRST_CLOCKS,
   };
 }
@@ -153,7 +159,8 @@ export const EVENTS = {
     const number = cluster.lastDurable(id) + 1;
     const machine = updated(cluster.machine, id, { turn: number, position: 0, applied: 0 });
     const clocks = afterStart(cluster.clocks, id, turn);
-    return withTurn({ ...cluster, machine, clocks }, id, number, turn);
+    const history = withStart(cluster.history, id);
+    return withTurn({ ...cluster, machine, history, clocks }, id, number, turn);
   },
 
   /**
@@ -166,7 +173,8 @@ export const EVENTS = {
     const turn = { ...step(config, state, event), config };
     const requests = withRequest(cluster.requests, id, event);
     const clocks = afterStep(cluster.clocks, id, state, event, turn);
-    return withTurn({ ...cluster, requests, clocks }, id, cluster.lastTurn(id) + 1, turn);
+    const history = withStep(cluster.history, id, state, event, turn.state);
+    return withTurn({ ...cluster, requests, history, clocks }, id, cluster.lastTurn(id) + 1, turn);
   },
 
   /**
@@ -251,8 +259,8 @@ function mayArrive(cluster: Cluster, id: ServerId, event: Event, reported: numbe
 }
 
 /**
- * What always holds of a running server `id`, and of any state `other` that any server is or was
- * in. `spec/statement/safety.ts` spells out the formulas.
+ * What always holds of a server `id`. All but the first property speak of a running server, and of
+ * any state `other` that any server is or was in, with the settings `otherConfig`.
  */
 export function properties(
   cluster: Cluster,
@@ -260,10 +268,13 @@ export function properties(
   otherConfig: KernelConfig,
   other: State,
 ): Clauses {
-  if (!cluster.isUp(id) || !cluster.wasIn(otherConfig, other)) return {};
+  const atAnyTime = { canStartAgain: canStartAgain(cluster, id, otherConfig) };
+  if (!cluster.isUp(id) || !cluster.wasIn(otherConfig, other)) return atAnyTime;
+  const { history } = cluster;
   const { state, effects } = cluster.turn(id, cluster.lastTurn(id));
   const previous = cluster.turn(id, Math.max(0, cluster.lastTurn(id) - 1)).state;
   return {
+    ...atAnyTime,
     // Election Safety, Log Matching, Leader Completeness and State Machine Safety.
     ...safety({ id: otherConfig.id, state: other }, { id, state }),
     // Leader Append-Only.
@@ -274,8 +285,22 @@ export function properties(
       const { payload } = entry(state, index);
       return payload.kind !== "command" || cluster.requests.wasProposed(payload.command);
     }),
+    commandsAreAppendedOnce: history.areCommandsAppendedOnce,
+    // A log drops entries only for a snapshot whose bytes its host has.
+    snapshotIsTheHosts: base(state) === 0 || history.hasSnapshot(id, base(state)),
+    snapshotLeavesWithItsBytes: each(effects, (effect) => sendsItsSnapshot(state, effect)),
     linearizableReads: each(effects, (effect) => isFreshAnswer(cluster, id, effect)),
   };
+}
+
+/**
+ * A server can start from its disk as it is now, with any valid settings. Assumed, for this
+ * property alone: the first members of this server, and of each that has started, have sound names.
+ */
+function canStartAgain({ history, disk }: Cluster, id: ServerId, config: KernelConfig): boolean {
+  const areSound = history.areFirstMembersSound && hasSoundNames(history.firstMembers(id));
+  const isValid = config.id === id && areInRange(id, config);
+  return !areSound || !isValid || canRecover(config, disk(id));
 }
 
 /**

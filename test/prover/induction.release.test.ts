@@ -108,6 +108,39 @@ const FAULTS: Record<string, Fault[]> = {
     ["a restart under another name", "the event start", " || config.id !== id", ""],
     ["other founders", "the first cluster", "votersOf(members(id)) === votersOf(founders)", "true"],
   ],
+  "spec/statement/history.ts": [
+    ["first members with any names", "the event start", " && isSound }", " }"],
+  ],
+  "spec/contract/values.ts": [
+    [
+      "a leader that appends a name twice",
+      "lemma stepKeepsConfigurationsSound",
+      "changeIsWellFormed:",
+      "changeIsWellFormed: true ||",
+    ],
+  ],
+  "spec/contract/well-formed.ts": [
+    [
+      "a kernel that may refuse its own disk",
+      "lemma diskOfWellFormedStateIsAccepted",
+      'disk.votedFor !== "" &&',
+      "disk.votedFor === null &&",
+    ],
+  ],
+  "spec/contract/requests.ts": [
+    [
+      "compaction beyond the host's snapshot",
+      "lemma stepUsesOnlyWhatItGot",
+      "base(n) === event.lastIndex",
+      "base(n) >= event.lastIndex",
+    ],
+    [
+      "a snapshot without its bytes",
+      "lemma stepUsesOnlyWhatItGot",
+      "snapshotGoesWithItsBytes:",
+      "snapshotGoesWithItsBytes: true ||",
+    ],
+  ],
   "spec/statement/clocks.ts": [
     ["a clock that is 1 ms too fast", "the event tick", "time >= before", "time > before"],
     [

@@ -41,6 +41,7 @@ import {
 import { concludeCommands, startInventsNoCommand, stepInventsNoCommand } from "./commands.ts";
 import { modelFollowsRestart, modelFollowsWrites, StartIsQuiet } from "./disks.ts";
 import { type Choice, type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
+import { concludeInputs, startKeepsItsSnapshot, stepUsesOnlyWhatItGot } from "./inputs.ts";
 import { carryInvariant, ofTurn, withNewTurn } from "./invariant.ts";
 import { modelFollowsEveryStep } from "./leader-steps.ts";
 import {
@@ -81,6 +82,7 @@ import {
   WriteStores,
 } from "./predicates.ts";
 import { concludeReads, keepReads, readsAfter, startsWithoutReads } from "./reads.ts";
+import { concludeRestarts, startKeepsWellFormed, stepKeepsWellFormed } from "./restarts.ts";
 import {
   appliedAtStart,
   knowMachine,
@@ -166,6 +168,8 @@ export const KEEPS = {
       stepAppliesInOrder(model, config, state, event, effectIndex);
       if (part === "commands" && !cluster.requests.wasProposed(text) && !proposes(event, text))
         stepInventsNoCommand(model, config, state, event, effectIndex, text);
+      if (part === "inputs") stepUsesOnlyWhatItGot(model, config, state, event, effectIndex);
+      if (part === "restarts") stepKeepsWellFormed(change, event, probe);
       if (part === "reads") keepReads(change, event, probe);
       if (part === "leases") stepKeepsLeases(change, event, probe);
     };
@@ -275,6 +279,9 @@ export const KEEPS = {
       startAppliesInOrder(config, disk, probe.effectIndex);
       if (probe.part === "leases")
         startKeepsLeases({ cluster, before, ghost, next: nextGhost, id }, config, probe);
+      if (probe.part === "inputs") startKeepsItsSnapshot(cluster, before, id, next);
+      unfold(ServerInvariant, newModel, config, next);
+      if (probe.part === "restarts") startKeepsWellFormed(cluster, before, id, next);
       if (cluster.requests.wasProposed(probe.text)) return;
       before({ ...probe, part: "commands", id, turnNumber: done });
       startInventsNoCommand(disk, cluster.turn(id, done).state, next, probe.text);
@@ -321,6 +328,7 @@ export function concludes(
   otherConfig: KernelConfig,
   other: State,
 ): void {
+  concludeRestarts(cluster, ghost, before, id, otherConfig);
   if (!cluster.isUp(id) || !cluster.wasIn(otherConfig, other)) return;
   const [now, { config, state }] = [cluster.lastTurn(id), cluster.turn(id, cluster.lastTurn(id))];
   ofTurn(cluster, before, id, now, now, 0, any("Message"));
@@ -341,5 +349,6 @@ export function concludes(
   ofTurn(cluster, before, id, turn, turn, 0, any("Message"));
   unfold(ServerInvariant, model, cluster.turn(id, turn).config, cluster.turn(id, turn).state);
   concludeCommands(cluster, before, id);
+  concludeInputs(cluster, before, id);
   concludeReads(cluster, before, id);
 }

@@ -30,7 +30,7 @@ export interface Ghost {
  * `id`, and `effectIndex` is the position of an effect in the first of them.
  */
 export interface Probe {
-  readonly part: "logs" | "machines" | "commands" | "reads" | "leases";
+  readonly part: "logs" | "machines" | "commands" | "inputs" | "restarts" | "reads" | "leases";
   readonly id: ServerId;
   readonly turnNumber: number;
   readonly laterTurn: number;

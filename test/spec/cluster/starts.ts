@@ -1,11 +1,11 @@
-/** `spec/cluster/well-formed.ts` and `newcomers.ts` on a real run, for each server as the watched. */
+/** `isWellFormed` and `newcomers.ts` on a real run, for each server as the watched. */
 import type { Configuration, Effect, ServerId, State } from "../../../kernel/index.ts";
-import { isWellFormed } from "../../../spec/cluster/well-formed.ts";
 import { type Clauses, last } from "../../../spec/contract/terms.ts";
 import { hasSoundChanges } from "../../../spec/contract/well-formed.ts";
 import * as newcomers from "../../../spec/progress/newcomers.ts";
 import { sent } from "../../../spec/progress/terms.ts";
 import { lastTerm } from "../../../spec/proof/cluster/link.ts";
+import { isWellFormed } from "../../../spec/proof/cluster/well-formed.ts";
 import type { Core, History } from "../../../spec/proof/model/core.ts";
 
 export class Starts {

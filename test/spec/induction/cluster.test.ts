@@ -226,6 +226,28 @@ it("the other properties are false of a repeated entry, an invented command and 
   expect(walk.cluster.requests.areNamesUnique).toBe(false);
 });
 
+it("a server can start again, unless its first members or its settings are invalid", () => {
+  const { cluster } = alone("a", "x");
+  const { state } = cluster.turn("a", 0);
+  const damaged = {
+    ...cluster,
+    isUp: () => false,
+    disk: () => ({ ...cluster.disk("a"), currentTerm: 0 }),
+  };
+  const falseWith = (config: object, history: object) =>
+    falseIn(
+      properties(
+        { ...damaged, history: { ...cluster.history, ...history } },
+        "a",
+        { ...kernelConfig("a"), ...config },
+        state,
+      ),
+    );
+  expect(falseWith({}, {})).toEqual(["canStartAgain"]);
+  expect(falseWith({ maxInFlight: 0 }, {})).toEqual([]);
+  expect(falseWith({}, { firstMembers: () => votersNamed("a", "a") })).toEqual([]);
+});
+
 it("the property of reads is false of a refusal that names a read which nobody asked", () => {
   const walk = new Walk(votersNamed("a"), () => noConfiguration);
   walk.demand("start", "b", kernelConfig("b"));
