@@ -1,5 +1,5 @@
 /**
- * The words in which `induction/cluster.ts` speaks of logs. They are part of that statement, so
+ * The words in which `cluster.ts` speaks of logs. They are part of that statement, so
  * no change to the kernel or to its contract can change what they mean.
  */
 import type {
@@ -17,69 +17,71 @@ import { all, at, entryAt, sameNames } from "./logic.ts";
 export type Clauses = Readonly<Record<string, boolean>>;
 
 /** The last index that the snapshot covers, or 0. The log's entries begin after this base. */
-export const base = (s: State): LogIndex => s.log.entries.start;
-export const last = (s: State): LogIndex => s.log.entries.length;
-export const entry = (s: State, index: LogIndex): Entry => entryAt(s.log, index);
-export const leads = (s: State): boolean => s.role.kind === "leader";
+export const base = (state: State): LogIndex => state.log.entries.start;
+export const last = (state: State): LogIndex => state.log.entries.length;
+export const entry = (state: State, index: LogIndex): Entry => entryAt(state.log, index);
+export const leads = (state: State): boolean => state.role.kind === "leader";
 
-export function termAt(s: State, index: LogIndex): Term {
-  return index === base(s) ? s.log.baseTerm : entry(s, index).term;
+export function termAt(state: State, index: LogIndex): Term {
+  return index === base(state) ? state.log.baseTerm : entry(state, index).term;
 }
 
 export function each<T>(list: readonly T[], holds: (element: T) => boolean): boolean {
-  return all(0, list.length, (k) => holds(at(list, k)));
+  return all(0, list.length, (position) => holds(at(list, position)));
 }
 
-export function inLog(s: State, holds: (index: LogIndex) => boolean): boolean {
-  return all(base(s) + 1, last(s) + 1, holds);
+export function inLog(state: State, holds: (index: LogIndex) => boolean): boolean {
+  return all(base(state) + 1, last(state) + 1, holds);
 }
 
-export function sameMembers(a: Configuration, b: Configuration): boolean {
+export function sameMembers(one: Configuration, other: Configuration): boolean {
   return (
-    sameNames(a.voters, b.voters) &&
-    sameNames(a.outgoingVoters, b.outgoingVoters) &&
-    sameNames(a.learners, b.learners)
+    sameNames(one.voters, other.voters) &&
+    sameNames(one.outgoingVoters, other.outgoingVoters) &&
+    sameNames(one.learners, other.learners)
   );
 }
 
-export function sameEntry(a: Entry, b: Entry): boolean {
-  const [p, q] = [a.payload, b.payload];
+export function sameEntry(one: Entry, other: Entry): boolean {
+  const [left, right] = [one.payload, other.payload];
   return (
-    a.index === b.index &&
-    a.term === b.term &&
-    p.kind === q.kind &&
-    (p.kind !== "command" || q.kind !== "command" || p.command === q.command) &&
-    (p.kind !== "configuration" ||
-      q.kind !== "configuration" ||
-      sameMembers(p.configuration, q.configuration))
+    one.index === other.index &&
+    one.term === other.term &&
+    left.kind === right.kind &&
+    (left.kind !== "command" || right.kind !== "command" || left.command === right.command) &&
+    (left.kind !== "configuration" ||
+      right.kind !== "configuration" ||
+      sameMembers(left.configuration, right.configuration))
   );
 }
 
-/** Whether `n` has the entries of `s` up to `index`, as far as it has not compacted them. */
-export function keeps(s: State, n: State, index: LogIndex): boolean {
+/** Whether `next` has the entries of `state` up to `index`, as far as it has not compacted them. */
+export function keeps(state: State, next: State, index: LogIndex): boolean {
   return (
-    base(s) <= base(n) &&
-    index <= last(s) &&
-    index <= last(n) &&
-    all(base(n) + 1, index + 1, (i) => sameEntry(entry(s, i), entry(n, i)))
+    base(state) <= base(next) &&
+    index <= last(state) &&
+    index <= last(next) &&
+    all(base(next) + 1, index + 1, (kept) => sameEntry(entry(state, kept), entry(next, kept)))
   );
 }
 
-export function isBaseOf(n: State, { lastIndex, lastTerm, configuration }: Snapshot): boolean {
+export function isBaseOf(state: State, { lastIndex, lastTerm, configuration }: Snapshot): boolean {
   return (
-    lastIndex === base(n) &&
-    lastTerm === n.log.baseTerm &&
-    sameMembers(configuration, at(n.configurations, 0).configuration)
+    lastIndex === base(state) &&
+    lastTerm === state.log.baseTerm &&
+    sameMembers(configuration, at(state.configurations, 0).configuration)
   );
 }
 
-/** Whether the log of `n` has `entries` from the index `from` on. */
-export function areInLog(n: State, from: LogIndex, entries: readonly Entry[]): boolean {
+/** Whether the log of `state` has `entries` from the index `from` on. */
+export function areInLog(state: State, from: LogIndex, entries: readonly Entry[]): boolean {
   return (
     entries.length === 0 ||
-    (from > base(n) &&
-      from + entries.length <= last(n) + 1 &&
-      all(0, entries.length, (k) => sameEntry(at(entries, k), entry(n, from + k))))
+    (from > base(state) &&
+      from + entries.length <= last(state) + 1 &&
+      all(0, entries.length, (position) =>
+        sameEntry(at(entries, position), entry(state, from + position)),
+      ))
   );
 }
 

@@ -14,14 +14,15 @@ export function latest({ configurations }: State): ConfigurationAt {
   return at(configurations, configurations.length - 1);
 }
 
-/** Whether `a` has the names of `b`, each once. */
-export function isReordered(a: readonly ServerId[], b: readonly ServerId[]): boolean {
-  const isNewName = (k: number): boolean => b.includes(at(a, k)) && a.indexOf(at(a, k)) === k;
-  return a.length === b.length && all(0, a.length, isNewName);
+/** Whether `names` has the names of `others`, each once. */
+export function isReordered(names: readonly ServerId[], others: readonly ServerId[]): boolean {
+  const isNewName = (position: number): boolean =>
+    others.includes(at(names, position)) && names.indexOf(at(names, position)) === position;
+  return names.length === others.length && all(0, names.length, isNewName);
 }
 
 function isMajority(voters: readonly ServerId[], holds: (id: ServerId) => boolean): boolean {
-  return count(voters.length, (k) => holds(at(voters, k))) * 2 > voters.length;
+  return count(voters.length, (position) => holds(at(voters, position))) * 2 > voters.length;
 }
 
 /** A majority of the voters, and of the outgoing voters if there are any (§4.3). */
@@ -33,13 +34,13 @@ export function isQuorum(members: Configuration, holds: (id: ServerId) => boolea
 }
 
 /**
- * A sufficient condition for each quorum of `d` to hold a majority of the voters of `c`, and so to
- * share a server with each quorum of `c`.
+ * A sufficient condition for each quorum of `after` to hold a majority of the voters of `before`,
+ * and so to share a server with each quorum of `before`.
  */
-export function areNear(c: Configuration, d: Configuration): boolean {
+export function areNear(before: Configuration, after: Configuration): boolean {
   return (
-    sameNames(d.outgoingVoters, c.voters) ||
-    sameNames(d.voters, c.voters) ||
-    isReordered(d.voters, c.voters)
+    sameNames(after.outgoingVoters, before.voters) ||
+    sameNames(after.voters, before.voters) ||
+    isReordered(after.voters, before.voters)
   );
 }

@@ -20,13 +20,13 @@ export interface Server {
 }
 
 /** Whether the logs are the same up to `index`, as far as neither is compacted. */
-function agreeUpTo(a: State, b: State, index: LogIndex): boolean {
-  const from = Math.max(base(a), base(b));
+function agreeUpTo(other: State, state: State, index: LogIndex): boolean {
+  const from = Math.max(base(other), base(state));
   return (
-    index <= last(a) &&
-    index <= last(b) &&
-    (from > index || termAt(a, from) === termAt(b, from)) &&
-    all(from + 1, index + 1, (i) => sameEntry(entry(a, i), entry(b, i)))
+    index <= last(other) &&
+    index <= last(state) &&
+    (from > index || termAt(other, from) === termAt(state, from)) &&
+    all(from + 1, index + 1, (earlier) => sameEntry(entry(other, earlier), entry(state, earlier)))
   );
 }
 
@@ -35,38 +35,47 @@ function agreeUpTo(a: State, b: State, index: LogIndex): boolean {
  * server is or was in, and the present state of any server.
  */
 export function safety(earlier: Server, present: Server): Clauses {
-  const [a, b] = [earlier.state, present.state];
-  const [from, to] = [Math.max(base(a), base(b)), Math.min(last(a), last(b))];
+  const [other, state] = [earlier.state, present.state];
+  const [from, to] = [Math.max(base(other), base(state)), Math.min(last(other), last(state))];
   return {
     electionSafety:
-      !leads(a) || !leads(b) || a.currentTerm !== b.currentTerm || earlier.id === present.id,
-    logMatching: all(from, to + 1, (i) => termAt(a, i) !== termAt(b, i) || agreeUpTo(a, b, i)),
+      !leads(other) ||
+      !leads(state) ||
+      other.currentTerm !== state.currentTerm ||
+      earlier.id === present.id,
+    logMatching: all(
+      from,
+      to + 1,
+      (index) => termAt(other, index) !== termAt(state, index) || agreeUpTo(other, state, index),
+    ),
     leaderCompleteness:
-      !leads(b) || b.currentTerm < a.currentTerm || agreeUpTo(a, b, a.commitIndex),
-    stateMachineSafety: agreeUpTo(a, b, Math.min(a.commitIndex, b.commitIndex)),
+      !leads(state) ||
+      state.currentTerm < other.currentTerm ||
+      agreeUpTo(other, state, other.commitIndex),
+    stateMachineSafety: agreeUpTo(other, state, Math.min(other.commitIndex, state.commitIndex)),
   };
 }
 
-/** The fifth property, which holds of each step from `s` to `n`. */
-export function stepSafety(s: State, n: State): Clauses {
-  return { leaderAppendOnly: !leads(s) || !leads(n) || keeps(s, n, last(s)) };
+/** The fifth property, which holds of each step from `state` to `next`. */
+export function stepSafety(state: State, next: State): Clauses {
+  return { leaderAppendOnly: !leads(state) || !leads(next) || keeps(state, next, last(state)) };
 }
 
 /**
- * For each effect of a step to `n`, or of `recover`, if the state machine has the entries up to
+ * For each effect of a step to `next`, or of `recover`, if the state machine has the entries up to
  * `applied`. With `stateMachineSafety`: all state machines get one sequence, each entry once.
  */
-export function application(n: State, applied: LogIndex, effect: Effect): Clauses {
+export function application(next: State, applied: LogIndex, effect: Effect): Clauses {
   return {
     entriesAreNext:
       effect.kind !== "apply" ||
       (effect.entries.length > 0 &&
         at(effect.entries, 0).index === applied + 1 &&
-        applied + effect.entries.length <= n.commitIndex &&
-        areInLog(n, applied + 1, effect.entries)),
+        applied + effect.entries.length <= next.commitIndex &&
+        areInLog(next, applied + 1, effect.entries)),
     snapshotIsCommitted:
       effect.kind !== "install-snapshot" ||
-      (isBaseOf(n, effect.snapshot) && applied < base(n) && base(n) <= n.commitIndex),
+      (isBaseOf(next, effect.snapshot) && applied < base(next) && base(next) <= next.commitIndex),
   };
 }
 

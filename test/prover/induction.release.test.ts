@@ -216,7 +216,12 @@ const FAULTS: Record<string, Fault[]> = {
     ],
   ],
   "spec/statement/safety.ts": [
-    ["a false property", "lemma anyTwoStatesAreSafe", "b.currentTerm < a.currentTerm || ", ""],
+    [
+      "a false property",
+      "lemma anyTwoStatesAreSafe",
+      "state.currentTerm < other.currentTerm ||",
+      "",
+    ],
   ],
   "spec/contract/rules.ts": [
     [
