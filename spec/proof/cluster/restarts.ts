@@ -27,6 +27,10 @@ import { after, DiskHolds, mayStep, messageAt, ServerInvariant, sendsAt } from "
 import { knowContract } from "./steps.ts";
 import { isWellFormed } from "./well-formed.ts";
 
+/**
+ * Each configuration in the state has voters and sound names, except that a log may begin without
+ * voters at index 0. Its promise for a lease is not negative.
+ */
 export const WellFormed = predicate({
   takes: "State",
   body: (state) => isWellFormed(state),
