@@ -71,7 +71,7 @@ export class Predicates {
         this.#usableBelow = Number.POSITIVE_INFINITY;
       }
     };
-    return formula(name, guarded, args);
+    return formula(name, guarded, args, this.#reasoning.proof);
   }
 
   #fold(predicate: Value, values: readonly Value[]): void {
@@ -82,7 +82,10 @@ export class Predicates {
     const arbitrary = reasoning.kinds.fresh(all);
     if (values.length > count) call(values[count], ...arbitrary);
     reasoning.show(this.#bodyOf(predicate, [...args, ...arbitrary]));
-    reasoning.grant(formula(name, predicate, args), byRule("its body is a goal before it is used"));
+    reasoning.grant(
+      formula(name, predicate, args, reasoning.proof),
+      byRule("its body is a goal before it is used"),
+    );
   }
 
   #unfold(predicate: Value, values: readonly Value[]): void {
@@ -98,7 +101,7 @@ export class Predicates {
     });
     const args = kinds.castAll(takes, values.slice(0, count));
     const whole = this.#bodyOf(predicate, [...args, ...kinds.castAll(all, instances)]);
-    reasoning.show(formula(`unfolds ${name}`, predicate, args));
+    reasoning.show(formula(`unfolds ${name}`, predicate, args, reasoning.proof));
     const before = run.symbols + run.facts.length;
     const body = link.evaluate(whole);
     // A symbol that the body creates would wrongly have one value for all values of `bound`.

@@ -1,6 +1,7 @@
 /** A mistake in the proof or the contract shows: each planted fault leaves a condition open. */
 import { afterAll, expect, it } from "vitest";
 import { clusterCase, inductionCases } from "../../prover/chain.ts";
+import { CLUSTER_STATEMENT } from "../../prover/induction/cluster.ts";
 import { coverageOf } from "../../prover/induction/coverage.ts";
 import { LEMMAS } from "../../prover/induction/lemmas.ts";
 import type { Sources } from "../../prover/interpreter/syntax.ts";
@@ -11,7 +12,10 @@ afterAll(close);
 
 /** "proved", "open: " and a condition, or "refused: " and the reason. The pins are off. */
 async function outcomeOf(title: string, sources: Sources) {
-  const cases = inductionCases([...LEMMAS, "bad", "other"]);
+  const cases = inductionCases("induction", {
+    ...CLUSTER_STATEMENT,
+    lemmas: [...LEMMAS, "bad", "other"],
+  });
   const { decide } = cases.find((it) => it.title === `induction: ${title}`)!;
   const { verdict, open, refusal } = await decide({ ...prover, sources, steps: 1e6, pins: {} });
   if (verdict === "proved") return verdict;

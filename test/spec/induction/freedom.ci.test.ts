@@ -4,12 +4,14 @@
  */
 import { afterAll, expect, it } from "vitest";
 import { inductionCases } from "../../../prover/chain.ts";
-import { PROOF, STATEMENT } from "../../../prover/induction/reasoning.ts";
+import { CLUSTER_STATEMENT } from "../../../prover/induction/cluster.ts";
 import { OF_EVENTS } from "../../../prover/induction/signature.ts";
 import type { Sources } from "../../../prover/interpreter/syntax.ts";
 import { close, edited, prover, real } from "../../prover/chain.ts";
 
 afterAll(close);
+
+const { file: STATEMENT, proof: PROOF } = CLUSTER_STATEMENT;
 
 /** For each event of the server `id` in the cluster `c`: its further parameters, and its guard. */
 const ALLOWED: Record<keyof typeof OF_EVENTS, [parameters: string, guard: string]> = {
@@ -46,8 +48,8 @@ const BRINGS: Record<string, string> = {
 
 const WORDS = `
   import { recover, step } from "../../../kernel/index.ts";
-  import { EVENTS } from "../cluster.ts";
-  import { canRecover, isSame } from "../primitives.ts";
+  import { EVENTS } from "../../statement/cluster.ts";
+  import { canRecover, isSame } from "../../statement/primitives.ts";
   import { any, have } from "../tactics.ts";
   export const GHOST = {}, PROBE = {};
   const CHANGED_BY =
@@ -81,7 +83,7 @@ async function outcomeOf(event: keyof typeof OF_EVENTS, statement: Sources) {
   const sources = new Map(statement)
     .set(STATEMENT, `${text} export const properties = (a, b, c, d) => ({});`)
     .set(PROOF, proof);
-  const { decide } = inductionCases([]).find(({ title }) => title.endsWith("the properties"))!;
+  const { decide } = inductionCases("induction", CLUSTER_STATEMENT).at(-1)!;
   const { verdict, open, refusal } = await decide({ ...prover, sources, pins: {} });
   return refusal?.reason ?? open[0] ?? verdict;
 }
