@@ -98,3 +98,8 @@ export function isGiven(value: unknown): boolean {
 export function givenFlags(values: object): readonly string[] {
   return Object.entries(values).flatMap(([name, value]) => (isGiven(value) ? [flagOf(name)] : []));
 }
+
+/** How many cores a command may use. `formerName` is what that command once called the flag. */
+export function workersFlag(about: string, formerName: string): Flag.Flag<number | undefined> {
+  return countFlag("workers", about).pipe(Flag.withAlias(formerName));
+}

@@ -27,7 +27,7 @@ const BYTES_PER_JOB = { quick: 2 * 2 ** 30, full: 6 * 2 ** 30 };
 
 export interface Settings extends Session {
   readonly out: string | undefined;
-  readonly jobs: number | undefined;
+  readonly workers: number | undefined;
   readonly maxSeconds: number | undefined;
 }
 
@@ -72,7 +72,7 @@ async function runOf(
   plan: Plan,
   shard: Shard,
   folder: string,
-  { jobs, maxSeconds, quiet, withProgress }: Settings,
+  { workers, maxSeconds, quiet, withProgress }: Settings,
 ): Promise<{ readonly run: Run; readonly subject: Subject }> {
   const subject = currentSubject();
   const kernel = plan.kernel === undefined ? undefined : await ownKernelOf(plan.kernel);
@@ -93,7 +93,7 @@ async function runOf(
   const finished = await withProgress(({ signal }) => {
     if (!quiet) process.stderr.write(`... 0/${parts.length}  the ${plan.plan} plan\n`);
     return runParts(parts, {
-      jobs: jobs ?? Math.max(1, fit),
+      jobs: workers ?? Math.max(1, fit),
       folder,
       maxSecondsOf: (part) => maxSeconds ?? usualLimit(part),
       signal: AbortSignal.any([signal, exited.signal]),

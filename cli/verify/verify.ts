@@ -10,13 +10,13 @@ import { assertFreshBuild } from "../common/build-record.ts";
 import { type Conclusion, listing, type Session } from "../common/conclusion.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import {
-  countFlag,
   flagOf,
   limitFlag,
   outputFlags,
   positional,
   switchFlag,
   textFlag,
+  workersFlag,
 } from "../common/flags.ts";
 import { concluding } from "../common/handler.ts";
 import { outcome } from "./part.ts";
@@ -39,7 +39,10 @@ const parameters = {
   shard: textFlag("shard", "I/N", "Run the Ith of N shares of the work, and save it for --merge"),
   merge: switchFlag("merge", "Make the report from the files of all shards"),
   out: textFlag("out", "DIR", `Where the report and certificates go (default: ${DEFAULT_FOLDER})`),
-  jobs: countFlag("jobs", "How many parts run at once (default: one a core, as memory allows)"),
+  workers: workersFlag(
+    "How many parts run at once (default: one a core, as memory allows)",
+    "jobs",
+  ),
   maxSeconds: limitFlag("max-seconds", "SECONDS", "Stop each part after this time"),
   compute: textFlag("compute", "PART", "Do a part's work for another process").pipe(
     Flag.withHidden,
@@ -56,7 +59,16 @@ function shardOf(text: string): Shard {
 }
 
 function merge(given: Given, session: Session): Conclusion {
-  const names = ["full", "bug", "kernel", "only", "list", "shard", "jobs", "maxSeconds"] as const;
+  const names = [
+    "full",
+    "bug",
+    "kernel",
+    "only",
+    "list",
+    "shard",
+    "workers",
+    "maxSeconds",
+  ] as const;
   const others = names.filter((name) => [given[name]].flat().some(Boolean)).map(flagOf);
   if (others.length > 0) {
     throw new UsageError(`--merge takes the plan from the shards: leave out ${others.join(", ")}`);

@@ -19,7 +19,7 @@ it.each([
   ["--unbounded --verify-certificate a.json --certificate b.json", "--certificate"],
   ["own.ts --servers 3 --no-conform", "--servers, --conform"],
   ["own.ts --unbounded --messages 2", "--messages"],
-  ["own.ts --verify-certificate a.json --threads 2", "--threads"],
+  ["own.ts --verify-certificate a.json --threads 2", "--workers"],
   ["--adapter true --seed 1", "--seed"],
   ["--adapter true --transfers 1 --fair", "--transfers, --fair"],
   ["--adapter true smoke", "SCOPE"],

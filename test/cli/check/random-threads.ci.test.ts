@@ -29,8 +29,8 @@ it("divides the runs, and suggests threads only after a search on one", async ()
   const path = file("fine.mjs", lottery(invariant("true")));
   const two = await quorateJson(random(path, "--runs 21 --steps 1 --threads 2"));
   expect(two).toMatchObject({ code: 0, runs: 21, steps: 21, threads: 2, seed: 1, repeat: null });
-  const one = await quorate(random(path, "--runs 1 --threads 2"));
-  expect(one.stdout).toMatch(/^Tested.*Made 1 run .*add --threads N/s);
+  const one = await quorate(random(path, "--runs 1 --workers 2"));
+  expect(one.stdout).toMatch(/^Tested.*Made 1 run .*add --workers N/s);
 });
 
 it("prints a command that repeats on one thread what the second thread has found", async () => {
