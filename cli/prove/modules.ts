@@ -50,6 +50,7 @@ export async function proveModule(
     solver: "package",
     steps: steps ?? null,
     saveHints: false,
+    search: false,
     verbose: false,
   });
   const { count, solver } = data() as { readonly count: number; readonly solver: string };

@@ -31,6 +31,8 @@ export interface ProofSettings extends Session {
   readonly steps: number | null;
   readonly maxSeconds: number | undefined;
   readonly saveHints: boolean;
+  /** If false, a condition that its hints do not prove stays open, without a counterexample. */
+  readonly search?: boolean;
   readonly verbose: boolean;
 }
 
@@ -58,6 +60,7 @@ export async function runProof(settings: ProofSettings): Promise<Conclusion> {
       const open = () => openSolver(settings.solver);
       const proof = await prove(linked, statement, open, {
         hints,
+        search: settings.search ?? true,
         steps: settings.steps ?? STEPS,
         ...limits,
         onOutcome: ({ action, goal }, done, all) =>
