@@ -166,10 +166,14 @@ it("lets no hint take a premise", async () => {
   expect(refusal?.reason).toContain("a premise or a goal in this place");
 });
 
-it.each([
-  ["spec/clients/answer-rules.ts", "!isInLog &&", ""],
-  ["state-machine/session-table.ts", "size + 1", "size"],
-])("refuses a change of the trusted %s", async (file, find, replace) => {
-  const { refusal } = await decide(COMMAND, file, find, replace);
+it("refutes a contract that lets a committed proposal count as displaced", async () => {
+  const [title, file] = ["clients: what a proposal is told", "spec/clients/answer-rules.ts"];
+  const { refutation } = await decide(title, file, "!isInLog &&", "");
+  expect(refutation?.broken).toEqual(["displacedIsNeverApplied"]);
+});
+
+it("refuses a change of the table of sessions, which it only models", async () => {
+  const file = "state-machine/session-table.ts";
+  const { refusal } = await decide(COMMAND, file, "size + 1", "size");
   expect(refusal?.place).toBe(file);
 });

@@ -14,12 +14,6 @@ function decide(title: string, file: string, find: string, replace: string) {
   return caseNamed(title).decide({ ...prover, sources, load: () => kernelOf(sources, replace) });
 }
 
-it("a contract that lets a merged write lose its entries is refused", async () => {
-  const [file, find] = ["spec/contract/storage.ts", "diskFollowsTheServer: "];
-  const excused = `${find}(write.snapshot !== null && write.entries.length > 0) || `;
-  expect((await decide("durableAfter", file, find, excused)).refusal?.place).toBe(file);
-});
-
 it.each(["minimumElectionTimeout", "leaseReads", "maxInFlight"])(
   "a kernelConfig that drops %s is refuted",
   async (name) => {

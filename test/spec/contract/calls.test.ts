@@ -37,6 +37,25 @@ it.each<[ContractCall, unknown, string]>([
   expect(judgeCall({ ...kernel, [call.name]: wrong }, call).broken).toEqual([clause]);
 });
 
+// No step makes such a write, so no condition of the proof would miss this. But `host/` does.
+it("a merged write, with both a snapshot and entries, must not lose its entries", () => {
+  const merged = {
+    ...disk,
+    snapshot: { ...snapshot, lastIndex: 5, lastTerm: 2 },
+    entries: [{ ...entries[0], index: 6 }],
+  };
+  const call = {
+    name: "durableAfter",
+    state,
+    next: plainState(kernel.recover(config, merged).state),
+    disk,
+    write: { ...merged, kind: "persist", replaceFrom: 6, lastIndex: 6, lastTerm: 2 },
+  } as const;
+  expect(judgeCall(kernel, call)).toMatchObject({ unmet: [], broken: [] });
+  const losing = { ...kernel, durableAfter: () => ({ ...merged, entries: [] }) };
+  expect(judgeCall(losing, call).broken).toEqual(["diskFollowsTheServer"]);
+});
+
 it("only recover may throw", () => {
   const refuse = () => {
     throw new Error("no");
