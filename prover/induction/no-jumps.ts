@@ -10,7 +10,7 @@ import {
   mostAfter,
 } from "../../spec/statement/numbers.ts";
 import { by, named } from "../argument/argument.ts";
-import { exportsOf, that } from "../argument/formulas.ts";
+import { that } from "../argument/formulas.ts";
 import { BY_STEP, DEFINITION } from "../argument/grounds.ts";
 import { anyEvent } from "../cluster/values.ts";
 import { STEP } from "../raft/calls.ts";
@@ -20,14 +20,12 @@ import { app, forgetTerms } from "../smt/terms.ts";
 import { rec } from "../symbolic/values.ts";
 import type { Obligation } from "./rule.ts";
 
-const { sceneOf } = exportsOf("spec/progress", "terms");
-
 export const NO_JUMPS: Obligation = {
   title: "no term or index jumps",
   explore(sources, run) {
     forgetTerms();
     const subject = new Subject(run, sources);
-    const { config, past, watch } = subject;
+    const { config, past } = subject;
     const s = named("s", shapes.state.any("s", []));
     const n = named("n", shapes.state.any("n", []));
     const event = anyEvent();
@@ -41,13 +39,12 @@ export const NO_JUMPS: Obligation = {
     subject.given(that(isSmallEvent, most, event), DEFINITION);
     subject.show(that(isSmallState, after, n));
 
-    const scene = subject.value("assumption", that(sceneOf, config, s, event, watch)).value;
     for (const [kind, shape] of Object.entries(shapes.effects)) {
       const effect = named(kind, shape.any(kind, []));
       const goals =
         kind === "persist"
           ? [STEP.ofWrite(step, effect)]
-          : [...STEP.ofEffect(step, effect), STEP.dutiesOfEffect(scene, n, effect)];
+          : [...STEP.ofEffect(step, effect), STEP.valuesOfEffect(step, effect)];
       const from = goals.map((it) => by(it, BY_STEP));
       subject.show(that(isSmallEffect, after, effect), { from });
     }

@@ -6,11 +6,11 @@ import { BEFORE, proved, RUN } from "../argument/grounds.ts";
 import { FALSE, or, type Term } from "../smt/terms.ts";
 import { Cell } from "../symbolic/execution.ts";
 import { type Callable, type Rec, rec, type Value } from "../symbolic/values.ts";
-import { STEP } from "./calls.ts";
 import { DUTY_HINTS, type Observer, type Subject } from "./subject.ts";
 
 const { deedsOf, KINDS, moveOf } = exportsOf("spec/progress/duties", "deeds");
 const { flow, hasAName } = exportsOf("spec/progress/duties", "flow");
+const { effectDuties } = exportsOf("spec/progress/duties", "messages");
 const { peerIn, sceneOf } = exportsOf("spec/progress", "terms");
 const { acceptance, timersRun, timersStart } = exportsOf("spec/progress", "theorem");
 
@@ -33,8 +33,8 @@ export class Duties implements Observer {
   readonly #mustAct: boolean;
 
   /**
-   * Without `mustAct`, the step may ignore its event. It must still keep `flow` and the duties of
-   * each effect, because the other cases assume `flow`, and some of those duties bound numbers.
+   * Without `mustAct`, the step has no duties. It must still keep `flow`, which is an invariant of
+   * the state that the other cases assume.
    */
   constructor(subject: Subject, s: Value, event: Value, { mustAct = true } = {}) {
     const { run, config, watch } = subject;
@@ -80,12 +80,11 @@ export class Duties implements Observer {
     const move = named("move", this.#record(that(moveOf, scene, n, did)));
     subject.countsAs = "duty";
     subject.show(flowOf(subject, n));
-    if (this.#mustAct) {
-      subject.show(that(timersRun, scene, n, named("did", did)));
-      subject.show(that(acceptance, scene, n));
-      for (const duties of DUTIES) subject.show(that(duties, move));
-    }
-    subject.forEachEffect((effect) => subject.show(STEP.dutiesOfEffect(scene, n, effect)));
+    if (!this.#mustAct) return;
+    subject.show(that(timersRun, scene, n, named("did", did)));
+    subject.show(that(acceptance, scene, n));
+    for (const duties of DUTIES) subject.show(that(duties, move));
+    subject.forEachEffect((effect) => subject.show(that(effectDuties, scene, effect)));
   }
 }
 

@@ -6,10 +6,11 @@ import type { Case } from "../../prover/raft/cases.ts";
 import { explore } from "../../prover/raft/prove-case.ts";
 import { kernelOf, sourcesOf } from "../../prover/raft/sources.ts";
 import type { Model } from "../../prover/smt/search.ts";
-import { and, eq, not, str, type Term, TRUE } from "../../prover/smt/terms.ts";
+import { and, eq, not, str, type Term, TRUE, ZERO } from "../../prover/smt/terms.ts";
 import { concrete } from "../../prover/symbolic/concrete.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { field } from "../../prover/symbolic/operators.ts";
+import type { Arr } from "../../prover/symbolic/values.ts";
 import { judgeCall } from "../../spec/properties/calls.ts";
 
 const SIZE = 2;
@@ -84,13 +85,15 @@ export async function expectAgreement(z3: Z3Package, it: Case, seed: number): Pr
     expect(judged, JSON.stringify(call)).toMatchObject({ unmet: [], broken: [] });
     if (call.name !== "step") expect(concrete(result, model)).toEqual(judged.result);
     else {
-      const { state, effects } = judged.result as { state: object; effects: { kind: string }[] };
+      const { state, effects } = judged.result as { state: object; effects: object[] };
       const emitted = run.outputs.filter(({ when }) => model(when));
       const known = withoutBuiltStrings(model);
-      const real = [state, effects.filter(({ kind }) => kind !== "persist")];
-      const symbolic = [field(run, result, "state"), ...emitted.map((it) => it.value)];
+      const all = field(run, result, "effects") as Arr;
+      const hasWrite = model(all.length) !== emitted.length;
+      const write = hasWrite ? [all.at(ZERO)] : [];
+      const symbolic = [field(run, result, "state"), ...write, ...emitted.map((it) => it.value)];
       const [after, ...outputs] = symbolic.map((it) => concrete(it, known));
-      expect(byServer(real), JSON.stringify(call)).toEqual(byServer([after, outputs]));
+      expect(byServer([state, effects]), JSON.stringify(call)).toEqual(byServer([after, outputs]));
     }
     compared += 1;
     return null;

@@ -82,6 +82,12 @@ test("no other case can take the place of one by its title", () => {
   expect(() => caseNamed("recover", [impostor, ...CHAIN])).toThrow("two cases have the title");
 });
 
+test("a new field is named also deep in the state", () => {
+  const sources = edited("kernel/peers.ts", "matchIndex: 0,", "matchIndex: 0, rejections: 0,");
+  const { run } = explore(sources, titled("request-vote-response to candidate"), new Execution());
+  expect(firstOpen(z3, run, "type")).toMatch("lacks the field rejections");
+});
+
 const OTHER = titled("any other kind of event to a server");
 
 function withNewKind(handler: string) {
@@ -97,10 +103,19 @@ test.each(["", "onHeartbeatTimeout(t);"])(
   },
 );
 
+test("an event of a new kind has no duties, so it may repeat a pre-vote", async () => {
+  const find = 'case "campaign":';
+  const repeat = 'if (t.state.role.kind === "pre-candidate") sendPreVoteRequests(t); return;';
+  const fork = new Map(edited("kernel/step.ts", find, `case "repeat": ${repeat} ${find}`));
+  const imported = 'import { sendPreVoteRequests } from "./pre-vote.ts";';
+  fork.set("kernel/step.ts", imported + fork.get("kernel/step.ts"));
+  expect(await isProved(OTHER.title, fork)).toBe(true);
+});
+
 test.each([
   ["flow leaderBlocksNobody", "t.state = { ...t.state, blocksCandidate: true };"],
   [
-    "effectDuties termIsReal",
+    "effectValueRules termIsReal",
     `const [from, to] = [t.config.id, t.state.role.peers[0]?.id];
     const log = { lastLogIndex: 0, lastLogTerm: 0 };
     const message = { kind: "pre-vote-request", from, to: to ?? from, term: 2 ** 52, ...log };

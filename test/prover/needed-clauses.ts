@@ -1,7 +1,14 @@
 /** By the title of a case, clauses of the contract without each of which it is not proved. */
 export const NEEDED: Readonly<Record<string, readonly string[]>> = {
   "append-entries-accepted to leader": ["acknowledgementWasGiven", "durableIndexIsStored"],
-  "induction: no term or index jumps": ["termRisesByOne", "logGrowsByOne"],
+  "induction: no term or index jumps": [
+    "termRisesByOne",
+    "logGrowsByOne",
+    "termIsReal",
+    "numbersAreWellFormed",
+    "conflictIsInTheLog",
+  ],
+  "progress: promises are bounded": ["delayWasAskedFor"],
   "request-vote-response to candidate": ["voteWasGiven"],
   "persisted to candidate": ["ownVoteIsStored", "votesWereGiven"],
   "persisted to leader": ["ownEntriesAreStored", "votersAreTracked"],

@@ -15,6 +15,7 @@ it.each([
   ["peersAreRight", "isSmallState"],
   ["changesAreWrittenFirst", "isSmallEffect"],
   ["termIsReal", "isSmallEffect"],
+  ["numbersAreWellFormed", "isSmallEffect"],
   ["conflictIsInTheLog", "isSmallEffect"],
 ])("without the clause %s, the formula %s is not proved", async (clause, formula) => {
   const { decide } = caseNamed("induction: no term or index jumps");

@@ -44,7 +44,7 @@ export function neglectedDuties(scene: Scene, n: State, effects: readonly Effect
       timersRun(scene, n, did),
       acceptance(scene, n),
       ...DUTIES.map((it) => it(move)),
-      ...effects.map((it) => effectDuties(scene, n, it)),
+      ...effects.map((it) => effectDuties(scene, it)),
     ),
   ];
 }

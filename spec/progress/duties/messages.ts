@@ -1,8 +1,9 @@
 /** Which messages are well-formed, so that a server must accept them, and which it may send. */
-import type { Effect, Message, ReadName, ServerId, State } from "../../../kernel/index.ts";
+import type { Effect, Message, ReadName, ServerId } from "../../../kernel/index.ts";
 import { requestIn } from "../../contract/leases.ts";
 import { waitingIn } from "../../contract/reads.ts";
-import { type Clauses, each, last, messageOf } from "../../contract/terms.ts";
+import { type Clauses, each, messageOf } from "../../contract/terms.ts";
+import { hasCounts } from "../../contract/values.ts";
 import { hasSoundChanges } from "../../contract/well-formed.ts";
 import { all, at } from "../../statement/logic.ts";
 import { isUpToDate } from "../electable.ts";
@@ -12,38 +13,6 @@ import { isOfLeader, isStart, readsIn, type Scene, sent } from "../terms.ts";
 export function arrived({ config: { id }, event }: Scene): Message | null {
   const m = messageOf(event);
   return m !== null && m.to === id && m.from !== id && m.from !== "" && hasCounts(m) ? m : null;
-}
-
-function hasCounts(m: Message): boolean {
-  if (m.term < 0) return false;
-  switch (m.kind) {
-    case "pre-vote-request":
-    case "request-vote-request":
-      return m.lastLogIndex >= 0 && m.lastLogTerm >= 0;
-    case "pre-vote-response":
-    case "request-vote-response":
-      return m.removedAt === undefined || m.removedAt > 0;
-    case "append-entries-request":
-      return (
-        m.prevLogIndex >= 0 &&
-        m.leaderCommit >= 0 &&
-        m.prevLogTerm >= 0 &&
-        m.prevLogTerm <= m.term &&
-        (m.prevLogIndex === 0) === (m.prevLogTerm === 0)
-      );
-    case "append-entries-accepted":
-      return m.matchIndex >= 0;
-    case "append-entries-rejected":
-      return m.prevLogIndex >= 0 && m.conflictTerm >= 0 && m.conflictIndex >= 0;
-    case "heartbeat-request":
-      return m.leaderCommit >= 0;
-    case "install-snapshot-request":
-      return m.snapshot.lastIndex > 0 && m.snapshot.lastTerm > 0 && m.snapshot.lastTerm <= m.term;
-    case "read-index-response":
-      return m.index >= 0;
-    default:
-      return true;
-  }
 }
 
 export const haveOrigins = (reads: readonly ReadName[]): boolean =>
@@ -61,12 +30,6 @@ export function hasSoundLists(m: Message): boolean {
     all(0, entries.length, (j) => all(0, j, (i) => at(entries, i).term <= at(entries, j).term)) &&
     hasSoundChanges(m)
   );
-}
-
-/** Whether `out` is a PreVote message that only proposes a term. Nobody adopts such a term. */
-function proposesATerm(n: State, m: Message | null, out: Message): boolean {
-  if (out.kind === "pre-vote-request") return out.term === n.currentTerm + 1;
-  return out.kind === "pre-vote-response" && out.voteGranted && out.term === m?.term;
 }
 
 /** Whether the event calls for `out`. It does not say how many such messages may leave. */
@@ -94,23 +57,18 @@ function hasACause({ s, event }: Scene, out: Message): boolean {
 }
 
 /**
- * The duties for each effect of a step to `n`. Above all, each message has a cause, and has numbers
- * that its receiver accepts. The contract, not a duty, demands that sent entries are the log's.
+ * The duties for each effect of a step. Above all, each message has a cause. The contract, not a
+ * duty, bounds the numbers in a message, and demands that sent entries are the log's.
  */
-export function effectDuties(scene: Scene, n: State, effect: Effect): Clauses {
+export function effectDuties(scene: Scene, effect: Effect): Clauses {
   const { config, s, event } = scene;
   const [m, out] = [messageOf(event), sent(effect)];
   const hasContext = out?.kind === "heartbeat-request" || out?.kind === "heartbeat-response";
   return {
-    termIsReal: out === null || out.term <= n.currentTerm || proposesATerm(n, m, out),
-    numbersAreWellFormed: out === null || hasCounts(out),
     contextIsWellFormed: !hasContext || haveOrigins(out.context),
     messageHasACause: out === null || hasACause(scene, out),
     batchKeepsItsLimit:
       out?.kind !== "append-entries-request" || out.entries.length <= config.maxEntriesPerMessage,
-    conflictIsInTheLog:
-      out?.kind !== "append-entries-rejected" ||
-      (out.conflictIndex <= last(n) + 1 && out.conflictTerm <= n.currentTerm),
     preVoteWasAskedFor:
       out?.kind !== "pre-vote-response" ||
       !out.voteGranted ||
@@ -124,10 +82,6 @@ export function effectDuties(scene: Scene, n: State, effect: Effect): Clauses {
       (config.leaseReads && requestIn(out) === (config.minimumElectionTimeout ?? 0)),
     refusalRedirects:
       effect.kind !== "reject" || effect.request !== event.kind || effect.leaderId === s.leaderId,
-    delayWasAskedFor:
-      effect.kind !== "reset-timer" ||
-      effect.atLeast === undefined ||
-      (effect.timer !== "heartbeat" && effect.atLeast <= (requestIn(m) ?? 0)),
   };
 }
 

@@ -10,6 +10,7 @@ import { effectRules } from "../../contract/effects.ts";
 import { invariant } from "../../contract/invariant.ts";
 import { rules, type Step } from "../../contract/rules.ts";
 import { type Clauses, last, latest, leads, sameMembers } from "../../contract/terms.ts";
+import { effectValueRules } from "../../contract/values.ts";
 import { hasSoundChanges } from "../../contract/well-formed.ts";
 import { fitsItsLeader, fitsItsReceiver } from "../arrivals.ts";
 import { type Deeds, deedsOf, type Move, moveOf } from "../duties/deeds.ts";
@@ -66,7 +67,8 @@ export function keepsTheRules(move: Move): void {
 }
 
 export function anyEffect({ effect }: Call, move: Move): Effect {
-  given(effectDuties, move, move.n, effect);
+  given(effectDuties, move, effect);
+  given(effectValueRules, contractOf(move), effect);
   given(effectRules, contractOf(move), effect);
   return effect;
 }
