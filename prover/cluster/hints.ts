@@ -5,7 +5,7 @@ import type { Topic } from "../discharge.ts";
 export const TOPICS: readonly Topic[] = [
   {
     facts: /^configurations(Ascend|Are)/,
-    conditions: /invariant config|listsEvery|WellFormed|restarts.ts|^join|^followsAChange/,
+    conditions: /invariant config|WellFormed|restarts.ts|^join|^followsAChange/,
   },
   {
     facts: /InForce$/,

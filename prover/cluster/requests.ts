@@ -1,13 +1,11 @@
 /** The cases for `spec/cluster/requests.ts` that are about entries: proposed, new and committed. */
 
-import { isPlaceRight, placeAfter } from "../../spec/cluster/history.ts";
 import { keepsTheDisk, onlyAppends, summaryOf } from "../../spec/cluster/overtaking.ts";
 import {
   appendsOnce,
   appendsWhatIsNew,
   appendsWhatWasAsked,
   committedTerms,
-  committedWasAppended,
   compactsAtASnapshot,
   givesCommitted,
   isCommittedAsItIs,
@@ -29,40 +27,31 @@ import {
   committedArePlaces,
   committedIsALog,
   committedTermsGrow,
-  hasNoEntries,
   logComesFromLeaders,
   termsGrow,
   winnerIsFirst,
 } from "../../spec/proof/model/facts.ts";
 import { application } from "../../spec/statement/safety.ts";
-import { by, named, type Sentence, sentence } from "../argument/argument.ts";
+import { type Sentence, sentence } from "../argument/argument.ts";
 import { that } from "../argument/formulas.ts";
 import {
   ABOVE,
   assumed,
-  BEFORE,
-  BY_EVENTS,
   BY_INVARIANT,
   BY_STATEMENT,
   BY_STEP,
   hypothesis,
-  RUN,
 } from "../argument/grounds.ts";
 import * as shapes from "../raft/shapes.ts";
-import { app, eq, FALSE, implies, le, type Term, ZERO } from "../smt/terms.ts";
-import { type Rec, rec } from "../symbolic/values.ts";
+import { app, le, type Term, ZERO } from "../smt/terms.ts";
 import { recall } from "./facts.ts";
-import { anyLaterCore } from "./growth.ts";
 import { linkedLeaderStep } from "./leading.ts";
 import type { LinkCase } from "./link.ts";
 import { anyEarlierState, anyServer, anyStep } from "./premises.ts";
 import { anyCore } from "./states.ts";
-import { any, anyEvent, anyInt, anyName, partOf, termOf } from "./values.ts";
+import { any, anyEvent, anyInt, anyName, partOf } from "./values.ts";
 
 const anyTruth = (name: string): Term => app(name, "Bool");
-
-const anyPlace = (isAppended = anyTruth("isAppended")): Rec =>
-  named("place", rec({ index: anyInt("index"), term: anyInt("term"), isAppended }));
 
 const asked: LinkCase = {
   title: "a step does what was asked, or refuses",
@@ -112,16 +101,12 @@ const gives: LinkCase = {
 };
 
 const sequence: LinkCase = {
-  title: "what is committed is what a leader appended",
+  title: "a log has the committed entries as they are",
   explore(link) {
     const g = anyCore("g");
-    const place = anyPlace();
     recall(link, committedTermsGrow, g);
     recall(link, committedArePlaces, g);
     link.show(that(committedTerms, g));
-    link.show(that(committedWasAppended, g, place), {
-      from: [by(that(isPlaceRight, g, place), BEFORE)],
-    });
     const n = anyEarlierState(link, g, "n", link.id);
     recall(link, committedIsALog, g, n.lastTerm);
     link.show(that(isCommittedAsItIs, g, n.state, anyInt("index")));
@@ -136,36 +121,12 @@ const isNew: LinkCase = {
     recall(link, winnerIsFirst, s.inMemory(), link.id, members);
     const endsBefore = le(partOf(s.core, "last", s.term), s.last);
     link.given(link.show(sentence("its term has no entry after its log", endsBefore)), ABOVE);
-    const place = anyPlace();
     recall(link, termsGrow, s.core, s.lastTerm);
-    const after = link.record(placeAfter, place, s.state, n.state);
-    link.show(that(isPlaceRight, n.core, after), {
-      from: [by(that(isPlaceRight, s.core, place), BEFORE)],
-    });
     recall(link, committedArePlaces, s.core);
     link.show(that(appendsWhatIsNew, s.core, s.state, n.state));
     const a = anyEarlierState(link, s.core, "a", anyName("earlier"));
     recall(link, logComesFromLeaders, s.core, a.lastTerm);
     link.show(that(appendsOnce, a.state, s.state, n.state));
-  },
-};
-
-const nobodyElse: LinkCase = {
-  title: "nothing else fills a place",
-  explore(link) {
-    const g = anyCore("g");
-    const place = anyPlace();
-    const term = place.raw("term");
-    const from = [by(that(hasNoEntries, g, term), BY_EVENTS)];
-    link.show(that(isPlaceRight, g, anyPlace(FALSE)), { from, baseOf: RUN });
-    const h = anyLaterCore(link, g);
-    const stay = implies(
-      le(ZERO, termOf(term)),
-      eq(partOf(g, "last", term), partOf(h, "last", term)),
-    );
-    link.given(sentence("the leaders' logs stay", stay), BY_EVENTS);
-    link.given(that(isPlaceRight, g, place), BEFORE);
-    link.show(that(isPlaceRight, h, place));
   },
 };
 
@@ -181,11 +142,4 @@ const overtaken: LinkCase = {
   },
 };
 
-export const REQUEST_CASES: readonly LinkCase[] = [
-  asked,
-  gives,
-  sequence,
-  isNew,
-  nobodyElse,
-  overtaken,
-];
+export const REQUEST_CASES: readonly LinkCase[] = [asked, gives, sequence, isNew, overtaken];

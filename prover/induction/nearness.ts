@@ -1,7 +1,13 @@
-/** The tactics for quorums. They grant only `QUORUM_FACTS`, which are proved by counting. */
+/**
+ * The tactics for voters. They grant only `QUORUM_FACTS`, which are proved by counting, and the
+ * definition of `hasVoter`.
+ */
+import { keepsItsVoters } from "../../spec/statement/notices.ts";
 import { sentence } from "../argument/argument.ts";
-import { proved } from "../argument/grounds.ts";
+import { that } from "../argument/formulas.ts";
+import { DEFINITION, proved } from "../argument/grounds.ts";
 import { isInNear, QUORUM_FACTS, QUORUMS, type Use } from "../cluster/quorums.ts";
+import { configuration } from "../raft/shapes.ts";
 import type { Term } from "../smt/terms.ts";
 import type { Value } from "../symbolic/values.ts";
 import type { Exports, Reasoning } from "./reasoning.ts";
@@ -21,6 +27,10 @@ export function nearnessTactics(reasoning: Reasoning): Exports {
     byNearness: reasoning.tactic((...args) =>
       grant(QUORUMS.nearness, QUORUM_FACTS.nearness(...pairOf(args))),
     ),
+    byVoters: reasoning.tactic((members, id) => {
+      reasoning.show(sentence("byVoters needs a configuration", configuration.fits(members)));
+      reasoning.grant(that(keepsItsVoters, members, kinds.cast("Name", id)), DEFINITION);
+    }),
     inBoth: reasoning.tactic((c, p, d, q) => {
       const id = run.fresh("Str", "in both");
       grant(QUORUMS.share, QUORUM_FACTS.share(useOf(c, p), useOf(d, q), id));

@@ -5,8 +5,8 @@ import type {
   Event,
   LogIndex,
   Payload,
-  ServerId,
   State,
+  Term,
 } from "../../kernel/index.ts";
 import {
   base,
@@ -27,11 +27,13 @@ import {
   targetOf,
 } from "../contract/terms.ts";
 import { isEntry } from "../proof/cluster/link.ts";
-import type { Committed, History } from "../proof/model/core.ts";
+import type { Committed } from "../proof/model/core.ts";
 import { all, at, sameNames } from "../statement/logic.ts";
-import { isCommittedAt, isVacant, type Place, type Seat } from "./history.ts";
 
 export type { Committed };
+
+const isCommittedAt = (g: Committed, index: LogIndex, term: Term): boolean =>
+  index >= 1 && index <= g.lastCommitted && g.committed(index).term === term;
 
 /** At any time: terms never fall along the committed log. */
 export function committedTerms(g: Committed): boolean {
@@ -86,12 +88,7 @@ export function appendsOnce(earlier: State, s: State, n: State): boolean {
   return ofAppended(s, n, (i) => !has(earlier, i, n.currentTerm));
 }
 
-/** Validity, first half: at any time, a committed entry was appended by the leader of its term. */
-export function committedWasAppended(g: Committed, { index, term, isAppended }: Place): boolean {
-  return isAppended || !isCommittedAt(g, index, term);
-}
-
-/** Validity, second half: for each step, a leader appends what was proposed, or its own entries. */
+/** For each step, a leader appends what was proposed, or its own entries. */
 export function appendsWhatWasAsked(s: State, event: Event, n: State): boolean {
   return ofAppended(s, n, (i) => {
     const { payload } = entry(n, i);
@@ -207,32 +204,4 @@ export function sending(n: State, effect: Effect): Clauses {
     onlyTheTargetTakesOver:
       out?.kind !== "timeout-now-request" || (out.to === targetOf(n) && out.term === n.currentTerm),
   };
-}
-
-/** Holds for good of each `reject`: the leader that it names has led the term of `s` or of `n`. */
-export function namesALeader(g: History, s: State, n: State, effect: Effect): boolean {
-  if (effect.kind !== "reject" || effect.leaderId === null) return true;
-  return g.hasLed(effect.leaderId, s.currentTerm) || g.hasLed(effect.leaderId, n.currentTerm);
-}
-
-/**
- * For any state that a server was ever in: the server that it takes for leader has led its term.
- */
-export function knowsALeader(g: History, { leaderId, currentTerm }: State): boolean {
-  return leaderId === null || g.hasLed(leaderId, currentTerm);
-}
-
-/**
- * For each effect of a step of server `id` from `s`, at any time after it, and any seat: `removed`
- * names a committed index at which the server is no member, and it knows no later configuration.
- */
-export function removing(
-  g: Committed,
-  seat: Seat,
-  id: ServerId,
-  s: State,
-  effect: Effect,
-): boolean {
-  if (effect.kind !== "removed" || id !== seat.id) return true;
-  return effect.index > 0 && effect.index >= latest(s).index && isVacant(g, seat, effect.index);
 }

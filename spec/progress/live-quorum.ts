@@ -1,5 +1,5 @@
 /** A live quorum has a server that can be elected. `quorate prove` proves this very text. */
-import type { Configuration, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
+import type { Configuration, LogIndex, ServerId, State } from "../../kernel/index.ts";
 import { base, type Clauses, each, isQuorum, last, latest, termAt } from "../contract/terms.ts";
 import { commitIndexOf, commitOf, lastTerm } from "../proof/cluster/link.ts";
 import type { Core, History } from "../proof/model/core.ts";
@@ -58,18 +58,6 @@ export function electable({ names, stateOf }: Live, w: ServerId, v: ServerId): C
   };
 }
 
-/**
- * An invariant of each leader's log: a configuration at `j` has voters, and any earlier
- * configuration at `i` is committed.
- */
-export function changesAreSerial(g: Core, term: Term, i: LogIndex, j: LogIndex): boolean {
-  if (j < 1 || j > g.last(term)) return true;
-  const { value } = g.entry(term, j);
-  if (value.kind !== "configuration") return true;
-  const isEarlier = i >= 1 && i < j && g.entry(term, i).value.kind === "configuration";
-  return value.configuration.voters.length > 0 && (!isEarlier || g.isCommitted(term, i));
-}
-
 /** A lemma: a server campaigns if it is a voter at the last committed index, or at a later one. */
 export function votersCampaign(g: Core & History, id: ServerId, s: State, i: LogIndex): Clauses {
   const isInside = i >= commitIndexOf(g) && i <= last(s);
@@ -80,7 +68,3 @@ export function votersCampaign(g: Core & History, id: ServerId, s: State, i: Log
       s.commitIndex <= commitIndexOf(g) && termAt(s, s.commitIndex) <= commitOf(g).term,
   };
 }
-
-/** Defines `hasVoter` for the prover: `votersOf` loses no voter, and adds none. */
-export const keepsItsVoters = (members: Configuration, id: ServerId): boolean =>
-  hasVoter(votersOf(members), id) === isVoter(members, id);

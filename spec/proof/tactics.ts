@@ -189,5 +189,8 @@ export declare function isNear(c: Voters, d: Voters): boolean;
 /** Learns that `isNear` is reflexive and symmetric. */
 export declare function byNearness(c: Voters, d: Voters): void;
 
+/** Learns that `votersOf(members)` has `id` exactly if `id` is a voter. */
+export declare function byVoters(members: Configuration, id: string): void;
+
 /** A server that is in both sets, if they are quorums of near configurations. */
 export declare function inBoth(c: Voters, p: Servers["has"], d: Voters, q: Servers["has"]): string;

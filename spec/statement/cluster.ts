@@ -44,8 +44,9 @@ import {
   FIRST_CLOCKS,
 } from "./clocks.ts";
 import { firstHistory, type History, withStart, withStep } from "./history.ts";
-import { appliedAfter, base, type Clauses, each, entry } from "./log-words.ts";
+import { appliedAfter, base, type Clauses, each, entry, inLog } from "./log-words.ts";
 import { all, at } from "./logic.ts";
+import { isRemovalCurrent, isRemovalTrue, knowsTrueLeader, namesTrueLeader } from "./notices.ts";
 import { canRecover, isSame } from "./primitives.ts";
 import { application, safety, stepSafety } from "./safety.ts";
 import { sendsItsSnapshot } from "./snapshots.ts";
@@ -286,9 +287,21 @@ export function properties(
       return payload.kind !== "command" || cluster.requests.wasProposed(payload.command);
     }),
     commandsAreAppendedOnce: history.areCommandsAppendedOnce,
+    changesAreProposed: history.areChangesProposed,
+    // By Log Matching, it is the very entry that the leader appended.
+    entriesWereAppended: inLog(state, (it) => history.wasAppended(it, entry(state, it).term)),
     // A log drops entries only for a snapshot whose bytes its host has.
     snapshotIsTheHosts: base(state) === 0 || history.hasSnapshot(id, base(state)),
     snapshotLeavesWithItsBytes: each(effects, (effect) => sendsItsSnapshot(state, effect)),
+    leadersAreTrue:
+      knowsTrueLeader(history, state) &&
+      each(effects, (effect) => namesTrueLeader(history, previous, state, effect)),
+    removalsAreTrue: each(
+      effects,
+      (effect) =>
+        isRemovalCurrent(cluster.requests.committed, previous, effect) &&
+        isRemovalTrue(history.isChangeCommitted, id, other, effect),
+    ),
     linearizableReads: each(effects, (effect) => isFreshAnswer(cluster, id, effect)),
   };
 }

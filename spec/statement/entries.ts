@@ -1,7 +1,8 @@
 /** Where the entries of a log come from: formulas of the properties in `cluster.ts`. */
-import type { Event, LogIndex, State } from "../../kernel/index.ts";
-import { base, entry, last, leads } from "./log-words.ts";
-import { all, at } from "./logic.ts";
+import type { Configuration, Event, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
+import { base, each, entry, last, leads } from "./log-words.ts";
+import { all, at, sameNames } from "./logic.ts";
+import { latest } from "./quorum-words.ts";
 
 /** Whether `holds` of each index at which a leader appends, in a step from `state` to `next`. */
 function eachAppended(state: State, next: State, holds: (index: LogIndex) => boolean): boolean {
@@ -22,4 +23,41 @@ export function appendsProposedCommands(state: State, event: Event, next: State)
     const { payload } = entry(next, index);
     return payload.kind !== "command" || isProposed(index - last(state) - 1, payload.command);
   });
+}
+
+/** Whether a leader appends an entry with this index and term, in a step from `state` to `next`. */
+export function appendsAt(state: State, next: State, index: LogIndex, term: Term): boolean {
+  return leads(next) && term === next.currentTerm && index > last(state) && index <= last(next);
+}
+
+/**
+ * Whether a leader appends a configuration only if `event` proposes it, or to end joint consensus.
+ * Besides commands and configurations, the only entries are no-ops.
+ */
+export function appendsProposedChanges(state: State, event: Event, next: State): boolean {
+  return eachAppended(state, next, (index) => {
+    const { payload } = entry(next, index);
+    if (payload.kind !== "configuration") return true;
+    if (last(next) !== last(state) + 1 || state.configurations.length === 0) return false;
+    return isAskedFor(latest(state).configuration, event, payload.configuration);
+  });
+}
+
+function isAskedFor(before: Configuration, event: Event, members: Configuration): boolean {
+  const { voters, outgoingVoters, learners } = members;
+  const wasJoint = before.outgoingVoters.length > 0;
+  if (event.kind !== "propose-configuration") {
+    const keepsMembers = sameNames(voters, before.voters) && sameNames(learners, before.learners);
+    return wasJoint && outgoingVoters.length === 0 && keepsMembers;
+  }
+  return (
+    !wasJoint &&
+    isSameSet(voters, event.voters) &&
+    isSameSet(learners, event.learners) &&
+    (outgoingVoters.length === 0 || sameNames(outgoingVoters, before.voters))
+  );
+}
+
+function isSameSet(names: readonly ServerId[], others: readonly ServerId[]): boolean {
+  return each(names, (id) => others.includes(id)) && each(others, (id) => names.includes(id));
 }

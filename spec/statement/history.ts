@@ -2,8 +2,9 @@
  * What has happened in a cluster so far, for the properties of `cluster.ts` that look back. Only
  * those properties read this record, so it forbids no event.
  */
-import type { Configuration, Event, LogIndex, ServerId, State } from "../../kernel/index.ts";
-import { appendsProposedCommands } from "./entries.ts";
+import type { Configuration, Event, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
+import { appendsAt, appendsProposedChanges, appendsProposedCommands } from "./entries.ts";
+import { base, entry, last, leads } from "./log-words.ts";
 import { bringsSnapshot } from "./snapshots.ts";
 import { hasSoundNames } from "./valid-starts.ts";
 
@@ -16,6 +17,13 @@ export interface History {
   readonly hasSnapshot: (id: ServerId, index: LogIndex) => boolean;
   /** Whether `appendsProposedCommands` holds of each step so far. */
   readonly areCommandsAppendedOnce: boolean;
+  /** The same for `appendsProposedChanges`. */
+  readonly areChangesProposed: boolean;
+  /** Whether a leader has appended an entry with this index and term. */
+  readonly wasAppended: (index: LogIndex, term: Term) => boolean;
+  readonly hasLed: (id: ServerId, term: Term) => boolean;
+  /** Whether any server has had a configuration entry at this index, and has committed it. */
+  readonly isChangeCommitted: (index: LogIndex) => boolean;
 }
 
 export function firstHistory(firstMembers: (id: ServerId) => Configuration): History {
@@ -24,6 +32,10 @@ export function firstHistory(firstMembers: (id: ServerId) => Configuration): His
     areFirstMembersSound: true,
     hasSnapshot: () => false,
     areCommandsAppendedOnce: true,
+    areChangesProposed: true,
+    wasAppended: () => false,
+    hasLed: () => false,
+    isChangeCommitted: () => false,
   };
 }
 
@@ -46,5 +58,17 @@ export function withStep(
       (server === id && bringsSnapshot(event, index)) || history.hasSnapshot(server, index),
     areCommandsAppendedOnce:
       history.areCommandsAppendedOnce && appendsProposedCommands(state, event, next),
+    areChangesProposed: history.areChangesProposed && appendsProposedChanges(state, event, next),
+    wasAppended: (index, term) =>
+      appendsAt(state, next, index, term) || history.wasAppended(index, term),
+    hasLed: (server, term) =>
+      (server === id && leads(next) && term === next.currentTerm) || history.hasLed(server, term),
+    isChangeCommitted: (index) =>
+      hasCommittedChange(next, index) || history.isChangeCommitted(index),
   };
+}
+
+function hasCommittedChange(state: State, index: LogIndex): boolean {
+  const isCommitted = index > base(state) && index <= Math.min(state.commitIndex, last(state));
+  return isCommitted && entry(state, index).payload.kind === "configuration";
 }

@@ -133,6 +133,24 @@ const FAULTS: Record<string, Fault[]> = {
   ],
   "spec/contract/requests.ts": [
     [
+      "a change to members that nobody proposed",
+      "lemma stepUsesOnlyWhatItGot",
+      "isSameSet(next.learners, learners) &&",
+      "",
+    ],
+    [
+      "a leader of an earlier term",
+      "lemma stepNamesOnlyKnownLeaders",
+      "id === s.leaderId && n.currentTerm === s.currentTerm",
+      "id === s.leaderId",
+    ],
+    [
+      "a notice of removal for another server",
+      "lemma stepDeniesNoMember",
+      "m.to === config.id &&",
+      "",
+    ],
+    [
       "compaction beyond the host's snapshot",
       "lemma stepUsesOnlyWhatItGot",
       "base(n) === event.lastIndex",
@@ -228,6 +246,24 @@ const FAULTS: Record<string, Fault[]> = {
     ],
   ],
   "spec/contract/rules.ts": [
+    [
+      "a change that need not wait for the one before",
+      "lemma stepKeepsChangesSerial",
+      "Math.max(index, s.commitIndex)",
+      "s.commitIndex",
+    ],
+    [
+      "a follower that changes an entry's term",
+      "lemma stepInventsNoEntry",
+      "sameEntry(at(entries, k), entry(n, prevLogIndex + 1 + k))",
+      "true",
+    ],
+    [
+      "a snapshot with earlier members",
+      "lemma stepDeniesNoMember",
+      "at(configurations, j).index > base(n)",
+      "true",
+    ],
     [
       "two votes in a term",
       "lemma modelFollowsVoteRequest",

@@ -110,14 +110,10 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "timeoutNowGoesToTheTarget",
     "snapshotGoesWithItsBytes",
   ],
-  "link: a step names only true leaders and removals": [
-    "leaderIdIsTrue",
-    "rejectNamesTheLeader",
-    "removalIsCommitted",
-    "removalWasReported",
-  ],
-  "link: a server starts with the right members, and no leader": ["startsWithoutLeader"],
-  "link: what a step stores and sends is well-formed": [
+  "induction: lemma stepNamesOnlyKnownLeaders": ["leaderIdIsTrue", "rejectNamesTheLeader"],
+  "induction: lemma stepDeniesNoMember": ["removalIsCommitted", "removalWasReported"],
+  "induction: the event start": ["startsWithoutLeader"],
+  "induction: lemma stepKeepsConfigurationsSound": [
     "voteHasAName",
     "promiseWasAskedFor",
     "changeIsWellFormed",

@@ -8,12 +8,13 @@ import {
   kernelConfig,
   recover,
 } from "../../kernel/index.ts";
-import { placeAfter } from "../../spec/cluster/history.ts";
 import * as requests from "../../spec/cluster/requests.ts";
 import { falseIn } from "../../spec/contract/evaluate.ts";
 import type { Clauses } from "../../spec/contract/terms.ts";
 import type { History } from "../../spec/proof/model/core.ts";
 import { plainState, stateFrom } from "../../spec/properties/calls.ts";
+import * as entries from "../../spec/statement/entries.ts";
+import * as notices from "../../spec/statement/notices.ts";
 import { application, reading, safety, stepSafety } from "../../spec/statement/safety.ts";
 
 const members = { voters: ["a", "b", "c"], outgoingVoters: [], learners: [] };
@@ -138,9 +139,8 @@ it("a place is filled once, before it is committed", () => {
   const n = leader("1x 2y");
   onlyOfFirst((log) => requests.appendsWhatIsNew(history(entriesOf(log)), s, n), "1x 3y", "1x 2w");
   onlyOfFirst((log) => requests.appendsOnce(leader(log), s, n), "1x 1y", "1x 2w");
-  const place = { index: 2, term: 2, isAppended: false };
   const follower = state("follower", 2, 0, "1x 2y");
-  onlyOfFirst((it) => requests.committedWasAppended(g, placeAfter(place, s, it)), n, s, follower);
+  onlyOfFirst((it) => entries.appendsAt(s, it, 2, 2), n, s, follower);
 });
 
 it("a proposal is appended as it is, or rejected", () => {
@@ -152,6 +152,8 @@ it("a proposal is appended as it is, or rejected", () => {
   const proposal = { kind: "propose-configuration", voters: ["a", "b"], learners: [] } as const;
   const changed = (it: Entry) => requests.requesting(s, proposal, withLog(0, it), false);
   onlyOfFirst(changed, change(1, "ba"), change(1, "a"), change(1, "ab", "c"));
+  const stated = (it: Entry) => entries.appendsProposedChanges(s, proposal, withLog(0, it));
+  onlyOfFirst(stated, change(1, "ba"), change(1, "a"), change(1, "ab", "c"));
   const unasked = (it: Entry) =>
     requests.appendsWhatWasAsked(s, { kind: "campaign" }, withLog(0, it));
   const noOp = { index: 1, term: 2, payload: { kind: "no-op" } } as const;
@@ -170,8 +172,8 @@ it("a refusal is of the step's request, and names a leader", () => {
     true,
     false,
   );
-  onlyOfFirst((leaderId) => requests.namesALeader(g, s, s, { ...refusal, leaderId }), "a", "b");
-  onlyOfFirst((leaderId) => requests.knowsALeader(g, { ...s, leaderId }), "a", "b");
+  onlyOfFirst((leaderId) => notices.namesTrueLeader(g, s, s, { ...refusal, leaderId }), "a", "b");
+  onlyOfFirst((leaderId) => notices.knowsTrueLeader(g, { ...s, leaderId }), "a", "b");
 });
 
 it("a log is compacted at the host's snapshot, which travels with its bytes", () => {
@@ -194,16 +196,14 @@ it("a log is compacted at the host's snapshot, which travels with its bytes", ()
 });
 
 it("a server is removed only where the committed members lack it", () => {
-  const changes = history([
-    ...entriesOf("2x"),
-    change(2, "ab", "c"),
-    change(3, "ab"),
-    change(4, "abc"),
-  ]);
-  const seats = [0, 1, 2, 3, 4].map((index) => ({ id: "c", index, isFoundingVoter: true }));
-  const isRemoved = (index: number) =>
-    seats.every((seat) =>
-      requests.removing(changes, seat, "c", leader(""), { kind: "removed", index }),
-    );
-  onlyOfFirst(isRemoved, 3, 0, 1, 2, 4, 5);
+  const log = [...entriesOf("2x"), change(2, "ab", "c"), change(3, "ab"), change(4, "abc")];
+  const disk = { ...initialDurable(members), currentTerm: 2, entries: log };
+  const other = { ...recover(kernelConfig("a"), disk).state, commitIndex: 4 };
+  const isChange = (index: number) => index >= 2 && index <= 4;
+  const isTrue = (index: number) =>
+    notices.isRemovalTrue(isChange, "c", other, { kind: "removed", index });
+  onlyOfFirst(isTrue, 3, 0, 1, 2, 4, 5);
+  const isCurrent = (index: number) =>
+    notices.isRemovalCurrent(5, other, { kind: "removed", index });
+  onlyOfFirst(isCurrent, 4, 0, 3, 6);
 });

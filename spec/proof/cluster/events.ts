@@ -1,6 +1,6 @@
 /**
  * The induction: the first cluster, each event, and the properties. Each `have` of this file is a
- * fact for the arguments on paper: see `spec/cluster/README.md`.
+ * fact for the arguments on paper: see `spec/progress/README.md`.
  */
 
 import {
@@ -32,6 +32,7 @@ import {
   any,
   appliedBefore,
   byInitialDurable,
+  byRecover,
   entryOf,
   fold,
   have,
@@ -40,9 +41,15 @@ import {
 } from "../tactics.ts";
 import { concludeCommands, startInventsNoCommand, stepInventsNoCommand } from "./commands.ts";
 import { modelFollowsRestart, modelFollowsWrites, StartIsQuiet } from "./disks.ts";
+import { concludeEntries, startKeepsEntries, stepKeepsEntries } from "./entries.ts";
 import { type Choice, type Ghost, type Hypothesis, type Probe, probeOf } from "./ghost.ts";
 import { concludeInputs, startKeepsItsSnapshot, stepUsesOnlyWhatItGot } from "./inputs.ts";
 import { carryInvariant, ofTurn, withNewTurn } from "./invariant.ts";
+import {
+  concludeLeaderNames,
+  modelKeepsLeaders,
+  stepNamesOnlyKnownLeaders,
+} from "./leader-names.ts";
 import { modelFollowsEveryStep } from "./leader-steps.ts";
 import {
   leasesAfterStep,
@@ -82,7 +89,18 @@ import {
   WriteStores,
 } from "./predicates.ts";
 import { concludeReads, keepReads, readsAfter, startsWithoutReads } from "./reads.ts";
+import {
+  concludeRemovals,
+  keepRemovals,
+  startKeepsRemovals,
+  stepKeepsRemovals,
+} from "./removals.ts";
 import { concludeRestarts, startKeepsWellFormed, stepKeepsWellFormed } from "./restarts.ts";
+import {
+  ChangesAreSerial,
+  sameLogsKeepChangesSerial,
+  stepKeepsChangesSerial,
+} from "./serial-changes.ts";
 import {
   appliedAtStart,
   knowMachine,
@@ -103,6 +121,7 @@ export function atFirst(founding: Founding, founded: (id: ServerId) => void): Ch
       () => hasNoEntries(model, term) && model.entry(0, 0).config === votersOf(founding.founders),
     );
     fold(VotersFollowEntries, model);
+    fold(ChangesAreSerial, model);
     fold(ModelGrows, model, model);
   };
   const grant = { state: any("State"), event: any("Event") };
@@ -170,6 +189,11 @@ export const KEEPS = {
         stepInventsNoCommand(model, config, state, event, effectIndex, text);
       if (part === "inputs") stepUsesOnlyWhatItGot(model, config, state, event, effectIndex);
       if (part === "restarts") stepKeepsWellFormed(change, event, probe);
+      if (part === "entries") stepKeepsEntries(change, event, probe);
+      if (part === "changes") stepKeepsChangesSerial(model, newModel, config, state, event);
+      if (part === "leaders") stepNamesOnlyKnownLeaders(model, config, state, event, effectIndex);
+      if (part === "leaders") modelKeepsLeaders(change, probe);
+      if (part === "removals") stepKeepsRemovals(change, event, probe);
       if (part === "reads") keepReads(change, event, probe);
       if (part === "leases") stepKeepsLeases(change, event, probe);
     };
@@ -197,10 +221,13 @@ export const KEEPS = {
       () =>
         ModelGrows(model, nextGhost.model) && OtherLogsUnchanged(model, nextGhost.model, NO_TERM),
     );
+    const change = { cluster, before, ghost, next: nextGhost, id };
     const check = (probe: Probe): void => {
       carryInvariant(cluster, before, ghost, newModel, id, model.now(id), probe);
-      if (probe.part === "leases")
-        writeKeepsLeases({ cluster, before, ghost, next: nextGhost, id }, probe);
+      if (probe.part === "changes") sameLogsKeepChangesSerial(model, newModel);
+      if (probe.part === "leaders") modelKeepsLeaders(change, probe);
+      if (probe.part === "removals") keepRemovals(change, probe);
+      if (probe.part === "leases") writeKeepsLeases(change, probe);
     };
     return { ghost: nextGhost, check };
   },
@@ -272,16 +299,20 @@ export const KEEPS = {
       () =>
         ModelGrows(model, nextGhost.model) && OtherLogsUnchanged(model, nextGhost.model, NO_TERM),
     );
+    const change = { cluster, before, ghost, next: nextGhost, id };
     const check = (probe: Probe): void => {
       carryInvariant(cluster, before, ghost, newModel, id, model.done(id), probe);
       unfold(StartIsQuiet, config, disk, probe.effectIndex);
       unfold(StartIsQuiet, config, disk, 0);
       startAppliesInOrder(config, disk, probe.effectIndex);
-      if (probe.part === "leases")
-        startKeepsLeases({ cluster, before, ghost, next: nextGhost, id }, config, probe);
+      if (probe.part === "leases") startKeepsLeases(change, config, probe);
       if (probe.part === "inputs") startKeepsItsSnapshot(cluster, before, id, next);
-      unfold(ServerInvariant, newModel, config, next);
+      byRecover(newModel, config, disk);
       if (probe.part === "restarts") startKeepsWellFormed(cluster, before, id, next);
+      if (probe.part === "entries") startKeepsEntries(change, next, probe);
+      if (probe.part === "changes") sameLogsKeepChangesSerial(model, newModel);
+      if (probe.part === "leaders") modelKeepsLeaders(change, probe);
+      if (probe.part === "removals") startKeepsRemovals(change, next, probe);
       if (cluster.requests.wasProposed(probe.text)) return;
       before({ ...probe, part: "commands", id, turnNumber: done });
       startInventsNoCommand(disk, cluster.turn(id, done).state, next, probe.text);
@@ -350,5 +381,8 @@ export function concludes(
   unfold(ServerInvariant, model, cluster.turn(id, turn).config, cluster.turn(id, turn).state);
   concludeCommands(cluster, before, id);
   concludeInputs(cluster, before, id);
+  concludeEntries(cluster, before, id);
+  concludeLeaderNames(cluster, before, id);
+  concludeRemovals(cluster, ghost, before, id, otherConfig, other);
   concludeReads(cluster, before, id);
 }

@@ -30,7 +30,18 @@ export interface Ghost {
  * `id`, and `effectIndex` is the position of an effect in the first of them.
  */
 export interface Probe {
-  readonly part: "logs" | "machines" | "commands" | "inputs" | "restarts" | "reads" | "leases";
+  readonly part:
+    | "logs"
+    | "machines"
+    | "commands"
+    | "entries"
+    | "inputs"
+    | "restarts"
+    | "changes"
+    | "leaders"
+    | "removals"
+    | "reads"
+    | "leases";
   readonly id: ServerId;
   readonly turnNumber: number;
   readonly laterTurn: number;
@@ -38,9 +49,11 @@ export interface Probe {
   readonly message: Message;
   readonly config: KernelConfig;
   readonly state: State;
-  /** A command, or the name of a read of the server `origin`. */
+  /** A command, or the name of a read of the server `origin`, which may also be a leader or a member. */
   readonly text: string;
   readonly origin: ServerId;
+  /** An index of a log. */
+  readonly index: number;
   /** A term, and a time on the clock of `id`. */
   readonly term: number;
   readonly time: number;
@@ -77,6 +90,7 @@ export const PROBE = {
   state: "State",
   text: "Name",
   origin: "Name",
+  index: "Int",
   term: "Int",
   time: "Int",
 };
@@ -84,6 +98,6 @@ export const PROBE = {
 /** A probe of which only these fields matter. */
 export function probeOf(fields: Partial<Probe>): Probe {
   const values = { message: any("Message"), config: any("Config"), state: any("State") };
-  const numbers = { turnNumber: 0, laterTurn: 0, effectIndex: 0, term: 0, time: 0 };
+  const numbers = { turnNumber: 0, laterTurn: 0, effectIndex: 0, index: 0, term: 0, time: 0 };
   return { part: "logs", id: "", origin: "", text: "", ...numbers, ...values, ...fields };
 }

@@ -2,7 +2,7 @@
 import { type ServerId, type State, step } from "../../../kernel/index.ts";
 import { base, type Clauses } from "../../contract/terms.ts";
 import type { Cluster, Turn } from "../../statement/cluster.ts";
-import { appendsProposedCommands } from "../../statement/entries.ts";
+import { appendsProposedChanges, appendsProposedCommands } from "../../statement/entries.ts";
 import { at, first } from "../../statement/logic.ts";
 import { bringsSnapshot, sendsItsSnapshot } from "../../statement/snapshots.ts";
 import { lemma, unfold, value } from "../tactics.ts";
@@ -22,9 +22,10 @@ export function ofInputs(
 ): Clauses {
   const isTurn = number >= 0 && number <= cluster.lastTurn(id);
   const turn = cluster.turn(id, number);
-  const { areCommandsAppendedOnce, hasSnapshot } = cluster.history;
+  const { areCommandsAppendedOnce, areChangesProposed, hasSnapshot } = cluster.history;
   return {
     areCommandsAppendedOnce,
+    areChangesProposed,
     hasItsSnapshot: !isTurn || base(turn.state) === 0 || hasSnapshot(id, base(turn.state)),
     sendsItsSnapshot: !isTurn || sendsItsSnapshotAt(turn, position),
   };
@@ -32,7 +33,8 @@ export function ofInputs(
 
 /**
  * A step moves the beginning of its log only to the snapshot of its event, sends only the snapshot
- * of its log, and appends only the commands of its event. The contract has a rule for each.
+ * of its log, and appends only the commands or the change that its event proposes, or the end of
+ * joint consensus. The contract has a rule for each.
  */
 export const stepUsesOnlyWhatItGot = lemma({
   takes: "Model Config State Event Int",
@@ -43,6 +45,7 @@ export const stepUsesOnlyWhatItGot = lemma({
       base: base(next) === base(state) || bringsSnapshot(event, base(next)),
       sends: sendsItsSnapshotAt(step(config, state, event), position),
       commands: appendsProposedCommands(state, event, next),
+      changes: appendsProposedChanges(state, event, next),
     };
   },
   proof: (model, config, state, event, position) => {

@@ -136,3 +136,17 @@ export function latestIsInForce(model: Core, state: State): boolean {
     )
   );
 }
+
+/** In the log of `term`, a configuration at `later` has voters, and one before it is committed. */
+export function changesAreSerial(
+  model: Core,
+  term: Term,
+  earlier: LogIndex,
+  later: LogIndex,
+): boolean {
+  if (later < 1 || later > model.last(term)) return true;
+  const { value } = model.entry(term, later);
+  if (value.kind !== "configuration") return true;
+  const isEarlier = earlier >= 1 && earlier < later && isChangeAt(model, term, earlier);
+  return value.configuration.voters.length > 0 && (!isEarlier || model.isCommitted(term, earlier));
+}

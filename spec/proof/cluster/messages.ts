@@ -11,7 +11,7 @@ import type {
   Term,
 } from "../../../kernel/index.ts";
 import { all, at } from "../../statement/logic.ts";
-import type { Core, View } from "../model/core.ts";
+import type { Core, History, View } from "../model/core.ts";
 import { areVoters, isEntry } from "./link.ts";
 
 function isOfLeader(model: Core, leaderTerm: Term, index: LogIndex, term: Term): boolean {
@@ -121,4 +121,14 @@ export function hasEnded(model: Core, id: ServerId, write: Written): boolean {
 export function mayHappen(model: Core, id: ServerId, event: Event): boolean {
   if (event.kind === "message") return isTrue(model, event.message);
   return event.kind !== "persisted" || hasEnded(model, id, event);
+}
+
+/** If this is a message that only leaders send, its sender has led its term. */
+export function isFromTrueLeader({ hasLed }: Pick<History, "hasLed">, message: Message): boolean {
+  const { kind, from, term } = message;
+  const isOfLeader =
+    kind === "append-entries-request" ||
+    kind === "heartbeat-request" ||
+    kind === "install-snapshot-request";
+  return !isOfLeader || hasLed(from, term);
 }

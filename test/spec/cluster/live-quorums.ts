@@ -1,11 +1,14 @@
 /** `spec/progress/live-quorum.ts` on a real run, for each set of the servers that are up. */
+
 import type { Configuration, ServerId, State } from "../../../kernel/index.ts";
 import { type Clauses, last, latest } from "../../../spec/contract/terms.ts";
 import { campaigns, isUpToDate, isVoter } from "../../../spec/progress/electable.ts";
 import * as claims from "../../../spec/progress/live-quorum.ts";
 import { lastTerm } from "../../../spec/proof/cluster/link.ts";
+import { changesAreSerial } from "../../../spec/proof/cluster/members.ts";
 import type { Core, History } from "../../../spec/proof/model/core.ts";
 import { all } from "../../../spec/statement/logic.ts";
+import { keepsItsVoters } from "../../../spec/statement/notices.ts";
 
 type States = ReadonlyMap<ServerId, State>;
 
@@ -20,7 +23,7 @@ export class LiveQuorums {
   }
 
   checkLog(g: Core, term: number): void {
-    const isSerial = (j: number) => all(0, j, (i) => claims.changesAreSerial(g, term, i, j));
+    const isSerial = (j: number) => all(0, j, (i) => changesAreSerial(g, term, i, j));
     this.#claim({ changesAreSerial: all(1, g.last(term) + 1, isSerial) });
   }
 
@@ -31,7 +34,7 @@ export class LiveQuorums {
     for (const [id, s] of states) {
       this.#claim({
         joinedAsNewcomer: claims.joinedAsNewcomer(g, id, s),
-        keepsItsVoters: claims.keepsItsVoters(latest(s).configuration, id),
+        keepsItsVoters: keepsItsVoters(latest(s).configuration, id),
       });
     }
     const stateOf = (id: ServerId) => states.get(id) as State;

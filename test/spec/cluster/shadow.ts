@@ -107,7 +107,7 @@ class Shadow {
   constructor(universe: Universe) {
     this.#universe = universe;
     this.modules = new Instance(universe);
-    this.#requests = new Requests(universe, (clauses) => this.#claim("requests", clauses));
+    this.#requests = new Requests((clauses) => this.#claim("requests", clauses));
     const ofQuorums = (clauses: Clauses): void => this.#claim("live quorum", clauses);
     this.#liveQuorums = new LiveQuorums(universe.founders, ofQuorums, this.reached);
     this.#core = this.modules.core();
@@ -286,8 +286,8 @@ class Shadow {
   }
 
   /** The theorem's clauses about effects. */
-  #perform(id: ServerId, before: State, { state, effects }: Call): void {
-    this.#requests.afterCall(this.#core, id, before, state, effects);
+  #perform(id: ServerId, _before: State, { state, effects }: Call): void {
+    this.#requests.afterCall(this.#core, effects);
     for (const it of this.#starts.claims(this.#core, id, state, effects)) this.#claim("starts", it);
     const host = this.#host(id);
     for (const effect of effects) {
@@ -347,7 +347,6 @@ class Shadow {
       const length = this.#core.last(term);
       if (this.#lengths.get(term) === length) continue;
       this.#lengths.set(term, length);
-      this.#requests.checkLog(this.#core, term);
       this.#liveQuorums.checkLog(this.#core, term);
       this.#claim("votersFollowChanges", votersFollowChanges(this.#core, term));
     }
