@@ -4,7 +4,7 @@ import { counted } from "../../lib/text/format.ts";
 import { paintVerdict } from "../common/judge.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
-import { theoremLines } from "../prove/theorem.ts";
+import { propertyLines } from "../prove/theorem.ts";
 import { ownKernelSentence } from "./own-kernel.ts";
 import { EXIT_CODES, type Report, tallyOf } from "./report.ts";
 import type { Finished } from "./run-parts.ts";
@@ -36,7 +36,7 @@ export function reportLines(report: Report, paint: Paint): readonly string[] {
     "",
     ...(report.theorem === null
       ? []
-      : [...theoremLines(), "The report lists what it assumes.", ""]),
+      : [...propertyLines(), "The report lists what it assumes.", ""]),
     "The checks, and how their parts ended:",
     ...tableLines(rows, { words: 3, isIndented: true }),
     ...(shown.length === 0 ? [] : ["", ...partLines]),

@@ -10,7 +10,7 @@ import { and, eq, not, str, type Term, TRUE, ZERO } from "../../prover/smt/terms
 import { concrete } from "../../prover/symbolic/concrete.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { field } from "../../prover/symbolic/operators.ts";
-import type { Arr } from "../../prover/symbolic/values.ts";
+import { Arr, casesOf } from "../../prover/symbolic/values.ts";
 import { judgeCall } from "../../spec/properties/calls.ts";
 
 const SIZE = 2;
@@ -88,8 +88,9 @@ export async function expectAgreement(z3: Z3Package, it: Case, seed: number): Pr
       const { state, effects } = judged.result as { state: object; effects: object[] };
       const emitted = run.outputs.filter(({ when }) => model(when));
       const known = withoutBuiltStrings(model);
-      const all = field(run, result, "effects") as Arr;
-      const hasWrite = model(all.length) !== emitted.length;
+      // A step without a write returns the list of its transition, which is no `Arr`.
+      const all = casesOf(field(run, result, "effects")).find(([when]) => model(when))?.[1];
+      const hasWrite = all instanceof Arr && model(all.length) !== emitted.length;
       const write = hasWrite ? [all.at(ZERO)] : [];
       const symbolic = [field(run, result, "state"), ...write, ...emitted.map((it) => it.value)];
       const [after, ...outputs] = symbolic.map((it) => concrete(it, known));
