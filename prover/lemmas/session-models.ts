@@ -1,5 +1,5 @@
 /** The modules that `state-machine/sessions.ts` trusts, and how it must use them. */
-import { sessionsOf } from "../../spec/clients/session-lemmas.ts";
+import { sessionsOf } from "../../spec/contract/sessions/lemmas.ts";
 import type { SessionCommand } from "../../state-machine/session-command.ts";
 import { nameOf } from "../argument/formulas.ts";
 import { app, FALSE, ite, max, ONE, type Term, TRUE } from "../smt/terms.ts";
@@ -23,6 +23,42 @@ const command = anyVariant(
 
 /** Of a parsed command it is known only that its text decides it. */
 export const parsed = (from: Term): Value => command.any("parsed", [from]);
+
+/**
+ * How sessions read a command, and what they keep of a result. The real `lacksState` throws for a
+ * promise, and `keptResponse` under the rule of an earlier release. The assumption `results` in
+ * `spec/statement/assumptions.ts` rules out both.
+ */
+export function modelsOfData(run: Execution): Readonly<Record<string, Record<string, Callable>>> {
+  return {
+    "state-machine/session-command.ts": {
+      parseSessionCommand: (it) => parsed(run.expect(it, "Str")),
+    },
+    "state-machine/json.ts": {
+      keptResponse(it, isImmutable) {
+        if (!(it instanceof Opaque)) return refuse("a response that is not the machine's");
+        // In a replay a response is a number, and so its own copy.
+        if (run.unrolling !== null) return it;
+        const copy = app("copy", "Int", [it.number]);
+        return it.family.at(ite(run.expect(isImmutable, "Bool"), it.number, copy));
+      },
+      isKept: (kept) =>
+        mapCases(kept, (it) => {
+          if (it instanceof Opaque && run.unrolling === null)
+            return app("isKept", "Bool", [it.number]);
+          return it === undefined ? FALSE : TRUE;
+        }),
+      lacksState(result, before) {
+        // In a replay a state is a number too, and so never missing.
+        if (run.unrolling !== null) return FALSE;
+        const numbers = [field(run, result, "state"), before].map((it) =>
+          it instanceof Opaque ? it.number : refuse("a state that is not the machine's"),
+        );
+        return app("lacksState", "Bool", numbers);
+      },
+    },
+  };
+}
 
 /** The parts of a machine with sessions that a lemma reads or calls, and those that are trusted. */
 const PROVED = [
@@ -67,32 +103,7 @@ export function aroundSessions(run: Execution): Surroundings {
     call: (file, name, declared) =>
       file === maker.file && name === maker.name ? watched(declared) : declared,
     models: {
-      "state-machine/session-command.ts": {
-        parseSessionCommand: (it) => parsed(run.expect(it, "Str")),
-      },
-      "state-machine/json.ts": {
-        keptResponse(it, isImmutable) {
-          if (!(it instanceof Opaque)) return refuse("a response that is not the machine's");
-          // In a replay a response is a number, and so its own copy.
-          if (run.unrolling !== null) return it;
-          const copy = app("copy", "Int", [it.number]);
-          return it.family.at(ite(run.expect(isImmutable, "Bool"), it.number, copy));
-        },
-        isKept: (kept) =>
-          mapCases(kept, (it) => {
-            if (it instanceof Opaque && run.unrolling === null)
-              return app("isKept", "Bool", [it.number]);
-            return it === undefined ? FALSE : TRUE;
-          }),
-        lacksState(result, before) {
-          // In a replay a state is a number too, and so never missing.
-          if (run.unrolling !== null) return FALSE;
-          const numbers = [field(run, result, "state"), before].map((it) =>
-            it instanceof Opaque ? it.number : refuse("a state that is not the machine's"),
-          );
-          return app("lacksState", "Bool", numbers);
-        },
-      },
+      ...modelsOfData(run),
       "state-machine/session-snapshot.ts": {
         sessionSnapshots(machine, maxSessions) {
           demandOwn(machine);

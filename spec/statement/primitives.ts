@@ -1,4 +1,4 @@
-/** Two functions of the statement that are outside the subset of TypeScript which is proved. */
+/** The functions of the statements that are outside the subset of TypeScript which is proved. */
 import { type Durable, type KernelConfig, recover } from "../../kernel/index.ts";
 import { sameData } from "./same-data.ts";
 
@@ -13,4 +13,17 @@ export function canRecover(config: KernelConfig, disk: Durable): boolean {
   } catch {
     return false;
   }
+}
+
+/** Gives `work` a function that returns `result`, and counts how often `work` calls it. */
+export function countCalls<Result, Value>(
+  result: Result,
+  work: (counted: () => Result) => Value,
+): { readonly value: Value; readonly calls: number } {
+  let calls = 0;
+  const value = work(() => {
+    calls += 1;
+    return result;
+  });
+  return { value, calls };
 }

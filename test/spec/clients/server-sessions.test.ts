@@ -2,14 +2,14 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { sealed } from "../../../spec/clients/identity.ts";
+import { tryLemma } from "../../../spec/clients/words.ts";
 import {
   senderAttempts,
   senderBegins,
   senderGoesOn,
   tableAdmits,
   tableEvicts,
-} from "../../../spec/clients/server-session-lemmas.ts";
-import { tryLemma } from "../../../spec/clients/words.ts";
+} from "../../../spec/contract/sessions/server-lemmas.ts";
 import { emptySessionTable, useSession } from "../../../state-machine/session-table.ts";
 
 const attempt = fc

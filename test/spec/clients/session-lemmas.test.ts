@@ -1,8 +1,8 @@
 /** The induction of sessions, tried in Node: each lemma leaves a state that meets the next premise. */
 import { registerHooks } from "node:module";
 import { expect, it } from "vitest";
-import type * as Lemmas from "../../../spec/clients/session-lemmas.ts";
 import { tryLemma } from "../../../spec/clients/words.ts";
+import type * as Lemmas from "../../../spec/contract/sessions/lemmas.ts";
 import { openSession, sessionCommand } from "../../../state-machine/index.ts";
 
 /** With the plain table, as the prover reads them. */
@@ -11,12 +11,12 @@ async function importLemmas(): Promise<typeof Lemmas> {
     resolve(specifier, context, next) {
       if (!context.parentURL?.endsWith("?plain")) return next(specifier, context);
       const plain = specifier
-        .replace("./session-table.ts", "../spec/clients/plain-table.ts")
+        .replace("./session-table.ts", "../spec/contract/sessions/plain-table.ts")
         .replace("/sessions.ts", "/sessions.ts?plain");
       return next(plain, context);
     },
   });
-  const url = new URL("../../../spec/clients/session-lemmas.ts?plain", import.meta.url);
+  const url = new URL("../../../spec/contract/sessions/lemmas.ts?plain", import.meta.url);
   return import(url.href).finally(() => hooks.deregister());
 }
 

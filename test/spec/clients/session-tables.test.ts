@@ -1,9 +1,13 @@
 /** What the proof of sessions trusts, against its plain model: tables, commands and snapshots. */
 import { expect, it } from "vitest";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
-import * as plain from "../../../spec/clients/plain-table.ts";
-import { atMostOnce, isRestorable, sessionInvariant } from "../../../spec/clients/session-rules.ts";
 import { falseIn } from "../../../spec/contract/evaluate.ts";
+import * as plain from "../../../spec/contract/sessions/plain-table.ts";
+import {
+  atMostOnce,
+  isRestorable,
+  sessionInvariant,
+} from "../../../spec/contract/sessions/rules.ts";
 import {
   type Json,
   openSession,

@@ -1,33 +1,27 @@
 /** `withSessions` keeps its contract. An observer stands in the place of the machine inside. */
-import { isKept, type Json, keptResponse, lacksState } from "../../state-machine/json.ts";
-import { parseSessionCommand } from "../../state-machine/session-command.ts";
+import { type Json, lacksState } from "../../../state-machine/json.ts";
+import { parseSessionCommand } from "../../../state-machine/session-command.ts";
 import {
   type SessionOptions,
   type SessionResponse,
   withSessions,
-} from "../../state-machine/sessions.ts";
-import type { Applied, StateMachine } from "../../state-machine/state-machine.ts";
-import type { Clauses } from "../contract/terms.ts";
+} from "../../../state-machine/sessions.ts";
+import type { Applied, StateMachine } from "../../../state-machine/state-machine.ts";
+import { reach, show, showAtThrow } from "../../clients/words.ts";
+import type { Clauses } from "../terms.ts";
 import {
   type Application,
   asksItsMachine,
-  atMostOnce,
+  commandRules,
   type Declared,
   declaresTheSame,
-  hasNotRun,
-  isRestorable,
-  isWatched,
   type PlainSessions,
   passesItOn,
   refusesAsItsMachine,
   restoreRules,
   restoresItsMachine,
   type SessionStep,
-  sessionInvariant,
-  staysRestorable,
-  type WatchedCommand,
-} from "./session-rules.ts";
-import { given, reach, show, showAtThrow } from "./words.ts";
+} from "./rules.ts";
 
 type Inner = StateMachine<unknown, Json>;
 type Outer = Required<StateMachine<PlainSessions, SessionResponse<unknown>>>;
@@ -65,13 +59,10 @@ function hasNoRoom({ maxSessions }: SessionOptions): boolean {
   return !Number.isSafeInteger(maxSessions) || maxSessions < 1;
 }
 
-export function begins(setup: Setup, watched: WatchedCommand): PlainSessions {
-  given(hasNotRun, watched);
+export function begins(setup: Setup): PlainSessions {
   showAtThrow(hasNoRoom, setup.options);
   const sessions = around(setup, {});
   show(declaresTheSame, setup.declared, sessions);
-  show(sessionInvariant, sessions.initial, watched);
-  show(isRestorable, setup.options.maxSessions, sessions.initial);
   return sessions.initial;
 }
 
@@ -79,11 +70,10 @@ export function begins(setup: Setup, watched: WatchedCommand): PlainSessions {
 export function applies(
   setup: Setup,
   s: PlainSessions,
-  before: WatchedCommand,
+  client: number,
   entry: Omit<Application, "state">,
   result: Applied<unknown, Json>,
 ): PlainSessions {
-  given(sessionInvariant, s, before);
   const command = parseSessionCommand(entry.command);
   let calls = 0;
   const observed: Inner["apply"] = (state, text, index, version) => {
@@ -100,30 +90,20 @@ export function applies(
   const { state: n, response } = sessions.apply(s, entry.command, entry.index, entry.version);
 
   const isStateless = calls > 0 && lacksState(result, s.machine);
-  const kept = keptResponse(result.response, setup.declared.isImmutable === true);
-  const first = {
-    response: isKept(kept) ? kept : result.response,
-    isStorable: !isStateless && isKept(kept),
-  };
-  const hasRun = isWatched(before, command) && calls > 0;
-  const watched = hasRun ? { ...before, runs: before.runs + calls, ...first } : before;
   const inner = calls > 0 && !isStateless ? result.state : s.machine;
   const { maxSessions } = setup.options;
   const step = { maxSessions, s, command, n, response, calls, inner, isStateless };
-  show(atMostOnce, step, watched);
-  show(sessionInvariant, n, watched);
-  show(staysRestorable, setup.options.maxSessions, s, n);
-  reach(situations, step, watched);
+  show(commandRules, step, client);
+  reach(situations, step);
   return n;
 }
 
-function situations({ command, response, calls }: SessionStep, watched: WatchedCommand): Clauses {
-  const isRetry = isWatched(watched, command) && watched.runs === 1 && calls === 0;
+function situations({ command, response, calls }: SessionStep): Clauses {
   return {
     opened: response.kind === "opened",
-    first: isWatched(watched, command) && calls === 1,
-    retry: isRetry && response.kind === "answered",
-    refusal: isRetry && response.kind === "refused",
+    first: calls === 1,
+    retry: calls === 0 && response.kind === "answered",
+    refusal: command.kind === "command" && response.kind === "refused",
   };
 }
 
@@ -144,12 +124,10 @@ export function checks(setup: Setup, text: string, result: string | null): strin
 export function restores(
   setup: Setup,
   s: PlainSessions,
-  watched: WatchedCommand,
   floor: number,
   index: number | undefined,
   result: unknown,
 ): PlainSessions {
-  given(sessionInvariant, s, watched);
   let calls = 0;
   const observed: Inner["afterRestore"] = (state, toldFloor, toldIndex) => {
     const made = { state, floor: toldFloor, index: toldIndex };
@@ -159,7 +137,5 @@ export function restores(
   };
   const n = around(setup, { afterRestore: observed }).afterRestore(s, floor, index);
   show(restoreRules, s, floor, setup.hasAfterRestore ? result : s.machine, n);
-  show(sessionInvariant, n, watched);
-  show(staysRestorable, setup.options.maxSessions, s, n);
   return n;
 }
