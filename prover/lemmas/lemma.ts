@@ -10,20 +10,11 @@ import { checkCall } from "../raft/declared-types.ts";
 import { logicModel } from "../raft/logic.ts";
 import { vectorModel } from "../raft/vector.ts";
 import type { Model } from "../smt/search.ts";
-import { and, bool, forgetTerms, ite, num, or, type Term, within, ZERO } from "../smt/terms.ts";
+import { and, bool, forgetTerms, ite, num, type Term, within, ZERO } from "../smt/terms.ts";
 import type { Execution } from "../symbolic/execution.ts";
 import { areIdentical, identityIn, Listing } from "../symbolic/identities.ts";
 import type { Shape } from "../symbolic/shapes.ts";
-import {
-  Arr,
-  type Callable,
-  CONTENT,
-  casesOf,
-  Rec,
-  rec,
-  refuse,
-  type Value,
-} from "../symbolic/values.ts";
+import { Arr, type Callable, CONTENT, Rec, rec, refuse, type Value } from "../symbolic/values.ts";
 import { groundsOf } from "./grounds.ts";
 
 export const WORDS = "spec/clients/words.ts";
@@ -64,7 +55,6 @@ export interface Lemma {
 
 const IDENTITY_MODEL: Readonly<Record<string, Callable>> = {
   isSame: (a, b) => (typeof a === "function" ? bool(a === b) : areIdentical(a, b)),
-  isNull: (value) => or(...casesOf(value).flatMap(([when, it]) => (it === null ? when : []))),
   sealed(fields, content) {
     if (!(fields instanceof Rec)) return refuse("these fields");
     return new Rec([...fields.keys, CONTENT], (key) =>

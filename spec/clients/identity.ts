@@ -5,11 +5,6 @@ export function isSame(a: unknown, b: unknown): boolean {
   return a === b;
 }
 
-/** Whether `value` is null. The prover accepts only a `null` that the code itself has put there. */
-export function isNull(value: unknown): boolean {
-  return value === null;
-}
-
 /** The position of `object` in a list of distinct objects, or -1 if it is not there. */
 export function positionOf(list: readonly object[], object: object): number {
   return list.indexOf(object);

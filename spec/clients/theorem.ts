@@ -1,6 +1,6 @@
 /**
  * What a client is told, about the answers of `host/` and the log that the cluster commits.
- * `quorate prove` proves this very text. `session-rules.ts` has `atMostOnce`.
+ * `quorate prove` proves this very text.
  */
 import type { Event, LogIndex, State } from "../../kernel/index.ts";
 import { type Clauses, entry, last, sameEntry, sameLog } from "../contract/terms.ts";

@@ -42,7 +42,7 @@ it.each([
     "(config, durable)",
     "(config, { ...durable, votedFor: null })",
   ],
-  ["takesEffectAtMostOnce", COMMAND, SESSIONS, "sequence === session.sequence", "false"],
+  ["runsOnlyWhatIsNew", COMMAND, SESSIONS, "sequence === session.sequence", "false"],
   [
     "closesAllSessions",
     "sessions: the restore of a backup",

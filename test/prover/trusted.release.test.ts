@@ -25,9 +25,6 @@ it.each(["minimumElectionTimeout", "leaseReads", "maxInFlight"])(
 
 it.each([
   ["restoresItsMachine", "the restore of a backup", "machine, floor, index)", "machine, floor)"],
-  ["keepsItsSize", "the restore of a backup", "skipped: opened, ", ""],
-  ["keepsItsSize", "any command", "table.size < maxSessions", "table.size <= maxSessions"],
-  ["keepsItsSize", "any command", "state.opened + 1", "state.opened + 2"],
   [
     "opensItsSession",
     "any command",
