@@ -81,7 +81,7 @@ describe.each<[statement: string, file: string, faults: Fault[]]>([
       ],
       [
         "event apply",
-        "refusalIsTrue",
+        "getsItsFirstResponse",
         "if (!isKept(session.response))",
         "if (isKept(session.response))",
       ],
