@@ -80,7 +80,7 @@ function isMember(members: Configuration, id: ServerId): boolean {
   return isVoter(members, id) || members.learners.includes(id);
 }
 
-/** No property, but all that the prover knows of `hasVoter`: `votersOf` keeps exactly the voters. */
+/** This is no property. It defines `hasVoter` for the prover: `votersOf` keeps just the voters. */
 export function keepsItsVoters(members: Configuration, id: ServerId): boolean {
   return hasVoter(votersOf(members), id) === isVoter(members, id);
 }

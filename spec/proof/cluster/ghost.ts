@@ -49,8 +49,9 @@ export interface Probe {
   readonly message: Message;
   readonly config: KernelConfig;
   readonly state: State;
-  /** A command, or the name of a read of the server `origin`, which may also be a leader or a member. */
+  /** A command, or the name of a read of the server `origin`. */
   readonly text: string;
+  /** That server, or one that is named as a leader or as no member. */
   readonly origin: ServerId;
   /** An index of a log. */
   readonly index: number;

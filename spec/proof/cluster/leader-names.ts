@@ -24,7 +24,7 @@ function rejectNamesKnownLeader(
   return effect.leaderId === state.leaderId || effect.leaderId === next.leaderId;
 }
 
-/** The part of the invariant about names of leaders. Only the argument for progress needs the last. */
+/** The part of the invariant about names of leaders. Only progress needs its last clause. */
 export function ofLeaderNames(cluster: Cluster, { model }: Ghost, probe: Probe): Clauses {
   const [{ id, turnNumber, effectIndex, message, origin, term }, { history }] = [probe, cluster];
   const isTurn = turnNumber >= 0 && turnNumber <= cluster.lastTurn(id);
@@ -43,7 +43,7 @@ export function ofLeaderNames(cluster: Cluster, { model }: Ghost, probe: Probe):
 
 /**
  * A step names no leader but itself, if it leads, the leader that it knew, or the sender of a
- * leader's message. To say so, the lemma takes the set of just these, and shows each name to be in it.
+ * leader's message. The lemma says so by counting only these as servers that have led.
  */
 export const stepNamesOnlyKnownLeaders = lemma({
   takes: "Model Config State Event Int",

@@ -1,7 +1,7 @@
 /**
  * A notice of removal is true. Its sender has a committed configuration that lacks the server. That
- * configuration is an entry of the committed log, or it is that of a snapshot. So the invariant also
- * says that no snapshot leaves out a member.
+ * configuration is an entry of the committed log, or it is that of a snapshot. So the invariant
+ * also says that no snapshot leaves out a member.
  */
 import {
   type Effect,
@@ -158,8 +158,8 @@ export const absenceStaysTrue = lemma({
 });
 
 /**
- * A log that begins at index 0 with voters begins with exactly the founding voters. It is a piece of
- * a leader's log, and each of those begins with the founding entry.
+ * A log that begins at index 0 with voters begins with exactly the founding voters. It is a piece
+ * of a leader's log, and each of those begins with the founding entry.
  */
 export const firstVotersAreTheFounders = lemma({
   takes: "Model Config State Name",
@@ -192,8 +192,8 @@ function lacksAt({ configurations }: State, member: ServerId, index: number): bo
 
 /**
  * If the configuration that a server has in force at a committed index lacks a member, that is no
- * member there. The configuration is the last change in the committed log up to that index. Or it is
- * the founding one, or that of the snapshot, which is right by a premise.
+ * member there. The configuration is the last change in the committed log up to that index. Or it
+ * is the founding one, or that of the snapshot, which is right by a premise.
  */
 export const committedConfigurationLacksNoMember = lemma({
   takes: "Model Config State Name Int",
