@@ -36,6 +36,8 @@ export interface Statement extends Texts {
 
   /** The statement on whose proof this one builds. */
   readonly inner?: Statement;
+  /** The module that declares the tactics for that inner statement. */
+  readonly innerTactics?: string;
   /** The phases in which the ghost lags behind the state. */
   readonly silentSteps?: readonly string[];
 }

@@ -1,8 +1,8 @@
 /** A lemma of `spec/`, run on all arguments of some shapes. */
 import { dirname } from "node:path";
-import { Argument, type Formula, named } from "../argument/argument.ts";
+import { Argument, type Formula, named, type Premise } from "../argument/argument.ts";
 import { nameOf } from "../argument/formulas.ts";
-import { ABOVE } from "../argument/grounds.ts";
+import { ABOVE, AT_EACH_CALL, DEFINITION } from "../argument/grounds.ts";
 import { Program } from "../interpreter/program.ts";
 import type { Hooks } from "../interpreter/scope.ts";
 import type { Sources } from "../interpreter/syntax.ts";
@@ -18,6 +18,9 @@ import { Arr, type Callable, CONTENT, Rec, rec, refuse, type Value } from "../sy
 import { groundsOf } from "./grounds.ts";
 
 export const WORDS = "spec/clients/words.ts";
+
+/** The premises and goals that the lemmas of `host/` share with the rule of induction. */
+export const PROTOCOL = "spec/clients/host-protocol.ts";
 
 export interface Surroundings {
   /** Modules that the prover does not read. */
@@ -36,6 +39,8 @@ export interface Lemma {
   readonly result?: Shape;
   /** As `ChainCase.family`. */
   readonly family?: string | undefined;
+  /** The rule of induction uses it. So it may assume only what `PROTOCOL` has, or a definition. */
+  readonly isShared?: true;
   /** The induction whose base it is. */
   readonly baseOf?: string;
   /** Node must reach each of these situations. Without any, it must reach the lemma's end. */
@@ -138,7 +143,7 @@ export class LemmaRun {
     return {
       given: (callable, ...args) => {
         const formula = this.#formula(callable, args);
-        return void argument.given(formula, ...groundsOf(formula));
+        return void argument.given(formula, ...this.#groundsOf(formula));
       },
       show: (callable, ...args) =>
         void argument.show(this.#formula(callable, args), baseOf ? { baseOf } : {}),
@@ -157,6 +162,13 @@ export class LemmaRun {
         return undefined;
       },
     };
+  }
+
+  #groundsOf(formula: Formula): Premise["grounds"] {
+    if (!this.#lemma.isShared) return groundsOf(formula);
+    if (this.run.place.startsWith(PROTOCOL)) return [AT_EACH_CALL];
+    const grounds = groundsOf(formula);
+    return grounds[0] === DEFINITION ? grounds : refuse(`a premise outside ${PROTOCOL}`);
   }
 
   /** Only the trusted folder of the lemma states anything: not the code, and no hint. */

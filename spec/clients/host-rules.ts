@@ -169,6 +169,10 @@ export function turnRules(
       Math.max(passed, books.seen) <= seen &&
       seen <= books.effects,
     waitsForWrites: all(books.durable, done, (p) => at(effects, p).kind !== "persist"),
+    // So the caller may report each write, which the core accepts only while one is under way.
+    awaitsItsWrite: !each(actions, ({ kind }) => kind !== "persist")
+      ? Math.max(books.durable, done) < books.effects
+      : books.begun === books.durable || done < books.begun,
     inventsNoAction: each(
       actions,
       (it) => it.kind === "persist" || isBetween(0, books.effects, it),

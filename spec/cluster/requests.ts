@@ -32,7 +32,7 @@ import { all, at, sameNames } from "../statement/logic.ts";
 
 export type { Committed };
 
-const isCommittedAt = (g: Committed, index: LogIndex, term: Term): boolean =>
+export const isCommittedAt = (g: Committed, index: LogIndex, term: Term): boolean =>
   index >= 1 && index <= g.lastCommitted && g.committed(index).term === term;
 
 /** At any time: terms never fall along the committed log. */

@@ -15,7 +15,7 @@ import type {
   Term,
   Timer,
 } from "../../kernel/index.ts";
-import { base, each, keeps, last, sameMembers, termAt } from "../statement/log-words.ts";
+import { base, keeps, last, sameMembers, termAt } from "../statement/log-words.ts";
 import { all, at } from "../statement/logic.ts";
 
 export * from "../statement/log-words.ts";
@@ -101,10 +101,6 @@ export function heldAfter(timer: Timer, held: number, effect: Effect): number {
 
 export function isProposal({ kind }: Event): boolean {
   return kind === "propose" || kind === "propose-batch" || kind === "propose-configuration";
-}
-
-export function isSameSet(a: readonly ServerId[], b: readonly ServerId[]): boolean {
-  return each(a, (id) => b.includes(id)) && each(b, (id) => a.includes(id));
 }
 
 /** The target of the leadership transfer that is running, or null. */

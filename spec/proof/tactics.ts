@@ -22,7 +22,7 @@ export type { Model };
 export type Relation = (a: string, b: string, c: string) => boolean;
 
 /** The interpreter sees no types, so a proof names the *kind* of each parameter. */
-interface Kinds {
+export interface Kinds {
   Name: string;
   Int: number;
   Bool: boolean;
@@ -117,6 +117,9 @@ export declare function returns<Args extends unknown[]>(
 
 /** Whether the state has the invariant of the duties, which the cases of `step` also assume. */
 export declare function isDutiful(config: KernelConfig, state: State): boolean;
+
+/** Whether some effect of the step rejects its event. */
+export declare function isRejected(config: KernelConfig, state: State, event: Event): boolean;
 
 /** How far the state machine is before the effect at `position`, if it was at the commit index. */
 export declare function appliedBefore(

@@ -217,6 +217,10 @@ export const NOT_PROVED_OF_CODE = {
     "That host/ rounds clocks and timeouts to whole milliseconds, and that the kernel refuses " +
     "arguments of other types than the declared ones, such as an index of 1.5. Tests check " +
     "both.",
+  roundNames:
+    "That two rounds of reads get different names. host/ joins the setting `run` and a counter " +
+    "with a dot, and the text of an integer has no dot. The prover knows nothing of texts, so it " +
+    "takes this as given.",
   promotion:
     "That a learner which keeps pace with steady writes, but never has them all, can become a " +
     "voter without `force`.",

@@ -1,6 +1,6 @@
 /** Where the entries of a log come from: formulas of the properties in `cluster.ts`. */
-import type { Configuration, Event, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
-import { base, each, entry, last, leads } from "./log-words.ts";
+import type { Configuration, Event, LogIndex, State, Term } from "../../kernel/index.ts";
+import { base, entry, isSameSet, last, leads } from "./log-words.ts";
 import { all, at, sameNames } from "./logic.ts";
 import { latest } from "./quorum-words.ts";
 
@@ -56,8 +56,4 @@ function isAskedFor(before: Configuration, event: Event, members: Configuration)
     isSameSet(learners, event.learners) &&
     (outgoingVoters.length === 0 || sameNames(outgoingVoters, before.voters))
   );
-}
-
-function isSameSet(names: readonly ServerId[], others: readonly ServerId[]): boolean {
-  return each(names, (id) => others.includes(id)) && each(others, (id) => names.includes(id));
 }

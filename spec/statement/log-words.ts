@@ -7,6 +7,7 @@ import type {
   Effect,
   Entry,
   LogIndex,
+  ServerId,
   Snapshot,
   State,
   Term,
@@ -32,6 +33,11 @@ export function each<T>(list: readonly T[], holds: (element: T) => boolean): boo
 
 export function inLog(state: State, holds: (index: LogIndex) => boolean): boolean {
   return all(base(state) + 1, last(state) + 1, holds);
+}
+
+/** Whether two lists have the same names, in any order. */
+export function isSameSet(one: readonly ServerId[], other: readonly ServerId[]): boolean {
+  return each(one, (id) => other.includes(id)) && each(other, (id) => one.includes(id));
 }
 
 export function sameMembers(one: Configuration, other: Configuration): boolean {

@@ -91,6 +91,7 @@ function ofBarrier(life: Life, books: Books, host: Host): Clauses {
     barrierCounts: isInside && books.begun === done + begun && books.durable === done + durable,
     barrierHasSeen: books.seen === done + seen,
     barrierBounds: durable >= 0 && durable <= begun && begun <= seen && seen <= sizeOf(queue),
+    writesEndTogether: durable === 0 || durable === begun,
     barrierHasPassed:
       books.passed === done + passed.count && passed.count >= 0 && passed.count <= seen,
     barrierKnowsTheTime: begunAt === books.begunAt,
