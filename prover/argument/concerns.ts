@@ -1,6 +1,11 @@
 /** Which goals only progress rests on. A test shows that no other goal has one as a premise. */
 
-import { dutyRules, endRules, sleepRules, wakeRules } from "../../spec/clients/progress-rules.ts";
+import {
+  dutyRules,
+  endRules,
+  sleepRules,
+  wakeRules,
+} from "../../spec/contract/host/progress-rules.ts";
 import { DUTIES } from "../../spec/progress/duties/evaluate.ts";
 import { acceptance, limits, timersRun, timersStart } from "../../spec/progress/theorem.ts";
 import { nameOf } from "./formulas.ts";

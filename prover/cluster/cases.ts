@@ -1,6 +1,6 @@
 /**
- * The cases about requests, progress and quorums in a cluster. They do not read the kernel.
- * The READMEs of `spec/cluster/` and `spec/progress/` say what each is for.
+ * The cases about progress and quorums in a cluster. They do not read the kernel.
+ * `spec/progress/README.md` says what each is for.
  */
 
 import { CONSTANT_CASES } from "./constants.ts";
@@ -9,10 +9,8 @@ import { ELECTABLE_CASES } from "./electable.ts";
 import { withFacts } from "./facts.ts";
 import type { LinkCase } from "./link.ts";
 import { NEWCOMER_CASES } from "./newcomers.ts";
-import { REQUEST_CASES } from "./requests.ts";
 
 export const LINK_CASES: readonly LinkCase[] = [
-  ...REQUEST_CASES.map(withFacts),
   ...NEWCOMER_CASES.map(withFacts),
   ...ELECTABLE_CASES.map(withFacts),
   ...COUNTING_CASES,

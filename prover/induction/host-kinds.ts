@@ -1,7 +1,9 @@
-/** The types of `host/` and of its contract as kinds, and how the induction compares its objects. */
+/**
+ * The types of `host/` and of its contract as kinds, and how the induction compares its objects.
+ */
 import { recordOf } from "../cluster/values.ts";
 import * as shapes from "../lemmas/host-shapes.ts";
-import { and, app, eq, FALSE, ite, le, num, Term, TRUE, within, ZERO } from "../smt/terms.ts";
+import { and, app, eq, FALSE, ite, le, num, type Term, TRUE, within, ZERO } from "../smt/terms.ts";
 import { anyVariant, array, integer, record, type Shape, text } from "../symbolic/shapes.ts";
 import { Rec, refuse, same, type Value } from "../symbolic/values.ts";
 import type { Kinds } from "./kinds.ts";
@@ -24,7 +26,12 @@ export function addHostKinds(kinds: Kinds): void {
   const timing = { electionTimeout: integer, heartbeatInterval: integer, leaseDuration: integer };
   add("Settings", fields({ config: of("Config"), run: text, timing: fields(timing) }));
   add("Clock", fields({ now: integer, wall: integer, jitterMs: integer }));
-  add("Input", anyVariant(shapes.inputsWith(of("Event"), integer as Shape<unknown>, integer as Shape<unknown>)));
+  add(
+    "Input",
+    anyVariant(
+      shapes.inputsWith(of("Event"), integer as Shape<unknown>, integer as Shape<unknown>),
+    ),
+  );
   add("Host", shapes.host, { kernel: "State" });
   add("Books", shapes.books, { state: "State" });
   // A result has its type by these goals of `takes`. `inventsNoAction`: an action is an effect of

@@ -1,6 +1,6 @@
 /**
- * Runs a function of `spec/clients/host-protocol.ts` with its words turned round. What the lemmas of
- * `host/` assume is a goal here, and what they prove may then be assumed.
+ * Runs a function of `spec/contract/host/host-protocol.ts` with its words turned round. What the
+ * lemmas of `host/` assume is a goal here, and what they prove may then be assumed.
  */
 import { type Formula, type Sentence, sentence } from "../argument/argument.ts";
 import { proved } from "../argument/grounds.ts";
@@ -13,9 +13,9 @@ import type { Exports, Reasoning } from "./reasoning.ts";
 
 /** The files that export the formulas of the protocol. */
 export const RULES = [
-  "spec/cluster/requests.ts",
+  "spec/contract/host/kernel-facts.ts",
   ...["answer-rules", "host-rules", "life", "progress-rules", "timer-rules"].map(
-    (name) => `spec/clients/${name}.ts`,
+    (name) => `spec/contract/host/${name}.ts`,
   ),
 ];
 
@@ -101,7 +101,7 @@ export class Protocol {
   #placeOf(callable: Value): Pick<Formula, "file" | "name"> {
     const { program } = this.#reasoning.link;
     for (const [name, it] of Object.entries(this.#opaque))
-      if (it === callable) return { file: "spec/clients/invariants/core.ts", name };
+      if (it === callable) return { file: "spec/contract/host/invariants/core.ts", name };
     for (const file of RULES) {
       const name = program
         .exportedNames(file)

@@ -29,7 +29,9 @@ export interface Statement extends Texts {
   };
   /** The parameters of each event that follow the state. */
   readonly events: Readonly<Record<string, string>>;
-  /** If the statement says "there is such a value", that is the second parameter of `properties`. */
+  /**
+   * If the statement says "there is such a value", that is the second parameter of `properties`.
+   */
   readonly witness?: Kind;
   /** The further parameters of `properties`. */
   readonly properties: string;

@@ -17,10 +17,10 @@ import type { Shape } from "../symbolic/shapes.ts";
 import { Arr, type Callable, CONTENT, Rec, rec, refuse, type Value } from "../symbolic/values.ts";
 import { groundsOf } from "./grounds.ts";
 
-export const WORDS = "spec/clients/words.ts";
+export const WORDS = "spec/contract/lemmas/words.ts";
 
 /** The premises and goals that the lemmas of `host/` share with the rule of induction. */
-export const PROTOCOL = "spec/clients/host-protocol.ts";
+export const PROTOCOL = "spec/contract/host/host-protocol.ts";
 
 export interface Surroundings {
   /** Modules that the prover does not read. */
@@ -106,7 +106,7 @@ export class LemmaRun {
         "kernel/vector.ts": vectorModel(run),
         "spec/statement/logic.ts": logicModel(run),
         "spec/statement/voters.ts": {},
-        "spec/clients/identity.ts": IDENTITY_MODEL,
+        "spec/contract/lemmas/identity.ts": IDENTITY_MODEL,
         [WORDS]: this.#words(),
         ...around?.models,
       },

@@ -1,6 +1,6 @@
 /** The cases of `spec/progress/rankings/`. */
 
-import type { Moment } from "../../spec/clients/timer-rules.ts";
+import type { Moment } from "../../spec/contract/host/timer-rules.ts";
 import { type Deeds, KINDS } from "../../spec/progress/duties/deeds.ts";
 import * as rankings from "../../spec/progress/rankings/index.ts";
 import * as kernel from "../raft/shapes.ts";
@@ -17,7 +17,6 @@ import {
 } from "../symbolic/shapes.ts";
 import { OFFICE } from "./grounds.ts";
 import * as hosts from "./host-shapes.ts";
-import { answers } from "./joint-cases.ts";
 import type { Lemma } from "./lemma.ts";
 
 const { config, state, effect, watch } = kernel;
@@ -132,6 +131,6 @@ export const RANKING_LEMMAS: readonly Lemma[] = [
   {
     title: "a command is answered",
     proves: rankings.commandIsAnswered,
-    parameters: { life, id: text, books, actions, input: inputs.applied, answers },
+    parameters: { life, id: text, books, actions, input: inputs.applied, answers: hosts.answers },
   },
 ];

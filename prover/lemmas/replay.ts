@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { appendAll, emptyVector } from "../../kernel/vector.ts";
 import { importSources } from "../../lib/import-sources.ts";
-import type { Trial, tryLemma } from "../../spec/clients/words.ts";
+import type { Trial, tryLemma } from "../../spec/contract/lemmas/words.ts";
 import { nameOf } from "../argument/formulas.ts";
 import { withRoundLimit } from "../interpreter/round-limit.ts";
 import type { Sources } from "../interpreter/syntax.ts";

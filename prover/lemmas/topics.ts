@@ -30,6 +30,5 @@ export const TOPICS: readonly Topic[] = [
   { facts: /handOut release$/, conditions: /pass 1.*at first/ },
   { facts: /settleChange|afterChange/, conditions: /displaced|doneIs|[cC]hange|failsOnly/ },
   { facts: /^(dropsNoEffect|keepsTheOrder|waitsFor)/, conditions: /^turnRules/ },
-  { facts: /^taken|^rejectedLeaves/, conditions: /^toldOf/ },
   { facts: /^/, conditions: /^(?!.*(resetTimers|TimerRuns))/ },
 ];

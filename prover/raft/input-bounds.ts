@@ -52,7 +52,7 @@ const TIED: readonly Row[] = [
 const OF_THE_HOST: readonly Row[] = [
   // `promiseWasAskedFor`, and the duties of timers.
   [/\.atLeast$/, DURATION],
-  // `hostInvariant`, which ties these to the history that `spec/clients/books.ts` records.
+  // `hostInvariant`, which ties these to the history that `spec/contract/host/books.ts` records.
   [/\bhost\.(barrier\.(seen|begun|durable|passed\.count)|reads\.rounds)$/, COUNT],
   [/\bhost\.timers\.\w+\.deadline$/, 4 * COUNT],
 ];

@@ -3,7 +3,7 @@
  * each milestone, and the next takes it as its premise. The graph of the proof checks that.
  */
 import type { Effect, LogIndex, Peer, ServerId, State, Term } from "../../kernel/index.ts";
-import { gives } from "../clients/books.ts";
+import { gives } from "../contract/host/books.ts";
 import { each, has, last, latest, leads, targetOf, termAt } from "../contract/terms.ts";
 import { campaigns, isUpToDate, isVoter, mustJoinIn } from "./electable.ts";
 

@@ -88,12 +88,12 @@ export const ASSUMPTIONS_WITH_HOST = {
     "each `apply`, and each `install-snapshot`, once and in order. Starting a database call for " +
     "each `apply`, without waiting for the one before, would break this.",
   machine:
-    "The state machine is deterministic. Its `apply` returns, and does not throw. " +
-    "The program reports only committed entries as `applied` or " +
-    "`installed`, such as those that host/ told it to apply or to install, and reports the " +
-    "machine's own responses. When host/ allows a read (`readable`), the program answers from " +
-    "the state after the entries up to the `appliedIndex` that it has just reported. An `apply` " +
-    "that reads the clock would break this.",
+    "The state machine is deterministic. Its `apply` returns, and does not throw. The program " +
+    "reports as `applied` or `installed` only committed entries up to its kernel's commit index, " +
+    "such as those that host/ told it to apply or to install, and reports the machine's own " +
+    "responses. When host/ allows a read (`readable`), the program answers from the state after " +
+    "the entries up to the `appliedIndex` that it has just reported. An `apply` that reads the " +
+    "clock would break this.",
   snapshots,
   clocks:
     "With each input, the program passes a monotonic clock (`now`), a wall clock (`wall`), and " +
@@ -105,8 +105,8 @@ export const ASSUMPTIONS_WITH_HOST = {
     "For leases: while any server's monotonic clock advances by the leader's `electionTimeout`, " +
     "at least one of the leader's two clocks advances by the leader's `leaseDuration`. By " +
     "default these are 400 ms and 300 ms, so a clock may run up to 4/3 times as fast as the " +
-    "leader's. A pause of the leader's virtual machine that stops both its clocks would break " +
-    "this.",
+    "leader's. Each reading counts as rounded down to a whole millisecond. A pause of the " +
+    "leader's virtual machine that stops both its clocks would break this.",
   events:
     "For reads: the program asks for each read with the input `read`, so that host/ gives it a " +
     "unique name. Passing the kernel's own read event through the input `event` would break " +

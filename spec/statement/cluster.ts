@@ -392,6 +392,10 @@ function withTurn(cluster: Cluster, id: ServerId, number: number, turn: Turn): C
 }
 
 /** The function `before`, with another value for one server. */
-export function updated<T>(before: (id: ServerId) => T, id: ServerId, value: T): (id: ServerId) => T {
+export function updated<T>(
+  before: (id: ServerId) => T,
+  id: ServerId,
+  value: T,
+): (id: ServerId) => T {
   return (server) => (server === id ? value : before(server));
 }

@@ -1,5 +1,5 @@
 /** The formulas of the properties in `spec/statement/cluster.ts`, the statement of safety. */
-import type { Effect, LogIndex, ReadName, ServerId, State } from "../../kernel/index.ts";
+import type { Effect, LogIndex, ServerId, State } from "../../kernel/index.ts";
 import {
   areInLog,
   base,
@@ -77,19 +77,4 @@ export function application(next: State, applied: LogIndex, effect: Effect): Cla
       effect.kind !== "install-snapshot" ||
       (isBaseOf(next, effect.snapshot) && applied < base(next) && base(next) <= next.commitIndex),
   };
-}
-
-/**
- * Holds of each effect of server `id`: the answer to the read `name` is at `committed` or later,
- * which is the last index that was committed anywhere when that read was asked. The statement has
- * this as `isFreshAnswer`. The argument about clients uses it in this form.
- */
-export function reading(
-  id: ServerId,
-  name: ReadName,
-  committed: LogIndex,
-  effect: Effect,
-): Clauses {
-  const isAnswer = effect.kind === "read-ready" && name.origin === id && name.read === effect.read;
-  return { readsAreLinearizable: !isAnswer || effect.index >= committed };
 }

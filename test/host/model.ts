@@ -23,7 +23,7 @@ import {
   type RejectEffect,
   type Timer,
 } from "../../kernel/index.ts";
-import { onlyAppends, passesAppends } from "../../spec/cluster/overtaking.ts";
+import { onlyAppends, passesAppends } from "../../spec/contract/host/overtaking.ts";
 
 export type Input = HostInput<number, string>;
 

@@ -111,7 +111,7 @@ it.each([
   [
     "a false hint",
     "host: takes serve-reads",
-    "spec/clients/invariants/loops.ts",
+    "spec/contract/host/invariants/loops.ts",
     "isUpTo(queue, end, index)",
     "isUpTo(queue, end, index - 1)",
     "countUpTo 1",
@@ -148,7 +148,7 @@ it("one witness that breaks a goal in Node refutes a proof, though the next woul
   const find = "  return trial;\n}";
   const replace = `if (trial.unmet.length === 0) trial.broken.push(...planted.splice(0));
     ${find} const planted = ["planted"];`;
-  const sources = edited("spec/clients/words.ts", find, replace);
+  const sources = edited("spec/contract/lemmas/words.ts", find, replace);
   const lemma = HOST_LEMMAS.find(({ title }) => title === "takes abandon")!;
   const { verdict, refutation } = await proveLemma({ ...prover, sources }, lemma.title, lemma);
   expect([verdict, refutation?.broken]).toEqual(["refuted", ["planted"]]);
@@ -159,7 +159,7 @@ it("lets no hint take a premise", async () => {
   const replace = `import { given } from "../words.ts"; ${find} given(hasBounds, scene.books().state);`;
   const { refusal } = await decide(
     "host: takes abandon",
-    "spec/clients/invariants/loops.ts",
+    "spec/contract/host/invariants/loops.ts",
     find,
     replace,
   );
@@ -167,7 +167,7 @@ it("lets no hint take a premise", async () => {
 });
 
 it("refutes a contract that lets a committed proposal count as displaced", async () => {
-  const [title, file] = ["clients: what a proposal is told", "spec/clients/answer-rules.ts"];
+  const [title, file] = ["clients: what a proposal is told", "spec/contract/host/answer-rules.ts"];
   const { refutation } = await decide(title, file, "!isInLog &&", "");
   expect(refutation?.broken).toEqual(["displacedIsNeverApplied"]);
 });

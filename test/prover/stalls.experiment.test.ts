@@ -142,7 +142,7 @@ it.each([
 ])("a contract that lets %s renew early elections has no rank", async (_, find, replace) => {
   const title = "early elections run out";
   const lemma = RANKING_LEMMAS.find((it) => it.title === title)!;
-  const sources = edited("spec/clients/timer-rules.ts", find, replace);
+  const sources = edited("spec/contract/host/timer-rules.ts", find, replace);
   const { refutation } = await proveLemma({ ...prover, sources }, title, lemma);
   expect(refutation?.broken).toEqual(["renewalIsEarned"]);
 });

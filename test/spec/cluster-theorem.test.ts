@@ -1,21 +1,14 @@
 /** The statement of the theorem is false where it should be. No proof can show that. */
 import { expect, it } from "vitest";
-import {
-  type Effect,
-  type Entry,
-  type Event,
-  initialDurable,
-  kernelConfig,
-  recover,
-} from "../../kernel/index.ts";
-import * as requests from "../../spec/cluster/requests.ts";
+import { type Entry, initialDurable, kernelConfig, recover } from "../../kernel/index.ts";
 import { falseIn } from "../../spec/contract/evaluate.ts";
+import * as requests from "../../spec/contract/host/kernel-facts.ts";
 import type { Clauses } from "../../spec/contract/terms.ts";
 import type { History } from "../../spec/proof/model/core.ts";
 import { plainState, stateFrom } from "../../spec/properties/calls.ts";
 import * as entries from "../../spec/statement/entries.ts";
 import * as notices from "../../spec/statement/notices.ts";
-import { application, reading, safety, stepSafety } from "../../spec/statement/safety.ts";
+import { application, safety, stepSafety } from "../../spec/statement/safety.ts";
 
 const members = { voters: ["a", "b", "c"], outgoingVoters: [], learners: [] };
 const first = plainState(recover(kernelConfig("a"), initialDurable(members)).state);
@@ -72,12 +65,6 @@ it("a snapshot is the server's own, and takes the state machine forward", () => 
   expect([broken(1, 2), broken(2, 2), broken(1, 3)]).toEqual([0, 1, 1]);
 });
 
-it("a read's index covers what was committed", () => {
-  const broken = (index: number) =>
-    falseIn(reading("a", { origin: "a", read: "r" }, 5, { kind: "read-ready", read: "r", index }));
-  expect([broken(5), broken(4)]).toEqual([[], ["readsAreLinearizable"]]);
-});
-
 const entriesOf = (log: string) => plainState(state("follower", 9, 0, log)).log.entries.items;
 const leader = (log: string) => state("leader", 2, 0, log);
 
@@ -131,14 +118,11 @@ it("only the committed sequence reaches a state machine", () => {
   };
   onlyOfFirst(installs, 2, 0, 1, 4);
   onlyOfFirst((log) => requests.committedTerms(history(entriesOf(log))), "1x 2y", "2x 1y");
-  onlyOfFirst((log) => requests.isCommittedAsItIs(g, leader(log), 2), "1x 2y", "1x 2w");
 });
 
-it("a place is filled once, before it is committed", () => {
+it("only a leader's new entry counts as appended", () => {
   const s = leader("1x");
   const n = leader("1x 2y");
-  onlyOfFirst((log) => requests.appendsWhatIsNew(history(entriesOf(log)), s, n), "1x 3y", "1x 2w");
-  onlyOfFirst((log) => requests.appendsOnce(leader(log), s, n), "1x 1y", "1x 2w");
   const follower = state("follower", 2, 0, "1x 2y");
   onlyOfFirst((it) => entries.appendsAt(s, it, 2, 2), n, s, follower);
 });
@@ -160,39 +144,10 @@ it("a proposal is appended as it is, or rejected", () => {
   onlyOfFirst(unasked, noOp, change(1, "abc"), ...entriesOf("2x"));
 });
 
-it("a refusal is of the step's request, and names a leader", () => {
+it("a refusal and a state name only a server that has led", () => {
   const s = leader("");
-  const event = { kind: "propose", command: "x" } as const;
-  onlyOfFirst((wasRejected) => requests.refusing(s, event, s, wasRejected, refusal), false, true);
-  onlyOfFirst<Event>((it) => requests.refusing(s, it, s, false, refusal), event, {
-    kind: "campaign",
-  });
-  onlyOfFirst(
-    (isRejected) => requests.operating(s, { kind: "campaign" }, s, isRejected),
-    true,
-    false,
-  );
   onlyOfFirst((leaderId) => notices.namesTrueLeader(g, s, s, { ...refusal, leaderId }), "a", "b");
   onlyOfFirst((leaderId) => notices.knowsTrueLeader(g, { ...s, leaderId }), "a", "b");
-});
-
-it("a log is compacted at the host's snapshot, which travels with its bytes", () => {
-  const event = { kind: "snapshot-taken", lastIndex: 1 } as const;
-  onlyOfFirst((start) => requests.compactsAtASnapshot(withLog(0), event, withLog(start)), 1, 2);
-  const snapshot = { lastIndex: 1, lastTerm: 2, configuration: members };
-  const message = {
-    kind: "install-snapshot-request",
-    from: "a",
-    to: "b",
-    term: 2,
-    snapshot,
-  } as const;
-  const bare = { kind: "send", message, early: true } as const;
-  onlyOfFirst<Effect>(
-    (it) => requests.sending(withLog(1), it),
-    { kind: "send-snapshot", message },
-    bare,
-  );
 });
 
 it("a server is removed only where the committed members lack it", () => {

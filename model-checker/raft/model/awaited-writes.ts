@@ -1,6 +1,10 @@
 /** When a message leaves a host that lets it overtake all that the theorem allows. */
 import type { PersistEffect, SendEffect } from "../../../kernel/index.ts";
-import { onlyAppends, passesAppends, type Summary } from "../../../spec/cluster/overtaking.ts";
+import {
+  onlyAppends,
+  passesAppends,
+  type Summary,
+} from "../../../spec/contract/host/overtaking.ts";
 
 /** For how many of the earlier `writes` a send waits. The first of them goes to `disk`. */
 export function awaitedWrites(

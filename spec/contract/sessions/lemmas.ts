@@ -7,7 +7,7 @@ import {
   withSessions,
 } from "../../../state-machine/sessions.ts";
 import type { Applied, StateMachine } from "../../../state-machine/state-machine.ts";
-import { reach, show, showAtThrow } from "../../clients/words.ts";
+import { reach, show, showAtThrow } from "../lemmas/words.ts";
 import type { Clauses } from "../terms.ts";
 import {
   type Application,

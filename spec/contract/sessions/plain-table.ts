@@ -1,9 +1,9 @@
 /**
- * What the contract takes `state-machine/session-table.ts` to be: a list in the order of use. A test
- * compares the two.
+ * What the contract takes `state-machine/session-table.ts` to be: a list in the order of use. A
+ * test compares the two.
  */
 import type { Session } from "../../../state-machine/session-table.ts";
-import { contentOf, type Sealed, sealed } from "../../clients/identity.ts";
+import { contentOf, type Sealed, sealed } from "../lemmas/identity.ts";
 
 export interface PlainTable extends Sealed<Session> {
   readonly size: number;

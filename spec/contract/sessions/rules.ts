@@ -1,8 +1,8 @@
 /** What each call of `state-machine/sessions.ts` must do, in any state. */
 import type { SessionCommand } from "../../../state-machine/session-command.ts";
 import type { SessionResponse } from "../../../state-machine/sessions.ts";
-import { contentOf, isSame } from "../../clients/identity.ts";
 import { at, some } from "../../statement/logic.ts";
+import { contentOf, isSame } from "../lemmas/identity.ts";
 import { type Clauses, each } from "../terms.ts";
 import type { PlainTable } from "./plain-table.ts";
 

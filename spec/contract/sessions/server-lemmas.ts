@@ -15,7 +15,7 @@ import {
   nextCommand,
   type ServerSessions,
 } from "../../../state-machine/server-sessions.ts";
-import { reach, show } from "../../clients/words.ts";
+import { reach, show } from "../lemmas/words.ts";
 import type { Clauses } from "../terms.ts";
 import {
   admissionRules,

@@ -2,7 +2,7 @@
 import type { LogIndex } from "../../../kernel/index.ts";
 import type { Call, Ending, Next } from "../../../state-machine/retry-rule.ts";
 import type { Header } from "../../../state-machine/server-sessions.ts";
-import { contentOf } from "../../clients/identity.ts";
+import { contentOf } from "../lemmas/identity.ts";
 import { type Clauses, each } from "../terms.ts";
 import type { PlainTable } from "./plain-table.ts";
 

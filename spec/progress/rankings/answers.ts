@@ -1,20 +1,25 @@
 /** A command in `host/`: from the effect that applies it to the answer of its client. */
 import type { Action } from "../../../host/index.ts";
 import type { ServerId } from "../../../kernel/index.ts";
-import { answerRules, ofWatched, wasAccepted } from "../../clients/answer-rules.ts";
+import { answerRules, ofWatched, wasAccepted } from "../../contract/host/answer-rules.ts";
 import {
   type Answers,
   afterActions,
   afterAnswers,
   type Books,
   type Input,
-} from "../../clients/books.ts";
-import { reportsItsMachine, turnRules } from "../../clients/host-rules.ts";
-import { type Host, hostInvariant } from "../../clients/invariants/core.ts";
-import { hasBounds, type Life } from "../../clients/life.ts";
-import { dutyRules, endRules, isImpossible, wakeRules } from "../../clients/progress-rules.ts";
-import type { Moment } from "../../clients/timer-rules.ts";
-import { given, show } from "../../clients/words.ts";
+} from "../../contract/host/books.ts";
+import { reportsItsMachine, turnRules } from "../../contract/host/host-rules.ts";
+import { type Host, hostInvariant } from "../../contract/host/invariants/core.ts";
+import { hasBounds, type Life } from "../../contract/host/life.ts";
+import {
+  dutyRules,
+  endRules,
+  isImpossible,
+  wakeRules,
+} from "../../contract/host/progress-rules.ts";
+import type { Moment } from "../../contract/host/timer-rules.ts";
+import { given, show } from "../../contract/lemmas/words.ts";
 import { each } from "../../contract/terms.ts";
 import { at } from "../../statement/logic.ts";
 import { applies, handsOut } from "../milestones.ts";

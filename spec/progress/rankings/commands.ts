@@ -1,9 +1,9 @@
 /** A command in the kernel: from a leader in office to the effect that applies it. */
 import type { Event, LogIndex, PersistEffect, State } from "../../../kernel/index.ts";
-import { decided, firstBooks } from "../../clients/books.ts";
-import { given, show } from "../../clients/words.ts";
-import { requesting } from "../../cluster/requests.ts";
 import { finalRules, orderRules } from "../../contract/effects.ts";
+import { decided, firstBooks } from "../../contract/host/books.ts";
+import { requesting } from "../../contract/host/kernel-facts.ts";
+import { given, show } from "../../contract/lemmas/words.ts";
 import { writeRules } from "../../contract/rules.ts";
 import { appliedAfter, excludes, last, latest, leads } from "../../contract/terms.ts";
 import { sumsAreExact } from "../../statement/logic.ts";

@@ -4,8 +4,8 @@
  * whether it still asks for pre-votes, and how many voters of `up` it has not yet counted.
  */
 import type { Event, PersistEffect, ServerId, State, Term } from "../../../kernel/index.ts";
-import { hasBounds } from "../../clients/life.ts";
-import { given, show } from "../../clients/words.ts";
+import { hasBounds } from "../../contract/host/life.ts";
+import { given, show } from "../../contract/lemmas/words.ts";
 import { writeRules } from "../../contract/rules.ts";
 import { each, last, latest, leads, messageOf, termAt } from "../../contract/terms.ts";
 import { at } from "../../statement/logic.ts";

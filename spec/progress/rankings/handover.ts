@@ -3,7 +3,7 @@
  * ends at the latest with the leader's next election timeout.
  */
 import type { Event, Message } from "../../../kernel/index.ts";
-import { given, show } from "../../clients/words.ts";
+import { given, show } from "../../contract/lemmas/words.ts";
 import { last, latest, leads, targetOf } from "../../contract/terms.ts";
 import { candidateDuties, restraint } from "../duties/elections.ts";
 import { officeDuties } from "../duties/leadership.ts";

@@ -3,8 +3,8 @@
  * disturbs it without a cause.
  */
 import type { Event, ServerId, Term } from "../../../kernel/index.ts";
-import { given, show } from "../../clients/words.ts";
 import { requestIn } from "../../contract/leases.ts";
+import { given, show } from "../../contract/lemmas/words.ts";
 import { each, isQuorum, last, latest, leads, messageOf } from "../../contract/terms.ts";
 import { deedsOf } from "../duties/deeds.ts";
 import { restraint, voterDuties } from "../duties/elections.ts";

@@ -4,7 +4,7 @@
  * and connected) have not responded to that round.
  */
 import type { Event, KernelConfig, ReadName, State } from "../../../kernel/index.ts";
-import { given, show } from "../../clients/words.ts";
+import { given, show } from "../../contract/lemmas/words.ts";
 import { forwardedBy, roundOf } from "../../contract/reads.ts";
 import { leads, messageOf } from "../../contract/terms.ts";
 import type { Move } from "../duties/deeds.ts";

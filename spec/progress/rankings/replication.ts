@@ -4,7 +4,7 @@
  * `matchIndex`. While one is on its way, the rank is lower than any other at that `matchIndex`.
  */
 import type { Effect, Event, Peer } from "../../../kernel/index.ts";
-import { given, show } from "../../clients/words.ts";
+import { given, show } from "../../contract/lemmas/words.ts";
 import { each, excludes, last, latest, leads } from "../../contract/terms.ts";
 import type { Move } from "../duties/deeds.ts";
 import { leaderDuties, peerDuties } from "../duties/replication.ts";

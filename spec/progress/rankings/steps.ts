@@ -5,9 +5,9 @@
  * kernel's code, so a duty that is too weak makes the lemma fail.
  */
 import type { Effect, Event, KernelConfig, Message, Peer, State } from "../../../kernel/index.ts";
-import { given, show } from "../../clients/words.ts";
 import { effectRules } from "../../contract/effects.ts";
 import { invariant } from "../../contract/invariant.ts";
+import { given, show } from "../../contract/lemmas/words.ts";
 import { rules, type Step } from "../../contract/rules.ts";
 import { type Clauses, last, latest, leads, sameMembers } from "../../contract/terms.ts";
 import { effectValueRules } from "../../contract/values.ts";

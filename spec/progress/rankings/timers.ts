@@ -3,9 +3,9 @@
  * for ever. Afterwards only timeouts and the caller begin a campaign.
  */
 import type { Event, KernelConfig, State, Term } from "../../../kernel/index.ts";
-import { type Books, type Input, isPassedOn } from "../../clients/books.ts";
-import type { Life, Resets } from "../../clients/life.ts";
-import { dutyRules } from "../../clients/progress-rules.ts";
+import { type Books, type Input, isPassedOn } from "../../contract/host/books.ts";
+import type { Life, Resets } from "../../contract/host/life.ts";
+import { dutyRules } from "../../contract/host/progress-rules.ts";
 import {
   isClock,
   isDue,
@@ -16,8 +16,8 @@ import {
   timeAfterStep,
   timerRules,
   timersAfter,
-} from "../../clients/timer-rules.ts";
-import { given, show } from "../../clients/words.ts";
+} from "../../contract/host/timer-rules.ts";
+import { given, show } from "../../contract/lemmas/words.ts";
 import { requestRules } from "../../contract/requests.ts";
 import { leads, messageOf } from "../../contract/terms.ts";
 import { restraint } from "../duties/elections.ts";

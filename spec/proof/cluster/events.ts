@@ -1,6 +1,6 @@
 /**
  * The induction: the first cluster, each event, and the properties. Each `have` of this file is a
- * fact for the arguments on paper: see `spec/progress/README.md`.
+ * fact for the argument for progress: see `spec/progress/README.md`.
  */
 
 import {

@@ -1,8 +1,8 @@
 /** The first system, and the proof that each event keeps the invariant. */
 import type { Clock, HostSettings } from "../../../host/index.ts";
 import { recover, type ServerId } from "../../../kernel/index.ts";
-import { ticketsOf } from "../../clients/books.ts";
-import { isCommittedAt } from "../../cluster/requests.ts";
+import { ticketsOf } from "../../contract/host/books.ts";
+import { isCommittedAt } from "../../contract/host/kernel-facts.ts";
 import type { Founding } from "../../statement/cluster.ts";
 import { all, at, first } from "../../statement/logic.ts";
 import { type Blanks, NOBODY, nextActionOf, type System } from "../../statement/system.ts";
@@ -197,7 +197,9 @@ function recallAction(world: Known, id: ServerId): readonly [number, number] {
   return [turn, place - life.end(turn - 1)];
 }
 
-/** The inner cluster may send the same effect: it has waited, or has passed no write that matters. */
+/**
+ * The inner cluster may send the same effect: it has waited, or has passed no write that matters.
+ */
 function send(world: Known, id: ServerId): Choice {
   const { cluster, ghost } = world;
   const [[turn, position], { diskTurn }] = [recallAction(world, id), ghost.process(id)];

@@ -14,7 +14,7 @@ import type {
   State,
   Term,
 } from "../../../kernel/index.ts";
-import type { Books } from "../../clients/books.ts";
+import type { Books } from "../../contract/host/books.ts";
 import type { Cluster } from "../../statement/cluster.ts";
 import type { System } from "../../statement/system.ts";
 import type { Ticket } from "../../statement/system-words.ts";
@@ -26,7 +26,9 @@ import type { Call, Life, Outlook } from "./tactics.ts";
 /** What the ghost knows of the last process of a server. */
 export interface Process {
   readonly life: Life;
-  /** The turn of its start, the turn that the disk holds, and that which it holds after its write. */
+  /**
+   * The turn of its start, the turn that the disk holds, and that which it holds after its write.
+   */
   readonly firstTurn: number;
   readonly diskTurn: number;
   readonly writeTurn: number;

@@ -1,7 +1,7 @@
 /** The life of a process, and the predicates about its effects. */
 import { type Effect, type LogIndex, type State, step } from "../../../kernel/index.ts";
-import { hasBounds, leadsTo } from "../../clients/life.ts";
-import { givesCommitted } from "../../cluster/requests.ts";
+import { givesCommitted } from "../../contract/host/kernel-facts.ts";
+import { hasBounds, leadsTo } from "../../contract/host/life.ts";
 import { isWriteOf } from "../../contract/rules.ts";
 import { appliedAfter, sameLog } from "../../contract/terms.ts";
 import { writeOf } from "../../statement/cluster.ts";
@@ -106,7 +106,9 @@ export const MergedWriteLeadsTo = predicate({
   body: (state, write, next) => write.kind === "persist" && isWriteOf(state, next, write),
 });
 
-/** A machine at the index `applied` gets only the next entries from the effect, or a later snapshot. */
+/**
+ * A machine at the index `applied` gets only the next entries from the effect, or a later snapshot.
+ */
 export const FollowsMachine = predicate({
   takes: "Int Effect",
   body: (applied, effect) => follows(applied, effect),
@@ -155,7 +157,9 @@ export const givenStaysCommitted = lemma({
   },
 });
 
-/** Learns what the contract of `host/` demands of an effect, in an outlook that goes on from `life`. */
+/**
+ * Learns what the contract of `host/` demands of an effect, in an outlook that goes on from `life`.
+ */
 export function knowEffect(model: Model, life: Life, outlook: Outlook, place: number): void {
   const effect = life.effect(place);
   unfold(LifeGoesOn, life, outlook.life, place);

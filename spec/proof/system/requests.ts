@@ -1,6 +1,6 @@
 /** The parts of the invariant about requests: what became of each, and that its answer is true. */
 import type { LogIndex, ServerId } from "../../../kernel/index.ts";
-import { isCommittedAt } from "../../cluster/requests.ts";
+import { isCommittedAt } from "../../contract/host/kernel-facts.ts";
 import type { Clauses } from "../../statement/log-words.ts";
 import { at, some } from "../../statement/logic.ts";
 import {

@@ -7,8 +7,8 @@ import {
   type State,
   step,
 } from "../../../kernel/index.ts";
-import { hasBounds } from "../../clients/life.ts";
-import { appendsWhatWasAsked, requesting } from "../../cluster/requests.ts";
+import { appendsWhatWasAsked, requesting } from "../../contract/host/kernel-facts.ts";
+import { hasBounds } from "../../contract/host/life.ts";
 import { isWriteOf } from "../../contract/rules.ts";
 import { isProposal, isSameSet, last, leads } from "../../contract/terms.ts";
 import { startsLease } from "../../statement/clocks.ts";
@@ -95,7 +95,9 @@ export function countAppended(config: KernelConfig, state: State, event: Event):
   return event.kind === "propose-batch" ? event.commands.length : 1;
 }
 
-/** Whether the leader of `term` has appended an entry at `index`. The founding entry does not count. */
+/**
+ * Whether the leader of `term` has appended an entry at `index`. The founding entry does not count.
+ */
 export const wasCreated = (model: Model, term: number, index: number): boolean =>
   term >= 0 && index >= 1 && leaderCreated(model, term, index);
 
@@ -205,8 +207,8 @@ export const effectSuitsHost = lemma({
 
 /**
  * A write that merges the writes from `state` to `next` turns a disk that holds `state` into one
- * that holds `next`, and `durableAfter` does not throw. The contract of `durableAfter` speaks of any
- * write between two valid states, and not only of those that one step makes.
+ * that holds `next`, and `durableAfter` does not throw. The contract of `durableAfter` speaks of
+ * any write between two valid states, and not only of those that one step makes.
  */
 export const mergedWriteStoresState = lemma({
   takes: "Model Config State State State State Disk Effect",

@@ -4,7 +4,7 @@
  */
 import type { Clock, HostResult, HostSettings, HostState } from "../../../host/index.ts";
 import type { Durable, Effect, Event, LogIndex, State } from "../../../kernel/index.ts";
-import type { Books } from "../../clients/books.ts";
+import type { Books } from "../../contract/host/books.ts";
 import type { Input, Ticket } from "../../statement/system-words.ts";
 import type { Model } from "../tactics.ts";
 
@@ -42,8 +42,8 @@ export interface Call {
 }
 
 /**
- * What the contract of `host/` speaks of: the whole life of a process, the committed log of `future`
- * up to `length`, and one watched request.
+ * What the contract of `host/` speaks of: the whole life of a process, the committed log of
+ * `future` up to `length`, and one watched request.
  */
 export interface Outlook {
   readonly life: Life;

@@ -1,7 +1,4 @@
-/**
- * An exhaustive search meets what the contract assumes, and keeps what it claims. The shadow in
- * `test/spec/cluster/` evaluates the contract in simulations.
- */
+/** An exhaustive search meets what the contract assumes, and keeps what it claims. */
 import { expect, it } from "vitest";
 import { step } from "../../../kernel/index.ts";
 import { scopeNamed } from "../../../model-checker/raft/catalog/scopes.ts";

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { type Event, type Message, step } from "../../../kernel/index.ts";
 import { bugs } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
-import { tryLemma } from "../../../spec/clients/words.ts";
+import { tryLemma } from "../../../spec/contract/lemmas/words.ts";
 import { messageOf } from "../../../spec/contract/terms.ts";
 import { type Deeds, deedsOf, KINDS } from "../../../spec/progress/duties/deeds.ts";
 import * as lemmas from "../../../spec/progress/rankings/index.ts";

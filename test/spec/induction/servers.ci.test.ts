@@ -12,12 +12,11 @@ import { framesOf } from "../../../simulator/world/network.ts";
 import { currentProcess, type Process } from "../../../simulator/world/process.ts";
 import { startPortable } from "../../portable/kit.ts";
 import { counter } from "../../simulator/machines.ts";
-import type { HostBug } from "../cluster/host-events.ts";
-import { sendsBeforeTheWrite } from "../cluster/runs.ts";
 import { Replay } from "./replay.ts";
 import { MILESTONES, votersNamed } from "./walk.ts";
 
 type Call = (replay: Replay) => void;
+type HostBug = (step: KernelCode["step"]) => KernelCode["step"];
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -82,6 +81,14 @@ it("runs of the full server are runs of the statement", () => {
   const runs = Array.from({ length: 5 }, (_, seed) => runOfFullServers(seed));
   expect(reachedBy(runs)).toEqual(expect.arrayContaining([...MILESTONES, "a read under a lease"]));
 });
+
+const sendsBeforeTheWrite: HostBug = (step) => (config, before, event) => {
+  const { state, effects } = step(config, before, event);
+  return {
+    state,
+    effects: effects.map((it) => (it.kind === "send" ? { ...it, early: true } : it)),
+  };
+};
 
 const neverEndsALease: HostBug = (step) => (config, state, event) =>
   event.kind === "lease-timeout" ? { state, effects: [] } : step(config, state, event);

@@ -10,7 +10,11 @@ import type {
   PersistEffect,
   SendEffect,
 } from "../../../../kernel/index.ts";
-import { onlyAppends, passesAppends, type Summary } from "../../../../spec/cluster/overtaking.ts";
+import {
+  onlyAppends,
+  passesAppends,
+  type Summary,
+} from "../../../../spec/contract/host/overtaking.ts";
 import { hostAfter, hostAtStart, type KernelStep } from "../../../../spec/index.ts";
 import { assertEffectsAtStart, type Kernel } from "../../model/kernel.ts";
 import type { Process, ServerEvent, Up } from "../../model/process.ts";

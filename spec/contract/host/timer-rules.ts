@@ -1,8 +1,8 @@
 /** When the timers of `host/` must run out, and when they must not (§3.4, §6.4.1). */
-import type { Clock, Timing } from "../../host/index.ts";
-import type { Timers } from "../../host/timers.ts";
-import type { Effect, Event, KernelConfig, Timer } from "../../kernel/index.ts";
-import { type Clauses, each, messageOf } from "../contract/terms.ts";
+import type { Clock, Timing } from "../../../host/index.ts";
+import type { Timers } from "../../../host/timers.ts";
+import type { Effect, Event, KernelConfig, Timer } from "../../../kernel/index.ts";
+import { type Clauses, each, messageOf } from "../terms.ts";
 import { type Books, type Input, isPassedOn, type SeenStep } from "./books.ts";
 import type { Resets } from "./life.ts";
 

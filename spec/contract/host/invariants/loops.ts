@@ -1,10 +1,10 @@
 /** The invariants of the loops of `host/`. The prover shows each before it uses it. */
-import type { Barrier, Released } from "../../../host/barrier.ts";
-import type { Turns } from "../../../host/early-election.ts";
-import type { Action, HostResult } from "../../../host/index.ts";
-import type { Passed } from "../../../host/passing.ts";
-import type { Proposals } from "../../../host/proposals.ts";
-import type { Timers } from "../../../host/timers.ts";
+import type { Barrier, Released } from "../../../../host/barrier.ts";
+import type { Turns } from "../../../../host/early-election.ts";
+import type { Action, HostResult } from "../../../../host/index.ts";
+import type { Passed } from "../../../../host/passing.ts";
+import type { Proposals } from "../../../../host/proposals.ts";
+import type { Timers } from "../../../../host/timers.ts";
 import type {
   Effect,
   Entry,
@@ -12,9 +12,11 @@ import type {
   ServerId,
   Snapshot,
   Timer,
-} from "../../../kernel/index.ts";
-import { slice, type Vector } from "../../../kernel/vector.ts";
-import { isWriteOf } from "../../contract/rules.ts";
+} from "../../../../kernel/index.ts";
+import { slice, type Vector } from "../../../../kernel/vector.ts";
+import { all, at, some } from "../../../statement/logic.ts";
+import { isSame, positionOf } from "../../lemmas/identity.ts";
+import { isWriteOf } from "../../rules.ts";
 import {
   base,
   type Clauses,
@@ -25,12 +27,10 @@ import {
   last,
   sameBase,
   sameEntry,
-} from "../../contract/terms.ts";
-import { all, at, some } from "../../statement/logic.ts";
+} from "../../terms.ts";
 import { answerRules, ofWatched } from "../answer-rules.ts";
 import type { Answers, Books, Call } from "../books.ts";
 import { passRules, turnRules } from "../host-rules.ts";
-import { isSame, positionOf } from "../identity.ts";
 import { hasBounds, type Life, leadsTo, type Resets } from "../life.ts";
 import { isSkipped } from "../progress-rules.ts";
 import {

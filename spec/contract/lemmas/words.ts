@@ -2,7 +2,7 @@
  * The words of a lemma, as Node runs them. The prover does not read this file: it gives each word
  * its logical meaning. A lemma is a function, and is proved for all its arguments.
  */
-import type { Clauses } from "../contract/terms.ts";
+import type { Clauses } from "../terms.ts";
 
 type Formula<A extends unknown[]> = (...args: A) => Clauses | boolean;
 

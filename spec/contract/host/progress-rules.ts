@@ -1,8 +1,8 @@
 /** What `host/` must do in one call, so that the progress of the kernel reaches its clients. */
-import type { Action, Timing } from "../../host/index.ts";
-import type { Effect, Entry, LogIndex, Term } from "../../kernel/index.ts";
-import { base, type Clauses, each, givesUp, leads, messageOf, termAt } from "../contract/terms.ts";
-import { all, at } from "../statement/logic.ts";
+import type { Action, Timing } from "../../../host/index.ts";
+import type { Effect, Entry, LogIndex, Term } from "../../../kernel/index.ts";
+import { all, at } from "../../statement/logic.ts";
+import { base, type Clauses, each, givesUp, leads, messageOf, termAt } from "../terms.ts";
 import { type AnyAnswer, isFinal, ofWatched, wasAccepted } from "./answer-rules.ts";
 import { type Answers, type Books, gives, type Input, nextWrite, ticketsOf } from "./books.ts";
 import type { Life } from "./life.ts";

@@ -3,19 +3,19 @@
  * not trust it.
  */
 
-import type { Barrier } from "../../../host/barrier.ts";
-import type { Turns } from "../../../host/early-election.ts";
-import type { HostState } from "../../../host/index.ts";
-import type { Passed } from "../../../host/passing.ts";
-import type { Proposals } from "../../../host/proposals.ts";
-import type { Timers } from "../../../host/timers.ts";
-import { at as elementAt, type Vector } from "../../../kernel/vector.ts";
-import { type Clauses, each, last, leads } from "../../contract/terms.ts";
-import { all, at, some } from "../../statement/logic.ts";
+import type { Barrier } from "../../../../host/barrier.ts";
+import type { Turns } from "../../../../host/early-election.ts";
+import type { HostState } from "../../../../host/index.ts";
+import type { Passed } from "../../../../host/passing.ts";
+import type { Proposals } from "../../../../host/proposals.ts";
+import type { Timers } from "../../../../host/timers.ts";
+import { at as elementAt, type Vector } from "../../../../kernel/vector.ts";
+import { all, at, some } from "../../../statement/logic.ts";
+import { isSame } from "../../lemmas/identity.ts";
+import { type Clauses, each, last, leads } from "../../terms.ts";
 import { isConfirmed, wasAccepted } from "../answer-rules.ts";
 import type { Books, Input } from "../books.ts";
 import { areAppends } from "../host-rules.ts";
-import { isSame } from "../identity.ts";
 import { hasBounds, hasEffects, isCommitted, type Life } from "../life.ts";
 import type { Countdown } from "../timer-rules.ts";
 

@@ -2,14 +2,14 @@
  * The premises and goals of a call of `host/`, in the order in which they come. Both sides of the
  * proof run this very text:
  *
- * - The lemmas of `host-lemmas.ts` call it around the real code. They assume each `given`, and prove
- *   each `show`.
- * - The rule of induction calls it with the words turned round. It proves each `given`, and may then
- *   assume each `show`. So no premise can be added on one side alone.
+ * - The lemmas of `host-lemmas.ts` call it around the real code. They assume each `given`, and
+ *   prove each `show`.
+ * - The rule of induction calls it with the words turned round. It proves each `given`, and may
+ *   then assume each `show`. So no premise can be added on one side alone.
  */
-import type { Clock, HostResult } from "../../host/index.ts";
-import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/index.ts";
-import { committedTerms, requesting } from "../cluster/requests.ts";
+import type { Clock, HostResult } from "../../../host/index.ts";
+import type { Durable, Effect, Event, KernelConfig, State } from "../../../kernel/index.ts";
+import { given, show, showAtThrow } from "../lemmas/words.ts";
 import { answerRules } from "./answer-rules.ts";
 import {
   afterActions,
@@ -37,6 +37,7 @@ import {
   turnRules,
 } from "./host-rules.ts";
 import { type Host, hostInvariant } from "./invariants/core.ts";
+import { committedTerms, requesting } from "./kernel-facts.ts";
 import { committedOf, hasBounds, hasEffects, type Life, ofEffects, type Resets } from "./life.ts";
 import { dutyRules, endRules, isImpossible } from "./progress-rules.ts";
 import {
@@ -49,7 +50,6 @@ import {
   timerRules,
   timersAfter,
 } from "./timer-rules.ts";
-import { given, show, showAtThrow } from "./words.ts";
 
 /** What stays the same throughout a call. */
 export interface Scene {
@@ -118,7 +118,9 @@ export function stepBegins(
   show(timerRules, settings.config, books, momentOf(settings.timing, clock), input, event);
 }
 
-/** That step from `state` returns `effects`, which the life has from `books.effects` to `seen.end`. */
+/**
+ * That step from `state` returns `effects`, which the life has from `books.effects` to `seen.end`.
+ */
 export function stepEnds(
   { life, settings, clock }: Scene,
   call: Call,

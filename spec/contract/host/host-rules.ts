@@ -1,12 +1,12 @@
 /** The contract of `host/` towards kernel, disk and network: what the theorem assumes of hosts. */
-import type { Action, HostSettings } from "../../host/index.ts";
-import type { Durable, Effect, Event, KernelConfig, State } from "../../kernel/index.ts";
-import { onlyAppends, passesAppends, summaryOf } from "../cluster/overtaking.ts";
-import { isWriteOf } from "../contract/rules.ts";
-import { eachSetting } from "../contract/storage.ts";
-import { type Clauses, each, last } from "../contract/terms.ts";
-import { all, at, sameNames, some } from "../statement/logic.ts";
-import { areInRange } from "../statement/valid-starts.ts";
+import type { Action, HostSettings } from "../../../host/index.ts";
+import type { Durable, Effect, Event, KernelConfig, State } from "../../../kernel/index.ts";
+import { all, at, sameNames, some } from "../../statement/logic.ts";
+import { areInRange } from "../../statement/valid-starts.ts";
+import { isSame, positionOf } from "../lemmas/identity.ts";
+import { isWriteOf } from "../rules.ts";
+import { eachSetting } from "../storage.ts";
+import { type Clauses, each, last } from "../terms.ts";
 import {
   type Books,
   type Call,
@@ -16,8 +16,8 @@ import {
   nextWrite,
   ticketsOf,
 } from "./books.ts";
-import { isSame, positionOf } from "./identity.ts";
 import { isCommitted, type Life } from "./life.ts";
+import { onlyAppends, passesAppends, summaryOf } from "./overtaking.ts";
 import type { Moment } from "./timer-rules.ts";
 
 export type Settings = Omit<HostSettings, "step" | "recover">;
@@ -170,9 +170,9 @@ export function turnRules(
       seen <= books.effects,
     waitsForWrites: all(books.durable, done, (p) => at(effects, p).kind !== "persist"),
     // So the caller may report each write, which the core accepts only while one is under way.
-    awaitsItsWrite: !each(actions, ({ kind }) => kind !== "persist")
-      ? Math.max(books.durable, done) < books.effects
-      : books.begun === books.durable || done < books.begun,
+    awaitsItsWrite:
+      (books.begun === books.durable || done < books.begun) &&
+      each(actions, (it) => it.kind !== "persist" || Math.max(books.durable, done) < books.effects),
     inventsNoAction: each(
       actions,
       (it) => it.kind === "persist" || isBetween(0, books.effects, it),

@@ -1,10 +1,10 @@
 /** The contract of `host/` towards the watched request: what each answer to it means. */
-import type { Answer } from "../../host/index.ts";
-import type { Effect, LogIndex, Payload, ServerId } from "../../kernel/index.ts";
-import { type Clauses, each, leads } from "../contract/terms.ts";
-import { all, at, some } from "../statement/logic.ts";
+import type { Answer } from "../../../host/index.ts";
+import type { Effect, LogIndex, Payload, ServerId } from "../../../kernel/index.ts";
+import { all, at, some } from "../../statement/logic.ts";
+import { isSame } from "../lemmas/identity.ts";
+import { type Clauses, each, leads } from "../terms.ts";
 import type { Answers, Books, Input } from "./books.ts";
-import { isSame } from "./identity.ts";
 import { isCommitted, type Life } from "./life.ts";
 
 export type AnyAnswer = Answer<unknown, unknown>;

@@ -1,6 +1,6 @@
-/** Which writes a heartbeat response and an `apply` may overtake, and why that is harmless. */
-import type { Effect, PersistEffect, State } from "../../kernel/index.ts";
-import { type Clauses, keeps, last, sameBase } from "../contract/terms.ts";
+/** Which writes a heartbeat response and an `apply` may overtake. */
+import type { Effect, PersistEffect, State } from "../../../kernel/index.ts";
+import { last } from "../terms.ts";
 
 /** A disk's term, vote, promise and last index. A write holds these fields as they are after it. */
 export type Summary = Pick<
@@ -28,9 +28,4 @@ export function onlyAppends(before: Summary, write: PersistEffect): boolean {
 export function passesAppends(effect: Effect): boolean {
   if (effect.kind !== "send") return effect.kind === "apply";
   return !effect.early && effect.message.kind === "heartbeat-response";
-}
-
-/** After such a write, the entries that the disk had before it are still those of the log. */
-export function keepsTheDisk(s: State, n: State): Clauses {
-  return { keepsItsSnapshot: sameBase(s, n), keepsItsEntries: keeps(s, n, last(s)) };
 }

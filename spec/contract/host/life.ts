@@ -1,11 +1,11 @@
 /** The life of one process of a server, from `startHost` to its end, and what is known of it. */
-import type { Effect, LogIndex, Payload, State, Term, Timer } from "../../kernel/index.ts";
-import { appendAll, emptyVector, slice } from "../../kernel/vector.ts";
-import { type Committed, givesCommitted } from "../cluster/requests.ts";
-import { isWriteOf } from "../contract/rules.ts";
-import { base, type Clauses, last } from "../contract/terms.ts";
-import { all, at } from "../statement/logic.ts";
-import { isSame } from "./identity.ts";
+import type { Effect, LogIndex, Payload, State, Term, Timer } from "../../../kernel/index.ts";
+import { appendAll, emptyVector, slice } from "../../../kernel/vector.ts";
+import { all, at } from "../../statement/logic.ts";
+import { isSame } from "../lemmas/identity.ts";
+import { isWriteOf } from "../rules.ts";
+import { base, type Clauses, last } from "../terms.ts";
+import { type Committed, givesCommitted } from "./kernel-facts.ts";
 
 /** The entries that the cluster has committed by any later time. The first has index 1. */
 export type CommittedLog = readonly { readonly term: Term; readonly value: Payload }[];
@@ -25,9 +25,9 @@ export interface Life {
   readonly ticket: unknown;
 }
 
-/** The first `length` entries of `log`, in the form that `spec/cluster/` uses. */
+/** The first `length` entries of `log`, in the form that `kernel-facts.ts` uses. */
 export function committedOf(log: CommittedLog, length: number): Committed {
-  return { committed: (index) => ({ ...at(log, index - 1), config: "" }), lastCommitted: length };
+  return { committed: (index) => at(log, index - 1), lastCommitted: length };
 }
 
 export function isCommitted(log: CommittedLog, index: LogIndex, term: Term): boolean {

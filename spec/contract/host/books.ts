@@ -3,12 +3,12 @@
  * kernel, and what comes out. The contract of `host/` (the *core*) is stated in terms of these
  * notes, and never reads the core's own state.
  */
-import type { Action, Answer, HostInput } from "../../host/index.ts";
-import type { Timers } from "../../host/timers.ts";
-import type { Effect, Entry, Event, LogIndex, State, Term } from "../../kernel/index.ts";
-import { each, last } from "../contract/terms.ts";
-import { at, first } from "../statement/logic.ts";
-import { isSame } from "./identity.ts";
+import type { Action, Answer, HostInput } from "../../../host/index.ts";
+import type { Timers } from "../../../host/timers.ts";
+import type { Effect, Entry, Event, LogIndex, State, Term } from "../../../kernel/index.ts";
+import { at, first } from "../../statement/logic.ts";
+import { isSame } from "../lemmas/identity.ts";
+import { each, last } from "../terms.ts";
 import type { Life } from "./life.ts";
 
 export type Input = HostInput<unknown, unknown>;

@@ -1,6 +1,6 @@
 /**
- * The argument on paper, tried in Node: real clusters meet the premises of the lemmas. So the proof
- * is about their runs, and does not hold for want of any.
+ * The lemmas of `host/`, tried in Node: real clusters meet their premises. So the proof is about
+ * their runs, and does not hold for want of any.
  */
 import { expect, it } from "vitest";
 import * as core from "../../../host/index.ts";
@@ -11,21 +11,16 @@ import {
   type State,
   type Timer,
 } from "../../../kernel/index.ts";
-import { type Books, callOf, type Input, ticketsOf } from "../../../spec/clients/books.ts";
-import { isAsked, makesSettings, starts, takes } from "../../../spec/clients/host-lemmas.ts";
-import * as joints from "../../../spec/clients/joints.ts";
-import type { CommittedLog, Life, Resets } from "../../../spec/clients/life.ts";
-import type { Proposed } from "../../../spec/clients/theorem.ts";
-import { tryLemma } from "../../../spec/clients/words.ts";
-import { last } from "../../../spec/contract/terms.ts";
+import { type Input, ticketsOf } from "../../../spec/contract/host/books.ts";
+import { isAsked, makesSettings, starts, takes } from "../../../spec/contract/host/host-lemmas.ts";
+import type { CommittedLog, Life, Resets } from "../../../spec/contract/host/life.ts";
+import { tryLemma } from "../../../spec/contract/lemmas/words.ts";
 import { randomRun } from "../../host/random-run.ts";
 
 interface Recorded {
   readonly input: Input;
   readonly clock: core.Clock;
   readonly result: core.HostResult<unknown, unknown>;
-  /** How many entries were committed anywhere before the call. */
-  readonly committed: number;
 }
 
 interface Process {
@@ -48,7 +43,7 @@ function recorded(seed: number) {
   const stepHost: typeof core.stepHost = (settings, host, input, clock) => {
     const result = core.stepHost(settings, host, input, clock);
     const { calls } = processes.find((it) => it.settings === settings)!;
-    calls.push({ input, clock, result, committed: log.length });
+    calls.push({ input, clock, result });
     for (const effect of result.steps.flatMap((it) => it.effects)) {
       if (effect.kind !== "apply") continue;
       for (const { index, term, payload } of effect.entries)
@@ -74,78 +69,31 @@ function resetsOf(effects: readonly Effect[]): Resets {
   return resets;
 }
 
-function lifeOf(
-  { settings, calls }: Process,
-  first: State,
-  log: CommittedLog,
-  ticket: unknown,
-): Life {
+function lifeOf({ calls }: Process, first: State, log: CommittedLog, ticket: unknown): Life {
   const effects: Effect[] = [];
   const stored = [first];
   const steps: Life["steps"][number][] = [];
-  const life = { effects, steps, stored, log, ticket };
-  joints.lifeBegins(life, first);
   for (const { state, effects: own } of calls.flatMap((it) => it.result.steps)) {
-    const write = own[0]?.kind === "persist" ? own[0] : null;
-    joints.bounded(settings.config, state);
-    joints.stepIsStored(stored.at(-1)!, steps.at(-1)?.state ?? first, state, write);
     for (const effect of own) {
       effects.push({ ...effect });
       stored.push(effect.kind === "persist" ? state : stored.at(-1)!);
-      joints.effectIsGiven(life, effects.length - 1, effects.length - 1);
     }
     steps.push({ state, end: effects.length, resets: resetsOf(own) });
   }
-  return life;
-}
-
-/** The step of `call` that has decided the proposal at `position`. */
-function proposedIn(
-  { result, committed }: Recorded,
-  before: State,
-  after: Books,
-  position: number,
-): Proposed {
-  const states = [before, ...result.steps.map(({ state }) => state)];
-  const singles = result.steps.filter(({ event }) => event.kind === "propose");
-  const step = singles[position] ?? result.steps.at(-1)!;
-  const s = states[result.steps.indexOf(step)]!;
-  const { fate, index } = after.request;
-  return {
-    s,
-    event: step.event,
-    n: step.state,
-    isRejected: fate === "rejected",
-    offset: index - last(s) - 1,
-    committed,
-  };
+  return { effects, steps, stored, log, ticket };
 }
 
 /** Runs the lemmas along the life of `process`, until the request of `ticket` is answered. */
 function follow(process: Process, log: CommittedLog, ticket: unknown): void {
   const settings = makesSettings(process.settings, true);
-  const { id } = settings.config;
   const recovered = recover(settings.config, process.disk);
   const life = lifeOf(process, recovered.state, log, ticket);
   const resets = resetsOf(recovered.effects);
   let { host, books } = starts(life, settings, process.disk, recovered, resets, process.clock);
-  let proposed: Proposed | undefined;
-  let committed = 0;
-  for (const call of process.calls) {
-    const { input, clock, result } = call;
-    const before = books.state;
+  for (const { input, clock } of process.calls) {
     ({ host, books } = takes(life, settings, books, host, input, clock));
     isAsked(life, settings, books, host, clock.now);
-    const { position } = callOf(life, input);
-    if (position >= 0) committed = call.committed;
-    if (position >= 0 && input.kind.startsWith("propose"))
-      proposed = proposedIn(call, before, books, position);
-    if (!books.request.isAnswered) continue;
-    const open = { ...books, request: { ...books.request, isAnswered: false } };
-    if (proposed) joints.proposalIsAnswered(life, id, open, proposed, input, result.answers);
-    if (open.request.kind === "read")
-      joints.readIsAnswered(life, id, open, committed, input, result.answers);
-    return;
+    if (books.request.isAnswered) return;
   }
   throw new Error("the books have missed the answer");
 }
