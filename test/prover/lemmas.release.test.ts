@@ -166,10 +166,10 @@ it("lets no hint take a premise", async () => {
   expect(refusal?.reason).toContain("a premise or a goal in this place");
 });
 
-it("refutes a contract that lets a committed proposal count as displaced", async () => {
-  const [title, file] = ["clients: what a proposal is told", "spec/contract/host/answer-rules.ts"];
-  const { refutation } = await decide(title, file, "!isInLog &&", "");
-  expect(refutation?.broken).toEqual(["displacedIsNeverApplied"]);
+it("proves no true answers from a contract that lets a committed proposal be displaced", async () => {
+  const [title, file] = ["clients: the silent step exit", "spec/contract/host/answer-rules.ts"];
+  const { open } = await decide(title, file, "!isInLog &&", "");
+  expect(open).toEqual([expect.stringContaining("denied")]);
 });
 
 it("refuses a change of the table of sessions, which it only models", async () => {
