@@ -119,7 +119,7 @@ function judgeWitnesses(task: Task): Judgement {
 }
 
 function judgementOf(missing: readonly string[]): Judgement {
-  const open = missing.map((it) => `a witness in Node: ${it}`);
+  const open = missing.map((it) => `no input that Node tried reaches the situation ${it}`);
   return { verdict: open.length === 0 ? "proved" : "unknown", open, refutation: null };
 }
 

@@ -2,10 +2,13 @@
  * The statement of `withSessions`. A client that numbers its commands may rely on this:
  *
  * - The state machine inside gets a command at most once. That is so however often the client sends
- *   it, after its session has expired, and after the restore of a backup.
- * - That is so whatever `apply` returns, even a response that is not plain JSON, or no state.
+ *   it, and after its session has expired. A restored cluster does not repeat what ran before its
+ *   backup was taken.
+ * - That is so whatever `apply` returns, even a response that is not plain JSON, or a result
+ *   without `state`.
  * - Each attempt at a command gets the response of that one run, or a refusal with a true reason.
- * - The counters and the table of sessions always pass the checks with which a snapshot is read.
+ * - The counters and the table of sessions in memory always pass the checks with which a snapshot
+ *   is read.
  *
  * So a retried command takes effect at its first entry that runs. That entry lies between the first
  * request and any response, so all attempts together are linearizable as one operation. A refusal
@@ -23,7 +26,10 @@
  * clients.
  *
  * Not claimed here: that the text of a snapshot reads back as the same state. Nor does a backup
- * know what ran after it was taken: a restored cluster goes on from the world of its backup.
+ * know what ran after it was taken: a restored cluster goes on from the world of its backup. That
+ * the machine inside gets the right command and state, and that its new state is kept, is proved of
+ * each call, in `spec/contract/sessions/`. `server-sessions.ts` is about another kind of session,
+ * and neither statement builds on the other.
  */
 import type { LogIndex } from "../../kernel/index.ts";
 import { isKept, type Json, keptResponse, lacksState } from "../../state-machine/json.ts";
@@ -93,7 +99,10 @@ export function properties(world: World, client: number, sequence: number): Clau
   };
 }
 
-/** What each refusal of a well-formed command means. */
+/**
+ * What each refusal of a well-formed command means. Only `unknown-session` says that the command
+ * has not run.
+ */
 export function isReason(world: World, client: number, sequence: number, reason: Refusal): boolean {
   const session = sessionOf(world.sessions.table, client);
   const runs = world.runs(client, sequence);

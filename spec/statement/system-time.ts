@@ -23,7 +23,7 @@ export interface Time {
   readonly reading: (id: ServerId, call: number) => Clock;
   /** What the clock of `other` showed at that call, plus the `electionTimeout` of `id`. */
   readonly limit: (id: ServerId, call: number, other: ServerId) => number;
-  /** Whether the clock of any server has reached that limit. */
+  /** Whether an `electionTimeout` of `id` has passed since that call, on any server's clock. */
   readonly isOld: (id: ServerId, call: number) => boolean;
   /** Whether any server has ever run with leases on. */
   readonly hadLeases: boolean;
@@ -70,8 +70,8 @@ export function afterCall(time: Time, id: ServerId, { timing }: HostSettings, cl
   // Assumed: the program reads its clocks after the input has arrived. Its monotonic clock never
   // goes back.
   const isFresh = clock.now === time.origin(id) + time.now(id);
-  // Assumed: while any server's clock advances by this server's `electionTimeout`, one of this
-  // server's two clocks advances by its `leaseDuration`.
+  // Assumed: while any server's clock advances by this server's `electionTimeout`, this
+  // server's monotonic clock or its wall clock advances by its `leaseDuration`.
   const keepsPace = all(
     0,
     calls,

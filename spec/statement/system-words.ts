@@ -64,7 +64,10 @@ export function isFinal(payload: Payload): boolean {
   return payload.kind === "configuration" && payload.configuration.outgoingVoters.length === 0;
 }
 
-/** A leader appends two kinds of entry unasked: a no-op, and the end of a joint configuration. */
+/**
+ * A leader appends two kinds of entry unasked: a no-op, and the end of a joint configuration.
+ * `entries.ts` says which members that end has.
+ */
 export const isRaftsOwn = (payload: Payload): boolean =>
   payload.kind === "no-op" || isFinal(payload);
 
