@@ -3,9 +3,9 @@
  */
 import { recordOf } from "../cluster/values.ts";
 import * as shapes from "../lemmas/host-shapes.ts";
-import { and, app, eq, FALSE, ite, le, num, type Term, TRUE, within, ZERO } from "../smt/terms.ts";
+import { and, app, eq, FALSE, ite, le, num, Term, TRUE, within, ZERO } from "../smt/terms.ts";
 import { anyVariant, array, integer, record, type Shape, text } from "../symbolic/shapes.ts";
-import { Rec, refuse, same, type Value } from "../symbolic/values.ts";
+import { Rec, rec, refuse, same, type Value } from "../symbolic/values.ts";
 import type { Kinds } from "./kinds.ts";
 import type { Exports } from "./reasoning.ts";
 
@@ -80,7 +80,9 @@ export class Identities {
 
   /** `name` and `at` tell this object from all others that `host/` hands back. */
   handedBack(value: Value, name: string, at: readonly Term[]): Rec {
-    const object = withHidden(value, IS_ORIGINAL, app(`${name} is no copy`, "Bool", at));
+    // A ticket or a response is an integer, and the lemmas read no field of it.
+    const fields = value instanceof Rec ? value : rec({});
+    const object = withHidden(fields, IS_ORIGINAL, app(`${name} is no copy`, "Bool", at));
     this.#values.set(object, value);
     return object;
   }
@@ -88,13 +90,16 @@ export class Identities {
   isSame(a: Value, b: Value): Term {
     if (!(a instanceof Rec || b instanceof Rec)) return same(a, b);
     const tags = [a, b].flatMap((it) => hiddenIn(it, IS_ORIGINAL) ?? []);
+    // In the lemmas, a copy has no identity, and so is not even the same as itself.
+    if (a === b && tags[0] !== undefined) return tags[0];
     // Two copies of one value may be the same object or not.
     if (tags.length > 1) refuse("a comparison of two objects that host/ hands back");
     const [here, there] = [hiddenIn(a, PLACE), hiddenIn(b, PLACE)];
     if (here !== null && there !== null) return eq(here, there);
     // This refuses an effect that has a place and one that has none.
     const [one, other] = [a, b].map((it) => this.#values.get(it as Rec) ?? it);
-    return and(tags[0] ?? TRUE, this.#kinds.isSame(one, other));
+    const areTerms = one instanceof Term && other instanceof Term;
+    return and(tags[0] ?? TRUE, areTerms ? same(one, other) : this.#kinds.isSame(one, other));
   }
 
   get model(): Exports {

@@ -113,7 +113,7 @@ function start(world: Known, id: ServerId, settings: HostSettings, clock: Clock)
     carry(world, model, probe);
     if (probe.part === "books") byStart(settings, disk, clock, probe);
   };
-  return { ghost: withBooks(ghost, id, () => firstBooks(settings, disk, clock)), check };
+  return { ghost: withBooks(ghost, id, (it) => firstBooks(settings, disk, clock, it)), check };
 }
 
 /** The ghost only enters the call. Its silent steps will follow the rest. */

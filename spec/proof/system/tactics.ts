@@ -81,7 +81,12 @@ export declare function isWithin(
   steps: number,
 ): boolean;
 
-export declare function firstBooks(settings: HostSettings, disk: Durable, clock: Clock): Books;
+export declare function firstBooks(
+  settings: HostSettings,
+  disk: Durable,
+  clock: Clock,
+  outlook: Outlook,
+): Books;
 
 /** The books after the call's entry if `step` is -1, after that step, or else after the exit. */
 export declare function nextBooks(call: Call, outlook: Outlook, books: Books, step: number): Books;
