@@ -6,18 +6,18 @@ import { not, type Term, TRUE } from "../../prover/smt/terms.ts";
 import { Execution } from "../../prover/symbolic/execution.ts";
 import { caseNamed, z3 } from "./chain.ts";
 
-/** Several times what the hardest goal of these proofs takes. */
+/** The most steps of the solver for one path. A path that it cannot refute counts as possible. */
 const STEPS = 1e6;
 
 export interface Path {
   /** The functions of the proof in which it begins, from the outermost. */
   readonly calls: string;
-  /** Those of its facts and goals. */
+  /** The labels of its facts and goals. */
   readonly labels: readonly string[];
   readonly isDead: boolean;
 }
 
-/** Each path of a case that has a fact or a goal. The solver gets all facts, also the later ones. */
+/** Each path of a case that has a fact or a goal. The solver gets all facts, also later ones. */
 export async function pathsOf(title: string, sources: Sources): Promise<readonly Path[]> {
   const run = new Execution();
   const paths = new Map<Term, { calls: string; labels: string[] }>();
