@@ -12,7 +12,7 @@ import type { HarmKind } from "./users.ts";
 /** For each bug that has harmed users, the seed of the first such run. */
 export const SEEDS = `${import.meta.dirname}/seeds.json`;
 
-/** The statement says nothing of answers, so it cannot see these. Its page lists them. */
+/** `cluster.ts` says nothing of answers, so only `system.ts` sees these: see `answers.ts`. */
 export const OF_ANSWERS: readonly HarmKind[] = ["refused command ran"];
 
 const COMPACTS = "  if (!Number.isSafeInteger(index) || index > commitIndex) {";

@@ -1,52 +1,27 @@
-/**
- * A host that calls the kernel itself, and keeps the manual's rules. It has a real state machine,
- * and real bytes of snapshots. It reports to the users, and notes what it does as `EVENTS` of
- * the statement. Another host needs only to report to the same `Users`.
- */
+/** A host that calls the kernel itself, and notes what it does as `EVENTS` of `cluster.ts`. */
 import {
   type Configuration,
   type Durable,
   type Effect,
   type Event,
   type KernelConfig,
-  type Message,
   type State,
   transferOf,
 } from "../../../kernel/index.ts";
-import type { Kernel } from "../../../model-checker/raft/model/kernel.ts";
-import { Harm, type Users } from "./users.ts";
+import { Machine, type Packet } from "./machine.ts";
+import { Harm } from "./users.ts";
+import { type Host, LEASE_MS, type World } from "./world.ts";
 
-export const [LEASE_MS, ELECTION_MS] = [300, 400];
-
-export interface Packet {
-  readonly message: Message;
-  readonly bytes?: string;
-}
-
-/** The name of one of the statement's `EVENTS`, its server, and its further arguments. */
-export type Noted = readonly [name: string, id: string, ...args: unknown[]];
-
-/** What the servers of one run share. */
-export interface World {
-  readonly kernel: Kernel;
-  readonly users: Users;
-  readonly network: Packet[];
-  readonly noted: Noted[];
-  now: number;
-}
-
-export class KernelHost {
+export class KernelHost implements Host {
   readonly id: string;
   readonly #world: World;
   #config!: KernelConfig;
   #state!: State;
   #disk: Durable;
-  /** The bytes of each stored snapshot, by its last index. */
-  readonly #snapshots = new Map<number, string>();
   /** The effects of each turn. Those before `#durable` are done. */
   readonly #turns: (readonly Effect[])[] = [];
   #durable = 0;
-  #machine = { index: 0, commands: [] as string[] };
+  readonly #machine: Machine;
   #reads: { read: string; index: number }[] = [];
   #heldUntil: Record<string, number> = {};
   #leaseEnd = Infinity;
@@ -55,10 +30,10 @@ export class KernelHost {
   constructor(world: World, id: string, members: Configuration) {
     this.#world = world;
     this.id = id;
+    this.#machine = new Machine(id, world.users);
     this.#disk = world.kernel.initialDurable(members);
   }
 
-  /** Only the schedule reads this, to aim its requests. */
   get leads(): boolean {
     return this.#state.role.kind === "leader";
   }
@@ -78,7 +53,7 @@ export class KernelHost {
     this.#world.noted.push(["start", this.id, config]);
     this.#config = config;
     this.#turns.length = this.#durable;
-    this.#machine = { index: 0, commands: [] };
+    this.#machine.clear();
     [this.#reads, this.#heldUntil, this.#leaseEnd] = [[], {}, Infinity];
     this.#take(first.state, first.effects);
   }
@@ -108,17 +83,14 @@ export class KernelHost {
     this.pass({ kind: "read", read });
   }
 
-  receive({ message, bytes }: Packet): void {
-    if (message.kind === "install-snapshot-request" && bytes !== undefined)
-      this.#snapshots.set(message.snapshot.lastIndex, bytes);
-    this.pass({ kind: "message", message });
+  receive(packet: Packet): void {
+    this.#machine.keep(packet);
+    this.pass({ kind: "message", message: packet.message });
   }
 
-  /** Stores a snapshot now, and returns the function that tells the kernel. */
   takeSnapshot(): () => void {
-    const { index, commands } = this.#machine;
-    this.#snapshots.set(index, JSON.stringify(commands));
-    return () => this.pass({ kind: "snapshot-taken", lastIndex: index });
+    const lastIndex = this.#machine.save();
+    return () => this.pass({ kind: "snapshot-taken", lastIndex });
   }
 
   endTransfer(): void {
@@ -127,14 +99,12 @@ export class KernelHost {
     if (event !== null) this.pass(event);
   }
 
-  /** Call this when time has passed, before any other event. */
   expireLease(): void {
     if (this.#world.now < this.#leaseEnd) return;
     this.#leaseEnd = Infinity;
     this.pass({ kind: "lease-timeout" });
   }
 
-  /** Ends the oldest pending write, and performs the effects that have waited for it. */
   endWrite(): void {
     const number = this.#durable;
     const write = this.#turns[number]?.[0];
@@ -155,7 +125,10 @@ export class KernelHost {
       if (effect.kind === "send" && effect.early) this.#send(number, position, effect);
       if (effect.kind !== "send-snapshot") continue;
       const { message } = effect;
-      this.#send(number, position, { message, bytes: this.#bytesAt(message.snapshot.lastIndex) });
+      this.#send(number, position, {
+        message,
+        bytes: this.#machine.bytesAt(message.snapshot.lastIndex),
+      });
       this.#lastSent = { kind: "snapshot-sent", ...transferOf(message) };
     }
     this.#endTurnsWithoutWrite();
@@ -181,33 +154,12 @@ export class KernelHost {
     for (const [position, effect] of this.#turns[number]!.entries()) {
       if (effect.kind === "send" && !effect.early) this.#send(number, position, effect);
       if (effect.kind === "removed") this.#world.users.hearRemoval(this.id, effect.index);
-      if (effect.kind === "apply" || effect.kind === "install-snapshot") this.#feed(effect);
+      if (effect.kind === "apply" || effect.kind === "install-snapshot") this.#machine.feed(effect);
     }
-  }
-
-  #feed(effect: Effect & { kind: "apply" | "install-snapshot" }): void {
-    const { users } = this.#world;
-    if (effect.kind === "install-snapshot") {
-      const index = effect.snapshot.lastIndex;
-      this.#machine = { index, commands: JSON.parse(this.#bytesAt(index)) };
-    }
-    for (const { index, payload } of effect.kind === "apply" ? effect.entries : []) {
-      this.#machine.index = index;
-      if (payload.kind === "command") this.#machine.commands.push(payload.command);
-      const isChange = payload.kind === "configuration";
-      users.seeMembers(index, isChange ? Object.values(payload.configuration).flat() : null);
-    }
-    users.seeMachine(this.id, this.#machine.commands);
   }
 
   #send(number: number, position: number, packet: Packet): void {
     this.#world.noted.push(["send", this.id, number, position]);
     this.#world.network.push(packet);
-  }
-
-  #bytesAt(index: number): string {
-    const bytes = this.#snapshots.get(index);
-    if (bytes === undefined) throw new Harm("lost snapshot", `${this.id} has none at ${index}`);
-    return bytes;
   }
 }

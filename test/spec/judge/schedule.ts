@@ -3,15 +3,17 @@ import { kernelConfig, noConfiguration } from "../../../kernel/index.ts";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import type { Kernel } from "../../../model-checker/raft/model/kernel.ts";
 import { votersNamed } from "../induction/walk.ts";
-import { ELECTION_MS, KernelHost, type Noted, type Packet, type World } from "./kernel-host.ts";
+import { KernelHost } from "./kernel-host.ts";
+import type { Packet } from "./machine.ts";
 import { Harm, Users } from "./users.ts";
+import { ELECTION_MS, type Host, type NewHost, type Noted, type World } from "./world.ts";
 
 const ROUNDS = 60;
 
 export interface Run {
   readonly founders: readonly string[];
   readonly noted: readonly Noted[];
-  /** Null if nobody was harmed until the run ended, or until the kernel threw. */
+  /** Null if nobody was harmed until the run ended, or until a call threw. */
   readonly harm: Harm | null;
   readonly hasThrown: boolean;
 }
@@ -20,23 +22,23 @@ class Schedule {
   readonly founders: readonly string[];
   readonly world: World;
   readonly #random: () => number;
-  readonly #hosts: readonly KernelHost[];
+  readonly #hosts: readonly Host[];
   readonly #options: object;
   /** The servers on the smaller side of a partition, and the one whose disk hangs. */
   #apart: readonly string[] = [];
-  #slow: KernelHost | null = null;
+  #slow: Host | null = null;
   readonly #old: Packet[] = [];
   #reportSnapshot = () => {};
   #names = 0;
 
-  constructor(kernel: Kernel, seed: number) {
+  constructor(kernel: Kernel, seed: number, newHost: NewHost) {
     this.#random = randomNumbers(seed);
     const ids = ["a", "b", "c", "d", "e"].slice(0, this.#pick([2, 3, 3, 3, 4, 5]));
     this.founders = ids.slice(0, this.#pick([1, 3, 3, 5, 5]));
     this.world = { kernel, users: new Users(this.founders), network: [], noted: [], now: 0 };
     const members = (id: string) =>
       this.founders.includes(id) ? votersNamed(...this.founders) : noConfiguration;
-    this.#hosts = ids.map((id) => new KernelHost(this.world, id, members(id)));
+    this.#hosts = ids.map((id) => newHost(this.world, id, members(id)));
     const leaseReads = this.#chance(0.3);
     this.#options = {
       ...{ leaseReads, checkQuorum: leaseReads || this.#chance(0.2), preVote: this.#chance(0.3) },
@@ -62,7 +64,7 @@ class Schedule {
   }
 
   /** Each gets any server, and a leader if there is one. The first three are in each run. */
-  #moves(): ((any: KernelHost, leader: KernelHost) => unknown)[] {
+  #moves(): ((any: Host, leader: Host) => unknown)[] {
     const name = () => `${this.#names++}`;
     const some = (share: number) =>
       this.#hosts.flatMap(({ id }) => (this.#chance(share) ? id : []));
@@ -95,7 +97,7 @@ class Schedule {
     ];
   }
 
-  #timeOut(host: KernelHost): void {
+  #timeOut(host: Host): void {
     if (this.#chance(0.5)) this.#passTime(ELECTION_MS);
     for (const it of this.#hosts) it.pass({ kind: "minimum-election-timeout" });
     host.pass({ kind: "election-timeout" });
@@ -107,7 +109,7 @@ class Schedule {
     for (const host of this.#hosts) host.expireLease();
   }
 
-  #restart(host: KernelHost): void {
+  #restart(host: Host): void {
     host.restart(kernelConfig(host.id, this.#options));
   }
 
@@ -128,7 +130,7 @@ class Schedule {
     return true;
   }
 
-  #hostOf({ message }: Packet): KernelHost {
+  #hostOf({ message }: Packet): Host {
     return this.#hosts.find(({ id }) => id === message.to) ?? this.#hosts[0]!;
   }
 
@@ -145,8 +147,10 @@ class Schedule {
   }
 }
 
-export function randomRun(kernel: Kernel, seed: number): Run {
-  const schedule = new Schedule(kernel, seed);
+const kernelHosts: NewHost = (...args) => new KernelHost(...args);
+
+export function randomRun(kernel: Kernel, seed: number, newHost = kernelHosts): Run {
+  const schedule = new Schedule(kernel, seed, newHost);
   const run = { founders: schedule.founders, noted: schedule.world.noted };
   try {
     schedule.run();

@@ -1,32 +1,16 @@
-/** Replays a run as events of the statement, around any kernel, and evaluates its properties. */
-import { globSync, readFileSync } from "node:fs";
+/** Replays a run as events of `cluster.ts`, around any kernel, and evaluates its properties. */
 import { noConfiguration } from "../../../kernel/index.ts";
-import { importSources } from "../../../lib/import-sources.ts";
 import type { Kernel } from "../../../model-checker/raft/model/kernel.ts";
 import type * as Statement from "../../../spec/statement/cluster.ts";
 import { votersNamed } from "../induction/walk.ts";
 import type { Run } from "./schedule.ts";
+import { chosenKernel, ofCluster } from "./switchable.ts";
 
-const root = `${import.meta.dirname}/../../..`;
-const SWITCHABLE = `export const chosen = {};
-  ${["step", "recover", "durableAfter", "initialDurable"]
-    .map((it) => `export const ${it} = (...args) => chosen.kernel.${it}(...args);`)
-    .join("\n")}`;
-const sources = new Map(
-  globSync("{kernel,spec/statement}/*.ts", { cwd: root }).map((path) => [
-    path.replaceAll("\\", "/"),
-    readFileSync(`${root}/${path}`, "utf8"),
-  ]),
-).set("kernel/index.ts", SWITCHABLE);
-const [{ EVENTS, firstCluster, properties }, { chosen }] = (await importSources(
-  sources,
-  "the judged statement",
-  ["spec/statement/cluster.ts", "kernel/index.ts"],
-)) as [typeof Statement, { chosen: { kernel: Kernel } }];
+const { EVENTS, firstCluster, properties } = ofCluster;
 
 /** The first property that is false in the run, or null. @throws if an event is forbidden. */
 export function falsePropertyIn(kernel: Kernel, { founders, noted }: Run): string | null {
-  chosen.kernel = kernel;
+  chosenKernel.code = kernel;
   const members = (id: string) =>
     founders.includes(id) ? votersNamed(...founders) : noConfiguration;
   let cluster = firstCluster({

@@ -12,7 +12,13 @@ export type HarmKind =
   | "stale read"
   | "failed restart"
   | "false removal"
-  | "refused command ran";
+  | "refused command ran"
+  | "wrong response"
+  | "second answer"
+  | "invented change"
+  | "refused change ran"
+  | "unfinished change"
+  | "false transfer";
 
 /** It ends the run. */
 export class Harm extends Error {
@@ -24,6 +30,11 @@ export class Harm extends Error {
   }
 }
 
+type Members = Readonly<Record<"voters" | "learners", readonly string[]>>;
+
+const nameOf = ({ voters, learners }: Members): string =>
+  `voters ${voters.toSorted()}, learners ${learners.toSorted()}`;
+
 export class Users {
   readonly #proposed = new Set<string>();
   readonly #refused = new Set<string>();
@@ -34,6 +45,10 @@ export class Users {
   /** The members after each applied index. */
   readonly #members: (readonly string[])[];
   readonly #removals: { id: string; index: number }[] = [];
+  readonly #answered = new Set<number>();
+  /** How far each change of members has come, by its name. */
+  readonly #changes = new Map<string, "asked" | "joint" | "ended">();
+  readonly #leaders = new Set<string>();
 
   constructor(founders: readonly string[]) {
     this.#members = [founders];
@@ -43,8 +58,50 @@ export class Users {
     this.#proposed.add(command);
   }
 
-  hearRefusal(command: string): void {
-    this.#refused.add(command);
+  /** A command or a change of members will never take effect. */
+  hearRefusal(request: string): void {
+    this.#refused.add(request);
+    if (this.#longest.includes(request)) throw new Harm("refused command ran", request);
+    if ((this.#changes.get(request) ?? "asked") !== "asked")
+      throw new Harm("refused change ran", request);
+  }
+
+  hearAnswer(request: number): void {
+    if (this.#answered.has(request)) throw new Harm("second answer", `to request ${request}`);
+    this.#answered.add(request);
+  }
+
+  /** The response to a command is its position in the list. */
+  hearResponse(command: string, position: number): void {
+    if (this.#longest[position] !== command)
+      throw new Harm("wrong response", `${command} is not at ${position} of ${this.#longest}`);
+  }
+
+  /** Returns the name of the change. No two changes may ask for the same members. */
+  askChange(voters: readonly string[], learners: readonly string[]): string {
+    this.#changes.set(nameOf({ voters, learners }), "asked");
+    return nameOf({ voters, learners });
+  }
+
+  /** A server has applied a change of members, or its joint phase. */
+  seeChange(members: Members & { readonly outgoingVoters: readonly string[] }): void {
+    const name = nameOf(members);
+    if (!this.#changes.has(name)) throw new Harm("invented change", name);
+    if (this.#refused.has(name)) throw new Harm("refused change ran", name);
+    if (this.#changes.get(name) !== "ended")
+      this.#changes.set(name, members.outgoingVoters.length > 0 ? "joint" : "ended");
+  }
+
+  hearChangeIsDone(name: string): void {
+    if (this.#changes.get(name) !== "ended") throw new Harm("unfinished change", name);
+  }
+
+  seeLeader(id: string): void {
+    this.#leaders.add(id);
+  }
+
+  hearTransfer(to: string): void {
+    if (!this.#leaders.has(to)) throw new Harm("false transfer", `${to} has never led`);
   }
 
   /** A state machine holds the list of all commands that it has run. */

@@ -1,0 +1,208 @@
+/** Faults of `host/` that could harm users. */
+import { globSync, readFileSync } from "node:fs";
+import { importSources } from "../../../lib/import-sources.ts";
+import type { Patch } from "../../../model-checker/raft/catalog/bugs/bug.ts";
+import { withBug } from "../../../model-checker/raft/catalog/bugs/patch.ts";
+import type { HostCode } from "./answering-host.ts";
+
+export interface HostFault extends Patch {
+  /** The property of `system.ts` that sees it. Null if none does: that is a known gap. */
+  readonly property: string | null;
+}
+
+const DISPLACED = '{ kind: "displaced", ticket, index, term }';
+const SKIPPED = '{ kind: "unknown", ticket, reason: "skipped" }';
+
+const OF_PROPOSALS: readonly HostFault[] = [
+  {
+    name: "response-of-another-term",
+    find: "entry?.term !== term",
+    replace: "entry === undefined",
+    property: "entryWasAsked",
+  },
+  {
+    name: "response-of-the-last-entry",
+    find: "response: entry.response",
+    replace: "response: entries.at(-1).response",
+    property: "appliedIsTrue",
+  },
+  {
+    name: "skipped-command-is-displaced",
+    find: `if (index < first) return ${SKIPPED};`,
+    replace: "",
+    property: "denialIsTrue",
+  },
+  {
+    name: "later-command-is-displaced",
+    find: "term < lastTerm ?",
+    replace: "term <= lastTerm ?",
+    property: "denialIsTrue",
+  },
+  {
+    name: "abandoned-request-is-displaced",
+    find: '({ kind: "unknown", ticket, reason: "abandoned" }),\n  );\n  return resultOf',
+    replace: '({ kind: "displaced", ticket })); return resultOf',
+    property: "denialIsTrue",
+  },
+  {
+    name: "abandoned-command-still-waits",
+    find: "proposals: [], change: null, transfer: null }",
+    replace: "change: null, transfer: null }",
+    property: "oneAnswer",
+  },
+  {
+    name: "accepted-batch-is-tried-again",
+    find: "rejectionOf(step) === undefined",
+    replace: "false",
+    property: "requestHasOneEntry",
+  },
+  {
+    name: "command-is-changed",
+    find: "command: proposal.command }",
+    replace: 'command: proposal.command + "!" }',
+    property: "entryIsRaftsOwn",
+  },
+];
+
+const OF_READS: readonly HostFault[] = [
+  {
+    name: "read-joins-the-running-round",
+    find: "  return { ...reads, queued: appendAll(reads.queued, tickets) };",
+    replace: `const to = reads.round === null ? "queued" : "asked";
+      return { ...reads, [to]: appendAll(reads[to], tickets) };`,
+    property: "readIsFresh",
+  },
+  {
+    name: "read-waits-for-no-entry",
+    find: "countUpTo(reads.confirmed, appliedIndex)",
+    replace: "sizeOf(reads.confirmed)",
+    property: "readIsFresh",
+  },
+  {
+    name: "rejected-read-is-served",
+    find: '({ kind: "rejected", ticket, rejection: end })',
+    replace: '({ kind: "readable", ticket, index: 0 })',
+    property: "readIsFresh",
+  },
+  {
+    name: "served-read-still-waits",
+    find: "withoutFirst(reads.confirmed, count)",
+    replace: "reads.confirmed",
+    property: "oneAnswer",
+  },
+  {
+    name: "all-rounds-have-one-name",
+    find: "beginRound(host.reads, settings.run);",
+    replace: '{ ...beginRound(host.reads, settings.run), round: "round" };',
+    property: "readIsFresh",
+  },
+  {
+    name: "lease-ends-only-at-a-tick",
+    find: "const isOver = isDue(",
+    replace: 'const isOver = input.kind === "tick" && isDue(',
+    property: "readIsFresh",
+  },
+  {
+    name: "timeout-ends-a-promise",
+    find: "isHeldBack(host.timers, input.event, clock.now)",
+    replace: "false",
+    also: [{ find: "breaksPromise(settings.config, host.kernel, input.event)", replace: "false" }],
+    property: "readIsFresh",
+  },
+];
+
+const OF_ORDER: readonly HostFault[] = [
+  {
+    name: "no-message-waits-for-a-write",
+    find: '"send" ? effect.early :',
+    replace: '"send" ? true :',
+    property: "leaderCompleteness",
+  },
+  {
+    name: "entries-that-passed-a-write-come-again",
+    find: "count < passed.count && passesAppends(effect)",
+    replace: "false",
+    property: "onceAndInOrder",
+  },
+  {
+    name: "entries-that-pass-a-write-are-lost",
+    find: "if (passesAppends(effect)) actions.push(effect as Action);",
+    replace: "",
+    property: "onceAndInOrder",
+  },
+  // These two leave a disk that `recover` refuses. The statement then just forbids the start.
+  {
+    name: "waiting-writes-count-as-durable",
+    find: "durable: barrier.begun }",
+    replace: "begun: sizeOf(barrier.queue), durable: sizeOf(barrier.queue) }",
+    property: null,
+  },
+  {
+    name: "merged-write-has-the-first-term",
+    find: "return { ...last, snapshot,",
+    replace: "return { ...last, currentTerm: first.currentTerm, snapshot,",
+    property: null,
+  },
+];
+
+const ACCEPTS_A_CHANGE = "const { log, currentTerm } = step.state;";
+const IS_JOINT = "step.state.configurations.at(-1).configuration.outgoingVoters.length";
+const REJECTS = 'return { ...result, answers: [{ kind: "rejected", ticket }] };';
+
+const OF_CHANGES: readonly HostFault[] = [
+  {
+    name: "joint-change-is-done",
+    find: "return !isJoint(payload.configuration);",
+    replace: "return true;",
+    property: "changeIsDone",
+  },
+  {
+    name: "displaced-change-is-done",
+    find: `= ${DISPLACED};`,
+    replace: '= { kind: "done", ticket };',
+    property: "changeIsDone",
+  },
+  {
+    name: "accepted-change-of-voters-is-rejected",
+    find: ACCEPTS_A_CHANGE,
+    replace: `if (${IS_JOINT}) ${REJECTS} ${ACCEPTS_A_CHANGE}`,
+    property: "denialIsTrue",
+  },
+  // A change of learners has no joint phase. So in these two, its entry passes for Raft's own.
+  {
+    name: "accepted-change-of-learners-is-rejected",
+    find: ACCEPTS_A_CHANGE,
+    replace: `if (!${IS_JOINT}) ${REJECTS} ${ACCEPTS_A_CHANGE}`,
+    property: null,
+  },
+  {
+    name: "transfer-adds-a-learner",
+    find: "const step = stepOf(settings, host, { kind, to });",
+    replace: `const { voters } = host.kernel.configurations.at(-1).configuration;
+      const change = { kind: "propose-configuration", voters, learners: ["nobody"], force: true };
+      const step = stepOf(settings, host, voters.includes(to) ? { kind, to } : change);`,
+    property: null,
+  },
+  {
+    name: "transfer-to-another-leader-is-done",
+    find: "if (leaderId === to) return",
+    replace: "return",
+    property: "transferIsDone",
+  },
+];
+
+export const HOST_FAULTS = [...OF_PROPOSALS, ...OF_READS, ...OF_ORDER, ...OF_CHANGES];
+
+const root = new URL("../../../", import.meta.url);
+const real = new Map(
+  globSync("host/*.ts", { cwd: root }).map((path) => [
+    path.replaceAll("\\", "/"),
+    readFileSync(new URL(path, root), "utf8").replaceAll('"../kernel/', `"${root}kernel/`),
+  ]),
+);
+
+export async function faultyHost(fault: HostFault): Promise<HostCode> {
+  const name = `judged ${fault.name}`;
+  const [code] = await importSources(withBug(real, fault), name, ["host/index.ts"]);
+  return code as HostCode;
+}
