@@ -6,6 +6,7 @@ import {
   type Event,
   type KernelConfig,
   type State,
+  type StepResult,
   transferOf,
 } from "../../../kernel/index.ts";
 import { Machine, type Packet } from "./machine.ts";
@@ -44,7 +45,7 @@ export class KernelHost implements Host {
 
   restart(config: KernelConfig): void {
     this.#world.noted.push(["crash", this.id]);
-    let first: ReturnType<Kernel["recover"]>;
+    let first: StepResult<State>;
     try {
       first = this.#world.kernel.recover(config, this.#disk);
     } catch (error) {

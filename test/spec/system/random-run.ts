@@ -46,11 +46,11 @@ export class RandomRun {
   #names = 0;
 
   /** Runs with odd seeds have leases. */
-  constructor(seed: number, statement?: typeof Statement) {
+  constructor(seed: number) {
     [this.#seed, this.#random] = [seed, randomNumbers(seed)];
     const founders = votersNamed(...NAMES.slice(0, 3));
     const members = (id: string) => (founders.voters.includes(id) ? founders : noConfiguration);
-    this.walk = new Walk(founders, members, statement);
+    this.walk = new Walk(founders, members);
     this.#servers = NAMES.map((id) => new Server(this.#books, id, initialDurable(members(id))));
     try {
       for (let round = 0; round < ROUNDS; round++) this.#round();

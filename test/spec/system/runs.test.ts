@@ -4,7 +4,7 @@
  */
 import { expect, it } from "vitest";
 import { checkLinearizability } from "../../../linearizability/index.ts";
-import { keepsRulesOfReads } from "../../../spec/statement/system.ts";
+import { keepsRulesOfReads, type System } from "../../../spec/statement/system.ts";
 import { list } from "./history.ts";
 import { RandomRun } from "./random-run.ts";
 import { MILESTONES } from "./walk.ts";
@@ -45,4 +45,39 @@ it("the checker refuses such a history if its last read is stale", () => {
   const stale = { ...read, response: { ...read.response!, output: "" } };
   const { verdict } = checkLinearizability(list, history.with(history.indexOf(read), stale));
   expect(verdict).toBe("violated");
+});
+
+// The judge in `test/spec/judge/` makes the other properties false, by faults in the code.
+it.each<[string, (system: System) => Partial<System>]>([
+  ["machinesGetTheLog", ({ committed }) => ({ committed: committed >> 1 })],
+  [
+    "entryFollowsThePast",
+    ({ request, committed }) => ({
+      request: (ticket) => ({ ...request(ticket), committedBefore: committed }),
+    }),
+  ],
+  [
+    "answerIsOfThePast",
+    ({ outcome, committed }) => ({
+      outcome: (ticket) =>
+        outcome(ticket).kind === "readable"
+          ? { kind: "readable", index: committed + 1 }
+          : outcome(ticket),
+    }),
+  ],
+])("%s is false of a run with a changed record", (property, changed) => {
+  const { walk } = runs[1]!;
+  const { system } = walk;
+  walk.system = { ...system, ...changed(system) };
+  expect(() => walk.judgeLog()).toThrow(`${property} is false`);
+  walk.system = system;
+});
+
+it("actionIsCommitted is false of a snapshot beyond the server's commit index", () => {
+  const { walk } = new RandomRun(1);
+  const server = walk.system.server("a");
+  const action = { kind: "install-snapshot", snapshot: { lastIndex: 1000 } };
+  const result = { ...server.result, actions: [action as never] };
+  walk.system = { ...walk.system, server: () => ({ ...server, result, nextAction: 0 }) };
+  expect(() => walk.attempt("crash", "a")).toThrow("actionIsCommitted is false");
 });
