@@ -224,10 +224,10 @@ export const keepsLease = (config: KernelConfig, state: State, event: Event): bo
   hasLease(state) && !startedBy(config, state, event).lease;
 
 /**
- * A leader counts a server for a lease only if that server has responded to the present round. A
- * leader that has a lease after a step has either just got it from a quorum of such servers, or
- * keeps its old lease, whose backers are still a quorum of its configuration. The event `cause`
- * gave that old lease, in the state `old`.
+ * After a step, a leader counts a server for a lease only if it did so before in the same round, or
+ * if the event is that server's response to the round. If the leader has a lease, either a quorum
+ * of such servers has just given it, or it is the old lease. If the backers of the old lease were a
+ * quorum, they still are. The event `cause` gave that old lease, in the state `old`.
  */
 export const leaseNeedsQuorumOfResponses = lemma({
   takes: "Model Config State Event State Event Name",

@@ -119,8 +119,10 @@ export const diskOfWellFormedStateIsAccepted = lemma({
 });
 
 /**
- * A server starts in a well-formed state if its disk has only sound configurations, or stores a
- * well-formed earlier state. It starts with exactly the log, the vote and the promise of that disk.
+ * Suppose that a disk holds the state `started`. That state is well-formed in two cases. With
+ * `isFirst`, the disk has only sound configurations and no lease promise, and then the state has
+ * the disk's vote. Otherwise the disk also holds the well-formed earlier state `stored`, and then
+ * the two states have the same vote.
  */
 export const soundDiskGivesWellFormedState = lemma({
   takes: "Disk State State Bool",

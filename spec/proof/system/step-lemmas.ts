@@ -169,8 +169,9 @@ export const stepSuitsHost = lemma({
 });
 
 /**
- * Each effect of a step is as the contract of `host/` assumes. It gives a state machine only the
- * next committed entries or a later committed snapshot. Only the first effect can be a write. No
+ * Take a step that has the contract's premises, and whose next state `newModel` has recorded. Then
+ * each effect is as the contract of `host/` assumes. It gives a state machine only the next entries
+ * or a later snapshot, which are committed in `newModel`. Only the first effect can be a write. No
  * heartbeat response is marked early, and only a server with leases on starts the lease timer.
  */
 export const effectSuitsHost = lemma({
