@@ -3,6 +3,7 @@
  * nothing with the others. So one thread with that seed repeats what it has found.
  */
 import { counted } from "../../lib/text/format.ts";
+import { NO_ROOM } from "../../model-checker/protocol-check/gaps-and-notes.ts";
 import {
   type RandomOptions,
   type RandomResult,
@@ -75,10 +76,14 @@ function sharesOf({ seed, runs, steps }: RandomOptions, most: number): readonly 
   }));
 }
 
-/** `shown` is one of `all`. A witness is unreached, or a gap is left, only if it is on all. */
+/**
+ * `shown` is one of `all`. What a thread has not met, such as a witness, is missing only if no
+ * thread has met it. But a step that can never happen is a gap even if only one thread has met it.
+ */
 function merged(shown: RandomResult, all: readonly RandomResult[]): RandomResult {
   const common = (field: "unreached" | "gaps"): readonly string[] =>
     shown[field].filter((text) => all.every((it) => it[field].includes(text)));
+  const noRoom = all.flatMap(({ gaps }) => gaps).find((it) => it.startsWith(NO_ROOM));
   const stops = all.flatMap(({ stoppedBy }) => stoppedBy ?? []);
   // The time limit is the ordinary end of a search, and must not hide another limit.
   const stoppedBy = stops.find((it) => it !== "seconds") ?? stops[0] ?? null;
@@ -89,7 +94,7 @@ function merged(shown: RandomResult, all: readonly RandomResult[]): RandomResult
     runs: sum(all.map(({ runs }) => runs)),
     steps: sum(all.map(({ steps }) => steps)),
     unreached: common("unreached"),
-    gaps: common("gaps"),
+    gaps: [...new Set(common("gaps").concat(noRoom ?? []))],
     seconds: Math.max(...all.map(({ seconds }) => seconds)),
     notes: isFound ? [] : [...new Set(all.flatMap(({ notes }) => notes))],
   };

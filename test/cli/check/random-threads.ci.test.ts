@@ -53,6 +53,21 @@ it("counts a witness that only one thread has reached", async () => {
   expect(result).toMatchObject({ code: 0, unreached: [] });
 });
 
+it("is incomplete if one thread meets a step that sends more than the network holds", async () => {
+  const sent = "Array(input > 980 ? 3 : 2).fill({ to: 'a', message: 0 })";
+  // On any other event, the process stays as it is.
+  const step = `step: (_, n, { input }) => (input ? { next: input, sent: ${sent} } : { next: n })`;
+  const path = file("crowded.mjs", lottery(`${invariant("true")}, ${step}`));
+  const seed = await seedForSecondThread();
+  const check = (flags: string) => quorateJson(random(path, `--seed ${seed} --steps 1 ${flags}`));
+  expect(await check("--runs 20 --messages 2")).toMatchObject({ code: 0, gaps: [] });
+  expect(await check("--runs 40 --messages 2 --workers 2")).toMatchObject({
+    code: 1,
+    gaps: ["a step cannot happen that sends 3: bounds.messages is 2"],
+  });
+  expect(await check("--runs 40 --messages 3 --workers 2")).toMatchObject({ code: 0, gaps: [] });
+});
+
 it.each([
   ["a violation", "threadId % 2 === 0 || n === 0", 1],
   ["an error", "threadId % 2 === 0 || n === 0 || 'no boolean'", 2],
