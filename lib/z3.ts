@@ -6,6 +6,15 @@ import { join } from "node:path";
 /** The version of z3-solver with which CI runs the whole proof. */
 export const TESTED_Z3 = "5.2.0";
 
+/** The version of the package, which differs from the one that Z3 reports. Null if unknown. */
+export function installedZ3(): string | null {
+  try {
+    return createRequire(import.meta.url)("z3-solver/package.json").version;
+  } catch {
+    return null;
+  }
+}
+
 /** The solver cannot be started: the message says what to do. */
 export class SolverMissing extends Error {
   override readonly name = "SolverMissing";
