@@ -2,6 +2,7 @@
 
 import { AsyncResource } from "node:async_hooks";
 import * as Cause from "effect/Cause";
+import * as Clock from "effect/Clock";
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
@@ -45,11 +46,16 @@ export interface Runtime<S, R> {
   readonly shutDown: Effect.Effect<void>;
 }
 
+export function monotonicMs(clock: Clock.Clock): number {
+  return Number(clock.monotonicTimeNanosUnsafe()) / 1e6;
+}
+
 export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   driver: () => Driver<S, R>,
   log: LogFunction,
 ): Effect.fn.Return<Runtime<S, R>, never, Scope.Scope> {
   const scope = yield* Scope.fork(yield* Effect.scope);
+  const clock = yield* Clock.Clock;
   const run = Effect.runForkWith(yield* Effect.context<never>());
   const fork = <A, E>(effect: Effect.Effect<A, E>): Fiber.Fiber<A, E> =>
     Fiber.runIn(run(effect), scope);
@@ -62,7 +68,7 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
       const isFirst = !Deferred.isDoneUnsafe(failed);
       if (isFirst && code)
         log("error", "failed", `has stopped: ${message}`, { reason: message, code });
-      driver().stop(reason);
+      driver().stop(reason, monotonicMs(clock));
       Deferred.doneUnsafe(failed, Exit.succeed(new Stopped(reason)));
       inbox.deliverTo((inputs) => driver().refuseAll(inputs));
       // Another fiber closes the scope, because this one may end with it.

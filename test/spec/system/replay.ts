@@ -26,18 +26,13 @@ const rounded = ({ now, wall, jitterMs }: Clock): Clock => ({
   jitterMs: Math.floor(jitterMs),
 });
 
-/** `stepHost` does not look at the clock that comes with these. */
-const TIMELESS = ["applied", "installed", "serve-reads", "abandon", "abandon-reads"];
-
 /**
  * Where the full server breaks an assumption, as the statement words it. The replay notes each such
- * case, and goes on as if the statement allowed it. The first two come from the provisional kernel,
+ * case, and goes on as if the statement allowed it. The first comes from the provisional kernel,
  * which refuses requests while a server with an empty disk waits to learn who it is.
  */
 export const DEPARTURES = {
-  repeatedRun: "a server that has neither sent nor written starts again with the same `run`",
   otherMembers: "a server that has neither sent nor written starts again with other first members",
-  staleClock: "an input that needs no clock comes with an old reading",
   slowClock: "a server without leases has clocks that fall behind",
 } as const;
 
@@ -86,14 +81,8 @@ export class Replay {
     }
     if (!isStored() && !(walk.attempt("write", id) && isStored()))
       throw new Forbidden(`the statement forbids a start of ${id} from another disk`);
-    const { areReadNamesNew } = walk.system;
     // The simulator's own `step` and `recover` only watch those of the kernel.
     walk.demand("start", id, { ...settings, step, recover }, rounded(clock));
-    const last = this.#processes.get(id);
-    if (last?.settings.run === settings.run && !this.#active.has(id)) {
-      this.departures.add(DEPARTURES.repeatedRun);
-      walk.system = { ...walk.system, areReadNamesNew };
-    }
     this.#processes.set(id, { settings, host });
   }
 
@@ -132,11 +121,8 @@ export class Replay {
     const { walk } = this;
     const { areRulesKept, hadLeases, origin, now } = walk.system.time;
     const age = origin(id) + now(id) - clock.now;
-    const isStale = age > 0 && TIMELESS.includes(input.kind);
-    if (isStale) this.departures.add(DEPARTURES.staleClock);
-    const fresh = { ...clock, now: clock.now + age, wall: clock.wall + age };
-    walk.demand("call", id, input, isStale ? fresh : clock);
-    const isSlow = walk.system.time.areRulesKept !== areRulesKept && (age === 0 || isStale);
+    walk.demand("call", id, input, clock);
+    const isSlow = walk.system.time.areRulesKept !== areRulesKept && age === 0;
     if (!isSlow || leaseReads || !hadLeases) return;
     this.departures.add(DEPARTURES.slowClock);
     walk.system = { ...walk.system, time: { ...walk.system.time, areRulesKept } };

@@ -39,6 +39,11 @@ function expectReplays(runs: readonly Recorded[][], wanted: string[], departures
   const reached = new Set(replays.flatMap(({ walk }) => [...walk.reached]));
   expect(wanted.filter((it) => !reached.has(it))).toEqual([]);
   expect(replays.map(({ walk }) => keepsRulesOfReads(walk.system))).not.toContain(false);
+  // In these runs the replay has excused nothing, and has judged `readIsFresh` of real reads.
+  const strict = replays.filter(({ departures }) => departures.size === 0);
+  const ofStrict = strict.flatMap(({ walk }) => [...walk.reached]);
+  const reads = wanted.filter((it) => it.startsWith("read readable"));
+  expect(ofStrict).toEqual(expect.arrayContaining(reads));
   expect(new Set(replays.flatMap((it) => [...it.departures]))).toEqual(new Set(departures));
 }
 
