@@ -102,11 +102,12 @@ export const ASSUMPTIONS_WITH_HOST = {
     "previous process has ended. Within one process, the monotonic clock never goes back. " +
     "Reading the clocks first and then waiting for a message would break this.",
   drift:
-    "For leases: while any server's monotonic clock advances by the leader's `electionTimeout`, " +
-    "at least one of the leader's two clocks advances by the leader's `leaseDuration`. By " +
-    "default these are 400 ms and 300 ms, so a clock may run up to 4/3 times as fast as the " +
-    "leader's. Each reading counts as rounded down to a whole millisecond. A pause of the " +
-    "leader's virtual machine that stops both its clocks would break this.",
+    "For leases: take any server that has them on, since it may lead. While any server's " +
+    "monotonic clock advances by its `electionTimeout`, at least one of its two clocks advances " +
+    "by its `leaseDuration`. By default these are 400 ms and 300 ms, so a clock may run up to " +
+    "4/3 times as fast as the leader's. Each reading counts as rounded down to a whole " +
+    "millisecond. A pause of the leader's virtual machine that stops both its clocks would break " +
+    "this.",
   events:
     "For reads: the program asks for each read with the input `read`, so that host/ gives it a " +
     "unique name. Passing the kernel's own read event through the input `event` would break " +

@@ -64,14 +64,16 @@ export function afterStart(time: Time, id: ServerId, { config }: HostSettings, c
 }
 
 /** The server `id` passes `clock` to `stepHost`. */
-export function afterCall(time: Time, id: ServerId, { timing }: HostSettings, clock: Clock): Time {
+export function afterCall(time: Time, id: ServerId, settings: HostSettings, clock: Clock): Time {
+  const { config, timing } = settings;
   const calls = time.calls(id);
   const isThis = (server: ServerId, call: number): boolean => server === id && call === calls;
   // Assumed: the program reads its clocks after the input has arrived. Its monotonic clock never
   // goes back.
   const isFresh = clock.now === time.origin(id) + time.now(id);
-  // Assumed: while any server's clock advances by this server's `electionTimeout`, this
-  // server's monotonic clock or its wall clock advances by its `leaseDuration`.
+  // Assumed, if this server has leases on: while any server's clock advances by this server's
+  // `electionTimeout`, this server's monotonic clock or its wall clock advances by its
+  // `leaseDuration`.
   const keepsPace = all(
     0,
     calls,
@@ -86,7 +88,7 @@ export function afterCall(time: Time, id: ServerId, { timing }: HostSettings, cl
         ? time.now(other) + timing.electionTimeout
         : time.limit(server, call, other),
     isOld: (server, call) => !isThis(server, call) && time.isOld(server, call),
-    areRulesKept: time.areRulesKept && isFresh && keepsPace,
+    areRulesKept: time.areRulesKept && isFresh && (keepsPace || !config.leaseReads),
   };
 }
 

@@ -2,7 +2,7 @@
 import type { HostInput } from "../../host/index.ts";
 import type { Effect, LogIndex, Payload, Term } from "../../kernel/index.ts";
 import { isSameSet, sameEntry } from "./log-words.ts";
-import { all, at } from "./logic.ts";
+import { all, at, sameNames, some } from "./logic.ts";
 
 export type Ticket = number;
 export type Input = HostInput<Ticket, LogIndex>;
@@ -64,12 +64,37 @@ export function isFinal(payload: Payload): boolean {
   return payload.kind === "configuration" && payload.configuration.outgoingVoters.length === 0;
 }
 
-/**
- * A leader appends two kinds of entry unasked: a no-op, and the end of a joint configuration.
- * `entries.ts` says which members that end has.
- */
+type Entries = (index: LogIndex) => LogEntry;
+
+/** Whether a log has a configuration at an index from `from` to just before `to`. */
+export const hasChange = (entry: Entries, from: LogIndex, to: LogIndex): boolean =>
+  some(from, to, (it) => entry(it).value.kind === "configuration");
+
+/** A leader appends two kinds of entry unasked: a no-op, and the end of a joint configuration. */
 export const isRaftsOwn = (payload: Payload): boolean =>
   payload.kind === "no-op" || isFinal(payload);
+
+/**
+ * Suppose that a log has configurations at `earlier` and at `index`, and none between them. If the
+ * first is joint, the second is its end, with the same voters and learners. Else somebody has asked
+ * for the second.
+ */
+export function followsTheLastChange(
+  entry: Entries,
+  earlier: LogIndex,
+  index: LogIndex,
+  isAsked: boolean,
+): boolean {
+  const [first, second] = [entry(earlier).value, entry(index).value];
+  if (first.kind !== "configuration" || second.kind !== "configuration") return true;
+  if (earlier < 1 || earlier >= index || hasChange(entry, earlier + 1, index)) return true;
+  if (isFinal(first)) return isAsked;
+  return (
+    isFinal(second) &&
+    sameNames(second.configuration.voters, first.configuration.voters) &&
+    sameNames(second.configuration.learners, first.configuration.learners)
+  );
+}
 
 /** The last index that an action gives to a state machine, or 0 if it gives nothing. */
 export function lastGiven(action: Effect): LogIndex {
@@ -97,11 +122,7 @@ export function follows(machine: LogIndex, action: Effect): boolean {
 }
 
 /** Whether all that an action gives a state machine is in a log with these entries and this end. */
-export function isOfLog(
-  entry: (index: LogIndex) => LogEntry,
-  end: LogIndex,
-  action: Effect,
-): boolean {
+export function isOfLog(entry: Entries, end: LogIndex, action: Effect): boolean {
   if (action.kind === "install-snapshot") {
     const { lastIndex, lastTerm } = action.snapshot;
     return lastIndex >= 1 && lastIndex <= end && entry(lastIndex).term === lastTerm;

@@ -126,7 +126,7 @@ const OF_CLOCKS = [
   ...faultsIn("statement/system-time.ts", [
     ["leases that nobody notes", START, "invariant run", " || config.leaseReads", ""],
     ["an old reading of the clock", CALL, "invariant isFresh", " && isFresh", ""],
-    ["clocks of any speed", CALL, "invariant keepsPace", " && keepsPace", ""],
+    ["clocks of any speed", CALL, "invariant keepsPace", "(keepsPace ||", "(true ||"],
   ]),
   ...faultsIn("timer-rules.ts", [
     [

@@ -101,6 +101,7 @@ import {
   sameLogsKeepChangesSerial,
   stepKeepsChangesSerial,
 } from "./serial-changes.ts";
+import { keepSnapshots, startKeepsSnapshots, stepKeepsSnapshots } from "./snapshot-members.ts";
 import {
   appliedAtStart,
   knowMachine,
@@ -134,6 +135,7 @@ export function atFirst(founding: Founding, founded: (id: ServerId) => void): Ch
     answer: () => -1,
     grant: () => grant,
     invitation: () => ({ term: 0, by: "" }),
+    hadJointFounders: false,
   };
   return { ghost, check };
 }
@@ -194,6 +196,7 @@ export const KEEPS = {
       if (part === "leaders") stepNamesOnlyKnownLeaders(model, config, state, event, effectIndex);
       if (part === "leaders") modelKeepsLeaders(change, probe);
       if (part === "removals") stepKeepsRemovals(change, event, probe);
+      if (part === "snapshots") stepKeepsSnapshots(change, event, probe);
       if (part === "reads") keepReads(change, event, probe);
       if (part === "leases") stepKeepsLeases(change, event, probe);
     };
@@ -227,6 +230,7 @@ export const KEEPS = {
       if (probe.part === "changes") sameLogsKeepChangesSerial(model, newModel);
       if (probe.part === "leaders") modelKeepsLeaders(change, probe);
       if (probe.part === "removals") keepRemovals(change, probe);
+      if (probe.part === "snapshots") keepSnapshots(change, probe);
       if (probe.part === "leases") writeKeepsLeases(change, probe);
     };
     return { ghost: nextGhost, check };
@@ -292,7 +296,9 @@ export const KEEPS = {
     unfold(StateIsRecorded, newModel, id, next);
     startsWithoutReads(config, disk);
     const withoutLost = movePromises(cluster, ghost, id, cluster.lastTurn(id), -1);
-    const nextGhost = withNewTurn(withoutLost, newModel, id, done + 1, (effectIndex) =>
+    const isJoint = cluster.history.firstMembers(id).outgoingVoters.length > 0;
+    const started = { ...withoutLost, hadJointFounders: ghost.hadJointFounders || isJoint };
+    const nextGhost = withNewTurn(started, newModel, id, done + 1, (effectIndex) =>
       appliedAtStart(next, effectIndex),
     );
     have(
@@ -313,6 +319,7 @@ export const KEEPS = {
       if (probe.part === "changes") sameLogsKeepChangesSerial(model, newModel);
       if (probe.part === "leaders") modelKeepsLeaders(change, probe);
       if (probe.part === "removals") startKeepsRemovals(change, next, probe);
+      if (probe.part === "snapshots") startKeepsSnapshots(change, next, probe);
       if (cluster.requests.wasProposed(probe.text)) return;
       before({ ...probe, part: "commands", id, turnNumber: done });
       startInventsNoCommand(disk, cluster.turn(id, done).state, next, probe.text);

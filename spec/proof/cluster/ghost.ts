@@ -23,6 +23,8 @@ export interface Ghost {
    * The first term from `term` on whose leader has given up leases, or 0. It may send TimeoutNow.
    */
   readonly invitation: (term: number) => { readonly term: number; readonly by: ServerId };
+  /** Whether the first members of any server that has started were joint. */
+  readonly hadJointFounders: boolean;
 }
 
 /**
@@ -40,6 +42,7 @@ export interface Probe {
     | "changes"
     | "leaders"
     | "removals"
+    | "snapshots"
     | "reads"
     | "leases";
   readonly id: ServerId;
@@ -78,6 +81,7 @@ export const GHOST = {
   answer: ["Name Name", "Int"],
   grant: ["Name", { state: "State", event: "Event" }],
   invitation: ["Int", { term: "Int", by: "Name" }],
+  hadJointFounders: "Bool",
 };
 
 export const PROBE = {

@@ -25,5 +25,6 @@ export * from "./reads.ts";
 export * from "./removals.ts";
 export * from "./restarts.ts";
 export * from "./serial-changes.ts";
+export * from "./snapshot-members.ts";
 export * from "./state-machines.ts";
 export * from "./steps.ts";

@@ -1,4 +1,5 @@
 /** The proof of `spec/statement/system.ts`. A mistake here makes a condition fail. */
+export * from "./changes.ts";
 export * from "./events.ts";
 export * from "./ghost.ts";
 export * from "./invariant.ts";

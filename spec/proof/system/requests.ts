@@ -1,5 +1,5 @@
 /** The parts of the invariant about requests: what became of each, and that its answer is true. */
-import type { LogIndex, ServerId } from "../../../kernel/index.ts";
+import type { LogIndex, ServerId, Term } from "../../../kernel/index.ts";
 import { isCommittedAt } from "../../contract/host/kernel-facts.ts";
 import type { Clauses } from "../../statement/log-words.ts";
 import { at, some } from "../../statement/logic.ts";
@@ -22,6 +22,7 @@ import { growsAt } from "../cluster/monotonicity.ts";
 import { ModelGrows } from "../cluster/predicates.ts";
 import { ModelInvariant } from "../model/invariant.ts";
 import { fold, lemma, type Model, predicate, unfold } from "../tactics.ts";
+import { changeKeepsItsPlace, isChangeInOrder } from "./changes.ts";
 import type { Probe, World } from "./ghost.ts";
 import { GivesCommitted, isForMachine } from "./life.ts";
 import { wasCreated } from "./step-lemmas.ts";
@@ -88,6 +89,9 @@ export function ofLog(
       owner === NOBODY
         ? !wasCreated(model, term, index) || isRaftsOwn(model.entry(term, index).value)
         : fate.kind === "appended" && fate.index === index && fate.term === term,
+    change:
+      !wasCreated(model, term, index) ||
+      isChangeInOrder(model, ghost.inner.ghost.hadJointFounders, term, index, owner !== NOBODY),
   };
 }
 
@@ -178,6 +182,16 @@ export function ofAnswer(world: World, { id, position, laterPosition, future }: 
       input.kind !== "transfer-leadership" ||
       (kernel.currentTerm > term && leaderIn(id, kernel) === input.to),
   };
+}
+
+/** Learns that an entry keeps its place among the changes when the model grows. */
+export function carryChange(
+  { model, ghost }: World,
+  newModel: Model,
+  term: Term,
+  index: LogIndex,
+): void {
+  changeKeepsItsPlace(model, newModel, term, index, ghost.owner(term, index) !== NOBODY);
 }
 
 /** Learns that the outcome at `index` of a change stays true when the model grows. */

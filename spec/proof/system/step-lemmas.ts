@@ -95,6 +95,19 @@ export function countAppended(config: KernelConfig, state: State, event: Event):
   return event.kind === "propose-batch" ? event.commands.length : 1;
 }
 
+/** Whether the step appends the entry of `term` at `index` for a request. */
+export function isRequested(
+  config: KernelConfig,
+  state: State,
+  event: Event,
+  term: number,
+  index: number,
+): boolean {
+  const position = index - last(state) - 1;
+  const isAmong = position >= 0 && position < countAppended(config, state, event);
+  return isAmong && term === after(config, state, event).currentTerm;
+}
+
 /**
  * Whether the leader of `term` has appended an entry at `index`. The founding entry does not count.
  */
@@ -254,8 +267,7 @@ export const stepCreatesOnlyRequestedEntries = lemma({
     logsFollow(model, newModel, state, after(config, state, event)),
   shows(model, newModel, config, state, event, term, index) {
     const [position, entry] = [index - last(state) - 1, newModel.entry(term, index)];
-    const isAsked = position >= 0 && position < countAppended(config, state, event);
-    if (!isAsked || term !== after(config, state, event).currentTerm)
+    if (!isRequested(config, state, event, term, index))
       return (
         !wasCreated(newModel, term, index) ||
         wasCreated(model, term, index) ||
@@ -280,11 +292,7 @@ export const stepCreatesOnlyRequestedEntries = lemma({
     committedEntriesHaveCreators(model);
     knowModel(model);
     unfold(LogMatching, model, lastTermOf(state), index);
-    if (
-      term === next.currentTerm &&
-      position >= 0 &&
-      position < countAppended(config, state, event)
-    )
+    if (isRequested(config, state, event, term, index))
       fold(Proposes, event, position, newModel.entry(term, index));
   },
 });

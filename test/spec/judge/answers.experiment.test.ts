@@ -13,14 +13,14 @@ afterAll(() => {
     writeFileSync(ANSWER_SEEDS, `${JSON.stringify(found, null, 2)}\n`);
 });
 
-it.each(FAULTS)("if $name harms users, a property is false, but for known gaps", async (fault) => {
-  const [code, isGap] = [await fault.load(), fault.property === null];
+it.each(FAULTS)("if $name harms users, a property is false", async (fault) => {
+  const code = await fault.load();
   for (let [seed, harms] = [0, 0]; seed < fault.runs && harms < 3; seed++) {
     const run = runWithAnswers(code, seed);
     if (run.harm === null || fault.leftOut.includes(run.harm.kind)) continue;
     harms += 1;
     const property = falseAnswerPropertyIn(code, run);
-    if (!isGap) expect(property, `seed ${seed}: ${run.harm}`).not.toBeNull();
+    expect(property, `seed ${seed}: ${run.harm}`).not.toBeNull();
     if (fault.property === undefined || fault.property === property) found[fault.name] ??= seed;
   }
 });

@@ -1,6 +1,6 @@
 /**
  * The judge of `harms.release.test.ts`, for `system.ts`: here users also get answers. In each run
- * that harms them, a property must be false. `answers.ts` and `host-faults.ts` mark the known gaps.
+ * that harms them, a property must be false.
  */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
@@ -33,7 +33,7 @@ it("the bug that cluster.ts cannot see has one", () => {
 });
 
 it.each(FAULTS.filter(({ name }) => name in seeds))(
-  "$name makes a property false, unless it shows a known gap",
+  "$name makes a property false",
   async ({ name, load, property = expect.any(String) }) => {
     const code = await load();
     const run = runWithAnswers(code, seeds[name]!);

@@ -15,13 +15,7 @@ import type { HarmKind } from "./users.ts";
 export const ANSWER_SEEDS = `${import.meta.dirname}/answer-seeds.json`;
 
 /** `system.ts` says nothing of these. `cluster.ts` does, but only for faults of the kernel. */
-const OF_CLUSTER: readonly HarmKind[] = ["failed restart", "lost snapshot", "false removal"];
-
-/**
- * A known gap: for `system.ts`, any configuration that is not joint may come unasked, and ends any
- * change. With these bugs, such an entry has the members of a displaced change, or of another one.
- */
-const ENDS_WRONGLY = ["configuration-waits-for-commit", "truncated-configuration-in-force"];
+const OF_CLUSTER: readonly HarmKind[] = ["lost snapshot", "false removal"];
 
 export interface Code {
   readonly kernel: Kernel;
@@ -35,7 +29,7 @@ export const FAULTS = [
   ...BUGS.map((bug) => ({
     name: bug.name,
     runs: "harms" in bug && bug.harms !== "safety" ? 100 : 1000,
-    property: ENDS_WRONGLY.includes(bug.name) ? null : undefined,
+    property: undefined,
     leftOut: OF_CLUSTER,
     load: async (): Promise<Code> => ({ ...realCode, kernel: await faultyKernel(bug) }),
   })),

@@ -6,8 +6,8 @@ import { withBug } from "../../../model-checker/raft/catalog/bugs/patch.ts";
 import type { HostCode } from "./answering-host.ts";
 
 export interface HostFault extends Patch {
-  /** The property of `system.ts` that sees it. Null if none does: that is a known gap. */
-  readonly property: string | null;
+  /** The property of `system.ts` that sees it. */
+  readonly property: string;
 }
 
 const DISPLACED = '{ kind: "displaced", ticket, index, term }';
@@ -60,7 +60,7 @@ const OF_PROPOSALS: readonly HostFault[] = [
     name: "command-is-changed",
     find: "command: proposal.command }",
     replace: 'command: proposal.command + "!" }',
-    property: "entryIsRaftsOwn",
+    property: "denialIsTrue",
   },
 ];
 
@@ -130,18 +130,18 @@ const OF_ORDER: readonly HostFault[] = [
     replace: "",
     property: "onceAndInOrder",
   },
-  // These two leave a disk that `recover` refuses. The statement then just forbids the start.
+  // These two leave a disk that `recover` refuses.
   {
     name: "waiting-writes-count-as-durable",
     find: "durable: barrier.begun }",
     replace: "begun: sizeOf(barrier.queue), durable: sizeOf(barrier.queue) }",
-    property: null,
+    property: "canStartAgain",
   },
   {
     name: "merged-write-has-the-first-term",
     find: "return { ...last, snapshot,",
     replace: "return { ...last, currentTerm: first.currentTerm, snapshot,",
-    property: null,
+    property: "canStartAgain",
   },
 ];
 
@@ -168,12 +168,12 @@ const OF_CHANGES: readonly HostFault[] = [
     replace: `if (${IS_JOINT}) ${REJECTS} ${ACCEPTS_A_CHANGE}`,
     property: "denialIsTrue",
   },
-  // A change of learners has no joint phase. So in these two, its entry passes for Raft's own.
+  // A change of learners has no joint phase. So in these two, its entry looks like the end of one.
   {
     name: "accepted-change-of-learners-is-rejected",
     find: ACCEPTS_A_CHANGE,
     replace: `if (!${IS_JOINT}) ${REJECTS} ${ACCEPTS_A_CHANGE}`,
-    property: null,
+    property: "entryIsRaftsOwn",
   },
   {
     name: "transfer-adds-a-learner",
@@ -181,7 +181,7 @@ const OF_CHANGES: readonly HostFault[] = [
     replace: `const { voters } = host.kernel.configurations.at(-1).configuration;
       const change = { kind: "propose-configuration", voters, learners: ["nobody"], force: true };
       const step = stepOf(settings, host, voters.includes(to) ? { kind, to } : change);`,
-    property: null,
+    property: "entryIsRaftsOwn",
   },
   {
     name: "transfer-to-another-leader-is-done",

@@ -9,7 +9,6 @@ import type { Clock, HostInput, HostSettings } from "../../../host/index.ts";
 import {
   type Configuration,
   initialDurable,
-  type KernelConfig,
   noConfiguration,
   recover,
   step,
@@ -28,12 +27,11 @@ const rounded = ({ now, wall, jitterMs }: Clock): Clock => ({
 
 /**
  * Where the full server breaks an assumption, as the statement words it. The replay notes each such
- * case, and goes on as if the statement allowed it. The first comes from the provisional kernel,
+ * case, and goes on as if the statement allowed it. It comes from the provisional kernel,
  * which refuses requests while a server with an empty disk waits to learn who it is.
  */
 export const DEPARTURES = {
   otherMembers: "a server that has neither sent nor written starts again with other first members",
-  slowClock: "a server without leases has clocks that fall behind",
 } as const;
 
 interface Process {
@@ -96,7 +94,7 @@ export class Replay {
     if (input.kind === "written") walk.attempt("write", id);
     if (result.actions.some(({ kind }) => /^(send|persist)/.test(kind))) this.#activate(id);
     const before = walk.system.server(id).host.kernel;
-    this.#call(settings.config, this.#numbered(input), rounded(clock));
+    walk.demand("call", id, this.#numbered(input), rounded(clock));
     const own = walk.system.server(id).result;
     const isSame = (answer: (typeof own.answers)[number], at: number) =>
       answer.kind === result.answers[at]?.kind &&
@@ -115,17 +113,6 @@ export class Replay {
     const founding = { founders: this.#founders, members: () => this.#members.get(id)! };
     if (!isFounded(founding as never, id))
       throw new Forbidden(`the statement forbids the first members of ${id}`);
-  }
-
-  #call({ id, leaseReads }: KernelConfig, input: Input, clock: Clock): void {
-    const { walk } = this;
-    const { areRulesKept, hadLeases, origin, now } = walk.system.time;
-    const age = origin(id) + now(id) - clock.now;
-    walk.demand("call", id, input, clock);
-    const isSlow = walk.system.time.areRulesKept !== areRulesKept && age === 0;
-    if (!isSlow || leaseReads || !hadLeases) return;
-    this.departures.add(DEPARTURES.slowClock);
-    walk.system = { ...walk.system, time: { ...walk.system.time, areRulesKept } };
   }
 
   #numbered(input: HostInput<unknown, unknown>): Input {

@@ -61,6 +61,7 @@ export class Walk {
     if (name === "start" || name === "call") this.#noteState(old, server);
     if (name === "feed") this.#noteAction(real.nextActionOf(old)!);
     if (name === "tell") this.#noteAnswer(old);
+    if (name === "write") this.#judge({ id, config: server.settings.config });
     if (real.nextActionOf(server) ?? real.nextAnswerOf(server)) this.#judge({ id });
     return true;
   }
@@ -95,9 +96,12 @@ export class Walk {
       this.#judge({ log, action });
     }
     const indexes = new Map<number, number>();
-    for (let index = 1; index <= this.system.committed; index++) {
+    for (let [index, change] = [1, 0]; index <= this.system.committed; index++) {
       this.#judge({ log, index, otherIndex: indexes.get(log.ticket(index)) ?? index });
       indexes.set(log.ticket(index), index);
+      if (log.entry(index).value.kind !== "configuration") continue;
+      this.#judge({ log, index, otherIndex: change });
+      change = index;
     }
     for (let ticket = 0; ticket < this.system.asked; ticket++) this.#judge({ log, ticket });
   }

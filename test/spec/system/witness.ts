@@ -48,8 +48,10 @@ function ticketsOf(system: System, entryAt: Log["entry"]): ReadonlyMap<number, n
   const tickets = new Map<number, number>();
   for (const it of requests) if (it.kind === "applied") tickets.set(it.index, it.ticket);
   const indexes = Array.from({ length: system.committed }, (_, it) => it + 1);
-  // A final configuration needs no request, so it gets only one that is left over and needs it.
-  const isEnd = (index: number) => isFinal(entryAt(index).value);
+  // The end of a joint configuration needs no request, so it gets only one that needs an entry.
+  const changes = indexes.filter((it) => entryAt(it).value.kind === "configuration");
+  const joints = changes.map((it) => !isFinal(entryAt(it).value));
+  const isEnd = (index: number) => joints[changes.indexOf(index) - 1] === true;
   for (const index of [...indexes.filter((it) => !isEnd(it)), ...indexes.filter(isEnd)]) {
     if (tickets.has(index)) continue;
     const asking = requests.filter((it) => asksFor(it.input, it.position, entryAt(index).value));
