@@ -6,6 +6,7 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { refuseEarlySuccess } from "../common/process-exit.ts";
 
 /** What `tsx/esm/api` and `tsx/cjs/api` have in common. */
 interface Tsx {
@@ -34,6 +35,7 @@ function hasTsx(): boolean {
 
 /** What `file` exports. It changes how this thread loads modules from now on. */
 export async function importUserModule(file: string): Promise<Readonly<Record<string, unknown>>> {
+  refuseEarlySuccess();
   if (hasTsx()) {
     // tsx would look in the working directory. Its hook for CommonJS takes no option for this.
     const tsconfig = tsconfigOf(file);

@@ -21,7 +21,19 @@ export async function exitAfter(work: () => Promise<number> | Promise<void>): Pr
     setExitCode((await work()) ?? EXIT.ok);
   } finally {
     running -= 1;
+    if (running === 0) process.off("exit", denySuccess);
   }
+}
+
+/** Call this before a user's code runs, so that its `process.exit(0)` is no success. */
+export function refuseEarlySuccess(): void {
+  if (running > 0) process.off("exit", denySuccess).on("exit", denySuccess);
+}
+
+function denySuccess(code: number): void {
+  if (code !== EXIT.ok) return;
+  process.stderr.write("quorate: your code has ended the command. Does it call process.exit?\n");
+  setExitCode(EXIT.usage);
 }
 
 /** Such as on a full disk. The exit code is no verdict, and lets systemd restart a server. */

@@ -16,5 +16,11 @@ export function resultOf<T>(outcome: Outcome<T>): T {
 }
 
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  if (error instanceof Error) return error.message;
+  try {
+    return String(error);
+  } catch {
+    // Such as `Object.create(null)`.
+    return "an object that cannot be printed";
+  }
 }

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { IN_PACKAGE, suiteFolder } from "../../tools/folders.ts";
-import { quorate, quorateJson, refusalOf } from "../run.ts";
+import { quorate, quorateJson, quorateProcess, refusalOf } from "../run.ts";
 
 const folder = suiteFolder(IN_PACKAGE);
 const BOUNDS = "--servers 2 --terms 1 --log 3 --proposals 2 --crashes 0 --messages 2 --loss";
@@ -66,6 +66,27 @@ it.for([
 ])("the module %s is refused", async ([text = "", message = ""], { task }) => {
   const file = moduleOf(`bad${task.id}.ts`, text);
   expect(await refusalOf([...check, "--with", file])).toContain(message);
+});
+
+it.for([
+  ["the time limit", "", ["--max-seconds", "1"]],
+  ["a signal", 'process.kill(process.pid, "SIGTERM");', []],
+] as const)("%s ends a property that loops, and names it", async ([, first, flags], { task }) => {
+  const loops = `reachable("server", "Loops", "", () => { ${first} for (;;); })`;
+  const file = moduleOf(`loops${task.id}.ts`, `export const all = [${atMost(3)}, ${loops}];`);
+  expect(await quorateProcess([...check, "--with", file, ...flags])).toEqual({
+    code: 2,
+    stdout: "",
+    stderr: `quorate check: ${file}: the property "Loops" does not end\n`,
+  });
+});
+
+it("a property that ends the process gets no verdict", async () => {
+  const exits = 'export const a = reachable("server", "A", "", () => process.exit(0));';
+  expect(await quorateProcess([...check, "--with", moduleOf("exits.ts", exits)])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("Does it call process.exit?"),
+  });
 });
 
 it.for([["--unbounded"], ["--all"], ["--canaries"], ["--checkpoint", join(folder, "saved")]])(
