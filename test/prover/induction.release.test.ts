@@ -351,7 +351,7 @@ const FAULTS: Record<string, Fault[]> = {
       "the event step",
       "returns(step, config, state, event) &&",
       "",
-      /open.*kernel returns/,
+      /open.*each call returns/,
     ],
     [
       "swapped kinds",

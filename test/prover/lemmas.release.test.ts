@@ -156,7 +156,7 @@ it("one witness that breaks a goal in Node refutes a proof, though the next woul
 
 it("lets no hint take a premise", async () => {
   const find = "export function hostHints(scene: Scene): object {";
-  const replace = `import { given } from "../words.ts"; ${find} given(hasBounds, scene.books().state);`;
+  const replace = `import { given } from "../../lemmas/words.ts"; ${find} given(hasBounds, scene.books().state);`;
   const { refusal } = await decide(
     "host: takes abandon",
     "spec/contract/host/invariants/loops.ts",

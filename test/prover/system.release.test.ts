@@ -19,6 +19,8 @@ const DEAD: Record<string, string[]> = {
   // These lemmas ask about the step as a whole, and so name the effect at position -1.
   "clients: lemma stepSuitsHost": ["knowContract"],
   "clients: lemma stepCreatesOnlyRequestedEntries": ["knowContract"],
+  // In the first, a step that ends as no leader would have created an entry.
+  "clients: lemma newChangeFollowsTheLast": ["", "knowContract"],
   // Two proofs by contradiction: of a reported entry that is not committed, and of a false message.
   "clients: the event call": ["enter knowReport recall"],
   "clients: the event send": ["send"],

@@ -60,7 +60,7 @@ const OF_PROPOSALS: readonly HostFault[] = [
     name: "command-is-changed",
     find: "command: proposal.command }",
     replace: 'command: proposal.command + "!" }',
-    property: "denialIsTrue",
+    property: "entryIsRaftsOwn",
   },
 ];
 
@@ -173,7 +173,7 @@ const OF_CHANGES: readonly HostFault[] = [
     name: "accepted-change-of-learners-is-rejected",
     find: ACCEPTS_A_CHANGE,
     replace: `if (!${IS_JOINT}) ${REJECTS} ${ACCEPTS_A_CHANGE}`,
-    property: "entryIsRaftsOwn",
+    property: "denialIsTrue",
   },
   {
     name: "transfer-adds-a-learner",
