@@ -28,7 +28,7 @@ import type { Arr, Value } from "../symbolic/values.ts";
 import type { Link, LinkCase } from "./link.ts";
 import { any, anyInt, listOf, termOf, unknown } from "./values.ts";
 
-const { isVoter } = exportsOf("spec/progress", "electable");
+const { isVoter } = exportsOf("spec/statement/progress", "contenders");
 const { haveSameVoters } = exportsOf("spec/proof/cluster", "members");
 
 export type NameSet = (id: Value) => Term;

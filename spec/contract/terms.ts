@@ -15,7 +15,7 @@ import type {
   Term,
   Timer,
 } from "../../kernel/index.ts";
-import { base, keeps, last, sameMembers, termAt } from "../statement/log-words.ts";
+import { base, keeps, last, sameMembers } from "../statement/log-words.ts";
 import { all, at } from "../statement/logic.ts";
 
 export * from "../statement/log-words.ts";
@@ -27,11 +27,6 @@ export interface Past {
   readonly stored: (id: ServerId, term: Term) => LogIndex;
   /** Whether `id` has stored a vote in `term` for the server that the contract is about. */
   readonly voted: (id: ServerId, term: Term) => boolean;
-}
-
-/** Whether the entry (`index`, `term`) is the base or in the log. */
-export function has(s: State, index: LogIndex, term: Term): boolean {
-  return index >= base(s) && index <= last(s) && termAt(s, index) === term;
 }
 
 export function messageOf(event: Event): Message | null {

@@ -4,8 +4,14 @@ import { base, type Clauses, each, isQuorum, last, latest, termAt } from "../con
 import { commitIndexOf, commitOf, lastTerm } from "../proof/cluster/link.ts";
 import type { Core, History } from "../proof/model/core.ts";
 import { at } from "../statement/logic.ts";
+import {
+  campaigns,
+  isUpToDate,
+  isVoter,
+  knowsVoters,
+  mustJoinIn,
+} from "../statement/progress/contenders.ts";
 import { hasVoter, votersOf } from "../statement/voters.ts";
-import { campaigns, isUpToDate, isVoter, knowsVoters, mustJoinIn } from "./electable.ts";
 
 /** The servers that are up, the present state of each, and the last committed configuration. */
 export interface Live {

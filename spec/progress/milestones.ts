@@ -5,7 +5,7 @@
 import type { Effect, LogIndex, Peer, ServerId, State, Term } from "../../kernel/index.ts";
 import { gives } from "../contract/host/books.ts";
 import { each, has, last, latest, leads, targetOf, termAt } from "../contract/terms.ts";
-import { campaigns, isUpToDate, isVoter, mustJoinIn } from "./electable.ts";
+import { campaigns, isUpToDate, isVoter, mustJoinIn } from "../statement/progress/contenders.ts";
 
 /**
  * Whether server `id` campaigns, and one of three things holds of `voter`, whose state is `other`:

@@ -17,7 +17,7 @@ import type {
 import { forwardedBy, isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
 import { isQuorum, latest, messageOf, termAt } from "../contract/terms.ts";
 import { all, at, first, some } from "../statement/logic.ts";
-import { campaigns, isVoter } from "./electable.ts";
+import { campaigns, isVoter } from "../statement/progress/contenders.ts";
 
 /**
  * The server, read, index and live servers that the duties of a step speak of. They are arbitrary:

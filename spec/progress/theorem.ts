@@ -15,7 +15,7 @@ import {
 } from "../contract/terms.ts";
 import { isSound } from "../contract/well-formed.ts";
 import { at, some, sum, sumsAreExact } from "../statement/logic.ts";
-import { campaigns, isVoter } from "./electable.ts";
+import { campaigns, isVoter } from "../statement/progress/contenders.ts";
 import { hasCommittedInTerm, hearsLeader, type Scene, tracksContact } from "./terms.ts";
 
 /** One truth value for each timer of the kernel. */

@@ -27,6 +27,11 @@ export function termAt(state: State, index: LogIndex): Term {
   return index === base(state) ? state.log.baseTerm : entry(state, index).term;
 }
 
+/** Whether the entry (`index`, `term`) is the base or in the log. */
+export function has(state: State, index: LogIndex, term: Term): boolean {
+  return index >= base(state) && index <= last(state) && termAt(state, index) === term;
+}
+
 export function each<T>(list: readonly T[], holds: (element: T) => boolean): boolean {
   return all(0, list.length, (position) => holds(at(list, position)));
 }

@@ -4,9 +4,9 @@ import * as host from "../../host/index.ts";
 import * as kernel from "../../kernel/index.ts";
 import { falseIn } from "../../spec/contract/evaluate.ts";
 import { isQuorum, last, latest } from "../../spec/contract/terms.ts";
-import { campaigns, isUpToDate, isVoter } from "../../spec/progress/electable.ts";
 import { electable, type Live } from "../../spec/progress/live-quorum.ts";
 import { lastTerm } from "../../spec/proof/cluster/link.ts";
+import { campaigns, isUpToDate, isVoter } from "../../spec/statement/progress/contenders.ts";
 import { randomRun } from "../host/random-run.ts";
 
 /** Evaluates `electable` for each set of servers that meets the premise of the printed theorem. */

@@ -11,7 +11,7 @@ import {
   targetOf,
 } from "../../contract/terms.ts";
 import { sameNames } from "../../statement/logic.ts";
-import { isVoter } from "../electable.ts";
+import { isVoter } from "../../statement/progress/contenders.ts";
 import { durableIn, hearsLeader, isJoint, isRemoved } from "../terms.ts";
 import type { Move } from "./deeds.ts";
 

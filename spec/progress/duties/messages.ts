@@ -6,7 +6,7 @@ import { type Clauses, each, messageOf } from "../../contract/terms.ts";
 import { hasCounts } from "../../contract/values.ts";
 import { hasSoundChanges } from "../../contract/well-formed.ts";
 import { all, at } from "../../statement/logic.ts";
-import { isUpToDate } from "../electable.ts";
+import { isUpToDate } from "../../statement/progress/contenders.ts";
 import { isOfLeader, isStart, readsIn, type Scene, sent } from "../terms.ts";
 
 /** The message of the event, if it is for this server and its numbers are possible. */

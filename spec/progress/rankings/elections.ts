@@ -9,9 +9,9 @@ import { given, show } from "../../contract/lemmas/words.ts";
 import { writeRules } from "../../contract/rules.ts";
 import { each, last, latest, leads, messageOf, termAt } from "../../contract/terms.ts";
 import { at } from "../../statement/logic.ts";
+import { campaigns, isUpToDate, isVoter, mustJoinIn } from "../../statement/progress/contenders.ts";
 import type { Move } from "../duties/deeds.ts";
 import { candidateDuties, restraint, voterDuties } from "../duties/elections.ts";
-import { campaigns, isUpToDate, isVoter, mustJoinIn } from "../electable.ts";
 import { electable, type Live } from "../live-quorum.ts";
 import { isFavourite, winsElection } from "../milestones.ts";
 import {

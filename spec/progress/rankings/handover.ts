@@ -5,10 +5,10 @@
 import type { Event, Message } from "../../../kernel/index.ts";
 import { given, show } from "../../contract/lemmas/words.ts";
 import { last, latest, leads, targetOf } from "../../contract/terms.ts";
+import { campaigns, isVoter } from "../../statement/progress/contenders.ts";
 import { candidateDuties, restraint } from "../duties/elections.ts";
 import { officeDuties } from "../duties/leadership.ts";
 import { leaderDuties, peerDuties } from "../duties/replication.ts";
-import { campaigns, isVoter } from "../electable.ts";
 import { commits, isInOffice } from "../milestones.ts";
 import { isJoint, isRemoved, type Watch } from "../terms.ts";
 import { timersRun } from "../theorem.ts";

@@ -6,12 +6,12 @@ import type { Event, ServerId, Term } from "../../../kernel/index.ts";
 import { requestIn } from "../../contract/leases.ts";
 import { given, show } from "../../contract/lemmas/words.ts";
 import { each, isQuorum, last, latest, leads, messageOf } from "../../contract/terms.ts";
+import { isEligible, isUpToDate } from "../../statement/progress/contenders.ts";
 import { deedsOf } from "../duties/deeds.ts";
 import { restraint, voterDuties } from "../duties/elections.ts";
 import { loyalty, officeDuties, winnerDuties } from "../duties/leadership.ts";
 import { arrived } from "../duties/messages.ts";
 import { leaderDuties, peerDuties } from "../duties/replication.ts";
-import { isEligible, isUpToDate } from "../electable.ts";
 import { awaitsCommit, isInOffice, winsElection } from "../milestones.ts";
 import {
   durableIn,

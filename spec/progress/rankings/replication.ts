@@ -6,9 +6,9 @@
 import type { Effect, Event, Peer } from "../../../kernel/index.ts";
 import { given, show } from "../../contract/lemmas/words.ts";
 import { each, excludes, last, latest, leads } from "../../contract/terms.ts";
+import { isVoter } from "../../statement/progress/contenders.ts";
 import type { Move } from "../duties/deeds.ts";
 import { leaderDuties, peerDuties } from "../duties/replication.ts";
-import { isVoter } from "../electable.ts";
 import { awaitsCommit, commits, gains, lags } from "../milestones.ts";
 import { durableIn, isBelow, isJoint, isQuorumIn, peersOf, tier, type Watch } from "../terms.ts";
 

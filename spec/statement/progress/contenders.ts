@@ -1,7 +1,8 @@
 /** Which servers campaign. TLA+: `MayCampaign` and `NoteBlockedCandidate` of `Raft.tla`. */
-import type { Configuration, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
-import { has, last, latest, termAt } from "../contract/terms.ts";
-import { at } from "../statement/logic.ts";
+import type { Configuration, LogIndex, ServerId, State, Term } from "../../../kernel/index.ts";
+import { has, last, termAt } from "../log-words.ts";
+import { at } from "../logic.ts";
+import { latest } from "../quorum-words.ts";
 
 export function isVoter({ voters, outgoingVoters }: Configuration, id: ServerId): boolean {
   return voters.includes(id) || outgoingVoters.includes(id);
