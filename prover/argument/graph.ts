@@ -59,8 +59,6 @@ export class Graph {
           base: goals.filter((it) => it.line.baseOf === ground.induction),
           step: goals.filter((it) => it.line.baseOf !== ground.induction),
         };
-      case "earlier":
-        return Object.fromEntries(ground.as.map((it) => [`goal ${it.name}`, this.#goals(it)]));
       case "side": {
         const isOther = (it: Ground): boolean =>
           it.kind === "side" && it.split === ground.split && it.isTaken !== ground.isTaken;

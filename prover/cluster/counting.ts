@@ -1,16 +1,12 @@
 /** Lemmas about counts, on which quorums rest. Z3 checks the base and the step of each. */
-import { isQuorum } from "../../spec/statement/quorum-words.ts";
-import { by, named, type Premise, type Sentence, sentence } from "../argument/argument.ts";
-import { exportsOf, that } from "../argument/formulas.ts";
+import { by, type Premise, type Sentence, sentence } from "../argument/argument.ts";
 import { ABOVE, DEFINITION, hypothesis, proved } from "../argument/grounds.ts";
-import * as shapes from "../raft/shapes.ts";
 import {
   add,
   and,
   elem,
   eq,
   every,
-  forAllNames,
   implies,
   ite,
   le,
@@ -26,10 +22,7 @@ import {
 import { countOf } from "../symbolic/searching.ts";
 import type { Arr, Value } from "../symbolic/values.ts";
 import type { Link, LinkCase } from "./link.ts";
-import { any, anyInt, listOf, termOf, unknown } from "./values.ts";
-
-const { isVoter } = exportsOf("spec/statement/progress", "contenders");
-const { haveSameVoters } = exportsOf("spec/proof/cluster", "members");
+import { anyInt, termOf, unknown } from "./values.ts";
 
 export type NameSet = (id: Value) => Term;
 type Holds = (position: Term) => Term;
@@ -82,7 +75,7 @@ function embeds(b: Holds, m: Term, a: Holds, n: Term, f: Holds): Sentence {
 
 const LENGTH = "the length of a list";
 
-const lemmas: LinkCase = {
+export const COUNTING_CASE: LinkCase = {
   title: "lemmas about counts",
   explore(link) {
     const a = unknown("a", "Bool");
@@ -114,10 +107,6 @@ const lemmas: LinkCase = {
   },
 };
 
-/** Any two sets of names. */
-const P = named("P", (id: Value) => unknown("P", "Bool")(id));
-const Q = named("Q", (id: Value) => unknown("Q", "Bool")(id));
-
 export const inList =
   (names: Arr, set: NameSet): Holds =>
   (k) =>
@@ -133,25 +122,3 @@ export function givenEmbeddings(link: Link, from: Arr, p: NameSet, to: Arr, q: N
   const isLess = le(countOf(b, from.length), countOf(a, to.length));
   link.given(sentence(EMBEDS, implies(and(le(from.length, to.length), isInto), isLess)), proved());
 }
-
-export const ONLY_VOTERS = "a set with all voters of a quorum is a quorum";
-
-/** Only progress needs this. */
-const monotone: LinkCase = {
-  title: "only voters count in a quorum",
-  counts: true,
-  explore(link) {
-    const c = any(shapes.configuration, "c");
-    const d = any(shapes.configuration, "d");
-    link.given(that(isQuorum, c, P), DEFINITION);
-    for (const key of ["voters", "outgoingVoters"])
-      givenEmbeddings(link, listOf(c.raw(key)), P, listOf(d.raw(key)), Q);
-    const isLarger = forAllNames((id) => implies(and(P(id), link.term(isVoter, c, id)), Q(id)));
-    link.given(sentence("Q has all voters that P has", isLarger), DEFINITION);
-    link.show(sentence(ONLY_VOTERS, link.goal(that(isQuorum, d, Q))), {
-      when: that(haveSameVoters, c, d),
-    });
-  },
-};
-
-export const COUNTING_CASES: readonly LinkCase[] = [lemmas, monotone];

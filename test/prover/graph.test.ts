@@ -10,7 +10,6 @@ import {
   ABOVE,
   assumed,
   DEFINITION,
-  earlier,
   type Ground,
   hypothesis,
   proved,
@@ -57,7 +56,7 @@ function formula(...clauses: string[]): Formula {
 it("accepts each kind of ground", () => {
   const cases = [
     [given("x", DEFINITION), given("y", assumed("names")), base("a")],
-    [given("a", BEFORE), show("b"), given("b", ABOVE), given("m", earlier(claim("c"))), show("c")],
+    [given("a", BEFORE), show("b"), given("b", ABOVE), show("c")],
     [given("c"), given("z", side("z", true)), show("a")],
     [given("d", proved("case 1", claim("c"))), given("z", side("z", false)), show("a")],
   ];
@@ -72,7 +71,6 @@ it.each<[string, ...Work[][]]>([
   ["proof", [(it) => it.given(formula("p", "q"), proved())], [(it) => it.show(formula("p"))]],
   ["base", [given("a", BEFORE), show("a")], [base("a", "length")]],
   ["step", [given("a", BEFORE)], [base("a")]],
-  ["goal b", [given("a", earlier(claim("b")))]],
   ["other side", [given("a", side("a", true))]],
   ["printed assumption", [given("a", assumed("luck" as never))]],
 ])("finds a premise without its %s (%#)", (what, ...cases) => {

@@ -8,7 +8,6 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "numbersAreWellFormed",
     "conflictIsInTheLog",
   ],
-  "progress: promises are bounded": ["delayWasAskedFor"],
   "request-vote-response to candidate": ["voteWasGiven"],
   "persisted to candidate": ["ownVoteIsStored", "votesWereGiven"],
   "persisted to leader": ["ownEntriesAreStored", "votersAreTracked"],
@@ -114,7 +113,6 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "promiseWasAskedFor",
     "changeIsWellFormed",
   ],
-  "link: a step puts no newcomer ahead": ["entriesGoToMembers", "takesOnlyItsEntries"],
 };
 
 /** The theorem holds without these. A comment at each says what else needs it. */
@@ -131,4 +129,7 @@ export const OTHERWISE_NEEDED = [
   "acceptedCampaignBegins",
   "refusesOnlyANewRequest",
   "timeoutNowGoesToTheTarget",
+  "delayWasAskedFor",
+  "entriesGoToMembers",
+  "takesOnlyItsEntries",
 ];

@@ -1,11 +1,6 @@
 /** Edits that stop a cluster by making a premise of progress false. None gets the theorem. */
 import { afterAll, expect, it } from "vitest";
-import { Graph } from "../../prover/argument/graph.ts";
-import { CHAIN } from "../../prover/chain.ts";
-import { proveLemma } from "../../prover/lemmas/prove-lemma.ts";
-import { RANKING_LEMMAS } from "../../prover/lemmas/ranking-cases.ts";
 import { kernelOf } from "../../prover/raft/sources.ts";
-import * as milestones from "../../spec/progress/milestones.ts";
 import { caseNamed, close, edited, prover } from "./chain.ts";
 import type { Edit } from "./host-edits.ts";
 
@@ -132,31 +127,4 @@ it.each<Edit>([
   const load = () => kernelOf(sources, name);
   const { refutation } = await caseNamed(title).decide({ ...prover, sources, load });
   expect(refutation?.broken).toContain(clause);
-});
-
-it.each([
-  ["a won pre-vote", 'state.role.kind === "follower" && ', ""],
-  ["the silence of no leader", " && state.leaderId !== null", ""],
-  ["every refusal", "books.hasTimedOut && isOutrun", "isOutrun"],
-  ["any hint", "input.isUp || input.peer === books.state.leaderId", "true"],
-])("a contract that lets %s renew early elections has no rank", async (_, find, replace) => {
-  const title = "early elections run out";
-  const lemma = RANKING_LEMMAS.find((it) => it.title === title)!;
-  const sources = edited("spec/contract/host/timer-rules.ts", find, replace);
-  const { refutation } = await proveLemma({ ...prover, sources }, title, lemma);
-  expect(refutation?.broken).toEqual(["renewalIsEarned"]);
-});
-
-it("the answer to a command rests on each milestone, back to the live quorum", async () => {
-  const cases = [];
-  for (const { link, title, argue } of CHAIN)
-    if (link === "progress") cases.push({ title, lines: await argue(prover) });
-  const graph = new Graph(cases);
-  const reached = new Set(graph.nodes.filter((it) => it.title.endsWith("a command is answered")));
-  for (const node of reached) {
-    const sources = node.line.grounds.flatMap((it) => Object.values(graph.sourcesOf(node, it)));
-    for (const it of [...node.above, ...sources.flat()]) reached.add(it);
-  }
-  const names = [...reached].map(({ line }) => line.name);
-  expect(names).toEqual(expect.arrayContaining([...Object.keys(milestones), "electable"]));
 });
