@@ -46,7 +46,7 @@ export function effectValueRules({ event, n }: Step, effect: Effect): Clauses {
     conflictIsInTheLog:
       out?.kind !== "append-entries-rejected" ||
       (out.conflictIndex <= last(n) + 1 && out.conflictTerm <= n.currentTerm),
-    // §6.4.1. A host adds this delay to the time of its clock.
+    // §6.4.1. The theorem does not need it: a longer delay would hold back an election.
     delayWasAskedFor:
       effect.kind !== "reset-timer" ||
       effect.atLeast === undefined ||
