@@ -45,13 +45,13 @@ const parameters = {
   ...outputFlags,
 };
 
-const ABOUT = `Prove that every cluster of this kernel is safe, and makes progress
+const ABOUT = `Prove that every cluster of this kernel is safe, and keeps bounds on progress
 
 It runs the TypeScript of kernel/ on symbolic values, and Z3 shows that every call keeps the
 contract in spec/contract/. Further conditions show that servers which keep it have the safety
 properties of Raft, for any number of servers, terms and entries. So the answers of host/ are true
 and linearizable, and sessions apply a command at most once. Each call also does its duties in
-spec/progress/duties/, by which the ranks of progress fall. It needs the package z3-solver.
+spec/progress/duties/, from which the bounds on progress follow. It needs the package z3-solver.
 
   Proved    every condition holds, and so does the theorem that --theorem prints
   Refuted   Node ran a call that breaks a clause; both are printed, with file and line

@@ -29,11 +29,12 @@ export const LINKS = {
       "Every cluster of the kernel's TypeScript has the safety properties of Raft, applies each " +
       "entry once and in order, and has linearizable reads, also with leases. With host/ and " +
       "sessions, its answers are true and linearizable, and a command takes effect at most once. " +
-      "A connected quorum elects a leader, catches followers up and finishes requests.",
+      "Within bounded rounds, an undisturbed candidate wins, followers catch up and a command " +
+      "is committed.",
     limits:
       "Any number of servers, terms, entries and messages, for hosts that keep its assumptions. " +
-      "A machine checks the induction for each statement in spec/statement/. For progress it " +
-      "checks each step, and the argument that joins the steps is on paper.",
+      "A machine checks the induction for each statement in spec/statement/. That an " +
+      "election is ever undisturbed depends on chance, and is not proved.",
     assumptions: [],
     hasBug: true,
     page: "docs/theorem.md",
@@ -135,8 +136,8 @@ export type LinkName = keyof typeof LINKS;
 /** What no plan shows. */
 export const NOT_COVERED: readonly string[] = [
   "Anything beyond the bounds of a claim.",
-  "Liveness of the kernel, but for possible progress where a claim names it, and recovery in " +
-    "random schedules.",
+  "Liveness of the kernel, but for the theorem's bounds on progress, possible progress where a " +
+    "claim names it, and recovery in random schedules.",
   "The server around host/: disk, network, timers and the service. Simulation, fault injection " +
     "and mutation testing are separate commands.",
   "Byzantine servers, forged messages, and disks that lose or corrupt fsynced data.",

@@ -30,7 +30,8 @@ export function sourceParts(variant: Variant): readonly Part[] {
   const part: Part = {
     id: THEOREM_PART,
     link: "source",
-    claim: "Every cluster of this kernel is safe and makes progress: see docs/theorem.md.",
+    claim:
+      "Every cluster of this kernel is safe and keeps bounds on progress: see docs/theorem.md.",
     bounds: ["none: any number of servers, terms, entries and messages"],
     assumptions: [],
     details: [commandOf(args)],

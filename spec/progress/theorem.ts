@@ -1,4 +1,4 @@
-/** What the theorem of progress says of single steps. `quorate prove` proves this very text. */
+/** The duties about timers, proposals and settings. */
 import type { Effect, KernelConfig, Peer, ServerId, State } from "../../kernel/index.ts";
 import { forwardedBy, roundOf } from "../contract/reads.ts";
 import {

@@ -1,6 +1,6 @@
 /**
  * Facts that hold in every state of the model, for all further arguments. The lemmas of
- * `fact-lemmas.ts` prove them, and say each in words. The argument for progress uses them too.
+ * `fact-lemmas.ts` prove them, and say each in words. The proof of progress uses them too.
  */
 import type { Configuration, LogIndex, ServerId, Term } from "../../../kernel/index.ts";
 import { type Clauses, isQuorum } from "../../contract/terms.ts";

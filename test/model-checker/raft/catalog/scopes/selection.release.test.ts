@@ -17,7 +17,7 @@ const ALSO_REACHED: Record<string, string[]> = {
   "snapshot-members": ["snapshot during a change", "vote for a stranger"],
 };
 
-test("a release exhausts every scope on progress, whose proof ends on paper", () => {
+test("a release exhausts every scope on progress, of which only parts are proved", () => {
   const unproved = scopes.filter(({ progress, fair }) => progress || fair);
   expect(unproved.length).toBeGreaterThan(1);
   expect(unproved.filter((it) => !IN_RELEASE.includes(it)).map(({ name }) => name)).toEqual([]);

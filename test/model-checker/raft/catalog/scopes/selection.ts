@@ -17,7 +17,7 @@ export const REPRESENTATIVE: readonly Scope[] = scopes.filter(
   ({ name, isLong }) => !isLong && !REDUNDANT.includes(name),
 );
 
-/** The headline result, the settings of our servers, and progress, whose proof ends on paper. */
+/** The headline result, the settings of our servers, and progress, which is proved in part. */
 export const IN_RELEASE: readonly Scope[] = REPRESENTATIVE.filter(
   ({ name, progress, fair }) => /^(default$|server)/.test(name) || progress || fair,
 );
