@@ -5,11 +5,11 @@ import type { Topic } from "../discharge.ts";
 export const TOPICS: readonly Topic[] = [
   {
     facts: /^configurations(Ascend|Are)/,
-    conditions: /invariant config|WellFormed|restarts.ts|^join|^followsAChange/,
+    conditions: /invariant config|WellFormed|restarts.ts/,
   },
   {
     facts: /InForce$/,
-    conditions: /of model(Elects|Appends|Commits)|Voters|snapshot|[qQ]uorum|^electable/,
+    conditions: /of model(Elects|Appends|Commits)|Voters|snapshot|[qQ]uorum/,
   },
   { facts: /^termsAscend/, conditions: /of modelAppends|termsAscend|isSoundDisk/ },
   { facts: /^(peers|voters)Are/, conditions: /^invariant (peers|voters)/ },

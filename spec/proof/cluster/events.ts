@@ -1,7 +1,4 @@
-/**
- * The induction: the first cluster, each event, and the properties. Each `have` of this file is a
- * fact for the argument for progress: see `spec/progress/README.md`.
- */
+/** The induction: the first cluster, each event, and the properties. */
 
 import {
   type Event,

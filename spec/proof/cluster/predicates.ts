@@ -318,7 +318,7 @@ export const LogsFollowLeader = predicate({
   },
 });
 
-/** What a step does to the leaders' logs. Only the argument for progress needs this. */
+/** What a step does to the leaders' logs. */
 export const logsFollow = (model: Model, newModel: Model, state: State, next: State): boolean =>
   leads(next)
     ? LogsFollowLeader(model, newModel, state, next)

@@ -1,4 +1,4 @@
-/** The model checker guards the proof of progress: each of its steps does its duties. */
+/** Each step of the model checker does its duties. */
 import { expect, it } from "vitest";
 import { neglectedIn, stepsOf } from "./steps.ts";
 

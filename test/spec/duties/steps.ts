@@ -39,7 +39,7 @@ function readsIn({ config: { id }, s, event }: Taken): readonly ReadName[] {
 }
 
 /** Each server as the peer, with all servers up or all but one, and each index or read. */
-export function watchesOf(taken: Taken): readonly Watch[] {
+function watchesOf(taken: Taken): readonly Watch[] {
   const { config, s, event } = taken;
   const { voters, outgoingVoters, learners } = latest(s).configuration;
   const sender = messageOf(event)?.from ?? config.id;
