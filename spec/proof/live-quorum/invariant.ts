@@ -1,0 +1,114 @@
+/** The invariant: the facts of `newcomers.ts`, of each turn and each message. */
+import type { KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
+import { type Clauses, excludes } from "../../contract/terms.ts";
+import type { Cluster } from "../../statement/cluster.ts";
+import { at } from "../../statement/logic.ts";
+import { isSame } from "../../statement/primitives.ts";
+import type { Run } from "../../statement/progress/live-quorum.ts";
+import { hasVoter } from "../../statement/voters.ts";
+import { probeOf } from "../cluster/ghost.ts";
+import { within } from "../cluster/predicates.ts";
+import type { Inner } from "../system/inner.ts";
+import { any } from "../tactics.ts";
+import { NoChangeIsAhead } from "./changes.ts";
+import {
+  BeginsRight,
+  FollowsAChange,
+  hasVotersIfSnapshot,
+  holdsOfSend,
+  IsNotAhead,
+  KnowsOnlyByChange,
+} from "./newcomers.ts";
+
+export interface Ghost {
+  readonly inner: Inner;
+}
+
+/** `turn` is a turn of `id`, and `position` that of an effect in it. */
+export interface Probe {
+  readonly id: ServerId;
+  readonly turn: number;
+  readonly position: number;
+  readonly message: Message;
+  readonly config: KernelConfig;
+  readonly state: State;
+  readonly newcomer: ServerId;
+}
+
+export type Hypothesis = (probe: Probe) => void;
+
+export const GHOST = {};
+
+export const PROBE = {
+  id: "Name",
+  turn: "Int",
+  position: "Int",
+  message: "Message",
+  config: "Config",
+  state: "State",
+  newcomer: "Name",
+};
+
+export const isLiveNewcomer = ({ cluster, live }: Run, id: ServerId): boolean =>
+  live.includes(id) && cluster.history.firstMembers(id).voters.length === 0;
+
+export function invariant(run: Run, { inner }: Ghost, probe: Probe): Clauses {
+  const [{ cluster }, { model }] = [run, inner.ghost];
+  const { id, turn, position, message, newcomer } = probe;
+  const first = cluster.history.firstMembers(id);
+  const { state, effects } = cluster.turn(id, turn);
+  const isTurn = turn >= 0 && turn <= cluster.lastTurn(id);
+  const isNew = isLiveNewcomer(run, newcomer);
+  const isRight = (it: Message): boolean =>
+    hasVotersIfSnapshot(it) && (!isNew || FollowsAChange(model, newcomer, it));
+  return {
+    ...sameCluster(cluster, inner.state, probe),
+    startsApart: !isNew || excludes(first, newcomer),
+    isNoFounder: !isNew || !hasVoter(model.entry(0, 0).config, newcomer),
+    noChangeIsAhead: NoChangeIsAhead(model),
+    beginsRight: !isTurn || BeginsRight(first, state),
+    knowsOnlyByChange: !isTurn || !isNew || KnowsOnlyByChange(model, newcomer, state),
+    isNotAhead: !isTurn || !isNew || id !== newcomer || IsNotAhead(model, state),
+    effects: !isTurn || holdsOfSend(effects, position, isRight),
+    messages: !cluster.wasSent(message) || isRight(message),
+  };
+}
+
+/** The two clusters agree in all that their events and the properties read. */
+function sameCluster(a: Cluster, b: Cluster, probe: Probe): Clauses {
+  const { id, turn, position, message, config, state } = probe;
+  const [one, other] = [a.turn(id, turn), b.turn(id, turn)];
+  return {
+    sameServer:
+      a.isUp(id) === b.isUp(id) &&
+      a.lastTurn(id) === b.lastTurn(id) &&
+      a.lastDurable(id) === b.lastDurable(id) &&
+      a.machine(id).turn === b.machine(id).turn &&
+      a.machine(id).position === b.machine(id).position &&
+      a.clocks.now(id) === b.clocks.now(id) &&
+      isSame(a.disk(id), b.disk(id)),
+    sameTurn:
+      isSame(one.config, other.config) &&
+      isSame(one.state, other.state) &&
+      one.effects.length === other.effects.length &&
+      (!within(position, one.effects) ||
+        isSame(at(one.effects, position), at(other.effects, position))),
+    sameNetwork: a.wasSent(message) === b.wasSent(message),
+    sameFounding: isSame(a.history.firstMembers(id), b.history.firstMembers(id)),
+    samePast:
+      a.requests.committed === b.requests.committed &&
+      a.wasIn(config, state) === b.wasIn(config, state),
+  };
+}
+
+/** A probe of which only these fields matter. */
+export function probeWith(fields: Partial<Probe>): Probe {
+  const values = { message: any("Message"), config: any("Config"), state: any("State") };
+  return { id: "", turn: 0, position: 0, newcomer: "", ...values, ...fields };
+}
+
+/** Learns the invariant of the inner cluster for a turn of `id`. */
+export function recallTurn({ state: cluster, before }: Inner, id: ServerId, turn: number): void {
+  const { config, state } = cluster.turn(id, turn);
+  before(probeOf({ id, turnNumber: turn, laterTurn: turn, config, state }));
+}
