@@ -1,150 +1,244 @@
-/** The statement about live quorums, in random runs and in those in which no voter can win. */
+/** Runs `spec/statement/progress/live-quorum.ts` in Node, and checks that it is not vacuous. */
 import { expect, it } from "vitest";
-import * as host from "../../host/index.ts";
-import * as kernel from "../../kernel/index.ts";
+import {
+  type Configuration,
+  type Event,
+  kernelConfig,
+  type Message,
+  noConfiguration,
+} from "../../kernel/index.ts";
+import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { falseIn } from "../../spec/contract/evaluate.ts";
-import { isQuorum, last, latest } from "../../spec/contract/terms.ts";
-import { electable, type Live } from "../../spec/progress/live-quorum.ts";
-import { lastTerm } from "../../spec/proof/cluster/link.ts";
-import { campaigns, isUpToDate, isVoter } from "../../spec/statement/progress/contenders.ts";
-import { randomRun } from "../host/random-run.ts";
+import { type Founding, type Turn, writeOf } from "../../spec/statement/cluster.ts";
+import { last } from "../../spec/statement/log-words.ts";
+import { isVoter, knowsVoters } from "../../spec/statement/progress/contenders.ts";
+import {
+  committedPosition,
+  EVENTS,
+  firstRun,
+  isGoodEnough,
+  properties,
+  type Run,
+  startsApart,
+  stateOf,
+} from "../../spec/statement/progress/live-quorum.ts";
+import { latest } from "../../spec/statement/quorum-words.ts";
 
-/** Evaluates `electable` for each set of servers that meets the premise of the printed theorem. */
-class LiveQuorums {
-  readonly broken = new Set<string>();
-  readonly reached = new Set<string>();
-  readonly #states = new Map<string, kernel.State>();
-  #committed: kernel.Configuration = kernel.noConfiguration;
-  #committedIndex = -1;
-
-  see(id: string, state: kernel.State): void {
-    const before = this.#states.get(id);
-    this.#states.set(id, state);
-    const keys = ["log", "commitIndex", "blocksCandidate"] as const;
-    if (keys.every((key) => before?.[key] === state[key])) return;
-    const { configuration } = state.configurations.findLast((it) => it.index <= state.commitIndex)!;
-    if (state.commitIndex > this.#committedIndex && configuration.voters.length > 0)
-      [this.#committed, this.#committedIndex] = [configuration, state.commitIndex];
-    const stateOf = (name: string) => this.#states.get(name)!;
-    for (let bits = 1; bits < 2 ** this.#states.size; bits++) {
-      const names = [...this.#states.keys()].filter((_, at) => (bits >> at) & 1);
-      const later = names
-        .map((name) => latest(stateOf(name)))
-        .filter(({ index }) => index > this.#committedIndex);
-      const needed = [this.#committed, ...later.map((it) => it.configuration)];
-      if (needed.every((it) => isQuorum(it, (name) => names.includes(name))))
-        this.#check({ names, stateOf, committed: this.#committed });
-    }
-  }
-
-  #check(live: Live): void {
-    const { names, stateOf } = live;
-    this.reached.add(`a live quorum of ${names.length}`);
-    for (const best of names) {
-      for (const voter of names)
-        for (const clause of falseIn(electable(live, best, voter))) this.broken.add(clause);
-      const state = stateOf(best);
-      const better = names.filter((it) => !isUpToDate(stateOf(it), last(state), lastTerm(state)));
-      if (!campaigns(best, state) || better.some((it) => campaigns(it, stateOf(it)))) continue;
-      const votes = (id: string) => isVoter(latest(state).configuration, id);
-      if (better.some(votes)) this.reached.add("a voter must join in");
-      if (votes(best)) continue;
-      const how = state.blocksCandidate ? "has joined in" : "is leaving";
-      this.reached.add(`the best candidate ${how}`);
-    }
-  }
-}
-
-it("in random runs with crashes and changes of members, each live quorum has a candidate", () => {
-  const reached = new Set<string>();
-  for (let seed = 0; seed < 20; seed++) {
-    const quorums = new LiveQuorums();
-    const startHost: typeof host.startHost = (settings, disk, clock) => {
-      quorums.see(settings.config.id, kernel.recover(settings.config, disk).state);
-      return host.startHost(settings, disk, clock);
-    };
-    const stepHost: typeof host.stepHost = (settings, state, input, clock) => {
-      const result = host.stepHost(settings, state, input, clock);
-      for (const step of result.steps) quorums.see(settings.config.id, step.state);
-      return result;
-    };
-    randomRun({ ...host, startHost, stepHost }, seed, 400);
-    expect([...quorums.broken], `seed ${seed}`).toEqual([]);
-    for (const it of quorums.reached) reached.add(it);
-  }
-  expect([...reached]).toContain("a live quorum of 2");
+const TIMEOUT: Event = { kind: "election-timeout" };
+/** With one entry in each message, a newcomer can have a part of its leader's log. */
+const configOf = (id: string) =>
+  kernelConfig(id, { preVote: false, checkQuorum: false, maxEntriesPerMessage: 1 });
+const changeTo = (...voters: string[]): Event => ({
+  kind: "propose-configuration",
+  voters,
+  learners: [],
+  force: true,
 });
 
-/** Hosts whose writes end at once. */
+/** Hosts whose writes end at once. After each step, each set of servers is tried as `live`. */
 class Script {
-  readonly quorums = new LiveQuorums();
-  readonly #states = new Map<string, kernel.State>();
+  /** The false clauses, for sets that start apart and for those that do not. */
+  readonly broken = new Set<string>();
+  readonly brokenWithoutAssumption = new Set<string>();
+  /** How often each situation has met the premises. */
+  readonly reached: Record<string, number> = {};
+  readonly #ids: readonly string[];
+  readonly #founding: Founding;
+  #run: Run;
+  #informed: Turn;
 
-  constructor(members: Readonly<Record<string, kernel.Configuration>>) {
-    for (const [id, first] of Object.entries(members)) {
-      const { state } = kernel.recover(configOf(id), kernel.initialDurable(first));
-      this.#states.set(id, state);
-      this.quorums.see(id, state);
-    }
+  /** The servers `newcomers` start without voters, and all other `ids` with the `founders`. */
+  constructor(ids: readonly string[], founders: Configuration, newcomers: readonly string[] = []) {
+    const members = (id: string) => (newcomers.includes(id) ? noConfiguration : founders);
+    this.#ids = ids;
+    this.#founding = { founders, members, noTurn: {} as Turn };
+    this.#run = firstRun(this.#founding, []);
+    for (const id of ids) this.#run = EVENTS.start(this.#run, id, configOf(id))!;
+    for (const id of ids) this.#run = EVENTS.write(this.#run, id)!;
+    this.#informed = this.#run.cluster.turn(founders.voters[0]!, 0);
+    this.#check();
   }
 
+  stateOf = (id: string) => stateOf(this.#run.cluster, id);
+
   /** Runs an event, and all that follows from it. Messages that do not `arrive` are lost. */
-  run(id: string, event: kernel.Event, arrive = (_: kernel.Message) => true): this {
-    const queue: [string, kernel.Event][] = [[id, event]];
-    for (const [to, next] of queue) {
-      for (const effect of this.#step(to, next)) {
-        if (effect.kind === "persist") queue.push([to, { ...effect, kind: "persisted" }]);
-        if (effect.kind === "send" && arrive(effect.message))
-          queue.push([effect.message.to, { kind: "message", message: effect.message }]);
-      }
+  run(id: string, event: Event, arrives = (_: Message) => true): this {
+    const queue: [string, Event, number][] = [[id, event, 0]];
+    for (const [to, next, reported] of queue) {
+      const turn = this.#step(to, next, reported);
+      const number = this.#run.cluster.lastTurn(to);
+      const write = writeOf(turn);
+      if (write !== null) queue.push([to, { ...write, kind: "persisted" }, number]);
+      turn.effects.forEach((effect, position) => {
+        if (!("message" in effect) || !arrives(effect.message)) return;
+        this.#run = EVENTS.send(this.#run, to, number, position)!;
+        queue.push([effect.message.to, { kind: "message", message: effect.message }, 0]);
+      });
     }
     return this;
   }
 
-  #step(id: string, event: kernel.Event): readonly kernel.Effect[] {
-    const { state, effects } = kernel.step(configOf(id), this.#states.get(id)!, event);
-    this.#states.set(id, state);
-    this.quorums.see(id, state);
-    return effects;
+  restart(id: string): void {
+    const down = EVENTS.crash(this.#run, id)!;
+    this.#run = EVENTS.write(EVENTS.start(down, id, configOf(id))!, id)!;
+    this.#check();
+  }
+
+  #step(id: string, event: Event, reported: number): Turn {
+    const before = this.stateOf(id);
+    this.#run = EVENTS.write(EVENTS.step(this.#run, id, event, reported)!, id)!;
+    const turn = this.#run.cluster.turn(id, this.#run.cluster.lastTurn(id));
+    if (turn.state.commitIndex > this.#informed.state.commitIndex) this.#informed = turn;
+    const keys = ["log", "commitIndex", "blocksCandidate"] as const;
+    if (keys.some((key) => before[key] !== turn.state[key])) this.#check();
+    return turn;
+  }
+
+  #check(): void {
+    const { config, state } = this.#informed;
+    const committed = state.configurations[committedPosition(state)]!.configuration;
+    const cluster = this.#remembered();
+    for (let bits = 1; bits < 2 ** this.#ids.length; bits++) {
+      const live = this.#ids.filter((_, position) => (bits >> position) & 1);
+      const isAssumed = this.#ids.every((id) => startsApart(this.#founding, live, id));
+      const broken = isAssumed ? this.broken : this.brokenWithoutAssumption;
+      for (const best of live) {
+        for (const voter of live) {
+          const clauses = properties({ cluster, live }, config, state, committed, best, voter);
+          for (const name of falseIn(clauses)) broken.add(name);
+          if (isAssumed && "voterGrantsOrJoinsIn" in clauses) this.#count(cluster, best, voter);
+        }
+      }
+    }
+  }
+
+  /** The present cluster with its answers looked up once, because each walks the whole run. */
+  #remembered(): Run["cluster"] {
+    const { cluster } = this.#run;
+    const wasIn = cluster.wasIn(this.#informed.config, this.#informed.state);
+    const servers = new Map(
+      this.#ids.map((id) => {
+        const lastTurn = cluster.lastTurn(id);
+        return [id, { isUp: cluster.isUp(id), lastTurn, turn: cluster.turn(id, lastTurn) }];
+      }),
+    );
+    return {
+      ...cluster,
+      wasIn: () => wasIn,
+      isUp: (id) => servers.get(id)!.isUp,
+      lastTurn: (id) => servers.get(id)!.lastTurn,
+      turn: (id) => servers.get(id)!.turn,
+    };
+  }
+
+  #count(cluster: Run["cluster"], best: string, voter: string): void {
+    const [own, asked] = [stateOf(cluster, best), stateOf(cluster, voter)];
+    const { index, configuration } = latest(own);
+    const isNeeded = isVoter(configuration, voter);
+    const situations = {
+      "a voter is asked": isNeeded,
+      "the candidate's change is committed": index > 0 && index <= cluster.requests.committed,
+      "a voter knows no voters": isNeeded && !knowsVoters(asked),
+      "a voter knows no voters, but has entries":
+        isNeeded && !knowsVoters(asked) && last(asked) > 0,
+      "a voter must join in": isNeeded && !isGoodEnough(own, asked),
+      "the candidate is a newcomer": this.#founding.members(best).voters.length === 0,
+      "the candidate has joined in": !isVoter(configuration, best) && own.blocksCandidate === true,
+      "the candidate is leaving": !isVoter(configuration, best) && own.blocksCandidate !== true,
+    };
+    for (const [name, holds] of Object.entries(situations))
+      if (holds) this.reached[name] = (this.reached[name] ?? 0) + 1;
   }
 }
 
-const configOf = (id: string) => kernel.kernelConfig(id, { preVote: false, checkQuorum: false });
-const TIMEOUT = { kind: "election-timeout" } as const;
-const changeTo = (...voters: string[]) =>
-  ({ kind: "propose-configuration", voters, learners: [], force: true }) as const;
+/** Three founders and a newcomer, with lost messages, changes, snapshots and restarts. */
+function randomScript(seed: number): Script {
+  const random = randomNumbers(seed);
+  const oneOf = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!;
+  const ids = ["a", "b", "c", "d"];
+  const founders = { voters: ["a", "b", "c"], outgoingVoters: [], learners: [] };
+  const script = new Script(ids, founders, ["d"]);
+  for (let move = 0; move < 16; move++) {
+    const id = oneOf(ids);
+    const leader = ids.find((it) => script.stateOf(it).role.kind === "leader");
+    const share = oneOf([1, 0.8, 0.5]);
+    const arrives = () => random() < share;
+    const choice = random();
+    if (leader === undefined || choice < 0.15) script.run(id, TIMEOUT, arrives);
+    else if (choice < 0.25) script.restart(id);
+    else if (choice < 0.35)
+      script.run(id, { kind: "snapshot-taken", lastIndex: script.stateOf(id).commitIndex });
+    else if (choice < 0.6) script.run(leader, { kind: "heartbeat-timeout" }, arrives);
+    else script.run(leader, changeTo(...ids.filter(() => random() < 0.7)), arrives);
+  }
+  return script;
+}
+
+it("holds in random runs, which often meet its premises, also with a newcomer", () => {
+  const reached: Record<string, number> = {};
+  for (let seed = 0; seed < 20; seed++) {
+    const script = randomScript(seed);
+    expect([...script.broken], `seed ${seed}`).toEqual([]);
+    for (const [name, times] of Object.entries(script.reached))
+      reached[name] = (reached[name] ?? 0) + times;
+  }
+  const often = Object.keys(reached).filter((name) => reached[name]! >= 100);
+  expect(often).toEqual(
+    expect.arrayContaining([
+      "a voter is asked",
+      "the candidate's change is committed",
+      "a voter knows no voters",
+      "a voter knows no voters, but has entries",
+      "the candidate is a newcomer",
+    ]),
+  );
+});
 
 /** Only a has the change that makes d a voter, and only d has an entry of the next leader. */
-function strandedPromotion(startsWithFounders: boolean) {
+function strandedPromotion(newcomers: readonly string[]): Script {
   const founders = { voters: ["a", "b", "c"], outgoingVoters: [], learners: ["d"] };
-  const d = startsWithFounders ? founders : kernel.noConfiguration;
-  return new Script({ a: founders, b: founders, c: founders, d })
+  return new Script(["a", "b", "c", "d"], founders, newcomers)
     .run("a", TIMEOUT)
     .run("a", changeTo("a", "d"), () => false)
     .run("b", TIMEOUT, ({ kind, to }) => to === "d" || (kind.includes("vote") && to !== "a"))
     .run("c", TIMEOUT, ({ to }) => to === "a")
-    .run("a", TIMEOUT, ({ to }) => to === "d").quorums;
+    .run("a", TIMEOUT, ({ to }) => to === "d");
 }
 
 it("a learner that blocks the best candidate joins in, and is then the best", () => {
-  const outcome = strandedPromotion(true);
-  expect([...outcome.broken]).toEqual([]);
-  expect([...outcome.reached]).toEqual(
-    expect.arrayContaining(["a voter must join in", "the best candidate has joined in"]),
+  const script = strandedPromotion([]);
+  expect([...script.broken]).toEqual([]);
+  expect(Object.keys(script.reached)).toEqual(
+    expect.arrayContaining(["a voter must join in", "the candidate has joined in"]),
   );
 });
 
 it("a founding learner that starts without voters breaks assumption and statement", () => {
-  expect([...strandedPromotion(false).broken]).toEqual(["voterGrantsOrJoinsIn"]);
+  const script = strandedPromotion(["d"]);
+  expect([...script.broken]).toEqual([]);
+  expect([...script.brokenWithoutAssumption]).toEqual(["voterGrantsOrJoinsIn"]);
+});
+
+it("a newcomer that has the entries before its change, but not the change, blocks nobody", () => {
+  const founders = { voters: ["a"], outgoingVoters: [], learners: [] };
+  const script = new Script(["a", "d"], founders, ["d"]);
+  // A message with the change arrives only while d must reject it.
+  const keepsTheChangeOut = (m: Message) =>
+    m.kind !== "append-entries-request" ||
+    m.prevLogIndex > last(script.stateOf("d")) ||
+    m.entries.every(({ index }) => index < 2);
+  script.run("a", TIMEOUT).run("a", changeTo("a", "d"), keepsTheChangeOut);
+  expect([...script.broken]).toEqual([]);
+  expect(script.reached).toHaveProperty("a voter knows no voters, but has entries");
 });
 
 it("a leader that alone has its own removal is the best candidate", () => {
   const founders = { voters: ["a", "b"], outgoingVoters: [], learners: [] };
-  const lacksTheRemoval = (m: kernel.Message) =>
+  const lacksTheRemoval = (m: Message) =>
     m.kind !== "append-entries-request" || m.entries.every(({ index }) => index < 3);
-  const outcome = new Script({ a: founders, b: founders })
+  const script = new Script(["a", "b"], founders)
     .run("a", TIMEOUT)
-    .run("a", changeTo("b"), lacksTheRemoval).quorums;
-  expect([...outcome.broken]).toEqual([]);
-  expect([...outcome.reached]).toContain("the best candidate is leaving");
+    .run("a", changeTo("b"), lacksTheRemoval);
+  expect([...script.broken]).toEqual([]);
+  expect(script.reached).toHaveProperty("the candidate is leaving");
 });

@@ -35,7 +35,7 @@ import {
 import { isBehind } from "../model/facts.ts";
 import { ALL, byVoters, have, lemma, type Model, unfold, value } from "../tactics.ts";
 import { lastCommittedTerm } from "./changes.ts";
-import { type Ghost, type Hypothesis, probeWith, recallTurn } from "./invariant.ts";
+import { type Ghost, type Hypothesis, probeWith } from "./invariant.ts";
 import { BeginsRight, IsNotAhead } from "./newcomers.ts";
 
 const isKnown = (model: Model, config: KernelConfig, state: State): boolean =>
@@ -135,8 +135,9 @@ export function concludes(
     });
   const recall = (id: ServerId): void => {
     const turn = cluster.lastTurn(id);
+    const { config: settings, state } = cluster.turn(id, turn);
     before(probeWith({ id, turn, newcomer: id }));
-    recallTurn(inner, id, turn);
+    inner.before(probeOf({ id, turnNumber: turn, laterTurn: turn, config: settings, state }));
   };
   // The properties read the end of each live log, so they are defined only if each has one.
   const hasALog = (id: ServerId): boolean =>

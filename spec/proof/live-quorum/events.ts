@@ -16,14 +16,7 @@ import { logsBeginWithFoundingEntryHolds } from "../model/fact-lemmas.ts";
 import { type Inner, take } from "../system/inner.ts";
 import { any, byRecover, byVoters, fold, type Model, unfold } from "../tactics.ts";
 import { NoChangeIsAhead, sameLogsPutNoChangeAhead, stepPutsNoChangeAhead } from "./changes.ts";
-import {
-  type Ghost,
-  type Hypothesis,
-  isLiveNewcomer,
-  type Probe,
-  probeWith,
-  recallTurn,
-} from "./invariant.ts";
+import { type Ghost, type Hypothesis, isLiveNewcomer, type Probe, probeWith } from "./invariant.ts";
 import {
   firstStartHasNewcomerFacts,
   newcomerFactsStayTrue,

@@ -6,7 +6,6 @@ import { at } from "../../statement/logic.ts";
 import { isSame } from "../../statement/primitives.ts";
 import type { Run } from "../../statement/progress/live-quorum.ts";
 import { hasVoter } from "../../statement/voters.ts";
-import { probeOf } from "../cluster/ghost.ts";
 import { within } from "../cluster/predicates.ts";
 import type { Inner } from "../system/inner.ts";
 import { any } from "../tactics.ts";
@@ -105,10 +104,4 @@ function sameCluster(a: Cluster, b: Cluster, probe: Probe): Clauses {
 export function probeWith(fields: Partial<Probe>): Probe {
   const values = { message: any("Message"), config: any("Config"), state: any("State") };
   return { id: "", turn: 0, position: 0, newcomer: "", ...values, ...fields };
-}
-
-/** Learns the invariant of the inner cluster for a turn of `id`. */
-export function recallTurn({ state: cluster, before }: Inner, id: ServerId, turn: number): void {
-  const { config, state } = cluster.turn(id, turn);
-  before(probeOf({ id, turnNumber: turn, laterTurn: turn, config, state }));
 }

@@ -7,8 +7,9 @@
  * end exists, whatever crashes, lost messages and changes of members came before.
  *
  * Take any list `live` of servers, and any `Founding` of `cluster.ts` in which every name
- * `startsApart`. Begin with `firstRun`, and let any of the `EVENTS` happen. Then each clause of
- * `properties` is true, for all arguments.
+ * `isFounded` and `startsApart`. Begin with `firstRun`, and let any of the `EVENTS` happen. Then
+ * each clause of `properties` is true, for all arguments. `contenders.ts` says which servers
+ * campaign.
  *
  * This is a claim about logs and members at one moment. It does not say that an election is won:
  * a rival, a later term or a leader of the past may still disturb it.
@@ -29,6 +30,7 @@ export interface Run {
 /**
  * Assumed of each server `id`. A *newcomer* is a server that first starts without voters, to be
  * added later. No live newcomer is a founding voter, or among the first members of `id`.
+ * For a server that never starts, take first members that list nobody.
  *
  * Listing d as a learner when a, b and c found the cluster, but starting d without voters, would
  * break this. A leader could then send d entries that do not tell it who the voters are.
