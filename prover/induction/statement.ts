@@ -33,6 +33,11 @@ export interface Statement extends Texts {
    * If the statement says "there is such a value", that is the second parameter of `properties`.
    */
   readonly witness?: Kind;
+  /**
+   * A statement may export several `CLAIMS` in place of `properties`, to be proved one by one. This
+   * is the one to prove. The rule refuses a statement with a claim that is not `among` these.
+   */
+  readonly claim?: { readonly name: string; readonly among: readonly string[] };
   /** The further parameters of `properties`. */
   readonly properties: string;
 

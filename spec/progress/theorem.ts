@@ -4,7 +4,6 @@ import { forwardedBy, roundOf } from "../contract/reads.ts";
 import {
   type Clauses,
   each,
-  entry,
   isQuorum,
   isReordered,
   last,
@@ -14,7 +13,8 @@ import {
   targetOf,
 } from "../contract/terms.ts";
 import { isSound } from "../contract/well-formed.ts";
-import { at, some, sum, sumsAreExact } from "../statement/logic.ts";
+import { at, some } from "../statement/logic.ts";
+import { fit } from "../statement/progress/commands.ts";
 import { campaigns, isVoter } from "../statement/progress/contenders.ts";
 import { hasCommittedInTerm, hearsLeader, type Scene, tracksContact } from "./terms.ts";
 
@@ -91,14 +91,6 @@ export function timersStart(config: KernelConfig, n: State, effects: readonly Ef
   };
 }
 
-/** The characters of the commands that are not committed. */
-export function uncommittedChars(s: State): number {
-  return sum(s.commitIndex, last(s), (k) => {
-    const { payload } = entry(s, k + 1);
-    return payload.kind === "command" ? payload.command.length : 0;
-  });
-}
-
 /** A leader that does not hand over appends what is proposed, but at the limits named here. */
 export function acceptance(scene: Scene, n: State): Clauses {
   const { config, s, event } = scene;
@@ -125,17 +117,6 @@ export function limits(options: Partial<KernelConfig> | undefined, config: Kerne
       config.preVote === (options?.preVote ?? true) &&
       config.checkQuorum === (options?.checkQuorum ?? true),
   };
-}
-
-function fit(config: KernelConfig, s: State, commands: readonly string[]): boolean {
-  const waiting = uncommittedChars(s);
-  const chars = sum(0, commands.length, (k) => at(commands, k).length);
-  return (
-    sumsAreExact() &&
-    commands.length > 0 &&
-    each(commands, (it) => it.length <= config.maxCommandChars) &&
-    (waiting + chars <= config.maxUncommittedChars || (waiting === 0 && commands.length === 1))
-  );
 }
 
 function isPeer({ role }: State, id: ServerId, holds: (peer: Peer) => boolean): boolean {

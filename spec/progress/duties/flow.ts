@@ -3,8 +3,8 @@ import type { KernelConfig, Peer, State } from "../../../kernel/index.ts";
 import { roundOf, waitingIn } from "../../contract/reads.ts";
 import { type Clauses, each, excludes, latest, leads } from "../../contract/terms.ts";
 import { at, some, sumsAreExact } from "../../statement/logic.ts";
+import { uncommittedChars } from "../../statement/progress/commands.ts";
 import { hasCommittedInTerm, peersOf, type Watch } from "../terms.ts";
-import { uncommittedChars } from "../theorem.ts";
 import { haveOrigins, isPlain } from "./messages.ts";
 
 /** Every step may assume this, because `recover` throws for an empty `id`. */

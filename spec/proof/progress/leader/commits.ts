@@ -1,5 +1,6 @@
-/** A leader commits an entry in the very step in which the last server of a quorum gets it. */
-import type { Peer, ServerId } from "../../../kernel/index.ts";
+/** A leader appends a command at once, and commits it once the last server of a quorum has it. */
+
+import type { Peer, ServerId } from "../../../../kernel/index.ts";
 import {
   base,
   entry,
@@ -9,15 +10,18 @@ import {
   leads,
   sameMembers,
   termAt,
-} from "../../contract/terms.ts";
-import { peersOf } from "../../progress/terms.ts";
-import { commitsInTime } from "../../statement/catch-up.ts";
-import { at, first } from "../../statement/logic.ts";
-import { after, isCurrentState, mayStep } from "../cluster/predicates.ts";
-import { memoryAgreesWithHistory, storedIsWithinLeadersLog } from "../model/fact-lemmas.ts";
-import { fold, have, lemma, predicate, unfold, value } from "../tactics.ts";
-import { knowPremises } from "./steps.ts";
-import { byDuties, byFlow } from "./tactics.ts";
+} from "../../../contract/terms.ts";
+import { peersOf } from "../../../progress/terms.ts";
+import { at, first } from "../../../statement/logic.ts";
+import { acceptsWhatFits, commitsInTime } from "../../../statement/progress/commands.ts";
+import { after, isCurrentState, mayStep } from "../../cluster/predicates.ts";
+import {
+  memoryAgreesWithHistoryHolds,
+  storedIsWithinLeadersLogHolds,
+} from "../../model/fact-lemmas.ts";
+import { any, fold, have, lemma, predicate, unfold, value } from "../../tactics.ts";
+import { knowPremises } from "../common.ts";
+import { byDuties, byFlow } from "../tactics.ts";
 
 export const CommitsInTime = predicate({
   takes: "Name State Members Int",
@@ -56,8 +60,8 @@ export const stepCommitsInTime = lemma({
         // Nobody has stored a new entry.
         const member = value(() => at(up.voters, 0));
         watch(member, "winnerDuties");
-        memoryAgreesWithHistory(model, config.id, state.currentTerm);
-        storedIsWithinLeadersLog(model, member, state.currentTerm);
+        memoryAgreesWithHistoryHolds(model, config.id, state.currentTerm);
+        storedIsWithinLeadersLogHolds(model, member, state.currentTerm);
         return;
       }
       have(() => termAt(state, index) === state.currentTerm && latest(state).index <= index);
@@ -72,5 +76,16 @@ export const stepCommitsInTime = lemma({
       watch(latecomer, "peerDuties leaderDuties");
       watch(laggard(latecomer), "peerDuties");
     });
+  },
+});
+
+export const leaderAcceptsWhatFits = lemma({
+  takes: "Model Config State Event",
+  given: (model, config, state, event) => mayStep(model, config, state, event),
+  shows: (_model, config, state, event) =>
+    acceptsWhatFits({ config, state, event, next: after(config, state, event) }),
+  proof(model, config, state, event) {
+    knowPremises(model, config, state, event);
+    byDuties(model, config, state, event, "", 0, any("Members"), -1, "invariant rules acceptance");
   },
 });

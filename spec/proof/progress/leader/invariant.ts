@@ -2,26 +2,17 @@
  * While a wait is on, the ghost follows one thing that is due, and knows how many rounds can pass
  * after it. A heartbeat and two round trips take five rounds, and lower the peer's rank.
  */
-import type { Configuration, Message, ServerId } from "../../../kernel/index.ts";
-import { type Clauses, last, leads } from "../../contract/terms.ts";
-import { longestWait, type Run, stateOf } from "../../statement/catch-up.ts";
-import type { Cluster } from "../../statement/cluster.ts";
-import { at } from "../../statement/logic.ts";
-import { isSame } from "../../statement/primitives.ts";
-import { within } from "../cluster/predicates.ts";
-import type { Inner } from "../system/inner.ts";
+
+import type { Configuration, Message, ServerId } from "../../../../kernel/index.ts";
+import { type Clauses, last, leads } from "../../../contract/terms.ts";
+import { isSame } from "../../../statement/primitives.ts";
+import { GAP_GROWS_UNTIL, roundsToGain } from "../../../statement/progress/catch-up.ts";
+import type { Run } from "../../../statement/progress/index.ts";
+import { type Rounds, stateOf } from "../../../statement/progress/rounds.ts";
+import type { Inner } from "../../system/inner.ts";
+import { IsSound, isBetween, ofRounds, PLACE, type Place } from "../common.ts";
 import { CommitsInTime } from "./commits.ts";
-import {
-  IsSound,
-  isBetween,
-  isGain,
-  isNews,
-  isQuestion,
-  isSure,
-  isTransfer,
-  type Pace,
-  Tracks,
-} from "./steps.ts";
+import { isGain, isNews, isQuestion, isSure, isTransfer, type Pace, Tracks } from "./steps.ts";
 
 /** What the wait needs next. Each of the first five leads to the one after it, and so does SURE. */
 export const TIMER = 0;
@@ -46,40 +37,47 @@ export interface Chase {
   readonly transfer: Message;
 }
 
-export interface Probe {
-  readonly id: ServerId;
-  readonly turn: number;
-  readonly position: number;
-  readonly message: Message;
-  readonly up: Configuration;
+export interface Probe extends Place {
+  readonly quorum: Configuration;
   readonly index: number;
 }
 
+/** A leader and one follower, in a run. The follower lacks `gap` entries in this `term`. */
+export interface Pair extends Rounds {
+  readonly leader: ServerId;
+  readonly follower: ServerId;
+  readonly wait: { readonly term: number; readonly gap: number };
+}
+
+export const pairOf = (run: Run): Pair => ({
+  ...run,
+  leader: run.server,
+  follower: run.other,
+  wait: run.catchUp,
+});
+
 const PACE = { tier: "Int", match: "Int", next: "Int" };
 export const GHOST = { pace: PACE, stage: "Int", token: "Message", transfer: "Message" };
-const PLACE = { id: "Name", turn: "Int", position: "Int" };
-export const PROBE = { ...PLACE, message: "Message", up: "Members", index: "Int" };
+export const PROBE = { ...PLACE, quorum: "Members", index: "Int" };
 
 export function invariant(run: Run, ghost: Ghost, probe: Probe): Clauses {
-  const { cluster, leader, follower, round, wait } = run;
+  const { cluster, server: leader, other: follower, round, catchUp: wait } = run;
   const { pace, transfer } = ghost;
   const [state, isUp] = [stateOf(cluster, leader), cluster.isUp(leader)];
-  const isNear = (due: number): boolean =>
-    due === 0 || (due > 0 && due <= round + 1 && (due >= round || run.wasLate(probe.message)));
+  const isLive = follower !== leader && run.up.voters.includes(follower);
   const isOn = wait.isOn && cluster.history.areFirstMembersSound && !run.wasLate(ghost.token);
-  const due = dueOf(run, ghost);
+  const pair = pairOf(run);
+  const due = dueOf(pair, ghost);
   return {
-    ...sameCluster(cluster, ghost.inner.state, probe),
-    dues:
-      round >= 0 &&
-      isNear(run.heartbeat) &&
-      isNear(run.arrival(probe.message)) &&
-      isNear(run.report(probe.message)),
+    ...ofRounds(run, ghost.inner, probe),
+    acceptsCommands: run.acceptsCommands,
+    timerIsInTime: !wait.isOn || run.heartbeat >= round,
     tracks: !isUp || Tracks(state, follower, pace.tier, pace.match, pace.next),
-    commits: !isUp || CommitsInTime(leader, state, probe.up, probe.index),
+    commits: !isUp || CommitsInTime(leader, state, probe.quorum, probe.index),
     timerRuns: !isUp || !leads(state) || run.heartbeat > 0,
     reportIsDue:
       !isUp ||
+      !isLive ||
       pace.tier !== 3 ||
       (run.report(transfer) > 0 &&
         isTransfer(pace, transfer) &&
@@ -88,7 +86,7 @@ export function invariant(run: Run, ghost: Ghost, probe: Probe): Clauses {
       !wait.isOn ||
       (isUp &&
         cluster.isUp(follower) &&
-        leader !== follower &&
+        isLive &&
         leads(state) &&
         state.currentTerm === wait.term &&
         stateOf(cluster, follower).currentTerm <= wait.term),
@@ -97,19 +95,19 @@ export function invariant(run: Run, ghost: Ghost, probe: Probe): Clauses {
       (pace.tier >= 0 &&
         pace.match === wait.stored &&
         pace.match < last(state) &&
-        (round > 15 || wait.gap === last(state) - wait.stored)),
+        (round > GAP_GROWS_UNTIL || wait.gap === last(state) - wait.stored)),
     isDue: !isOn || due > 0,
-    token: !isOn || isItsToken(run, ghost),
-    time: !isOn || due + roundsAfter(run, ghost) <= longestWait(wait),
+    token: !isOn || isItsToken(pair, ghost),
+    time: !isOn || due + roundsAfter(pair, ghost) <= roundsToGain(wait.gap),
   };
 }
 
-export function dueOf(run: Run, { stage, token }: Chase): number {
+export function dueOf(run: Pair, { stage, token }: Chase): number {
   if (stage === TIMER) return run.heartbeat;
   return stage === REPORT ? run.report(token) : run.arrival(token);
 }
 
-export function isItsToken({ leader, follower, wait }: Run, ghost: Chase): boolean {
+export function isItsToken({ leader, follower, wait }: Pair, ghost: Chase): boolean {
   const { stage, token, pace } = ghost;
   if (stage === REPORT) return pace.tier === 3 && isSame(token, ghost.transfer);
   if (stage < SURE && pace.tier === 3) return false;
@@ -124,39 +122,10 @@ export function isItsToken({ leader, follower, wait }: Run, ghost: Chase): boole
   return stage === GAIN && isBack && isGain(pace, token);
 }
 
-export function roundsAfter({ wait: { gap } }: Run, { stage, pace }: Chase): number {
+export function roundsAfter({ wait: { gap } }: Pair, { stage, pace }: Chase): number {
   if (stage === SURE || stage === GAIN) return GAIN - stage;
   const { tier, match, next } = pace;
   const above = gap + tier + (tier === 3 && next > match + 1 ? 1 : 0);
   const rank = tier === 0 ? 0 : tier === 1 ? next - match : above;
   return (stage === REPORT ? NEWS : NEWS - stage) + 5 * rank + 2;
-}
-
-/** The two clusters agree in all that their events read. */
-export function sameCluster(
-  a: Cluster,
-  b: Cluster,
-  { id, turn, position, message }: Omit<Probe, "up" | "index">,
-): Clauses {
-  const [one, other] = [a.turn(id, turn), b.turn(id, turn)];
-  return {
-    sameServer:
-      a.isUp(id) === b.isUp(id) &&
-      a.lastTurn(id) === b.lastTurn(id) &&
-      a.lastDurable(id) === b.lastDurable(id) &&
-      a.machine(id).turn === b.machine(id).turn &&
-      a.machine(id).position === b.machine(id).position &&
-      a.clocks.now(id) === b.clocks.now(id) &&
-      isSame(a.disk(id), b.disk(id)),
-    sameTurn:
-      isSame(one.config, other.config) &&
-      isSame(one.state, other.state) &&
-      one.effects.length === other.effects.length &&
-      (!within(position, one.effects) ||
-        isSame(at(one.effects, position), at(other.effects, position))),
-    sameNetwork: a.wasSent(message) === b.wasSent(message),
-    sameFounding:
-      a.history.areFirstMembersSound === b.history.areFirstMembersSound &&
-      isSame(a.history.firstMembers(id), b.history.firstMembers(id)),
-  };
 }

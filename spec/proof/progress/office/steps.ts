@@ -1,21 +1,16 @@
 /** What the duties say of one step of the leader, of one of its followers, and of any server. */
-import { type Event, type Message, type ServerId, step } from "../../../kernel/index.ts";
-import { each, leads } from "../../contract/terms.ts";
-import { fitsItsReceiver } from "../../progress/arrivals.ts";
-import { peerIn } from "../../progress/terms.ts";
-import { at, first } from "../../statement/logic.ts";
-import { knowsTrueLeader } from "../../statement/notices.ts";
-import {
-  deposes,
-  follows,
-  isBacked,
-  isInOffice,
-  isThreat,
-  starts,
-} from "../../statement/office.ts";
-import { does, IsSound, isBetween, knowPremises } from "../catch-up/steps.ts";
-import { byDuties, byFlow, deedAt } from "../catch-up/tactics.ts";
-import { knowState, lastTermOf, recallServer } from "../cluster/monotonicity.ts";
+
+import { type Event, type Message, type ServerId, step } from "../../../../kernel/index.ts";
+import { each, leads } from "../../../contract/terms.ts";
+import { fitsItsReceiver } from "../../../progress/arrivals.ts";
+import { peerIn } from "../../../progress/terms.ts";
+import { at, first } from "../../../statement/logic.ts";
+import { knowsTrueLeader } from "../../../statement/notices.ts";
+import { storedBy } from "../../../statement/progress/catch-up.ts";
+import { deposes, follows, isBacked, isInOffice } from "../../../statement/progress/office.ts";
+import { isThreat } from "../../../statement/progress/rivals.ts";
+import { starts } from "../../../statement/progress/rounds.ts";
+import { knowState, lastTermOf, recallServer } from "../../cluster/monotonicity.ts";
 import {
   after,
   isCurrentState,
@@ -23,9 +18,14 @@ import {
   mayStep,
   messageAt,
   sendsAt,
-} from "../cluster/predicates.ts";
-import { atMostOneLeaderPerTerm, logsBeginWithFoundingEntry } from "../model/fact-lemmas.ts";
-import { any, byStep, fold, have, lemma, predicate, unfold, value } from "../tactics.ts";
+} from "../../cluster/predicates.ts";
+import {
+  atMostOneLeaderPerTermHolds,
+  logsBeginWithFoundingEntryHolds,
+} from "../../model/fact-lemmas.ts";
+import { any, byStep, fold, have, lemma, predicate, unfold, value } from "../../tactics.ts";
+import { does, IsSound, isBetween, knowPremises } from "../common.ts";
+import { byDuties, byFlow, deedAt } from "../tactics.ts";
 
 export const IsBacked = predicate({
   takes: "Name State Members",
@@ -43,6 +43,9 @@ export const isBeat = (it: Message, from: ServerId, to: ServerId, term: number):
 
 export const isEcho = (it: Message, from: ServerId, to: ServerId, term: number): boolean =>
   it.kind === "heartbeat-response" && isBetween(it, from, to, term) && IsSound(it);
+
+export const commitIn = (it: Message): number =>
+  it.kind === "heartbeat-request" ? it.leaderCommit : -1;
 
 export const isElectionTimeout = ({ kind }: Event): boolean => kind === "election-timeout";
 
@@ -94,10 +97,13 @@ export const leaderHearsItsFollower = lemma({
     const [next, term] = [after(config, state, event), state.currentTerm];
     const hears = event.kind === "message" && isEcho(event.message, id, config.id, term);
     const knows = HasHeard(state, id) && !isElectionTimeout(event);
+    const isItsBeat = (it: Message): boolean =>
+      isBeat(it, config.id, id, term) &&
+      commitIn(it) === Math.min(state.commitIndex, storedBy(id, state));
     return {
       beats:
         event.kind !== "heartbeat-timeout" ||
-        does("beat", [config, state, event], [id, 0], (it) => isBeat(it, config.id, id, term)),
+        does("beat", [config, state, event], [id, 0], isItsBeat),
       notes: !(hears || knows) || HasHeard(next, id),
     };
   },
@@ -135,23 +141,37 @@ export const followerKeepsItsLeader = lemma({
   },
 });
 
-/** A follower answers a heartbeat of its leader, and restarts both of its timers. */
+export const commitNeverFalls = lemma({
+  takes: "Model Config State Event",
+  given: (model, config, state, event) => mayStep(model, config, state, event),
+  shows: (_model, config, state, event) =>
+    after(config, state, event).commitIndex >= state.commitIndex,
+  proof(model, config, state, event) {
+    knowPremises(model, config, state, event);
+    byStep(model, config, state, event, -1, "rules");
+  },
+});
+
+/** A server follows and answers a heartbeat of the leader of `term`, and restarts both timers. */
 export const heartbeatRestartsTimers = lemma({
-  takes: "Model Config State Event Name",
-  given: (model, config, state, event, leader) =>
+  takes: "Model Config State Event Name Int",
+  given: (model, config, state, event, leader, term) =>
     event.kind === "message" &&
-    isBeat(event.message, leader, config.id, state.currentTerm) &&
+    isBeat(event.message, leader, config.id, term) &&
+    state.currentTerm <= term &&
     isCurrentState(model, config, state) &&
     mayStep(model, config, state, event) &&
     MessageIsTrue(model, event.message) &&
     knowsTrueLeader(model, state) &&
-    model.hasLed(leader, state.currentTerm) &&
+    model.hasLed(leader, term) &&
     leader !== config.id &&
     (config.preVote || config.checkQuorum),
-  shows(_model, config, state, event, leader) {
-    const { effects } = step(config, state, event);
-    const fits = (it: Message): boolean => isEcho(it, config.id, leader, state.currentTerm);
+  shows(_model, config, state, event, leader, term) {
+    const { state: next, effects } = step(config, state, event);
+    const fits = (it: Message): boolean => isEcho(it, config.id, leader, term);
     return {
+      follows: follows(next, term),
+      learns: event.kind !== "message" || next.commitIndex >= commitIn(event.message),
       answers: does("echo", [config, state, event], ["", 0], fits),
       waitsAnew: starts(effects, "election") && starts(effects, "minimum-election"),
     };
@@ -164,8 +184,9 @@ export const heartbeatRestartsTimers = lemma({
     unfold(MessageIsTrue, model, message);
     unfold(IsSound, message);
     recallServer(model, config, state, message.term);
-    logsBeginWithFoundingEntry(model, lastTermOf(state));
-    atMostOneLeaderPerTerm(model, leader, state.leaderId ?? "", message.term);
+    logsBeginWithFoundingEntryHolds(model, lastTermOf(state));
+    logsBeginWithFoundingEntryHolds(model, message.term);
+    atMostOneLeaderPerTermHolds(model, leader, state.leaderId ?? "", message.term);
     have(() => fitsItsReceiver(state, message, 0));
     knowPremises(model, config, state, event);
     byFlow(config, state, "", any("Members"));

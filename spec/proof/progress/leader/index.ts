@@ -1,4 +1,5 @@
-/** The proof of `spec/statement/catch-up.ts`. A mistake here makes a condition fail. */
+/** The proof of the claim `leader`. A mistake here makes a condition fail. */
+export { IsSound } from "../common.ts";
 export * from "./commits.ts";
 export * from "./events.ts";
 export * from "./invariant.ts";

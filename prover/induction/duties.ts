@@ -1,8 +1,5 @@
-/** The statements of progress for the rule of induction, and the tactics for the duties. */
+/** The tactics by which the proof of progress learns the duties of a call of the kernel. */
 import { DUTIES } from "../../spec/progress/duties/evaluate.ts";
-import type { Run, Wait } from "../../spec/statement/catch-up.ts";
-import type { Run as Campaign } from "../../spec/statement/election.ts";
-import type { Run as Office } from "../../spec/statement/office.ts";
 import { type Formula, sentence } from "../argument/argument.ts";
 import { exportsOf, that } from "../argument/formulas.ts";
 import { BY_STEP, byRule, proved } from "../argument/grounds.ts";
@@ -10,18 +7,17 @@ import { listOf, recordOf } from "../cluster/values.ts";
 import { STEP } from "../raft/calls.ts";
 import { and, app, eq, implies, le, not, str, type Term, within, ZERO } from "../smt/terms.ts";
 import { rec, refuse, type Value } from "../symbolic/values.ts";
-import { aroundKernel, CLUSTER_STATEMENT } from "./cluster.ts";
+import { aroundKernel } from "./cluster.ts";
 import { Kernel } from "./kernel.ts";
-import { call, type Kind, textOf, wordsIn } from "./kinds.ts";
+import { call, textOf, wordsIn } from "./kinds.ts";
 import type { Exports, Reasoning } from "./reasoning.ts";
-import { CLUSTER, FOUNDING, OF_EVENTS } from "./signature.ts";
-import type { Statement } from "./statement.ts";
+import type { Surroundings } from "./statement.ts";
 
 const { deedsOf, KINDS, moveOf } = exportsOf("spec/progress/duties", "deeds");
 const { flow, hasAName } = exportsOf("spec/progress/duties", "flow");
 const { effectDuties } = exportsOf("spec/progress/duties", "messages");
 const { peerIn, sceneOf } = exportsOf("spec/progress", "terms");
-const { timersRun } = exportsOf("spec/progress", "theorem");
+const { acceptance, timersRun, timersStart } = exportsOf("spec/progress", "theorem");
 
 const BY_FLAGS = byRule("the kernel's cases set a flag exactly if some effect is such a deed");
 
@@ -32,11 +28,19 @@ function dutyTactics(reasoning: Reasoning, kernel: Kernel): Exports {
     const read = rec({ origin: str(""), read: str("") });
     return rec({ peer, read, index, up: recordOf(members).raw("voters") });
   };
-  /** The position of an effect that is a deed of this kind, or -1. No deed depends on `up`. */
+
+  /** The position of an effect that is a deed of this kind, or -1. */
   const deedAt = (kind: string, args: readonly Value[]): Term =>
     (KINDS as readonly string[]).includes(kind)
       ? app(`deed ${kind}`, "Int", kinds.termsOf("Config State Event Name Int", args))
       : refuse(`the deed ${kind}`);
+
+  function byFirstTimers([config, disk]: Value[]): void {
+    reasoning.show(sentence("recover returns", kernel.returns("recover", config, disk)));
+    const result = recordOf(kernel.functions.recover(config, disk));
+    const goal = that(timersStart, config, result.raw("state"), result.raw("effects"));
+    reasoning.grant(goal, proved("recover"));
+  }
 
   function byFlow([config, s, peer, members]: Value[]): void {
     const isDutiful = call(kernel.tactics["isDutiful"], config, s) as Term;
@@ -61,6 +65,7 @@ function dutyTactics(reasoning: Reasoning, kernel: Kernel): Exports {
     const scene = link.record(sceneOf, config, s, event, watchOf(peer, index, members));
     const move = link.record(moveOf, scene, n, did);
     grant(that(timersRun, scene, n, did), ...DUTIES.map((it) => that(it, move)));
+    grant(that(acceptance, scene, n));
 
     const isDeed = (kind: string, place: Term): Term =>
       link.field(link.record(deedsOf, scene, at(place)), kind);
@@ -85,116 +90,15 @@ function dutyTactics(reasoning: Reasoning, kernel: Kernel): Exports {
     reasoning.tactic((...args) => work(kinds.castAll(takes, args)));
   return {
     deedAt: (kind, ...args) => deedAt(textOf(kind), args),
+    byFirstTimers: typed("Config Disk", byFirstTimers),
     byFlow: typed("Config State Name Members", byFlow),
     byDuties: typed("Model Config State Event Name Int Members Int Name", byDuties),
   };
 }
 
-const WAIT: Record<keyof Wait, Kind> = { isOn: "Bool", term: "Int", stored: "Int", gap: "Int" };
-
-const RUN: Record<keyof Run, Kind> = {
-  cluster: CLUSTER,
-  leader: "Name",
-  follower: "Name",
-  round: "Int",
-  arrival: ["Message", "Int"],
-  report: ["Message", "Int"],
-  heartbeat: "Int",
-  wasLate: ["Message", "Bool"],
-  wait: WAIT,
-};
-
-const OF_FOLLOWERS = [
-  "sentMessageIsSound",
-  "followerAnswers",
-  "heartbeatTimerRuns",
-  "leaderDoesItsPart",
-  "memberIsTracked",
-];
-
-export const CATCH_UP_STATEMENT: Statement = {
-  noun: "run",
-  file: "spec/statement/catch-up.ts",
-  reads:
-    /^spec\/(proof\/(catch-up|election|office)\/(?!tactics)|progress\/(terms|theorem|duties\/(?!evaluate|hints)))/,
-  surroundings(reasoning) {
-    const kernel = new Kernel(reasoning);
-    const around = aroundKernel(reasoning, kernel);
-    const tactics = { "spec/proof/catch-up/tactics.ts": dutyTactics(reasoning, kernel) };
-    return { ...around, models: { ...around.models, ...tactics } };
-  },
-  state: RUN,
-  first: { name: "firstRun", takes: { founding: FOUNDING, leader: "Name", follower: "Name" } },
-  events: { begin: "", nextRound: "", ...OF_EVENTS },
-  witness: "Message",
-  properties: "Members Int",
-  proof: "spec/proof/catch-up/index.ts",
-  lemmas: [...OF_FOLLOWERS, "stepCommitsInTime"],
-  inner: CLUSTER_STATEMENT,
-  innerTactics: "spec/proof/system/inner.ts",
-};
-
-const CAMPAIGN: Record<keyof Campaign, Kind> = {
-  cluster: CLUSTER,
-  candidate: "Name",
-  up: "Members",
-  round: "Int",
-  arrival: ["Message", "Int"],
-  ownVote: "Int",
-  wasLate: ["Message", "Bool"],
-  isOn: "Bool",
-};
-
-export const ELECTION_STATEMENT: Statement = {
-  ...CATCH_UP_STATEMENT,
-  file: "spec/statement/election.ts",
-  state: CAMPAIGN,
-  first: { name: "firstRun", takes: { founding: FOUNDING, candidate: "Name", up: "Members" } },
-  events: { timeout: "Event", nextRound: "", ...OF_EVENTS },
-  properties: "Config State Int Members Name",
-  proof: "spec/proof/election/index.ts",
-  lemmas: [
-    "candidateGoesOn",
-    "voterStaysFree",
-    "voterSinceLastCommitCampaigns",
-    "knowsTheLastCommit",
-  ],
-};
-
-const OFFICE: Record<keyof Office, Kind> = {
-  cluster: CLUSTER,
-  leader: "Name",
-  up: "Members",
-  term: "Int",
-  round: "Int",
-  arrival: ["Message", "Int"],
-  report: ["Message", "Int"],
-  heartbeat: "Int",
-  wasLate: ["Message", "Bool"],
-  started: ["Name Name", "Int"],
-  isOn: "Bool",
-  isPeace: "Bool",
-  wait: { isOn: "Bool", index: "Int", stored: "Int", since: "Int", gap: "Int", write: "Int" },
-};
-
-export const OFFICE_STATEMENT: Statement = {
-  ...CATCH_UP_STATEMENT,
-  file: "spec/statement/office.ts",
-  state: OFFICE,
-  first: { name: "firstRun", takes: { founding: FOUNDING, leader: "Name", up: "Members" } },
-  events: { begin: "", watch: "Int Int", nextRound: "", ...OF_EVENTS },
-  properties: "Name",
-  proof: "spec/proof/office/index.ts",
-  lemmas: [
-    ...OF_FOLLOWERS,
-    "lastServerCommits",
-    "leaderStoresItsEntry",
-    "leaderKeepsOffice",
-    "leaderHearsItsFollower",
-    "followerKeepsItsLeader",
-    "heartbeatRestartsTimers",
-    "stepSendsNoThreat",
-    "rivalLacksAQuorum",
-    "outsiderBecomesNoRival",
-  ],
-};
+export function aroundDuties(reasoning: Reasoning): Surroundings {
+  const kernel = new Kernel(reasoning);
+  const around = aroundKernel(reasoning, kernel);
+  const tactics = { "spec/proof/progress/tactics.ts": dutyTactics(reasoning, kernel) };
+  return { ...around, models: { ...around.models, ...tactics } };
+}

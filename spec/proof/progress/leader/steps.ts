@@ -1,30 +1,24 @@
 /** What the duties say of one step, in numbers and single messages. */
+
 import {
-  type Event,
-  type KernelConfig,
+  type Effect,
   type Message,
   type ServerId,
   type State,
   step,
-} from "../../../kernel/index.ts";
-import { last, leads } from "../../contract/terms.ts";
-import { hasCounts } from "../../contract/values.ts";
-import { fitsItsLeader, fitsItsReceiver } from "../../progress/arrivals.ts";
-import type { Deeds } from "../../progress/duties/deeds.ts";
-import "../../progress/duties/elections.ts";
-import "../../progress/duties/flow.ts";
-import "../../progress/duties/leadership.ts";
-import { hasSoundLists } from "../../progress/duties/messages.ts";
-import "../../progress/duties/reads.ts";
-import "../../progress/duties/replication.ts";
-import { peerIn, tier } from "../../progress/terms.ts";
-import { isMember, startsHeartbeat, storedBy } from "../../statement/catch-up.ts";
-import { at, first, some } from "../../statement/logic.ts";
-import { knowsTrueLeader } from "../../statement/notices.ts";
-import { knowState, lastTermOf, recallServer } from "../cluster/monotonicity.ts";
+} from "../../../../kernel/index.ts";
+import { last, leads } from "../../../contract/terms.ts";
+import { fitsItsLeader, fitsItsReceiver } from "../../../progress/arrivals.ts";
+import type { Deeds } from "../../../progress/duties/deeds.ts";
+import { peerIn, tier } from "../../../progress/terms.ts";
+import { at, first } from "../../../statement/logic.ts";
+import { knowsTrueLeader } from "../../../statement/notices.ts";
+import { storedBy } from "../../../statement/progress/catch-up.ts";
+import { isMember } from "../../../statement/progress/office.ts";
+import { starts } from "../../../statement/progress/rounds.ts";
+import { knowState, lastTermOf, recallServer } from "../../cluster/monotonicity.ts";
 import {
   after,
-  EventIsValid,
   eventIsTrue,
   isCurrentState,
   MessageIsTrue,
@@ -32,17 +26,17 @@ import {
   messageAt,
   ServerInvariant,
   sendsAt,
-  ValidSettings,
-} from "../cluster/predicates.ts";
-import { WellFormedMessage } from "../cluster/restarts.ts";
+} from "../../cluster/predicates.ts";
+import { WellFormedMessage } from "../../cluster/restarts.ts";
 import {
-  atMostOneLeaderPerTerm,
-  logsBeginWithFoundingEntry,
-  memoryAgreesWithHistory,
-  storedIsWithinLeadersLog,
-} from "../model/fact-lemmas.ts";
-import { any, fold, have, lemma, type Model, predicate, unfold, value } from "../tactics.ts";
-import { byDuties, byFlow, deedAt } from "./tactics.ts";
+  atMostOneLeaderPerTermHolds,
+  logsBeginWithFoundingEntryHolds,
+  memoryAgreesWithHistoryHolds,
+  storedIsWithinLeadersLogHolds,
+} from "../../model/fact-lemmas.ts";
+import { any, fold, have, lemma, predicate, unfold, value } from "../../tactics.ts";
+import { does, IsSound, isBetween, knowPremises } from "../common.ts";
+import { byDuties, byFlow, deedAt } from "../tactics.ts";
 
 /** What a leader knows of a peer. The tier is -1 if there is no such record. */
 export interface Pace {
@@ -64,15 +58,6 @@ export const Tracks = predicate({
     return pace.tier === tier && pace.match === match && pace.next === next;
   },
 });
-
-/** No receiver takes the message for malformed. */
-export const IsSound = predicate({
-  takes: "Message",
-  body: (it) => hasCounts(it) && hasSoundLists(it) && it.from !== "",
-});
-
-export const isBetween = (it: Message, from: ServerId, to: ServerId, term: number): boolean =>
-  it.from === from && it.to === to && it.term === term;
 
 /** The follower must accept it, and its answer raises `match`. */
 export const isSure = ({ match }: Pace, it: Message): boolean =>
@@ -105,24 +90,6 @@ export const isLower = (b: Pace, a: Pace): boolean =>
   b.tier < a.tier ||
   (b.tier === a.tier && a.tier === 1 && b.next < a.next) ||
   (b.tier === a.tier && a.tier === 3 && b.next === b.match + 1 && b.next < a.next);
-
-/** Whether the step has this deed, and it is a message for which `holds` is true. */
-export function does(
-  kind: keyof Deeds,
-  [config, state, event]: readonly [KernelConfig, State, Event],
-  [peer, index]: readonly [ServerId, number],
-  holds: (it: Message) => boolean,
-): boolean {
-  const { effects } = step(config, state, event);
-  const position = deedAt(kind, config, state, event, peer, index);
-  return sendsAt(effects, position) && holds(messageAt(effects, position));
-}
-
-export function knowPremises(model: Model, config: KernelConfig, state: State, event: Event): void {
-  unfold(ValidSettings, config);
-  unfold(ServerInvariant, model, config, state);
-  unfold(EventIsValid, model, config, state, event);
-}
 
 export const sentMessageIsSound = lemma({
   takes: "Model Config State Event Int",
@@ -194,9 +161,9 @@ export const followerAnswers = lemma({
     unfold(MessageIsTrue, model, message);
     unfold(IsSound, message);
     recallServer(model, config, state, term);
-    logsBeginWithFoundingEntry(model, lastTermOf(state));
-    logsBeginWithFoundingEntry(model, term);
-    atMostOneLeaderPerTerm(model, from, state.leaderId ?? "", term);
+    logsBeginWithFoundingEntryHolds(model, lastTermOf(state));
+    logsBeginWithFoundingEntryHolds(model, term);
+    atMostOneLeaderPerTermHolds(model, from, state.leaderId ?? "", term);
     have(() => fitsItsReceiver(state, message, match));
     knowPremises(model, config, state, event);
     const names = "followerDuties echo answer";
@@ -210,13 +177,14 @@ export const heartbeatTimerRuns = lemma({
   given: (model, config, state, event) => mayStep(model, config, state, event),
   shows(_model, config, state, event) {
     const { state: next, effects } = step(config, state, event);
-    const starts = some(0, effects.length, (it) => startsHeartbeat(at(effects, it)));
+    const restarts = starts(effects, "heartbeat");
     const runs = leads(state) && event.kind !== "heartbeat-timeout";
-    return { runs: !leads(next) || runs || starts, isNotPutOff: !runs || !starts };
+    return { runs: !leads(next) || runs || restarts, isNotPutOff: !runs || !restarts };
   },
   proof(model, config, state, event) {
     const { effects } = step(config, state, event);
-    const position = value(() => first(0, effects.length, (k) => startsHeartbeat(at(effects, k))));
+    const isStart = (it: Effect): boolean => it.kind === "reset-timer" && it.timer === "heartbeat";
+    const position = value(() => first(0, effects.length, (it) => isStart(at(effects, it))));
     knowPremises(model, config, state, event);
     const names = "invariant rules timersRun heartbeat";
     byDuties(model, config, state, event, "", 0, any("Members"), position, names);
@@ -284,8 +252,8 @@ export const leaderDoesItsPart = lemma({
       const { message } = event;
       unfold(MessageIsTrue, model, message);
       if (IsSound(message)) unfold(IsSound, message);
-      memoryAgreesWithHistory(model, config.id, message.term);
-      storedIsWithinLeadersLog(model, message.from, message.term);
+      memoryAgreesWithHistoryHolds(model, config.id, message.term);
+      storedIsWithinLeadersLogHolds(model, message.from, message.term);
       have(() => fitsItsLeader(state, message));
     }
     const position = deedAt("snapshot", config, state, event, id, 0);

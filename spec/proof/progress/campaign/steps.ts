@@ -1,4 +1,5 @@
 /** What the duties say of one step of a candidate or a voter. `first` is the candidate at first. */
+
 import {
   type Configuration,
   type Event,
@@ -6,7 +7,7 @@ import {
   type ServerId,
   type State,
   step,
-} from "../../../kernel/index.ts";
+} from "../../../../kernel/index.ts";
 import {
   base,
   each,
@@ -16,16 +17,19 @@ import {
   leads,
   sameMembers,
   termAt,
-} from "../../contract/terms.ts";
-import { hasCounts } from "../../contract/values.ts";
-import { isCounted, isGrant, isOfLeader, termOf } from "../../progress/terms.ts";
-import { writeOf } from "../../statement/cluster.ts";
-import { isNoBetter, isReport } from "../../statement/election.ts";
-import { isVoter } from "../../statement/notices.ts";
-import { does, knowPremises } from "../catch-up/steps.ts";
-import { byDuties, byFlow, deedAt } from "../catch-up/tactics.ts";
-import { after, mayStep } from "../cluster/predicates.ts";
-import { any, fold, lemma, predicate, unfold } from "../tactics.ts";
+} from "../../../contract/terms.ts";
+import { hasCounts } from "../../../contract/values.ts";
+import { isCounted, isGrant, isOfLeader, termOf } from "../../../progress/terms.ts";
+import { writeOf } from "../../../statement/cluster.ts";
+import { isVoter } from "../../../statement/notices.ts";
+import { reportsTerm } from "../../../statement/progress/campaign.ts";
+import { isBacked, isInOffice } from "../../../statement/progress/office.ts";
+import { isNoBetter } from "../../../statement/progress/rivals.ts";
+import { starts } from "../../../statement/progress/rounds.ts";
+import { after, mayStep } from "../../cluster/predicates.ts";
+import { any, fold, lemma, predicate, unfold } from "../../tactics.ts";
+import { does, knowPremises } from "../common.ts";
+import { byDuties, byFlow, deedAt } from "../tactics.ts";
 
 const hasALog = (it: State): boolean => last(it) >= base(it) && it.configurations.length > 0;
 
@@ -102,7 +106,7 @@ export const candidateGoesOn = lemma({
           event.message.to === config.id &&
           voter !== config.id &&
           isVote(state, event.message)
-        : voter === config.id && isReal(state) && isReport(event, state.currentTerm);
+        : voter === config.id && isReal(state) && reportsTerm(event, state.currentTerm);
     const counts = !begins && up.voters.includes(id) && brings(id);
     const call = [config, state, event] as const;
     return {
@@ -145,6 +149,32 @@ export const candidateGoesOn = lemma({
     const begins = kind || event.kind === "election-timeout";
     if (effect?.kind !== "send" && effect?.kind !== "send-snapshot") return;
     if (begins) fold(Asks, first, effect.message);
+  },
+});
+
+/** The step in which the candidate wins. */
+export const winnerMayServe = lemma({
+  takes: "Model Config State Event State Members",
+  given: (model, config, state, event, first, up) =>
+    mayStep(model, config, state, event) &&
+    Stands(first, state, up) &&
+    up.voters.includes(config.id) &&
+    !leads(state) &&
+    leads(after(config, state, event)),
+  shows(_model, config, state, event, _first, up) {
+    const { state: next, effects } = step(config, state, event);
+    const isLeaving = !latest(next).configuration.voters.includes(config.id);
+    return {
+      serves: isInOffice(next) && next.currentTerm === state.currentTerm,
+      waitsAnew: starts(effects, "election"),
+      isBacked:
+        next.configurations.length > 0 && (isLeaving || isBacked(config.id, next, up.voters)),
+    };
+  },
+  proof(model, config, state, event, first, up) {
+    knowPremises(model, config, state, event);
+    unfold(Stands, first, state, up);
+    byDuties(model, config, state, event, "", 0, up, -1, "invariant rules winnerDuties election");
   },
 });
 

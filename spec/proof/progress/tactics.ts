@@ -1,5 +1,12 @@
-/** The tactics for the duties, with their types. `prover/induction/catch-up.ts` has them. */
-import type { Configuration, Event, KernelConfig, ServerId, State } from "../../../kernel/index.ts";
+/** The tactics for the duties, with their types. `prover/induction/duties.ts` has them. */
+import type {
+  Configuration,
+  Durable,
+  Event,
+  KernelConfig,
+  ServerId,
+  State,
+} from "../../../kernel/index.ts";
 import type { Deeds } from "../../progress/duties/deeds.ts";
 import type { Model } from "../tactics.ts";
 
@@ -7,6 +14,9 @@ type Watched = [config: KernelConfig, state: State, event: Event, peer: ServerId
 
 /** The position of an effect of the step that is a deed of this kind, or a negative number. */
 export declare function deedAt(kind: keyof Deeds, ...step: Watched): number;
+
+/** Learns that a server starts with the timers that it needs. */
+export declare function byFirstTimers(config: KernelConfig, disk: Durable): void;
 
 /** Learns the invariant of the duties. The voters of `up` are the watched live servers. */
 export declare function byFlow(

@@ -1,15 +1,27 @@
 /** How the ghost follows one follower through a step. `../office/` uses it for each follower. */
-import { type Event, type Message, type ServerId, step } from "../../../kernel/index.ts";
-import { type Run, reports } from "../../statement/catch-up.ts";
-import { isSame } from "../../statement/primitives.ts";
-import { probeOf } from "../cluster/ghost.ts";
-import { messageAt, sendsAt } from "../cluster/predicates.ts";
-import type { Inner } from "../system/inner.ts";
-import { fold, value } from "../tactics.ts";
-import { BEAT, type Chase, ECHO, GAIN, QUESTION, REPORT, SURE, TIMER } from "./invariant.ts";
+
+import { type Event, type Message, type ServerId, step } from "../../../../kernel/index.ts";
+import { isSame } from "../../../statement/primitives.ts";
+import { reports } from "../../../statement/progress/rounds.ts";
+import { probeOf } from "../../cluster/ghost.ts";
+import { messageAt, sendsAt } from "../../cluster/predicates.ts";
+import type { Inner } from "../../system/inner.ts";
+import { fold, value } from "../../tactics.ts";
+import { isBetween } from "../common.ts";
+import { deedAt } from "../tactics.ts";
+import {
+  BEAT,
+  type Chase,
+  ECHO,
+  GAIN,
+  type Pair,
+  QUESTION,
+  REPORT,
+  SURE,
+  TIMER,
+} from "./invariant.ts";
 import {
   followerAnswers,
-  isBetween,
   isLower,
   isSure,
   leaderDoesItsPart,
@@ -18,7 +30,6 @@ import {
   sentMessageIsSound,
   Tracks,
 } from "./steps.ts";
-import { deedAt } from "./tactics.ts";
 
 /** The server `id` takes `event`. `isInTime` says that the follower is waited for. */
 export type Turn = readonly [id: ServerId, event: Event, isInTime: boolean];
@@ -26,13 +37,13 @@ export type Turn = readonly [id: ServerId, event: Event, isInTime: boolean];
 const arrives = ({ token }: Chase, [id, event]: Turn): boolean =>
   event.kind === "message" && isSame(event.message, token) && token.to === id;
 
-const isAsked = ({ follower }: Run, chase: Chase, turn: Turn): boolean =>
+const isAsked = ({ follower }: Pair, chase: Chase, turn: Turn): boolean =>
   turn[0] === follower &&
   (chase.stage === BEAT || chase.stage === QUESTION || chase.stage === SURE) &&
   arrives(chase, turn);
 
 /** What the ghost follows after the step, and the position of its token, if that is a new one. */
-export function advance(run: Run, chase: Chase, turn: Turn): Chase & { position: number } {
+export function advance(run: Pair, chase: Chase, turn: Turn): Chase & { position: number } {
   const [{ cluster, leader, follower, wait }, [id, event, isInTime]] = [run, turn];
   const { config, state } = cluster.turn(id, cluster.lastTurn(id));
   const { state: next, effects } = step(config, state, event);
@@ -69,14 +80,20 @@ export function advance(run: Run, chase: Chase, turn: Turn): Chase & { position:
   return { pace, stage, token, transfer, position };
 }
 
-export function knowPace({ cluster, leader, follower }: Run, inner: Inner, { pace }: Chase): void {
+export function knowPace({ cluster, leader, follower }: Pair, inner: Inner, { pace }: Chase): void {
   if (!cluster.isUp(leader)) return;
   const { config, state } = cluster.turn(leader, cluster.lastTurn(leader));
   memberIsTracked(inner.ghost.model, config, state, follower, pace.tier, pace.match, pace.next);
 }
 
 /** Learns what the duties say of that step, which leads from the cluster `inner` to `later`. */
-export function knowAdvance(run: Run, chase: Chase, turn: Turn, inner: Inner, later: Inner): Chase {
+export function knowAdvance(
+  run: Pair,
+  chase: Chase,
+  turn: Turn,
+  inner: Inner,
+  later: Inner,
+): Chase {
   const [{ cluster, leader, follower, wait }, [id, event, isInTime]] = [run, turn];
   const [{ model }, turnNumber] = [inner.ghost, cluster.lastTurn(id)];
   const { config, state } = cluster.turn(id, turnNumber);

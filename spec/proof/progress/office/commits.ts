@@ -1,14 +1,15 @@
 /** An entry of the leader is committed, or the leader knows of a server of `up` that lacks it. */
-import { type Peer, type ServerId, type State, step } from "../../../kernel/index.ts";
-import { each, last, leads, termAt } from "../../contract/terms.ts";
-import { durableIn, peersOf } from "../../progress/terms.ts";
-import { writeOf } from "../../statement/cluster.ts";
-import { at, first } from "../../statement/logic.ts";
-import { covers } from "../../statement/office.ts";
-import { knowPremises } from "../catch-up/steps.ts";
-import { byDuties, byFlow } from "../catch-up/tactics.ts";
-import { after, isCurrentState, mayStep } from "../cluster/predicates.ts";
-import { any, fold, have, lemma, predicate, unfold, value } from "../tactics.ts";
+
+import { type Peer, type ServerId, type State, step } from "../../../../kernel/index.ts";
+import { each, last, leads, termAt } from "../../../contract/terms.ts";
+import { durableIn, peersOf } from "../../../progress/terms.ts";
+import { writeOf } from "../../../statement/cluster.ts";
+import { at, first } from "../../../statement/logic.ts";
+import { covers } from "../../../statement/progress/commit.ts";
+import { after, isCurrentState, mayStep } from "../../cluster/predicates.ts";
+import { any, fold, have, lemma, predicate, unfold, value } from "../../tactics.ts";
+import { knowPremises } from "../common.ts";
+import { byDuties, byFlow } from "../tactics.ts";
 import { IsBacked } from "./steps.ts";
 
 const lags = (up: readonly ServerId[], index: number, { id, matchIndex }: Peer): boolean =>

@@ -3,30 +3,32 @@
  * and each of its quorums has a server of `up`. Or it lacks an entry that near voters have
  * committed, and each of its quorums has a server with a better log.
  */
-import type { Configuration, Event, ServerId, State } from "../../../kernel/index.ts";
-import { each, isQuorum, latest, leads } from "../../contract/terms.ts";
-import { at, first } from "../../statement/logic.ts";
-import { isPreVote, isRival, isThreat, preVotesOf } from "../../statement/office.ts";
-import { votersOf } from "../../statement/voters.ts";
-import { knowPremises } from "../catch-up/steps.ts";
-import { byDuties } from "../catch-up/tactics.ts";
-import { configurationsMatchModel, knowState } from "../cluster/monotonicity.ts";
+
+import type { Configuration, Event, ServerId, State } from "../../../../kernel/index.ts";
+import { each, isQuorum, latest, leads } from "../../../contract/terms.ts";
+import { at, first } from "../../../statement/logic.ts";
+import { isPreVote, isRival, isThreat, preVotesOf } from "../../../statement/progress/rivals.ts";
+import { votersOf } from "../../../statement/voters.ts";
+import { configurationsMatchModel, knowState } from "../../cluster/monotonicity.ts";
 import {
   after,
   isCurrentState,
   LatestConfigurationMatches,
   mayStep,
-} from "../cluster/predicates.ts";
-import { isBefore, Quorum, SERVERS } from "../model/definitions.ts";
-import { memoryAgreesWithHistory, pendingViewsKeepAcknowledged } from "../model/fact-lemmas.ts";
-import { memoryOf, votersIn } from "../model/facts.ts";
+} from "../../cluster/predicates.ts";
+import { isBefore, Quorum, SERVERS } from "../../model/definitions.ts";
+import {
+  memoryAgreesWithHistoryHolds,
+  pendingViewsKeepAcknowledged,
+} from "../../model/fact-lemmas.ts";
+import { memoryOf, votersIn } from "../../model/facts.ts";
 import {
   knowEntry,
   knowModel,
   knowQueue,
   LaterLeadersHave,
   ModelInvariant,
-} from "../model/invariant.ts";
+} from "../../model/invariant.ts";
 import {
   inCommitQuorum,
   LeaderCompleteness,
@@ -34,8 +36,10 @@ import {
   laterVotersAreNear,
   leaderCompletenessHolds,
   NoNearCommitAfter,
-} from "../model/leader-completeness.ts";
-import { define, fold, inBoth, lemma, type Model, unfold, value } from "../tactics.ts";
+} from "../../model/leader-completeness.ts";
+import { define, fold, inBoth, lemma, type Model, unfold, value } from "../../tactics.ts";
+import { knowPremises } from "../common.ts";
+import { byDuties } from "../tactics.ts";
 import { IsBacked } from "./steps.ts";
 
 /** Whether the log in the memory of `id` is more up-to-date than that of `rival`. */
@@ -72,8 +76,8 @@ export const rivalLacksAQuorum = lemma({
     const [{ lastTerm, last }, { term }] = [memoryOf(model, rival), memoryOf(model, leader)];
     const [base, quorum] = [lastEntryOf(model, rival), thoseNoBetter(model, rival)];
     knowModel(model);
-    memoryAgreesWithHistory(model, rival, 0);
-    memoryAgreesWithHistory(model, leader, 0);
+    memoryAgreesWithHistoryHolds(model, rival, 0);
+    memoryAgreesWithHistoryHolds(model, leader, 0);
     fold(Quorum, base, quorum);
     fold(NoNearCommitAfter, model, lastTerm, last - 1, term, (commitTerm, index) => {
       if (!model.hasCommit(commitTerm, index)) return;

@@ -1,0 +1,123 @@
+/**
+ * A campaign that nobody disturbs is won, and the winner is a leader to which `office.ts` applies.
+ *
+ * The claim begins anew at each election timeout of `server`, if that server then `mayWin`. The
+ * wait is over when it leads. The excuses are that a server of `up` crashes, that a step of one
+ * `disturbs` the campaign, and that a message, or the write of the candidate's own vote, is late.
+ */
+import type { Event, Message, ServerId, Term } from "../../../kernel/index.ts";
+import { writeOf } from "../cluster.ts";
+import { type Clauses, each, leads } from "../log-words.ts";
+import { isQuorum, latest } from "../quorum-words.ts";
+import { isVoter } from "./contenders.ts";
+import { mayServe } from "./office.ts";
+import { isNoBetter } from "./rivals.ts";
+import {
+  type Due,
+  hearsALeader,
+  isMissed,
+  type Rounds,
+  renewed,
+  type Step,
+  starts,
+  stateOf,
+} from "./rounds.ts";
+
+/** One round trip for the pre-votes, and one for the votes. */
+export const ROUNDS_TO_WIN = 4;
+
+export interface Campaign {
+  readonly isOn: boolean;
+  /** The round of the timeout. */
+  readonly since: number;
+  /** The report that the candidate's vote for itself is on its disk. */
+  readonly ownVote: Due;
+  /** Each win of such a campaign since the mark was a step that `takesOffice`. */
+  readonly tookOffice: boolean;
+}
+
+export const NO_CAMPAIGN: Campaign = { isOn: false, since: 0, ownVote: 0, tookOffice: true };
+
+export function ofCampaign(rounds: Rounds, campaign: Campaign, late: Message): Clauses {
+  const isExcused = rounds.wasLate(late);
+  return {
+    candidateWins: !campaign.isOn || rounds.round <= campaign.since + ROUNDS_TO_WIN || isExcused,
+    winnerTakesOffice: campaign.tookOffice || isExcused,
+  };
+}
+
+/**
+ * `up` is a quorum of voters, and `server` is one of them. The others are free to vote for it: they
+ * have no leader, no later term and no better log.
+ */
+export function mayWin({ cluster, server, up }: Rounds): boolean {
+  const own = stateOf(cluster, server);
+  if (!cluster.isUp(server) || leads(own) || own.configurations.length === 0) return false;
+  const { configuration } = latest(own);
+  const isFree = (id: ServerId): boolean => {
+    const state = stateOf(cluster, id);
+    const isLoose = !leads(state) && !state.leaderContact && state.currentTerm <= own.currentTerm;
+    return cluster.isUp(id) && isLoose && isNoBetter(state, own);
+  };
+  return (
+    up.voters.includes(server) &&
+    each(up.voters, (id) => isVoter(configuration, id) && (id === server || isFree(id))) &&
+    isQuorum(configuration, (id) => up.voters.includes(id))
+  );
+}
+
+/**
+ * A rival begins an election or wins one, or the candidate's host asks it to begin again. Or a
+ * message arrives: of a leader, of a later term, or a rival's request for a vote. A rival that only
+ * asks for pre-votes disturbs nothing.
+ */
+export function disturbs({ cluster, server }: Rounds, step: Step): boolean {
+  const { id, event, state, next } = step;
+  const elects = next.role.kind === "candidate" && next.currentTerm > state.currentTerm;
+  if (id === server ? event.kind === "campaign" : elects || leads(next)) return true;
+  if (event.kind !== "message") return false;
+  const { message } = event;
+  if (message.kind === "pre-vote-request" || message.term < state.currentTerm) return false;
+  if (message.kind === "pre-vote-response" && message.voteGranted) return false;
+  return (
+    hearsALeader(step) ||
+    message.term > stateOf(cluster, server).currentTerm ||
+    (message.kind === "request-vote-request" && message.from !== server)
+  );
+}
+
+/**
+ * The winner `mayServe`, and has a whole election timeout before it. So a mark right after this
+ * step begins the claim of `office.ts`. Left out is a winner that a change of members removes.
+ */
+function takesOffice(rounds: Rounds, { next, effects }: Step): boolean {
+  const isLeaving =
+    next.configurations.length > 0 && !latest(next).configuration.voters.includes(rounds.server);
+  return isLeaving || (mayServe(rounds, next) && starts(effects, "election"));
+}
+
+export function campaignAfterRound(rounds: Rounds, campaign: Campaign): Campaign {
+  return { ...campaign, isOn: campaign.isOn && !isMissed(rounds, campaign.ownVote) };
+}
+
+export function campaignAfterStep(rounds: Rounds, campaign: Campaign, step: Step): Campaign {
+  const { server, up, round } = rounds;
+  const { id, event, state, next } = step;
+  const goesOn = campaign.isOn && !(up.voters.includes(id) && disturbs(rounds, step));
+  if (id !== server) return { ...campaign, isOn: goesOn };
+  const votes = next.currentTerm > state.currentTerm && writeOf(step) !== null;
+  if (event.kind === "election-timeout")
+    return { ...campaign, isOn: mayWin(rounds), since: round, ownVote: votes ? round + 1 : 0 };
+  return {
+    ...campaign,
+    isOn: goesOn && !leads(next),
+    ownVote: renewed(campaign.ownVote, round, reportsTerm(event, next.currentTerm), votes),
+    tookOffice: campaign.tookOffice && (!goesOn || !leads(next) || takesOffice(rounds, step)),
+  };
+}
+
+/** The host reports a write of this term. No real write has a negative index or term. */
+export const reportsTerm = (event: Event, term: Term): boolean =>
+  event.kind === "persisted" &&
+  event.currentTerm === term &&
+  Math.min(event.lastIndex, event.lastTerm) >= 0;

@@ -1,0 +1,238 @@
+/**
+ * The statement of progress. A cluster that does nothing is safe, so this says what it must do.
+ *
+ * Suppose that a majority of the servers stays up, and that their disks and the network between
+ * them are quick enough. Whatever has happened before, an operator may then rely on this:
+ *
+ * - Without a leader, a server that may campaign does so within 8 rounds (`vacancy.ts`). Among the
+ *   live servers there is one whose log can win (`live-quorum.ts`).
+ * - If a voter refuses a candidate for its term, the candidate learns that term within 2 rounds. A
+ *   server that would block every election begins to campaign itself (`refusals.ts`).
+ * - A candidate for which the majority is free to vote wins within 4 rounds, unless it is
+ *   disturbed, for example by a rival (`campaign.ts`).
+ * - Within 2 more rounds the majority follows the winner, which then stays in office (`office.ts`).
+ * - A leader accepts each command that is within its limits (`commands.ts`), and brings a follower
+ *   forward that lags behind (`catch-up.ts`).
+ * - On a quiet cluster a command is committed within 33 rounds, and 4 rounds later the followers
+ *   know that (`commit.ts`).
+ *
+ * A round is a quarter of the election timeout. With the default timing that is 100 ms, and 33
+ * rounds are 3.3 s. The bounds are for the worst case: a usual commit takes one round trip.
+ * "Quick enough" means that a message arrives within one round, including any write to disk that
+ * it waits for. `rounds.ts` has all that must be on time.
+ *
+ * Timings that are not covered: a heartbeat interval above a quarter of the election timeout, a
+ * message or a snapshot that takes longer than a round, and a server whose election timeout is
+ * shorter than 4 rounds or, with its random part and any promise for a lease, longer than 8.
+ *
+ * Not claimed: that any campaign is ever undisturbed, which depends on chance. Nor that a leader
+ * outside the live majority goes away: if its heartbeats arrive and its entries do not, it keeps
+ * its followers and commits nothing. Nothing here is about reads, handovers, answers to clients, or
+ * the code in `host/` that runs the timers.
+ *
+ * Precisely: begin with any `firstRun`, and let any of the `EVENTS` happen. They allow just the
+ * runs of `../cluster.ts`, and only take notes. `mark` begins to count rounds, at any moment. Then
+ * each of the `CLAIMS` is true: there is a message `late` with which all its clauses hold, for all
+ * further arguments. A clause is excused by `late` only if that message really was late, so in a
+ * run in which none was, each clause holds for any `late`.
+ *
+ * Each claim keeps a record with a field `isOn`. Its file says when the claim begins, and lists the
+ * events that end it. Those are its excuses.
+ */
+import type {
+  Configuration,
+  Event,
+  KernelConfig,
+  LogIndex,
+  Message,
+  ServerId,
+} from "../../../kernel/index.ts";
+import { EVENTS as CLUSTER, type Cluster, type Founding } from "../cluster.ts";
+import {
+  type Campaign,
+  campaignAfterRound,
+  campaignAfterStep,
+  NO_CAMPAIGN,
+  ofCampaign,
+} from "./campaign.ts";
+import {
+  type CatchUp,
+  catchUpAfterStep,
+  catchUpAtMark,
+  NO_CATCH_UP,
+  ofCatchUp,
+} from "./catch-up.ts";
+import { acceptsWhatFits, commitsInTime } from "./commands.ts";
+import { type Commit, commitAfterRound, commitAfterStep, NO_COMMIT, ofCommit } from "./commit.ts";
+import {
+  NO_OFFICE,
+  type Office,
+  officeAfterStep,
+  officeAtMark,
+  officeHolds,
+  ofOffice,
+} from "./office.ts";
+import { noRefusals, ofRefusals, type Refusals, refusalsAfterStep } from "./refusals.ts";
+import {
+  firstRounds,
+  isMissed,
+  type Rounds,
+  roundsAfterCrash,
+  roundsAfterRound,
+  roundsAfterStart,
+  roundsAfterStep,
+  roundsAtMark,
+  stateOf,
+  stepOf,
+} from "./rounds.ts";
+import {
+  NO_VACANCY,
+  ofVacancy,
+  type Vacancy,
+  vacancyAfterRound,
+  vacancyAfterStep,
+  vacancyAtMark,
+} from "./vacancy.ts";
+
+export interface Run extends Rounds {
+  readonly vacancy: Vacancy;
+  readonly refusals: Refusals;
+  readonly campaign: Campaign;
+  readonly office: Office;
+  readonly commit: Commit;
+  readonly catchUp: CatchUp;
+  /** Whether each step of `server` so far was one that `acceptsWhatFits`. */
+  readonly acceptsCommands: boolean;
+}
+
+export const CLAIMS = {
+  vacancy: (run: Run, late: Message) => ({
+    ...ofVacancy(run, run.vacancy),
+    ...ofRefusals(run, run.refusals, late),
+  }),
+
+  campaign: (run: Run, late: Message) => ofCampaign(run, run.campaign, late),
+
+  /** For each server `id`. */
+  office: (run: Run, late: Message, id: ServerId) =>
+    officeHolds(run, run.office, late)
+      ? { ...ofOffice(run, run.office, id), ...ofCommit(run, run.commit, late, id) }
+      : {},
+
+  /** For each list `quorum.voters`, and each index. */
+  leader(run: Run, late: Message, quorum: Configuration, index: LogIndex) {
+    const { cluster, server } = run;
+    const state = stateOf(cluster, server);
+    return {
+      ...ofCatchUp(run, run.catchUp, late),
+      commandIsAccepted: run.acceptsCommands,
+      quorumCommits: !cluster.isUp(server) || commitsInTime(server, state, quorum.voters, index),
+    };
+  },
+};
+
+/** `server`, `other` and `up` are those of `Rounds`. They may be any servers. */
+export function firstRun(
+  founding: Founding,
+  server: ServerId,
+  other: ServerId,
+  up: Configuration,
+): Run {
+  return {
+    ...firstRounds(founding, server, other, up),
+    vacancy: NO_VACANCY,
+    refusals: noRefusals(founding.noTurn.state),
+    campaign: NO_CAMPAIGN,
+    office: NO_OFFICE,
+    commit: NO_COMMIT,
+    catchUp: NO_CATCH_UP,
+    acceptsCommands: true,
+  };
+}
+
+/** Each returns the next run, or null if `../cluster.ts` forbids the event. */
+export const EVENTS = {
+  /** Round 0 begins, and all claims begin anew. What was lost or late before no longer counts. */
+  mark: (run: Run): Run => ({
+    ...run,
+    ...roundsAtMark(run),
+    vacancy: vacancyAtMark(run),
+    refusals: { ...run.refusals, isOn: false },
+    campaign: NO_CAMPAIGN,
+    office: officeAtMark(run),
+    commit: NO_COMMIT,
+    catchUp: catchUpAtMark(run),
+  }),
+
+  /** Chooses the entry that `commit.ts` is about. */
+  watchEntry: (run: Run, index: LogIndex, stored: LogIndex): Run => ({
+    ...run,
+    commit: { ...NO_COMMIT, index, stored },
+  }),
+
+  nextRound(run: Run): Run {
+    const beatsInTime = !isMissed(run, run.heartbeat);
+    return {
+      ...run,
+      ...roundsAfterRound(run),
+      vacancy: vacancyAfterRound(run, run.vacancy),
+      campaign: campaignAfterRound(run, run.campaign),
+      office: { ...run.office, isOn: run.office.isOn && beatsInTime },
+      commit: commitAfterRound(run, run.commit),
+      catchUp: { ...run.catchUp, isOn: run.catchUp.isOn && beatsInTime },
+    };
+  },
+
+  step(run: Run, id: ServerId, event: Event, reported: number): Run | null {
+    const cluster = CLUSTER.step(run.cluster, id, event, reported);
+    if (cluster === null) return null;
+    const step = stepOf(run.cluster, id, event, cluster);
+    return {
+      ...run,
+      ...roundsAfterStep(run, step),
+      cluster,
+      vacancy: vacancyAfterStep(run, run.vacancy, step),
+      refusals: refusalsAfterStep(run, run.refusals, step),
+      campaign: campaignAfterStep(run, run.campaign, step),
+      office: officeAfterStep(run, run.office, step),
+      commit: commitAfterStep(run, run.commit, step),
+      catchUp: catchUpAfterStep(run, run.catchUp, step),
+      acceptsCommands: run.acceptsCommands && (id !== run.server || acceptsWhatFits(step)),
+    };
+  },
+
+  /** A claim ends when a server crashes that it is about. */
+  crash(run: Run, id: ServerId): Run | null {
+    const { vacancy, refusals, campaign, office, catchUp } = run;
+    const sparesServer = id !== run.server;
+    const sparesBoth = sparesServer && id !== run.other;
+    const sparesUp = !run.up.voters.includes(id);
+    const next = {
+      ...run,
+      ...roundsAfterCrash(run, id),
+      vacancy: { ...vacancy, isOn: vacancy.isOn && sparesServer },
+      refusals: { ...refusals, isOn: refusals.isOn && sparesBoth },
+      campaign: { ...campaign, isOn: campaign.isOn && sparesUp },
+      office: { ...office, isOn: office.isOn && sparesUp },
+      catchUp: { ...catchUp, isOn: catchUp.isOn && sparesBoth },
+    };
+    return moved(next, CLUSTER.crash(run.cluster, id));
+  },
+
+  start(run: Run, id: ServerId, config: KernelConfig): Run | null {
+    const cluster = CLUSTER.start(run.cluster, id, config);
+    if (cluster === null) return null;
+    const { effects } = cluster.turn(id, cluster.lastTurn(id));
+    return { ...run, ...roundsAfterStart(run, id, effects), cluster };
+  },
+
+  write: (run: Run, id: ServerId) => moved(run, CLUSTER.write(run.cluster, id)),
+  send: (run: Run, id: ServerId, turn: number, position: number) =>
+    moved(run, CLUSTER.send(run.cluster, id, turn, position)),
+  feed: (run: Run, id: ServerId) => moved(run, CLUSTER.feed(run.cluster, id)),
+  tick: (run: Run, id: ServerId, time: number) => moved(run, CLUSTER.tick(run.cluster, id, time)),
+};
+
+function moved(run: Run, cluster: Cluster | null): Run | null {
+  return cluster === null ? null : { ...run, cluster };
+}

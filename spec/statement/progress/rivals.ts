@@ -1,0 +1,73 @@
+/**
+ * News of a later term excuses a leader in `office.ts`. That would excuse too much if servers could
+ * begin later terms at will. So the clause `noLaterTerm` says that each step `keepsThePeace`.
+ */
+import type { Effect, Event, Message, ServerId, State, Term } from "../../../kernel/index.ts";
+import { base, each, last, termAt } from "../log-words.ts";
+import { isQuorum, latest } from "../quorum-words.ts";
+import { type Rounds, type Step, stateOf } from "./rounds.ts";
+
+/**
+ * The step sends no threat, and makes its server no rival. Only a server outside `up` is excused,
+ * by one of four causes. The first two only pass on what was there. So if no threat and no rival
+ * exist once all of `up` follow, and all servers have PreVote, only `isOutdated` can lead to a
+ * later term.
+ */
+export function keepsThePeace(rounds: Rounds, term: Term, step: Step): boolean {
+  const up = rounds.up.voters;
+  const { id, event, config, state, next, effects } = step;
+  const hasCause =
+    isRival(state, up, term) ||
+    (event.kind === "message" && isThreat(event.message, up, term)) ||
+    !config.preVote ||
+    isOutdated(rounds, state, event);
+  if (hasCause && !up.includes(id)) return true;
+  const isHarmless = (it: Effect): boolean =>
+    (it.kind !== "send" && it.kind !== "send-snapshot") || !isThreat(it.message, up, term);
+  return !isRival(next, up, term) && each(effects, isHarmless);
+}
+
+/** The sender of the message is in a later term than `term`, or invites its receiver to begin one. */
+export function isAhead(message: Message, term: Term): boolean {
+  if (message.kind === "timeout-now-request") return message.term >= term;
+  // A request for pre-votes, and a pre-vote, name the term after that of the server that asks.
+  if (message.kind === "pre-vote-request") return message.term > term + 1;
+  return message.term > term && !isPreVote(message);
+}
+
+export const isPreVote = (it: Message): boolean =>
+  it.kind === "pre-vote-response" && it.voteGranted;
+
+/** A *threat* is a message that `isAhead`, or a pre-vote for a later term by a server of `up`. */
+export const isThreat = (it: Message, up: readonly ServerId[], term: Term): boolean =>
+  isAhead(it, term) || (isPreVote(it) && it.term > term && up.includes(it.from));
+
+/** A *rival* is in a later term, or has counted such a pre-vote. */
+export function isRival(state: State, up: readonly ServerId[], term: Term): boolean {
+  const isSupported = !each(preVotesOf(state), (id) => !up.includes(id));
+  return state.currentTerm > term || (state.currentTerm === term && isSupported);
+}
+
+export const preVotesOf = ({ role }: State): readonly ServerId[] =>
+  role.kind === "pre-candidate" ? role.votesGranted : [];
+
+/**
+ * The server has missed so many changes of members that it needs nobody of `up` for a quorum, and
+ * it counts a pre-vote that its giver would now refuse, because that has the better log.
+ */
+export function isOutdated({ cluster, up }: Rounds, state: State, event: Event): boolean {
+  if (event.kind !== "message" || !isPreVote(event.message)) return false;
+  const wouldGrant = (id: ServerId): boolean => isNoBetter(stateOf(cluster, id), state);
+  return (
+    state.configurations.length > 0 &&
+    isQuorum(latest(state).configuration, (id) => !up.voters.includes(id)) &&
+    !(wouldGrant(event.message.from) && each(preVotesOf(state), wouldGrant))
+  );
+}
+
+/** Whether the log of `own` is at least as up-to-date as that of `other` (§3.6.1). */
+export function isNoBetter(other: State, own: State): boolean {
+  if (last(other) < base(other) || last(own) < base(own)) return false;
+  const [theirs, mine] = [termAt(other, last(other)), termAt(own, last(own))];
+  return mine > theirs || (mine === theirs && last(own) >= last(other));
+}
