@@ -147,23 +147,19 @@ export const ASSUMPTIONS_WITH_HOST = {
     "below 2^52. A clock that counts nanoseconds would break this.",
 } as const;
 
-/** What only the statements about progress assume. */
+/** What only the statement of progress assumes. `progress/rounds.ts` has the rules on time. */
 export const ASSUMPTIONS_OF_PROGRESS = {
   connected:
-    "The live servers stay up, their writes end, and their messages to each other arrive. The " +
-    "caller reports how each transfer of a snapshot has ended, and in the end one succeeds. For " +
+    "The live servers stay up. Each message between the leader or candidate and another live " +
+    "server arrives within one round, including any write that it waits for. Within one round " +
+    "the host also reports the end of a write, and how the transfer of a snapshot has ended. For " +
     "example, a disk that hangs breaks this: our server then sends nothing, and does not count " +
-    "as live. A leader that is not live reaches no live server in the end. One whose heartbeats " +
-    "arrive and whose entries do not can keep a live quorum from electing another, even with " +
-    "CheckQuorum.",
+    "as live.",
   timeouts:
-    "Links and disks are fast enough. Two round trips between live servers, with their writes, " +
-    "take less than the shortest election timeout. So do a heartbeat interval and one round " +
-    "trip. For example, a round trip of 500 ms breaks this under the default timeout of 400 ms.",
-  chance:
-    "Clocks go on, and the caller draws the random part of each election timeout (jitterMs) " +
-    "anew, between zero and the minimum election timeout. For example, passing 0 on all servers " +
-    "breaks this, because they may then split the vote for ever.",
+    "The heartbeat timer fires within one round. The election timers last at least 4 rounds, and " +
+    "at most 8 with their random part and any promise for a lease. For example, a heartbeat " +
+    "interval of 150 ms breaks this under the default timeout of 400 ms. So does a hint that a " +
+    "live leader is down, on which host/ ends a timer early.",
   settings:
     "Each server has a name that is not empty, and settings within their documented ranges. " +
     "Among the members with which it first starts, no name is empty or listed twice. A " +
@@ -172,31 +168,28 @@ export const ASSUMPTIONS_OF_PROGRESS = {
     "If a server of that quorum first started without voters, to be added later, then it is no " +
     "founding voter, and no server first started with it as a member. Listing d as a learner " +
     "when a, b and c found the cluster, but starting d without voters, would break this.",
-  calls:
-    "The caller wakes host/ at the time that it asks for (tick at nextTick), and collects its " +
-    "actions while it has some (flush while needsFlush). The caller does each action, and " +
-    "reports its end. While reads wait, it passes serve-reads after each flush, and after it " +
-    "applies entries or a snapshot. For example, applying an entry without reporting the " +
-    "response breaks this.",
   campaigns:
-    "The caller lets live servers campaign: it does not pass mayCampaign: false. For example, " +
-    "our server breaks this while it has a blank disk, is excluded from its cluster, or waits " +
-    "for its peers to confirm its disk. Such a server does not count as live.",
-  interference:
-    "In the end the caller stops interfering. It gives no more hints that a server is up or " +
-    "that a live one is down, makes no timeouts of its own, and asks for no campaign, " +
-    "leadership transfer or membership change. For example, a script that moves the leadership " +
-    "without a pause breaks this.",
+    "The host passes each election timeout to the kernel. For example, a caller of host/ breaks " +
+    "this with mayCampaign: false. Our server passes that while it has a blank disk, is excluded " +
+    "from its cluster, or waits for its peers to confirm its disk. Such a server does not count " +
+    "as live.",
 } as const;
 
-/** Claims that an edit of `kernel/` or `host/` could make false, and that no condition shows. */
+/** Claims that a reader might expect, and that no condition shows. */
 export const NOT_PROVED_OF_CODE = {
   undisturbed:
-    "That an election is ever left undisturbed. The proof has no probabilities, and with four " +
-    "rivals the chance is only about one in 700. Real elections need less than this definition " +
-    "asks. Nor does the proof rule out " +
-    "that an old leader keeps some followers if CheckQuorum is off, or that a removed server " +
-    "raises the term again and again if PreVote is off.",
+    "That a cluster elects a leader in the end. That needs an undisturbed campaign, which " +
+    "depends on random timeouts, and the proof has no probabilities. Each bound on progress is a " +
+    "claim of its own, and none covers the whole way from a crash to the next commit. Nor does " +
+    "the proof rule out that a removed server raises the term again and again if PreVote is off.",
+  oldLeader:
+    "That a leader which is not live goes away. If its heartbeats arrive and its entries do not, " +
+    "it keeps its followers and commits nothing, even with CheckQuorum. Without CheckQuorum, a " +
+    "leader that hears nobody can do the same.",
+  requests:
+    "That a read, a leadership transfer or a change of members ever finishes, that a candidate " +
+    "which is no voter by its own log wins, and that a client gets an answer. The bounds on " +
+    "progress are about kernels, and say nothing of host/ or of real time.",
   load:
     "That the code leaves links, disks and processors fast enough. No condition counts its " +
     "messages, writes, ticks or bytes.",

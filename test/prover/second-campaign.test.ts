@@ -36,5 +36,5 @@ test("a late request of a dead server defeats it, so the theorem counts that as 
   const request = { from: "n3", to: "n2", term: 9, lastLogIndex: 0, lastLogTerm: 0 };
   const message = { ...request, kind: "request-vote-request", leadershipTransfer: false } as const;
   expect(roleAfterTwoCampaigns({ kind: "message", message })).toBe("follower");
-  expect(THEOREM.progress.properties["A leader can be elected"]).toContain("no delayed message");
+  expect(THEOREM.progress.properties["A candidate wins"]).toContain("or of a later term");
 });

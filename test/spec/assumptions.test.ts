@@ -5,6 +5,7 @@ import {
   ASSUMPTIONS_WITH_HOST,
   NOT_PROVED_OF_CODE,
 } from "../../spec/statement/assumptions.ts";
+import { LONGEST_TIMEOUT, SHORTEST_TIMEOUT } from "../../spec/statement/progress/rounds.ts";
 
 const assumed = Object.entries(ALL_ASSUMPTIONS).filter(([name]) => !(name in NOT_PROVED_OF_CODE));
 
@@ -14,6 +15,11 @@ it.each(assumed)("the assumption %s says what would break it", (_, text) => {
 
 it("a program on host/ must apply in order, which host/ cannot enforce", () => {
   expect(ASSUMPTIONS_WITH_HOST.actions).toMatch(/each `apply`.* once and in order/);
+});
+
+it("the assumption on timers quotes the rounds of the statement", () => {
+  const rounds = `at least ${SHORTEST_TIMEOUT} rounds, and at most ${LONGEST_TIMEOUT} `;
+  expect(ALL_ASSUMPTIONS.timeouts).toContain(rounds);
 });
 
 it("the assumptions quote the real default times", () => {
