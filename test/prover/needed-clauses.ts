@@ -113,6 +113,8 @@ export const NEEDED: Readonly<Record<string, readonly string[]>> = {
     "promiseWasAskedFor",
     "changeIsWellFormed",
   ],
+  "progress: live quorum: lemma stepSendsAfterAChange": ["entriesGoToMembers"],
+  "progress: live quorum: lemma stepPutsNoNewcomerAhead": ["takesOnlyItsEntries"],
 };
 
 /** The theorem holds without these. A comment at each says what else needs it. */
@@ -130,6 +132,4 @@ export const OTHERWISE_NEEDED = [
   "refusesOnlyANewRequest",
   "timeoutNowGoesToTheTarget",
   "delayWasAskedFor",
-  "entriesGoToMembers",
-  "takesOnlyItsEntries",
 ];

@@ -1,29 +1,10 @@
 /** A lemma in small steps: the configurations that a server lists are those of the core. */
-import type { Configuration, LogIndex, ServerId, State, Term } from "../../../kernel/index.ts";
-import {
-  base,
-  type Clauses,
-  each,
-  inLog,
-  isReordered,
-  last,
-  latest,
-} from "../../contract/terms.ts";
-import { all, at, sameNames, some } from "../../statement/logic.ts";
+import type { LogIndex, State, Term } from "../../../kernel/index.ts";
+import { base, each, inLog, last, latest } from "../../contract/terms.ts";
+import { all, at, some } from "../../statement/logic.ts";
 import { votersOf } from "../../statement/voters.ts";
 import type { Core } from "../model/core.ts";
 import { areVoters, lastTerm } from "./link.ts";
-
-/**
- * Whether `members` and `other` have the same voters in any order, and therefore the same quorums.
- */
-export function haveSameVoters(members: Configuration, other: Configuration): boolean {
-  const areSame = (ids: readonly ServerId[], otherIds: readonly ServerId[]): boolean =>
-    sameNames(ids, otherIds) || isReordered(ids, otherIds);
-  return (
-    areSame(members.voters, other.voters) && areSame(members.outgoingVoters, other.outgoingVoters)
-  );
-}
 
 function isChangeAt(model: Core, term: Term, index: LogIndex): boolean {
   return model.entry(term, index).value.kind === "configuration";
@@ -50,16 +31,6 @@ export function changesNameTheirVoters(model: Core, term: Term): boolean {
     const { value, config } = model.entry(term, index);
     return value.kind !== "configuration" || votersOf(value.configuration) === config;
   });
-}
-
-/** Holds of each leader's log: the voters change only at configuration entries, as those say. */
-export function votersFollowChanges(model: Core, term: Term): Clauses {
-  return {
-    changes: changesNameTheirVoters(model, term),
-    others: all(0, model.last(term) + 1, (later) =>
-      all(0, later, (index) => staysOrChanges(model, term, index, later)),
-    ),
-  };
 }
 
 const indexAt = (state: State, position: number): LogIndex =>
@@ -116,13 +87,6 @@ export function isInForce(model: Core, state: State, position: number, index: Lo
   return (
     isReplaced(state, position, index) ||
     areVoters(model.entry(lastTerm(state), index), at(state.configurations, position).configuration)
-  );
-}
-
-/** `isInForce` for every position. */
-export function allAreInForce(model: Core, state: State, index: LogIndex): boolean {
-  return all(0, state.configurations.length, (position) =>
-    isInForce(model, state, position, index),
   );
 }
 

@@ -2,14 +2,7 @@
  * What is true of a message when it leaves its host, and ever after. There is no set of messages in
  * flight: any true one may reach any server, at any time and any number of times.
  */
-import type {
-  Event,
-  LogIndex,
-  Message,
-  PersistEffect,
-  ServerId,
-  Term,
-} from "../../../kernel/index.ts";
+import type { LogIndex, Message, PersistEffect, ServerId, Term } from "../../../kernel/index.ts";
 import { all, at } from "../../statement/logic.ts";
 import type { Core, History, View } from "../model/core.ts";
 import { areVoters, isEntry } from "./link.ts";
@@ -112,15 +105,6 @@ export function hasEnded(model: Core, id: ServerId, write: Written): boolean {
     lastTerm <= currentTerm &&
     (lastTerm !== currentTerm || lastTerm < 1 || lastIndex <= model.stored(id, lastTerm))
   );
-}
-
-/**
- * Whether server `id` can get `event`: a message must be true, and a `persisted` must report a
- * write that has ended. Other events are not constrained here.
- */
-export function mayHappen(model: Core, id: ServerId, event: Event): boolean {
-  if (event.kind === "message") return isTrue(model, event.message);
-  return event.kind !== "persisted" || hasEnded(model, id, event);
 }
 
 /** If this is a message that only leaders send, its sender has led its term. */
