@@ -1,10 +1,10 @@
 /** The tactics by which the proof of progress learns the duties of a call of the kernel. */
-import { DUTIES } from "../../spec/progress/duties/evaluate.ts";
 import { type Formula, sentence } from "../argument/argument.ts";
 import { exportsOf, that } from "../argument/formulas.ts";
 import { BY_STEP, byRule, proved } from "../argument/grounds.ts";
 import { listOf, recordOf } from "../cluster/values.ts";
 import { STEP } from "../raft/calls.ts";
+import { dutiesOf } from "../raft/duties.ts";
 import { and, app, eq, implies, le, not, str, type Term, within, ZERO } from "../smt/terms.ts";
 import { rec, refuse, type Value } from "../symbolic/values.ts";
 import { aroundKernel } from "./cluster.ts";
@@ -64,7 +64,7 @@ function dutyTactics(reasoning: Reasoning, kernel: Kernel): Exports {
     const did = rec(Object.fromEntries(KINDS.map((it) => [it, le(ZERO, placeOf(it))])));
     const scene = link.record(sceneOf, config, s, event, watchOf(peer, index, members));
     const move = link.record(moveOf, scene, n, did);
-    grant(that(timersRun, scene, n, did), ...DUTIES.map((it) => that(it, move)));
+    grant(that(timersRun, scene, n, did), ...dutiesOf(move));
     grant(that(acceptance, scene, n));
 
     const isDeed = (kind: string, place: Term): Term =>

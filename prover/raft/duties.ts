@@ -1,7 +1,7 @@
 /** Checks the duties of a step: what it must do for progress, by `spec/progress/duties/`. */
 import { DUTIES } from "../../spec/progress/duties/evaluate.ts";
 import { type Formula, named, sentence } from "../argument/argument.ts";
-import { exportsOf, that } from "../argument/formulas.ts";
+import { exportsOf, nameOf, that } from "../argument/formulas.ts";
 import { BEFORE, proved, RUN } from "../argument/grounds.ts";
 import { FALSE, or, type Term } from "../smt/terms.ts";
 import { Cell } from "../symbolic/execution.ts";
@@ -24,6 +24,12 @@ function flowOf(subject: Subject, state: Value): Formula {
   subject.show(sentence("peerIn is defined", peer.isDefined));
   return that(flow, config, state, watch, peer.value);
 }
+
+const DUTY_NAMES = DUTIES.map(nameOf);
+
+/** The one list of duties that these cases show, and that `induction/duties.ts` grants. */
+export const dutiesOf = (move: Value): readonly Formula[] =>
+  DUTY_NAMES.map((it) => ({ ...it, args: [move] }));
 
 export class Duties implements Observer {
   readonly #subject: Subject;
@@ -83,7 +89,7 @@ export class Duties implements Observer {
     if (!this.#mustAct) return;
     subject.show(that(timersRun, scene, n, named("did", did)));
     subject.show(that(acceptance, scene, n));
-    for (const duties of DUTIES) subject.show(that(duties, move));
+    for (const duties of dutiesOf(move)) subject.show(duties);
     subject.forEachEffect((effect) => subject.show(that(effectDuties, scene, effect)));
   }
 }
