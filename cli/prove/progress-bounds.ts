@@ -22,56 +22,47 @@ const TO_COMMIT = roundsOfALap(1);
 const ROUND_MS = defaultTiming.electionTimeout / SHORTEST_TIMEOUT;
 
 export const ABOUT_ROUNDS =
-  "Choose any moment of a run, and count time from there in rounds, of which the shortest " +
-  `election timeout has ${SHORTEST_TIMEOUT}. With the default timing, a round is ${ROUND_MS} ms. ` +
-  "Call some servers live if they stay up, and if their messages, writes and timers are on time, " +
-  "as the assumptions for progress say. Whatever happened before that moment, their kernels keep " +
-  "these bounds. The bounds are for the worst case: a usual commit takes one round trip.";
+  "Count time from any moment of a run in rounds. The shortest election timeout has " +
+  `${SHORTEST_TIMEOUT} rounds, so by default a round is ${ROUND_MS} ms. Call some servers live ` +
+  "if they stay up and are on time, as the assumptions for progress say. Whatever happened " +
+  "before, their kernels keep these bounds for the worst case.";
 
 export const BOUNDS = {
   "A leader can be elected":
-    "Let the live servers be a quorum of the last committed configuration, and of each later one " +
-    "in their logs. Then some of them campaign at their timeouts. Take the one of those with the " +
-    "best log. Each live voter would vote for that log, or is a blocker: it has a better log, " +
-    "but is no voter by that log.",
+    "If the live servers are a quorum of the last committed configuration, some of them " +
+    "campaign. Take the one with the best log. The live servers are a quorum for it too, unless " +
+    "it has an uncommitted change of members. Each live voter would vote for its log, or is a " +
+    "blocker, which has a better log but does not campaign yet.",
   "A server campaigns":
-    `If a server hears no leader for ${LONGEST_TIMEOUT} rounds, it no longer refuses votes for ` +
-    "the sake of its old one. If it is a voter or a blocker that has joined in, it has " +
-    "campaigned by then, or has voted for another.",
+    `A server that hears no leader for ${LONGEST_TIMEOUT} rounds stops defending its old one. If ` +
+    "it may campaign, it has done so by then, or has voted for another.",
   "A refusal helps":
     `A candidate learns the later term of a live voter within ${ROUNDS_TO_LEARN_A_TERM} rounds ` +
-    "of its timeout. A blocker that has no leader and no later term joins in within " +
-    `${ROUNDS_TO_JOIN_IN} round: from then on it campaigns too.`,
+    "of its timeout. A blocker with no leader and no later term may campaign after " +
+    `${ROUNDS_TO_JOIN_IN} round.`,
   "A candidate wins":
     "Let a voter time out while a quorum of live voters has no leader, no later term and no " +
-    `better log. It leads within ${ROUNDS_TO_WIN} rounds, unless it is disturbed. A disturbance ` +
-    "is a rival's election, a new campaign of its own, or a message of a leader or of a later " +
-    "term. A rival that only asks for pre-votes is none. Unless it is being removed, the winner " +
-    "is a leader to which the next property applies.",
+    `better log. It leads within ${ROUNDS_TO_WIN} rounds, unless it is disturbed: by a rival's ` +
+    "election, a new campaign of its own, or a message of a leader or of a later term. Unless it " +
+    "is being removed, it is then in office: it is a voter, and is not handing over.",
   "A leader stays":
-    "Let a leader be a voter that is not handing over. Let the live servers be a quorum of its " +
-    "members, in no later term, with PreVote or CheckQuorum. They follow it within " +
-    `${ROUNDS_TO_FOLLOW} rounds. It stays in office, and they keep following it, even if entries ` +
-    "and writes are late. That ends if it is asked to hand over, if a change of members removes " +
-    "it or a live server or leaves no live quorum, if a server moves to a later term before it " +
-    "follows, or if news of a later term arrives.",
+    "Let a leader be in office, and the live servers a quorum of its members, in no later term, " +
+    `with PreVote or CheckQuorum. They follow it within ${ROUNDS_TO_FOLLOW} rounds. That stays ` +
+    "so, even if entries are late, until a live server learns of a later term or begins one " +
+    "before it follows, the leader is asked to hand over, or a change of members makes this " +
+    "premise false.",
   "No later term":
-    "While that leader stays, neither it nor a live server that follows it begins a later term " +
-    "or grants a pre-vote for one. Any other server begins one only if it lacks PreVote, has " +
-    "such a term or pre-vote from before or from another server, or has missed changes of " +
-    "members and counts an outdated pre-vote.",
+    "While a leader stays, it and its live followers begin no later term, and grant no pre-vote " +
+    "for one. Another server begins one only without PreVote, on a term or pre-vote that it had " +
+    "or is given, or on an outdated pre-vote after it has missed changes of members.",
   "Followers catch up":
-    `While a leader leads, a live member that lacks n entries stores more within ${TO_GAIN} ` +
-    "rounds, unless it is removed or moves to a later term. Entries count towards n if the " +
-    `leader has them by round ${GAP_GROWS_UNTIL}.`,
+    `While a leader leads, a live member that lacks n entries by round ${GAP_GROWS_UNTIL} stores ` +
+    `more within ${TO_GAIN} rounds, unless it is removed or moves to a later term.`,
   "Commands commit":
-    "A leader that is not handing over appends each command that is within the limits on size. " +
-    `While it stays, a lone command is committed within ${TO_COMMIT} rounds if no live server ` +
-    `lags. Otherwise it takes at most one lap of ${LAP} rounds for each entry up to the command ` +
-    "that a live server lacks, where n is the most that one lacks in that lap. " +
-    `${ROUNDS_TO_LEARN_A_COMMIT} rounds later, all live servers know of the commit. The leader ` +
-    "does not wait for the bound: it commits an entry of its term, with no change of members " +
-    "after it, as soon as it knows that a quorum has it.",
+    "A leader in office appends each command that is within its limits. While it stays, it " +
+    `commits a lone command within ${TO_COMMIT} rounds if no live server lags. If they lack up ` +
+    `to n entries, each entry up to the command takes at most ${LAP} rounds. All live servers ` +
+    `know of the commit ${ROUNDS_TO_LEARN_A_COMMIT} rounds after that bound.`,
 } as const;
 
 export const BOUNDS_IN_SHORT =

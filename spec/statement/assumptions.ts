@@ -150,53 +150,47 @@ export const ASSUMPTIONS_WITH_HOST = {
 /** What only the statement of progress assumes. `progress/rounds.ts` has the rules on time. */
 export const ASSUMPTIONS_OF_PROGRESS = {
   connected:
-    "The live servers stay up. Each message between the leader or candidate and another live " +
-    "server arrives within one round, including any write that it waits for. Within one round " +
-    "the host also reports the end of a write, and how the transfer of a snapshot has ended. For " +
-    "example, a disk that hangs breaks this: our server then sends nothing, and does not count " +
-    "as live.",
+    "Within one round, each message between the leader or candidate and another live server " +
+    "arrives, including any write that it waits for. So does the report of each write, and of " +
+    "each transfer of a snapshot. A disk that hangs breaks this.",
   timeouts:
     "The heartbeat timer fires within one round. The election timers last at least 4 rounds, and " +
-    "at most 8 with their random part and any promise for a lease. For example, a heartbeat " +
-    "interval of 150 ms breaks this under the default timeout of 400 ms. So does a hint that a " +
-    "live leader is down, on which host/ ends a timer early.",
+    "at most 8 with their random part and any promise for a lease. One that is running in round " +
+    "0 counts from then. A heartbeat interval of 150 ms breaks this under the default timeout of " +
+    "400 ms.",
   settings:
     "Each server has a name that is not empty, and settings within their documented ranges. " +
     "Among the members with which it first starts, no name is empty or listed twice. A " +
     "`maxInFlight` of 0 would break this.",
   newcomers:
-    "If a server of that quorum first started without voters, to be added later, then it is no " +
+    "If a live server first started without voters, to be added later, then it is no " +
     "founding voter, and no server first started with it as a member. Listing d as a learner " +
     "when a, b and c found the cluster, but starting d without voters, would break this.",
   campaigns:
-    "The host passes each election timeout to the kernel. For example, a caller of host/ breaks " +
-    "this with mayCampaign: false. Our server passes that while it has a blank disk, is excluded " +
-    "from its cluster, or waits for its peers to confirm its disk. Such a server does not count " +
-    "as live.",
+    "The host passes each election timeout to the kernel. Our server breaks this, by " +
+    "mayCampaign: false, while it has a blank disk, is excluded from its cluster, or waits for " +
+    "its peers to confirm its disk.",
 } as const;
 
 /** Claims that a reader might expect, and that no condition shows. */
 export const NOT_PROVED_OF_CODE = {
   undisturbed:
-    "That a cluster elects a leader in the end. That needs an undisturbed campaign, which " +
-    "depends on random timeouts, and the proof has no probabilities. Each bound on progress is a " +
-    "claim of its own, and none covers the whole way from a crash to the next commit. Nor does " +
-    "the proof rule out that a removed server raises the term again and again if PreVote is off.",
+    "That a cluster elects a leader in the end. That needs an undisturbed campaign, and the " +
+    "proof has no probabilities. So no bound covers the whole way from a crash to the next " +
+    "commit. Without PreVote, a removed server may also raise the term again and again.",
   oldLeader:
     "That a leader which is not live goes away. If its heartbeats arrive and its entries do not, " +
-    "it keeps its followers and commits nothing, even with CheckQuorum. Without CheckQuorum, a " +
-    "leader that hears nobody can do the same.",
+    "it keeps its followers and commits nothing, even with CheckQuorum.",
   requests:
-    "That a read, a leadership transfer or a change of members ever finishes, that a candidate " +
-    "which is no voter by its own log wins, and that a client gets an answer. The bounds on " +
-    "progress are about kernels, and say nothing of host/ or of real time.",
+    "That a client gets an answer, that a read, a leadership transfer or a change of members " +
+    "finishes, and that a candidate which is no voter wins. The bounds say nothing of host/ or " +
+    "of real time.",
   load:
     "That the code leaves links, disks and processors fast enough. No condition counts its " +
     "messages, writes, ticks or bytes.",
   fairness:
-    "That one client gets its turn while others keep the leader busy, that the target of a " +
-    "leadership transfer wins, and that a leader refuses a membership change which would leave " +
-    "no live quorum.",
+    "That one client gets its turn while others keep the leader busy, and that a leader refuses " +
+    "a membership change which would leave no live quorum.",
   cost:
     "That a call is fast, and stays within Node's limits on the stack, on memory, and on the " +
     "length of a string or an array. It is proved only that a call with valid arguments returns " +
