@@ -126,8 +126,13 @@ export function roundsAfterStep(rounds: Rounds, { id, event, effects }: Step): P
   };
 }
 
-export function roundsAfterCrash({ server }: Rounds, id: ServerId): Partial<Rounds> {
-  return id === server ? { report: () => 0, heartbeat: 0, timeout: () => 0 } : {};
+export function roundsAfterCrash(rounds: Rounds, id: ServerId): Partial<Rounds> {
+  const kept = (due: Due): Due => (id === rounds.server ? 0 : due);
+  return {
+    report: (it) => kept(rounds.report(it)),
+    heartbeat: kept(rounds.heartbeat),
+    timeout: (timer) => kept(rounds.timeout(timer)),
+  };
 }
 
 export function roundsAfterStart(

@@ -195,6 +195,7 @@ export const KEEPS = {
     const chase = (id: ServerId): Chase => (isLapOver ? anew(ghost.chase(id)) : ghost.chase(id));
     const check = (probe: Place): void => {
       know(probe);
+      before({ ...probe, message: ghost.token(probe.id) });
       if (run.office.isOn && !excuses(run, ghost.excuse))
         unfold(IsBacked, leader, stateOf(run.cluster, leader), up);
     };
