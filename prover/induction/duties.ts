@@ -6,7 +6,7 @@ import { listOf, recordOf } from "../cluster/values.ts";
 import { STEP } from "../raft/calls.ts";
 import { dutiesOf } from "../raft/duties.ts";
 import { and, app, eq, implies, le, not, str, type Term, within, ZERO } from "../smt/terms.ts";
-import { rec, refuse, type Value } from "../symbolic/values.ts";
+import { Rec, rec, refuse, type Value } from "../symbolic/values.ts";
 import { aroundKernel } from "./cluster.ts";
 import { Kernel } from "./kernel.ts";
 import { call, textOf, wordsIn } from "./kinds.ts";
@@ -21,13 +21,20 @@ const { acceptance, timersRun, timersStart } = exportsOf("spec/progress", "theor
 
 const BY_FLAGS = byRule("the kernel's cases set a flag exactly if some effect is such a deed");
 
+function watchOf(peer: Value, index: Value, members: Value): Rec {
+  const read = rec({ origin: str(""), read: str("") });
+  return rec({ peer, read, index, up: recordOf(members).raw("voters") });
+}
+
+/** A step has the same `deedAt` whichever servers are live, so no deed may read those. */
+const withoutLiveServers = (watch: Rec): Rec =>
+  new Rec(watch.keys, (key) =>
+    key === "up" ? refuse("a deed that reads the live servers") : watch.raw(key),
+  );
+
 /** Grants what `raft/duties.ts` shows. Those cases take any `Watch`, so also the one made here. */
 function dutyTactics(reasoning: Reasoning, kernel: Kernel): Exports {
   const { kinds, link } = reasoning;
-  const watchOf = (peer: Value, index: Value, members: Value): Value => {
-    const read = rec({ origin: str(""), read: str("") });
-    return rec({ peer, read, index, up: recordOf(members).raw("voters") });
-  };
 
   /** The position of an effect that is a deed of this kind, or -1. */
   const deedAt = (kind: string, args: readonly Value[]): Term =>
@@ -67,9 +74,13 @@ function dutyTactics(reasoning: Reasoning, kernel: Kernel): Exports {
     grant(that(timersRun, scene, n, did), ...dutiesOf(move));
     grant(that(acceptance, scene, n));
 
-    const isDeed = (kind: string, place: Term): Term =>
-      link.field(link.record(deedsOf, scene, at(place)), kind);
+    const blind = withoutLiveServers(watchOf(peer, index, members));
+    const deedsAt = (place: Term): Rec =>
+      link.record(deedsOf, link.record(sceneOf, config, s, event, blind), at(place));
+    const isDeed = (kind: string, place: Term): Term => link.field(deedsAt(place), kind);
     const chosen = position as Term;
+    // The duties use all kinds of deeds, so the refusal must come even if `names` has none.
+    deedsAt(chosen);
     const isWrite = eq(link.field(at(chosen), "kind"), str("persist"));
     link.where(sentence("it is no write", and(within(ZERO, chosen, length), not(isWrite))), () => {
       const step = rec({ config, s, event, n });

@@ -42,12 +42,14 @@ const RUN: Record<keyof Run, Kind> = { cluster: CLUSTER, live: "Names" };
 export const LIVE_QUORUM_STATEMENT: Statement = {
   noun: "run",
   file: "spec/statement/progress/live-quorum.ts",
-  reads: /^spec\/(statement\/progress\/live-quorum|proof\/live-quorum\/(?!tactics))/,
+  reads: /^spec\/proof\/progress\/(same-cluster|live-quorum\/(?!tactics))/,
   surroundings(reasoning) {
     reasoning.kinds.addShape("Names", names);
     const kernel = new Kernel(reasoning);
     const around = aroundKernel(reasoning, kernel);
-    const tactics = { "spec/proof/live-quorum/tactics.ts": recipientTactics(reasoning, kernel) };
+    const tactics = {
+      "spec/proof/progress/live-quorum/tactics.ts": recipientTactics(reasoning, kernel),
+    };
     return { ...around, models: { ...around.models, ...tactics } };
   },
   state: RUN,
@@ -58,7 +60,7 @@ export const LIVE_QUORUM_STATEMENT: Statement = {
   },
   events: OF_EVENTS,
   properties: "Config State Members Name Name",
-  proof: "spec/proof/live-quorum/index.ts",
+  proof: "spec/proof/progress/live-quorum/index.ts",
   lemmas: [
     "committedTermGrows",
     "sameLogsPutNoChangeAhead",

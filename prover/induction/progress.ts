@@ -114,7 +114,8 @@ export const PROGRESS_STATEMENTS: ReadonlyMap<string, Statement> = new Map(
       noun: "run",
       file: "spec/statement/progress/index.ts",
       claim: { name, among: Object.keys(PROOFS) },
-      reads: /^spec\/(proof\/progress\/(?!tactics)|progress\/(?!duties\/(evaluate|hints)))/,
+      reads:
+        /^spec\/(proof\/progress\/(?!tactics|live-quorum)|progress\/(?!duties\/(evaluate|hints)))/,
       surroundings: aroundDuties,
       state: RUN,
       first: {

@@ -1,5 +1,5 @@
 /**
- * A leader sends entries only to members, which `spec/proof/live-quorum/newcomers.ts` relies on.
+ * A leader sends entries only to members, which `spec/proof/progress/live-quorum/newcomers.ts` relies on.
  * The clauses must hold for every server `id`.
  */
 import type { Effect, ServerId, State } from "../../kernel/index.ts";

@@ -11,17 +11,16 @@ import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { falseIn } from "../../spec/contract/evaluate.ts";
 import { type Founding, type Turn, writeOf } from "../../spec/statement/cluster.ts";
 import { last } from "../../spec/statement/log-words.ts";
-import { isVoter, knowsVoters } from "../../spec/statement/progress/contenders.ts";
+import { isNoBetter, isVoter, knowsVoters } from "../../spec/statement/progress/contenders.ts";
 import {
   committedPosition,
   EVENTS,
   firstRun,
-  isGoodEnough,
   properties,
   type Run,
   startsApart,
-  stateOf,
 } from "../../spec/statement/progress/live-quorum.ts";
+import { stateOf } from "../../spec/statement/progress/rounds.ts";
 import { latest } from "../../spec/statement/quorum-words.ts";
 
 const TIMEOUT: Event = { kind: "election-timeout" };
@@ -141,7 +140,7 @@ class Script {
       "a voter knows no voters": isNeeded && !knowsVoters(asked),
       "a voter knows no voters, but has entries":
         isNeeded && !knowsVoters(asked) && last(asked) > 0,
-      "a voter must join in": isNeeded && !isGoodEnough(own, asked),
+      "a voter must join in": isNeeded && !isNoBetter(asked, own),
       "the candidate is a newcomer": this.#founding.members(best).voters.length === 0,
       "the candidate has joined in": !isVoter(configuration, best) && own.blocksCandidate === true,
       "the candidate is leaving": !isVoter(configuration, best) && own.blocksCandidate !== true,

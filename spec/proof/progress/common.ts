@@ -17,9 +17,7 @@ import "../../progress/duties/leadership.ts";
 import { hasSoundLists } from "../../progress/duties/messages.ts";
 import "../../progress/duties/reads.ts";
 import "../../progress/duties/replication.ts";
-import type { Cluster } from "../../statement/cluster.ts";
 import { at, first } from "../../statement/logic.ts";
-import { isSame } from "../../statement/primitives.ts";
 import type { Run } from "../../statement/progress/index.ts";
 import type { Due, Step } from "../../statement/progress/rounds.ts";
 import { probeOf } from "../cluster/ghost.ts";
@@ -29,21 +27,11 @@ import {
   ServerInvariant,
   sendsAt,
   ValidSettings,
-  within,
 } from "../cluster/predicates.ts";
 import { type Inner, take } from "../system/inner.ts";
 import { any, type Model, predicate, unfold, value } from "../tactics.ts";
+import { type Place, sameCluster } from "./same-cluster.ts";
 import { deedAt } from "./tactics.ts";
-
-/** The variables of a "for all" that each invariant has. */
-export interface Place {
-  readonly id: ServerId;
-  readonly turn: number;
-  readonly position: number;
-  readonly message: Message;
-}
-
-export const PLACE = { id: "Name", turn: "Int", position: "Int", message: "Message" };
 
 /** The ghost has the cluster of the run, and whatever is overdue has been noted as late. */
 export function ofRounds(run: Run, inner: Inner, place: Place): Clauses {
@@ -55,31 +43,6 @@ export function ofRounds(run: Run, inner: Inner, place: Place): Clauses {
     ...sameCluster(run.cluster, inner.state, place),
     heartbeatIsNear: round >= 0 && heartbeat >= 0 && heartbeat <= round + 1,
     duesAreNear: isNear(run.arrival(message)) && isNear(run.report(message)),
-  };
-}
-
-/** The two clusters agree in all that their events read. */
-function sameCluster(a: Cluster, b: Cluster, { id, turn, position, message }: Place): Clauses {
-  const [one, other] = [a.turn(id, turn), b.turn(id, turn)];
-  return {
-    sameServer:
-      a.isUp(id) === b.isUp(id) &&
-      a.lastTurn(id) === b.lastTurn(id) &&
-      a.lastDurable(id) === b.lastDurable(id) &&
-      a.machine(id).turn === b.machine(id).turn &&
-      a.machine(id).position === b.machine(id).position &&
-      a.clocks.now(id) === b.clocks.now(id) &&
-      isSame(a.disk(id), b.disk(id)),
-    sameTurn:
-      isSame(one.config, other.config) &&
-      isSame(one.state, other.state) &&
-      one.effects.length === other.effects.length &&
-      (!within(position, one.effects) ||
-        isSame(at(one.effects, position), at(other.effects, position))),
-    sameNetwork: a.wasSent(message) === b.wasSent(message),
-    sameFounding:
-      a.history.areFirstMembersSound === b.history.areFirstMembersSound &&
-      isSame(a.history.firstMembers(id), b.history.firstMembers(id)),
   };
 }
 

@@ -9,9 +9,8 @@ import type { Event, Message, ServerId, Term } from "../../../kernel/index.ts";
 import { writeOf } from "../cluster.ts";
 import { type Clauses, each, leads } from "../log-words.ts";
 import { isQuorum, latest } from "../quorum-words.ts";
-import { isVoter } from "./contenders.ts";
+import { isNoBetter, isVoter } from "./contenders.ts";
 import { mayServe } from "./office.ts";
-import { isNoBetter } from "./rivals.ts";
 import {
   type Due,
   hearsALeader,

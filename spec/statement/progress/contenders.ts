@@ -1,6 +1,11 @@
-/** Which servers campaign. TLA+: `MayCampaign` and `NoteBlockedCandidate` of `Raft.tla`. */
+/**
+ * Which servers must campaign. With fixed members, those are the voters. While members change, two
+ * more kinds may have the only log that can win: a voter that is being removed, and a server that
+ * was asked for its vote although it is no voter by its own log. The kernel notes the latter in
+ * `blocksCandidate`. TLA+: `MayCampaign` and `NoteBlockedCandidate` of `Raft.tla`.
+ */
 import type { Configuration, LogIndex, ServerId, State, Term } from "../../../kernel/index.ts";
-import { has, last, termAt } from "../log-words.ts";
+import { base, has, last, termAt } from "../log-words.ts";
 import { at } from "../logic.ts";
 import { latest } from "../quorum-words.ts";
 
@@ -50,4 +55,10 @@ export function mustJoinIn(s: State, lastLogIndex: LogIndex, lastLogTerm: Term):
 export function isUpToDate(s: State, lastLogIndex: LogIndex, lastLogTerm: Term): boolean {
   const own = termAt(s, last(s));
   return lastLogTerm > own || (lastLogTerm === own && lastLogIndex >= last(s));
+}
+
+/** Whether the log of `own` is at least as up-to-date as that of `other`. */
+export function isNoBetter(other: State, own: State): boolean {
+  if (last(other) < base(other) || last(own) < base(own)) return false;
+  return isUpToDate(other, last(own), termAt(own, last(own)));
 }

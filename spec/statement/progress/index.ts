@@ -25,10 +25,10 @@
  * message or a snapshot that takes longer than a round, and a server whose election timeout is
  * shorter than 4 rounds or, with its random part and any promise for a lease, longer than 8.
  *
- * Not claimed: that any campaign is ever undisturbed, which depends on chance. Nor that a leader
- * outside the live majority goes away: if its heartbeats arrive and its entries do not, it keeps
- * its followers and commits nothing. Nothing here is about reads, handovers, answers to clients, or
- * the code in `host/` that runs the timers.
+ * Not claimed: that any campaign is ever undisturbed, which depends on chance. That a leader of the
+ * past goes away: one whose heartbeats arrive and whose entries do not keeps its followers, and
+ * commits nothing. That a candidate wins which is no voter, or that a leader stays which is none.
+ * Nothing here is about reads, handovers, answers to clients, or the timers' code in `host/`.
  *
  * Precisely: begin with any `firstRun`, and let any of the `EVENTS` happen. They allow just the
  * runs of `../cluster.ts`, and only take notes. `mark` begins to count rounds, at any moment. Then

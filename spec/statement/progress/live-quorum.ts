@@ -19,7 +19,8 @@ import { EVENTS as CLUSTER, type Cluster, type Founding, firstCluster } from "..
 import { type Clauses, each, last, sameMembers, termAt } from "../log-words.ts";
 import { at, first } from "../logic.ts";
 import { isQuorum, latest } from "../quorum-words.ts";
-import { campaigns, isUpToDate, isVoter, mustJoinIn } from "./contenders.ts";
+import { campaigns, isNoBetter, isVoter, mustJoinIn } from "./contenders.ts";
+import { stateOf } from "./rounds.ts";
 
 export interface Run {
   readonly cluster: Cluster;
@@ -75,7 +76,7 @@ export function isBest({ cluster, live }: Run, candidate: ServerId): boolean {
   if (!live.includes(candidate)) return false;
   const own = stateOf(cluster, candidate);
   const isNoRival = (id: ServerId): boolean =>
-    !campaigns(id, stateOf(cluster, id)) || isGoodEnough(own, stateOf(cluster, id));
+    !campaigns(id, stateOf(cluster, id)) || isNoBetter(stateOf(cluster, id), own);
   return campaigns(candidate, own) && each(live, isNoRival);
 }
 
@@ -91,21 +92,14 @@ function canWin({ cluster, live }: Run, candidate: ServerId, voter: ServerId): C
     bestHasALiveQuorum: isUncommitted || isQuorum(configuration, (id) => live.includes(id)),
     // Each of its live voters finds its log good enough, or must begin to campaign when it is
     // asked, and is then a better candidate. So the search for the best candidate ends.
-    voterGrantsOrJoinsIn: !isVoter(configuration, voter) || isGoodEnough(own, asked) || joinsIn,
+    voterGrantsOrJoinsIn: !isVoter(configuration, voter) || isNoBetter(asked, own) || joinsIn,
   };
 }
-
-/** Whether the log of `own` is at least as up-to-date as that of `other` (§3.6.1). */
-export const isGoodEnough = (own: State, other: State): boolean =>
-  isUpToDate(other, last(own), termAt(own, last(own)));
 
 /** The position of the configuration that is in force at the state's commit index. */
 export function committedPosition({ configurations, commitIndex }: State): number {
   return first(1, configurations.length, (it) => at(configurations, it).index > commitIndex) - 1;
 }
-
-export const stateOf = (cluster: Cluster, id: ServerId): State =>
-  cluster.turn(id, cluster.lastTurn(id)).state;
 
 export function firstRun(founding: Founding, live: readonly ServerId[]): Run {
   return { cluster: firstCluster(founding), live };

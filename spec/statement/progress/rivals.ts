@@ -3,8 +3,9 @@
  * begin later terms at will. So the clause `noLaterTerm` says that each step `keepsThePeace`.
  */
 import type { Effect, Event, Message, ServerId, State, Term } from "../../../kernel/index.ts";
-import { base, each, last, termAt } from "../log-words.ts";
+import { each } from "../log-words.ts";
 import { isQuorum, latest } from "../quorum-words.ts";
+import { isNoBetter } from "./contenders.ts";
 import { type Rounds, type Step, stateOf } from "./rounds.ts";
 
 /**
@@ -63,11 +64,4 @@ export function isOutdated({ cluster, up }: Rounds, state: State, event: Event):
     isQuorum(latest(state).configuration, (id) => !up.voters.includes(id)) &&
     !(wouldGrant(event.message.from) && each(preVotesOf(state), wouldGrant))
   );
-}
-
-/** Whether the log of `own` is at least as up-to-date as that of `other` (§3.6.1). */
-export function isNoBetter(other: State, own: State): boolean {
-  if (last(other) < base(other) || last(own) < base(own)) return false;
-  const [theirs, mine] = [termAt(other, last(other)), termAt(own, last(own))];
-  return mine > theirs || (mine === theirs && last(own) >= last(other));
 }

@@ -23,15 +23,8 @@ import { stateOf } from "../../../statement/progress/rounds.ts";
 import { messageAt, ServerInvariant, sendsAt } from "../../cluster/predicates.ts";
 import { type Inner, take } from "../../system/inner.ts";
 import { any, fold, unfold, value } from "../../tactics.ts";
-import {
-  eventsWithoutAKernel,
-  firstOf,
-  ofRounds,
-  PLACE,
-  type Place,
-  recallTurn,
-  stepAt,
-} from "../common.ts";
+import { eventsWithoutAKernel, firstOf, ofRounds, recallTurn, stepAt } from "../common.ts";
+import { PLACE, type Place } from "../same-cluster.ts";
 import { deedAt } from "../tactics.ts";
 import {
   Asks,

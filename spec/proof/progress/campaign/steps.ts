@@ -23,8 +23,8 @@ import { isCounted, isGrant, isOfLeader, termOf } from "../../../progress/terms.
 import { writeOf } from "../../../statement/cluster.ts";
 import { isVoter } from "../../../statement/notices.ts";
 import { reportsTerm } from "../../../statement/progress/campaign.ts";
+import { isNoBetter } from "../../../statement/progress/contenders.ts";
 import { isBacked, isInOffice } from "../../../statement/progress/office.ts";
-import { isNoBetter } from "../../../statement/progress/rivals.ts";
 import { starts } from "../../../statement/progress/rounds.ts";
 import { after, mayStep } from "../../cluster/predicates.ts";
 import { any, fold, lemma, predicate, unfold } from "../../tactics.ts";

@@ -10,7 +10,8 @@ import { GAP_GROWS_UNTIL, roundsToGain } from "../../../statement/progress/catch
 import type { Run } from "../../../statement/progress/index.ts";
 import { type Rounds, stateOf } from "../../../statement/progress/rounds.ts";
 import type { Inner } from "../../system/inner.ts";
-import { IsSound, isBetween, ofRounds, PLACE, type Place } from "../common.ts";
+import { IsSound, isBetween, ofRounds } from "../common.ts";
+import { PLACE, type Place } from "../same-cluster.ts";
 import { CommitsInTime } from "./commits.ts";
 import { isGain, isNews, isQuestion, isSure, isTransfer, type Pace, Tracks } from "./steps.ts";
 

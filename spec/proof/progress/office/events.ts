@@ -21,10 +21,11 @@ import { probeOf } from "../../cluster/ghost.ts";
 import { messageAt, ServerInvariant, sendsAt } from "../../cluster/predicates.ts";
 import { byProperties, type Inner, take } from "../../system/inner.ts";
 import { any, byRecover, fold, unfold, value } from "../../tactics.ts";
-import { eventsWithoutAKernel, firstOf, type Place, recallTurn, stepAt } from "../common.ts";
+import { eventsWithoutAKernel, firstOf, recallTurn, stepAt } from "../common.ts";
 import { advance, knowAdvance, knowPace } from "../leader/chase.ts";
 import { type Chase, REPORT } from "../leader/invariant.ts";
 import { heartbeatTimerRuns, Tracks } from "../leader/steps.ts";
+import type { Place } from "../same-cluster.ts";
 import { byFlow, deedAt } from "../tactics.ts";
 import { Awaits, laggardOf, lastServerCommits, leaderStoresItsEntry } from "./commits.ts";
 import {

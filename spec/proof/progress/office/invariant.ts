@@ -18,7 +18,7 @@ import {
 } from "../../../statement/progress/office.ts";
 import { SHORTEST_TIMEOUT, stateOf } from "../../../statement/progress/rounds.ts";
 import type { Inner } from "../../system/inner.ts";
-import { isBetween, ofRounds, PLACE, type Place } from "../common.ts";
+import { isBetween, ofRounds } from "../common.ts";
 import {
   GHOST as CHASE,
   type Chase,
@@ -28,6 +28,7 @@ import {
   roundsAfter,
 } from "../leader/invariant.ts";
 import { isTransfer, Tracks } from "../leader/steps.ts";
+import { PLACE, type Place } from "../same-cluster.ts";
 import { Awaits } from "./commits.ts";
 import { commitIn, HasHeard, IsBacked, isBeat, isEcho } from "./steps.ts";
 

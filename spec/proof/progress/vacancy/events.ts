@@ -20,14 +20,8 @@ import { isIntact, LONGEST_TIMEOUT, stateOf } from "../../../statement/progress/
 import { messageAt, sendsAt } from "../../cluster/predicates.ts";
 import { type Inner, take } from "../../system/inner.ts";
 import { any, byRecover, value } from "../../tactics.ts";
-import {
-  eventsWithoutAKernel,
-  ofRounds,
-  PLACE,
-  type Place,
-  recallTurn,
-  stepAt,
-} from "../common.ts";
+import { eventsWithoutAKernel, ofRounds, recallTurn, stepAt } from "../common.ts";
+import { PLACE, type Place } from "../same-cluster.ts";
 import { byFirstTimers, deedAt } from "../tactics.ts";
 import {
   candidateLearnsATerm,

@@ -16,12 +16,12 @@ import {
   type ServerId,
   type State,
   step,
-} from "../../../kernel/index.ts";
-import { peerInvariant } from "../../contract/recipients.ts";
-import { base, excludes, last, leads, sameMembers } from "../../contract/terms.ts";
-import { at, some } from "../../statement/logic.ts";
-import { lastTerm } from "../cluster/link.ts";
-import { growsAt, knowState, lastTermOf } from "../cluster/monotonicity.ts";
+} from "../../../../kernel/index.ts";
+import { peerInvariant } from "../../../contract/recipients.ts";
+import { base, excludes, last, leads, sameMembers } from "../../../contract/terms.ts";
+import { at, some } from "../../../statement/logic.ts";
+import { lastTerm } from "../../cluster/link.ts";
+import { growsAt, knowState, lastTermOf } from "../../cluster/monotonicity.ts";
 import {
   after,
   DiskHolds,
@@ -35,16 +35,16 @@ import {
   ServerInvariant,
   StateIsRecorded,
   sendsAt,
-} from "../cluster/predicates.ts";
-import { isCommittedChange } from "../cluster/snapshot-members.ts";
-import { knowContract } from "../cluster/steps.ts";
+} from "../../cluster/predicates.ts";
+import { isCommittedChange } from "../../cluster/snapshot-members.ts";
+import { knowContract } from "../../cluster/steps.ts";
 import {
   leadersLogsMatchHolds,
   logsBeginWithFoundingEntryHolds,
   logsMatchCommittedLogHolds,
   termsInLogNeverFallHolds,
-} from "../model/fact-lemmas.ts";
-import { ALL, fold, lemma, type Model, predicate, unfold } from "../tactics.ts";
+} from "../../model/fact-lemmas.ts";
+import { ALL, fold, lemma, type Model, predicate, unfold } from "../../tactics.ts";
 import {
   committedTermGrows,
   grows,

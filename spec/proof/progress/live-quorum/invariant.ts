@@ -1,14 +1,13 @@
 /** The invariant: the facts of `newcomers.ts`, of each turn and each message. */
-import type { KernelConfig, Message, ServerId, State } from "../../../kernel/index.ts";
-import { type Clauses, excludes } from "../../contract/terms.ts";
-import type { Cluster } from "../../statement/cluster.ts";
-import { at } from "../../statement/logic.ts";
-import { isSame } from "../../statement/primitives.ts";
-import type { Run } from "../../statement/progress/live-quorum.ts";
-import { hasVoter } from "../../statement/voters.ts";
-import { within } from "../cluster/predicates.ts";
-import type { Inner } from "../system/inner.ts";
-import { any } from "../tactics.ts";
+
+import type { KernelConfig, Message, ServerId, State } from "../../../../kernel/index.ts";
+import { type Clauses, excludes } from "../../../contract/terms.ts";
+import type { Cluster } from "../../../statement/cluster.ts";
+import type { Run } from "../../../statement/progress/live-quorum.ts";
+import { hasVoter } from "../../../statement/voters.ts";
+import type { Inner } from "../../system/inner.ts";
+import { any } from "../../tactics.ts";
+import { sameCluster } from "../same-cluster.ts";
 import { NoChangeIsAhead } from "./changes.ts";
 import {
   BeginsRight,
@@ -61,7 +60,7 @@ export function invariant(run: Run, { inner }: Ghost, probe: Probe): Clauses {
   const isRight = (it: Message): boolean =>
     hasVotersIfSnapshot(it) && (!isNew || FollowsAChange(model, newcomer, it));
   return {
-    ...sameCluster(cluster, inner.state, probe),
+    ...samePast(cluster, inner.state, probe),
     startsApart: !isNew || excludes(first, newcomer),
     isNoFounder: !isNew || !hasVoter(model.entry(0, 0).config, newcomer),
     noChangeIsAhead: NoChangeIsAhead(model),
@@ -74,26 +73,10 @@ export function invariant(run: Run, { inner }: Ghost, probe: Probe): Clauses {
 }
 
 /** The two clusters agree in all that their events and the properties read. */
-function sameCluster(a: Cluster, b: Cluster, probe: Probe): Clauses {
-  const { id, turn, position, message, config, state } = probe;
-  const [one, other] = [a.turn(id, turn), b.turn(id, turn)];
+function samePast(a: Cluster, b: Cluster, probe: Probe): Clauses {
+  const { config, state } = probe;
   return {
-    sameServer:
-      a.isUp(id) === b.isUp(id) &&
-      a.lastTurn(id) === b.lastTurn(id) &&
-      a.lastDurable(id) === b.lastDurable(id) &&
-      a.machine(id).turn === b.machine(id).turn &&
-      a.machine(id).position === b.machine(id).position &&
-      a.clocks.now(id) === b.clocks.now(id) &&
-      isSame(a.disk(id), b.disk(id)),
-    sameTurn:
-      isSame(one.config, other.config) &&
-      isSame(one.state, other.state) &&
-      one.effects.length === other.effects.length &&
-      (!within(position, one.effects) ||
-        isSame(at(one.effects, position), at(other.effects, position))),
-    sameNetwork: a.wasSent(message) === b.wasSent(message),
-    sameFounding: isSame(a.history.firstMembers(id), b.history.firstMembers(id)),
+    ...sameCluster(a, b, probe),
     samePast:
       a.requests.committed === b.requests.committed &&
       a.wasIn(config, state) === b.wasIn(config, state),

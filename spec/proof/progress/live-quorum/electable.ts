@@ -2,16 +2,17 @@
  * The properties. A live quorum has a voter with all that is committed, and that voter campaigns.
  * So the best candidate has all that is committed too.
  */
-import type { Configuration, KernelConfig, ServerId, State } from "../../../kernel/index.ts";
-import { base, each, last, latest, termAt } from "../../contract/terms.ts";
-import { at, first } from "../../statement/logic.ts";
-import { campaigns, isVoter, knowsVoters } from "../../statement/progress/contenders.ts";
-import { committedPosition, type Run, stateOf } from "../../statement/progress/live-quorum.ts";
-import { hasVoter } from "../../statement/voters.ts";
-import { probeOf } from "../cluster/ghost.ts";
-import { areVoters, lastTerm } from "../cluster/link.ts";
-import { noChangeBetween } from "../cluster/members.ts";
-import { configurationsMatchModel, knowState, lastTermOf } from "../cluster/monotonicity.ts";
+import type { Configuration, KernelConfig, ServerId, State } from "../../../../kernel/index.ts";
+import { base, each, last, latest, termAt } from "../../../contract/terms.ts";
+import { at, first } from "../../../statement/logic.ts";
+import { campaigns, isVoter, knowsVoters } from "../../../statement/progress/contenders.ts";
+import { committedPosition, type Run } from "../../../statement/progress/live-quorum.ts";
+import { stateOf } from "../../../statement/progress/rounds.ts";
+import { hasVoter } from "../../../statement/voters.ts";
+import { probeOf } from "../../cluster/ghost.ts";
+import { areVoters, lastTerm } from "../../cluster/link.ts";
+import { noChangeBetween } from "../../cluster/members.ts";
+import { configurationsMatchModel, knowState, lastTermOf } from "../../cluster/monotonicity.ts";
 import {
   ConfigurationsMatch,
   isValid,
@@ -20,8 +21,8 @@ import {
   ServerInvariant,
   StateIsRecorded,
   VotersFollowEntries,
-} from "../cluster/predicates.ts";
-import { ChangesAreSerial } from "../cluster/serial-changes.ts";
+} from "../../cluster/predicates.ts";
+import { ChangesAreSerial } from "../../cluster/serial-changes.ts";
 import {
   commitCoversEarlierIndexesHolds,
   committedTermsNeverFallHolds,
@@ -31,9 +32,9 @@ import {
   logsMatchCommittedLogHolds,
   memoryAgreesWithHistoryHolds,
   upToDateLogHasLastCommitHolds,
-} from "../model/fact-lemmas.ts";
-import { isBehind } from "../model/facts.ts";
-import { ALL, byVoters, have, lemma, type Model, unfold, value } from "../tactics.ts";
+} from "../../model/fact-lemmas.ts";
+import { isBehind } from "../../model/facts.ts";
+import { ALL, byVoters, have, lemma, type Model, unfold, value } from "../../tactics.ts";
 import { lastCommittedTerm } from "./changes.ts";
 import { type Ghost, type Hypothesis, probeWith } from "./invariant.ts";
 import { BeginsRight, IsNotAhead } from "./newcomers.ts";

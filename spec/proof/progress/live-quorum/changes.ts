@@ -2,9 +2,9 @@
  * A leader appends a change of members only after it has committed an entry of its term. So no
  * change, and no entry before one, has a later term than the last committed entry.
  */
-import type { LogIndex, Term } from "../../../kernel/index.ts";
-import { leads } from "../../contract/terms.ts";
-import { growsAt, knowState, lastTermOf, recallServer } from "../cluster/monotonicity.ts";
+import type { LogIndex, Term } from "../../../../kernel/index.ts";
+import { leads } from "../../../contract/terms.ts";
+import { growsAt, knowState, lastTermOf, recallServer } from "../../cluster/monotonicity.ts";
 import {
   after,
   isCurrentState,
@@ -17,13 +17,13 @@ import {
   NO_TERM,
   OtherLogsUnchanged,
   StateIsRecorded,
-} from "../cluster/predicates.ts";
-import { knowContract } from "../cluster/steps.ts";
+} from "../../cluster/predicates.ts";
+import { knowContract } from "../../cluster/steps.ts";
 import {
   committedTermsNeverFallHolds,
   logsBeginWithFoundingEntryHolds,
-} from "../model/fact-lemmas.ts";
-import { fold, lemma, type Model, predicate, unfold } from "../tactics.ts";
+} from "../../model/fact-lemmas.ts";
+import { fold, lemma, type Model, predicate, unfold } from "../../tactics.ts";
 
 export const lastCommittedTerm = (model: Model): Term => model.committed(model.lastCommitted).term;
 

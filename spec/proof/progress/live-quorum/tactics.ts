@@ -1,6 +1,6 @@
 /** The tactic for the rules on recipients, with its type. `prover/induction/` has it. */
-import type { Event, KernelConfig, ServerId, State } from "../../../kernel/index.ts";
-import type { Model } from "../tactics.ts";
+import type { Event, KernelConfig, ServerId, State } from "../../../../kernel/index.ts";
+import type { Model } from "../../tactics.ts";
 
 /**
  * Shows the premises of a step, and `peerInvariant` for the server `id`. Learns the formulas of

@@ -5,16 +5,16 @@ import {
   recover,
   type ServerId,
   step,
-} from "../../../kernel/index.ts";
-import type { Founding } from "../../statement/cluster.ts";
-import type { Run } from "../../statement/progress/live-quorum.ts";
-import { StartIsQuiet } from "../cluster/disks.ts";
-import { probeOf } from "../cluster/ghost.ts";
-import { growsAt } from "../cluster/monotonicity.ts";
-import { messageAt, sendsAt } from "../cluster/predicates.ts";
-import { logsBeginWithFoundingEntryHolds } from "../model/fact-lemmas.ts";
-import { type Inner, take } from "../system/inner.ts";
-import { any, byRecover, byVoters, fold, type Model, unfold } from "../tactics.ts";
+} from "../../../../kernel/index.ts";
+import type { Founding } from "../../../statement/cluster.ts";
+import type { Run } from "../../../statement/progress/live-quorum.ts";
+import { StartIsQuiet } from "../../cluster/disks.ts";
+import { probeOf } from "../../cluster/ghost.ts";
+import { growsAt } from "../../cluster/monotonicity.ts";
+import { messageAt, sendsAt } from "../../cluster/predicates.ts";
+import { logsBeginWithFoundingEntryHolds } from "../../model/fact-lemmas.ts";
+import { type Inner, take } from "../../system/inner.ts";
+import { any, byRecover, byVoters, fold, type Model, unfold } from "../../tactics.ts";
 import { NoChangeIsAhead, sameLogsPutNoChangeAhead, stepPutsNoChangeAhead } from "./changes.ts";
 import { type Ghost, type Hypothesis, isLiveNewcomer, type Probe, probeWith } from "./invariant.ts";
 import {
