@@ -14,8 +14,8 @@ import {
 } from "../contract/terms.ts";
 import { isSound } from "../contract/well-formed.ts";
 import { at, some } from "../statement/logic.ts";
-import { fit } from "../statement/progress/commands.ts";
 import { campaigns, isVoter } from "../statement/progress/contenders.ts";
+import { fit } from "../statement/progress/limits.ts";
 import { hasCommittedInTerm, hearsLeader, type Scene, tracksContact } from "./terms.ts";
 
 /** One truth value for each timer of the kernel. */

@@ -3,7 +3,7 @@ import type { KernelConfig, Peer, State } from "../../../kernel/index.ts";
 import { roundOf, waitingIn } from "../../contract/reads.ts";
 import { type Clauses, each, excludes, latest, leads } from "../../contract/terms.ts";
 import { at, some, sumsAreExact } from "../../statement/logic.ts";
-import { uncommittedChars } from "../../statement/progress/commands.ts";
+import { uncommittedChars } from "../../statement/progress/limits.ts";
 import { hasCommittedInTerm, peersOf, type Watch } from "../terms.ts";
 import { haveOrigins, isPlain } from "./messages.ts";
 

@@ -1,8 +1,8 @@
 /** Two things that a leader does at once, so that they need no mark and no rounds. */
-import type { KernelConfig, LogIndex, Peer, ServerId, State } from "../../../kernel/index.ts";
-import { each, entry, last, termAt } from "../log-words.ts";
-import { at, sum, sumsAreExact } from "../logic.ts";
+import type { LogIndex, Peer, ServerId, State } from "../../../kernel/index.ts";
+import { each, last, termAt } from "../log-words.ts";
 import { isQuorum, latest } from "../quorum-words.ts";
+import { fit } from "./limits.ts";
 import { isInOffice } from "./office.ts";
 import { isIntact, type Step } from "./rounds.ts";
 
@@ -18,29 +18,6 @@ export function acceptsWhatFits({
     !fit(config, state, commands) || last(next) === last(state) + commands.length;
   if (event.kind === "propose") return takes([event.command]);
   return event.kind !== "propose-batch" || takes(event.commands);
-}
-
-/**
- * No command is too long, and there is room beside the commands that wait for their commit. Once
- * those are committed, there is room for any one command. Sums are exact below 2^53 characters.
- */
-export function fit(config: KernelConfig, state: State, commands: readonly string[]): boolean {
-  const waiting = uncommittedChars(state);
-  const chars = sum(0, commands.length, (position) => at(commands, position).length);
-  return (
-    sumsAreExact() &&
-    commands.length > 0 &&
-    each(commands, (it) => it.length <= config.maxCommandChars) &&
-    (waiting + chars <= config.maxUncommittedChars || (waiting === 0 && commands.length === 1))
-  );
-}
-
-/** The characters of the commands that are not committed. */
-export function uncommittedChars(state: State): number {
-  return sum(state.commitIndex, last(state), (index) => {
-    const { payload } = entry(state, index + 1);
-    return payload.kind === "command" ? payload.command.length : 0;
-  });
 }
 
 /**
