@@ -35,6 +35,7 @@ const OFFICE: KindsOf<Office> = {
   isPeace: "Bool",
 };
 const COMMIT: KindsOf<Commit> = {
+  isFresh: "Bool",
   isOn: "Bool",
   index: "Int",
   stored: "Int",
@@ -63,6 +64,7 @@ const RUN: KindsOf<Run> = {
   commit: COMMIT,
   catchUp: CATCH_UP,
   acceptsCommands: "Bool",
+  isHonest: "Bool",
 };
 
 const OF_FOLLOWERS = [
@@ -82,6 +84,7 @@ const PROOFS: Record<keyof typeof CLAIMS, Pick<Statement, "properties" | "lemmas
       "timeoutAsksEachVoter",
       "voterAnswersARequest",
       "candidateLearnsATerm",
+      "stepInventsNoExcuse",
     ],
   },
   campaign: { properties: "", lemmas: ["candidateGoesOn", "voterStaysFree", "winnerMayServe"] },
@@ -91,6 +94,7 @@ const PROOFS: Record<keyof typeof CLAIMS, Pick<Statement, "properties" | "lemmas
       ...OF_FOLLOWERS,
       "lastServerCommits",
       "leaderStoresItsEntry",
+      "newEntryIsWritten",
       "leaderKeepsOffice",
       "leaderHearsItsFollower",
       "followerKeepsItsLeader",
@@ -122,7 +126,7 @@ export const PROGRESS_STATEMENTS: ReadonlyMap<string, Statement> = new Map(
         name: "firstRun",
         takes: { founding: FOUNDING, server: "Name", other: "Name", up: "Members" },
       },
-      events: { mark: "", watchEntry: "Int Int", nextRound: "", ...OF_EVENTS },
+      events: { mark: "", watchEntry: "Int", nextRound: "", ...OF_EVENTS },
       witness: "Message",
       proof: `spec/proof/progress/${name}/index.ts`,
       ...proof,

@@ -3,7 +3,8 @@
  *
  * The claim begins anew at each election timeout of `server`, if that server then `mayWin`. The
  * wait is over when it leads. The excuses are that a server of `up` crashes, that a step of one
- * `disturbs` the campaign, and that a message, or the write of the candidate's own vote, is late.
+ * `disturbs` the campaign, that the next timeout comes first, and that a message or the write of
+ * the candidate's own vote is late.
  */
 import type { Event, Message, ServerId, Term } from "../../../kernel/index.ts";
 import { writeOf } from "../cluster.ts";
@@ -87,12 +88,13 @@ export function disturbs({ cluster, server }: Rounds, step: Step): boolean {
 
 /**
  * The winner `mayServe`, and has a whole election timeout before it. So a mark right after this
- * step begins the claim of `office.ts`. Left out is a winner that a change of members removes.
+ * step begins the claim of `office.ts`, if the others run with PreVote or CheckQuorum. Left out is
+ * a winner that a change of members removes.
  */
 function takesOffice(rounds: Rounds, { next, effects }: Step): boolean {
-  const isLeaving =
+  const isRemoved =
     next.configurations.length > 0 && !latest(next).configuration.voters.includes(rounds.server);
-  return isLeaving || (mayServe(rounds, next) && starts(effects, "election"));
+  return isRemoved || (mayServe(rounds, next) && starts(effects, "election"));
 }
 
 export function campaignAfterRound(rounds: Rounds, campaign: Campaign): Campaign {

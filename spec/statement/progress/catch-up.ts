@@ -1,11 +1,11 @@
 /**
  * A leader brings a follower forward, also one whose log conflicts with its own or that needs a
- * snapshot. Mark again after each gain, and the follower gets every entry.
+ * snapshot. Mark again at the step of each gain, and the follower gets every entry.
  *
  * The claim begins at the mark, if `server` leads and `other` is a live member that lacks an entry.
  * The wait is over when the leader knows that `other` has stored more. The excuses are that one of
  * the two crashes, that the leader steps down, that `other` is removed or moves to a later term,
- * and that a message, a report or the heartbeat timer is late.
+ * that the heartbeat timer is late, and those of `isHeldUp`.
  */
 import type { LogIndex, Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { type Clauses, last, leads } from "../log-words.ts";
@@ -15,11 +15,15 @@ import { type Rounds, type Step, stateOf } from "./rounds.ts";
 
 /**
  * At worst, the leader steps back through the gap one entry at a time to find where the logs agree.
- * Each try takes a heartbeat and two round trips.
+ * Each try takes five rounds: for the heartbeat timer, and two round trips. The other 27 allow for
+ * a snapshot that was already on its way, and for the leader to give up its earlier guess.
  */
 export const roundsToGain = (gap: number): number => 5 * gap + 27;
 
-/** Entries that the leader appends up to this round widen the gap. Later ones do not count. */
+/**
+ * Entries that the leader appends up to this round widen the gap. By then it has begun to step back
+ * through the gap, so later ones do not count, and clients cannot put the deadline off for ever.
+ */
 export const GAP_GROWS_UNTIL = 15;
 
 export interface CatchUp {
@@ -37,7 +41,7 @@ export function ofCatchUp(rounds: Rounds, { isOn, gap }: CatchUp, late: Message)
   return { followerGains: !isOn || rounds.round <= roundsToGain(gap) || isHeldUp(rounds, late) };
 }
 
-/** A message was late, or some server first started with members whose names are malformed. */
+/** A message or report was late, or a server first started with malformed names of members. */
 export const isHeldUp = ({ cluster, wasLate }: Rounds, late: Message): boolean =>
   wasLate(late) || !cluster.history.areFirstMembersSound;
 

@@ -1,6 +1,7 @@
 /** Two things that a leader does at once, so that they need no mark and no rounds. */
 import type { LogIndex, Peer, ServerId, State } from "../../../kernel/index.ts";
-import { each, last, termAt } from "../log-words.ts";
+import { base, each, entry, last, termAt } from "../log-words.ts";
+import { all, at } from "../logic.ts";
 import { isQuorum, latest } from "../quorum-words.ts";
 import { fit } from "./limits.ts";
 import { isInOffice } from "./office.ts";
@@ -15,9 +16,18 @@ export function acceptsWhatFits({
 }: Omit<Step, "id" | "effects">): boolean {
   if (!isIntact(state) || !isInOffice(state)) return true;
   const takes = (commands: readonly string[]): boolean =>
-    !fit(config, state, commands) || last(next) === last(state) + commands.length;
+    !fit(config, state, commands) || endsWith(next, last(state), commands);
   if (event.kind === "propose") return takes([event.command]);
   return event.kind !== "propose-batch" || takes(event.commands);
+}
+
+/** Whether the entries after the index `from` are exactly these commands. */
+function endsWith(state: State, from: LogIndex, commands: readonly string[]): boolean {
+  if (from < base(state) || last(state) !== from + commands.length) return false;
+  return all(0, commands.length, (position) => {
+    const { payload } = entry(state, from + 1 + position);
+    return payload.kind === "command" && payload.command === at(commands, position);
+  });
 }
 
 /**

@@ -2,17 +2,19 @@
  * An entry that a leader appends is committed, and the live servers learn that. Members may change
  * meanwhile, and clients may propose more.
  *
- * `watchEntry` chooses the `index` of an entry that the leader has yet to append, and an index
- * `stored` up to which all of `up` have its log by then. The claim begins when the leader appends
- * that entry, and holds while that of `office.ts` does. Its further excuses are a late message or
- * report, and a late write of the entry by the leader.
+ * The claim begins at `watchEntry(stored)`, if the last step of `server` has appended entries or
+ * made it leader, and it knows that all of `up` have its log up to the index `stored`. It is about
+ * the last entry of that log, whose commit covers all earlier ones, also those of earlier leaders.
+ * It holds while the claim of `office.ts` does. Its further excuses are those of `isHeldUp`, and a
+ * late write of that entry by the leader.
  *
- * Time is counted in *laps*. In each, all live followers store at least one more entry, as in
- * `catch-up.ts`. So the commit takes at most `index - stored` laps: one, if no follower lags.
+ * The deadline is counted in *laps*, one for each entry after `stored`. A lap is long enough for
+ * each live follower to store one more entry, as in `catch-up.ts`. So for a follower that lags, the
+ * bound grows with the square of its lag. The real kernel sends many entries at once.
  */
 import type { LogIndex, Message, PersistEffect, ServerId, Term } from "../../../kernel/index.ts";
 import { writeOf } from "../cluster.ts";
-import { type Clauses, each, last } from "../log-words.ts";
+import { type Clauses, each, last, leads } from "../log-words.ts";
 import { GAP_GROWS_UNTIL, isHeldUp, roundsToGain, storedBy } from "./catch-up.ts";
 import { type Due, isMissed, type Rounds, type Step, stateOf } from "./rounds.ts";
 
@@ -22,9 +24,12 @@ export const roundsOfALap = (gap: number): number => roundsToGain(gap) + 1;
 export const ROUNDS_TO_LEARN_A_COMMIT = 4;
 
 export interface Commit {
+  /** In its last step, `server` has appended entries as a leader, or has won. */
+  readonly isFresh: boolean;
   readonly isOn: boolean;
+  /** The watched entry. */
   readonly index: LogIndex;
-  /** Each lap adds one, until this reaches `index`. */
+  /** This only counts the laps: each adds one, and the deadline has passed when it is `index`. */
   readonly stored: LogIndex;
   /** The first round of this lap, or the first after the last lap. */
   readonly since: number;
@@ -34,18 +39,39 @@ export interface Commit {
   readonly write: Due;
 }
 
-export const NO_COMMIT: Commit = { isOn: false, index: 0, stored: 0, since: 0, gap: 0, write: 0 };
+export const NO_COMMIT: Commit = {
+  isFresh: false,
+  isOn: false,
+  index: 0,
+  stored: 0,
+  since: 0,
+  gap: 0,
+  write: 0,
+};
 
 /** For each server `id`. */
 export function ofCommit(rounds: Rounds, commit: Commit, late: Message, id: ServerId): Clauses {
   const { cluster, server, up, round } = rounds;
   const { isOn, index, stored, since } = commit;
-  const isOverdue = isOn && stored >= index && !isHeldUp(rounds, late);
-  const mustKnow = isOverdue && up.voters.includes(id) && round >= since + ROUNDS_TO_LEARN_A_COMMIT;
+  const isPastDeadline = isOn && stored >= index && !isHeldUp(rounds, late);
+  const mustKnow =
+    isPastDeadline && up.voters.includes(id) && round >= since + ROUNDS_TO_LEARN_A_COMMIT;
   return {
-    entryIsCommitted: !isOverdue || stateOf(cluster, server).commitIndex >= index,
+    entryIsCommitted: !isPastDeadline || stateOf(cluster, server).commitIndex >= index,
     commitIsLearned: !mustKnow || stateOf(cluster, id).commitIndex >= index,
   };
+}
+
+export function commitAtWatch(rounds: Rounds, { isFresh }: Commit, stored: LogIndex): Commit {
+  const { cluster, server, up, round } = rounds;
+  const turn = cluster.turn(server, cluster.lastTurn(server));
+  const [{ state }, write] = [turn, writeOf(turn)];
+  const index = last(state);
+  const hasIt = (id: ServerId): boolean => id === server || storedBy(id, state) >= stored;
+  const isOn = isFresh && stored < index && each(up.voters, hasIt);
+  const isAsked = write !== null && covers(write, state.currentTerm, index);
+  const times = { since: round, write: isAsked ? round + 1 : 0 };
+  return { isFresh, isOn, index, stored, gap: index - stored, ...times };
 }
 
 export function endsALap({ round }: Rounds, { isOn, index, stored, since, gap }: Commit): boolean {
@@ -60,22 +86,17 @@ export function commitAfterRound(rounds: Rounds, commit: Commit): Commit {
   return { ...commit, isOn, stored, since: rounds.round + 1, gap };
 }
 
-export function commitAfterStep({ server, up, round }: Rounds, commit: Commit, step: Step): Commit {
-  const { index, stored } = commit;
+export function commitAfterStep({ server, round }: Rounds, commit: Commit, step: Step): Commit {
   const { id, event, state, next } = step;
   if (id !== server) return commit;
-  const gap = last(next) - stored;
-  if (commit.isOn) {
-    const isWritten = event.kind === "persisted" && covers(event, state.currentTerm, index);
-    const grows = round <= commit.since + GAP_GROWS_UNTIL;
-    return { ...commit, gap: grows ? gap : commit.gap, write: isWritten ? 0 : commit.write };
-  }
-  const appends = last(state) < index && index <= last(next);
-  const hasIt = (it: ServerId): boolean => it === server || storedBy(it, next) >= stored;
-  if (!appends || stored >= index || !each(up.voters, hasIt)) return commit;
-  const write = writeOf(step);
-  const isAsked = write !== null && covers(write, state.currentTerm, index);
-  return { isOn: true, index, stored, since: round, gap, write: isAsked ? round + 1 : 0 };
+  const isWritten = event.kind === "persisted" && covers(event, state.currentTerm, commit.index);
+  const grows = round <= commit.since + GAP_GROWS_UNTIL;
+  return {
+    ...commit,
+    isFresh: leads(next) && (!leads(state) || last(next) > last(state)),
+    gap: grows ? last(next) - commit.stored : commit.gap,
+    write: isWritten ? 0 : commit.write,
+  };
 }
 
 type Written = Pick<PersistEffect, "currentTerm" | "lastIndex" | "lastTerm">;

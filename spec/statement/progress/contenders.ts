@@ -23,7 +23,7 @@ function isLeaving(id: ServerId, s: State): boolean {
   return isVoter(at(configurations, configurations.length - 2).configuration, id);
 }
 
-/** Whether an election may need server `id`. No other server may campaign. */
+/** Whether an election may need server `id`. */
 export function isEligible(id: ServerId, s: State): boolean {
   const isNeeded = isLeaving(id, s) || s.blocksCandidate === true;
   return isVoter(latest(s).configuration, id) || isNeeded;

@@ -2,42 +2,49 @@
  * The statement of progress. A cluster that does nothing is safe, so this says what it must do.
  *
  * Suppose that a majority of the servers stays up, and that their disks and the network between
- * them are quick enough. Whatever has happened before, an operator may then rely on this:
+ * them are quick enough. After any crashes and lost messages, an operator may then rely on this:
  *
- * - Without a leader, a server that may campaign does so within 8 rounds (`vacancy.ts`). Among the
- *   live servers there is one whose log can win (`live-quorum.ts`).
- * - If a voter refuses a candidate for its term, the candidate learns that term within 2 rounds. A
- *   server that would block every election begins to campaign itself (`refusals.ts`).
+ * - A voter that hears no leader, and votes for no other, campaigns within 8 rounds (`vacancy.ts`).
+ * - A campaign that fails is not in vain. Within 2 rounds the candidate knows the terms of its
+ *   voters. And a server that would refuse it for ever is made to campaign too (`refusals.ts`).
  * - A candidate for which the majority is free to vote wins within 4 rounds, unless it is
- *   disturbed, for example by a rival (`campaign.ts`).
- * - Within 2 more rounds the majority follows the winner, which then stays in office (`office.ts`).
- * - A leader accepts each command that is within its limits (`commands.ts`), and brings a follower
- *   forward that lags behind (`catch-up.ts`).
- * - On a quiet cluster a command is committed within 33 rounds, and 4 rounds later the followers
- *   know that (`commit.ts`).
+ *   disturbed, for example by a rival (`campaign.ts`). Some log can always win (`live-quorum.ts`).
+ * - With PreVote or CheckQuorum, the majority follows the winner within 2 more rounds. The winner
+ *   stays in office, unless it is asked to leave or news of a later term arrives (`office.ts`).
+ * - A leader appends each command that is within its limits (`commands.ts`), and gets a follower
+ *   that lags behind to store more (`catch-up.ts`).
+ * - While the leader stays, it commits its entries, and the followers know that 4 rounds later. A
+ *   commit takes at most 33 rounds if the cluster is quiet: no follower lags, and no further
+ *   command comes (`commit.ts`).
+ * - No server makes up a later term, a rival or a leader that would excuse it (`conduct.ts`).
  *
- * A round is a quarter of the election timeout. With the default timing that is 100 ms, and 33
- * rounds are 3.3 s. The bounds are for the worst case: a usual commit takes one round trip.
- * "Quick enough" means that a message arrives within one round, including any write to disk that
- * it waits for. `rounds.ts` has all that must be on time.
+ * A round is a quarter of the election timeout: 100 ms with the default timing. "Within 8 rounds"
+ * means by the end of the eighth round after the present one, which is at most 0.9 s. These bounds
+ * are for the worst case: a usual commit takes one round trip. "Quick enough" means that a message
+ * arrives within one round, including any write to disk that it waits for. `rounds.ts` has all
+ * that must be on time.
  *
- * Timings that are not covered: a heartbeat interval above a quarter of the election timeout, a
- * message or a snapshot that takes longer than a round, and a server whose election timeout is
- * shorter than 4 rounds or, with its random part and any promise for a lease, longer than 8.
+ * Timings that are not covered: a heartbeat interval above a quarter of the election timeout, and
+ * a message, a write or a snapshot that takes longer than a round. So is a server with another
+ * election timeout than the rest, if its timers then last less than 4 rounds or more than 8.
  *
- * Not claimed: that any campaign is ever undisturbed, which depends on chance. That a leader of the
- * past goes away: one whose heartbeats arrive and whose entries do not keeps its followers, and
- * commits nothing. That a candidate wins which is no voter, or that a leader stays which is none.
- * Nothing here is about reads, handovers, answers to clients, or the timers' code in `host/`.
+ * Not claimed:
+ *
+ * - That any campaign is ever undisturbed. That depends on chance.
+ * - That a leader of the past goes away. One whose heartbeats arrive and whose entries do not can
+ *   keep its followers, and commit nothing.
+ * - That a server wins or stays in office while it is no voter, or that a change of members ends.
+ * - That a kernel sends so few messages that a real network can deliver them in time.
+ * - Anything about reads, handovers, state machines, answers to clients, or the code in `host/`.
  *
  * Precisely: begin with any `firstRun`, and let any of the `EVENTS` happen. They allow just the
  * runs of `../cluster.ts`, and only take notes. `mark` begins to count rounds, at any moment. Then
- * each of the `CLAIMS` is true: there is a message `late` with which all its clauses hold, for all
- * further arguments. A clause is excused by `late` only if that message really was late, so in a
- * run in which none was, each clause holds for any `late`.
+ * each of the `CLAIMS` is true. Read `wasLate(late)` in a clause as "some message was late since
+ * the mark": the claim is that there is a message `late` with which it holds, for all further
+ * arguments. `live-quorum.ts` needs no rounds, and has its own runs and one further assumption.
  *
- * Each claim keeps a record with a field `isOn`. Its file says when the claim begins, and lists the
- * events that end it. Those are its excuses.
+ * A claim with a bound keeps a record with a field `isOn`. Its file says when the claim begins, and
+ * lists the events that end it. Those are its excuses.
  */
 import type {
   Configuration,
@@ -63,7 +70,15 @@ import {
   ofCatchUp,
 } from "./catch-up.ts";
 import { acceptsWhatFits, commitsInTime } from "./commands.ts";
-import { type Commit, commitAfterRound, commitAfterStep, NO_COMMIT, ofCommit } from "./commit.ts";
+import {
+  type Commit,
+  commitAfterRound,
+  commitAfterStep,
+  commitAtWatch,
+  NO_COMMIT,
+  ofCommit,
+} from "./commit.ts";
+import { inventsNoExcuse } from "./conduct.ts";
 import {
   NO_OFFICE,
   type Office,
@@ -103,12 +118,15 @@ export interface Run extends Rounds {
   readonly catchUp: CatchUp;
   /** Whether each step of `server` so far was one that `acceptsWhatFits`. */
   readonly acceptsCommands: boolean;
+  /** Whether each step of any server so far was one that `inventsNoExcuse`. */
+  readonly isHonest: boolean;
 }
 
 export const CLAIMS = {
   vacancy: (run: Run, late: Message) => ({
     ...ofVacancy(run, run.vacancy),
     ...ofRefusals(run, run.refusals, late),
+    noExcuseIsInvented: run.isHonest,
   }),
 
   campaign: (run: Run, late: Message) => ofCampaign(run, run.campaign, late),
@@ -119,7 +137,7 @@ export const CLAIMS = {
       ? { ...ofOffice(run, run.office, id), ...ofCommit(run, run.commit, late, id) }
       : {},
 
-  /** For each list `quorum.voters`, and each index. */
+  /** For each index, and each list of servers. As with `up`, the list is `quorum.voters`. */
   leader(run: Run, late: Message, quorum: Configuration, index: LogIndex) {
     const { cluster, server } = run;
     const state = stateOf(cluster, server);
@@ -147,6 +165,7 @@ export function firstRun(
     commit: NO_COMMIT,
     catchUp: NO_CATCH_UP,
     acceptsCommands: true,
+    isHonest: true,
   };
 }
 
@@ -160,14 +179,14 @@ export const EVENTS = {
     refusals: { ...run.refusals, isOn: false },
     campaign: NO_CAMPAIGN,
     office: officeAtMark(run),
-    commit: NO_COMMIT,
+    commit: { ...run.commit, isOn: false },
     catchUp: catchUpAtMark(run),
   }),
 
-  /** Chooses the entry that `commit.ts` is about. */
-  watchEntry: (run: Run, index: LogIndex, stored: LogIndex): Run => ({
+  /** Begins the claim of `commit.ts`, for the entry that the leader has just appended. */
+  watchEntry: (run: Run, stored: LogIndex): Run => ({
     ...run,
-    commit: { ...NO_COMMIT, index, stored },
+    commit: commitAtWatch(run, run.commit, stored),
   }),
 
   nextRound(run: Run): Run {
@@ -198,6 +217,7 @@ export const EVENTS = {
       commit: commitAfterStep(run, run.commit, step),
       catchUp: catchUpAfterStep(run, run.catchUp, step),
       acceptsCommands: run.acceptsCommands && (id !== run.server || acceptsWhatFits(step)),
+      isHonest: run.isHonest && inventsNoExcuse(step),
     };
   },
 

@@ -6,8 +6,9 @@
  * CheckQuorum. It ends when a server of `up` crashes, at a step that `isExcused`, or when the
  * heartbeat timer, a heartbeat or its response is late. Late entries and writes do not end it.
  *
- * A leader's election timer fires again and again, and it counts as early within 4 rounds of the
- * mark. So set the mark in a round in which that timer starts, such as that of the win.
+ * The mark counts as a start of all timers, so an election timer of `up` that fires in rounds 0 to
+ * 3 is early, and ends the claim. Heartbeats put off the timers of the followers. But that of the
+ * leader fires every few rounds, so set the mark in a round in which it starts, as at the win.
  */
 import type { Event, KernelConfig, Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { type Clauses, each, leads } from "../log-words.ts";

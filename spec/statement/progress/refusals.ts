@@ -1,8 +1,11 @@
 /**
  * A campaign that fails is not in vain. A voter may refuse a candidate because it is in a later
- * term. The candidate then learns that term, so its next campaign can succeed. Or a voter has the
- * better log, but is no voter by that log, so that nobody could ever win. Such a *blocker* then
- * becomes a server that `campaigns`, and `vacancy.ts` applies to it.
+ * term. The candidate then learns that term, so its next campaign can succeed.
+ *
+ * During a change of members, the candidate may also need the vote of a server that takes itself
+ * for no voter, and so never campaigns. If that server has the better log, nobody could ever win.
+ * So within a round it no longer `blocks`: unless it has heard of a leader or of a later term, it
+ * has become a server that `campaigns`, and `vacancy.ts` applies to it.
  *
  * The claim begins anew at each election timeout of `server`, if that server `campaigns` and
  * `other` is a live voter of it. It ends when one of the two crashes, or when `server` leads.

@@ -1,6 +1,7 @@
 /**
- * News of a later term excuses a leader in `office.ts`. That would excuse too much if servers could
- * begin later terms at will. So the clause `noLaterTerm` says that each step `keepsThePeace`.
+ * News of a later term excuses a leader in `office.ts`. That would excuse too much if a server that
+ * is cut off could begin a later term at each timeout. So the clause `noLaterTerm` says that each
+ * step `keepsThePeace`, apart from those of a live server that has yet to join the leader.
  */
 import type { Effect, Event, Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { each } from "../log-words.ts";
@@ -9,10 +10,10 @@ import { isNoBetter } from "./contenders.ts";
 import { type Rounds, type Step, stateOf } from "./rounds.ts";
 
 /**
- * The step sends no threat, and makes its server no rival. Only a server outside `up` is excused,
- * by one of four causes. The first two only pass on what was there. So if no threat and no rival
- * exist once all of `up` follow, and all servers have PreVote, only `isOutdated` can lead to a
- * later term.
+ * The step sends no threat, and makes its server no rival. Nothing is claimed of a server outside
+ * `up` that is a rival already, gets a threat, runs without PreVote, or `isOutdated`. So if no
+ * threat and no rival exist once all of `up` follow, and all servers have PreVote, only an outdated
+ * pre-vote can lead to a later term.
  */
 export function keepsThePeace(rounds: Rounds, term: Term, step: Step): boolean {
   const up = rounds.up.voters;
@@ -54,7 +55,8 @@ export const preVotesOf = ({ role }: State): readonly ServerId[] =>
 
 /**
  * The server has missed so many changes of members that it needs nobody of `up` for a quorum, and
- * it counts a pre-vote that its giver would now refuse, because that has the better log.
+ * it counts a pre-vote that its giver would now refuse, because that has the better log. For
+ * example, it has asked with a log that was not yet on its disk, and has then restarted without it.
  */
 export function isOutdated({ cluster, up }: Rounds, state: State, event: Event): boolean {
   if (event.kind !== "message" || !isPreVote(event.message)) return false;

@@ -187,14 +187,12 @@ export const reports = (event: Event, message: Message): boolean =>
   event.term === message.term &&
   event.lastIndex === message.snapshot.lastIndex;
 
+export const isOfALeader = ({ kind }: Message): boolean =>
+  kind === "append-entries-request" ||
+  kind === "heartbeat-request" ||
+  kind === "install-snapshot-request" ||
+  kind === "timeout-now-request";
+
 /** Whether the step brings a message of a leader whose term is not over for the receiver. */
-export function hearsALeader({ event, state }: Pick<Step, "event" | "state">): boolean {
-  if (event.kind !== "message" || event.message.term < state.currentTerm) return false;
-  const { kind } = event.message;
-  return (
-    kind === "append-entries-request" ||
-    kind === "heartbeat-request" ||
-    kind === "install-snapshot-request" ||
-    kind === "timeout-now-request"
-  );
-}
+export const hearsALeader = ({ event, state }: Pick<Step, "event" | "state">): boolean =>
+  event.kind === "message" && isOfALeader(event.message) && event.message.term >= state.currentTerm;

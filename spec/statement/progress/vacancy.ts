@@ -2,7 +2,8 @@
  * Without a leader, a server gives up its old one, and campaigns.
  *
  * The claim begins at the mark, if `server` is up and does not lead. It ends when that server
- * crashes, leads or hears a leader, or when one of its election timers is late.
+ * crashes, leads or hears a leader, or when one of its election timers is late. `stirs` has two
+ * further excuses for not campaigning.
  */
 import { type Clauses, leads } from "../log-words.ts";
 import { campaigns } from "./contenders.ts";
@@ -25,10 +26,10 @@ export interface Vacancy {
 export const NO_VACANCY: Vacancy = { isOn: false, isIdle: false };
 
 export function ofVacancy({ cluster, server, round }: Rounds, { isOn, isIdle }: Vacancy): Clauses {
-  const isOverdue = isOn && round > LONGEST_TIMEOUT;
+  const isPastDeadline = isOn && round > LONGEST_TIMEOUT;
   return {
-    contactEnds: !isOverdue || !stateOf(cluster, server).leaderContact,
-    serverCampaigns: !isOverdue || !isIdle,
+    contactEnds: !isPastDeadline || !stateOf(cluster, server).leaderContact,
+    serverCampaigns: !isPastDeadline || !isIdle,
   };
 }
 

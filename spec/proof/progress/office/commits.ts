@@ -3,7 +3,7 @@
 import { type Peer, type ServerId, type State, step } from "../../../../kernel/index.ts";
 import { each, last, leads, termAt } from "../../../contract/terms.ts";
 import { durableIn, peersOf } from "../../../progress/terms.ts";
-import { writeOf } from "../../../statement/cluster.ts";
+import { type Turn, writeOf } from "../../../statement/cluster.ts";
 import { at, first } from "../../../statement/logic.ts";
 import { covers } from "../../../statement/progress/commit.ts";
 import { after, isCurrentState, mayStep } from "../../cluster/predicates.ts";
@@ -42,8 +42,8 @@ export const lastServerCommits = lemma({
     leads(after(config, state, event)) &&
     IsBacked(config.id, state, up) &&
     IsBacked(config.id, after(config, state, event), up) &&
-    index <= last(after(config, state, event)) &&
-    (index > last(state) || Awaits(state, up, index)),
+    index <= last(state) &&
+    Awaits(state, up, index),
   shows: (_model, config, state, event, up, index) =>
     Awaits(after(config, state, event), up, index),
   proof(model, config, state, event, up, index) {
@@ -59,7 +59,6 @@ export const lastServerCommits = lemma({
     byDuties(model, config, state, event, "", index, up, -1, "invariant rules leaderDuties");
     fold(Awaits, next, up, index, () => {
       if (index <= next.commitIndex) return;
-      if (index > last(state)) return;
       unfold(Awaits, state, up, index);
       have(() => termAt(next, index) === state.currentTerm);
       const latecomer = laggardOf(state, up.voters, index, config.id);
@@ -69,27 +68,47 @@ export const lastServerCommits = lemma({
   },
 });
 
-/** A leader asks for the write of a new entry, and notes its report. */
+/** The leader has asked for the write of its last entry, and has no report of it yet. */
+export function isUnwritten(turn: Pick<Turn, "state" | "effects">): boolean {
+  const [{ state }, write] = [turn, writeOf(turn)];
+  return (
+    durableIn(state) < last(state) &&
+    write !== null &&
+    covers(write, state.currentTerm, last(state))
+  );
+}
+
+export const newEntryIsWritten = lemma({
+  takes: "Model Config State Event",
+  given(model, config, state, event) {
+    const next = after(config, state, event);
+    const isFresh = leads(next) && (!leads(state) || last(next) > last(state));
+    return mayStep(model, config, state, event) && isFresh;
+  },
+  shows: (_model, config, state, event) => isUnwritten(step(config, state, event)),
+  proof(model, config, state, event) {
+    knowPremises(model, config, state, event);
+    const names = "invariant rules writeRules leaderDuties winnerDuties";
+    byDuties(model, config, state, event, "", 0, any("Members"), -1, names);
+  },
+});
+
+/** A leader notes the report of its write. */
 export const leaderStoresItsEntry = lemma({
   takes: "Model Config State Event Int",
   given: (model, config, state, event) =>
     mayStep(model, config, state, event) && leads(state) && leads(after(config, state, event)),
   shows(_model, config, state, event, index) {
-    const [next, term] = [after(config, state, event), state.currentTerm];
-    const write = writeOf(step(config, state, event));
-    const isReported = event.kind === "persisted" && covers(event, term, index);
+    const next = after(config, state, event);
+    const isReported = event.kind === "persisted" && covers(event, state.currentTerm, index);
     return {
       onlyGrows: last(next) >= last(state),
-      asks:
-        index <= last(state) ||
-        index > last(next) ||
-        (write !== null && covers(write, term, index)),
       notes: !(isReported || durableIn(state) >= index) || durableIn(next) >= index,
     };
   },
   proof(model, config, state, event, index) {
     knowPremises(model, config, state, event);
-    const names = "invariant rules writeRules leaderDuties";
+    const names = "invariant rules leaderDuties";
     byDuties(model, config, state, event, "", index, any("Members"), -1, names);
   },
 });

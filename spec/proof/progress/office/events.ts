@@ -9,10 +9,11 @@ import {
   type ServerId,
   step,
 } from "../../../../kernel/index.ts";
+import { last, leads } from "../../../contract/terms.ts";
 import type { Founding } from "../../../statement/cluster.ts";
 import { first } from "../../../statement/logic.ts";
 import { isSame } from "../../../statement/primitives.ts";
-import { commitAfterStep, endsALap } from "../../../statement/progress/commit.ts";
+import { commitAtWatch, endsALap } from "../../../statement/progress/commit.ts";
 import type { Run } from "../../../statement/progress/index.ts";
 import { isExcused, officeAtMark } from "../../../statement/progress/office.ts";
 import { isOutdated, isRival, isThreat, preVotesOf } from "../../../statement/progress/rivals.ts";
@@ -27,7 +28,13 @@ import { type Chase, REPORT } from "../leader/invariant.ts";
 import { heartbeatTimerRuns, Tracks } from "../leader/steps.ts";
 import type { Place } from "../same-cluster.ts";
 import { byFlow, deedAt } from "../tactics.ts";
-import { Awaits, laggardOf, lastServerCommits, leaderStoresItsEntry } from "./commits.ts";
+import {
+  Awaits,
+  laggardOf,
+  lastServerCommits,
+  leaderStoresItsEntry,
+  newEntryIsWritten,
+} from "./commits.ts";
 import {
   BEAT,
   dueOf,
@@ -135,7 +142,7 @@ function knowOffice(run: Run, ghost: Ghost, before: Hypothesis, event: Event): v
   const [{ cluster, server: leader, up }, { model }] = [run, ghost.inner.ghost];
   const { config, state } = cluster.turn(leader, cluster.lastTurn(leader));
   const result = step(config, state, event);
-  const { isOn, index } = value(() => commitAfterStep(run, run.commit, stepAt(run, leader, event)));
+  const { isOn, index } = run.commit;
   const silent = firstOf(up.voters, leader, (it) => it !== leader && !HasHeard(state, it));
   recall(run, ghost, before, silent);
   leaderKeepsOffice(model, config, state, event, up);
@@ -165,6 +172,26 @@ export const KEEPS = {
     recall(run, ghost, before, leader);
     if (value(() => officeAtMark(run).isOn)) fold(IsBacked, leader, stateOf(cluster, leader), up);
     return { ghost: { ...ghost, stage: () => TIMER }, check: before };
+  },
+
+  watchEntry(run: Run, ghost: Ghost, before: Hypothesis, stored: number): Choice {
+    const { cluster, server: leader, up } = run;
+    const { config, state } = cluster.turn(leader, cluster.lastTurn(leader));
+    const { isOn, index } = value(() => commitAtWatch(run, run.commit, stored));
+    const isInOffice = run.office.isOn && !excuses(run, ghost.excuse);
+    recall(run, ghost, before, leader);
+    if (isOn && isInOffice) {
+      unfold(ServerInvariant, ghost.inner.ghost.model, config, state);
+      fold(Awaits, state, up, index);
+    }
+    const check = (probe: Place): void => {
+      const it = ghost.chase(probe.id);
+      before(probe);
+      before({ ...probe, message: it.transfer });
+      knowPace(pairWith(run, probe.id), ghost.inner, it);
+      if (isInOffice) unfold(IsBacked, leader, state, up);
+    };
+    return { ghost: { ...ghost, chase: (id) => anew(ghost.chase(id)) }, check };
   },
 
   nextRound(run: Run, ghost: Ghost, before: Hypothesis): Choice {
@@ -207,12 +234,14 @@ export const KEEPS = {
     const [{ cluster, server: leader, up }, { model }] = [run, ghost.inner.ghost];
     const { hasJoined } = run.office;
     const message = event.kind === "message" ? event.message : any("Message");
-    const { config, state, effects } = stepAt(run, id, event);
+    const { config, state, next, effects } = stepAt(run, id, event);
     before({ id, turn: reported, position: 0, message });
     recall(run, ghost, before, id);
     recall(run, ghost, before, leader);
     const inner = take(ghost.inner, "step", id, event, reported);
     if (id === leader) heartbeatTimerRuns(model, config, state, event);
+    if (leads(next) && (!leads(state) || last(next) > last(state)))
+      newEntryIsWritten(model, config, state, event);
 
     const isOn = value(
       () =>
@@ -255,9 +284,7 @@ export const KEEPS = {
         ghost.chase(it),
         turnOf(it),
       );
-      return run.commit.isOn
-        ? { pace, stage, token, transfer }
-        : anew({ pace, stage, token, transfer });
+      return { pace, stage, token, transfer };
     };
     const check = (probe: Place): void => {
       const [one, old] = [pairWith(run, probe.id), ghost.chase(probe.id)];

@@ -29,7 +29,7 @@ import {
 } from "../leader/invariant.ts";
 import { isTransfer, Tracks } from "../leader/steps.ts";
 import { PLACE, type Place } from "../same-cluster.ts";
-import { Awaits } from "./commits.ts";
+import { Awaits, isUnwritten } from "./commits.ts";
 import { commitIn, HasHeard, IsBacked, isBeat, isEcho } from "./steps.ts";
 
 export const TIMER = 0;
@@ -160,6 +160,11 @@ function ofWait(run: Run, ghost: Ghost, { id }: Place): Clauses {
       (run.report(transfer) > 0 &&
         isTransfer(pace, transfer) &&
         isBetween(transfer, leader, id, own.currentTerm)),
+    isFresh:
+      !wait.isFresh ||
+      !isUp ||
+      !leads(own) ||
+      isUnwritten(cluster.turn(leader, cluster.lastTurn(leader))),
     awaits: !isOn || (Awaits(own, up, wait.index) && wait.index <= last(own)),
     lap:
       !isOn ||

@@ -28,6 +28,7 @@ import {
   electionTimersRun,
   isRefusal,
   isRequestOf,
+  stepInventsNoExcuse,
   termOfAsker,
   timeoutAsksEachVoter,
   voterAnswersARequest,
@@ -47,7 +48,12 @@ export const GHOST = { hasArrived: "Bool", token: "Message" };
 export const PROBE = PLACE;
 
 export function invariant(run: Run, ghost: Ghost, probe: Place): Clauses {
-  return { ...ofRounds(run, ghost.inner, probe), ...ofTimers(run), ...ofRequest(run, ghost) };
+  return {
+    ...ofRounds(run, ghost.inner, probe),
+    ...ofTimers(run),
+    ...ofRequest(run, ghost),
+    isHonest: run.isHonest,
+  };
 }
 
 function ofTimers({ cluster, server, round, timeout, vacancy }: Run): Clauses {
@@ -134,6 +140,7 @@ export const KEEPS = {
     recall(run, ghost, before, id);
     const inner = take(ghost.inner, "step", id, event, reported);
     electionTimersRun(model, config, state, event);
+    stepInventsNoExcuse(model, config, state, event);
 
     const begins = id === server && event.kind === "election-timeout";
     const isOn = refusals.isOn && !run.wasLate(ghost.token);

@@ -1,9 +1,10 @@
-/** What the duties say of the election timers, of a request for votes, and of its refusal. */
+/** What the duties say of the election timers, of requests and refusals, and of terms. */
 import { type Effect, type Message, type State, step } from "../../../../kernel/index.ts";
 import { last, leads, termAt } from "../../../contract/terms.ts";
 import { hasCounts } from "../../../contract/values.ts";
 import { neededBy } from "../../../progress/theorem.ts";
 import { at, first } from "../../../statement/logic.ts";
+import { inventsNoExcuse, isTruthful } from "../../../statement/progress/conduct.ts";
 import { campaigns } from "../../../statement/progress/contenders.ts";
 import { blocks, mustAsk } from "../../../statement/progress/refusals.ts";
 import { hearsALeader, isIntact, starts } from "../../../statement/progress/rounds.ts";
@@ -152,5 +153,22 @@ export const candidateLearnsATerm = lemma({
   proof(model, config, state, event) {
     knowPremises(model, config, state, event);
     byDuties(model, config, state, event, "", 0, any("Members"), -1, "candidateDuties");
+  },
+});
+
+export const stepInventsNoExcuse = lemma({
+  takes: "Model Config State Event",
+  given: (model, config, state, event) => mayStep(model, config, state, event),
+  shows(_model, config, state, event) {
+    const { state: next, effects } = step(config, state, event);
+    return inventsNoExcuse({ config, state, event, next, effects });
+  },
+  proof(model, config, state, event) {
+    const { state: next, effects } = step(config, state, event);
+    const isFalse = (it: number): boolean => !isTruthful({ next }, at(effects, it));
+    const position = value(() => first(0, effects.length, isFalse));
+    knowPremises(model, config, state, event);
+    const names = "invariant rules effectRules noticeRules effectValueRules restraint voterDuties";
+    byDuties(model, config, state, event, "", 0, any("Members"), position, names);
   },
 });

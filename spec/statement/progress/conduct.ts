@@ -1,0 +1,45 @@
+/**
+ * The claims are excused by news of a later term, by a rival, and by a leader's messages. A kernel
+ * that made those up could stall a cluster, and be excused for ever. So each step of each server,
+ * from the first on, must be one that `inventsNoExcuse`.
+ */
+import type { Effect, Message, Term } from "../../../kernel/index.ts";
+import { each, leads } from "../log-words.ts";
+import { isInOffice } from "./office.ts";
+import { hearsALeader, isOfALeader, type Step } from "./rounds.ts";
+
+export function inventsNoExcuse(step: Omit<Step, "id">): boolean {
+  const { event, state, next, effects } = step;
+  const heard = event.kind === "message" ? event.message : null;
+  const knownTerm = Math.max(state.currentTerm, heard === null ? 0 : termOfSender(heard));
+  const isToldToCampaign =
+    event.kind === "election-timeout" ||
+    event.kind === "campaign" ||
+    heard?.kind === "timeout-now-request";
+  const countsPreVotes = state.role.kind === "pre-candidate" && heard?.kind === "pre-vote-response";
+  const elects = next.role.kind === "candidate" && next.currentTerm === knownTerm + 1;
+  return (
+    // Only an election begins a term.
+    (next.currentTerm <= knownTerm || (elects && (isToldToCampaign || countsPreVotes))) &&
+    // Only a leader's message gives contact.
+    (state.leaderContact || !next.leaderContact || hearsALeader(step)) &&
+    each(effects, (effect) => isTruthful(step, effect))
+  );
+}
+
+/** A message names no term that its sender has not reached, and no office that it does not hold. */
+export function isTruthful({ next }: Pick<Step, "next">, effect: Effect): boolean {
+  if (effect.kind !== "send" && effect.kind !== "send-snapshot") return true;
+  const { message } = effect;
+  return (
+    termOfSender(message) <= next.currentTerm &&
+    (!isOfALeader(message) || leads(next)) &&
+    (message.kind !== "timeout-now-request" || !isInOffice(next))
+  );
+}
+
+/** A pre-vote and the request for it only propose a term. Other messages have their sender's. */
+function termOfSender(message: Message): Term {
+  const isPreVote = message.kind === "pre-vote-response" && message.voteGranted;
+  return isPreVote || message.kind === "pre-vote-request" ? 0 : message.term;
+}
