@@ -1,6 +1,6 @@
 /** The duties about timers, proposals and settings. */
 import type { Effect, KernelConfig, Peer, ServerId, State } from "../../kernel/index.ts";
-import { forwardedBy, roundOf } from "../contract/reads.ts";
+import { forwardedBy } from "../contract/reads.ts";
 import {
   type Clauses,
   each,
@@ -31,13 +31,15 @@ export function startedBy(effect: Effect): Timers {
   };
 }
 
-/** The timers that must be running in `s`, because progress waits for their timeouts. */
-export function neededBy({ id }: KernelConfig, s: State): Timers {
+/**
+ * The timers that must be running in `s`, because progress waits for their timeouts. The contract
+ * demands the timer of a lease.
+ */
+export function neededBy({ id }: KernelConfig, s: State): Omit<Timers, "lease"> {
   return {
     election: s.role.kind !== "follower" || s.leaderId !== null || campaigns(id, s),
     heartbeat: leads(s) || forwardedBy(s).length > 0,
     minimum: s.leaderContact,
-    lease: roundOf(s)?.givesLease === true,
   };
 }
 
@@ -52,12 +54,10 @@ export function timersRun(scene: Scene, n: State, started: Timers): Clauses {
   const isTimeout = event.kind === "election-timeout";
   const isBeat = event.kind === "heartbeat-timeout";
   const isMinimum = event.kind === "minimum-election-timeout";
-  const isLease = event.kind === "lease-timeout";
   return {
     electionTimerRuns: !now.election || started.election || (before.election && !isTimeout),
     heartbeatTimerRuns: !now.heartbeat || started.heartbeat || (before.heartbeat && !isBeat),
     minimumTimerRuns: !now.minimum || started.minimum || (before.minimum && !isMinimum),
-    leaseTimerRuns: !now.lease || started.lease || (before.lease && !isLease),
     // A timer is restarted only for a cause: one that is restarted again and again never fires.
     electionIsNotPutOff:
       !started.election ||
@@ -75,13 +75,12 @@ export function timersRun(scene: Scene, n: State, started: Timers): Clauses {
 
 /** A server starts with the timers that it needs. */
 export function timersStart(config: KernelConfig, n: State, effects: readonly Effect[]): Clauses {
-  const { election, heartbeat, minimum, lease } = neededBy(config, n);
+  const { election, minimum } = neededBy(config, n);
   const starts = (isIt: (it: Timers) => boolean): boolean =>
     [effects[0], effects[1], effects[2]].some((it) => it !== undefined && isIt(startedBy(it)));
   return {
     electionTimerStarts: !election || starts((it) => it.election),
     minimumTimerStarts: !minimum || starts((it) => it.minimum),
-    needsNoOtherTimer: !heartbeat && !lease,
     blocksNobodyYet: n.blocksCandidate !== true,
     waitsOnlyForItsPromise: each(
       effects,

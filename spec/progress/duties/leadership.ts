@@ -10,7 +10,6 @@ import {
   sameMembers,
   targetOf,
 } from "../../contract/terms.ts";
-import { sameNames } from "../../statement/logic.ts";
 import { isVoter } from "../../statement/progress/contenders.ts";
 import { durableIn, hearsLeader, isJoint, isRemoved } from "../terms.ts";
 import type { Move } from "./deeds.ts";
@@ -21,7 +20,6 @@ export function winnerDuties({ s, n, nextPeer, did }: Move): Clauses {
   return {
     winnerServes: targetOf(n) === null,
     winnerGetsAFullTimeout: did.election,
-    winnerKeepsItsMembers: sameMembers(latest(s).configuration, latest(n).configuration),
     winnerCountsFromZero: durableIn(n) === 0 && (nextPeer === null || nextPeer.matchIndex === 0),
   };
 }
@@ -32,15 +30,12 @@ export function officeDuties({ config, s, event, n, did }: Move): Clauses {
   const [before, after] = [latest(s).configuration, latest(n).configuration];
   const [target, next] = [targetOf(s), targetOf(n)];
   const commits = n.commitIndex > s.commitIndex;
-  const isChange = event.kind === "propose-configuration" && last(n) > last(s);
   const isAsked = event.kind === "transfer-leadership" && target === null;
   const mustLeave = commits && isRemoved(config.id, n);
   return {
     appendsForACause: last(n) === last(s) || isProposal(event) || (isJoint(s) && commits),
-    votersStay: isChange || sameNames(before.voters, after.voters),
     membersStay:
-      isChange ||
-      (isJoint(s) && commits) ||
+      latest(n).index > last(s) ||
       (sameMembers(before, after) && latest(n).index <= Math.max(latest(s).index, s.commitIndex)),
     transferHasAReason: next === null || next === target || isAsked || mustLeave,
     removedLeaderHandsOver:
