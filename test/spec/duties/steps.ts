@@ -38,13 +38,14 @@ function readsIn({ config: { id }, s, event }: Taken): readonly ReadName[] {
   ];
 }
 
-/** Each server as the peer, with all servers up or all but one, and each index or read. */
+/** Each server as the peer, with all up, all but one or only this one, and each index or read. */
 function watchesOf(taken: Taken): readonly Watch[] {
   const { config, s, event } = taken;
   const { voters, outgoingVoters, learners } = latest(s).configuration;
   const sender = messageOf(event)?.from ?? config.id;
   const servers = [...new Set([...voters, ...outgoingVoters, ...learners, sender])];
-  const ups = [servers, ...servers.map((lost) => servers.filter((it) => it !== lost))];
+  const allButOne = servers.map((lost) => servers.filter((it) => it !== lost));
+  const ups = [servers, ...allButOne, [config.id]];
   const noRead = { origin: config.id, read: "none" };
   const subjects = [
     ...Array.from({ length: last(s) + 1 }, (_, index) => ({ index, read: noRead })),
