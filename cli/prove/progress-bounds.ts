@@ -63,6 +63,9 @@ export const BOUNDS = {
     `commits a lone command within ${TO_COMMIT} rounds if no live server lags. If they lack up ` +
     `to n entries, each entry up to the command takes at most ${LAP} rounds. All live servers ` +
     `know of the commit ${ROUNDS_TO_LEARN_A_COMMIT} rounds after that bound.`,
+  "No excuse is invented":
+    "Only an election begins a term, a message names only a term that its sender has reached, " +
+    "and only a leader sends a leader's messages.",
 } as const;
 
 export const BOUNDS_IN_SHORT =

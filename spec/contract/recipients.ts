@@ -1,6 +1,6 @@
 /**
- * A leader sends entries only to members, which `spec/proof/progress/live-quorum/newcomers.ts` relies on.
- * The clauses must hold for every server `id`.
+ * A leader sends entries only to members, which `spec/proof/progress/live-quorum/newcomers.ts`
+ * relies on. The clauses must hold for every server `id`.
  */
 import type { Effect, ServerId, State } from "../../kernel/index.ts";
 import type { Step } from "./rules.ts";
