@@ -1,6 +1,6 @@
 /**
  * Contradictory facts would prove any goal. So the solver looks for a contradiction on each path of
- * each obligation of the four statements.
+ * each obligation of the statements.
  */
 import { afterAll, expect, it } from "vitest";
 import { CHAIN } from "../../prover/chain.ts";
@@ -12,11 +12,26 @@ afterAll(close);
 const OBLIGATION = /: (lemma|the (first|event|silent|prop)).*/;
 const OBLIGATIONS = CHAIN.map(({ title }) => title).filter(
   (title) =>
-    /^(induction|clients|sessions: (withSessions|server\.session)): /.test(title) &&
-    OBLIGATION.test(title),
+    /^(induction|clients|progress: [a-z ]+|sessions: (withSessions|server\.session)): /.test(
+      title,
+    ) && OBLIGATION.test(title),
 );
 
 const IN_QUORUMS = "inCommitQuorum inBothQuorums";
+
+/** Lemmas of progress that ask about the step as a whole, and so name the effect at position -1. */
+const OF_WHOLE_STEPS = [
+  "vacancy: lemma candidateLearnsATerm",
+  "campaign: lemma winnerMayServe",
+  "office: lemma followerAnswers",
+  "office: lemma leaderStoresItsEntry",
+  "office: lemma newEntryIsWritten",
+  "office: lemma followerKeepsItsLeader",
+  "office: lemma commitNeverFalls",
+  "office: lemma outsiderBecomesNoRival",
+  "leader: lemma followerAnswers",
+  "leader: lemma leaderAcceptsWhatFits",
+];
 
 /** The paths that are meant to be impossible. */
 const DEAD: Record<string, string[]> = {
@@ -57,6 +72,20 @@ const DEAD: Record<string, string[]> = {
   "sessions: withSessions: the first world": ["firstWorld around withSessions"],
   "sessions: withSessions: the event apply": ["around withSessions"],
   "sessions: withSessions: the event restore": ["around withSessions"],
+  ...Object.fromEntries(OF_WHOLE_STEPS.map((it) => [`progress: ${it}`, [""]])),
+  // The false message of `induction: the event send`.
+  "progress: live quorum: the event send": ["keepsTheModel"],
+  "progress: vacancy: the event send": ["follow"],
+  "progress: campaign: the event send": ["follow"],
+  "progress: office: the event send": ["follow"],
+  "progress: leader: the event send": ["follow"],
+  // Each takes the first effect or follower that breaks its claim, or names the position -1.
+  "progress: vacancy: lemma stepInventsNoExcuse": ["", ""],
+  "progress: office: lemma leaderKeepsOffice": ["", ""],
+  "progress: office: lemma lastServerCommits": ["", ""],
+  // Proofs by contradiction.
+  "progress: office: lemma rivalLacksAQuorum": ["knowModel", IN_QUORUMS, IN_QUORUMS],
+  "progress: leader: lemma stepCommitsInTime": ["", "", "", "", ""],
 };
 
 async function deadIn(title: string, sources = real) {
@@ -64,8 +93,8 @@ async function deadIn(title: string, sources = real) {
   return paths.filter(({ isDead }) => isDead).map(({ calls }) => calls);
 }
 
-it("there are obligations of all four statements", () => {
-  expect(new Set(OBLIGATIONS.map((title) => title.replace(OBLIGATION, ""))).size).toBe(4);
+it("there are obligations of each statement, and of each claim of progress", () => {
+  expect(new Set(OBLIGATIONS.map((title) => title.replace(OBLIGATION, ""))).size).toBe(9);
 });
 
 it.each(OBLIGATIONS)("the facts do not contradict each other on a path of %s", async (title) => {
