@@ -1,4 +1,4 @@
-/** `spec/statement/progress/index.ts` for the rule of induction. Each claim has its own invariant. */
+/** `spec/statement/progress/index.ts` for the rule of induction. Each claim has its own proof. */
 import type { Campaign } from "../../spec/statement/progress/campaign.ts";
 import type { CatchUp } from "../../spec/statement/progress/catch-up.ts";
 import type { Commit } from "../../spec/statement/progress/commit.ts";

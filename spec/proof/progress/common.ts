@@ -1,4 +1,4 @@
-/** What the proofs of all claims share: the cluster within a run, and the events that leave it alone. */
+/** What the proofs of all claims with rounds share, such as the events in which no kernel runs. */
 import {
   type Event,
   type KernelConfig,

@@ -71,7 +71,7 @@ export function mustAsk(id: ServerId, state: State, voter: ServerId): boolean {
   return campaigns(id, state) && isVoter(latest(state).configuration, voter);
 }
 
-/** The server `id` has no leader and no later term, refuses the candidate, and does not campaign. */
+/** The server has no leader and no later term, refuses the candidate, and does not campaign. */
 export function blocks(id: ServerId, state: State, candidate: State): boolean {
   if (!isIntact(state) || !isIntact(candidate) || leads(state) || state.leaderContact) return false;
   return (

@@ -29,7 +29,7 @@ export function keepsThePeace(rounds: Rounds, term: Term, step: Step): boolean {
   return !isRival(next, up, term) && each(effects, isHarmless);
 }
 
-/** The sender of the message is in a later term than `term`, or invites its receiver to begin one. */
+/** The sender is in a later term than `term`, or invites the receiver to begin one. */
 export function isAhead(message: Message, term: Term): boolean {
   if (message.kind === "timeout-now-request") return message.term >= term;
   // A request for pre-votes, and a pre-vote, name the term after that of the server that asks.

@@ -3,7 +3,7 @@
  * *host*, the program around it. What it asks for in one round is *due* by the end of the next:
  *
  * - that a message between `server` and another of `up` reaches the kernel of its receiver;
- * - that the heartbeat timer of `server` fires, and that it is told how a snapshot's transfer ended;
+ * - that the heartbeat timer of `server` fires, and that it learns how a snapshot's transfer ended;
  * - that it is told of two writes: of its own vote (`campaign.ts`), and of an entry (`commit.ts`).
  *
  * The two election timers last from `SHORTEST_TIMEOUT` to `LONGEST_TIMEOUT` rounds. The timer

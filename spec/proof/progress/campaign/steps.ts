@@ -45,6 +45,7 @@ export const Stands = predicate({
     isQuorum(latest(first).configuration, (it) => voters.includes(it)),
 });
 
+/** The server has no leader, and no better log than `first`. */
 export const IsFree = predicate({
   takes: "State State",
   body: (first, state) => !leads(state) && !state.leaderContact && isNoBetter(state, first),
@@ -80,6 +81,7 @@ function isQuiet(state: State, event: Event, top: number): boolean {
   return !isOfLeader(event.message) && termOf(event.message) <= Math.max(0, top);
 }
 
+/** An undisturbed candidate asks each voter, counts each vote, and goes on until it has won. */
 export const candidateGoesOn = lemma({
   takes: "Model Config State Event State Members Name",
   given: (model, config, state, event, first, up) =>

@@ -23,11 +23,13 @@ import { any, fold, have, lemma, predicate, unfold, value } from "../../tactics.
 import { knowPremises } from "../common.ts";
 import { byDuties, byFlow } from "../tactics.ts";
 
+/** A leader has committed the entry if it knows that `up` has stored it. */
 export const CommitsInTime = predicate({
   takes: "Name State Members Int",
   body: (id, state, up, index) => commitsInTime(id, state, up.voters, index),
 });
 
+/** Each step keeps `CommitsInTime`. */
 export const stepCommitsInTime = lemma({
   takes: "Model Config State Event Members Int",
   given: (model, config, state, event, up, index) =>
@@ -79,6 +81,7 @@ export const stepCommitsInTime = lemma({
   },
 });
 
+/** A leader in office appends the commands that are within its limits. */
 export const leaderAcceptsWhatFits = lemma({
   takes: "Model Config State Event",
   given: (model, config, state, event) => mayStep(model, config, state, event),

@@ -51,6 +51,7 @@ export function paceOf(state: State, id: ServerId): Pace {
   return { tier: tier(peer), match: peer.matchIndex, next: peer.nextIndex };
 }
 
+/** The leader's record of the peer `id` has this `Pace`. */
 export const Tracks = predicate({
   takes: "State Name Int Int Int",
   body(state, id, tier, match, next) {
@@ -91,6 +92,7 @@ export const isLower = (b: Pace, a: Pace): boolean =>
   (b.tier === a.tier && a.tier === 1 && b.next < a.next) ||
   (b.tier === a.tier && a.tier === 3 && b.next === b.match + 1 && b.next < a.next);
 
+/** Each message that a step sends is one that its receiver does not reject as malformed. */
 export const sentMessageIsSound = lemma({
   takes: "Model Config State Event Int",
   given(model, config, state, event, position) {

@@ -15,6 +15,7 @@ import { IsBacked } from "./steps.ts";
 const lags = (up: readonly ServerId[], index: number, { id, matchIndex }: Peer): boolean =>
   up.includes(id) && matchIndex < index;
 
+/** The entry is committed, or the leader knows of a server in `up` that lacks it. */
 export const Awaits = predicate({
   takes: "State Members Int",
   body: (state, { voters }, index) =>
@@ -33,6 +34,7 @@ export const laggardOf = (state: State, up: readonly ServerId[], index: number, 
     return position < peers.length ? at(peers, position).id : known;
   });
 
+/** The step in which the last server of `up` gets the entry commits it. */
 export const lastServerCommits = lemma({
   takes: "Model Config State Event Members Int",
   given: (model, config, state, event, up, index) =>
@@ -78,6 +80,7 @@ export function isUnwritten(turn: Pick<Turn, "state" | "effects">): boolean {
   );
 }
 
+/** A leader that appends an entry, as each winner does, asks for its write. */
 export const newEntryIsWritten = lemma({
   takes: "Model Config State Event",
   given(model, config, state, event) {

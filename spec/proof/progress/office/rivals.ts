@@ -58,6 +58,7 @@ const couldElect = (model: Model, rival: ServerId, members: Configuration, up: C
 
 const membersOf = (state: State): Configuration => latest(state).configuration;
 
+/** Each quorum of a rival has a server of `up`, or one with a better log. */
 export const rivalLacksAQuorum = lemma({
   takes: "Model Name State Name State Members",
   given: (model, rival, state, leader, own, up) =>

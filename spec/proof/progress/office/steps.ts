@@ -27,6 +27,7 @@ import { any, byStep, fold, have, lemma, predicate, unfold, value } from "../../
 import { does, IsSound, isBetween, knowPremises } from "../common.ts";
 import { byDuties, byFlow, deedAt } from "../tactics.ts";
 
+/** The leader is a voter, and `up` is a quorum of its members. */
 export const IsBacked = predicate({
   takes: "Name State Members",
   body: (id, state, up) => isBacked(id, state, up.voters),
@@ -125,6 +126,7 @@ export const leaderHearsItsFollower = lemma({
   },
 });
 
+/** Only a timeout or news of a later term takes a follower from its leader. */
 export const followerKeepsItsLeader = lemma({
   takes: "Model Config State Event",
   given: (model, config, state, event) =>
@@ -141,6 +143,7 @@ export const followerKeepsItsLeader = lemma({
   },
 });
 
+/** No step lowers the commit index. */
 export const commitNeverFalls = lemma({
   takes: "Model Config State Event",
   given: (model, config, state, event) => mayStep(model, config, state, event),
@@ -196,7 +199,7 @@ export const heartbeatRestartsTimers = lemma({
   },
 });
 
-/** A server that stays within `term` sends no threat, if it defends its leader or is not in `up`. */
+/** A server that stays within `term` sends no threat, if it has a leader or is not in `up`. */
 export const stepSendsNoThreat = lemma({
   takes: "Model Config State Event Members Int Int",
   given(model, config, state, event, up, term) {

@@ -70,6 +70,7 @@ export const electionTimersRun = lemma({
   },
 });
 
+/** At its timeout, a server that campaigns asks each voter for a vote or a pre-vote. */
 export const timeoutAsksEachVoter = lemma({
   takes: "Model Config State Event Name",
   given: (model, config, state, event, voter) =>
@@ -105,6 +106,7 @@ export const timeoutAsksEachVoter = lemma({
   },
 });
 
+/** A voter tells a candidate of an earlier term its own, and a blocker joins in. */
 export const voterAnswersARequest = lemma({
   takes: "Model Config State Event State",
   given: (model, config, state, event, candidate) =>
@@ -139,6 +141,7 @@ export const voterAnswersARequest = lemma({
   },
 });
 
+/** A server that does not lead takes the term of a refusal. */
 export const candidateLearnsATerm = lemma({
   takes: "Model Config State Event",
   given: (model, config, state, event) =>
@@ -156,6 +159,7 @@ export const candidateLearnsATerm = lemma({
   },
 });
 
+/** No step makes up a term, a contact or a leader's message. */
 export const stepInventsNoExcuse = lemma({
   takes: "Model Config State Event",
   given: (model, config, state, event) => mayStep(model, config, state, event),
