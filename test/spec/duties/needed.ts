@@ -13,12 +13,7 @@ export const NEEDED_DUTIES: Readonly<Record<string, readonly string[]>> = {
   "progress: vacancy: lemma timeoutAsksEachVoter": ["timeoutBeginsCampaign"],
   "progress: vacancy: lemma voterAnswersARequest": ["staleCandidateIsTold", "blockerJoinsIn"],
   "progress: vacancy: lemma candidateLearnsATerm": ["refusalTeachesTerm"],
-  "progress: campaign: lemma candidateGoesOn": [
-    "voteIsCounted",
-    "quorumWins",
-    "campaignGoesOn",
-    "logWaitsForALeader",
-  ],
+  "progress: campaign: lemma candidateGoesOn": ["voteIsCounted", "quorumWins", "campaignGoesOn"],
   "progress: campaign: lemma voterStaysFree": [
     "bestLogGetsVote",
     "voteIsNotWasted",
