@@ -1,16 +1,7 @@
 /** A leader appends a command at once, and commits it once the last server of a quorum has it. */
 
 import type { Peer, ServerId } from "../../../../kernel/index.ts";
-import {
-  base,
-  entry,
-  isEntryOf,
-  last,
-  latest,
-  leads,
-  sameMembers,
-  termAt,
-} from "../../../contract/terms.ts";
+import { last, latest, leads, sameMembers, termAt } from "../../../contract/terms.ts";
 import { peersOf } from "../../../progress/terms.ts";
 import { at, first } from "../../../statement/logic.ts";
 import { acceptsWhatFits, commitsInTime } from "../../../statement/progress/commands.ts";
@@ -68,10 +59,6 @@ export const stepCommitsInTime = lemma({
       }
       have(() => termAt(state, index) === state.currentTerm && latest(state).index <= index);
       const [was, is] = value(() => [latest(state), latest(next)] as const);
-      const isCompacted = base(next) > base(state);
-      have(() => isCompacted || was.index === is.index);
-      have(() => isCompacted || is.index === base(next) || isEntryOf(entry(next, is.index), is));
-      have(() => isCompacted || is.index === base(next) || isEntryOf(entry(state, is.index), was));
       have(() => sameMembers(was.configuration, is.configuration));
       unfold(CommitsInTime, config.id, state, up, index);
       const latecomer = laggard(config.id);
