@@ -226,9 +226,9 @@ export function formatTrace(trace: Trace | Schedule): string {
     "schedule" in trace ? traceOf(trace) : trace;
   const names = writtenBounds(bounds);
   const isFirst = properties === undefined && kernel === undefined && !hasLaterBounds(bounds);
-  const ofOwn = prefix === undefined && properties !== "own" ? HEADER_3 : HEADER_4;
+  const earlier = own !== undefined ? HEADER_3 : isFirst ? HEADER : HEADER_2;
   const lines = [
-    own !== undefined ? ofOwn : isFirst ? HEADER : HEADER_2,
+    prefix !== undefined || properties === "own" ? HEADER_4 : earlier,
     `${own ?? "property"} ${property ?? "none"}`,
     ...(prefix === undefined ? [] : [`prefix ${prefix}`]),
     ...(properties === undefined ? [] : [`properties ${properties}`]),
@@ -278,7 +278,9 @@ export function parseTrace(text: string): Trace | TraceSyntaxError {
     const found = first === undefined ? "nothing" : `"${first.text}"`;
     return { line: first?.number ?? 1, fault: `expected "${HEADER}", found ${found}` };
   }
-  const isOwn = first.text === HEADER_3 || first.text === HEADER_4;
+  // A run with `properties own` can also end in a throw of the kernel, which is a property of ours.
+  const isOurs = /^property\s/.test(second?.text ?? "");
+  const isOwn = first.text === HEADER_3 || (first.text === HEADER_4 && !isOurs);
   const subject = (isOwn ? parseOwnProperty : parseProperty)(second, first.number + 1);
   if ("fault" in subject) return subject;
   let bounds: Bounds = defaultBounds;
@@ -286,7 +288,7 @@ export function parseTrace(text: string): Trace | TraceSyntaxError {
   const actions: TraceAction[] = [];
   const rest = lines.slice(2);
   const [, prefix] =
-    (first.text === HEADER_4 && /^prefix\s+(\d{1,9})$/.exec(rest[0]?.text ?? "")) || [];
+    (isOwn && first.text === HEADER_4 && /^prefix\s+(\d{1,9})$/.exec(rest[0]?.text ?? "")) || [];
   const prefixLine = prefix === undefined ? undefined : rest.shift();
   const selection = first.text === HEADER ? {} : parseVersion2(rest, first.number + 2, isOwn);
   if ("fault" in selection) return selection;

@@ -297,6 +297,17 @@ describe("no mode drops a property in silence", () => {
     expect(property.coverage().unreached).toContain("Nobody");
   });
 
+  it("random schedules of only the user's properties save a throw of the kernel", () => {
+    const step = (): never => {
+      throw new Error("broken");
+    };
+    const kernel = withProperties({ ...realKernel, step }, [never("No Leader", leads)]);
+    const { violation } = fuzzKernel(kernel, { runs: 5, seed: SEED, properties: "own" });
+    const trace = parseTrace(violation!.traceText());
+    expect(trace).toMatchObject({ property: violation!.property, properties: "own" });
+    expect(replay(trace as Trace, kernel).ok).toBe(true);
+  });
+
   it("random schedules name a property that throws", () => {
     const faulty = never("Mine", (it) => leads(it) && JSON.parse("{"));
     expect(() => fuzzKernel(kernelOf(faulty), { runs: 5, seed: SEED })).toThrow(
