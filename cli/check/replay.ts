@@ -94,12 +94,18 @@ function dataOf(trace: Trace, outcome: Replayed | NotReplayed): object {
   };
 }
 
+const NOTHING = {
+  all: "nothing",
+  "end-to-end": "no end-to-end property",
+  own: "no invariant of yours",
+};
+
 function sentenceOf(
   { violation, steps }: Replayed,
   { claim, properties, own }: Trace,
   paint: Paint,
 ): string {
-  const nothing = properties === "end-to-end" ? "no end-to-end property" : "nothing";
+  const nothing = NOTHING[properties ?? "all"];
   const count = counted(steps.length, "action");
   if (violation === null && claim !== undefined) {
     const found = `The audit that saved this trace found: ${titleOf(claim.rule)}: ${claim.what}`;

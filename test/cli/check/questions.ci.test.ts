@@ -145,6 +145,12 @@ describe("a full search", () => {
     expect(await refusalOf(["check", "--properties", "own"])).toContain("add --with FILE");
   });
 
+  it("claims nothing of our properties after a replay without them", async () => {
+    const trace = fileOf("quorate trace 4\nproperty none\nproperties own\ntimeout n1\n");
+    const { stdout } = await quorate(["replay", trace, ...asking(NEVER).slice(1)]);
+    expect(stdout).toContain("no invariant of yours is violated");
+  });
+
   it("counts the goals among what it has checked", async () => {
     const command = [...asking(leads("n1")), ...SMALL, ...flags("--terms 1 --properties own")];
     expect((await quorate(command)).stdout).toContain("Checked 1 goal, in");
