@@ -1,0 +1,71 @@
+/**
+ * A statement that excused a real stall would be easy to prove. So each bug of liveness must make a
+ * clause false, or be listed as not covered. `QUORATE_REWRITE=1` renews the list.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import type { Patch } from "../../../model-checker/raft/catalog/bugs/bug.ts";
+import { bugs } from "../../../model-checker/raft/catalog/bugs/index.ts";
+import { KERNEL_INVARIANTS } from "../../../model-checker/raft/model/evaluate.ts";
+import { faultyKernel } from "../judge/bugs.ts";
+import { ALL_SCENARIOS, BLIND, falseClauseIn, RUNS, type RunName, SEEDED, SEEDS } from "./bugs.ts";
+import { randomScenario } from "./random-run.ts";
+import { play } from "./scenario.ts";
+import { SlowHost } from "./slow-host.ts";
+import { NO_RUN_FOUND, OUT_OF_SCOPE } from "./uncovered.ts";
+
+const PAGE = `${import.meta.dirname}/../../../spec/statement/progress/bugs.md`;
+
+const runs: Record<string, RunName> = JSON.parse(readFileSync(RUNS, "utf8"));
+
+it.each(Object.entries(ALL_SCENARIOS))("the real kernel needs no excuse: %s", (_, scenario) => {
+  const { falseClause, excuses } = play(new SlowHost(scenario), scenario);
+  expect([falseClause, ...excuses]).toEqual([null]);
+});
+
+it("after random trouble, the real kernel keeps each clause, and nothing is late", () => {
+  for (let seed = 0; seed < SEEDS; seed++) {
+    const scenario = randomScenario(seed);
+    const { falseClause, excuses } = play(new SlowHost(scenario), scenario);
+    const late = [...excuses].filter((it) => it.includes("late"));
+    expect([falseClause, ...late], `seed ${seed}`).toEqual([null]);
+  }
+});
+
+it("each bug has either a run or a reason", () => {
+  const listed = [...Object.keys(runs), ...Object.values(OUT_OF_SCOPE).flat(), ...NO_RUN_FOUND];
+  expect(listed.sort()).toEqual([...SEEDED, ...BLIND].map(({ name }) => name).sort());
+});
+
+async function verdictOn(bug: Patch): Promise<string> {
+  const run = runs[bug.name];
+  if (run !== undefined) {
+    const clause = falseClauseIn(await faultyKernel(bug), run);
+    expect(clause, `${bug.name}: renew with bugs.experiment.test.ts`).not.toBeNull();
+    return `\`${clause}\` is false when ${typeof run === "number" ? `the seed is ${run}` : run}.`;
+  }
+  const reason = Object.entries(OUT_OF_SCOPE).find(([, names]) => names.includes(bug.name));
+  if (reason !== undefined) return `No statement covers it: ${reason[0]}.`;
+  const throws = bugs.some((it) => it === bug && it.breaks === KERNEL_INVARIANTS);
+  const more = throws
+    ? " It can make the kernel throw, which the statement of safety rules out."
+    : "";
+  return `It fits a claim, but no run was found.${more}`;
+}
+
+async function sectionOf(title: string, patches: readonly Patch[]): Promise<string> {
+  const covered = patches.filter(({ name }) => name in runs);
+  const rows: string[] = [];
+  for (const bug of [...covered, ...patches.filter((it) => !covered.includes(it))])
+    rows.push(`| ${bug.name} | ${await verdictOn(bug)} |\n`);
+  const count = `${covered.length} of ${patches.length} make a clause false.`;
+  return `\n## ${title}\n\n${count}\n\n| Bug | Result |\n| --- | --- |\n${rows.join("")}`;
+}
+
+it("each recorded run makes a clause false, and the generated list is up to date", async () => {
+  const [head] = readFileSync(PAGE, "utf8").split("\n## ");
+  const seeded = await sectionOf("Seeded bugs of liveness", SEEDED);
+  const page = head + seeded + (await sectionOf("Mistakes that stall a cluster", BLIND));
+  if (process.env["QUORATE_REWRITE"]) writeFileSync(PAGE, page);
+  expect(readFileSync(PAGE, "utf8")).toBe(page);
+});
