@@ -38,10 +38,10 @@ export const BOUNDS = {
     "it may campaign, it has done so by then, or has voted for another.",
   "A refusal helps":
     `A candidate learns the later term of a live voter within ${ROUNDS_TO_LEARN_A_TERM} rounds ` +
-    "of its timeout. A blocker with no leader and no later term may campaign after " +
+    "of asking it. A blocker with no leader and no later term may campaign after " +
     `${ROUNDS_TO_JOIN_IN} round.`,
   "A candidate wins":
-    "Let a voter time out while a quorum of live voters has no leader, no later term and no " +
+    "Let a voter campaign while a quorum of live voters has no leader, no later term and no " +
     `better log. It leads within ${ROUNDS_TO_WIN} rounds, unless it is disturbed: by a rival's ` +
     "election, a new campaign of its own, or a message of a leader or of a later term. Unless it " +
     "is being removed, it is then in office: it is a voter, and is not handing over.",

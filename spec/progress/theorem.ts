@@ -62,7 +62,7 @@ export function timersRun(scene: Scene, n: State, started: Timers): Clauses {
     electionIsNotPutOff:
       !started.election ||
       isTimeout ||
-      (event.kind === "campaign" && n.leaderId === null) ||
+      (event.kind === "campaign" && !s.leaderContact && n.leaderId === null) ||
       follows ||
       (votes && !leads(n)) ||
       leads(n) !== leads(s) ||

@@ -152,7 +152,7 @@ export const ASSUMPTIONS_OF_PROGRESS = {
   connected:
     "Within one round, each message between the leader or candidate and another live server " +
     "arrives, including any write that it waits for. So does the report of each write, and of " +
-    "each transfer of a snapshot. A disk that hangs breaks this.",
+    "each transfer of a snapshot. A disk that hangs breaks this, and so does a failed transfer.",
   timeouts:
     "The heartbeat timer fires within one round. The election timers last at least 4 rounds, and " +
     "at most 8 with their random part and any promise for a lease. One that is running in round " +
@@ -179,8 +179,8 @@ export const NOT_PROVED_OF_CODE = {
     "proof has no probabilities. So no bound covers the whole way from a crash to the next " +
     "commit. Without PreVote, a removed server may also raise the term again and again.",
   oldLeader:
-    "That a leader which is not live goes away. If its heartbeats arrive and its entries do not, " +
-    "it keeps its followers and commits nothing, even with CheckQuorum.",
+    "That a leader of the past goes away, even a live one. If its heartbeats arrive and its " +
+    "entries do not, it keeps its followers and commits nothing, even with CheckQuorum.",
   requests:
     "That a client gets an answer, that a read, a leadership transfer or a change of members " +
     "finishes, and that a candidate which is no voter wins. The bounds say nothing of host/ or " +

@@ -39,8 +39,8 @@ const CHANGES: readonly Change[] = [
   [
     "only a timeout begins a term",
     "conduct",
-    "isToldToCampaign || countsPreVotes",
-    "isToldToCampaign",
+    "mayCampaign || countsPreVotes",
+    "mayCampaign",
     "vacancy: lemma stepInventsNoExcuse",
   ],
   [

@@ -1,10 +1,10 @@
 /**
  * A campaign that nobody disturbs is won, and the winner is a leader to which `office.ts` applies.
  *
- * The claim begins anew at each election timeout of `server`, if that server then `mayWin`. The
- * wait is over when it leads. The excuses are that a server of `up` crashes, that a step of one
- * `disturbs` the campaign, that the next timeout comes first, and that a message or the write of
- * the candidate's own vote is late.
+ * The claim begins anew at each step in which `server` `isToldToCampaign`, if that server then
+ * `mayWin`. The wait is over when it leads. The excuses are that a server of `up` crashes, that a
+ * step of one `disturbs` the campaign, that the next campaign begins first, and that a message or
+ * the write of the candidate's own vote is late.
  */
 import type { Event, Message, ServerId, Term } from "../../../kernel/index.ts";
 import { writeOf } from "../cluster.ts";
@@ -16,6 +16,7 @@ import {
   type Due,
   hearsALeader,
   isMissed,
+  isToldToCampaign,
   type Rounds,
   renewed,
   type Step,
@@ -28,7 +29,7 @@ export const ROUNDS_TO_WIN = 4;
 
 export interface Campaign {
   readonly isOn: boolean;
-  /** The round of the timeout. */
+  /** The round in which the campaign began. */
   readonly since: number;
   /** The report that the candidate's vote for itself is on its disk. */
   readonly ownVote: Due;
@@ -67,14 +68,13 @@ export function mayWin({ cluster, server, up }: Rounds): boolean {
 }
 
 /**
- * A rival begins an election or wins one, or the candidate's host asks it to begin again. Or a
- * message arrives: of a leader, of a later term, or a rival's request for a vote. A rival that only
- * asks for pre-votes disturbs nothing.
+ * A rival begins an election or wins one. Or a message arrives: of a leader, of a later term, or a
+ * rival's request for a vote. A rival that only asks for pre-votes disturbs nothing.
  */
 export function disturbs({ cluster, server }: Rounds, step: Step): boolean {
   const { id, event, state, next } = step;
   const elects = next.role.kind === "candidate" && next.currentTerm > state.currentTerm;
-  if (id === server ? event.kind === "campaign" : elects || leads(next)) return true;
+  if (id !== server && (elects || leads(next))) return true;
   if (event.kind !== "message") return false;
   const { message } = event;
   if (message.kind === "pre-vote-request" || message.term < state.currentTerm) return false;
@@ -107,7 +107,7 @@ export function campaignAfterStep(rounds: Rounds, campaign: Campaign, step: Step
   const goesOn = campaign.isOn && !(up.voters.includes(id) && disturbs(rounds, step));
   if (id !== server) return { ...campaign, isOn: goesOn };
   const votes = next.currentTerm > state.currentTerm && writeOf(step) !== null;
-  if (event.kind === "election-timeout")
+  if (isToldToCampaign(step))
     return { ...campaign, isOn: mayWin(rounds), since: round, ownVote: votes ? round + 1 : 0 };
   return {
     ...campaign,

@@ -12,7 +12,7 @@ export function inventsNoExcuse(step: Omit<Step, "id">): boolean {
   const { event, state, next, effects } = step;
   const heard = event.kind === "message" ? event.message : null;
   const knownTerm = Math.max(state.currentTerm, heard === null ? 0 : termOfSender(heard));
-  const isToldToCampaign =
+  const mayCampaign =
     event.kind === "election-timeout" ||
     event.kind === "campaign" ||
     heard?.kind === "timeout-now-request";
@@ -20,7 +20,7 @@ export function inventsNoExcuse(step: Omit<Step, "id">): boolean {
   const elects = next.role.kind === "candidate" && next.currentTerm === knownTerm + 1;
   return (
     // Only an election begins a term.
-    (next.currentTerm <= knownTerm || (elects && (isToldToCampaign || countsPreVotes))) &&
+    (next.currentTerm <= knownTerm || (elects && (mayCampaign || countsPreVotes))) &&
     // Only a leader's message gives contact.
     (state.leaderContact || !next.leaderContact || hearsALeader(step)) &&
     each(effects, (effect) => isTruthful(step, effect))

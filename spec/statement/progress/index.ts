@@ -31,8 +31,8 @@
  * Not claimed:
  *
  * - That any campaign is ever undisturbed. That depends on chance.
- * - That a leader of the past goes away. One whose heartbeats arrive and whose entries do not can
- *   keep its followers, and commit nothing.
+ * - That a leader of the past goes away, even a live one whose term is over. And one whose
+ *   heartbeats arrive and whose entries do not can keep its followers, and commit nothing.
  * - That a server wins or stays in office while it is no voter, or that a change of members ends.
  * - That a kernel sends so few messages that a real network can deliver them in time.
  * - Anything about reads, handovers, state machines, answers to clients, or the code in `host/`.

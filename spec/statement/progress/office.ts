@@ -7,8 +7,9 @@
  * heartbeat timer, a heartbeat or its response is late. Late entries and writes do not end it.
  *
  * The mark counts as a start of all timers, so an election timer of `up` that fires in rounds 0 to
- * 3 is early, and ends the claim. Heartbeats put off the timers of the followers. But that of the
- * leader fires every few rounds, so set the mark in a round in which it starts, as at the win.
+ * 3 is early, and ends the claim. The leader's timer fires every few rounds, so set the mark in a
+ * round in which it starts, as at the win. A follower's timers are put off by each heartbeat, but
+ * may fire before the first. Then mark again.
  */
 import type { Event, KernelConfig, Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { type Clauses, each, leads } from "../log-words.ts";

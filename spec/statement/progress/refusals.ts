@@ -7,21 +7,22 @@
  * So within a round it no longer `blocks`: unless it has heard of a leader or of a later term, it
  * has become a server that `campaigns`, and `vacancy.ts` applies to it.
  *
- * The claim begins anew at each election timeout of `server`, if that server `campaigns` and
- * `other` is a live voter of it. It ends when one of the two crashes, or when `server` leads.
+ * The claim begins anew at each step in which `server` `isToldToCampaign`, if that server
+ * `campaigns` and `other` is a live voter of it. It ends when one of the two crashes, or when
+ * `server` leads.
  */
 import type { Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { type Clauses, last, leads, termAt } from "../log-words.ts";
 import { latest } from "../quorum-words.ts";
 import { campaigns, isVoter, mustJoinIn } from "./contenders.ts";
-import { isIntact, type Rounds, type Step, stateOf } from "./rounds.ts";
+import { isIntact, isToldToCampaign, type Rounds, type Step, stateOf } from "./rounds.ts";
 
 export const ROUNDS_TO_LEARN_A_TERM = 2;
 export const ROUNDS_TO_JOIN_IN = 1;
 
 export interface Refusals {
   readonly isOn: boolean;
-  /** The round of the timeout, and the state of `server` and the term of `other` just before it. */
+  /** The round of that step, and the state of `server` and the term of `other` just before it. */
   readonly since: number;
   readonly candidate: State;
   readonly term: Term;
@@ -47,13 +48,12 @@ export function ofRefusals(rounds: Rounds, refusals: Refusals, late: Message): C
 
 export function refusalsAfterStep(rounds: Rounds, refusals: Refusals, step: Step): Refusals {
   const { cluster, server, other, up, round } = rounds;
-  const { id, event, state, next } = step;
+  const { id, state, next } = step;
   if (id !== server) {
     const stillBlocks = id !== other || blocks(other, next, refusals.candidate);
     return { ...refusals, isBlocked: refusals.isBlocked && stillBlocks };
   }
-  if (event.kind !== "election-timeout")
-    return { ...refusals, isOn: refusals.isOn && !leads(next) };
+  if (!isToldToCampaign(step)) return { ...refusals, isOn: refusals.isOn && !leads(next) };
   const voter = stateOf(cluster, other);
   const isLive = other !== server && up.voters.includes(other) && cluster.isUp(other);
   return {
@@ -65,7 +65,7 @@ export function refusalsAfterStep(rounds: Rounds, refusals: Refusals, step: Step
   };
 }
 
-/** At its timeout, the server `id` must ask `voter` for its vote. */
+/** In a campaign, the server `id` must ask `voter` for its vote. */
 export function mustAsk(id: ServerId, state: State, voter: ServerId): boolean {
   if (!isIntact(state) || leads(state)) return false;
   return campaigns(id, state) && isVoter(latest(state).configuration, voter);

@@ -2,7 +2,8 @@
  * Rounds, and what must be on time in them. A kernel has no clock, disk or network: it asks its
  * *host*, the program around it. What it asks for in one round is *due* by the end of the next:
  *
- * - that a message between `server` and another of `up` reaches the kernel of its receiver;
+ * - that a message between `server` and another of `up` reaches the kernel of its receiver. A
+ *   snapshot whose transfer fails is late, even if the failure is reported in time;
  * - that the heartbeat timer of `server` fires, and that it learns how a snapshot's transfer ended;
  * - that it is told of two writes: of its own vote (`campaign.ts`), and of an entry (`commit.ts`).
  *
@@ -23,7 +24,7 @@ import type {
   State,
 } from "../../../kernel/index.ts";
 import { type Cluster, type Founding, firstCluster } from "../cluster.ts";
-import { base, last } from "../log-words.ts";
+import { base, last, leads } from "../log-words.ts";
 import { at, some } from "../logic.ts";
 import { isSame } from "../primitives.ts";
 
@@ -186,6 +187,15 @@ export const reports = (event: Event, message: Message): boolean =>
   event.peer === message.to &&
   event.term === message.term &&
   event.lastIndex === message.snapshot.lastIndex;
+
+/**
+ * Whether the step tells its server to begin a campaign: by its election timeout, or earlier by the
+ * event `campaign`, as `host/` does when the leader's connection breaks. A server that leads or has
+ * contact refuses the latter.
+ */
+export const isToldToCampaign = ({ event, state }: Pick<Step, "event" | "state">): boolean =>
+  event.kind === "election-timeout" ||
+  (event.kind === "campaign" && !leads(state) && !state.leaderContact);
 
 export const isOfALeader = ({ kind }: Message): boolean =>
   kind === "append-entries-request" ||

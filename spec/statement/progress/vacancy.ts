@@ -2,8 +2,8 @@
  * Without a leader, a server gives up its old one, and campaigns.
  *
  * The claim begins at the mark, if `server` is up and does not lead. It ends when that server
- * crashes, leads or hears a leader, or when one of its election timers is late. `stirs` has two
- * further excuses for not campaigning.
+ * crashes, leads or hears a leader, or when one of its election timers is late. `stirs` has one
+ * further excuse for not campaigning.
  */
 import { type Clauses, leads } from "../log-words.ts";
 import { campaigns } from "./contenders.ts";
@@ -11,6 +11,7 @@ import {
   hearsALeader,
   isIntact,
   isMissed,
+  isToldToCampaign,
   LONGEST_TIMEOUT,
   type Rounds,
   type Step,
@@ -53,13 +54,13 @@ export function vacancyAfterStep({ server }: Rounds, vacancy: Vacancy, step: Ste
 }
 
 /**
- * The server begins a campaign at its timeout. There are two excuses, which both restart its timer:
- * it votes in the election of another, or its host asks it for a campaign before the timeout.
+ * The server begins a campaign when it is told to. Or it is excused, because it votes in the
+ * election of another, which restarts its timer.
  */
-export function stirs({ event, next }: Pick<Step, "event" | "next">): boolean {
-  if (event.kind === "election-timeout")
+export function stirs({ event, state, next }: Pick<Step, "event" | "state" | "next">): boolean {
+  if (isToldToCampaign({ event, state }))
     return next.role.kind === "pre-candidate" || next.role.kind === "candidate";
-  if (event.kind !== "message") return event.kind === "campaign";
+  if (event.kind !== "message") return false;
   const { kind, from, term } = event.message;
   return kind === "request-vote-request" && next.votedFor === from && next.currentTerm === term;
 }

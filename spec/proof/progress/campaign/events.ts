@@ -19,7 +19,7 @@ import { leads } from "../../../statement/log-words.ts";
 import { isSame } from "../../../statement/primitives.ts";
 import { disturbs, mayWin, reportsTerm } from "../../../statement/progress/campaign.ts";
 import type { Run } from "../../../statement/progress/index.ts";
-import { stateOf } from "../../../statement/progress/rounds.ts";
+import { isToldToCampaign, stateOf } from "../../../statement/progress/rounds.ts";
 import { messageAt, ServerInvariant, sendsAt } from "../../cluster/predicates.ts";
 import { type Inner, take } from "../../system/inner.ts";
 import { any, fold, unfold, value } from "../../tactics.ts";
@@ -121,7 +121,7 @@ function ofCandidate(run: Run, old: Ghost, event: Event, isOn: boolean) {
     if (isOn) candidateGoesOn(old.inner.ghost.model, config, state, event, old.first, up, id);
   };
   const elects = next.currentTerm > state.currentTerm;
-  const begins = elects || event.kind === "election-timeout";
+  const begins = elects || isToldToCampaign({ event, state });
   const sender = event.kind === "message" ? event.message.from : candidate;
   const counts =
     up.voters.includes(sender) &&
@@ -168,9 +168,9 @@ export const KEEPS = {
     recall(run, earlier, before, message.from);
     const inner = take(earlier.inner, "step", id, event, reported);
 
-    // At a timeout the claim begins anew, with the present state as the first.
+    // With each campaign the claim begins anew, with the present state as the first.
     const isOwn = id === candidate;
-    const begins = isOwn && event.kind === "election-timeout";
+    const begins = isOwn && isToldToCampaign({ event, state });
     const ghost = { ...earlier, first: begins ? state : earlier.first };
     const startsWell = begins && value(() => mayWin(run));
     unfold(ServerInvariant, model, config, state);

@@ -25,7 +25,7 @@ import { isVoter } from "../../../statement/notices.ts";
 import { reportsTerm } from "../../../statement/progress/campaign.ts";
 import { isNoBetter } from "../../../statement/progress/contenders.ts";
 import { isBacked, isInOffice } from "../../../statement/progress/office.ts";
-import { starts } from "../../../statement/progress/rounds.ts";
+import { isToldToCampaign, starts } from "../../../statement/progress/rounds.ts";
 import { after, mayStep } from "../../cluster/predicates.ts";
 import { any, fold, lemma, predicate, unfold } from "../../tactics.ts";
 import { does, knowPremises } from "../common.ts";
@@ -89,15 +89,14 @@ export const candidateGoesOn = lemma({
     Stands(first, state, up) &&
     up.voters.includes(config.id) &&
     !leads(state) &&
-    (event.kind === "election-timeout" ||
+    (isToldToCampaign({ event, state }) ||
       ((isPre(state) || isReal(state)) &&
         !leads(after(config, state, event)) &&
-        event.kind !== "campaign" &&
         isQuiet(state, event, state.currentTerm))),
   shows(_model, config, state, event, first, up, id) {
     const next = after(config, state, event);
     const elects = next.currentTerm > state.currentTerm;
-    const begins = elects || event.kind === "election-timeout";
+    const begins = elects || isToldToCampaign({ event, state });
     const isOther = up.voters.includes(id) && id !== config.id;
     const asks = (it: Message): boolean =>
       it.from === config.id && it.to === id && isRequest(next, it) && Asks(first, it);
@@ -117,7 +116,7 @@ export const candidateGoesOn = lemma({
         !elects ||
         (isReal(next) &&
           next.currentTerm === state.currentTerm + 1 &&
-          (isPre(state) || event.kind === "election-timeout") &&
+          (isPre(state) || isToldToCampaign({ event, state })) &&
           writeOf(step(config, state, event)) !== null),
       asksFirst:
         elects ||
@@ -148,7 +147,7 @@ export const candidateGoesOn = lemma({
     byDuties(model, config, state, event, id, 0, up, position, names);
     fold(Stands, first, next, up);
     const effect = position >= 0 && position < effects.length ? effects[position] : undefined;
-    const begins = kind || event.kind === "election-timeout";
+    const begins = kind || isToldToCampaign({ event, state });
     if (effect?.kind !== "send" && effect?.kind !== "send-snapshot") return;
     if (begins) fold(Asks, first, effect.message);
   },

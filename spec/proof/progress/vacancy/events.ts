@@ -16,7 +16,12 @@ import { isSame } from "../../../statement/primitives.ts";
 import { campaigns } from "../../../statement/progress/contenders.ts";
 import type { Run } from "../../../statement/progress/index.ts";
 import { blocks, mustAsk } from "../../../statement/progress/refusals.ts";
-import { isIntact, LONGEST_TIMEOUT, stateOf } from "../../../statement/progress/rounds.ts";
+import {
+  isIntact,
+  isToldToCampaign,
+  LONGEST_TIMEOUT,
+  stateOf,
+} from "../../../statement/progress/rounds.ts";
 import { messageAt, sendsAt } from "../../cluster/predicates.ts";
 import { type Inner, take } from "../../system/inner.ts";
 import { any, byRecover, value } from "../../tactics.ts";
@@ -142,7 +147,7 @@ export const KEEPS = {
     electionTimersRun(model, config, state, event);
     stepInventsNoExcuse(model, config, state, event);
 
-    const begins = id === server && event.kind === "election-timeout";
+    const begins = id === server && isToldToCampaign({ event, state });
     const isOn = refusals.isOn && !run.wasLate(ghost.token);
     const arrives = isOn && event.kind === "message" && isSame(message, ghost.token);
     const isAsked = arrives && id === other && !ghost.hasArrived;

@@ -7,7 +7,12 @@ import { at, first } from "../../../statement/logic.ts";
 import { inventsNoExcuse, isTruthful } from "../../../statement/progress/conduct.ts";
 import { campaigns } from "../../../statement/progress/contenders.ts";
 import { blocks, mustAsk } from "../../../statement/progress/refusals.ts";
-import { hearsALeader, isIntact, starts } from "../../../statement/progress/rounds.ts";
+import {
+  hearsALeader,
+  isIntact,
+  isToldToCampaign,
+  starts,
+} from "../../../statement/progress/rounds.ts";
 import { stirs } from "../../../statement/progress/vacancy.ts";
 import { after, mayStep } from "../../cluster/predicates.ts";
 import { any, lemma, value } from "../../tactics.ts";
@@ -44,7 +49,7 @@ export const electionTimersRun = lemma({
     const [election, minimum] = [starts(effects, "election"), starts(effects, "minimum-election")];
     const hadContact = state.leaderContact && event.kind !== "minimum-election-timeout";
     const isAlone = !leads(state) && !leads(next) && !hearsALeader({ event, state });
-    const idles = isAlone && campaigns(config.id, state) && !stirs({ event, next });
+    const idles = isAlone && campaigns(config.id, state) && !stirs({ event, state, next });
     return {
       isIntact: isIntact(state) && isIntact(next),
       electionRuns:
@@ -70,12 +75,12 @@ export const electionTimersRun = lemma({
   },
 });
 
-/** At its timeout, a server that campaigns asks each voter for a vote or a pre-vote. */
+/** A server that begins a campaign asks each voter for a vote or a pre-vote. */
 export const timeoutAsksEachVoter = lemma({
   takes: "Model Config State Event Name",
   given: (model, config, state, event, voter) =>
     mayStep(model, config, state, event) &&
-    event.kind === "election-timeout" &&
+    isToldToCampaign({ event, state }) &&
     voter !== config.id &&
     mustAsk(config.id, state, voter),
   shows(_model, config, state, event, voter) {
