@@ -11,7 +11,7 @@ import {
 } from "../../spec/statement/progress/refusals.ts";
 import { LONGEST_TIMEOUT, SHORTEST_TIMEOUT } from "../../spec/statement/progress/rounds.ts";
 
-/** A bound that is linear in the number n of entries that a follower lacks. */
+/** A bound that is linear in the number n of entries by which a follower lags. */
 function inWords(bound: (gap: number) => number): string {
   return `${bound(1) - bound(0)}n + ${bound(0)}`;
 }
@@ -34,12 +34,12 @@ export const BOUNDS = {
     "it has an uncommitted change of members. Each live voter would vote for its log, or is a " +
     "blocker, which has a better log but does not campaign yet.",
   "A server campaigns":
-    `A server that hears no leader for ${LONGEST_TIMEOUT} rounds stops defending its old one. If ` +
-    "it may campaign, it has done so by then, or has voted for another.",
+    `A server that neither leads nor hears a leader for ${LONGEST_TIMEOUT} rounds stops defending ` +
+    "its old one. If it may campaign, it has done so by then, or has voted for another.",
   "A refusal helps":
     `A candidate learns the later term of a live voter within ${ROUNDS_TO_LEARN_A_TERM} rounds ` +
-    "of asking it. A blocker with no leader and no later term may campaign after " +
-    `${ROUNDS_TO_JOIN_IN} round.`,
+    "of asking it, unless it wins. A blocker with no leader and no later term may campaign " +
+    `after ${ROUNDS_TO_JOIN_IN} round.`,
   "A candidate wins":
     "Let a voter campaign while a quorum of live voters has no leader, no later term and no " +
     `better log. It leads within ${ROUNDS_TO_WIN} rounds, unless it is disturbed: by a rival's ` +
@@ -56,16 +56,19 @@ export const BOUNDS = {
     "for one. Another server begins one only without PreVote, on a term or pre-vote that it had " +
     "or is given, or on an outdated pre-vote after it has missed changes of members.",
   "Followers catch up":
-    `While a leader leads, a live member that lacks n entries by round ${GAP_GROWS_UNTIL} stores ` +
-    `more within ${TO_GAIN} rounds, unless it is removed or moves to a later term.`,
+    "A member lags by the entries that it has not acknowledged to the leader, so at first by a " +
+    "new leader's whole log. While a leader leads, a live member that lags by n in round " +
+    `${GAP_GROWS_UNTIL} acknowledges more by round ${TO_GAIN}, unless it is removed or moves to a ` +
+    "later term.",
   "Commands commit":
     "A leader in office appends each command that is within its limits. While it stays, it " +
-    `commits a lone command within ${TO_COMMIT} rounds if no live server lags. If they lack up ` +
-    `to n entries, each entry up to the command takes at most ${LAP} rounds. All live servers ` +
-    `know of the commit ${ROUNDS_TO_LEARN_A_COMMIT} rounds after that bound.`,
+    `commits a lone command within ${TO_COMMIT} rounds if no live server lags. If they lag by up ` +
+    "to n entries, counting the command and later ones, each entry up to the command takes at " +
+    `most ${LAP} rounds. All live servers know of the commit ${ROUNDS_TO_LEARN_A_COMMIT} rounds ` +
+    "after that bound.",
   "No excuse is invented":
-    "Only an election begins a term, a message names only a term that its sender has reached, " +
-    "and only a leader sends a leader's messages.",
+    "Only an election begins a term, and only a leader sends a leader's messages. Apart from " +
+    "PreVote, a message names only a term that its sender has reached.",
 } as const;
 
 export const BOUNDS_IN_SHORT =

@@ -102,8 +102,7 @@ export function timeAfterInput(books: Books, t: Moment, input: Input): Books {
 /**
  * The books after a step of the kernel. Like a hint, two more causes allow early elections for a
  * while: the leader's silence, and a later term that ends the campaign of a server that blocks a
- * candidate. An auditor need not trust this list: the lemma `earlyElectionsRunOut` fails for a
- * cause that can recur for ever.
+ * candidate. Add no cause that can recur for ever: no condition would notice.
  */
 export function timeAfterStep(books: Books, t: Moment, input: Input, step: TimedStep): Books {
   const { event, state, resets } = step;

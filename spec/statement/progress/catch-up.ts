@@ -2,10 +2,10 @@
  * A leader brings a follower forward, also one whose log conflicts with its own or that needs a
  * snapshot. Mark again at the step of each gain, and the follower gets every entry.
  *
- * The claim begins at the mark, if `server` leads and `other` is a live member that lacks an entry.
- * The wait is over when the leader knows that `other` has stored more. The excuses are that one of
- * the two crashes, that the leader steps down, that `other` is removed or moves to a later term,
- * that the heartbeat timer is late, and those of `isHeldUp`.
+ * The claim begins at the mark, if `server` leads and `other` is a live member that has not
+ * acknowledged every entry. The wait is over when the leader knows that it has stored more. The
+ * excuses are that one of the two crashes, that the leader steps down, that `other` is removed or
+ * moves to a later term, that the heartbeat timer is late, and those of `isHeldUp`.
  */
 import type { LogIndex, Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { type Clauses, last, leads } from "../log-words.ts";

@@ -14,8 +14,8 @@
  * - A leader appends each command that is within its limits (`commands.ts`), and gets a follower
  *   that lags behind to store more (`catch-up.ts`).
  * - While the leader stays, it commits its entries, and the followers know that 4 rounds later. A
- *   commit takes at most 33 rounds if the cluster is quiet: no follower lags, and no further
- *   command comes (`commit.ts`).
+ *   commit takes at most 33 rounds if the cluster is quiet: the live followers have acknowledged
+ *   all earlier entries to this leader, and no further command comes (`commit.ts`).
  * - No server makes up a later term, a rival or a leader that would excuse it (`conduct.ts`).
  *
  * A round is a quarter of the election timeout: 100 ms with the default timing. "Within 8 rounds"
