@@ -25,12 +25,18 @@ export class Answers {
     return this.runs.length === 0 ? subjectLines(this.#settings) : [];
   }
 
-  /** The first run gets the files that the user has named. The others get files beside them. */
+  /**
+   * The first violation gets the files that the user has named, and until then the first run has
+   * them. The others get files beside them.
+   */
   add(run: Shrunk, { tell }: ProgressHandle): void {
     const { heading } = this;
     const { json, quiet, canColor } = this.#settings;
     const { property, own, schedule, prefix, bounds } = run.trace;
-    const settings = this.runs.length === 0 ? this.#settings : this.#beside(property);
+    const isFirstViolation = own !== "goal" && this.runs.every(({ trace }) => trace.own === "goal");
+    const moved = isFirstViolation ? this.vacateFiles() : [];
+    const getsFiles = isFirstViolation || this.runs.length === 0;
+    const settings = getsFiles ? this.#settings : this.#beside(property);
     save(run, settings);
     this.runs.push(run);
     const [word, colour] =
@@ -43,6 +49,7 @@ export class Answers {
     if (canRewrite()) rewrite("");
     printLines([
       ...heading,
+      ...moved,
       `${paint(canColor)(word, colour)}${rest}`,
       ...(this.#namesCluster ? wrapped(`Cluster: ${clusterPhrase(bounds)}`, 2, width, 2) : []),
       ...counterexampleReport(run, [""], settings),

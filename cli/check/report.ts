@@ -32,7 +32,9 @@ export function judgeCheck(
   own: readonly OwnProperty[] = [],
 ): Judgement {
   const { verdict, distinct, stoppedBy, trace } = result;
-  if (stoppedBy === "goals") {
+  const hasOnlyGoals = result.selection === "own" && own.every((it) => it.own === "goal");
+  const isAnswered = hasOnlyGoals && verdict === "exhausted" && result.unreached.length === 0;
+  if (stoppedBy === "goals" || isAnswered) {
     const holds = `${result.runs?.map(({ property }) => property).join(", ")}`;
     return judge({ violation: null, stop: null, gaps: [], holds, pass: "Reached" });
   }
@@ -44,9 +46,9 @@ export function judgeCheck(
     trace?.property ?? result.properties.find((it) => it.result === "violated")?.name;
   const length = counted(trace?.schedule.length ?? 0, "action");
   const unseen = unevaluatedGaps(own, result.unevaluated);
-  const soFar = [`${every} holds in the ${statesText(distinct)} visited so far`, ...unseen].join(
-    "; ",
-  );
+  const visited = `${statesText(distinct)} visited so far`;
+  const soFar = [hasOnlyGoals ? visited : `${every} holds in the ${visited}`, ...unseen].join("; ");
+  const all = `all ${grouped(distinct)} reachable states`;
   const gap = unreached.includes(BEYOND_A_THROW)
     ? "the kernel throws or writes without end in some (--properties all shows a run)"
     : `${counted(unreached.length, "witness is", "witnesses are")} unreached`;
@@ -60,7 +62,7 @@ export function judgeCheck(
     ],
     hasBug: hasBug && result.selection !== "own",
     caveat: restartCaveat(blindIn(result, own)),
-    holds: `${every} holds in all ${grouped(distinct)} reachable states`,
+    holds: hasOnlyGoals ? `${all} were visited` : `${every} holds in ${all}`,
   });
 }
 

@@ -25,6 +25,13 @@ import { randomSettings } from "./settings.ts";
  */
 const DEFAULT = { runs: 3000, seconds: 60 };
 
+/** The `verdict` in JSON of runs that have not passed. */
+const VERDICTS: Partial<Record<Judgement["kind"], string>> = {
+  violated: "violated",
+  stopped: "limit",
+  incomplete: "incomplete",
+};
+
 export async function runRandomQuestions(input: Input, session: Session): Promise<Conclusion> {
   const hasLimit = input.runs !== undefined || input.maxSeconds !== undefined;
   const { runs: maxRuns, seed } = runsAndSeed(input, hasLimit ? Infinity : DEFAULT.runs);
@@ -50,7 +57,7 @@ export async function runRandomQuestions(input: Input, session: Session): Promis
     ...judgement,
     data: () => ({
       ...subjectData(settings),
-      verdict: violations.length > 0 ? "violated" : open.length > 0 ? "tested" : "reached",
+      verdict: VERDICTS[judgement.kind] ?? (open.length > 0 ? "tested" : "reached"),
       ...{ stoppedBy, seed, schedules: result.runs, actions, seconds, throws, bounds },
       selection: properties,
       runs: traces.filter((it) => it.own === "goal"),

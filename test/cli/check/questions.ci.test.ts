@@ -49,6 +49,22 @@ describe("random runs", () => {
     expect(again.stdout).toMatch(/^Violated: Rises.*also violates No Term/s);
   });
 
+  it("give the named file to the first violation, also after a goal", async () => {
+    const starts = 'reachable("server", "Starts", "", (it) => it.state !== null)';
+    const command = [...asking(starts, NO_TERM), ...RANDOM, "--trace", join(folder, "both.trace")];
+    const { stdout } = await quorate(command);
+    expect(stdout).toMatch(
+      /Reached: Starts.*has moved to \S+both.starts.trace.*Violated: No Term/s,
+    );
+    expect(readFileSync(join(folder, "both.trace"), "utf8")).toContain("No Term");
+    expect(readFileSync(join(folder, "both.starts.trace"), "utf8")).toContain("Starts");
+  });
+
+  it('are not "tested" in JSON if a property was never evaluated', async () => {
+    const command = [...asking(commitRises("restart")), ...flags("--random --runs 5 --crashes 0")];
+    expect(await quorateJson(command)).toMatchObject({ code: 1, verdict: "incomplete" });
+  });
+
   it('say "Tested" of a goal that they do not reach, and never "no"', async () => {
     const { code, stdout } = await quorate([
       ...asking(NEVER),
@@ -149,6 +165,24 @@ describe("a full search", () => {
     const trace = fileOf("quorate trace 4\nproperty none\nproperties own\ntimeout n1\n");
     const { stdout } = await quorate(["replay", trace, ...asking(NEVER).slice(1)]);
     expect(stdout).toContain("no invariant of yours is violated");
+  });
+
+  it.for([
+    [leads("n1"), "--terms 1", /^Reached: n1 Leads\n/],
+    [
+      NEVER,
+      "--terms 1",
+      /^Incomplete: all \d+ reachable states were visited, but no run reaches "Never"/,
+    ],
+    [NEVER, "--terms 4 --max-states 2", /^Stopped at .*: \d+ states? visited so far\n/],
+    [
+      `${leads("n1")}, ${commitRises("step")}`,
+      "--terms 1",
+      /^Verified: every invariant of yours holds/,
+    ],
+  ] as const)("speaks of your invariants only if you have one: %#", async ([asked, more, says]) => {
+    const own = flags(`${more} --properties own --quiet`);
+    expect((await quorate([...asking(asked), ...SMALL, ...own])).stdout).toMatch(says);
   });
 
   it("counts the goals among what it has checked", async () => {
