@@ -32,7 +32,8 @@ function timer(repeats: boolean): Replacement {
       : real();
 }
 
-const clear: Replacement = (_, [timer]: [unknown], real) => void (Timer.clear(timer) || real());
+const clear: Replacement = ({ process }, [timer]: [unknown], real) =>
+  void (Timer.clear(timer, process.scheduler) || real());
 
 const TIMERS: Readonly<Record<string, Replacement>> = {
   setTimeout: timer(false),

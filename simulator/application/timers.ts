@@ -1,12 +1,12 @@
 /** Node's timers in virtual time. Each belongs to the process that has started it. */
 import { AsyncResource } from "node:async_hooks";
 import { addAbortListener } from "node:events";
-import { type Process, TIMER } from "./scheduler.ts";
+import { type Process, type Scheduler, TIMER } from "./scheduler.ts";
 
-/** The timers that code has converted to numbers, which `clearTimeout` also takes. */
-const numbered = new Map<number, WeakRef<Timer>>();
-/** Far above the numbers of real timers. */
-const FIRST_NUMBER = 2 ** 40;
+/** For each run, the timers that code has converted to numbers, which `clearTimeout` also takes. */
+const numbered = new WeakMap<Scheduler, Map<number, Timer>>();
+/** Far above the numbers of real timers. No run reuses one, since code may have kept it. */
+let nextNumber = 2 ** 40;
 
 /** Node takes any other delay for 1 ms. */
 export function delayOf(given: unknown): number {
@@ -39,8 +39,8 @@ export class Timer {
   }
 
   /** Returns whether `timer` is a virtual one. */
-  static clear(timer: unknown): boolean {
-    const found = typeof timer === "object" ? timer : numbered.get(Number(timer))?.deref();
+  static clear(timer: unknown, scheduler: Scheduler): boolean {
+    const found = typeof timer === "object" ? timer : numbered.get(scheduler)?.get(Number(timer));
     if (found instanceof Timer) found.close();
     return found instanceof Timer;
   }
@@ -90,8 +90,9 @@ export class Timer {
   }
 
   [Symbol.toPrimitive](): number {
-    this.#number ??= FIRST_NUMBER + numbered.size;
-    numbered.set(this.#number, new WeakRef(this));
+    const { scheduler } = this.#process;
+    this.#number ??= nextNumber++;
+    numbered.set(scheduler, (numbered.get(scheduler) ?? new Map()).set(this.#number, this));
     return this.#number;
   }
 }
