@@ -174,7 +174,7 @@ describe("a full search", () => {
       "--terms 1",
       /^Incomplete: all \d+ reachable states were visited, but no run reaches "Never"/,
     ],
-    [NEVER, "--terms 4 --max-states 2", /^Stopped at .*: \d+ states? visited so far\n/],
+    [NEVER, "--terms 4 --max-states 2", /^Stopped at .*: [\d,]+ states visited so far\n/],
     [
       `${leads("n1")}, ${commitRises("step")}`,
       "--terms 1",
