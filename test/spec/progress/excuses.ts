@@ -3,7 +3,7 @@ import type { Event, Message } from "../../../kernel/index.ts";
 import { leads } from "../../../spec/statement/log-words.ts";
 import { storedBy } from "../../../spec/statement/progress/catch-up.ts";
 import type { Run } from "../../../spec/statement/progress/index.ts";
-import { isMissed, type Step } from "../../../spec/statement/progress/rounds.ts";
+import { isMissed, isToldToCampaign, type Step } from "../../../spec/statement/progress/rounds.ts";
 
 const CLAIMS = ["vacancy", "refusals", "campaign", "office", "commit", "catchUp"] as const;
 
@@ -49,15 +49,15 @@ export function excusesOfStep(before: Run, after: Run, step: Step, isOld: boolea
     commit: false,
     catchUp: isOwn && storedBy(before.other, next) > before.catchUp.stored,
   };
-  const isTimeout = isOwn && event.kind === "election-timeout";
+  const begins = isOwn && isToldToCampaign(step);
   const isStirred = before.vacancy.isOn && before.vacancy.isIdle && !after.vacancy.isIdle;
   const ended = endedBetween(before, after).filter((claim) => !goals[claim]);
   const cause = `${nameOf(event)}${isOld ? " of a timer from before the mark" : ""}`;
   const wins = isOwn && !leads(state) && leads(next);
   return [
     ...ended.map((claim) => `${claim} ends: ${cause}`),
-    ...(wins && !isTimeout && !before.campaign.isOn ? ["a win that no claim awaited"] : []),
-    ...(isStirred && !isTimeout ? [`serverCampaigns ends: ${nameOf(event)}`] : []),
-    ...(isTimeout && before.campaign.isOn ? ["campaign begins again"] : []),
+    ...(wins && !begins && !before.campaign.isOn ? ["a win that no claim awaited"] : []),
+    ...(isStirred && !begins ? [`serverCampaigns ends: ${nameOf(event)}`] : []),
+    ...(begins && before.campaign.isOn ? ["campaign begins again"] : []),
   ];
 }

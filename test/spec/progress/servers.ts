@@ -35,9 +35,7 @@ const BOUNDS = {
 
 /** The excuses that a real server may have. No timer or write is late, and no timer is early. */
 const KNOWN_EXCUSES = [
-  // `host/early-election.ts` asks for a campaign before the election timeout. The statement has no
-  // claim about a campaign that begins so.
-  "serverCampaigns ends: campaign",
+  // Its campaign began before the mark, or while `mayWin` was false or with a disturbance.
   "a win that no claim awaited",
   // Another server has campaigned first.
   "serverCampaigns ends: request-vote-request",
