@@ -73,5 +73,6 @@ export const BOUNDS = {
 
 export const BOUNDS_IN_SHORT =
   `Bounds on progress, checked from the first state on, in rounds of ${ROUND_MS} ms by default: ` +
-  `a voter without a leader campaigns within ${LONGEST_TIMEOUT}, an undisturbed candidate wins ` +
-  `within ${ROUNDS_TO_WIN}, and a quiet cluster commits a command within ${TO_COMMIT}.`;
+  `a voter without a leader campaigns or votes within ${LONGEST_TIMEOUT}, an undisturbed ` +
+  `candidate wins within ${ROUNDS_TO_WIN}, and a quiet cluster commits a command within ` +
+  `${TO_COMMIT}.`;
