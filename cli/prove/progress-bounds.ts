@@ -34,8 +34,8 @@ export const BOUNDS = {
     "it has an uncommitted change of members. Each live voter would vote for its log, or is a " +
     "blocker, which has a better log but does not campaign yet.",
   "A server campaigns":
-    `A server that neither leads nor hears a leader for ${LONGEST_TIMEOUT} rounds stops defending ` +
-    "its old one. If it may campaign, it has done so by then, or has voted for another.",
+    `A server that neither leads nor hears a leader for ${LONGEST_TIMEOUT} rounds stops ` +
+    "defending its old one. If it may campaign, it has done so by then, or has voted for another.",
   "A refusal helps":
     `A candidate learns the later term of a live voter within ${ROUNDS_TO_LEARN_A_TERM} rounds ` +
     "of asking it, unless it wins. A blocker with no leader and no later term may campaign " +
@@ -58,8 +58,8 @@ export const BOUNDS = {
   "Followers catch up":
     "A member lags by the entries that it has not acknowledged to the leader, so at first by a " +
     "new leader's whole log. While a leader leads, a live member that lags by n in round " +
-    `${GAP_GROWS_UNTIL} acknowledges more by round ${TO_GAIN}, unless it is removed or moves to a ` +
-    "later term.",
+    `${GAP_GROWS_UNTIL} acknowledges more by round ${TO_GAIN}, unless it is removed or moves to ` +
+    "a later term.",
   "Commands commit":
     "A leader in office appends each command that is within its limits. While it stays, it " +
     `commits a lone command within ${TO_COMMIT} rounds if no live server lags. If they lag by up ` +
@@ -73,6 +73,5 @@ export const BOUNDS = {
 
 export const BOUNDS_IN_SHORT =
   `Bounds on progress, checked from the first state on, in rounds of ${ROUND_MS} ms by default: ` +
-  `a voter without a leader campaigns or votes within ${LONGEST_TIMEOUT}, an undisturbed ` +
-  `candidate wins within ${ROUNDS_TO_WIN}, and a quiet cluster commits a command within ` +
-  `${TO_COMMIT}.`;
+  `a leaderless voter campaigns or votes within ${LONGEST_TIMEOUT}, an undisturbed candidate ` +
+  `wins in ${ROUNDS_TO_WIN}, and a quiet cluster commits a command within ${TO_COMMIT}.`;
