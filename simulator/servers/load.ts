@@ -80,6 +80,18 @@ export class Load {
     const patience = chance.happens(0.1) ? 1 + chance.below(20) : undefined;
     const text = chance.happens(0.2) ? ODD_TEXT + padding : padding;
     const kind = this.#isPlain ? "note" : chance.pick(this.#kinds);
-    propose(run, { kind, text, patience, inSession: this.#site.usesSession() });
+    const inSession = this.#site.usesSession() && !this.#wouldOverload;
+    propose(run, { kind, text, patience, inSession });
+  }
+
+  /**
+   * With more calls in flight than a small table has sessions, each evicts those of the others,
+   * whose attempts then expire and are sent again. On slow links and disks those retries alone
+   * are more than a cluster can commit, and no new server could catch up with them.
+   */
+  get #wouldOverload(): boolean {
+    const { runs, program, stage } = this.#site;
+    const inFlight = runs.reduce((sum, { open }) => sum + open.size, 0);
+    return stage.injector.patienceMs > 0 && inFlight >= program.maxSessions;
   }
 }

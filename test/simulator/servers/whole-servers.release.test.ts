@@ -136,6 +136,15 @@ it("a lone server with a stored machine, a journal and a next segment keeps few 
   expect(counts["commands"]).toBeGreaterThan(0);
 });
 
+it("servers with slow disks and room for one session can add two members under load", () => {
+  const replay =
+    "2XczLDoIwEIXhd5n1kExbK5dXaWdRyqiJ3EJBJYZ3N7BSl1_yn-OM1cbanEo0SOicyu0ZNcLbwzB6qDyMy-wBPdx" +
+    "lPRwPPUK7yGHysAGjU0VRIn0v49CNYZIs9E2W5Pel_nvRh-U1Spyl8VD1S9tuwIzOQSddLVMWb6G_CmBeEipNBg0" +
+    "RM-7lXqV2eGaXtPYxARIqqwhPVjPzBw";
+  const { counts } = simulate(keyValueMachine(), { commands: ["unused"], replay });
+  expect(counts["calls of addMember"]).toBe(2);
+});
+
 describe("a planted bug is found", () => {
   const options = { commands: ["up"], seed: 1, runs: 5, length: 5, wholeServers: 1 };
 
