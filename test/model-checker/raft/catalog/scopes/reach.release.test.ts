@@ -48,7 +48,7 @@ describe("a witness", () => {
 test.each<[object, string]>([
   [{ witnesses: ["leader"] }, 'there is no witness "leader"'],
   [{ witnesses: "leader elected" }, "witnesses must be a list"],
-  [{ properties: "e2e" }, 'properties must be all or end-to-end, not "e2e"'],
+  [{ properties: "e2e" }, 'properties must be all or end-to-end or own, not "e2e"'],
   [{ properties, conform: true }, "turn conform off"],
   [{ properties, progress: "only" }, "turn progress off"],
   [{ from: prefix("timeout n1", "stabilize n7") }, 'line 2: there is no server "n7"'],
