@@ -6,6 +6,7 @@
 import type { Effect, Message, Term } from "../../../kernel/index.ts";
 import { each, leads } from "../log-words.ts";
 import { isInOffice } from "./office.ts";
+import { isPreVote } from "./rivals.ts";
 import { hearsALeader, isOfALeader, type Step } from "./rounds.ts";
 
 export function inventsNoExcuse(step: Omit<Step, "id">): boolean {
@@ -40,6 +41,5 @@ export function isTruthful({ next }: Pick<Step, "next">, effect: Effect): boolea
 
 /** A pre-vote and the request for it only propose a term. Other messages have their sender's. */
 function termOfSender(message: Message): Term {
-  const isPreVote = message.kind === "pre-vote-response" && message.voteGranted;
-  return isPreVote || message.kind === "pre-vote-request" ? 0 : message.term;
+  return isPreVote(message) || message.kind === "pre-vote-request" ? 0 : message.term;
 }

@@ -19,14 +19,12 @@ import type { Place } from "../same-cluster.ts";
 import { knowAdvance, knowPace } from "./chase.ts";
 import { CommitsInTime, leaderAcceptsWhatFits, stepCommitsInTime } from "./commits.ts";
 import { type Ghost, type Probe, pairOf, REPORT, TIMER } from "./invariant.ts";
-import { heartbeatTimerRuns, type Pace, Tracks } from "./steps.ts";
+import { heartbeatTimerRuns, NO_PEER, Tracks } from "./steps.ts";
 
 type Hypothesis = (probe: Probe) => void;
 type Choice = { readonly ghost: Ghost; readonly check: Hypothesis };
 
 const probeAt = (place: Place): Probe => ({ ...place, quorum: any("Members"), index: 0 });
-
-const NO_PEER: Pace = { tier: -1, match: 0, next: 0 };
 
 export function atFirst(
   _: Founding,

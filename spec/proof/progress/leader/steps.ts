@@ -45,9 +45,11 @@ export interface Pace {
   readonly next: number;
 }
 
+export const NO_PEER: Pace = { tier: -1, match: 0, next: 0 };
+
 export function paceOf(state: State, id: ServerId): Pace {
   const peer = peerIn(state, id);
-  if (peer === null) return { tier: -1, match: 0, next: 0 };
+  if (peer === null) return NO_PEER;
   return { tier: tier(peer), match: peer.matchIndex, next: peer.nextIndex };
 }
 

@@ -25,7 +25,7 @@ import { any, byRecover, fold, unfold, value } from "../../tactics.ts";
 import { eventsWithoutAKernel, firstOf, recallTurn, stepAt } from "../common.ts";
 import { advance, knowAdvance, knowPace } from "../leader/chase.ts";
 import { type Chase, REPORT } from "../leader/invariant.ts";
-import { heartbeatTimerRuns, Tracks } from "../leader/steps.ts";
+import { heartbeatTimerRuns, NO_PEER, Tracks } from "../leader/steps.ts";
 import type { Place } from "../same-cluster.ts";
 import { byFlow, deedAt } from "../tactics.ts";
 import {
@@ -60,8 +60,6 @@ import {
 
 type Hypothesis = (probe: Place) => void;
 type Choice = { readonly ghost: Ghost; readonly check: Hypothesis };
-
-const NO_PEER = { tier: -1, match: 0, next: 0 };
 
 /** A lap begins. */
 const anew = (chase: Chase): Chase => ({
