@@ -2,6 +2,7 @@
  * The definitions that the theorem of progress uses. None calls the kernel, so that a bug in the
  * kernel cannot change what the theorem means.
  */
+
 import type {
   Effect,
   Event,
@@ -12,12 +13,13 @@ import type {
   ReadName,
   ServerId,
   State,
-  Term,
 } from "../../kernel/index.ts";
 import { forwardedBy, isAmong, roundOf, sameRead, waitingIn } from "../contract/reads.ts";
 import { isQuorum, latest, messageOf, termAt } from "../contract/terms.ts";
 import { all, at, first, some } from "../statement/logic.ts";
-import { campaigns, isVoter } from "../statement/progress/contenders.ts";
+import { campaigns } from "../statement/progress/contenders.ts";
+import { hearsALeader } from "../statement/progress/messages.ts";
+import { isVoter } from "../statement/quorum-words.ts";
 
 /**
  * The server, read, index and live servers that the duties of a step speak of. They are arbitrary:
@@ -62,20 +64,7 @@ export const durableIn = ({ role }: State): LogIndex =>
 export const sent = (effect: Effect): Message | null =>
   effect.kind === "send" || effect.kind === "send-snapshot" ? effect.message : null;
 
-export function isOfLeader({ kind }: Message): boolean {
-  return (
-    kind === "append-entries-request" ||
-    kind === "heartbeat-request" ||
-    kind === "install-snapshot-request" ||
-    kind === "timeout-now-request"
-  );
-}
-
-/** Whether the event is a message of a leader that is not stale. */
-export function hearsLeader({ s, event }: Scene): boolean {
-  const m = messageOf(event);
-  return m !== null && isOfLeader(m) && m.term >= s.currentTerm;
-}
+export const hearsLeader = ({ s, event }: Scene): boolean => hearsALeader(s, event);
 
 /** Whether the event shows a leader that its messages reach the watched server. */
 export function hearsAnswer({ s, event, watch }: Scene): boolean {
@@ -90,12 +79,6 @@ export function hearsAnswer({ s, event, watch }: Scene): boolean {
 /** Whether the server must remember that it has heard a leader lately (`leaderContact`). */
 export const tracksContact = ({ preVote, checkQuorum }: KernelConfig, s: State): boolean =>
   preVote || checkQuorum || s.leasePromise !== undefined;
-
-/** The term that a message tells its receiver of, or 0. A pre-vote only proposes one. */
-export function termOf(m: Message | null): Term {
-  if (m === null || m.kind === "pre-vote-request") return 0;
-  return m.kind === "pre-vote-response" && m.voteGranted ? 0 : m.term;
-}
 
 /** Whether the event tells a server to begin a campaign. */
 export const isStart = ({ kind }: Event): boolean =>

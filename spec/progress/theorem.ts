@@ -14,8 +14,9 @@ import {
 } from "../contract/terms.ts";
 import { isSound } from "../contract/well-formed.ts";
 import { at, some } from "../statement/logic.ts";
-import { campaigns, isVoter } from "../statement/progress/contenders.ts";
+import { campaigns } from "../statement/progress/contenders.ts";
 import { fit } from "../statement/progress/limits.ts";
+import { isVoter } from "../statement/quorum-words.ts";
 import { hasCommittedInTerm, hearsLeader, type Scene, tracksContact } from "./terms.ts";
 
 /** One truth value for each timer of the kernel. */

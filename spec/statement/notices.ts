@@ -10,7 +10,7 @@ import type {
 } from "../../kernel/index.ts";
 import { base, each } from "./log-words.ts";
 import { some } from "./logic.ts";
-import { latest } from "./quorum-words.ts";
+import { isMember, isVoter, latest } from "./quorum-words.ts";
 import { hasVoter, votersOf } from "./voters.ts";
 
 interface Leaders {
@@ -70,14 +70,6 @@ export function isNoLongerListed(
   const isAdded = index > base(other) && index <= other.commitIndex && isMember(configuration, id);
   const isListed = index <= removal && (isFounder || isAdded);
   return !isListed || some(index + 1, removal + 1, isChangeCommitted);
-}
-
-export function isVoter({ voters, outgoingVoters }: Configuration, id: ServerId): boolean {
-  return voters.includes(id) || outgoingVoters.includes(id);
-}
-
-function isMember(members: Configuration, id: ServerId): boolean {
-  return isVoter(members, id) || members.learners.includes(id);
 }
 
 /** This is no property. It defines `hasVoter` for the prover: `votersOf` keeps just the voters. */

@@ -1,5 +1,5 @@
 /**
- * The definitions about configurations that the prover itself relies on. It splits cases by
+ * The definitions about configurations. The prover itself relies on some: it splits cases by
  * `latest`, and the induction replaces `isQuorum` and `areNear` with proved facts about them.
  *
  * This file is trusted, so it is no part of the contract. If `isQuorum` had a further parameter,
@@ -12,6 +12,14 @@ import { all, at, count, sameNames } from "./logic.ts";
 /** The configuration in force. */
 export function latest({ configurations }: State): ConfigurationAt {
   return at(configurations, configurations.length - 1);
+}
+
+export function isVoter({ voters, outgoingVoters }: Configuration, id: ServerId): boolean {
+  return voters.includes(id) || outgoingVoters.includes(id);
+}
+
+export function isMember(members: Configuration, id: ServerId): boolean {
+  return isVoter(members, id) || members.learners.includes(id);
 }
 
 /** Whether `names` has the names of `others`, each once. */

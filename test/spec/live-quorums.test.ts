@@ -11,7 +11,7 @@ import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { falseIn } from "../../spec/contract/evaluate.ts";
 import { type Founding, type Turn, writeOf } from "../../spec/statement/cluster.ts";
 import { last } from "../../spec/statement/log-words.ts";
-import { isNoBetter, isVoter, knowsVoters } from "../../spec/statement/progress/contenders.ts";
+import { isNoBetter, knowsVoters } from "../../spec/statement/progress/contenders.ts";
 import {
   committedPosition,
   EVENTS,
@@ -21,7 +21,7 @@ import {
   startsApart,
 } from "../../spec/statement/progress/live-quorum.ts";
 import { stateOf } from "../../spec/statement/progress/rounds.ts";
-import { latest } from "../../spec/statement/quorum-words.ts";
+import { isVoter, latest } from "../../spec/statement/quorum-words.ts";
 
 const TIMEOUT: Event = { kind: "election-timeout" };
 /** With one entry in each message, a newcomer can have a part of its leader's log. */

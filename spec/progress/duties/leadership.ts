@@ -10,7 +10,7 @@ import {
   sameMembers,
   targetOf,
 } from "../../contract/terms.ts";
-import { isVoter } from "../../statement/progress/contenders.ts";
+import { isVoter } from "../../statement/quorum-words.ts";
 import { durableIn, hearsLeader, isJoint, isRemoved } from "../terms.ts";
 import type { Move } from "./deeds.ts";
 

@@ -1,4 +1,5 @@
 /** Which messages are well-formed, so that a server must accept them, and which it may send. */
+
 import type { Effect, Message, ReadName, ServerId } from "../../../kernel/index.ts";
 import { requestIn } from "../../contract/leases.ts";
 import { waitingIn } from "../../contract/reads.ts";
@@ -7,7 +8,8 @@ import { hasCounts } from "../../contract/values.ts";
 import { hasSoundChanges } from "../../contract/well-formed.ts";
 import { all, at } from "../../statement/logic.ts";
 import { isUpToDate } from "../../statement/progress/contenders.ts";
-import { isOfLeader, isStart, readsIn, type Scene, sent } from "../terms.ts";
+import { isOfALeader } from "../../statement/progress/messages.ts";
+import { isStart, readsIn, type Scene, sent } from "../terms.ts";
 
 /** The message of the event, if it is for this server and its numbers are possible. */
 export function arrived({ config: { id }, event }: Scene): Message | null {
@@ -46,7 +48,7 @@ function hasACause({ s, event }: Scene, out: Message): boolean {
       return event.kind === "heartbeat-timeout" || readsIn(event) + waitingIn(s).length > 0;
     case "heartbeat-response":
       if (m === null || out.to !== m.from) return false;
-      return m.kind === "heartbeat-request" || (isOfLeader(m) && m.term < s.currentTerm);
+      return m.kind === "heartbeat-request" || (isOfALeader(m) && m.term < s.currentTerm);
     case "append-entries-request":
       return out.entries.length > 0 || m?.kind === "heartbeat-response";
     case "read-index-request":

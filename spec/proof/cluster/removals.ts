@@ -15,12 +15,8 @@ import {
 import { base, type Clauses, excludes } from "../../contract/terms.ts";
 import type { Cluster } from "../../statement/cluster.ts";
 import { all, at, first, some } from "../../statement/logic.ts";
-import {
-  isNoLongerListed,
-  isRemovalCurrent,
-  isRemovalTrue,
-  isVoter,
-} from "../../statement/notices.ts";
+import { isNoLongerListed, isRemovalCurrent, isRemovalTrue } from "../../statement/notices.ts";
+import { isVoter } from "../../statement/quorum-words.ts";
 import { hasVoter } from "../../statement/voters.ts";
 import { logsBeginWithFoundingEntryHolds } from "../model/fact-lemmas.ts";
 import { ModelInvariant } from "../model/invariant.ts";

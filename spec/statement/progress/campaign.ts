@@ -6,15 +6,16 @@
  * step of one `disturbs` the campaign, that the next campaign begins first, and that a message or
  * the write of the candidate's own vote is late.
  */
+
 import type { Event, Message, ServerId, Term } from "../../../kernel/index.ts";
 import { writeOf } from "../cluster.ts";
 import { type Clauses, each, leads } from "../log-words.ts";
-import { isQuorum, latest } from "../quorum-words.ts";
-import { isNoBetter, isVoter } from "./contenders.ts";
+import { isQuorum, isVoter, latest } from "../quorum-words.ts";
+import { isNoBetter } from "./contenders.ts";
+import { hearsALeader } from "./messages.ts";
 import { mayServe } from "./office.ts";
 import {
   type Due,
-  hearsALeader,
   isMissed,
   isToldToCampaign,
   type Rounds,
@@ -80,7 +81,7 @@ export function disturbs({ cluster, server }: Rounds, step: Step): boolean {
   if (message.kind === "pre-vote-request" || message.term < state.currentTerm) return false;
   if (message.kind === "pre-vote-response" && message.voteGranted) return false;
   return (
-    hearsALeader(step) ||
+    hearsALeader(step.state, step.event) ||
     message.term > stateOf(cluster, server).currentTerm ||
     (message.kind === "request-vote-request" && message.from !== server)
   );

@@ -10,7 +10,7 @@
 import type { LogIndex, Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { type Clauses, last, leads } from "../log-words.ts";
 import { at, first } from "../logic.ts";
-import { isMember } from "./office.ts";
+import { isListed } from "./office.ts";
 import { type Rounds, type Step, stateOf } from "./rounds.ts";
 
 /**
@@ -70,7 +70,7 @@ export function catchUpAfterStep(rounds: Rounds, wait: CatchUp, { id, next }: St
 function goesOn({ server, other }: Rounds, wait: CatchUp, id: ServerId, state: State): boolean {
   if (id !== server) return id !== other || state.currentTerm <= wait.term;
   const stillLeads = leads(state) && state.currentTerm === wait.term;
-  return stillLeads && isMember(other, state) && storedBy(other, state) <= wait.stored;
+  return stillLeads && isListed(other, state) && storedBy(other, state) <= wait.stored;
 }
 
 /** How far a leader knows that `id` has its log on disk. */

@@ -3,11 +3,11 @@
  * that made those up could stall a cluster, and be excused for ever. So each step of each server,
  * from the first on, must be one that `inventsNoExcuse`.
  */
-import type { Effect, Message, Term } from "../../../kernel/index.ts";
+import type { Effect } from "../../../kernel/index.ts";
 import { each, leads } from "../log-words.ts";
+import { hearsALeader, isOfALeader, termOfSender } from "./messages.ts";
 import { isInOffice } from "./office.ts";
-import { isPreVote } from "./rivals.ts";
-import { hearsALeader, isOfALeader, type Step } from "./rounds.ts";
+import type { Step } from "./rounds.ts";
 
 export function inventsNoExcuse(step: Omit<Step, "id">): boolean {
   const { event, state, next, effects } = step;
@@ -23,7 +23,7 @@ export function inventsNoExcuse(step: Omit<Step, "id">): boolean {
     // Only an election begins a term.
     (next.currentTerm <= knownTerm || (elects && (mayCampaign || countsPreVotes))) &&
     // Only a leader's message gives contact.
-    (state.leaderContact || !next.leaderContact || hearsALeader(step)) &&
+    (state.leaderContact || !next.leaderContact || hearsALeader(state, event)) &&
     each(effects, (effect) => isTruthful(step, effect))
   );
 }
@@ -37,9 +37,4 @@ export function isTruthful({ next }: Pick<Step, "next">, effect: Effect): boolea
     (!isOfALeader(message) || leads(next)) &&
     (message.kind !== "timeout-now-request" || !isInOffice(next))
   );
-}
-
-/** A pre-vote and the request for it only propose a term. Other messages have their sender's. */
-function termOfSender(message: Message): Term {
-  return isPreVote(message) || message.kind === "pre-vote-request" ? 0 : message.term;
 }

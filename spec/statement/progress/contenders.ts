@@ -4,14 +4,10 @@
  * was asked for its vote although it is no voter by its own log. The kernel notes the latter in
  * `blocksCandidate`. TLA+: `MayCampaign` and `NoteBlockedCandidate` of `Raft.tla`.
  */
-import type { Configuration, LogIndex, ServerId, State, Term } from "../../../kernel/index.ts";
+import type { LogIndex, ServerId, State, Term } from "../../../kernel/index.ts";
 import { base, has, last, termAt } from "../log-words.ts";
 import { at } from "../logic.ts";
-import { latest } from "../quorum-words.ts";
-
-export function isVoter({ voters, outgoingVoters }: Configuration, id: ServerId): boolean {
-  return voters.includes(id) || outgoingVoters.includes(id);
-}
+import { isVoter, latest } from "../quorum-words.ts";
 
 /** Whether the server knows any voter. One that joins does not, until it gets a configuration. */
 export const knowsVoters = (s: State): boolean => latest(s).configuration.voters.length > 0;

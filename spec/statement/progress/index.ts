@@ -54,7 +54,7 @@ import type {
   Message,
   ServerId,
 } from "../../../kernel/index.ts";
-import { EVENTS as CLUSTER, type Cluster, type Founding } from "../cluster.ts";
+import { EVENTS as CLUSTER, type Founding } from "../cluster.ts";
 import {
   type Campaign,
   campaignAfterRound,
@@ -91,6 +91,7 @@ import { noRefusals, ofRefusals, type Refusals, refusalsAfterStep } from "./refu
 import {
   firstRounds,
   isMissed,
+  moved,
   type Rounds,
   roundsAfterCrash,
   roundsAfterRound,
@@ -252,7 +253,3 @@ export const EVENTS = {
   feed: (run: Run, id: ServerId) => moved(run, CLUSTER.feed(run.cluster, id)),
   tick: (run: Run, id: ServerId, time: number) => moved(run, CLUSTER.tick(run.cluster, id, time)),
 };
-
-function moved(run: Run, cluster: Cluster | null): Run | null {
-  return cluster === null ? null : { ...run, cluster };
-}

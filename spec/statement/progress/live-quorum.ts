@@ -18,9 +18,9 @@ import type { Configuration, Event, KernelConfig, ServerId, State } from "../../
 import { EVENTS as CLUSTER, type Cluster, type Founding, firstCluster } from "../cluster.ts";
 import { type Clauses, each, last, sameMembers, termAt } from "../log-words.ts";
 import { at, first } from "../logic.ts";
-import { isQuorum, latest } from "../quorum-words.ts";
-import { campaigns, isNoBetter, isVoter, mustJoinIn } from "./contenders.ts";
-import { stateOf } from "./rounds.ts";
+import { isMember, isQuorum, isVoter, latest } from "../quorum-words.ts";
+import { campaigns, isNoBetter, mustJoinIn } from "./contenders.ts";
+import { moved, stateOf } from "./rounds.ts";
 
 export interface Run {
   readonly cluster: Cluster;
@@ -39,8 +39,7 @@ export interface Run {
 export function startsApart(founding: Founding, live: readonly ServerId[], id: ServerId): boolean {
   const { founders, members } = founding;
   const isNewcomer = (it: ServerId): boolean => members(it).voters.length === 0;
-  const isListed = (it: ServerId): boolean =>
-    isVoter(founders, it) || isVoter(members(id), it) || members(id).learners.includes(it);
+  const isListed = (it: ServerId): boolean => isVoter(founders, it) || isMember(members(id), it);
   return each(live, (it) => !isNewcomer(it) || !isListed(it));
 }
 
@@ -118,6 +117,3 @@ export const EVENTS = {
   tick: (run: Run, id: ServerId, time: number) => moved(run, CLUSTER.tick(run.cluster, id, time)),
   crash: (run: Run, id: ServerId) => moved(run, CLUSTER.crash(run.cluster, id)),
 };
-
-const moved = (run: Run, cluster: Cluster | null): Run | null =>
-  cluster === null ? null : { ...run, cluster };

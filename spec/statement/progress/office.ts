@@ -13,7 +13,7 @@
  */
 import type { Event, KernelConfig, Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { type Clauses, each, leads } from "../log-words.ts";
-import { isQuorum, latest } from "../quorum-words.ts";
+import { isMember, isQuorum, latest } from "../quorum-words.ts";
 import { isAhead, keepsThePeace } from "./rivals.ts";
 import { type Rounds, SHORTEST_TIMEOUT, type Step, stateOf } from "./rounds.ts";
 
@@ -59,11 +59,9 @@ export const isInOffice = ({ role }: State): boolean =>
 export const follows = ({ role, currentTerm, leaderContact }: State, term: Term): boolean =>
   role.kind === "follower" && currentTerm === term && leaderContact;
 
-export function isMember(id: ServerId, state: State): boolean {
-  if (state.configurations.length === 0) return false;
-  const { voters, outgoingVoters, learners } = latest(state).configuration;
-  return voters.includes(id) || outgoingVoters.includes(id) || learners.includes(id);
-}
+/** Whether `id` is a member of the latest configuration in `state`. */
+export const isListed = (id: ServerId, state: State): boolean =>
+  state.configurations.length > 0 && isMember(latest(state).configuration, id);
 
 /** The leader is a voter, and `up` is a quorum of its members. */
 export function isBacked(leader: ServerId, state: State, up: readonly ServerId[]): boolean {
@@ -71,7 +69,7 @@ export function isBacked(leader: ServerId, state: State, up: readonly ServerId[]
   const { configuration } = latest(state);
   return (
     configuration.voters.includes(leader) &&
-    each(up, (id) => isMember(id, state)) &&
+    each(up, (id) => isListed(id, state)) &&
     isQuorum(configuration, (id) => up.includes(id))
   );
 }

@@ -13,8 +13,8 @@
  */
 import type { Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { type Clauses, last, leads, termAt } from "../log-words.ts";
-import { latest } from "../quorum-words.ts";
-import { campaigns, isVoter, mustJoinIn } from "./contenders.ts";
+import { isVoter, latest } from "../quorum-words.ts";
+import { campaigns, mustJoinIn } from "./contenders.ts";
 import { isIntact, isToldToCampaign, type Rounds, type Step, stateOf } from "./rounds.ts";
 
 export const ROUNDS_TO_LEARN_A_TERM = 2;

@@ -3,10 +3,12 @@
  * is cut off could begin a later term at each timeout. So the clause `noLaterTerm` says that each
  * step `keepsThePeace`, apart from those of a live server that has yet to join the leader.
  */
+
 import type { Effect, Event, Message, ServerId, State, Term } from "../../../kernel/index.ts";
 import { each } from "../log-words.ts";
 import { isQuorum, latest } from "../quorum-words.ts";
 import { isNoBetter } from "./contenders.ts";
+import { isPreVote } from "./messages.ts";
 import { type Rounds, type Step, stateOf } from "./rounds.ts";
 
 /**
@@ -36,9 +38,6 @@ export function isAhead(message: Message, term: Term): boolean {
   if (message.kind === "pre-vote-request") return message.term > term + 1;
   return message.term > term && !isPreVote(message);
 }
-
-export const isPreVote = (it: Message): boolean =>
-  it.kind === "pre-vote-response" && it.voteGranted;
 
 /** A *threat* is a message that `isAhead`, or a pre-vote for a later term by a server of `up`. */
 export const isThreat = (it: Message, up: readonly ServerId[], term: Term): boolean =>

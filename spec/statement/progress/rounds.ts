@@ -156,6 +156,10 @@ export function renewed(due: Due, round: number, isDone: boolean, isAsked: boole
   return isAsked ? round + 1 : 0;
 }
 
+/** The run after an event that changes only its cluster, or null if the event is forbidden. */
+export const moved = <Run>(run: Run, cluster: Cluster | null): Run | null =>
+  cluster === null ? null : { ...run, cluster };
+
 export const stateOf = (cluster: Cluster, id: ServerId): State =>
   cluster.turn(id, cluster.lastTurn(id)).state;
 
@@ -196,13 +200,3 @@ export const reports = (event: Event, message: Message): boolean =>
 export const isToldToCampaign = ({ event, state }: Pick<Step, "event" | "state">): boolean =>
   event.kind === "election-timeout" ||
   (event.kind === "campaign" && !leads(state) && !state.leaderContact);
-
-export const isOfALeader = ({ kind }: Message): boolean =>
-  kind === "append-entries-request" ||
-  kind === "heartbeat-request" ||
-  kind === "install-snapshot-request" ||
-  kind === "timeout-now-request";
-
-/** Whether the step brings a message of a leader whose term is not over for the receiver. */
-export const hearsALeader = ({ event, state }: Pick<Step, "event" | "state">): boolean =>
-  event.kind === "message" && isOfALeader(event.message) && event.message.term >= state.currentTerm;

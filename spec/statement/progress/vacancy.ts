@@ -5,10 +5,11 @@
  * crashes, leads or hears a leader, or when one of its election timers is late. `stirs` has one
  * further excuse for not campaigning.
  */
+
 import { type Clauses, leads } from "../log-words.ts";
 import { campaigns } from "./contenders.ts";
+import { hearsALeader } from "./messages.ts";
 import {
-  hearsALeader,
   isIntact,
   isMissed,
   isToldToCampaign,
@@ -48,7 +49,7 @@ export function vacancyAfterRound(rounds: Rounds, vacancy: Vacancy): Vacancy {
 export function vacancyAfterStep({ server }: Rounds, vacancy: Vacancy, step: Step): Vacancy {
   if (step.id !== server) return vacancy;
   return {
-    isOn: vacancy.isOn && !leads(step.next) && !hearsALeader(step),
+    isOn: vacancy.isOn && !leads(step.next) && !hearsALeader(step.state, step.event),
     isIdle: vacancy.isIdle && !stirs(step),
   };
 }

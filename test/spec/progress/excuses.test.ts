@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import type { Event } from "../../../kernel/index.ts";
 import { leads } from "../../../spec/statement/log-words.ts";
+import { isPreVote } from "../../../spec/statement/progress/messages.ts";
 import { isHeartbeat } from "../../../spec/statement/progress/office.ts";
-import { isPreVote } from "../../../spec/statement/progress/rivals.ts";
 import { LONGEST_TIMEOUT, SHORTEST_TIMEOUT } from "../../../spec/statement/progress/rounds.ts";
 import { END_OF_CONTACT, elect, TIMEOUT } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios.ts";

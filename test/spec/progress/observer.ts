@@ -14,10 +14,9 @@ import {
 import type { Turn } from "../../../spec/statement/cluster.ts";
 import { type Clauses, last, leads } from "../../../spec/statement/log-words.ts";
 import { storedBy } from "../../../spec/statement/progress/catch-up.ts";
-import { isVoter } from "../../../spec/statement/progress/contenders.ts";
 import * as real from "../../../spec/statement/progress/index.ts";
 import { type Step, starts, stateOf, stepOf } from "../../../spec/statement/progress/rounds.ts";
-import { latest } from "../../../spec/statement/quorum-words.ts";
+import { isVoter, latest } from "../../../spec/statement/quorum-words.ts";
 import { votersNamed } from "../induction/walk.ts";
 import { excusesOfCrash, excusesOfRound, excusesOfStep } from "./excuses.ts";
 import { Tables } from "./tables.ts";

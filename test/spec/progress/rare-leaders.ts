@@ -1,6 +1,6 @@
 /** Leaders in the rare situations in which a seeded bug shows. */
 import { leads } from "../../../spec/statement/log-words.ts";
-import { isPreVote } from "../../../spec/statement/progress/rivals.ts";
+import { isPreVote } from "../../../spec/statement/progress/messages.ts";
 import { LONGEST_TIMEOUT } from "../../../spec/statement/progress/rounds.ts";
 import { catchUp, commitACommand, elect, type Scenario, serve, TIMEOUT, win } from "./scenario.ts";
 import type { SlowHost } from "./slow-host.ts";

@@ -19,13 +19,14 @@ import {
   termAt,
 } from "../../../contract/terms.ts";
 import { hasCounts } from "../../../contract/values.ts";
-import { isCounted, isGrant, isOfLeader, termOf } from "../../../progress/terms.ts";
+import { isCounted, isGrant } from "../../../progress/terms.ts";
 import { writeOf } from "../../../statement/cluster.ts";
-import { isVoter } from "../../../statement/notices.ts";
 import { reportsTerm } from "../../../statement/progress/campaign.ts";
 import { isNoBetter } from "../../../statement/progress/contenders.ts";
+import { isOfALeader, termOfSender } from "../../../statement/progress/messages.ts";
 import { isBacked, isInOffice } from "../../../statement/progress/office.ts";
 import { isToldToCampaign, starts } from "../../../statement/progress/rounds.ts";
+import { isVoter } from "../../../statement/quorum-words.ts";
 import { after, mayStep } from "../../cluster/predicates.ts";
 import { any, fold, lemma, predicate, unfold } from "../../tactics.ts";
 import { does, knowPremises } from "../common.ts";
@@ -78,7 +79,7 @@ export const lacksOneOf = (state: State, { voters }: Configuration): boolean =>
 /** No leader is heard, and no term after `top`. */
 function isQuiet(state: State, event: Event, top: number): boolean {
   if (event.kind !== "message" || event.message.term < state.currentTerm) return true;
-  return !isOfLeader(event.message) && termOf(event.message) <= Math.max(0, top);
+  return !isOfALeader(event.message) && termOfSender(event.message) <= Math.max(0, top);
 }
 
 /** An undisturbed candidate asks each voter, counts each vote, and goes on until it has won. */

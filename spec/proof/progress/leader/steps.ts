@@ -14,7 +14,7 @@ import { peerIn, tier } from "../../../progress/terms.ts";
 import { at, first } from "../../../statement/logic.ts";
 import { knowsTrueLeader } from "../../../statement/notices.ts";
 import { storedBy } from "../../../statement/progress/catch-up.ts";
-import { isMember } from "../../../statement/progress/office.ts";
+import { isListed } from "../../../statement/progress/office.ts";
 import { starts } from "../../../statement/progress/rounds.ts";
 import { knowState, lastTermOf, recallServer } from "../../cluster/monotonicity.ts";
 import {
@@ -272,7 +272,7 @@ export const memberIsTracked = lemma({
   given: (model, config, state, id, tier, match, next) =>
     ServerInvariant(model, config, state) && Tracks(state, id, tier, match, next),
   shows: (model, config, state, id, tier, match, next) => ({
-    isTracked: !leads(state) || id === config.id || !isMember(id, state) || tier >= 0,
+    isTracked: !leads(state) || id === config.id || !isListed(id, state) || tier >= 0,
     isKnown: storedBy(id, state) === match && tier <= 3 && (tier < 0 || leads(state)),
     isInLog: tier < 0 || (0 <= match && match < next && next <= last(state) + 1),
     isStored: match === 0 || match <= model.stored(id, state.currentTerm),

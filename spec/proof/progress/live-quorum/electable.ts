@@ -5,9 +5,10 @@
 import type { Configuration, KernelConfig, ServerId, State } from "../../../../kernel/index.ts";
 import { base, each, last, latest, termAt } from "../../../contract/terms.ts";
 import { at, first } from "../../../statement/logic.ts";
-import { campaigns, isVoter, knowsVoters } from "../../../statement/progress/contenders.ts";
+import { campaigns, knowsVoters } from "../../../statement/progress/contenders.ts";
 import { committedPosition, type Run } from "../../../statement/progress/live-quorum.ts";
 import { stateOf } from "../../../statement/progress/rounds.ts";
+import { isVoter } from "../../../statement/quorum-words.ts";
 import { hasVoter } from "../../../statement/voters.ts";
 import { probeOf } from "../../cluster/ghost.ts";
 import { areVoters, lastTerm } from "../../cluster/link.ts";

@@ -7,7 +7,8 @@
 import type { Configuration, Event, ServerId, State } from "../../../../kernel/index.ts";
 import { each, isQuorum, latest, leads } from "../../../contract/terms.ts";
 import { at, first } from "../../../statement/logic.ts";
-import { isPreVote, isRival, isThreat, preVotesOf } from "../../../statement/progress/rivals.ts";
+import { isPreVote } from "../../../statement/progress/messages.ts";
+import { isRival, isThreat, preVotesOf } from "../../../statement/progress/rivals.ts";
 import { votersOf } from "../../../statement/voters.ts";
 import { configurationsMatchModel, knowState } from "../../cluster/monotonicity.ts";
 import {

@@ -1,4 +1,5 @@
 /** What the duties say of the election timers, of requests and refusals, and of terms. */
+
 import { type Effect, type Message, type State, step } from "../../../../kernel/index.ts";
 import { last, leads, termAt } from "../../../contract/terms.ts";
 import { hasCounts } from "../../../contract/values.ts";
@@ -6,13 +7,9 @@ import { neededBy } from "../../../progress/theorem.ts";
 import { at, first } from "../../../statement/logic.ts";
 import { inventsNoExcuse, isTruthful } from "../../../statement/progress/conduct.ts";
 import { campaigns } from "../../../statement/progress/contenders.ts";
+import { hearsALeader } from "../../../statement/progress/messages.ts";
 import { blocks, mustAsk } from "../../../statement/progress/refusals.ts";
-import {
-  hearsALeader,
-  isIntact,
-  isToldToCampaign,
-  starts,
-} from "../../../statement/progress/rounds.ts";
+import { isIntact, isToldToCampaign, starts } from "../../../statement/progress/rounds.ts";
 import { stirs } from "../../../statement/progress/vacancy.ts";
 import { after, mayStep } from "../../cluster/predicates.ts";
 import { any, lemma, value } from "../../tactics.ts";
@@ -48,7 +45,7 @@ export const electionTimersRun = lemma({
     const [before, now] = [neededBy(config, state), neededBy(config, next)];
     const [election, minimum] = [starts(effects, "election"), starts(effects, "minimum-election")];
     const hadContact = state.leaderContact && event.kind !== "minimum-election-timeout";
-    const isAlone = !leads(state) && !leads(next) && !hearsALeader({ event, state });
+    const isAlone = !leads(state) && !leads(next) && !hearsALeader(state, event);
     const idles = isAlone && campaigns(config.id, state) && !stirs({ event, state, next });
     return {
       isIntact: isIntact(state) && isIntact(next),
