@@ -41,7 +41,9 @@ export function propose(
   };
   if (inSession && run.isStopping) log.refused(call, `${run.id} was stopping before the call`);
   const began = stage.now;
+  if (inSession) run.inSessions++;
   run.call("propose", work, (outcome) => {
+    if (inSession) run.inSessions--;
     const index = log.places.get(call.number);
     if ("error" in outcome && tagOf(outcome.error) !== "MachineFailed") {
       const answer = `${run.id} has answered its proposal with ${outcome.error}`;

@@ -85,13 +85,13 @@ export class Load {
   }
 
   /**
-   * With more calls in flight than a small table has sessions, each evicts those of the others,
-   * whose attempts then expire and are sent again. On slow links and disks those retries alone
-   * are more than a cluster can commit, and no new server could catch up with them.
+   * With more sessions in use than a small table has room for, each evicts the others, whose
+   * attempts then expire and are sent again. On slow links and disks those retries alone are more
+   * than a cluster can commit, and no new server could catch up with them.
    */
   get #wouldOverload(): boolean {
     const { runs, program, stage } = this.#site;
-    const inFlight = runs.reduce((sum, { open }) => sum + open.size, 0);
+    const inFlight = runs.reduce((sum, { inSessions }) => sum + inSessions, 0);
     return stage.injector.patienceMs > 0 && inFlight >= program.maxSessions;
   }
 }

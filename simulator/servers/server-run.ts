@@ -55,6 +55,8 @@ export class ServerRun implements Replica {
   readonly listeners: Listeners = new Listeners(this);
   /** The calls that have not ended. */
   readonly open: Set<{ readonly name: string }> = new Set();
+  /** How many of the open calls go through a session. */
+  inSessions = 0;
   /** The peers to which it has a connection. */
   readonly reaches: Set<ServerId> = new Set();
   /** Null until it has started. */
