@@ -36,8 +36,8 @@ it("the tutorial on questions shows what the command says, and its traces replay
   let renewed = page;
   const codes = [];
   for (const [step, command = "", shown = ""] of page.matchAll(COMMAND)) {
-    // A count of runs in the place of the time limit gives the same output on a slow machine.
-    const { code, text } = await run(command.replace("--random", "--random --runs 1000"));
+    // The default count, without the default time limit, gives the same output on a slow machine.
+    const { code, text } = await run(command.replace("--random", "--random --runs 3000"));
     codes.push(code);
     const before = step.slice(0, step.length - shown.length - 3);
     renewed = renewed.replace(step, () => `${before}${excerptOf(text)}\`\`\``);
