@@ -65,10 +65,10 @@ it.each(["1", "0"])(
     const closed = once(server, "connection").then(([it]) => once(it, "close"));
     const from = await linkAt(await freePort(), await portOf(server));
     from.send("b", "text");
-    await Promise.race([closed, until(() => received.length + from.alarms.length > 0)]);
+    await until(() => received.length + from.alarms.length > 0);
+    expect(from.alarms).toEqual(["cannot reach b: it shows a certificate"]);
     await closed;
     expect(received).toEqual([]);
-    expect(from.alarms).toEqual(["cannot reach b: it shows a certificate"]);
   },
 );
 

@@ -72,8 +72,8 @@ it("a change that has waited does not undo one that was made meanwhile", () => {
   cluster.isolated = late!;
   change("removal", { voters: voters.filter((id) => id !== other), basedOn });
   change("addition", { voters, learners: ["n9"], force: true });
-  while (answers["addition"] === undefined) cluster.round();
-  cluster.isolated = null;
-  for (; answers["removal"] === undefined; cluster.pass(5)) cluster.round();
-  expect(answers).toMatchObject({ addition: "done", removal: { reason: "change-in-progress" } });
+  for (let round = 0; round < 100 && !("addition" in answers); round++) cluster.round();
+  expect(answers).toEqual({ addition: "done" });
+  expect(cluster.stabilize(() => "removal" in answers)).toBe(true);
+  expect(answers["removal"]).toMatchObject({ reason: "change-in-progress" });
 });

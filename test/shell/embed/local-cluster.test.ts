@@ -1,6 +1,4 @@
 /** `LocalCluster` runs the production server, on real timers and on fake ones. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mock } from "node:test";
 import { describe, expect, expectTypeOf, test, vi } from "vitest";
@@ -13,6 +11,7 @@ import {
   sqliteMachine,
 } from "../../../shell/index.ts";
 import type { CommandForm } from "../../../state-machine/command-forms.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { sum } from "./servers.ts";
 
 const ids = ["a", "b", "c"];
@@ -150,7 +149,7 @@ describe("the servers are those of startServer", () => {
   });
 
   test("they take a machine on disk, if each server gets its own", async () => {
-    const directory = mkdtempSync(join(tmpdir(), "local-cluster-"));
+    const directory = newFolder();
     const stateMachine = (id: string) =>
       sqliteMachine({
         command: z.object({ name: z.string() }),
@@ -166,7 +165,6 @@ describe("the servers are those of startServer", () => {
       expect(db.prepare("SELECT name FROM guests").all()).toEqual([{ name: "ann" }]);
     } finally {
       await cluster.stop();
-      rmSync(directory, { recursive: true });
     }
   });
 

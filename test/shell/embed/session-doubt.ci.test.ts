@@ -5,7 +5,7 @@
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import {
   LocalNetwork,
   memoryStorage,
@@ -15,13 +15,13 @@ import {
   Transport,
 } from "../../../shell/index.ts";
 import { MAX_SESSIONS } from "../../../shell/outcomes/sessions.ts";
+import { until } from "../../tools/until.ts";
 import { owned } from "./servers.ts";
 
 type Asked = ReturnType<PeerRequests["Service"]["ask"]>;
 
 const IDS = ["n1", "n2", "n3"];
 const lost = Effect.fail(new OutcomeUnknown({ message: "the answer was lost" }));
-const until = (holds: () => unknown) => vi.waitUntil(holds, { timeout: 60_000, interval: 5 });
 
 /** No leader can send this response, so a follower must take it from its own machine. */
 class Receipt {}

@@ -142,7 +142,6 @@ export async function siteOf(
     members,
     running,
     logged,
-    folderOf,
     start,
     crash,
     wipe: (id: string) => rmSync(folderOf(id), { recursive: true }),

@@ -12,14 +12,14 @@ const machineOf = (file: string) =>
 
 it("the clock is refused while no member runs 0.2.0, and earlier commands replay", async () => {
   const { heard } = Monitor.prototype;
-  const isUpgraded = vi.spyOn(Monitor.prototype, "heard");
-  isUpgraded.mockImplementation(function (this: unknown, peer) {
+  const asEarlier = vi.spyOn(Monitor.prototype, "heard");
+  asEarlier.mockImplementation(function (this: unknown, peer) {
     const found = heard.call(this, peer);
     if (!found?.report) return found;
     const { outcomes: _, ...report } = found.report;
     return { ...found, report };
   });
-  onTestFinished(() => isUpgraded.mockRestore());
+  onTestFinished(() => asEarlier.mockRestore());
   const shop = await hosts(machineOf);
   const ask = () => shop.all.n1.propose("SELECT date('now')").then(() => "allowed", String);
   const becomes = (text: string) => expect.poll(ask, { timeout: 300_000 }).toContain(text);
@@ -29,7 +29,7 @@ it("the clock is refused while no member runs 0.2.0, and earlier commands replay
   await shop.add("n2");
   await becomes("allowed");
   await shop.all.n1.propose("INSERT INTO t VALUES (length(date('now')))");
-  isUpgraded.mockRestore();
+  asEarlier.mockRestore();
   await becomes("clock");
   const joiner = await shop.start("n3");
   await shop.add("n2", "n3");
