@@ -5,14 +5,24 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { Patch } from "../../../model-checker/raft/catalog/bugs/bug.ts";
-import { bugs } from "../../../model-checker/raft/catalog/bugs/index.ts";
-import { KERNEL_INVARIANTS } from "../../../model-checker/raft/model/evaluate.ts";
+import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
+import { last } from "../../../spec/statement/log-words.ts";
 import { faultyKernel } from "../judge/bugs.ts";
-import { ALL_SCENARIOS, BLIND, falseClauseIn, RUNS, type RunName, SEEDED, SEEDS } from "./bugs.ts";
+import {
+  ALL_SCENARIOS,
+  BLIND,
+  errorIn,
+  falseClauseIn,
+  hostAfter,
+  RUNS,
+  type RunName,
+  SEEDED,
+  SEEDS,
+} from "./bugs.ts";
 import { randomScenario } from "./random-run.ts";
 import { play } from "./scenario.ts";
 import { SlowHost } from "./slow-host.ts";
-import { NO_RUN_FOUND, OUT_OF_SCOPE } from "./uncovered.ts";
+import { OUT_OF_SCOPE, SLOW, THROWING } from "./uncovered.ts";
 
 const PAGE = `${import.meta.dirname}/../../../spec/statement/progress/bugs.md`;
 
@@ -33,24 +43,43 @@ it("after random trouble, the real kernel keeps each clause, and nothing is late
 });
 
 it("each bug has either a run or a reason", () => {
-  const listed = [...Object.keys(runs), ...Object.values(OUT_OF_SCOPE).flat(), ...NO_RUN_FOUND];
+  const withRun = [runs, THROWING, SLOW].flatMap(Object.keys);
+  const listed = [...withRun, ...Object.values(OUT_OF_SCOPE).flat()];
   expect(listed.sort()).toEqual([...SEEDED, ...BLIND].map(({ name }) => name).sort());
 });
 
+async function throwOf(bug: Patch, run: string): Promise<string> {
+  const error = errorIn(await kernelWith(bug), run);
+  expect(error?.name, bug.name).toBe("InvariantError");
+  return `the kernel throws first. When ${run}, it says "${error?.message}"`;
+}
+
+async function delayOf(bug: Patch, run: string): Promise<string> {
+  const scenario = ALL_SCENARIOS[run]!;
+  const usual = play(new SlowHost(scenario), scenario).longest["followerGains"]!;
+  const host = hostAfter(await kernelWith(bug), run);
+  const rounds = host.longest["followerGains"];
+  expect([host.falseClause, ...host.excuses], bug.name).toEqual([null]);
+  expect(host.stateOf("b").commitIndex, bug.name).toBe(last(host.stateOf("a")));
+  expect(rounds, bug.name).toBeGreaterThan(usual);
+  const cost = "it only costs a round trip for each entry, which `followerGains` allows";
+  return `${cost}. When ${run}, the follower gains after ${rounds} rounds instead of ${usual}`;
+}
+
+/** Why no clause is false of the bug. */
+async function reasonFor(bug: Patch): Promise<string> {
+  const { name } = bug;
+  if (name in THROWING) return throwOf(bug, THROWING[name]!);
+  if (name in SLOW) return delayOf(bug, SLOW[name]!);
+  return Object.keys(OUT_OF_SCOPE).find((reason) => OUT_OF_SCOPE[reason]!.includes(name))!;
+}
+
 async function verdictOn(bug: Patch): Promise<string> {
   const run = runs[bug.name];
-  if (run !== undefined) {
-    const clause = falseClauseIn(await faultyKernel(bug), run);
-    expect(clause, `${bug.name}: renew with bugs.experiment.test.ts`).not.toBeNull();
-    return `\`${clause}\` is false when ${typeof run === "number" ? `the seed is ${run}` : run}.`;
-  }
-  const reason = Object.entries(OUT_OF_SCOPE).find(([, names]) => names.includes(bug.name));
-  if (reason !== undefined) return `No statement covers it: ${reason[0]}.`;
-  const throws = bugs.some((it) => it === bug && it.breaks === KERNEL_INVARIANTS);
-  const more = throws
-    ? " It can make the kernel throw, which the statement of safety rules out."
-    : "";
-  return `It fits a claim, but no run was found.${more}`;
+  if (run === undefined) return `No statement covers it: ${await reasonFor(bug)}.`;
+  const clause = falseClauseIn(await faultyKernel(bug), run);
+  expect(clause, `${bug.name}: renew with bugs.experiment.test.ts`).not.toBeNull();
+  return `\`${clause}\` is false when ${typeof run === "number" ? `the seed is ${run}` : run}.`;
 }
 
 async function sectionOf(title: string, patches: readonly Patch[]): Promise<string> {

@@ -33,8 +33,8 @@ export const ALL_SCENARIOS: Readonly<Record<string, Scenario>> = {
   ...RARE_LEADERS,
 };
 
-/** A clause that is false in the run, and that no late message excuses. Null if there is none. */
-export function falseClauseIn(kernel: Kernel, run: RunName): string | null {
+/** The host after the run, or at the moment at which the kernel has thrown. */
+export function hostAfter(kernel: Kernel, run: RunName): SlowHost {
   chosenKernel.code = kernel;
   const scenario = typeof run === "number" ? randomScenario(run) : ALL_SCENARIOS[run]!;
   const host = new SlowHost(scenario, ofProgress);
@@ -43,5 +43,26 @@ export function falseClauseIn(kernel: Kernel, run: RunName): string | null {
   } catch {
     // A faulty kernel may throw, which the statement of safety rules out. The run ends there.
   }
-  return host.falseClause;
+  return host;
+}
+
+/** A clause that is false in the run, and that no late message excuses. Null if there is none. */
+export const falseClauseIn = (kernel: Kernel, run: RunName): string | null =>
+  hostAfter(kernel, run).falseClause;
+
+/** What the kernel itself throws in the run. The statement would hide an error of `recover`. */
+export function errorIn(kernel: Kernel, run: RunName): Error | null {
+  let thrown: Error | null = null;
+  const watched =
+    <Given extends unknown[], Result>(call: (...given: Given) => Result) =>
+    (...given: Given): Result => {
+      try {
+        return call(...given);
+      } catch (error) {
+        thrown = error as Error;
+        throw error;
+      }
+    };
+  hostAfter({ ...kernel, step: watched(kernel.step), recover: watched(kernel.recover) }, run);
+  return thrown;
 }

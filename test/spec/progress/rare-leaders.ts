@@ -1,4 +1,5 @@
 /** Leaders in the rare situations in which a seeded bug shows. */
+import type { Event } from "../../../kernel/index.ts";
 import { leads } from "../../../spec/statement/log-words.ts";
 import { isPreVote } from "../../../spec/statement/progress/messages.ts";
 import { LONGEST_TIMEOUT } from "../../../spec/statement/progress/rounds.ts";
@@ -6,6 +7,7 @@ import { catchUp, commitACommand, elect, type Scenario, serve, TIMEOUT, win } fr
 import type { SlowHost } from "./slow-host.ts";
 
 const THREE = { voters: "abc", up: "ab" };
+const DISCONNECTION: Event = { kind: "peer-unreachable", peer: "b" };
 
 /** `b` misses these commands, and `a` then compacts its log. */
 function leaveBehind(host: SlowHost, ...commands: string[]): void {
@@ -32,7 +34,14 @@ function loseAcknowledgements(host: SlowHost): void {
   host.rounds(3);
   host.propose("a", "z");
   host.rounds(3);
-  host.give("a", { kind: "peer-unreachable", peer: "b" });
+  host.give("a", DISCONNECTION);
+}
+
+/** In each round `a` is told that its connection to `b` broke, but each message arrives in time. */
+function catchUpAmidBreaks(host: SlowHost): void {
+  host.focus = "catchUp";
+  host.timeout = () => LONGEST_TIMEOUT;
+  host.rounds(50, () => host.give("a", DISCONNECTION));
 }
 
 export const RARE_LEADERS = {
@@ -150,14 +159,43 @@ export const RARE_LEADERS = {
     ...THREE,
     trouble(host) {
       elect(host, "a");
-      host.give("a", { kind: "peer-unreachable", peer: "b" });
+      host.give("a", DISCONNECTION);
       host.propose("a", "x");
       host.loseAllInFlight();
     },
     calm: catchUp,
   },
 
-  "acknowledgements are lost": { ...THREE, trouble: loseAcknowledgements, calm: catchUp },
+  "acknowledgements are lost, and the connection keeps breaking": {
+    ...THREE,
+    trouble: loseAcknowledgements,
+    calm: catchUpAmidBreaks,
+  },
+
+  "the connection keeps breaking, and a message holds one entry": {
+    ...THREE,
+    settings: () => ({ maxEntriesPerMessage: 1 }),
+    trouble(host) {
+      elect(host, "a");
+      host.give("a", DISCONNECTION);
+      host.propose("a", "x");
+    },
+    calm: catchUpAmidBreaks,
+  },
+
+  "each entry has a term of its own": {
+    ...THREE,
+    trouble(host) {
+      host.crash("c");
+      for (let term = 1; term <= 8; term++) {
+        host.restart("a");
+        host.loseAllInFlight();
+        win(host, "a", "b");
+        if (term < 8) host.until(() => host.stateOf("a").commitIndex === term);
+      }
+    },
+    calm: catchUp,
+  },
 
   "acknowledgements are lost, and the follower compacts": {
     ...THREE,
@@ -182,7 +220,7 @@ export const RARE_LEADERS = {
     ...THREE,
     trouble(host) {
       leaveBehind(host, "x");
-      host.give("a", { kind: "peer-unreachable", peer: "b" });
+      host.give("a", DISCONNECTION);
     },
     calm: catchUp,
   },

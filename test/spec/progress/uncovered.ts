@@ -57,14 +57,20 @@ export const OUT_OF_SCOPE: Readonly<Record<string, readonly string[]>> = {
   "no claim is about which snapshots a server takes": ["snapshot-without-configuration"],
 };
 
-/** These touch what a claim is about, but the search has found no run with a false clause. */
-export const NO_RUN_FOUND: readonly string[] = [
-  "campaign-keeps-leader-contact",
-  "repeated-entries-not-answered",
-  "wrong-previous-term",
-  "disconnection-moves-back-too-far",
-  "compacted-entries-rejected",
-  "previous-entry-is-compacted",
-  "restart-forgets-snapshot",
-  "installed-snapshot-not-committed",
-];
+/** These bugs stop a server before they can stall it. Each has a scenario in which it throws. */
+export const THROWING: Readonly<Record<string, string>> = {
+  "campaign-keeps-leader-contact": "the leader dies",
+  "compacted-entries-rejected": "acknowledgements are lost, and the follower compacts",
+  "previous-entry-is-compacted": "a follower lacks only the snapshot's last entry",
+  "restart-forgets-snapshot": "a command follows a restart from a snapshot",
+  "installed-snapshot-not-committed": "a follower needs a snapshot",
+};
+
+/**
+ * With these bugs a follower rejects entries that fit its log. Each rejection still takes the
+ * leader at least one entry back, until it sends the first entry or a snapshot. `roundsToGain`
+ * allows for that. Each has a scenario in which the leader goes back all the way.
+ */
+export const SLOW: Readonly<Record<string, string>> = {
+  "wrong-previous-term": "each entry has a term of its own",
+};
