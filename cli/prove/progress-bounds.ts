@@ -67,8 +67,9 @@ export const BOUNDS = {
     `most ${LAP} rounds. All live servers know of the commit ${ROUNDS_TO_LEARN_A_COMMIT} rounds ` +
     "after that bound.",
   "No excuse is invented":
-    "Only an election begins a term, and only a leader sends a leader's messages. Apart from " +
-    "PreVote, a message names only a term that its sender has reached.",
+    "Only an election begins a term, only a candidate asks for votes, and only a leader sends a " +
+    "leader's messages. Apart from PreVote, a message names only a term that its sender has " +
+    "reached.",
 } as const;
 
 export const BOUNDS_IN_SHORT =

@@ -6,13 +6,12 @@
  * step of one `disturbs` the campaign, that the next campaign begins first, and that a message or
  * the write of the candidate's own vote is late.
  */
-
-import type { Event, Message, ServerId, Term } from "../../../kernel/index.ts";
+import type { Event, Message, ServerId, State } from "../../../kernel/index.ts";
 import { writeOf } from "../cluster.ts";
 import { type Clauses, each, leads } from "../log-words.ts";
 import { isQuorum, isVoter, latest } from "../quorum-words.ts";
 import { isNoBetter } from "./contenders.ts";
-import { hearsALeader } from "./messages.ts";
+import { hearsALeader, isPreVote } from "./messages.ts";
 import { mayServe } from "./office.ts";
 import {
   type Due,
@@ -23,6 +22,7 @@ import {
   type Step,
   starts,
   stateOf,
+  type Written,
 } from "./rounds.ts";
 
 /** One round trip for the pre-votes, and one for the votes. */
@@ -79,9 +79,9 @@ export function disturbs({ cluster, server }: Rounds, step: Step): boolean {
   if (event.kind !== "message") return false;
   const { message } = event;
   if (message.kind === "pre-vote-request" || message.term < state.currentTerm) return false;
-  if (message.kind === "pre-vote-response" && message.voteGranted) return false;
+  if (isPreVote(message)) return false;
   return (
-    hearsALeader(step.state, step.event) ||
+    hearsALeader(state, event) ||
     message.term > stateOf(cluster, server).currentTerm ||
     (message.kind === "request-vote-request" && message.from !== server)
   );
@@ -107,19 +107,22 @@ export function campaignAfterStep(rounds: Rounds, campaign: Campaign, step: Step
   const { id, event, state, next } = step;
   const goesOn = campaign.isOn && !(up.voters.includes(id) && disturbs(rounds, step));
   if (id !== server) return { ...campaign, isOn: goesOn };
-  const votes = next.currentTerm > state.currentTerm && writeOf(step) !== null;
+  // A wrong write is not due: no host could report it as one of this term, and so be on time.
+  const write = writeOf(step);
+  const votes = next.currentTerm > state.currentTerm && write !== null && hasTermOf(write, next);
   if (isToldToCampaign(step))
     return { ...campaign, isOn: mayWin(rounds), since: round, ownVote: votes ? round + 1 : 0 };
   return {
     ...campaign,
     isOn: goesOn && !leads(next),
-    ownVote: renewed(campaign.ownVote, round, reportsTerm(event, next.currentTerm), votes),
+    ownVote: renewed(campaign.ownVote, round, reportsTerm(event, next), votes),
     tookOffice: campaign.tookOffice && (!goesOn || !leads(next) || takesOffice(rounds, step)),
   };
 }
 
-/** The host reports a write of this term. No real write has a negative index or term. */
-export const reportsTerm = (event: Event, term: Term): boolean =>
-  event.kind === "persisted" &&
-  event.currentTerm === term &&
-  Math.min(event.lastIndex, event.lastTerm) >= 0;
+/** The write, or its report, has the term of `state`, and no negative number. */
+export const hasTermOf = (it: Written, state: State): boolean =>
+  it.currentTerm === state.currentTerm && Math.min(it.lastIndex, it.lastTerm) >= 0;
+
+export const reportsTerm = (event: Event, state: State): boolean =>
+  event.kind === "persisted" && hasTermOf(event, state);

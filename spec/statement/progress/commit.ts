@@ -12,11 +12,11 @@
  * each live follower to store one more entry, as in `catch-up.ts`. So for a follower that lags, the
  * bound grows with the square of its lag. The real kernel sends many entries at once.
  */
-import type { LogIndex, Message, PersistEffect, ServerId, Term } from "../../../kernel/index.ts";
+import type { LogIndex, Message, ServerId, Term } from "../../../kernel/index.ts";
 import { writeOf } from "../cluster.ts";
 import { type Clauses, each, last, leads } from "../log-words.ts";
 import { GAP_GROWS_UNTIL, isHeldUp, roundsToGain, storedBy } from "./catch-up.ts";
-import { type Due, isMissed, type Rounds, type Step, stateOf } from "./rounds.ts";
+import { type Due, isMissed, type Rounds, type Step, stateOf, type Written } from "./rounds.ts";
 
 /** The length of a lap. A lone command makes a gap of one entry, so its lap has 33 rounds. */
 export const roundsOfALap = (gap: number): number => roundsToGain(gap) + 1;
@@ -98,8 +98,6 @@ export function commitAfterStep({ server, round }: Rounds, commit: Commit, step:
     write: isWritten ? 0 : commit.write,
   };
 }
-
-type Written = Pick<PersistEffect, "currentTerm" | "lastIndex" | "lastTerm">;
 
 /** The write, or its report, has the entry at `index` of the leader of `term`. */
 export const covers = (it: Written, term: Term, index: LogIndex): boolean =>

@@ -5,7 +5,7 @@
  */
 import type { Effect } from "../../../kernel/index.ts";
 import { each, leads } from "../log-words.ts";
-import { hearsALeader, isOfALeader, termOfSender } from "./messages.ts";
+import { hearsALeader, isOfALeader, isPreVote, termOfSender } from "./messages.ts";
 import { isInOffice } from "./office.ts";
 import type { Step } from "./rounds.ts";
 
@@ -17,7 +17,7 @@ export function inventsNoExcuse(step: Omit<Step, "id">): boolean {
     event.kind === "election-timeout" ||
     event.kind === "campaign" ||
     heard?.kind === "timeout-now-request";
-  const countsPreVotes = state.role.kind === "pre-candidate" && heard?.kind === "pre-vote-response";
+  const countsPreVotes = state.role.kind === "pre-candidate" && heard !== null && isPreVote(heard);
   const elects = next.role.kind === "candidate" && next.currentTerm === knownTerm + 1;
   return (
     // Only an election begins a term.
@@ -28,13 +28,14 @@ export function inventsNoExcuse(step: Omit<Step, "id">): boolean {
   );
 }
 
-/** A message names no term that its sender has not reached, and no office that it does not hold. */
+/** A message names no term that its sender has not reached, and no role that it does not have. */
 export function isTruthful({ next }: Pick<Step, "next">, effect: Effect): boolean {
   if (effect.kind !== "send" && effect.kind !== "send-snapshot") return true;
   const { message } = effect;
   return (
     termOfSender(message) <= next.currentTerm &&
     (!isOfALeader(message) || leads(next)) &&
+    (message.kind !== "request-vote-request" || next.role.kind === "candidate") &&
     (message.kind !== "timeout-now-request" || !isInOffice(next))
   );
 }

@@ -5,17 +5,22 @@
  * them are quick enough. After any crashes and lost messages, an operator may then rely on this:
  *
  * - A voter that hears no leader, and votes for no other, campaigns within 8 rounds (`vacancy.ts`).
- * - A campaign that fails is not in vain. Within 2 rounds the candidate knows the terms of its
- *   voters. And a server that would refuse it for ever is made to campaign too (`refusals.ts`).
- * - A candidate for which the majority is free to vote wins within 4 rounds, unless it is
- *   disturbed, for example by a rival (`campaign.ts`). Some log can always win (`live-quorum.ts`).
+ * - A campaign that fails is not in vain. Within 2 rounds the candidate knows the terms that its
+ *   live voters had. One that has a better log, but takes itself for no voter and so would refuse
+ *   for ever, is made to campaign too (`refusals.ts`).
+ * - A candidate for which the majority is free to vote wins within 4 rounds, unless it is disturbed
+ *   by a rival or by its own next timeout (`campaign.ts`). Some live server has a log that can win,
+ *   unless an uncommitted change of members needs servers that are down (`live-quorum.ts`).
  * - With PreVote or CheckQuorum, the majority follows the winner within 2 more rounds. The winner
- *   stays in office, unless it is asked to leave or news of a later term arrives (`office.ts`).
- * - A leader appends each command that is within its limits (`commands.ts`), and gets a follower
- *   that lags behind to store more (`catch-up.ts`).
- * - While the leader stays, it commits its entries, and the followers know that 4 rounds later. A
- *   commit takes at most 33 rounds if the cluster is quiet: the live followers have acknowledged
- *   all earlier entries to this leader, and no further command comes (`commit.ts`).
+ *   *stays* in office, unless it is asked to hand over, a change of members leaves it no live
+ *   majority, or a live server comes to a later term (`office.ts`).
+ * - A leader that is not handing over appends each command that is within its limits
+ *   (`commands.ts`). It gets a follower that lags behind to store more (`catch-up.ts`).
+ * - While the leader stays, it commits its entries (`commit.ts`). One command is committed within
+ *   33 rounds, and the followers know that within 37, if the cluster is quiet: the live followers
+ *   have acknowledged all earlier entries to this leader, and no further command comes. Otherwise
+ *   the bound grows with the square of the entries that they have not acknowledged. Just after an
+ *   election, those are the whole log.
  * - No server makes up a later term, a rival or a leader that would excuse it (`conduct.ts`).
  *
  * A round is a quarter of the election timeout: 100 ms with the default timing. "Within 8 rounds"
@@ -24,24 +29,30 @@
  * arrives within one round, including any write to disk that it waits for. `rounds.ts` has all
  * that must be on time.
  *
- * Timings that are not covered: a heartbeat interval above a quarter of the election timeout, and
- * a message, a write or a snapshot that takes longer than a round. So is a server with another
- * election timeout than the rest, if its timers then last less than 4 rounds or more than 8.
+ * Timings that are not covered:
+ *
+ * - A heartbeat interval above a quarter of the election timeout. By default it is a fifth.
+ * - A message, a write or a snapshot that takes longer than a round, or a snapshot that fails.
+ * - An election timer that lasts less than 4 rounds or more than 8, because its server has another
+ *   timeout than the rest, or because the kernel prolongs it for a lease.
  *
  * Not claimed:
  *
  * - That any campaign is ever undisturbed. That depends on chance.
- * - That a leader of the past goes away, even a live one whose term is over. And one whose
- *   heartbeats arrive and whose entries do not can keep its followers, and commit nothing.
+ * - That a leader of the past goes away, even a live one whose term is over. If its heartbeats
+ *   arrive and its entries do not, it can keep its followers, and commit nothing.
+ * - That a leader stays, or commits within a bound, if both PreVote and CheckQuorum are off.
  * - That a server wins or stays in office while it is no voter, or that a change of members ends.
- * - That a kernel sends so few messages that a real network can deliver them in time.
- * - Anything about reads, handovers, state machines, answers to clients, or the code in `host/`.
+ * - That a handover ends, although a leader refuses all commands during one.
+ * - That a kernel's messages are few and small enough for a real network to deliver them in time.
+ * - Anything about reads, applying what is committed, answers to clients, or the code in `host/`.
  *
- * Precisely: begin with any `firstRun`, and let any of the `EVENTS` happen. They allow just the
- * runs of `../cluster.ts`, and only take notes. `mark` begins to count rounds, at any moment. Then
- * each of the `CLAIMS` is true. Read `wasLate(late)` in a clause as "some message was late since
- * the mark": the claim is that there is a message `late` with which it holds, for all further
- * arguments. `live-quorum.ts` needs no rounds, and has its own runs and one further assumption.
+ * Precisely: begin with the `firstRun` of any founding that `../cluster.ts` allows, and let any of
+ * the `EVENTS` happen. They allow just the runs of that file, and only take notes. `mark` begins to
+ * count rounds, at any moment. Then each of the `CLAIMS` is true, for all its further arguments.
+ * Only `late` is different: the claim holds for some message `late`. So read `wasLate(late)` as
+ * "some message was late since the mark". `live-quorum.ts` needs no rounds, and has its own runs.
+ * `ASSUMPTIONS_OF_PROGRESS` in `../assumptions.ts` says what all this asks of a real server.
  *
  * A claim with a bound keeps a record with a field `isOn`. Its file says when the claim begins, and
  * lists the events that end it. Those are its excuses.
@@ -124,6 +135,7 @@ export interface Run extends Rounds {
 }
 
 export const CLAIMS = {
+  /** `vacancy.ts`, `refusals.ts` and `conduct.ts`. */
   vacancy: (run: Run, late: Message) => ({
     ...ofVacancy(run, run.vacancy),
     ...ofRefusals(run, run.refusals, late),
@@ -138,7 +150,7 @@ export const CLAIMS = {
       ? { ...ofOffice(run, run.office, id), ...ofCommit(run, run.commit, late, id) }
       : {},
 
-  /** For each index, and each list of servers. As with `up`, the list is `quorum.voters`. */
+  /** For each index, and each list of servers `quorum.voters`. Its other fields are not read. */
   leader(run: Run, late: Message, quorum: Configuration, index: LogIndex) {
     const { cluster, server } = run;
     const state = stateOf(cluster, server);
@@ -172,7 +184,7 @@ export function firstRun(
 
 /** Each returns the next run, or null if `../cluster.ts` forbids the event. */
 export const EVENTS = {
-  /** Round 0 begins, and all claims begin anew. What was lost or late before no longer counts. */
+  /** Round 0 begins. Claims with a bound end or begin anew, and earlier delays no longer count. */
   mark: (run: Run): Run => ({
     ...run,
     ...roundsAtMark(run),

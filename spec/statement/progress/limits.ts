@@ -1,4 +1,4 @@
-/** Which commands are within a leader's limits. The duties use these words too. */
+/** Which commands are within a leader's limits. */
 import type { KernelConfig, State } from "../../../kernel/index.ts";
 import { each, entry, last } from "../log-words.ts";
 import { at, sum, sumsAreExact } from "../logic.ts";

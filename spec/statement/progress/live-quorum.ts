@@ -1,5 +1,5 @@
 /**
- * A live quorum always has a server that can be elected.
+ * A live quorum has a server that can be elected, unless an uncommitted change needs other servers.
  *
  * With fixed members that is plain: the server with the best log gets every vote. When members
  * change, the best log may be that of a learner, or of a server that still waits to be added. Such

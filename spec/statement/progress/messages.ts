@@ -1,4 +1,4 @@
-/** What a message says about its sender. The duties use these words too. */
+/** What a message says about its sender. */
 import type { Event, Message, State, Term } from "../../../kernel/index.ts";
 
 export const isOfALeader = ({ kind }: Message): boolean =>

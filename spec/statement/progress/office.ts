@@ -1,6 +1,6 @@
 /**
  * A leader stays in office for any number of rounds, and the live servers follow it. All other
- * servers may do anything: crash, be cut off, be removed, or campaign.
+ * servers may crash, be cut off, be removed, or campaign, as long as no later term reaches `up`.
  *
  * The claim begins at the mark, if `server` `mayServe`, and the others of `up` run with PreVote or
  * CheckQuorum. It ends when a server of `up` crashes, at a step that `isExcused`, or when the

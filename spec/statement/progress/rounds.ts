@@ -20,6 +20,7 @@ import type {
   Event,
   KernelConfig,
   Message,
+  PersistEffect,
   ServerId,
   State,
 } from "../../../kernel/index.ts";
@@ -33,6 +34,9 @@ export const LONGEST_TIMEOUT = 8;
 
 /** The round by whose end something must happen, or 0 if nothing is due. */
 export type Due = number;
+
+/** What a write and its report have in common. */
+export type Written = Pick<PersistEffect, "currentTerm" | "lastIndex" | "lastTerm">;
 
 export interface Rounds {
   readonly cluster: Cluster;

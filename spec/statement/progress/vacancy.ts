@@ -5,7 +5,6 @@
  * crashes, leads or hears a leader, or when one of its election timers is late. `stirs` has one
  * further excuse for not campaigning.
  */
-
 import { type Clauses, leads } from "../log-words.ts";
 import { campaigns } from "./contenders.ts";
 import { hearsALeader } from "./messages.ts";
@@ -55,8 +54,8 @@ export function vacancyAfterStep({ server }: Rounds, vacancy: Vacancy, step: Ste
 }
 
 /**
- * The server begins a campaign when it is told to. Or it is excused, because it votes in the
- * election of another, which restarts its timer.
+ * The server begins a campaign when it is told to. Or it is excused, because it gets a request
+ * from the candidate that it votes for, and may then wait for another timeout.
  */
 export function stirs({ event, state, next }: Pick<Step, "event" | "state" | "next">): boolean {
   if (isToldToCampaign({ event, state }))

@@ -128,7 +128,7 @@ function ofCandidate(run: Run, old: Ghost, event: Event, isOn: boolean) {
     old.stage(sender) === ANSWERED &&
     (event.kind === "message"
       ? sender !== candidate && isSame(event.message, old.token(sender))
-      : reportsTerm(event, state.currentTerm));
+      : reportsTerm(event, state));
   const stage = (id: ServerId): number => {
     if (begins) return id !== candidate ? ASKED : elects ? ANSWERED : COUNTED;
     return counts && id === sender ? COUNTED : old.stage(id);

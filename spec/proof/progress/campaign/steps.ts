@@ -21,7 +21,7 @@ import {
 import { hasCounts } from "../../../contract/values.ts";
 import { isCounted, isGrant } from "../../../progress/terms.ts";
 import { writeOf } from "../../../statement/cluster.ts";
-import { reportsTerm } from "../../../statement/progress/campaign.ts";
+import { hasTermOf, reportsTerm } from "../../../statement/progress/campaign.ts";
 import { isNoBetter } from "../../../statement/progress/contenders.ts";
 import { isOfALeader, termOfSender } from "../../../statement/progress/messages.ts";
 import { isBacked, isInOffice } from "../../../statement/progress/office.ts";
@@ -108,9 +108,10 @@ export const candidateGoesOn = lemma({
           event.message.to === config.id &&
           voter !== config.id &&
           isVote(state, event.message)
-        : voter === config.id && isReal(state) && reportsTerm(event, state.currentTerm);
+        : voter === config.id && isReal(state) && reportsTerm(event, state);
     const counts = !begins && up.voters.includes(id) && brings(id);
     const call = [config, state, event] as const;
+    const write = writeOf(step(config, state, event));
     return {
       stands: Stands(first, next, up) && config.id !== "",
       elects:
@@ -118,7 +119,8 @@ export const candidateGoesOn = lemma({
         (isReal(next) &&
           next.currentTerm === state.currentTerm + 1 &&
           (isPre(state) || isToldToCampaign({ event, state })) &&
-          writeOf(step(config, state, event)) !== null),
+          write !== null &&
+          hasTermOf(write, next)),
       asksFirst:
         elects ||
         !begins ||
