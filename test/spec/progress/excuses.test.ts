@@ -1,16 +1,13 @@
 /** Each excuse of the statement applies where it says, and the runs here show that it is needed. */
 import { describe, expect, it } from "vitest";
-import type { Event } from "../../../kernel/index.ts";
 import { leads } from "../../../spec/statement/log-words.ts";
 import { isPreVote } from "../../../spec/statement/progress/messages.ts";
 import { isHeartbeat } from "../../../spec/statement/progress/office.ts";
 import { LONGEST_TIMEOUT, SHORTEST_TIMEOUT } from "../../../spec/statement/progress/rounds.ts";
+import { nameOf } from "./excuses.ts";
 import { END_OF_CONTACT, elect, TIMEOUT } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios.ts";
 import { SlowHost } from "./slow-host.ts";
-
-const kindOf = (event: Event): string =>
-  event.kind === "message" ? event.message.kind : event.kind;
 
 /** The scenario up to its mark. */
 function marked(name: keyof typeof SCENARIOS): SlowHost {
@@ -43,7 +40,7 @@ describe("a host that is one round too slow is late", () => {
     const host = marked(name);
     // A copy of a message counts as that message, and heartbeats are all alike.
     host.loseAllInFlight();
-    host.delay = (event) => (kindOf(event) === kind ? 2 : 1);
+    host.delay = (event) => (nameOf(event) === kind ? 2 : 1);
     SCENARIOS[name].calm(host);
     expect([...host.excuses].filter((it) => it.startsWith("late"))).toEqual([excuse]);
     expect(host.falseClause).toBeNull();

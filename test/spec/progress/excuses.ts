@@ -10,7 +10,7 @@ const CLAIMS = ["vacancy", "refusals", "campaign", "office", "commit", "catchUp"
 const endedBetween = (before: Run, after: Run) =>
   CLAIMS.filter((claim) => before[claim].isOn && !after[claim].isOn);
 
-const nameOf = (event: Event): string =>
+export const nameOf = (event: Event): string =>
   event.kind === "message" ? event.message.kind : event.kind;
 
 /** What the host still owed when the round of `before` ended. */
