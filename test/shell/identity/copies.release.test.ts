@@ -91,10 +91,10 @@ it("a leader that contradicts a committed entry is refused, and condemns nobody"
   const apart = await Site.of(THREE);
   site.copy("n2", apart.path("n2"));
   site.copy("old", apart.path("n3"));
-  do {
-    await apart.start(["n2", "n3"]);
-    await apart.serves(["n2", "n3"]);
-  } while (apart.server("n2").status().term <= site.server("n1").status().term);
+  // Entries of the same index and term look alike, so they elect only in a term beyond that of n1.
+  const { term } = site.server("n1").status();
+  await apart.start(["n2", "n3"], { kernel: { preVote: false }, loses: (it) => it.term <= term });
+  await apart.serves(["n2", "n3"]);
   await apart.stop();
   apart.edit("n2", forgetful);
   await apart.start(["n3"], NO_ELECTION);
