@@ -1,5 +1,5 @@
 /** Checks that logs, files and queues stay within what the manual and the settings say. */
-import { baseIndex } from "../../kernel/index.ts";
+import { baseIndex, isMember } from "../../kernel/index.ts";
 import type { Status } from "../../shell/index.ts";
 import { propose } from "./calls.ts";
 import { commitNote } from "./health.ts";
@@ -66,6 +66,21 @@ function excessAtRest({ id, site, process, server }: ServerRun): string | null {
   return size > most ? `${id} keeps ${size} files, sockets and timers open` : null;
 }
 
+/**
+ * Waits until the members and the servers with `long` logs have applied what is committed. A server
+ * can compact only what it has applied, and a leader keeps its log for a member that lags.
+ */
+function* catchUp(site: Site, long: readonly ServerRun[]): Script {
+  const committed = site.leader?.run?.status?.commitIndex ?? 0;
+  for (const run of site.runs) {
+    const isInCluster = isMember(site.members, run.id);
+    if (!isInCluster && !long.includes(run)) continue;
+    const index = Math.max(run.status?.commitIndex ?? 0, isInCluster ? committed : 0);
+    const lags = (): boolean => run.process.isAlive && (run.status?.appliedIndex ?? 0) < index;
+    yield* site.stage.expect(() => lags() && `${run.id} does not apply entry ${index}`);
+  }
+}
+
 /** The bounds of a healthy cluster. A compaction may need some more entries first. */
 export function* checkAtRest(site: Site): Script {
   let long = site.runs.filter(excessOfLog);
@@ -74,12 +89,7 @@ export function* checkAtRest(site: Site): Script {
     const run = site.leader?.run;
     for (let left = NOTES_AT_ONCE - 1; left > 0 && run; left--) propose(run, { kind: "note" });
     yield* commitNote(site);
-    // A new server may still replay the log, and can compact only what it has applied.
-    for (const it of long) {
-      const index = it.status?.commitIndex ?? 0;
-      const lags = (): boolean => it.process.isAlive && (it.status?.appliedIndex ?? 0) < index;
-      yield* site.stage.expect(() => lags() && `${it.id} does not apply entry ${index}`);
-    }
+    yield* catchUp(site, long);
     long = long.filter((it) => it.process.isAlive && excessOfLog(it));
   }
   yield* site.stage.expect(() => site.runs.map(excessAtRest).find(Boolean), RULE);

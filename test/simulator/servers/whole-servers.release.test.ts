@@ -145,6 +145,20 @@ it("servers with slow disks and room for one session can add two members under l
   expect(counts["calls of addMember"]).toBe(2);
 });
 
+it("a leader may keep its log while a slow follower lags", () => {
+  const replay =
+    "2rVXbrptADPyXfTbSeu_bXwEeCLg5UQkg2PQ0qvrv1ZKQACcXVPWNwTve8diGVEmupHdoQANCmiJwaE51nUMq_f0ZB" +
+    "QcxAcHdDIhIYb8z1nYZ-5axPYWMQcZ-0HnEu4z9YeNBNWNJBDFnle2xK3pKiqZKhq8ZIGM_i_pEIxYjpl8dlYGq8RV" +
+    "Ol2gLOM97aMqejtQsM5Yj2kWAF541_1FPLHJMKzVfmvNYTrGWo1Av5VRUU6A16XrW3H1VFgFvwPFllu70yIZ7IZOL2" +
+    "vil7DWx-OrAhWjtdhvXSeRTG7X3r2ds8sIgLtv__KBfCt04J0atlLxojNWzNXHq3wbTGf269PJ6mzPmdbPXU8uvRK8" +
+    "3LjByZbbUsFvXgNy4t-N8uwXF-9mfikaBainpXdXqxnTy3h2Uzj1FiwVD5fm2hqAdl2HiOcm3r8Z6MdWzL14OacqON" +
+    "AzFnpKK6uLMwDqQ0UMucojB4476pPwomj0xEEYDCiPBSHUJX7g9dVQEBkY7cFqD1D6Gu6IPh3BoGwYWBWD8oGn9KLF" +
+    "FBV47UNI8igoOqLQGgWJ-7SRZxNzOA3IewwOFcGj2w50vOaC0Eqwa-XU7hOSzPwRi4KUCFNyD5DbPR8OjK0Pdfibfh" +
+    "3NTDgw4OO9ASBvJPVXU1e35Uq3iHqwYA2URyo_k1LGogwPGv4nRmOf5Xw";
+  const { counts } = simulate(keyValueMachine(), { commands: ["unused"], replay });
+  expect(counts["commands"]).toBeGreaterThan(0);
+});
+
 describe("a planted bug is found", () => {
   const options = { commands: ["up"], seed: 1, runs: 5, length: 5, wholeServers: 1 };
 
