@@ -6,7 +6,8 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { AdmissionController } from "../../../shell/identity/admission-controller.ts";
 import { startServer } from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
@@ -130,11 +131,15 @@ it.runIf(process.platform === "linux")(
     // The other directory answers n2, which cannot bind it while the disk of n3 is slow.
     const release = holdFsyncsIn(join(root, "n3"));
     onTestFinished(release);
+    // Servers also show their directories by a timer, but safety must not depend on when it fires.
+    const timer = vi.spyOn(AdmissionController.prototype, "tick").mockImplementation(() => {});
+    onTestFinished(() => timer.mockRestore());
     net.link("n2", "second");
     const matchIndex = () => n2.status().peers.find((it) => it.id === "L")!.matchIndex;
     await until(() => matchIndex() >= n2.status().commitIndex);
     net.cut("n2", "second");
     await second!.crash();
+    timer.mockRestore();
 
     net.link("n2", "first");
     const isRefused = () => n2.status().alarms?.some((it) => it.includes("another data directory"));
