@@ -8,6 +8,13 @@ import type { Disk } from "./disk.ts";
  * Every stop under the rule of outcomes says "has diverged", and then its reason.
  */
 const COMPLAINT = /has diverged|or a later one/;
+/** A leader repeats the complaint of the follower that has refused its snapshot. */
+const QUOTATION = /will try again after a failure/;
+
+/** Whether the server that wrote `line` says that it cannot follow the log itself. */
+export function isComplaint(line: string): boolean {
+  return COMPLAINT.test(line) && !QUOTATION.test(line);
+}
 
 /** A server, whether it runs or not. */
 export class Server {
@@ -50,7 +57,7 @@ export class Server {
 
   /** Why its code cannot follow the log, in its own words. The operator judges whether that is so. */
   get complaint(): string | undefined {
-    return this.process?.said.find((line) => COMPLAINT.test(line));
+    return this.process?.said.find(isComplaint);
   }
 
   /** It runs, on a sound disk and its own data, with code that can follow the log. */
