@@ -68,7 +68,7 @@ spec:
             matchLabels: { app: quorate }
       containers:
         - name: quorate
-          image: registry.example/quorate:0.10.0
+          image: registry.example/quorate:0.11.0
           args:
             - serve
             - --id=$(POD)
