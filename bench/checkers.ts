@@ -69,8 +69,7 @@ function toolLines(figures: readonly ToolFigures[]): readonly string[] {
 }
 
 async function main(words: readonly string[]): Promise<void> {
-  // Deprecated: --full changes nothing.
-  const unknown = words.find((word) => !["--json", "--full", "--release"].includes(word));
+  const unknown = words.find((word) => !["--json", "--release"].includes(word));
   if (unknown !== undefined) {
     console.error(`unknown option ${unknown}; known are --json and --release`);
     process.exitCode = 2;

@@ -3,7 +3,7 @@
  * in an earlier commit, in a peer, and in etcd. They take turns, and the median round counts. It
  * takes about 50 minutes.
  *
- *   COMMIT          from ba2e03ad on; it is cloned and built. Or the folder of a built checkout
+ *   COMMIT          from 0.10.0 on; it is cloned and built. Or the folder of a built checkout
  *   --peer COMMAND  another library, to compare the embedded writes with
  *   --only PART     one of `PARTS` below; all unless given
  *   --trip MS       a round trip between two servers, added by a relay; 0 unless given

@@ -216,7 +216,7 @@ function* windowOf<State, Input, Output>(
   if (completed <= LONG_PREFIX) return all;
   // Try without lookahead first: it prunes configurations that a later read rules out, and the core
   // should show why they are ruled out.
-  const { lookahead: _, outlook: _alias, ...unpruned } = model;
+  const { lookahead: _, ...unpruned } = model;
   for (const searched of [unpruned, model]) {
     const most =
       searched === unpruned ? WINDOW_BUDGET.steps : WINDOW_BUDGET.times * budget.searchSteps;

@@ -50,8 +50,6 @@ export interface Model<State, Input, Output> {
     output: Output,
     hasOther: (test: (input: Input, output: Output | Unknown) => boolean) => boolean,
   ) => State | DeadState;
-  /** @deprecated Use `lookahead`. */
-  readonly outlook?: NonNullable<Model<State, Input, Output>["lookahead"]>;
   /** Whether states are the same; by default, by content, with the order of Sets and Maps. */
   readonly equal?: (a: State, b: State) => boolean;
   /** 32 bits that are the same for the same states; by default, `hashData`. */

@@ -4,7 +4,6 @@
  */
 
 import { type Data, hashData, hashText, sameData } from "./data.ts";
-import { withAlias } from "./deprecated-members.ts";
 import { deadState, type Model, type Unknown, unknown } from "./model.ts";
 
 export interface Keyed {
@@ -24,7 +23,7 @@ export type RegisterInput = Keyed &
   ({ readonly kind: "read" } | { readonly kind: "write"; readonly value: Data });
 
 /** One value that can be read and replaced. */
-export const register: Model<Data, RegisterInput, Data> = withAlias({
+export const register: Model<Data, RegisterInput, Data> = {
   name: "register",
   initial: null,
   partition: byKey,
@@ -40,7 +39,7 @@ export const register: Model<Data, RegisterInput, Data> = withAlias({
     if (input.kind === "write") return [input.value];
     return allows(output, value) ? [value] : [];
   },
-});
+};
 
 /** As for a register; `cas` answers whether the value was `from`, and is `to` now. */
 export type CasRegisterInput =
@@ -48,7 +47,7 @@ export type CasRegisterInput =
   | (Keyed & { readonly kind: "cas"; readonly from: Data; readonly to: Data });
 
 /** A register that can also be compared and set. */
-export const casRegister: Model<Data, CasRegisterInput, Data> = withAlias({
+export const casRegister: Model<Data, CasRegisterInput, Data> = {
   name: "cas-register",
   initial: null,
   partition: byKey,
@@ -70,7 +69,7 @@ export const casRegister: Model<Data, CasRegisterInput, Data> = withAlias({
     const isSet = sameData(value, input.from);
     return allows(output, isSet) ? [isSet ? input.to : value] : [];
   },
-});
+};
 
 /**
  * An operation on a map. `get` answers the value, "" where there is none; `append` puts a text
@@ -117,7 +116,7 @@ const keyValueLookahead: Lookahead = (state, { kind }, output, hasOther) => {
 };
 
 /** A map from keys to values, each key an object of its own. */
-export const keyValue: Model<KeyValueState, KeyValueInput, Data> = withAlias({
+export const keyValue: Model<KeyValueState, KeyValueInput, Data> = {
   name: "key-value",
   initial: { value: "", hash: hashText("") },
   partition: byKey,
@@ -138,14 +137,14 @@ export const keyValue: Model<KeyValueState, KeyValueInput, Data> = withAlias({
     if (typeof value !== "string") return [];
     return [{ value: value + input.value, hash: hashText(input.value, hash) }];
   },
-});
+};
 
 /** An operation on a queue. `dequeue` answers what it took, null where the queue was empty. */
 export type QueueInput = Keyed &
   ({ readonly kind: "enqueue"; readonly value: Data } | { readonly kind: "dequeue" });
 
 /** First in, first out. */
-export const queue: Model<readonly Data[], QueueInput, Data> = withAlias({
+export const queue: Model<readonly Data[], QueueInput, Data> = {
   name: "queue",
   initial: [],
   partition: byKey,
@@ -163,7 +162,7 @@ export const queue: Model<readonly Data[], QueueInput, Data> = withAlias({
     const [first = null, ...others] = items;
     return allows(output, first) ? [others] : [];
   },
-});
+};
 
 /**
  * An operation on a lock. Each answers whether it succeeded: `acquire` where nobody holds the
@@ -175,7 +174,7 @@ export type LockInput = Keyed & {
 };
 
 /** A lock that at most one owner holds, and none twice. The state: who holds it, or null. */
-export const lock: Model<string | null, LockInput, Data> = withAlias({
+export const lock: Model<string | null, LockInput, Data> = {
   name: "lock",
   initial: null,
   partition: byKey,
@@ -197,4 +196,4 @@ export const lock: Model<string | null, LockInput, Data> = withAlias({
     if (!succeeds) return [holder];
     return [kind === "acquire" ? owner : null];
   },
-});
+};

@@ -4,7 +4,6 @@
  */
 
 import { type Data, hashData, sameData } from "./data.ts";
-import { withAlias } from "./deprecated-members.ts";
 import { deadState, type Model, unknown } from "./model.ts";
 import { type QueueInput, queue } from "./models.ts";
 
@@ -77,7 +76,7 @@ function equal(a: PersistentQueue, b: PersistentQueue): boolean {
   return true;
 }
 
-export const persistentQueue: Model<PersistentQueue, QueueInput, Data> = withAlias({
+export const persistentQueue: Model<PersistentQueue, QueueInput, Data> = {
   ...queue,
   initial: EMPTY,
   equal,
@@ -94,4 +93,4 @@ export const persistentQueue: Model<PersistentQueue, QueueInput, Data> = withAli
     const front = frontOf(state);
     return output === unknown || sameData(output, front) ? [dequeued(state, front)] : [];
   },
-});
+};

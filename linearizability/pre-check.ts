@@ -2,7 +2,6 @@
  * A pre-check that refutes a history without a search. It finds an output that no nearby operation
  * can explain: a value that was never written, or was overwritten before the read began.
  */
-import { lookaheadOf } from "./deprecated-members.ts";
 import { deadState, type Model, type Operation, unknown } from "./model.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -15,7 +14,7 @@ export function failsPreCheck<State, Input, Output>(
   timeline: Timeline<Input, Output>,
   limit: number,
 ): boolean {
-  const [lookahead, { stateAfter }] = [lookaheadOf(model), model];
+  const { lookahead, stateAfter } = model;
   if (lookahead === undefined) return false;
   const { operations, completed, byInvocation, invokedAt, respondedAt } = timeline;
   const earliest = earliestInvocations(timeline);

@@ -9,7 +9,6 @@
  */
 
 import { hashData, interchangeable } from "./data.ts";
-import { lookaheadOf } from "./deprecated-members.ts";
 import {
   type DeadState,
   deadState,
@@ -263,7 +262,7 @@ export class Search<State, Input, Output> {
   /** The model's lookahead from the current state to the next read to respond. */
   #lookahead(): State | DeadState {
     const { operations, completed, nextRead, respondedAt } = this.#timeline;
-    const lookahead = lookaheadOf(this.#model);
+    const { lookahead } = this.#model;
     if (lookahead === undefined) return this.#state;
     let read = nextRead[this.#level] as number;
     while (read < completed && this.#isTaken[read] === 1) read = nextRead[read + 1] as number;

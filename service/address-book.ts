@@ -1,4 +1,4 @@
-/** Maintains the state machine's address book, for clients and for servers of 0.3.0. */
+/** Maintains the state machine's address book, for clients. */
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import { isMember, type ServerId } from "../kernel/index.ts";

@@ -9,8 +9,6 @@ import type * as Scope from "effect/Scope";
 import type { ServerId } from "../kernel/index.ts";
 import { diskAndTcp } from "../shell/embed/options.ts";
 import { stepDown } from "../shell/embed/step-down.ts";
-import { memberOf } from "../shell/interfaces/deprecated-members.ts";
-import { UNNEEDED } from "../shell/interfaces/internals.ts";
 import { type Logger, logFunctionOf, processLogger } from "../shell/interfaces/log.ts";
 import type { Stopped } from "../shell/interfaces/server.ts";
 import {
@@ -79,14 +77,12 @@ export interface ServiceOptions {
     ApiOptions,
     | "server"
     | "cluster"
-    | "places"
     | "knownAddresses"
     | "peers"
     | "events"
     | "leases"
     | "handoverMs"
     | "disk"
-    | "writes"
     | "expiry"
   >;
 }
@@ -147,7 +143,7 @@ export const runService = Effect.fnUntraced(function* (
   const run = Effect.gen(function* () {
     const server = yield* startReplica(options, logger);
     const storage = yield* Storage;
-    const registry = memberOf(storage, "peerRegistry");
+    const registry = storage.peerRegistry;
     const isRemoved = (it: ServerId): boolean => registry?.isRemoved(it) ?? false;
     const peers = yield* PeerRequests;
     yield* Effect.forkScoped(maintainAddressBook(server, members, isRemoved));
@@ -229,9 +225,6 @@ const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logge
     peers: peersOf(id, members),
     kernel: { leaseReads: options.leaseReads },
     ...(options.timing === undefined ? {} : { timing: options.timing }),
-    ignoresUnknownCommands: true,
-    // No command of the key-value machine recurses.
-    ...{ [UNNEEDED]: ["stack-margin"] },
     onApplied: (state) => onApplied(state),
     logger,
   });

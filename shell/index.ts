@@ -39,7 +39,6 @@ export type {
 export type { LogFields, LogFunction, Logger, LogLevel } from "./interfaces/log.ts";
 export type {
   CheckpointReport,
-  FailureVote,
   Notice,
   OutcomeReport,
   ReplicaReport,

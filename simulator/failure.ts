@@ -46,11 +46,6 @@ export class SimulationError extends Error {
     const { name, message, stack, cause, rule, replay } = this;
     return { name, message, stack, rule, replay, ...(cause !== undefined && { cause }) };
   }
-
-  /** @deprecated Use `report`. */
-  get story(): string {
-    return this.#report;
-  }
 }
 
 function reportLines(

@@ -25,7 +25,7 @@ const SUDDEN = {
   "wiped-founder": "a founder loses its disk before the first term",
   upgrade: "servers get another release of their program, or are rolled back",
   redeploy: "all servers end at once, and start with another text of the same `apply`",
-  migration: "a server is stopped and inspected, and its log gets the other format",
+  migration: "a server is stopped and inspected, and `migrate` opens its log",
   backup: "a running server is backed up; in the end a new cluster is restored from that",
 } as const;
 

@@ -37,8 +37,6 @@ export interface Bugs extends DiskBugs {
   readonly timing?: Partial<Timing>;
   /** The host treats a write as durable after this many milliseconds. */
   readonly writeTimeout?: number;
-  /** @deprecated Use `writeTimeout`. */
-  readonly writePatience?: number;
 }
 
 export interface SystemUnderTest<S, R> {

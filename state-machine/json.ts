@@ -105,7 +105,7 @@ export const REFUSED_RESPONSE = "the machine's response is not plain JSON";
  * Which results of `apply` a session accepts. Today it accepts `any`. Earlier releases throw after
  * `apply` has returned, so that a retry runs again: with `json` if the response is not plain JSON,
  * and before 0.5.0, with `exact-json`, also if it has an `undefined` field. A server keeps those
- * rules for the commands in old logs, and while a member runs such a release.
+ * rules for the commands in old logs, and in a term without a judge.
  */
 export type ResponseRule = "any" | "json" | "exact-json";
 

@@ -63,8 +63,6 @@ describe("imports go in one direction", () => {
     ["model-checker/engine/a.ts", "../unbounded/search.ts"],
     ["model-checker/unbounded/a.ts", "../protocol-check/plan.ts"],
     ["model-checker/unbounded/a.ts", "../../kernel/index.ts"],
-    ["cli/check/a.ts", "../../compat/kernel.ts"],
-    ["kernel/a.ts", "../compat/kernel.ts"],
     ["model-checker/a.ts", "../test/tools/tidy.ts"],
     ["tla-checker/values/a.ts", "../evaluator/context.ts"],
     ["shell/a.ts", "../model-checker/raft/model/world.ts"],

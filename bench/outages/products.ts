@@ -71,7 +71,7 @@ export function service(root: string): Product {
   return { ...OURS, name: "service", command, client: join(root, "dist/service/client/index.js") };
 }
 
-const shellOf = (root: string): string => join(root, "dist/compat/shell.js");
+const shellOf = (root: string): string => join(root, "dist/shell/index.js");
 
 export function embedded(root: string): Product {
   return embedding("embedded", () => shellOf(root));

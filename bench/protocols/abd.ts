@@ -55,7 +55,6 @@ export function abd(count: number): Protocol<Server | number, Message, string, F
       const read = { kind: "request", id: `${name}.${next}`, value: null } as const;
       return { next, sent: [{ to: from, message: read }], seen: [answer, "read"] };
     },
-    // Earlier releases run this model too, and they lack `withLinearizability`.
     history: {
       initial: byClient((value) => [{ isWrite: true, value, after: {}, isOver: false }]),
       after: (history, fact, name) => ({ ...history, [name]: recorded(history, fact, name) }),

@@ -16,7 +16,7 @@ import { openLoop } from "./open-loop.ts";
 const [root = "", load, index, firstPort, dataDir = ""] = process.argv.slice(2);
 const { DIAL_PORT = firstPort, CERTIFICATES } = process.env;
 const { startServer }: typeof import("../../shell/index.ts") = await import(
-  pathToFileURL(join(root, "dist/compat/shell.js")).href
+  pathToFileURL(join(root, "dist/shell/index.js")).href
 );
 // The checkout's own copy, or one contender would have two in memory.
 const Schema: typeof import("effect/Schema") = await import(

@@ -154,11 +154,8 @@ export function auditLines(run: AuditRun, paint: Paint): readonly string[] {
 /** The whole report as data. */
 export function auditJson(run: AuditRun): object {
   const { report, history, seconds } = run;
-  // `evaluated` is a deprecated name of `conforming`.
-  const counts = { ...report.counts, evaluated: report.counts.conforming };
   return {
     ...report,
-    counts,
     verdict: verdictOf(run),
     notCovered: notCoveredOf(run),
     history,

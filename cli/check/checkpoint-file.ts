@@ -22,21 +22,9 @@ import type { CheckOptions, CheckResult } from "../../model-checker/raft/check/r
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { boundLabel, boundNames } from "../../model-checker/raft/trace/trace.ts";
 import { type Checkpoint, CheckpointError } from "../../model-checker/search/checkpoint.ts";
-import { VERSION } from "../../shell/version.ts";
 
 /** How each file begins. */
 const MAGIC = "quorate search 2\n";
-/** Version 1 has no counts of cut-off steps, and its searches had no choice of these options. */
-const MAGIC_1 = "quorate search 1\n";
-const IMPLIED_IN_1: SearchParameters = {
-  "--commands": "1",
-  "--pair-reads": "false",
-  "--settings": "same",
-  "--properties": "all",
-  witnesses: "none",
-};
-/** The version of the releases whose files do not name one. */
-const UNNAMED_RELEASE = "0.1.0";
 /** Before each block: its bytes, and their checksum. */
 const HEAD_BYTES = 8;
 
@@ -53,7 +41,6 @@ export function searchParameters(
     String(bounds[name] ?? defaultBounds[name]),
   ]);
   return {
-    release: VERSION,
     version: version(),
     ...Object.fromEntries(flags),
     "--bug": bug ?? "none",
@@ -87,14 +74,12 @@ function version(): string {
 }
 
 export class CheckpointFile implements Checkpoint {
-  isUsed: boolean;
+  readonly isUsed: boolean;
   /** Called before the search is written, which may take a while. */
   onWrite: () => void = () => {};
   private readonly file: string;
   private readonly parameters: SearchParameters;
   private writeError: string | null = null;
-  private isVersion1 = false;
-  private isDiscarded = false;
   private source = -1;
   private target = -1;
   private at = 0;
@@ -112,26 +97,10 @@ export class CheckpointFile implements Checkpoint {
     this.source = openSync(file, "r");
     const magic = Buffer.alloc(MAGIC.length);
     readSync(this.source, magic, 0, magic.length, 0);
-    const isVersion1 = magic.toString() === MAGIC_1;
-    if (magic.toString() !== MAGIC && !isVersion1)
+    if (!magic.toString().startsWith(MAGIC.slice(0, -2)))
       throw new CheckpointError(`${file} is not a checkpoint`);
     this.at = magic.length;
-    this.isVersion1 = isVersion1;
-    // The sources of version 1 differ from ours, but not in their properties of states. All else
-    // is in the digest of the local transitions, which the engine compares when it resumes.
-    const stored: SearchParameters = JSON.parse(this.block().toString());
-    const { release = UNNAMED_RELEASE } = stored;
-    const isEarlier = release.localeCompare(VERSION, "en", { numeric: true }) < 0;
-    // Version 2 of an earlier release holds the verdicts of other properties: it begins anew.
-    const later = isVersion1 ? IMPLIED_IN_1 : { ...this.parameters, ...stored };
-    const migration = isEarlier && {
-      ...later,
-      release: VERSION,
-      version: this.parameters["version"],
-    };
-    const saved: Partial<SearchParameters> = { ...stored, ...migration };
-    this.isDiscarded = isEarlier && !isVersion1;
-    this.isUsed = !this.isDiscarded;
+    const saved: Partial<SearchParameters> = JSON.parse(this.block().toString());
     if (saved["version"] !== this.parameters["version"]) {
       const why = "was written by another version of quorate. Delete it to begin anew";
       throw new CheckpointError(`${file} ${why}`);
@@ -160,14 +129,6 @@ export class CheckpointFile implements Checkpoint {
     readSync(this.source, buffer, 0, count, this.at);
     this.at += count;
     return buffer;
-  }
-
-  /** The states of another kernel prove nothing about this one, so version 1 may begin anew. */
-  discard(): boolean {
-    if (!this.isVersion1 || !this.isUsed) return false;
-    this.isUsed = false;
-    this.isDiscarded = true;
-    return true;
   }
 
   read(): Int32Array<ArrayBuffer> {
@@ -204,14 +165,7 @@ export class CheckpointFile implements Checkpoint {
   }
 
   /** Closes the file, and deletes it if the search is complete. Returns a hint for the user. */
-  finish(result: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
-    const hint = this.close(result);
-    if (!this.isDiscarded) return hint;
-    const notice = `${this.file} was from an earlier kernel, so the search began anew.`;
-    return hint === null ? notice : `${notice}\n${hint}`;
-  }
-
-  private close({ verdict, stoppedBy }: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
+  finish({ verdict, stoppedBy }: Pick<CheckResult, "verdict" | "stoppedBy">): string | null {
     const { file, part, source, target } = this;
     if (source !== -1) closeSync(source);
     if (target !== -1) {

@@ -16,9 +16,10 @@ const forBrowsers: Plugin = {
         resolveDir,
         pluginData: forBrowsers,
       });
-      const narrow = found.path
-        .replace(/(?<=[\\/]compat[\\/])model-checker(?=\.\w+$)/, "protocol")
-        .replace(/(?<=[\\/]model-checker[\\/])(?=index\.\w+$)/, "protocol-check/");
+      const narrow = found.path.replace(
+        /(?<=[\\/]model-checker[\\/])index(?=\.\w+$)/,
+        "for-browsers",
+      );
       return narrow === found.path ? undefined : { path: resolve(narrow) };
     });
   },

@@ -18,11 +18,6 @@ const parameters = {
     "DIR",
     "Read this directory of a stopped server, instead of a running cluster",
   ),
-  cluster: textFlag(
-    "cluster",
-    "NAME",
-    "Deprecated: record this name, not the one that the server gives",
-  ),
 };
 
 const INCOMPLETE =
@@ -34,12 +29,11 @@ export const command = clientCommand(
   "Write all keys to a file, from which quorate restore starts a new cluster\n\n" +
     "If most servers are lost for good, no leader can make a backup. Then give --data-dir.",
   parameters,
-  async ({ client }, { file, dataDir, cluster: given }) => {
+  async ({ client }, { file, dataDir }) => {
     try {
       const stored = dataDir === undefined ? null : await readStored(dataDir);
       const text = stored === null ? await client.backup() : backupOfStored(stored);
-      const { cluster: reported, snapshot, data } = snapshotOfBackup(text);
-      const cluster = given ?? reported;
+      const { cluster, snapshot, data } = snapshotOfBackup(text);
       await saveBackup(file, cluster, snapshot, data);
       const { lastIndex, lastTerm } = snapshot;
       const warnings = stored?.warnings ?? [];

@@ -84,11 +84,6 @@ export function takesPart({ removedAt, trouble, awaits, configuration }: Status)
   return removedAt === null && !trouble && !awaits && configuration.voters.length > 0;
 }
 
-/** A server before release 0.6.0 shows a return only while the name is a voter and a learner. */
-export function returningIn({ returning, voters, learners }: Members): readonly string[] {
-  return returning ?? learners.filter((id) => voters.includes(id));
-}
-
 /** Best-informed first: servers that serve under a leader, then those with the longest log. */
 function byFreshness({ status: a }: ServerView, { status: b }: ServerView): number {
   const isLed = (it: Status): number => Number(takesPart(it) && it.leader !== null);

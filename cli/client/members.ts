@@ -9,7 +9,7 @@ import { positional } from "../common/flags.ts";
 import { type Member, parseMember } from "../common/member-text.ts";
 import { tableLines } from "../common/table.ts";
 import { type Advise, type ClientContext, clientCommand, type Output } from "./client-command.ts";
-import { clusterStatus, type Members, returningIn } from "./cluster-status.ts";
+import { clusterStatus, type Members } from "./cluster-status.ts";
 
 const WAIT_SECONDS = 60;
 const NOTICE_MS = 3000;
@@ -65,7 +65,7 @@ async function list(context: ClientContext): Promise<Output> {
   const { members, leaderId } = await clusterStatus(context);
   const { voters, outgoingVoters, learners, addresses } = members;
   const roleOf = (id: string): string => {
-    if (returningIn(members).includes(id)) return "learner (returning)";
+    if (members.returning?.includes(id)) return "learner (returning)";
     if (voters.includes(id)) return outgoingVoters.includes(id) ? "voter (joint)" : "voter";
     if (outgoingVoters.includes(id)) return "leaving voter";
     return learners.includes(id) ? "learner" : "not a member";

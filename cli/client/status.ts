@@ -13,7 +13,6 @@ import {
   type ClusterStatus,
   clusterStatus,
   type Members,
-  returningIn,
   type ServerStatus,
   takesPart,
 } from "./cluster-status.ts";
@@ -41,7 +40,7 @@ const SILENT: Readonly<Record<string, string>> = {
 
 function votesOf(id: string, members: Members): string {
   if (members.voters.length === 0) return "?";
-  if (returningIn(members).includes(id)) return "learner";
+  if (members.returning?.includes(id)) return "learner";
   if (isVoter(members, id)) return "yes";
   return isMember(members, id) ? "learner" : "no";
 }
@@ -161,7 +160,7 @@ async function statusOf(context: ClientContext): Promise<Output> {
   const takePart = servers.every(({ status }) => status && !status.trouble && !status.awaits);
   const voters = servers.filter(({ id }) => isVoter(found.members, id));
   const allVote =
-    returningIn(found.members).length === 0 &&
+    found.members.returning === undefined &&
     voters.every(({ status }) => status && takesPart(status));
   const isHealthy = leader !== null && takePart && allVote && disagreements.length === 0;
   const notes = [...servers.flatMap(dataOf), ...warnings, ...leadershipOf(found), ...disagreements];

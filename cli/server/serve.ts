@@ -1,9 +1,9 @@
 /** `quorate serve`: one server of the replicated key-value service. */
 import * as Command from "effect/cli/Command";
-import { switchFlag, textFlag } from "../common/flags.ts";
+import { textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { withOutputAsLog } from "../common/process-exit.ts";
-import { eventLogger, lineLogger } from "./log.ts";
+import { lineLogger } from "./log.ts";
 import { runServer } from "./run-server.ts";
 import { SETTINGS } from "./serve-flags.ts";
 import { flagValues, readServe, settingFlags } from "./serve-settings.ts";
@@ -11,13 +11,12 @@ import { flagValues, readServe, settingFlags } from "./serve-settings.ts";
 const parameters = {
   settings: settingFlags(SETTINGS),
   config: textFlag("config", "FILE", "Settings as JSON, for example dataDir for --data-dir"),
-  json: switchFlag("json", "Deprecated, use --log-format json: print life-cycle events to stdout"),
 };
 
-export const command = Command.make("serve", parameters, ({ settings, config, json }) =>
+export const command = Command.make("serve", parameters, ({ settings, config }) =>
   work(async () => {
     const read = readServe(flagValues(settings), process.env, config ?? null);
-    const logger = json ? eventLogger(lineLogger("json")) : lineLogger(read.logFormat);
+    const logger = lineLogger(read.logFormat);
     return withOutputAsLog(() => runServer(read, logger));
   }),
 ).pipe(

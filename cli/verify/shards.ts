@@ -12,8 +12,6 @@ import { type Plan, partsOfShard, planOf } from "./plan.ts";
 import { installedVersion, type Subject } from "./subject.ts";
 
 export const SHARD_FORMAT = "quorate verify shard 2";
-/** Version 1 has no `kernel`. */
-const SHARD_FORMATS = ["quorate verify shard 1", SHARD_FORMAT] as const;
 export const MAX_SHARDS = 256;
 
 const Strings = Schema.Record(Schema.String, Schema.String);
@@ -21,7 +19,7 @@ const Position = Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: MAX_SH
 
 /** A run without `--shard` is shard 1 of 1. */
 const Run = Schema.Struct({
-  format: Schema.Literals(SHARD_FORMATS),
+  format: Schema.Literal(SHARD_FORMAT),
   version: Schema.String,
   hashes: Strings,
   plan: Schema.Literals(["quick", "full"]),
@@ -59,7 +57,7 @@ function readShard(file: string): Run {
   const text = readUserFile(file, "--merge");
   try {
     const { checksum, ...run } = JSON.parse(text) ?? {};
-    if (!SHARD_FORMATS.includes(run.format)) throw new Error(`its format is not "${SHARD_FORMAT}"`);
+    if (run.format !== SHARD_FORMAT) throw new Error(`its format is not "${SHARD_FORMAT}"`);
     if (checksum !== sha256(encode(run))) throw new Error("it was altered: its checksum is wrong");
     return Schema.decodeUnknownSync(Run)(run);
   } catch (error) {

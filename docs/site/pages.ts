@@ -46,48 +46,6 @@ export function pageOfSource(path: string, text: string): string {
   return `${settings}\n# ${path}\n\n${fence}${language} source:line-numbers\n${text}${fence}\n`;
 }
 
-const htmlOf = (path: string): string => pageOf(path).replace(/md$/, "html");
-
-/** The page and the `#anchor` of `to`, as a link from the page of the text `from`. */
-function addressOf(from: string, to: string): readonly [string, string] {
-  const [file = "", anchor] = to.split("#");
-  return [
-    posix.relative(posix.dirname(from), htmlOf(file)),
-    anchor === undefined ? "" : `#${anchor}`,
-  ];
-}
-
-/** The HTML at the address of the text `from`, which leads to `to`. It keeps a given anchor. */
-function redirectOf(from: string, to: string): string {
-  const [page, hash] = addressOf(from, to);
-  const go = `location.replace("${page}" + (location.hash || "${hash}"))`;
-  const link = `<a href="${page}${hash}">This page has moved.</a>`;
-  return `<!doctype html><title>Moved</title><link rel="icon" href="data:,"><script>${go}</script>${link}\n`;
-}
-
-/**
- * The files of the site that make old addresses work. A key of `moved` is a text that is gone, or
- * `TEXT#anchor` for a section that has left its text. `read` gives a built page.
- */
-export function redirectsOf(
-  moved: Readonly<Record<string, string>>,
-  read: (file: string) => string,
-): ReadonlyMap<string, string> {
-  const files = new Map<string, string>();
-  for (const [from, to] of Object.entries(moved)) {
-    const [path = "", anchor] = from.split("#");
-    const file = htmlOf(path);
-    if (anchor === undefined) {
-      files.set(file, redirectOf(path, to));
-      continue;
-    }
-    const go = `if (location.hash === "#${anchor}") location.replace("${addressOf(path, to).join("")}")`;
-    const page = files.get(file) ?? read(file);
-    files.set(file, page.replace("</head>", `<script>${go}</script></head>`));
-  }
-  return files;
-}
-
 /** Long lists, whose many words would bury the guides among the results of a search. */
 const UNSEARCHED = /^(?:api\/|spec\/|CHANGELOG|docs\/(?:scopes|seeded-bugs)\.md)/;
 
@@ -102,12 +60,6 @@ export interface Module {
   readonly source: string;
 }
 
-/** The reference leaves out deprecated names: `compat/kernel.ts` adds them to `kernel/index.ts`. */
-function withoutCompat(source: string): string {
-  if (source === "compat/fast-check.ts") return "simulator/fast-check.ts";
-  return source.replace(/^compat\/(.+)\.ts$/, "$1/index.ts");
-}
-
 /** The modules of a `package.json`. The package's own name is another name of the kernel. */
 export function modulesOf(packageJson: string): readonly Module[] {
   const { name, exports } = JSON.parse(packageJson);
@@ -115,7 +67,7 @@ export function modulesOf(packageJson: string): readonly Module[] {
     ([path, { "quorate-source": source }]) =>
       path === "." || source === undefined
         ? []
-        : [{ name: posix.join(name, path), source: withoutCompat(posix.normalize(source)) }],
+        : [{ name: posix.join(name, path), source: posix.normalize(source) }],
   );
 }
 

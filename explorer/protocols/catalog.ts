@@ -10,10 +10,6 @@ import {
   bounds as twoPhaseCommitBounds,
 } from "../../examples/protocols/two-phase-commit.ts";
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
-import {
-  normalizeBounds,
-  normalizeProtocol,
-} from "../../model-checker/protocol/deprecated-spellings.ts";
 import { boundsText } from "../../model-checker/protocol/format-bounds.ts";
 import type { Protocol, ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
 import {
@@ -149,11 +145,6 @@ export async function loadOwn(url: string): Promise<void> {
   const title = url.slice(url.lastIndexOf("/") + 1);
   const about =
     saved === undefined ? (recording ?? "Your protocol. What can go wrong?") : "Your saved run.";
-  const own = entry(
-    title,
-    about,
-    normalizeProtocol(protocol),
-    normalizeBounds(saved?.bounds ?? bounds),
-  );
+  const own = entry(title, about, protocol, saved?.bounds ?? bounds);
   all.set(OWN, { ...own, isRecording: recording !== undefined, ...(saved && { saved }) });
 }

@@ -1,7 +1,6 @@
 /** A run of a protocol, and its address: the run encoded as a URL fragment. */
 
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
-import { normalizeBounds } from "../../model-checker/protocol/deprecated-spellings.ts";
 import type { Visit } from "../../model-checker/protocol/evaluate-properties.ts";
 import { withOptionalDuplicates } from "../../model-checker/protocol/fair-network.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
@@ -105,7 +104,7 @@ function followed(name: string, trace: ProtocolTrace, keepsKeyOrder: boolean): P
   const { version, property, actions, again } = trace;
   const consumesMessages = version === 2;
   const run = initialRun(name, { consumesMessages, keepsKeyOrder }) as ProtocolRun;
-  const { network } = normalizeBounds(run.entry.bounds);
+  const { network } = run.entry.bounds;
   // If the network keeps each message, its deliveries are all alike.
   const keepsMessages = network === "unordered-duplicating" && !consumesMessages;
   const frames = [...run.frames];

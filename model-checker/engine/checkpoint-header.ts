@@ -5,9 +5,8 @@ import { encode, keyOf } from "../search/canonical.ts";
 import { type Checkpoint, CheckpointError } from "../search/checkpoint.ts";
 import type { Task } from "./task.ts";
 
-const VERSION = 2;
-/** Version 1 has no header. Its first block holds doubles, so its length is even. */
-const HEADER_LENGTH = 3;
+/** Raise it if a saved search would mean something else. Other versions are refused. */
+const VERSION = 3;
 
 /** A key of all that decides which states a search visits, once its local transitions are known. */
 export type SearchKey = readonly [low: number, high: number];
@@ -24,9 +23,7 @@ export function searchKeyOf(
       .subarray(0, length)
       .reduce((hash, it) => Math.imul(hash ^ (hash >>> 15) ^ it, 0x9e3779b1), 1),
   );
-  // Stored keys were computed with the field name `isKept`.
-  const { isDuplicating: isKept, ...others } = rules;
-  return keyOf(encode([{ ...others, isKept }, budgets, packets, tables, evaluator.titles]));
+  return keyOf(encode([rules, budgets, packets, tables, evaluator.titles]));
 }
 
 export function writeHeader(to: Checkpoint, key: SearchKey, evaluated: Int32Array): void {
@@ -35,25 +32,16 @@ export function writeHeader(to: Checkpoint, key: SearchKey, evaluated: Int32Arra
 }
 
 /**
- * The evaluated states (null in version 1), and the blocks after the header.
+ * The evaluated states.
  * @throws CheckpointError if the checkpoint is of another search.
  */
-export function readHeader(
-  from: Checkpoint,
-  key: SearchKey,
-): { readonly evaluated: Int32Array | null; readonly rest: Checkpoint } {
-  const first = from.read();
-  if (first.length !== HEADER_LENGTH) {
-    const unread = [first];
-    const read = (): typeof first => unread.pop() ?? from.read();
-    return { evaluated: null, rest: { isUsed: true, read, write: (block) => from.write(block) } };
-  }
-  const [version, ...kept] = first;
-  if (version !== VERSION) {
-    throw new CheckpointError(`the checkpoint has version ${version}, and this is ${VERSION}`);
+export function readHeader(from: Checkpoint, key: SearchKey): Int32Array {
+  const [version, ...kept] = from.read();
+  if (version !== VERSION || kept.length !== key.length) {
+    throw new CheckpointError("the checkpoint is of another release of quorate: delete it");
   }
   if (kept.join() !== key.join()) {
     throw new CheckpointError("the checkpoint is of another protocol or other options");
   }
-  return { evaluated: from.read(), rest: from };
+  return from.read();
 }

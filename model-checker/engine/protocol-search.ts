@@ -125,8 +125,6 @@ export class ProtocolSearch implements Searching {
   private key: SearchKey | null = null;
   /** A slice ends at this depth. */
   protected lastDepth = Number.POSITIVE_INFINITY;
-  /** Whether it resumed a checkpoint that lacks the evaluated states. */
-  trustsCheckpoint = false;
   /** Whether the quotient was given up because it is not invariant under the symmetry. */
   isQuotientAbandoned = false;
   /** Whether the quotient is searched. */
@@ -272,10 +270,7 @@ export class ProtocolSearch implements Searching {
     // The checkpoint includes all that this run has found so far.
     const search = new Search(this.task, this.store, this.evaluated);
     this.search = search;
-    const { evaluated, rest } = readHeader(from, key);
-    // The initial state is always evaluated, so an empty list means that nothing was recorded.
-    this.trustsCheckpoint = evaluated === null || evaluated.length === 0;
-    const keys = search.load(rest, this.trustsCheckpoint ? null : evaluated);
+    const keys = search.load(from, readHeader(from, key));
     if (threads === 1) search.adoptKeys(keys);
     else {
       this.coordinator ??= new Coordinator(this.task, threads);
@@ -291,7 +286,7 @@ export class ProtocolSearch implements Searching {
     if (checkpoint === null || key === null) return;
     const keys = coordinator?.isWorking ? await coordinator.releaseKeys() : search.releaseKeys();
     if (search.isViolated) return;
-    const evaluated = this.trustsCheckpoint ? undefined : this.evaluated?.rows.toArray();
+    const evaluated = this.evaluated?.rows.toArray();
     writeHeader(checkpoint, key, evaluated ?? new Int32Array(0));
     await search.save(checkpoint, keys);
   }

@@ -62,7 +62,7 @@ export class Search {
   private readonly first: Int32Array;
   private expanded = 0;
   private congested = 0;
-  private cutOffCounter: CutOffCounter | null;
+  private readonly cutOffCounter: CutOffCounter | null;
   private readonly evaluated: EvaluatedStates | null;
 
   /** `evaluated` records the states on which properties are evaluated. */
@@ -132,21 +132,19 @@ export class Search {
 
   /**
    * Resumes from a checkpoint of the same task, and returns the keys of the visited states. The
-   * properties are evaluated again on the `evaluated` states, if the checkpoint has them.
+   * properties are evaluated again on the `evaluated` states.
    */
-  load(from: Checkpoint, evaluated: Int32Array | null): Iterable<Block> {
+  load(from: Checkpoint, evaluated: Int32Array): Iterable<Block> {
     const [distinct, generated, depth, mostUnsent, expanded, digest, congested, ...cutOff] =
       readNumbers(from);
     if (digest !== this.task.moves.digest) {
       throw new CheckpointError("the checkpoint is of another protocol or other options");
     }
     Object.assign(this, { distinct, generated, depth, mostUnsent, expanded });
-    // A checkpoint of version 1 has no such counts, and a part of them would mislead.
-    if (congested === undefined) this.cutOffCounter = null;
     this.congested = congested ?? 0;
     this.cutOffCounter?.restore(cutOff);
     const { evaluator, auxiliary } = this.task.transitions;
-    const reevaluates = evaluated !== null && this.evaluated !== null;
+    const reevaluates = this.evaluated !== null;
     evaluator.remember(
       readNumbers(from).filter((seen) => !reevaluates || evaluator.isOverStep(seen)),
     );

@@ -1,6 +1,5 @@
 /** A check as one assertion, for any test runner. */
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
-import { normalizeBounds } from "../protocol/deprecated-spellings.ts";
 import { boundsText, counted } from "../protocol/format-bounds.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import { checkProtocol, type ProtocolResult } from "./check-protocol.ts";
@@ -30,9 +29,8 @@ export async function assertProtocol<P, M, I, F, H, V>(
 ): Promise<ProtocolResult<P, M, I, H>> {
   const result = await checkProtocol(protocol, bounds, options);
   const { violation, verdict, stoppedBy, distinct, unreached, notes } = result;
-  const normal = normalizeBounds(bounds);
   if (violation !== null) {
-    throw new ProtocolViolation(protocol as unknown as AnyProtocol, normal, violation);
+    throw new ProtocolViolation(protocol as unknown as AnyProtocol, bounds, violation);
   }
   const gaps =
     verdict === "limit"
@@ -40,5 +38,5 @@ export async function assertProtocol<P, M, I, F, H, V>(
       : [...result.gaps, ...unreached.map((name) => `the witness "${name}" is unreached`)];
   if (gaps.length === 0) return result;
   const head = `Incomplete: ${gaps.join("; and ")}, within these bounds:`;
-  throw new Error([head, `  ${boundsText(normal)}`, ...notes.map((it) => `${it}.`)].join("\n"));
+  throw new Error([head, `  ${boundsText(bounds)}`, ...notes.map((it) => `${it}.`)].join("\n"));
 }

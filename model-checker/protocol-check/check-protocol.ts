@@ -1,7 +1,6 @@
 /** The exhaustive check of any protocol. */
 
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
-import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
 import { OrderError } from "../protocol/plain-data.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import { mapSteps } from "../protocol/values/map-values.ts";
@@ -42,12 +41,11 @@ export type { ProtocolResult };
  */
 export async function checkProtocol<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
-  givenBounds: ProtocolBounds = {},
+  bounds: ProtocolBounds = {},
   options: ProtocolOptions = {},
 ): Promise<ProtocolResult<P, M, I, H>> {
   validateOptions(options);
-  const given = normalizeProtocol(protocol as unknown as AnyProtocol);
-  const bounds = normalizeBounds(givenBounds);
+  const given = protocol as unknown as AnyProtocol;
   validateProtocol(given, bounds);
   const hints: Hints = { current: () => null };
   let [hint, nextHint]: [string | null, number] = [null, HINT_SECONDS];

@@ -1,6 +1,5 @@
 /** The reference model as users get it: it also takes Sets, classes and changes in place. */
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
-import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
 import type { Visit } from "../protocol/evaluate-properties.ts";
 import { isCausedBy, NotPlainError } from "../protocol/plain-data.ts";
 import type { Protocol, ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
@@ -20,8 +19,8 @@ export function referenceModel<P, M, I, F, H, V>(
   bounds: ProtocolBounds,
   symmetry = true,
 ): Model<Visit<P, M, H>, ProtocolAction<M, I>> {
-  const given = normalizeProtocol(protocol as unknown as AnyProtocol);
-  if (!needsCopies(given, normalizeBounds(bounds))) return plainModel(protocol, bounds, symmetry);
+  const given = protocol as unknown as AnyProtocol;
+  if (!needsCopies(given, bounds)) return plainModel(protocol, bounds, symmetry);
   const { protocol: inner, pack, unpack } = new PackedProtocol(given);
   const model = plainModel(withCaughtAssertions(inner), bounds, symmetry);
   type AnyVisit = (typeof model.initial)[number];

@@ -1,7 +1,6 @@
 /** Takes the steps of a saved counterexample again, in the reference model. */
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
-import { normalizeBounds, normalizeProtocol } from "../protocol/deprecated-spellings.ts";
 import { evaluateProperties, type Visit } from "../protocol/evaluate-properties.ts";
 import { usesNetwork, withOptionalDuplicates } from "../protocol/fair-network.ts";
 import { actionText } from "../protocol/format-counterexample.ts";
@@ -88,14 +87,13 @@ export function followTrace(
   onCall: (what: string | null) => void = () => {},
   keepsKeyOrder = false,
 ): ReplayResult {
-  const { property, again } = trace;
-  const [normal, bounds] = [normalizeProtocol(given), normalizeBounds(trace.bounds)];
-  validateProtocol(normal, bounds);
-  const properties = (again === undefined ? normal.always : normal.eventually) ?? {};
+  const { property, again, bounds } = trace;
+  validateProtocol(given, bounds);
+  const properties = (again === undefined ? given.always : given.eventually) ?? {};
   if (!Object.hasOwn(properties, property) && !property.startsWith(THROWN)) {
     throw new ProtocolError(`the trace violates "${property}", but there is no such property`);
   }
-  const packed = new PackedProtocol(normal, keepsKeyOrder);
+  const packed = new PackedProtocol(given, keepsKeyOrder);
   const checked = new CheckedProtocol(withoutSymmetry(packed.protocol), bounds, { onCall });
   const [protocol, network] =
     trace.version === 2

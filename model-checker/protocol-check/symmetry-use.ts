@@ -1,7 +1,7 @@
 /** How much of a protocol's declared `symmetry` a search uses, and what its notes say of that. */
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
-import { orderCount, searchedSets, symmetrySets } from "../protocol/symmetry.ts";
+import { orderCount, searchedSets } from "../protocol/symmetry.ts";
 import type { ProtocolOptions } from "./options.ts";
 
 /** Begins every note that says that a search has used no symmetry. */
@@ -23,12 +23,10 @@ export interface SymmetryUse {
 export function symmetryUseOf(
   given: AnyProtocol,
   { byzantine }: ProtocolBounds,
-  { symmetry = true, checkpoint }: ProtocolOptions,
+  { symmetry = true }: ProtocolOptions,
 ): SymmetryUse {
   if (!symmetry || given.symmetry === undefined) return { protocol: given, notesFor: () => [] };
-  // A checkpoint of an earlier release holds its states under the larger group.
-  const setsOf = checkpoint === undefined ? searchedSets : symmetrySets;
-  const { groups, isSplit } = setsOf(given.symmetry, byzantine);
+  const { groups, isSplit } = searchedSets(given.symmetry, byzantine);
   return {
     protocol: isSplit ? { ...given, symmetry: groups } : given,
     notesFor(permutationCount) {

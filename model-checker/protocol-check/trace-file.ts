@@ -1,5 +1,4 @@
 /** A counterexample as JSON. It holds no states, so it still applies after a fix. */
-import { normalizeBounds } from "../protocol/deprecated-spellings.ts";
 import { ProtocolError } from "../protocol/plain-data.ts";
 import type { ProtocolAction, ProtocolBounds } from "../protocol/protocol.ts";
 import { mapPayload } from "../protocol/values/map-values.ts";
@@ -26,7 +25,7 @@ export function traceOf(
   { property, steps, again }: AnyViolation,
 ): ProtocolTrace {
   const actions = steps.map(({ action }) => mapPayload(action, packContent));
-  const isDuplicating = normalizeBounds(bounds).network === "unordered-duplicating";
+  const isDuplicating = bounds.network === "unordered-duplicating";
   const version = again !== undefined && isDuplicating ? 2 : 1;
   return { version, property, bounds, ...(again !== undefined && { again }), actions };
 }
@@ -40,6 +39,15 @@ export function isProtocolTrace(text: string): boolean {
   return text.trimStart().startsWith("{") && text.includes(`"${FORMAT}"`);
 }
 
+/** A saved trace has the bounds as its program spelt them, and 0.10.0 knew other spellings. */
+function inTodaysWords(saved: unknown): unknown {
+  if (!isObject(saved)) return saved;
+  const { liars, ...bounds }: Record<string, unknown> = saved;
+  if (bounds["network"] === "again") bounds["network"] = "unordered-duplicating";
+  if (bounds["network"] === "once") bounds["network"] = "unordered-non-duplicating";
+  return liars === undefined ? bounds : { ...bounds, byzantine: liars };
+}
+
 /** The caller validates the bounds. @throws ProtocolError if `text` is no trace. */
 export function parseProtocolTrace(text: string): ProtocolTrace {
   try {
@@ -49,7 +57,8 @@ export function parseProtocolTrace(text: string): ProtocolTrace {
     const { property, actions, again = 0 } = trace;
     const isAction = (it: unknown): boolean => isObject(it) && KINDS.includes(it["kind"]);
     const isWhole = typeof property === "string" && actions.every(isAction);
-    if (isWhole && Number.isInteger(again) && again >= 0 && again <= actions.length) return trace;
+    if (isWhole && Number.isInteger(again) && again >= 0 && again <= actions.length)
+      return { ...trace, bounds: inTodaysWords(trace.bounds) };
     throw new Error("it is damaged");
   } catch (error) {
     throw new ProtocolError(`this is not the text of a saved trace: ${(error as Error).message}`);

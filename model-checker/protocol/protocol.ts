@@ -119,8 +119,6 @@ export interface Protocol<
 
   /** Every message that `name` may send if it is Byzantine. It cannot forge the sender. */
   byzantineMessages?(name: string): readonly ByzantineMessage<Message>[];
-  /** @deprecated Use `byzantineMessages`. */
-  lies?(name: string): readonly ByzantineMessage<Message>[];
 
   /** A history variable, folded over the facts in `seen`. A null from `after` disables the step. */
   readonly history?: {
@@ -153,8 +151,6 @@ export interface Protocol<
    * within them count as one. Only permutations that fix the initial state are used.
    */
   readonly symmetry?: readonly (readonly string[])[];
-  /** @deprecated Use `symmetry`. */
-  readonly alike?: readonly (readonly string[])[];
 
   /**
    * Applies a permutation of names to `value`. Default: replaces every string and key that is a
@@ -173,15 +169,8 @@ export interface ProtocolBounds {
    *   equal messages are two messages.
    * - `unordered-duplicating`: a message may arrive many times, or never.
    * - `fifo`: between two processes, messages arrive in the order of sending.
-   *
-   * `once` and `again` are deprecated spellings of the first two.
    */
-  readonly network?:
-    | "unordered-non-duplicating"
-    | "unordered-duplicating"
-    | "fifo"
-    | "once"
-    | "again";
+  readonly network?: "unordered-non-duplicating" | "unordered-duplicating" | "fifo";
   /**
    * Whether equal messages in flight count as one, on `unordered-non-duplicating`: a set instead of
    * a multiset. It keeps retries finite, and hides each run in which both copies arrive.
@@ -205,8 +194,6 @@ export interface ProtocolBounds {
   readonly inputs?: Readonly<Record<string, number>>;
   /** The Byzantine processes: any of their `byzantineMessages` may arrive at any time. */
   readonly byzantine?: readonly string[];
-  /** @deprecated Use `byzantine`. */
-  readonly liars?: readonly string[];
 }
 
 /** A message on its way. */

@@ -5,7 +5,6 @@
 
 import { encode, textOf } from "../search/canonical.ts";
 import type { Model } from "../search/reference-search.ts";
-import { normalizeBounds, normalizeProtocol } from "./deprecated-spellings.ts";
 import { evaluateProperties, type ProtocolState, type Visit } from "./evaluate-properties.ts";
 import { ProtocolError } from "./plain-data.ts";
 import type {
@@ -51,12 +50,11 @@ export function crashStep<P, M, I, F>(name: string, before: P, next: P): TakenSt
  * symmetry sets. For `isForLiveness`, see `hasLossSteps`.
  */
 export function referenceModel<P, M, I, F, H, V>(
-  givenProtocol: Protocol<P, M, I, F, H, V>,
-  givenBounds: ProtocolBounds,
+  protocol: Protocol<P, M, I, F, H, V>,
+  bounds: ProtocolBounds,
   symmetry = true,
   isForLiveness = false,
 ): Model<Visit<P, M, H>, ProtocolAction<M, I>> {
-  const [protocol, bounds] = [normalizeProtocol(givenProtocol), normalizeBounds(givenBounds)];
   const { byzantine = [], network = "unordered-non-duplicating" } = bounds;
   const honest = Object.keys(protocol.processes).filter((name) => !byzantine.includes(name));
   const texts = symmetriesOf(protocol, bounds, symmetry).map((names) =>

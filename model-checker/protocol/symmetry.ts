@@ -41,7 +41,7 @@ export function orderCount(sets: SymmetrySets): number {
  * The symmetry sets without the `fixed` names. Sets with too many permutations are split: a
  * subgroup merges fewer states, and is as sound.
  */
-export function symmetrySets(
+function symmetrySets(
   symmetry: SymmetrySets,
   fixed: readonly string[] = [],
   { most, afterSplit }: GroupLimits = WIDEST,
@@ -56,7 +56,7 @@ export function symmetrySets(
   return { groups, isSplit };
 }
 
-/** As `symmetrySets`, for a search that stores nothing and so is free to use a smaller group. */
+/** As `symmetrySets`, with a group that is small enough to be worth searching. */
 export function searchedSets(
   symmetry: SymmetrySets,
   fixed: readonly string[] = [],

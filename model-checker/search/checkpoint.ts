@@ -8,11 +8,6 @@ export interface Checkpoint {
   read(): Int32Array<ArrayBuffer>;
   /** The first call begins a new list. */
   write(block: Int32Array): void;
-  /**
-   * Called if the saved search does not fit. Returns true if it was discarded, so that the search
-   * starts over: its states were those of an earlier release's kernel.
-   */
-  discard?(): boolean;
 }
 
 /** A search cannot be saved, or a checkpoint cannot be resumed. */

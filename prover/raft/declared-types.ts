@@ -15,8 +15,6 @@ export const ROOT = fileURLToPath(new URL(".", import.meta.resolve("quorate/pack
 const PROVED = ["kernel", "host", "state-machine"];
 /** Types that are not compared, because the code makes their values and the cases check them. */
 const OUTPUTS = ["State", "PersistEffect", "HostState"];
-/** Earlier releases declare one member of this union in its place. That offers callers less. */
-const [UNION, MEMBER] = ["TextMachineOptions", "StateMachine"];
 
 const TOKEN = /\/\/.*|\/\*[\s\S]*?\*\/|"[^"\n]*"|'[^'\n]*'|\w+|\S/g;
 /** A space or a comment between two words. */
@@ -96,7 +94,7 @@ function demandSameTypes(copy: Sources, file: string, callee: string): void {
     const known = ours.find((it) => it.name === name);
     if (known === undefined || OUTPUTS.includes(known.name)) continue;
     const text = textOf(ours, known.name);
-    if (![text, text.replace(UNION, MEMBER)].includes(textOf(theirs, known.name)))
+    if (text !== textOf(theirs, known.name))
       refuse(`a declaration of ${name} other than that of this package's ${known.path}`);
     for (const word of known.words) if (/^[A-Z]/.test(word)) reached.add(word);
   }

@@ -140,7 +140,7 @@ const ONCE: MemberOptions = { waitMs: 0, mayShareAddress: true };
 
 /**
  * Adds a learner, or moves a member. The state machine's book gets both addresses too: clients need
- * the URL, and servers of 0.3.0 know their peers from nowhere else.
+ * the URL.
  */
 export const enter = Effect.fnUntraced(function* (
   server: ApiContext["server"],

@@ -2,7 +2,6 @@
  * The operations of the HTTP API, version 1: one table. The server dispatches by it, the client
  * makes its requests from it, and `document.ts` describes it to others. It imports no server.
  */
-import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import { Int, String as Text } from "effect/Schema";
 
@@ -98,8 +97,8 @@ const configuration = { voters: Names, outgoingVoters: Names, learners: Names };
 /** A server at one moment: see `Status` of the server. */
 const Status = Schema.Struct({
   id: Text,
-  /** The release that it runs; absent from servers older than 0.1.0. */
-  version: optional(Text),
+  /** The release that it runs. */
+  version: Text,
   role: Schema.Literals(["follower", "pre-candidate", "candidate", "leader", "stopped"]),
   term: Int,
   leader: Leader,
@@ -113,17 +112,16 @@ const Status = Schema.Struct({
   data: optional(Schema.Struct({ bytes: Int, maxBytes: Int })),
   configuration: Schema.Struct(configuration),
   /**
-   * The server is no member any more since this entry; null if it is, or does not know. The first
-   * release does not send it.
+   * The server is no member any more since this entry; null if it is, or does not know.
    */
-  removedAt: Schema.NullOr(Int).pipe(Schema.withDecodingDefaultKey(Effect.succeed(null))),
+  removedAt: Schema.NullOr(Int),
   /** The id that its cluster got at its bootstrap, restore or upgrade; absent if it has none. */
   clusterId: optional(Text),
   /** Why the server does not participate although it runs; absent if it does. */
   trouble: optional(Text),
   /** What is wrong and needs an operator, although the server serves; absent if nothing is. */
   alarms: optional(Schema.Array(Text)),
-  /** The protections that the server lacks, as beside an old member; absent if it has all. */
+  /** The protections that the server lacks; absent if it has all. */
   protectionsOff: optional(
     Schema.Array(Schema.Struct({ protection: Text, cause: Text, risk: Text })),
   ),

@@ -12,7 +12,6 @@ import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
 import { socketFields } from "../../shell/interfaces/error-fields.ts";
 import type { Membership } from "../../shell/interfaces/server.ts";
-import type { Durations } from "../../shell/metrics/exposition.ts";
 import { validatePem, validateReplacement } from "../../shell/transport/certificates.ts";
 import type { PeerRequests } from "../../shell/transport/index.ts";
 import { isLoopback } from "../../shell/transport/options.ts";
@@ -93,8 +92,6 @@ export interface ApiOptions {
   readonly keyValueLimits?: ApiContext["keyValueLimits"];
   /** Addresses of servers that are not in the cluster's address book, or not yet. */
   readonly knownAddresses?: ApiContext["knownAddresses"];
-  /** @deprecated Use `knownAddresses`. */
-  readonly places?: ApiContext["knownAddresses"];
   /** The recent log events of this server. */
   readonly events?: ApiContext["events"];
   /** Asks other servers. Without it, only the leader takes writes. */
@@ -108,8 +105,6 @@ export interface ApiOptions {
   readonly handoverMs?: number;
   /** The disk space that the server's storage uses. */
   readonly disk?: ApiContext["disk"];
-  /** @deprecated It has no effect: the server times its writes itself. */
-  readonly writes?: Durations;
   /** When the first certificate of the server expires, in milliseconds. */
   readonly expiry?: ApiContext["expiry"];
 }
@@ -224,7 +219,7 @@ function dispatchOf(
       ),
       Effect.forkScoped,
     );
-    const knownAddresses = options.knownAddresses ?? options.places ?? new Map();
+    const knownAddresses = options.knownAddresses ?? new Map();
     const advertised = function* (): Generator<string> {
       const { addresses } = Effect.runSync(server.stale);
       for (const { client } of [...addresses.values(), ...knownAddresses.values()]) yield client;

@@ -12,7 +12,7 @@ import type { Outgoing, Progress, Send } from "./send.ts";
 const MAX_COMMANDS = 64;
 /** Even if JSON escapes each of these characters, a batch stays below the default body limit. */
 const MAX_CHARS = 1 << 17;
-/** So long a server that has refused a batch gets single writes. Then it may be upgraded. */
+/** So long a server that has refused a batch gets single writes. Its limit may change. */
 const PAUSE_MS = 60_000;
 
 interface Write {
@@ -93,7 +93,7 @@ export function inBatches(send: Send): Send {
 
   function answer(url: string, writes: readonly Write[], attempt: Attempt): void {
     const { kind } = verdictOf(attempt);
-    // An older server or leader, a smaller body limit, or a proxy that knows only other routes.
+    // A smaller body limit, or a proxy that knows only other routes.
     const status = attempt.kind === "answer" ? attempt.status : 0;
     if (kind !== "again" && status >= 400 && status < 500) {
       pausedUntil.set(url, performance.now() + PAUSE_MS);

@@ -210,7 +210,6 @@ type Members = AnswerTo<Cluster["members"]>;
  * a current answer. If none has one, it returns `first`, marked as stale.
  */
 function currentMembers(first: Members, send: Send, options: ClientOptions): Outcome<Members> {
-  // Servers before release 0.6.0 never say `isStale`.
   if (!first.isStale && first.voters.length > 0) return Effect.succeed(first);
   const stale = { ...first, isStale: true };
   const { endpoints, retry = true, deadline = 10_000, attemptTimeout = 3000 } = options;

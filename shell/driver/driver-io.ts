@@ -27,7 +27,6 @@ import type { Restored } from "../outcomes/apply-entry.ts";
 import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
 import type { Digested } from "../replica/checkpoints.ts";
 import type { MonitorHost } from "../replica/monitor.ts";
-import type { RecorderHost } from "../replica/recorder.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { ServerRequest } from "./requests.ts";
 import type { SnapshotPolicy } from "./snapshot-policy.ts";
@@ -80,7 +79,7 @@ export type MachineInput<S> =
     }
   /** The answer to `Pacing.nextSlice`. */
   | { readonly kind: "slice" }
-  /** A peer's replica reports; null if it runs a release that sends no reports. */
+  /** A peer's replica reports; null if its transport has no `report`. */
   | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport | null }
   /** The digest that `Digesting.begin` has begun is made. */
   | { readonly kind: "digested"; readonly digested: Digested };
@@ -171,9 +170,7 @@ export interface Pacing {
 }
 
 /** What a replica needs to keep a ledger with the others. */
-export interface Reporting<S>
-  extends Pick<MonitorHost<S>, "send" | "digesting">,
-    Pick<RecorderHost, "mayMeetEarlierReleases" | "keepsPlainSnapshots"> {}
+export type Reporting<S> = Pick<MonitorHost<S>, "send" | "digesting">;
 
 /** For each protection, the reason why it is off; null or absent if it is on. */
 export type Causes = { readonly [P in Protection]?: string | null };

@@ -10,11 +10,9 @@ import {
   isMember,
   isVoter,
   type LogIndex,
-  otherMembers,
   type ServerId,
   step,
 } from "../../kernel/index.ts";
-import { isLaterId } from "../participation/names.ts";
 import type { Monitor } from "../replica/monitor.ts";
 import type { Shared } from "./shared.ts";
 
@@ -55,8 +53,6 @@ export class Fitness<S, R> {
     if (id === this.#shared.options.config.id || !this.#reports(id)) return null;
     const { health = "sound", confirmed = 0 } = this.#monitor.heard(id)?.report ?? {};
     if (health !== "sound") return `the state machine of ${id} has stopped or diverged`;
-    if (this.isTooOld(id))
-      return `${id} must run release 0.5.0 or a later one, because a name has returned`;
     if (this.differs(id))
       return `the state of ${id} differs from the leader's, so one of them runs the wrong code`;
     const needed = this.#neededBy(id);
@@ -92,12 +88,6 @@ export class Fitness<S, R> {
     const { state, io } = this.#shared;
     if (matchIndex >= baseIndex(state.log) || !this.answers(id)) return null;
     return io.transferFailures?.get(id) ?? null;
-  }
-
-  isTooOld(id: ServerId): boolean {
-    const { state, options } = this.#shared;
-    const hasReturns = otherMembers(configurationOf(state), id).some(isLaterId);
-    return hasReturns && options.admission?.refusesLaterIds(id) === true;
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Lists the protections that are off on this server, and logs each of them once. */
 import type { Protection, ProtectionOff } from "../interfaces/server.ts";
-import { type Judge, judgeIn } from "../outcomes/ledger.ts";
+import { judgeIn } from "../outcomes/ledger.ts";
 import type { Digesting } from "../replica/checkpoints.ts";
 import type { Applier } from "./applier.ts";
 import type { Causes, SetUp } from "./driver-io.ts";
@@ -38,22 +38,19 @@ export class Protections<S, R> {
     const { setUp, admission, reporting, machine, disk } = this.#shared.options;
     if (setUp === undefined) return [];
     const { judge, replica, monitor } = this.#applier;
-    const { rules } = judge.recorder;
     const { hasSessions } = replica.settings;
-    const openings = rules.openings ?? this.#lackOfLeader(() => true);
+    const openings = judge.recorder.whyNoOpenings ?? this.#lackOfLeader();
     const found: Causes = {
       identity: admission?.whyUnchecked ?? null,
-      "recorded-failures": rules.verdicts ?? openings,
+      "recorded-failures": openings,
       "state-comparison":
         whyNoComparison(openings, reporting?.digesting ?? null, setUp) ??
         (monitor.isComparedWithNobody ? INCOMPARABLE : null),
       "machine-version": machine.version ? openings : null,
       "sessions-check": hasSessions ? openings : null,
-      "any-response": hasSessions
-        ? (rules.anyResponse ?? this.#lackOfLeader((it) => it.anyResponse))
-        : null,
-      "stack-margin": rules.stackMargin ?? this.#lackOfLeader((it) => it.hasStackMargin),
-      "strict-sql": disk ? (rules.strictSql ?? this.#lackOfLeader((it) => it.isStrict)) : null,
+      "any-response": hasSessions ? openings : null,
+      "stack-margin": openings,
+      "strict-sql": disk ? openings : null,
     };
     return (Object.keys(RISKS) as Protection[]).flatMap((protection) => {
       const cause = setUp.causes[protection] ?? found[protection];
@@ -62,19 +59,15 @@ export class Protections<S, R> {
     });
   }
 
-  /**
-   * The cause, if another leader has run commands without a rule that `hasRule` finds in its
-   * opening. That leader may have other options, another transport or an earlier release.
-   */
-  #lackOfLeader(hasRule: (judge: Judge) => boolean | undefined): string | null {
+  /** The cause, if another leader has run commands without an opening. */
+  #lackOfLeader(): string | null {
     const { state, options } = this.#shared;
     const { replica, monitor } = this.#applier;
     const { currentTerm: term, leaderId } = state;
     const isKnown = monitor.lastCommandTerm === term && replica.state.unknownTerm !== term;
     if (!isKnown || leaderId === null || leaderId === options.config.id) return null;
-    const judge = judgeIn(replica.at.ledger, term);
-    if (judge !== undefined && hasRule(judge)) return null;
-    return `the leader ${leaderId} runs without it: see its status, or upgrade it`;
+    if (judgeIn(replica.at.ledger, term) !== undefined) return null;
+    return `the leader ${leaderId} runs without it: see its status`;
   }
 
   /** Logs each protection that has gone off, has another cause, or is back. */

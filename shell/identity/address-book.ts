@@ -73,7 +73,7 @@ export class AddressBook {
   /**
    * Whether `id` must be given an address before it becomes a member. That is demanded only once
    * some member's address comes from the log alone. A program that configures all addresses may
-   * have been written for an earlier release, and call `setPeers` after the change.
+   * call `setPeers` after the change.
    */
   lacks(id: ServerId): boolean {
     const reliesOnLog = [...this.#replicated.keys()].some(

@@ -14,7 +14,6 @@ export interface AdmissionOptions extends Omit<AdmissionHost, "store" | "own" | 
   readonly durable: Durable;
   /** The bytes of the durable snapshot, if there is one. */
   readonly data: Uint8Array | null;
-  readonly isRecordHarmless: boolean;
   /** Called if the identity cannot be stored. The server must then stop. */
   readonly fail: (error: unknown) => void;
 }
@@ -32,9 +31,6 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
   const { durable, data, ...host } = options;
   const { id, peerRegistry } = host;
   const { identity } = peerRegistry;
-  // A server without an identity sees none of its peers either. It must not take them all for the
-  // first releases, and refuse them once its log has a record.
-  const isRecordHarmless = host.isRecordHarmless || identity === undefined;
   // A user's registry may be an instance of a class, whose methods need their `this`.
   const own = peerRegistry.own.bind(peerRegistry);
   const isRemoved = peerRegistry.isRemoved.bind(peerRegistry);
@@ -50,7 +46,7 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
   const isRestored = data !== null && !hasWritten(own()) && identity !== undefined;
   const controller = new AdmissionController(
     { ...host, own, isRemoved, store: identity ?? volatileStore() },
-    { id, bootstrapMembers, bootstrapHash, isAlone, isRecordHarmless },
+    { id, bootstrapMembers, bootstrapHash, isAlone, hasIdentity: identity !== undefined },
     isRestored ? fingerprint(JSON.stringify([voters, lastIndex, lastTerm]), data) : null,
   );
   peerRegistry.forgetRemoval?.(strangersIn(durable));
@@ -63,9 +59,8 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     }
   };
   const { credentials, admits, refusedPermanently, watch, connected, ownId } = controller;
-  // A transport or a storage that was written for an earlier release uses these members. With them,
-  // this server behaves towards its peers as that release did.
-  const earlier: AdmissionSetup["receiver"] = {
+  // A transport uses these members if it gets no `admission`, or does not know it.
+  const plain: AdmissionSetup["receiver"] = {
     peerRegistry: {
       own,
       isRemoved,
@@ -79,9 +74,9 @@ export function setUpAdmission(options: AdmissionOptions): AdmissionSetup {
     welcomed: (peer) => void meet(peer, {}, true),
     onExcluded: (message) => host.exclude({ code: "wrong-directory", message }),
   };
-  if (identity === undefined) return { controller, receiver: earlier };
+  if (identity === undefined) return { controller, receiver: plain };
   const admission = { credentials, meet, admits, refusedPermanently, watch, connected, ownId };
-  return { controller, receiver: { ...earlier, admission } };
+  return { controller, receiver: { ...plain, admission } };
 }
 
 function fingerprint(text: string, data: Uint8Array = new Uint8Array()): string {

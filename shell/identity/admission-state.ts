@@ -20,8 +20,8 @@ export interface Admission {
    * `stored.excluded` lasts only until the server restarts or gets a new id.
    */
   readonly excluded: string | null;
-  /** Its state machine ignores identity records, so peers of earlier releases may get them. */
-  readonly isRecordHarmless: boolean;
+  /** Its storage keeps an identity. A server without one sees none of its peers either. */
+  readonly hasIdentity: boolean;
   /** The fingerprint of its bootstrap members; "" if there are none. */
   readonly bootstrapHash: string;
   /** The latest configuration of its kernel. */
@@ -60,8 +60,8 @@ export interface Admission {
 export interface Peer extends Credentials {
   readonly id: ServerId;
   /**
-   * The peer has accepted a connection from this server. An earlier release gives no other sign
-   * that it admits this server.
+   * The peer has accepted a connection from this server. One without an identity gives no other
+   * sign that it admits this server.
    */
   readonly hasWelcomed?: boolean;
   /** These credentials may be of a run that has ended, and whose successor was met already. */

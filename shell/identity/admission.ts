@@ -54,7 +54,7 @@ const DURABLE = [
   "configuredFrom",
 ] as const;
 
-export interface Start extends Pick<Admission, "id" | "data" | "stored" | "isRecordHarmless"> {
+export interface Start extends Pick<Admission, "id" | "data" | "stored" | "hasIdentity"> {
   /**
    * The voters with which this server's directory was made, sorted. Empty if this server is not one
    * of them.
@@ -237,7 +237,7 @@ export function afterRecord(self: Admission, record: ClusterIdentity): Admission
   return cluster === self.stored.cluster ? self : { ...self, stored: { ...self.stored, cluster } };
 }
 
-/** The state after a peer that runs an earlier release has refused this server permanently. */
+/** The state after a peer that shows no identity has refused this server permanently. */
 export function afterFinalRefusal(self: Admission, why: string): Admission {
   // Such a peer trusts the first directory that it sees under a name, which may be the wrong one.
   // So its refusal excludes this server only if this server has no data.
@@ -276,14 +276,6 @@ export function exclusionOf(self: Pick<Admission, "id" | "excluded" | "stored">)
     return { code: stored.accusers ? "old-copy" : "wrong-directory", message: excluded };
   const message = `${excluded}; if ${id} has its latest data, start all other voters; ${RESTORE}`;
   return { code: "waiting-for-members", message };
-}
-
-/**
- * Whether a release from before identity records would compute a different state from this server's
- * log, because it would apply those records as commands.
- */
-export function needsThisRelease({ stored, isRecordHarmless }: Admission): boolean {
-  return stored.backup !== undefined || (stored.cluster?.isLogged === true && !isRecordHarmless);
 }
 
 /**
@@ -386,10 +378,10 @@ function detectForeignPeer(self: Admission, peer: Peer): Diagnosis | null {
   const { id, stored, blank } = self;
   const { identity } = peer;
   if (identity === undefined) {
-    if (!needsThisRelease(self)) return null;
-    const what = `${peer.id} runs a release that cannot apply the log of ${id}: upgrade it`;
-    const message = `${what}. If it is up to date, its own storage or transport lacks an identity`;
-    return { code: "wrong-release", message };
+    if (!self.hasIdentity || (stored.backup === undefined && !stored.cluster?.isLogged))
+      return null;
+    const message = `the storage or the transport of ${peer.id} shows no identity, unlike ${id}`;
+    return { code: "settings-differ", message };
   }
   if (blank !== null) {
     const differ =

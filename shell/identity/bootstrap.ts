@@ -42,9 +42,9 @@ interface BootstrapPeer {
   readonly data?: DataIdentity;
   /**
    * - `blank`: it has the same bootstrap members. `promised`: it has also promised this run's id.
-   * - `earlier`: it runs an earlier release, which chooses no id.
+   * - `unchecked`: it shows no identity, and so chooses no id.
    */
-  readonly phase: "blank" | "promised" | "earlier" | "none";
+  readonly phase: "blank" | "promised" | "unchecked" | "none";
   /**
    * The id of the peer's cluster, if the peer has bound this server's name to this server's new
    * directory: see `rebinding.ts`.
@@ -120,7 +120,7 @@ export function awaitedMembers(
 
 /**
  * The state after `peer` has gone. Its promise no longer counts, because it may come back with
- * another directory. Earlier releases say who they are only once, so they are not forgotten.
+ * another directory. A peer without an identity says who it is only once, so it is not forgotten.
  */
 export function afterDeparture(blank: Blank, peer: ServerId): Blank {
   const met = valueFor(blank.met, peer);
@@ -159,11 +159,11 @@ function withPromise(stored: StoredIdentity, id: string): StoredIdentity {
 function bootstrapPeerOf({ data: own, blank }: Server, peer: Peer): BootstrapPeer {
   const { data, identity, hasWelcomed = false } = peer;
   if (identity === undefined) {
-    // The peer runs an earlier release. Its hello and its welcome come on two connections, in
+    // The peer shows no identity. Its hello and its welcome come on two connections, in
     // either order, so keep what the other one has shown.
     const before = valueFor(blank.met, peer.id);
     if (hasWelcomed) return { phase: "none", ...before, hasWelcomed };
-    return { ...(data && { data }), phase: "earlier", hasWelcomed: before?.hasWelcomed ?? false };
+    return { ...(data && { data }), phase: "unchecked", hasWelcomed: before?.hasWelcomed ?? false };
   }
   const known = data && { data };
   if (identity.founding === blank.bootstrapHash) {
@@ -171,12 +171,12 @@ function bootstrapPeerOf({ data: own, blank }: Server, peer: Peer): BootstrapPee
     return { ...known, phase, hasWelcomed: false };
   }
   const goesOnWithoutId = !identity.cluster && identity.seen?.directory === own.directory;
-  return { ...known, phase: goesOnWithoutId ? "earlier" : "none", hasWelcomed: goesOnWithoutId };
+  return { ...known, phase: goesOnWithoutId ? "unchecked" : "none", hasWelcomed: goesOnWithoutId };
 }
 
 function isReady(member: BootstrapPeer | undefined): boolean {
   if (member === undefined || member.phase === "none") return false;
-  return member.phase !== "earlier" || member.hasWelcomed;
+  return member.phase !== "unchecked" || member.hasWelcomed;
 }
 
 /** Ends the bootstrap if all other bootstrap members have agreed. */
@@ -186,8 +186,8 @@ function decided({ id, data, stored, blank }: Server): Outcome {
   const areAllReady = others.every((other) => isReady(valueFor(blank.met, other)));
   if (blank.bootstrapMembers.length === 0 || !areAllReady) return { stored, blank };
   const all = met.flatMap(([name, it]) => (it.data ? [[name, it.data] as const] : []));
-  if (met.some(([, { phase }]) => phase === "earlier")) {
-    // The cluster gets its id when its last server is upgraded.
+  if (met.some(([, { phase }]) => phase === "unchecked")) {
+    // The cluster gets its id when all its servers show an identity.
     return { stored: { peers: { ...Object.fromEntries(all), ...stored.peers } }, blank: null };
   }
   const isDecided =
@@ -200,7 +200,7 @@ function decided({ id, data, stored, blank }: Server): Outcome {
 
 function joined({ stored, blank }: Server, peer: Peer): Outcome {
   const { identity, hasWelcomed } = peer;
-  // A peer of an earlier release does not say whether this server is a member. But it connects only
+  // A peer without an identity does not say whether this server is a member. But it connects only
   // to servers whose addresses it was given, so its own connection counts as an invitation.
   const own = { peers: stored.peers, ...(blank.isTooLate && { isAdded: true }) };
   if (identity === undefined) return hasWelcomed ? { stored, blank } : { stored: own, blank: null };

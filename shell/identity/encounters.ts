@@ -36,10 +36,10 @@ const ALARM_MS = 10_000;
 export class Encounters {
   readonly #now: () => number;
   /**
-   * The peers that were admitted at their last meeting, except blank ones. "earlier" stands for a
-   * peer whose release presents no identity.
+   * The peers that were admitted at their last meeting, except blank ones. "unchecked" stands for a
+   * peer whose storage or transport presents no identity.
    */
-  readonly #admitted = new Map<ServerId, Admitted | "earlier">();
+  readonly #admitted = new Map<ServerId, Admitted | "unchecked">();
   readonly #refused = new Map<ServerId, Refused>();
   readonly #metAt = new Map<ServerId, number>();
   /** When a server that waits for a new id last answered for each id. */
@@ -75,7 +75,7 @@ export class Encounters {
     // stray copy that goes on dialling.
     if (refused?.run === data?.run || !this.#connections.has(id)) this.#refused.delete(id);
     if (identity?.founding !== undefined) this.#admitted.delete(id);
-    else if (identity === undefined || data === undefined) this.#admitted.set(id, "earlier");
+    else if (identity === undefined || data === undefined) this.#admitted.set(id, "unchecked");
     else {
       const { cluster, removedAt } = identity;
       const since = this.present(id)?.since ?? at;
@@ -116,8 +116,8 @@ export class Encounters {
     return !this.#isRecent(this.#metAt.get(id) ?? 0, MAX_AGE_MS);
   }
 
-  runsEarlierRelease(id: ServerId): boolean {
-    return this.#admitted.get(id) === "earlier";
+  showsNoIdentity(id: ServerId): boolean {
+    return this.#admitted.get(id) === "unchecked";
   }
 
   /** Whether there is no dispute about `id`: it was admitted, or is known to have lost data. */

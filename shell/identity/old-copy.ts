@@ -113,7 +113,7 @@ function hasRunOnSinceFork({ data, stored }: Admission, mark: DataIdentity): boo
 function isRealOwner(accuser: DataIdentity, data: DataIdentity, { identity }: Peer): boolean {
   if (accuser.directory !== data.directory || descendsFrom(data, accuser)) return false;
   // Delayed credentials from before the accuser's run would pass the test above too. So the peer
-  // must disown that run by name, which those cannot do. An earlier release disowns no runs.
+  // must disown that run by name, which those cannot do. A run without a lineage disowns none.
   return data.earlier === undefined || identity?.disowns === accuser.run;
 }
 

@@ -47,8 +47,7 @@ function rebound(self: Admission, cluster: ClusterIdentity, peer: Peer): Cluster
   const knowsOfTerm =
     self.hasTerm || hasWritten(self.data) || Object.keys(self.stored.peers).length > 0;
   const isFounder = self.bootstrapHash !== "" && identity?.founding === self.bootstrapHash;
-  // A peer without a lineage may run an earlier release, so it is not bound anew: such a release
-  // would participate as soon as one member had admitted it, without waiting for all.
+  // A peer whose run could not be recorded has no lineage, and is not bound anew.
   if (knowsOfTerm || !isFounder || peer.hasTwin || data?.earlier === undefined) return null;
   const old = valueFor(cluster.incarnations, id);
   if (old === undefined || old === data.directory || !isOpenTo(cluster, id)) return null;

@@ -23,7 +23,7 @@ export interface DataIdentity {
   readonly writes: number;
   /** The runs on this directory just before this one, oldest first. Earlier releases have none. */
   readonly earlier?: readonly RunStart[];
-  /** This run can talk to a server whose name has returned. Absent before release 0.5.0. */
+  /** This run can talk to a server whose name has returned. Only 0.10.0 still reads this. */
   readonly takesLaterIds?: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface ClusterIdentity {
   readonly id: string;
   /** The incarnation of each member. From the first term on, a name is bound once. */
   readonly incarnations: Readonly<Record<ServerId, string>>;
-  /** The log holds identity records, which an earlier release would take for commands. */
+  /** The log holds identity records. */
   readonly isLogged: boolean;
   /** The first incarnation of each bootstrap member that got another before the first term. */
   readonly replaced?: Readonly<Record<ServerId, string>>;
@@ -114,13 +114,13 @@ export interface Introduction
   readonly isMember: boolean;
   /** The same, as a voter. */
   readonly isVoter?: boolean;
-  /** The fingerprint of its voters, if they are not in doubt. Releases up to 0.2.0 send none. */
+  /** The fingerprint of its voters, if they are not in doubt. */
   readonly votersHash?: string;
   /** The index of a committed configuration that lacks the receiver, which was a member before. */
   readonly removedAt?: LogIndex;
 }
 
-/** What a peer presents. Earlier releases send no `identity`, and the first no `data`. */
+/** What a peer presents. Its own storage or transport may give it neither. */
 export interface Credentials {
   readonly data?: DataIdentity;
   readonly identity?: Introduction;

@@ -35,7 +35,7 @@ export type LogFunction = (
 /** The maximum length of a line, which may quote untrusted input. */
 const MAX_TEXT = 2000;
 
-const SHOWN_WARNINGS = /^(?:certificate-|shared-object|heap|protection-off|old-member)/;
+const SHOWN_WARNINGS = /^(?:certificate-|shared-object|heap|protection-off)/;
 
 /** Without a logger, only errors and a few warnings appear, as process warnings. */
 export const processLogger: Logger = {

@@ -111,7 +111,7 @@ export interface PeerStatus {
   readonly hasDiverged?: true;
 }
 
-/** A safeguard of the full server that a set-up, an option or an old member can switch off. */
+/** A safeguard of the full server that a set-up or an option can switch off. */
 export type Protection =
   | "identity"
   | "quarantine"

@@ -60,13 +60,11 @@ export interface IdentityStore {
   readonly read: () => StoredIdentity;
   /** With `mustBeDurable` it returns after the fsync, or throws `StorageError`. */
   readonly write: (identity: StoredIdentity, mustBeDurable: boolean) => void;
-  /** Makes earlier releases refuse this storage: they would misread its log. */
-  readonly lockOutEarlierReleases?: () => void;
 }
 
 /** The incarnations of the peers. It keeps a peer that has lost its data from rejoining. */
 export interface PeerRegistry {
-  /** Without it the server gets no cluster id, and peers treat it as one of an earlier release. */
+  /** Without it the server gets no cluster id, and shows its peers no identity. */
   readonly identity?: IdentityStore;
   readonly own: () => DataIdentity;
   /** Why `peer`, which has this data, must not participate; null if it may. */
@@ -142,12 +140,8 @@ export class Storage extends Context.Service<
     /** Without it, an unused snapshot stays until the log begins after it. */
     readonly snapshotFiles?: SnapshotFiles;
     readonly peerRegistry?: PeerRegistry;
-    /** @deprecated Use `peerRegistry`. */
-    readonly acquaintances?: PeerRegistry;
     /** Keeps any server from starting on this storage until an operator has examined it. */
     readonly quarantine?: (why: string) => Effect.Effect<void, StorageError>;
-    /** @deprecated Use `quarantine`. */
-    readonly condemn?: (why: string) => Effect.Effect<void, StorageError>;
   }
 >()("quorate/shell/driver/services/Storage") {}
 
@@ -186,7 +180,7 @@ export interface PeerAdmission {
   ) => PeerRefusal | null;
   /** Whether a connection on which `peer` last presented these credentials may stay open. */
   readonly admits: (peer: ServerId, credentials: Credentials) => boolean;
-  /** A peer of an earlier release refuses this server permanently. */
+  /** A peer that shows no identity refuses this server permanently. */
   readonly refusedPermanently: (why: string) => void;
   /** `watcher` is called when credentials or admissions may have changed. */
   readonly watch: (watcher: () => void) => void;
@@ -209,20 +203,14 @@ export interface Receiver {
   readonly hint?: (peer: ServerId, isUp: boolean) => void;
   /** A transport that uses it needs neither `peerRegistry.meet`, `onExcluded` nor `welcomed`. */
   readonly admission?: PeerAdmission;
-  /** Takes the report of a peer's replica. Null: the peer runs a release that sends none. */
+  /** Takes the report of a peer's replica. Null: the transport of the peer has no `report`. */
   readonly reported?: (peer: ServerId, report: ReplicaReport | null) => void;
   readonly peerRegistry?: PeerRegistry;
-  /** @deprecated Use `peerRegistry`. */
-  readonly acquaintances?: PeerRegistry;
   readonly timeouts?: ElectionTimeouts;
   /** Logs peers that are lost or found, and connections that were refused. */
   readonly log?: LogFunction;
-  /** @deprecated Use `log`. */
-  readonly tell?: LogFunction;
   /** A peer refuses this server permanently: it must not participate any more. */
   readonly onExcluded?: (why: string) => void;
-  /** @deprecated Use `onExcluded`. */
-  readonly outcast?: (why: string) => void;
   /** A peer accepts this server with the data that it has. */
   readonly welcomed?: (peer: ServerId) => void;
   /**

@@ -1,8 +1,7 @@
 /**
  * Ledger records: the log entries by which a leader fixes the outcomes of commands, the machine's
  * version, and the entries at which replicas hash their states. The state machine never sees them.
- * Each has the form of an identity record that binds nobody, so that a release which knows identity
- * records but no ledger skips it.
+ * Each has the form of an identity record that binds nobody.
  */
 import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { ServerSessions } from "../../state-machine/server-sessions.ts";

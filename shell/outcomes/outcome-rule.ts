@@ -25,15 +25,10 @@ import { rangeOf, type Verdicts } from "./verdicts.ts";
 export interface Leadership {
   readonly term: Term;
   readonly isOwn: boolean;
-  /** False if that leader is known to record no outcomes, as one of an earlier release. */
+  /** False if that leader is known to record no outcomes: its transport has no `report`. */
   readonly canJudge: boolean;
   /** The last entry that a peer is known to have applied. */
   readonly appliedByPeers: LogIndex;
-  /**
-   * A member is known to run a release before 0.5.0, which fails a command by the `ResponseRule`
-   * `exact-json`. The leader must then fail it too, or that member would stop.
-   */
-  readonly needsExactResponses?: boolean;
 }
 
 /** What the rule reads of a replica. */

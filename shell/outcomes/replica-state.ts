@@ -22,8 +22,8 @@ export interface ReplicaSettings extends SessionSettings {
   /** A hash of the text of `apply`. */
   readonly source: string;
   /**
-   * A snapshot without a ledger may be of a term that has a judge, because snapshots may be written
-   * in the plain format that earlier releases read.
+   * A snapshot without a ledger may be of a term that has a judge, because releases up to 0.10.0
+   * could write snapshots without it.
    */
   readonly mayLackLedger?: boolean;
   /** A machine on disk promises that a command that throws leaves its stored index unchanged. */

@@ -177,8 +177,7 @@ export class Replica<S, R> {
     if (state.held.length > 0) this.#detachLastHeld();
     const standing = this.#standing(entry, leadership);
     const isKnownFailure = standing === "failed";
-    const isExact = isFirstJudge && standing === "open" && leadership.needsExactResponses === true;
-    const rule = isExact ? "exact-json" : this.#responseRule(entry, standing);
+    const rule = this.#responseRule(entry, standing);
     const apply = (): Step<S, R> => withResponseRule(rule, () => this.#apply(before, entry));
     const step = isKnownFailure
       ? this.#repeatFailure(before, entry)

@@ -11,7 +11,6 @@ import {
   Refused,
   type RequestError,
 } from "../interfaces/server.ts";
-import { tagOfMessage } from "../participation/codes.ts";
 
 export type EncodedAnswer = { readonly response: string } | { readonly failure: unknown };
 
@@ -57,10 +56,7 @@ export function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect
   try {
     const read = isResponse(answer) ? answer : decodeAnswer(answer);
     if ("response" in read) return cloneIn(Buffer.from(read.response, "base64"), leaderId);
-    if (read.failure._tag !== "OutcomeUnknown") return Effect.fail(read.failure);
-    // A leader of 0.4.0 sends its code only at the end of the message.
-    const { message, code = tagOfMessage(message) } = read.failure;
-    return Effect.fail(new OutcomeUnknown({ message, code }));
+    return Effect.fail(read.failure);
   } catch (error) {
     return unreadable(error, leaderId);
   }

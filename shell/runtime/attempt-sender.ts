@@ -12,7 +12,7 @@ import { OutcomeUnknown, type RequestError } from "../interfaces/server.ts";
 import { nameOf } from "../participation/names.ts";
 import type { AttemptParts, AttemptTaker } from "./attempt-taker.ts";
 import { batchesOf, CALLS, isKept, type Reply, replyOf } from "./batch-format.ts";
-import { type Call, type Ended, errorOf } from "./call.ts";
+import type { Call, Ended } from "./call.ts";
 import { RETRY_MS } from "./forwarding.ts";
 
 export interface Attempt<R> {
@@ -23,15 +23,6 @@ export interface Attempt<R> {
   readonly onReply: (reply: Ended<Reply<R>>) => void;
 }
 
-/** A leader cannot change its release within its term. */
-interface Leader {
-  readonly id: ServerId;
-  readonly term: number;
-  /** Up to 0.5.0, a leader refuses a batch without effect. */
-  refusesBatches: boolean;
-  openBatches: number;
-}
-
 function tell<R>({ call, onReply }: Attempt<R>, reply: Ended<Reply<R>>): void {
   if (call.isOpen) onReply(reply);
 }
@@ -40,7 +31,6 @@ export class AttemptSender<R> {
   readonly #parts: AttemptParts<R>;
   readonly #taker: AttemptTaker<R>;
   readonly #outbox: Attempt<R>[] = [];
-  #leader: Leader | null = null;
   /** Or a batch would see the `AsyncLocalStorage` of whichever caller came first. */
   readonly #flushAsServer = AsyncResource.bind(() => this.#flush());
 
@@ -51,16 +41,9 @@ export class AttemptSender<R> {
 
   /** `route` is the present one. If it names nobody to ask, this server proposes or refuses. */
   send(attempt: Attempt<R>, route: Route): void {
-    if (this.#outbox.length === 0 && this.#leaderOf(route) === null) this.#takeHere(attempt);
+    if (this.#outbox.length === 0 && this.#parts.calls.leaderToAsk(route) === null)
+      this.#takeHere(attempt);
     else if (this.#outbox.push(attempt) === 1) setImmediate(this.#flushAsServer);
-  }
-
-  #leaderOf(route: Route): Leader | null {
-    const id = this.#parts.calls.leaderToAsk(route);
-    if (id === null) return null;
-    if (this.#leader?.id !== id || this.#leader.term !== route.term)
-      this.#leader = { id, term: route.term, refusesBatches: false, openBatches: 0 };
-    return this.#leader;
   }
 
   #takeHere(attempt: Attempt<R>): void {
@@ -68,34 +51,24 @@ export class AttemptSender<R> {
   }
 
   #flush(): void {
-    const leader = this.#leaderOf(this.#parts.route());
-    // Those batches will come back, and their attempts must not be overtaken.
-    if (leader?.refusesBatches && leader.openBatches > 0) return;
+    const { calls, route, maxMessageBytes } = this.#parts;
+    const leaderId = calls.leaderToAsk(route());
     const attempts = this.#outbox.splice(0).filter(({ call }) => call.isOpen);
-    if (leader === null) for (const it of attempts) this.#takeHere(it);
-    else if (leader.refusesBatches) for (const it of attempts) this.#sendSingly(leader, it);
-    else
-      for (const it of batchesOf(attempts, this.#parts.maxMessageBytes()))
-        this.#sendBatch(leader, it);
+    if (leaderId === null) for (const it of attempts) this.#takeHere(it);
+    else for (const it of batchesOf(attempts, maxMessageBytes())) this.#sendBatch(leaderId, it);
   }
 
-  #sendBatch(leader: Leader, batch: readonly Attempt<R>[]): void {
+  #sendBatch(leaderId: ServerId, batch: readonly Attempt<R>[]): void {
     const headers = batch.map(({ header }) => header);
     const commands = batch.map(({ call }) => call.command);
-    const request = this.#parts.calls.ask(leader.id, CALLS.batch, { headers, commands });
-    leader.openBatches++;
+    const request = this.#parts.calls.ask(leaderId, CALLS.batch, { headers, commands });
     this.#fork(batch, request).addObserver((answer) => {
-      const error = errorOf(answer);
-      if (Exit.isSuccess(answer)) this.#distribute(leader, batch, answer.value);
-      else if (error?._tag === "Refused" && error.reason === "malformed") {
-        leader.refusesBatches = true;
-        for (const it of batch) this.#sendSingly(leader, it);
-      } else for (const it of batch) tell(it, Exit.failCause(answer.cause));
-      if (--leader.openBatches === 0 && leader.refusesBatches) this.#flush();
+      if (Exit.isSuccess(answer)) this.#distribute(leaderId, batch, answer.value);
+      else for (const it of batch) tell(it, Exit.failCause(answer.cause));
     });
   }
 
-  #distribute({ id }: Leader, batch: readonly Attempt<R>[], answer: unknown): void {
+  #distribute(id: ServerId, batch: readonly Attempt<R>[], answer: unknown): void {
     // With a reply too few or too many, nobody knows whose the others are.
     const replies: unknown[] =
       Array.isArray(answer) && answer.length === batch.length ? answer : [];
@@ -118,17 +91,6 @@ export class AttemptSender<R> {
         return Effect.fail(new OutcomeUnknown({ message }));
       },
     });
-  }
-
-  #sendSingly({ id }: Leader, attempt: Attempt<R>): void {
-    const { calls, route } = this.#parts;
-    const { header, call } = attempt;
-    const { command } = call;
-    const request =
-      header === null
-        ? Effect.map(calls.askToPropose<R>(id, command), (response) => ({ response }))
-        : calls.ask<Reply<R>>(id, CALLS.single, { from: route().id, header, command });
-    this.#await(attempt, request);
   }
 
   #await(attempt: Attempt<R>, request: Effect.Effect<Reply<R>, RequestError>): void {

@@ -52,10 +52,6 @@ export class AttemptTaker<R> {
     this.#parts = parts;
     parts.calls.define(CALLS.batch, (argument) => this.#takeBatch(Object(argument)));
     parts.calls.define(CALLS.kept, (ticket) => Effect.sync(() => this.#release(ticket)));
-    parts.calls.define(CALLS.single, (argument) => {
-      const { header, command } = Object(argument);
-      return Effect.callback<Reply<R>, RequestError>((it) => this.#take(header, command, it));
-    });
   }
 
   /** For a call that has its place in this server's `CallQueue`. */

@@ -19,8 +19,8 @@ import {
 import { type Call, type Ended, errorOf } from "./call.ts";
 import { isExactAsJson } from "./plain-response.ts";
 
-/** Names among the `LeaderCalls`. Servers up to 0.5.0 know only `single`. */
-export const CALLS = { batch: "attempts", kept: "kept-reply", single: "session" } as const;
+/** Names among the `LeaderCalls`. */
+export const CALLS = { batch: "attempts", kept: "kept-reply" } as const;
 
 /**
  * Only a session gets the two words. `applied`: the command has run, and the caller must take the

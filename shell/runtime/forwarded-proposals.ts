@@ -26,7 +26,7 @@ export function forwardingProposals<S, R>(
   { route, run, calls, queue, sender, fits }: ForwardingParts<R>,
   handoverMs: number,
 ): InnerServer<S, R> {
-  calls.serveProposals(server.propose);
+  calls.serveProposals();
   const submit = submitOf(server.propose);
 
   const attempt = (call: Call<R>, ms: number): void => {

@@ -17,7 +17,6 @@ import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { DriverIo, Input, Restoring } from "../driver/driver-io.ts";
 import { copyOf, directWrites, needNoCopies } from "../interfaces/copies.ts";
-import { memberOf } from "../interfaces/deprecated-members.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, throttled } from "../interfaces/log.ts";
 import {
@@ -91,7 +90,7 @@ export function driverIoOf<S, R>(
     transferFailures,
     lostFile: () => storage.lostFile?.() ?? null,
     isReadingFor: (peer) => reads.has(peer),
-    quarantine: (why) => run(Effect.ignore(memberOf(storage, "quarantine")?.(why) ?? Effect.void)),
+    quarantine: (why) => run(Effect.ignore(storage.quarantine?.(why) ?? Effect.void)),
     send: (message) => transport.send(needNoCopies.has(transport.send) ? message : copyOf(message)),
     write: (write, isLeader) => beginWrite(runtime, storage, write, isLeader),
     saveSnapshot: (snapshot, parts, preamble) => {
@@ -268,7 +267,7 @@ export function serverMachineOf<S, R>(
   }
   const stored = new StoredHost(given as StoredMachine<R, S>, storage, runtime);
   const owner = (): string =>
-    ownerName(id, storage.owner?.cluster, memberOf(storage, "peerRegistry")?.own().directory);
+    ownerName(id, storage.owner?.cluster, storage.peerRegistry?.own().directory);
   return { machine: stored.replica.machine, stored, open: (...it) => stored.open(owner(), ...it) };
 }
 

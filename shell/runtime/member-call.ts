@@ -18,9 +18,8 @@ export interface Lag extends Pick<Refused, "reason" | "detail"> {
   readonly matchIndex: number;
   readonly lastIndex: number;
   readonly takesSnapshot: boolean;
-  /** Leaders before release 0.5.0 send none of these. */
-  readonly appliedIndex?: number;
-  readonly hasDiverged?: boolean;
+  readonly appliedIndex: number;
+  readonly hasDiverged: boolean;
   /** Neither this call nor an unfinished return has made it a learner. */
   readonly isUnchanged?: boolean;
 }
@@ -119,7 +118,7 @@ function withLag({ change }: MemberCall, state: CallState, lag: Lag, now: number
     ...state,
     stage: change.kind === "promote" ? state.stage : "added",
     learner: flawIn(lag) ? { mode: "unfit", stored } : learner,
-    progress: progressTo(stored + (lag.appliedIndex ?? 0)),
+    progress: progressTo(stored + lag.appliedIndex),
     answeredAt: now,
   };
 }

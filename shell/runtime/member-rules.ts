@@ -112,20 +112,12 @@ export function withIds<S, R>(
 }
 
 /** Why the name of `id` cannot return now; null if it can. */
-function returnErrorOf<S, R>(
-  { driver }: MembershipParts<S, R>,
-  id: ServerId,
-  members: Configuration,
-): string | null {
-  const { admission, route } = driver;
-  if (admission === undefined || admission.refusesLaterIds(route.id))
+function returnErrorOf<S, R>({ driver }: MembershipParts<S, R>, id: ServerId): string | null {
+  const { admission } = driver;
+  if (!admission?.takesLaterIds)
     return `${id} was a member before: with this storage and transport, use another name`;
-  const earlier = memberIds(members).filter(
-    (it) => nameOf(it) !== nameOf(id) && admission.refusesLaterIds(it),
-  );
-  if (earlier.length === 0 && admission.clusterId !== undefined) return null;
-  const advice = `upgrade ${earlier.join(", ") || "them"}, or use another name`;
-  return `${id} can return only if all members run release 0.5.0 or a later one: ${advice}`;
+  if (admission.clusterId !== undefined) return null;
+  return `${id} can return only once all members have run together: use another name`;
 }
 
 /** Why `members` cannot be changed in this way; null if they can be, or have been. */
@@ -151,7 +143,7 @@ export function conflictOf<S, R>(
   if (id === undefined) return null;
   const isReturn = kind === "replace" && old === undefined;
   const needsLaterId = isReturn || (isLaterId(id) && !isMember(members, id));
-  const error = needsLaterId ? returnErrorOf(parts, id, members) : null;
+  const error = needsLaterId ? returnErrorOf(parts, id) : null;
   if (error !== null) return error;
   if (!isMember(members, id)) {
     if (kind === "promote" || kind === "move" || isAdded) return `${id} is not a member`;

@@ -194,14 +194,9 @@ const lagOf = Effect.fnUntraced(function* <S, R>(
   const peer = peers.find((it) => it.id === id);
   const { matchIndex = 0, appliedIndex = 0 } = peer ?? {};
   const takesSnapshot = peer !== undefined && driver.requests.timeouts.takesSnapshot(peer);
-  // No entry that it applies can make up for its release.
-  const isTooOld = driver.fitness.isTooOld(id);
-  const applied = isTooOld ? {} : { appliedIndex };
-  const progress = { matchIndex, ...applied, lastIndex, takesSnapshot, hasDiverged };
-  const why =
-    hasDiverged || isTooOld
-      ? driver.fitness.flawOf(id)
-      : driver.fitness.snapshotFailureOf(id, matchIndex);
+  const progress = { matchIndex, appliedIndex, lastIndex, takesSnapshot, hasDiverged };
+  const { fitness } = driver;
+  const why = hasDiverged ? fitness.flawOf(id) : fitness.snapshotFailureOf(id, matchIndex);
   if (why !== null) return { reason: "not-caught-up", detail: nameOf(why), ...progress };
   return { reason, ...(detail && { detail: nameOf(detail) }), ...progress };
 });
@@ -272,9 +267,6 @@ function replicate<S, R>(
   id: ServerId,
   address: string,
 ): Effect.Effect<unknown, RequestError> {
-  if (driver.mayMisreadRecords) {
-    return refused("not-ready", driver.route, "all members must run release 0.2.0 or a later one");
-  }
   const configured = memberIds(members)
     .filter((it) => book.replicated(it) === undefined)
     .map((it) => [it, book.addressOf(it) ?? ""] as const)

@@ -2,7 +2,6 @@
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { SetUp } from "../driver/driver-io.ts";
-import { memberOf } from "../interfaces/deprecated-members.ts";
 import { UNNEEDED } from "../interfaces/internals.ts";
 import type { Protection } from "../interfaces/server.ts";
 import type { Storage, Transport } from "../interfaces/services.ts";
@@ -25,7 +24,7 @@ export function setUpOf(
   const declined: Protection[] = [];
   const causes: { [P in Protection]?: string | null } = {
     identity: whyNoIdentity(storage, transport),
-    quarantine: memberOf(storage, "quarantine") ? null : "the storage has no `quarantine`",
+    quarantine: storage.quarantine ? null : "the storage has no `quarantine`",
     "machine-version": isVersionValid ? null : "it is no whole number from 0",
   };
   if (digest === false) {
@@ -46,7 +45,7 @@ function whyNoIdentity(
   storage: Storage["Service"],
   { introduces }: Transport["Service"],
 ): string | null {
-  const registry = memberOf(storage, "peerRegistry");
+  const registry = storage.peerRegistry;
   if (registry === undefined) return "the storage has no `peerRegistry`";
   if (registry.identity === undefined) return "the storage's `peerRegistry` has no `identity`";
   return introduces === true ? null : "the transport does not show peers this server's identity";

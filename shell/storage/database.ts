@@ -27,7 +27,7 @@ import type { MetaRow } from "./records.ts";
  */
 export type DatabaseFormat = 1 | 2 | 3;
 
-/** A flag that is added to the format: the log needs a release that knows identity records. */
+/** Releases up to 0.10.0 may add this flag to the format. */
 const HAS_IDENTITY_RECORDS = 256;
 /** "Quor": marks a database of this program. */
 const APPLICATION = 0x51756f72;
@@ -191,14 +191,13 @@ export function initialize(locked: LockedDatabase, meta: MetaRow): void {
       id INTEGER PRIMARY KEY CHECK (id = 1), record TEXT NOT NULL, checksum TEXT NOT NULL
     ) STRICT;
   `);
-  setFormat(database, 3, meta);
+  setMeta(database, meta);
   commit(locked);
 }
 
-/** Stores the format and its meta record, within the transaction of the caller. */
-export function setFormat(database: DatabaseSync, format: DatabaseFormat, meta: MetaRow): void {
-  const flags = Number(pragma(database, "user_version")) & HAS_IDENTITY_RECORDS;
-  database.exec(`PRAGMA user_version = ${format + flags}`);
+/** Stores today's format and its meta record, within the transaction of the caller. */
+export function setMeta(database: DatabaseSync, meta: MetaRow): void {
+  database.exec("PRAGMA user_version = 3");
   const record = JSON.stringify(meta);
   database.prepare("REPLACE INTO meta VALUES (1, ?, ?)").run(record, checksumOf(`meta\n${record}`));
 }
@@ -226,13 +225,6 @@ export function formatOf(database: DatabaseSync): DatabaseFormat {
 
 function pragma(database: DatabaseSync, name: string): unknown {
   return Object.values(database.prepare(`PRAGMA ${name}`).get() ?? {})[0];
-}
-
-/** Makes releases that know no identity records refuse the database. */
-export function flagIdentityRecords(database: DatabaseSync): void {
-  const flagged = formatOf(database) + HAS_IDENTITY_RECORDS;
-  if (pragma(database, "user_version") !== flagged)
-    database.exec(`PRAGMA user_version = ${flagged}`);
 }
 
 export function isBlank(database: DatabaseSync): boolean {

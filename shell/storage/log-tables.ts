@@ -1,15 +1,14 @@
 /**
- * The log in the formats of earlier releases: a table of the database. A server only reads these,
- * to convert them, and only a migration writes them. The checksums of the rows form a chain that
+ * The log in the formats of earlier releases: a table of the database. They are only read, to
+ * convert them. The checksums of the rows form a chain that
  * ends in the meta record, so an old or foreign row fits nowhere.
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { Entry, LogIndex, Payload } from "../../kernel/index.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
-import { decodeBlock, encodeBlock } from "../interfaces/entry-block.ts";
-import type { DatabaseFormat } from "./database.ts";
+import { decodeBlock } from "../interfaces/entry-block.ts";
 import { fail, REPLACE } from "./errors.ts";
-import { type Meta, type MetaRow, ownerOf, partsOf } from "./records.ts";
+import { type Meta, type MetaRow, ownerOf } from "./records.ts";
 
 interface Row {
   readonly entries: readonly Entry[];
@@ -20,13 +19,10 @@ type Refuse = (what: string) => never;
 
 interface LogTable {
   readonly name: string;
-  readonly columns: string;
   /** Selects the rows that end after an index, in order. */
   readonly after: string;
   /** Checks a row that must hold the entry at `index`. `previous` is null for the first row. */
   read(found: object, index: LogIndex, previous: string | null, meta: MetaRow, no: Refuse): Row;
-  /** Inserts the rows of `entries` after the checksum `start`, and returns the last checksum. */
-  write(database: DatabaseSync, entries: readonly Entry[], start: string, meta: Meta): string;
 }
 
 interface EntryRow {
@@ -41,11 +37,6 @@ function chained(meta: Meta, previous: string | undefined, row: EntryRow): strin
   return checksumOf(`entry ${ownerOf(meta)} ${previous} ${index} ${term} ${kind}\n${body}`);
 }
 
-function bodyOf(payload: Payload): string {
-  if (payload.kind === "command") return payload.command;
-  return payload.kind === "configuration" ? JSON.stringify(payload.configuration) : "";
-}
-
 function payloadOf({ kind, body }: EntryRow): Payload {
   if (kind === "command") return { kind, command: body };
   return kind === "no-op" ? { kind } : { kind: "configuration", configuration: JSON.parse(body) };
@@ -54,8 +45,6 @@ function payloadOf({ kind, body }: EntryRow): Payload {
 /** Format 1: a row for each entry. */
 const ENTRIES: LogTable = {
   name: "entries",
-  columns: `"index" INTEGER PRIMARY KEY, term INTEGER NOT NULL, kind TEXT NOT NULL,
-      body TEXT NOT NULL, checksum TEXT NOT NULL`,
   // As bytes, because Node 22 and early releases of 24 end a text at its first U+0000.
   after: `SELECT "index", term, kind, CAST(body AS BLOB) AS bytes, checksum
     FROM entries WHERE "index" > ? ORDER BY "index"`,
@@ -67,22 +56,11 @@ const ENTRIES: LogTable = {
     if (row.checksum !== checksum) no("the entry's checksum does not match");
     return { entries: [{ index, term: row.term, payload: payloadOf(row) }], checksum };
   },
-  write(database, entries, start, meta) {
-    const insert = database.prepare("INSERT INTO entries VALUES (?, ?, ?, ?, ?)");
-    let checksum = start;
-    for (const { index, term, payload } of entries) {
-      const row = { index, term, kind: payload.kind, body: bodyOf(payload) };
-      checksum = chained(meta, checksum, row);
-      insert.run(index, term, row.kind, row.body, checksum);
-    }
-    return checksum;
-  },
 };
 
 /** Format 2: a row for each block of entries. The first block may begin before the log. */
 const BLOCKS: LogTable = {
   name: "blocks",
-  columns: "last INTEGER PRIMARY KEY, checksum TEXT NOT NULL, body BLOB NOT NULL",
   after: "SELECT * FROM blocks WHERE last > ? ORDER BY last",
   read(found, index, previous, _meta, no) {
     const { last, checksum, body } = found as { last: number; checksum: string; body: Uint8Array };
@@ -93,16 +71,6 @@ const BLOCKS: LogTable = {
     if (first + entries.length - 1 !== last) no("the block is out of place");
     if (previous !== null && label !== previous) no("the block does not follow the one before");
     return { entries: entries.slice(index - first), checksum };
-  },
-  write(database, all, start) {
-    const insert = database.prepare("INSERT INTO blocks VALUES (?, ?, ?)");
-    let checksum = start;
-    for (const entries of partsOf(all)) {
-      const body = encodeBlock({ label: checksum, entries });
-      checksum = checksumOf(body);
-      insert.run((entries.at(-1) as Entry).index, checksum, body);
-    }
-    return checksum;
   },
 };
 
@@ -135,41 +103,6 @@ export function* entriesOfTable(
   if (last !== meta.lastIndex || (previous !== null && previous !== meta.lastChecksum)) {
     refuse(last, `the log ends here, but should end with another entry at ${meta.lastIndex}`);
   }
-}
-
-/** Writes a log into a new table, within the transaction of the caller. Returns its meta record. */
-export function writeTable(
-  database: DatabaseSync,
-  format: 1 | 2,
-  meta: Meta,
-  entries: readonly Entry[],
-): MetaRow {
-  const { name, columns, write } = TABLES[format];
-  database.exec(`CREATE TABLE ${name} (${columns}) STRICT`);
-  const baseChecksum = checksumOf(`chain\n${ownerOf(meta)}`);
-  return { ...meta, baseChecksum, lastChecksum: write(database, entries, baseChecksum, meta) };
-}
-
-/** SQLite's page, and the bounds of a row's share of it: `sqlite.org/fileformat.html`, §1.6. */
-const PAGE = { bytes: 4096, usable: 4088, leastOfRow: 489, mostOfRow: 4061 } as const;
-/** What an entry takes beside its body, in a row of its own and in a block. */
-const OVERHEAD = { row: 46, block: 16 } as const;
-
-/** About how many bytes `entries` take in `format`. */
-export function bytesInFormat(entries: readonly Entry[], format: DatabaseFormat): number {
-  const bodies = entries.map(({ payload }) => Buffer.byteLength(bodyOf(payload)));
-  if (format !== 1) return bodies.reduce((sum, it) => sum + it + OVERHEAD.block, 0);
-  let [pages, free] = [0, 0];
-  for (const body of bodies) {
-    const length = body + OVERHEAD.row;
-    const overflowPages = Math.ceil((length - PAGE.mostOfRow) / PAGE.usable);
-    const rest = Math.max(length - overflowPages * PAGE.usable, Math.min(length, PAGE.leastOfRow));
-    // A row that does not fit begins a new page.
-    if (rest > free) [pages, free] = [pages + 1, PAGE.usable];
-    pages += overflowPages;
-    free -= rest;
-  }
-  return pages * PAGE.bytes;
 }
 
 export function dropTable(database: DatabaseSync, format: 1 | 2): void {

@@ -1,7 +1,6 @@
 /**
  * The file `peers.json`: the incarnation of a data directory, its cluster's identity, and the peer
- * registry. Format 2 adds fields to the first, which had no number. Earlier releases keep the
- * fields that they do not know. Format 3 locks them out of a cluster in which a name has returned.
+ * registry. Each format only adds fields to the one before. The first had no number.
  */
 
 import { randomUUID } from "node:crypto";
@@ -23,7 +22,6 @@ import { unlessThrows } from "../interfaces/error-message.ts";
 import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
 import { replaceAdvice } from "../participation/messages.ts";
-import { isLaterId } from "../participation/names.ts";
 import { advise, fail, OTHER_RELEASE, withErrorContext } from "./errors.ts";
 import { openNew, replaceFile, syncPath } from "./files.ts";
 
@@ -125,8 +123,7 @@ class IdentityFile {
 }
 
 function lineOf(contents: Contents): string {
-  const ids = [contents.id ?? "", ...Object.keys(contents.cluster?.incarnations ?? {})];
-  const text = JSON.stringify({ ...contents, format: ids.some(isLaterId) ? FORMAT : 2 });
+  const text = JSON.stringify({ ...contents, format: FORMAT });
   return `${checksumOf(text)} ${text}\n`;
 }
 
@@ -137,7 +134,6 @@ function lineOf(contents: Contents): string {
 export function openPeerRegistry(
   directory: string,
   writes: () => number,
-  lockOutEarlierReleases: () => void = () => {},
   whenRecovered = (record: () => void): void => record(),
 ): Required<PeerRegistry> & { readonly close: () => void } {
   const file = new IdentityFile(directory);
@@ -154,7 +150,6 @@ export function openPeerRegistry(
     unlessThrows(recordRun);
   });
   const identity: IdentityStore = {
-    lockOutEarlierReleases,
     read: () => {
       const { format, directory, removed, runs, ...stored } = file.contents;
       return stored;

@@ -5,7 +5,6 @@ import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
 import { abortable } from "../interfaces/abortable.ts";
 import { directWrites } from "../interfaces/copies.ts";
-import { withAliases } from "../interfaces/deprecated-members.ts";
 import { Storage, StorageError } from "../interfaces/services.ts";
 import { ScheduleRecovery, withStartCheck } from "../interfaces/starting.ts";
 import { checkUnlocked } from "./database.ts";
@@ -62,31 +61,29 @@ export function openStorage(
 function openAt(directory: () => string, options: StorageOptions): ReturnType<typeof openStorage> {
   const open = attemptAt(directory, (it) => Store.lock({ ...options, directory: it }));
   const close = (store: Store): Effect.Effect<void> => Effect.sync(() => store.close());
-  return Effect.map(Effect.acquireRelease(open, close), (store) =>
-    withAliases<Storage["Service"]>({
-      owner: { cluster: options.cluster, server: options.server },
-      diskUsage: () => diskUsage(store.directory),
-      lostFile: () => store.lostFile(),
-      load: loadOf(store),
-      write: writeOf(store),
-      saveSnapshot: (snapshot, chunks) =>
-        abortable((signal) => store.saveSnapshot(snapshot, chunks, signal), failure),
-      readSnapshot: (snapshot) => abortable(() => store.readSnapshot(snapshot), failure),
-      snapshotStreams: {
-        folder: snapshotsFolder(store.directory),
-        save: (snapshot, chunks) =>
-          abortable((signal) => store.replaceSnapshot(snapshot, chunks, signal), failure),
-        open: (snapshot) =>
-          Effect.acquireRelease(
-            abortable(() => store.openSnapshot(snapshot), failure),
-            (file) => Effect.promise(() => file[Symbol.asyncDispose]()),
-          ),
-      },
-      snapshotFiles: store.snapshotFiles,
-      peerRegistry: store.peerRegistry,
-      quarantine: (why) => attempt(store.directory, () => store.quarantine(why)),
-    }),
-  );
+  return Effect.map(Effect.acquireRelease(open, close), (store): Storage["Service"] => ({
+    owner: { cluster: options.cluster, server: options.server },
+    diskUsage: () => diskUsage(store.directory),
+    lostFile: () => store.lostFile(),
+    load: loadOf(store),
+    write: writeOf(store),
+    saveSnapshot: (snapshot, chunks) =>
+      abortable((signal) => store.saveSnapshot(snapshot, chunks, signal), failure),
+    readSnapshot: (snapshot) => abortable(() => store.readSnapshot(snapshot), failure),
+    snapshotStreams: {
+      folder: snapshotsFolder(store.directory),
+      save: (snapshot, chunks) =>
+        abortable((signal) => store.replaceSnapshot(snapshot, chunks, signal), failure),
+      open: (snapshot) =>
+        Effect.acquireRelease(
+          abortable(() => store.openSnapshot(snapshot), failure),
+          (file) => Effect.promise(() => file[Symbol.asyncDispose]()),
+        ),
+    },
+    snapshotFiles: store.snapshotFiles,
+    peerRegistry: store.peerRegistry,
+    quarantine: (why) => attempt(store.directory, () => store.quarantine(why)),
+  }));
 }
 
 /** The layer of `openStorage`. */

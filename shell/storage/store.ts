@@ -21,7 +21,6 @@ import { type SnapshotFiles, StorageError } from "../interfaces/services.ts";
 import {
   checkDatabase,
   databasePath,
-  flagIdentityRecords,
   formatOf,
   initialize,
   isBlank,
@@ -207,10 +206,6 @@ export class Store {
     this.peerRegistry = openPeerRegistry(
       directory,
       () => this.#meta.sequence,
-      () => {
-        this.recover();
-        this.#guarded(() => flagIdentityRecords(locked.database));
-      },
       (record) => {
         if (this.#writers === null) this.#recordRun = record;
         else record();
@@ -249,10 +244,9 @@ export class Store {
       settleDatabase(this.#locked, directory);
       return this.#found as Replayed;
     }
-    rewrite(this.#locked, directory, 3, this.#found as FoundLog);
+    rewrite(this.#locked, directory, this.#found as FoundLog);
     const what = `has converted its log in ${directory} from format ${from} to 3`;
-    const back = "convert it back before a rollback to 0.3.0 or earlier";
-    report?.("info", "converted", `${what}; ${back}`, { from, to: 3 });
+    report?.("info", "converted", what, { from, to: 3 });
     return replay(database, directory) as Replayed;
   }
 

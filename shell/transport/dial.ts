@@ -9,6 +9,7 @@ import type * as Scope from "effect/Scope";
 import type { ServerId } from "../../kernel/index.ts";
 import { TransportError } from "../interfaces/services.ts";
 import { isCode } from "../participation/codes.ts";
+import { TOO_OLD } from "../replica/peer-release.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, FrameReader, frame, PREAMBLE, readFrames } from "./frames.ts";
@@ -136,9 +137,11 @@ function greet(
     };
     const reader = new FrameReader(MAX_HANDSHAKE_BYTES, false, (type, body) => {
       if (type === FRAME.welcome) {
-        const welcome = body.length === 0 ? Result.succeed({}) : readWelcome(body);
+        const welcome = body.length === 0 ? Result.succeed<Greeting>({}) : readWelcome(body);
         if (Result.isFailure(welcome))
           return finish(Effect.fail(fail("malformed", welcome.failure)));
+        if (hello.blocks && !welcome.success.blocks)
+          return finish(Effect.fail(fail("release", `it ${TOO_OLD}`, { code: "wrong-release" })));
         const cause = peerCheck.welcomed(hello.to, welcome.success);
         if (cause === null) return finish(Effect.succeed(welcome.success));
         return finish(Effect.fail(fail("data", cause.reason, { code: cause.code })));

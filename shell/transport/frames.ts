@@ -32,10 +32,9 @@ export const FRAME = {
   /** These two go only to a peer whose welcome shows that it knows them. */
   credentials: 11,
   report: 12,
-  /** These two are used only if the hello has `pingMs`, and the welcome `pongs`. */
   ping: 13,
   pong: 14,
-  /** An AppendEntries as a block. It is used only if the hello and the welcome have `blocks`. */
+  /** An AppendEntries as a block. */
   block: 15,
 } as const;
 

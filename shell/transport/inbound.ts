@@ -10,12 +10,13 @@ import type { OutcomeReport, ReplicaReport } from "../interfaces/replica-report.
 import type { Receiver } from "../interfaces/services.ts";
 import type { ErrorCode } from "../participation/codes.ts";
 import { nameOf, numberOf } from "../participation/names.ts";
+import { TOO_OLD } from "../replica/peer-release.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decode, decoderOf, encode, messageInBlock } from "./codec.ts";
 import { ConnectionSlots } from "./connection-slots.ts";
 import { MAX_HANDSHAKE_BYTES, prepare } from "./dial.ts";
 import { FRAME, FrameError, FrameReader, frame, readFrames } from "./frames.ts";
-import { answerPings, supportsEarlyElection } from "./pings.ts";
+import { answerPings } from "./pings.ts";
 import {
   CredentialsSchema,
   type Greeting,
@@ -192,11 +193,11 @@ export class Inbound {
       this.failed(kind, why, socket, code);
       // Only an authenticated peer learns what this server knows of it.
       const isProven = kind === "data" && Result.isSuccess(hello);
-      const presented = isProven ? peerCheck.answer(hello.success.from, hello.success) : null;
+      const presented = isProven ? peerCheck.greeting(hello.success.from) : null;
       refuse(socket, why, { code, ...(isFinal && { isFinal }), ...presented });
       return null;
     }
-    const { from, purpose, pingMs, blocks } = hello.success;
+    const { from, purpose, pingMs } = hello.success;
     this.unauthenticated.leave(socket);
     this.enter(this.authenticated, socket);
     const key = `${purpose} ${from}`;
@@ -207,11 +208,10 @@ export class Inbound {
       this.credentials.delete(socket);
       if (this.current.get(key) === socket) this.current.delete(key);
     });
-    const greeting = peerCheck.answer(from, hello.success);
-    const accepted = { ...(pingMs !== undefined && { pongs: true }), ...(blocks && { blocks }) };
-    const answer = Object.keys(accepted).length === 0 ? greeting : { ...greeting, ...accepted };
     if (pingMs !== undefined) answerPings(socket, pingMs);
-    socket.write(frame(FRAME.welcome, answer === null ? undefined : encode(answer)));
+    // 0.10.0 sends pings and blocks only after a welcome with these two fields.
+    const welcome = { ...peerCheck.greeting(from), pongs: true, blocks: true };
+    socket.write(frame(FRAME.welcome, encode(welcome)));
     this.settings.counts.add("accepts");
     return this.handlers[purpose](from, socket, reader, hello.success);
   }
@@ -244,6 +244,8 @@ export class Inbound {
       const why = validateIdentity(names, cluster, hello.from);
       if (why !== null) return { kind: "identity", why: `the certificate: ${why}` };
     }
+    if (hello.purpose === "messages" && !hello.blocks)
+      return { kind: "release", why: `${hello.from} ${TOO_OLD}`, code: "wrong-release" };
     const { peerCheck, timeouts } = this.settings;
     const own = peerCheck.ownId(id) ?? hello.to;
     // It is refused below, but may show that this server has the wrong directory.
@@ -297,7 +299,7 @@ export function messagesTo(
         else receiver.reported?.(peer, report);
         return true;
       }
-      const isBlock = type === FRAME.block && hello.blocks === true;
+      const isBlock = type === FRAME.block;
       if (type !== FRAME.message && !isBlock) {
         counts.add("refused_frame_type");
         socket.destroy();
@@ -310,8 +312,7 @@ export function messagesTo(
       else if (message.kind === "install-snapshot-request") counts.add("refused_bare_snapshot");
       else {
         // A PreVote from our leader shows that it has stepped down, whatever heartbeats follow.
-        if (message.kind === "pre-vote-request" && supportsEarlyElection(hello))
-          receiver.hint?.(peer, false);
+        if (message.kind === "pre-vote-request") receiver.hint?.(peer, false);
         if (!receiver.receive({ kind: "message", message })) counts.add("dropped_no_room");
       }
       return true;
@@ -332,15 +333,7 @@ export function reportIn(body: Uint8Array): ReplicaReport | null {
 function briefReportOf({ after, upTo, needs }: OutcomeReport): ReplicaReport | null {
   if (![after, upTo, needs].every((it) => Number.isSafeInteger(it) && it >= 0)) return null;
   const outcomes = { after, upTo, needs, source: "", canJudge: true, isBrief: true };
-  return {
-    run: "",
-    confirmed: upTo,
-    health: "sound",
-    failures: [],
-    votes: [],
-    digests: [],
-    outcomes,
-  };
+  return { run: "", confirmed: upTo, health: "sound", outcomes };
 }
 
 /** Why a message was refused, as the name of a counter. */

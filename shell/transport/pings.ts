@@ -16,17 +16,6 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 const [PING, PONG] = [frame(FRAME.ping), frame(FRAME.pong)];
 
-/**
- * Whether the sender of a hello or a welcome may be hinted as down. A release without pings may
- * hold a lease for which it has asked no promise.
- */
-export function supportsEarlyElection(greeting: {
-  readonly pingMs?: number;
-  readonly pongs?: boolean;
-}): boolean {
-  return greeting.pingMs !== undefined || greeting.pongs === true;
-}
-
 export function pingIntervalMs(settings: Settings): number {
   return Math.min(Math.ceil(silenceMs(settings) / PINGS), LONGEST_TIMER_MS);
 }

@@ -6,7 +6,7 @@ import type { ServerId } from "../../kernel/index.ts";
 import { decode, encode } from "./codec.ts";
 import { endIfStalled } from "./dial.ts";
 import { FRAME, frame } from "./frames.ts";
-import { type ConnectionHandler, refusalFrame, refuse } from "./inbound.ts";
+import { type ConnectionHandler, refusalFrame } from "./inbound.ts";
 import type { Settings } from "./settings.ts";
 
 /** Answers a request of `peer`, which is authenticated. Both are any JSON. */
@@ -72,15 +72,13 @@ export class RequestHandler {
       reader.maxBody = limits.maxFrameBytes;
       const connection = this.#open(socket);
       return (type, body) => {
-        const { id, request, single } = (decode(body) ?? {}) as Record<string, unknown>;
+        const { id, request } = (decode(body) ?? {}) as Record<string, unknown>;
         if (type !== FRAME.request || typeof id !== "number") {
           counts.add("refused_frame_type");
           socket.destroy();
           return false;
         }
         const answer = isCall(request) ? this.#answerCall : this.#answer;
-        // An earlier release understands only the refusal of its whole connection.
-        if (answer === null && single !== true) return refuse(socket, NOT_SERVED);
         if (this.#onDrained !== null) {
           this.#dismissIfAnswered(connection);
           return false;

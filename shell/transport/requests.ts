@@ -67,7 +67,6 @@ export class RequestChannel {
   #socket: Socket | null = null;
   /** Why no request is sent any more. */
   #ended: TransportError | null = null;
-  #answersPings = false;
   #bytes = 0;
   #count = 0;
 
@@ -81,6 +80,7 @@ export class RequestChannel {
     return Effect.callback<unknown, TransportError | OutcomeUnknown>((resume) => {
       if (this.#ended !== null) return resume(Effect.fail(this.#ended));
       const id = ++this.#count;
+      // Without `single`, 0.10.0 would close the connection at a request that it does not serve.
       const bytes = frame(FRAME.request, encode({ id, request, single: true }));
       const { maxFrameBytes, maxQueuedBytes } = this.#settings.limits;
       const queued = this.#bytes + (this.#socket?.writableLength ?? 0);
@@ -102,9 +102,7 @@ export class RequestChannel {
 
   /** Connects, and completes when the connection is lost. */
   readonly run = (peer: ServerId, address: string): Effect.Effect<void> =>
-    dial(this.#settings, peer, address, "requests", ({ pongs }) => {
-      this.#answersPings = pongs === true;
-    }).pipe(
+    dial(this.#settings, peer, address, "requests").pipe(
       Effect.flatMap((socket) => this.#exchange(peer, socket)),
       Effect.catch((error) => Effect.sync(() => this.#end(error))),
       Effect.scoped,
@@ -112,12 +110,10 @@ export class RequestChannel {
 
   #exchange(peer: ServerId, socket: Socket): Effect.Effect<void> {
     return Effect.callback<void>((resume) => {
-      let isRefused = false;
       const reader = new FrameReader(this.#settings.limits.maxFrameBytes, false, (type, body) => {
         if (type === FRAME.pong) return true;
         const { id, answer, reason, lastId } = (decode(body) ?? {}) as Record<string, unknown>;
         if (type === FRAME.refusal && typeof lastId === "number") this.#dismissed(socket, lastId);
-        isRefused ||= type === FRAME.refusal && reason === NOT_SERVED;
         if (type !== FRAME.answer || typeof id !== "number") return false;
         const isServed = reason !== NOT_SERVED;
         this.#waiting.get(id)?.(isServed ? Effect.succeed(answer) : Effect.fail(notServed()));
@@ -127,13 +123,11 @@ export class RequestChannel {
       readFrames(socket, reader);
       const ended = (): void => {
         const message = "the connection broke before the answer came";
-        const error = isRefused ? notServed() : new OutcomeUnknown({ message });
-        this.#end(error);
+        this.#end(new OutcomeUnknown({ message }));
         resume(Effect.void);
       };
       endIfStalled(socket, this.#settings);
-      if (this.#answersPings)
-        endIfSilent(socket, this.#settings, peer, this.#dialledAt, this.#heardAt);
+      endIfSilent(socket, this.#settings, peer, this.#dialledAt, this.#heardAt);
       if (socket.closed) return ended();
       socket.once("close", ended);
       this.#socket = socket;

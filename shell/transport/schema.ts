@@ -5,7 +5,6 @@
 import * as Schema from "effect/Schema";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
 import { MAX_DIGESTS } from "../replica/digests.ts";
-import { MAX_REPORTED } from "../replica/monitor.ts";
 import { parseAddress } from "./options.ts";
 
 const Name = Schema.String.check(Schema.isMinLength(1));
@@ -13,7 +12,7 @@ const Count = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: Number.MA
 
 /**
  * What a connection is for: snapshots and requests have their own, so that no message waits behind
- * them. Older servers refuse requests.
+ * them.
  */
 export const PurposeSchema = Schema.Literals(["messages", "snapshots", "requests"]);
 export type Purpose = typeof PurposeSchema.Type;
@@ -81,15 +80,12 @@ export const CredentialsSchema = Schema.Struct({
 });
 
 /**
- * What both ends of a connection present. `reports`: it takes reports of replicas. A
- * welcome or a refusal has these fields only if the hello had `identity` or `reports`.
+ * What both ends of a connection present. `reports`: it takes reports of replicas.
  */
 export const GreetingSchema = Schema.Struct({
   ...credentials,
   reports: Schema.optionalKey(Schema.Boolean),
-  /** In a welcome, if the hello had `pingMs`: it answers pings. */
-  pongs: Schema.optionalKey(Schema.Boolean),
-  /** In a hello: it can send entries as blocks. In the welcome to such a hello: it reads them. */
+  /** On a connection for messages. 0.1.0 lacks it, and sends no report that shows its release. */
   blocks: Schema.optionalKey(Schema.Boolean),
 });
 export type Greeting = typeof GreetingSchema.Type;
@@ -97,7 +93,6 @@ export type Greeting = typeof GreetingSchema.Type;
 /**
  * The first frame of a connection: who connects, to which server, and for what. `address` is where
  * other servers reach the one that connects, if it knows. `electionTimeout` is in milliseconds.
- * Older servers neither send nor read the optional fields.
  */
 export const HelloSchema = Schema.Struct({
   cluster: Name,
@@ -125,14 +120,8 @@ const Digests = Schema.Array(Schema.Tuple([Count, Short])).check(Schema.isMaxLen
 export const ReportSchema = Schema.Struct({
   run: Name,
   confirmed: Count,
-  failures: Schema.Array(Count).check(Schema.isMaxLength(MAX_REPORTED)),
-  votes: Schema.Array(
-    Schema.Tuple([Count, Schema.Literals(["failed", "succeeded", "acknowledged", "unknown"])]),
-  ).check(Schema.isMaxLength(MAX_REPORTED)),
-  digests: Digests,
+  release: Schema.optionalKey(Short),
   version: Schema.optionalKey(Count),
-  ledgerFormat: Schema.optionalKey(Count),
-  dropsUndefined: Schema.optionalKey(Schema.Boolean),
   anyResponse: Schema.optionalKey(Schema.Boolean),
   mayPause: Schema.optionalKey(Schema.Boolean),
   checkpoints: Schema.optionalKey(
@@ -153,8 +142,7 @@ export const ReportSchema = Schema.Struct({
 
 /**
  * The beginning of a snapshot's transfer. `sha256` is the hash of all bytes in hexadecimal.
- * `removed` names the servers that were removed before, which the snapshot does not say. Older
- * servers neither send nor read it.
+ * `removed` names the servers that were removed before, which the snapshot does not say.
  */
 export const SnapshotHeaderSchema = Schema.Struct({
   /** The kernel's message that brings the snapshot, not checked yet. */

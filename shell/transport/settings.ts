@@ -7,7 +7,6 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Random from "effect/Random";
 import type { ServerId } from "../../kernel/index.ts";
-import { memberOf } from "../interfaces/deprecated-members.ts";
 import type { Credentials, PeerRefusal } from "../interfaces/identity.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { ElectionTimeouts, PeerRegistry, Receiver } from "../interfaces/services.ts";
@@ -86,14 +85,14 @@ export function contextOptions({ ca, cert, key }: TlsOptions): SecureContextOpti
   return { ca, cert, key, minVersion: "TLSv1.3" };
 }
 
-/** Asks the receiver's `admission`. A receiver without it gets the checks of earlier releases. */
+/** Asks the receiver's `admission`. A receiver without it only compares its peers' data. */
 export class PeerCheck {
   private readonly receiver: Partial<Receiver>;
   private readonly peerRegistry: Receiver["peerRegistry"];
 
   constructor(receiver: Partial<Receiver>) {
     this.receiver = receiver;
-    this.peerRegistry = memberOf(receiver, "peerRegistry");
+    this.peerRegistry = receiver.peerRegistry;
   }
 
   /** As `PeerAdmission.ownId`. */
@@ -108,11 +107,6 @@ export class PeerCheck {
     const credentials =
       admission?.credentials(peer, true) ?? (peerRegistry && { data: peerRegistry.own() });
     return { ...credentials, ...(reported && { reports: true }) };
-  }
-
-  /** The greeting in the answer to `hello`; null for an earlier release, which expects none. */
-  answer(peer: ServerId, hello: Greeting): Greeting | null {
-    return hello.identity === undefined && hello.reports === undefined ? null : this.greeting(peer);
   }
 
   /** Takes a hello, or credentials that come later. */
@@ -135,7 +129,7 @@ export class PeerCheck {
   /** Takes a refusal. Its credentials may show that this server must not participate. */
   refused(peer: ServerId, presented: Credentials, finalReason: string | null): void {
     const { admission } = this.receiver;
-    const onExcluded = memberOf(this.receiver, "onExcluded");
+    const onExcluded = this.receiver.onExcluded?.bind(this.receiver);
     if (admission && presented.identity) admission.meet(peer, presented);
     else if (finalReason !== null) (admission?.refusedPermanently ?? onExcluded)?.(finalReason);
   }

@@ -283,8 +283,6 @@ export class Cluster<S, R> {
   #reportingOf(server: Server<S, R>): Reporting<S> {
     return {
       send: (to, report) => this.reports.push({ from: server.id, to, report }),
-      mayMeetEarlierReleases: false,
-      keepsPlainSnapshots: false,
       digesting: {
         scheme: () => "view",
         isBinding: true,

@@ -291,7 +291,7 @@ export class DriverRun<S, R> {
       });
     }
     const { bugs } = this.#system;
-    const timeout = bugs?.writeTimeout ?? bugs?.writePatience ?? Number.POSITIVE_INFINITY;
+    const timeout = bugs?.writeTimeout ?? Number.POSITIVE_INFINITY;
     this.#events.after(Math.min(time, timeout), () => {
       if (server.writing !== writing) return;
       if (time <= timeout) return this.#cluster.completeWrite(server);

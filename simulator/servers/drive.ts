@@ -26,12 +26,12 @@ export class FaultyDrive implements Drive {
   readonly #needsRoom: "write" | "allocate";
 
   constructor(stage: Stage, id: string) {
-    const { writeTimeout, writePatience } = stage.bugs;
+    const { writeTimeout } = stage.bugs;
     this.#stage = stage;
     this.#id = id;
     this.#chance = stage.chance(`drive of ${id}`);
     this.#needsRoom = stage.chance(`pool of ${id}`).happens(0.6) ? "allocate" : "write";
-    this.#writeTimeout = writeTimeout ?? writePatience ?? Number.POSITIVE_INFINITY;
+    this.#writeTimeout = writeTimeout ?? Number.POSITIVE_INFINITY;
   }
 
   access(kind: Parameters<Drive["access"]>[0]): "ENOSPC" | "EIO" | null {

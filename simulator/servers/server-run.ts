@@ -204,7 +204,6 @@ export class ServerRun implements Replica {
       join: joins,
       dataDir: DATA,
       machine: this.machine,
-      ignoresUnknownCommands: site.program.ignoresUnknownCommands,
       onLeader: (leader, term) => this.guarded(() => this.listeners.onLeader(leader, term)),
       logger: {
         info: (text, fields) => this.guarded(() => this.#logged(text, fields)),

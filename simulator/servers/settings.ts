@@ -17,7 +17,6 @@ export interface Program {
   readonly ballast: number;
   /** Its later release declares a version, even if the machine under test has none. */
   readonly raisesVersion: boolean;
-  readonly ignoresUnknownCommands: boolean;
   /** How many sessions of `server.session()` the servers remember. A few let sessions expire. */
   readonly maxSessions: number;
 }
@@ -51,7 +50,6 @@ export function drawProgram({ plan }: Stage, chance: Chance, fixed?: Program["fo
         ? CHUNK
         : 0,
     raisesVersion: chance.happens(0.5),
-    ignoresUnknownCommands: chance.happens(0.2),
     maxSessions: chance.pick([1, 3, MAX_SESSIONS]),
   };
 }

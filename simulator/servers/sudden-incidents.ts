@@ -200,10 +200,8 @@ function* migrate(fault: FaultContext): Script {
     if (target.volume.candidates.length === 0 || target.mistake !== null) return skip(fault);
     const { faults } = yield* target.tool("inspect", (it) => it.inspectStorage(DATA));
     for (const it of faults) stage.find("Servers Run", `${target.id} is healthy, but: ${it}`);
-    // The next start converts it again.
-    const other = chance.pick([1, 2] as const);
-    stage.trace(`the log of ${target.id} gets format ${other}`, "migrations");
-    yield* target.tool("migrate", (it) => it.migrateStorage(DATA, other));
+    stage.trace(`the log of ${target.id} is opened by \`migrate\``, "migrations");
+    yield* target.tool("migrate", (it) => it.migrateStorage(DATA));
   };
   yield* target.downFor(chance.pick(["stop", "kill"]), work);
 }

@@ -44,6 +44,7 @@ function saying(
   return (urls: Readonly<Record<string, string>>): Answers => ({
     "/v1/status": {
       id,
+      version: "0.11.0",
       role: id === leader ? "leader" : "follower",
       term: leader === null ? 9 : 3,
       leader: leader === null ? null : { id: leader, url: urls[leader] ?? null },
@@ -141,7 +142,8 @@ it("a server that is half way back is not shown as a healthy voter", async () =>
   const all = ["n1", "n2"];
   const returning = (id: string) => (urls: Readonly<Record<string, string>>) => {
     const answers = saying(id, "n1", all)(urls);
-    return { ...answers, "/v1/members": { ...answers["/v1/members"], learners: ["n2"] } };
+    const members = { ...answers["/v1/members"], learners: ["n2"], returning: ["n2"] };
+    return { ...answers, "/v1/members": members };
   };
   const { n1 } = await play({ n1: returning("n1"), n2: returning("n2") });
   expect(await quorate(["status", ...asking([n1])])).toMatchObject({ code: 1 });

@@ -94,7 +94,7 @@ export async function jsonFacts(checkout: Checkout, commands: readonly string[])
   if (has("simulate")) await sample("simulate", ["simulate", "--seed=6", "--minutes=0.001"]);
   if (has("certs")) await sample("certs", ["certs", at("certs"), "--members", memberAt("n1", 1)]);
   const events = await sampleService(checkout, sample, at);
-  if (has("migrate")) await sample("migrate", ["migrate", at("data/n1"), "--back"]);
+  if (has("migrate")) await sample("migrate", ["migrate", at("data/n1")]);
   return [...facts, ...events];
 }
 

@@ -19,7 +19,7 @@ export const BEFORE_PORTABLE = [...BEFORE_RETURNS, "0e11c4f"];
 export const BEFORE_VALUES = [...BEFORE_PORTABLE, "0917442", "998e266"];
 /** The releases without `anyResponse`, format 2 of sessions, and trace 3. */
 export const BEFORE_ANY_RESPONSE = [...BEFORE_VALUES, "0f6911d"];
-/** The release that the nemesis rolls back to. */
+/** The only release that must work beside the working tree. */
 export const LATEST_RELEASE = RELEASES.at(-1)!;
 
 function linesOf(file: string): string[] {
@@ -30,46 +30,17 @@ export function fileOf(release: string, section: string): string {
   return join(RELEASES_FOLDER, release, `${section}.txt`);
 }
 
-/** The facts that `release` has in one section, such as `exports`. */
-export function pinned(release: string, section: string): string[] {
-  const facts = new Set(pinnedBefore(release, section));
-  const file = fileOf(release, section);
-  for (const line of linesOf(file)) {
-    const fact = line.slice(2);
-    if (line.startsWith("+ ")) facts.add(fact);
-    else if (!line.startsWith("- ") || !facts.delete(fact)) throw new Error(`${file}: bad ${line}`);
-  }
-  return [...facts].sort();
-}
+/** The file with one section of the latest release's interface, such as `exports`. */
+export const interfaceFile = (section: string): string =>
+  join(import.meta.dirname, "interface", `${section}.txt`);
 
-function pinnedBefore(release: string, section: string): string[] {
-  const at = RELEASES.indexOf(release);
-  const previous = at < 0 ? LATEST_RELEASE : RELEASES[at - 1];
-  return previous === undefined ? [] : pinned(previous, section);
-}
-
-/** The text of a section: what `release` has lost and gained since the release before it. */
-export function differenceOf(release: string, section: string, facts: readonly string[]): string {
-  const [before, now] = [new Set(pinnedBefore(release, section)), new Set(facts)];
-  const lost = [...before].filter((it) => !now.has(it)).map((it) => `- ${it}\n`);
-  const gained = [...now].filter((it) => !before.has(it)).map((it) => `+ ${it}\n`);
-  return [...lost, ...gained.sort()].join("");
-}
+export const pinned = (section: string): string[] => linesOf(interfaceFile(section));
 
 /** Why `release` cannot be pinned as `version`, or null. Operators tell releases by it. */
 export function versionConflict(release: string, version: string): string | null {
   const owners = RELEASES.filter((it) => linesOf(fileOf(it, "version")).includes(version));
   if (owners.length === 0 || owners.includes(release)) return null;
   return `${version} is the version of ${owners.join(", ")}: raise it in package.json and shell/version.ts`;
-}
-
-export const KNOWN_BREAKS = linesOf(join(import.meta.dirname, "known-breaks.txt"));
-
-export function knownBreaks(release: string, section: string): string[] {
-  const prefix = `${release} ${section} `;
-  return KNOWN_BREAKS.filter((it) => it.startsWith(prefix))
-    .map((it) => it.slice(prefix.length))
-    .sort();
 }
 
 /**

@@ -6,7 +6,7 @@ import type * as Machines from "quorate/state-machine";
 import { type Checkout, importEntry } from "./checkout.ts";
 import { freeMembers } from "./embedded-fixtures.ts";
 import { notesOptions } from "./embedded-machines.ts";
-import { shellOf } from "./peer-protocol.ts";
+import { shellOf } from "./shell-of.ts";
 
 /** Together they fill several segments of the log. */
 export const LONG_NOTES = ["x", "y", "z"].map((it) => it.repeat(20_000));

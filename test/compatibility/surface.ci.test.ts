@@ -1,7 +1,7 @@
 /** A program written against a release keeps working: the part that needs a compiler or servers. */
 import { describe, expect, it } from "vitest";
 import { jsonFacts } from "./json.ts";
-import { knownBreaks, pinned, RELEASES } from "./releases.ts";
+import { pinned } from "./releases.ts";
 import { commandFacts, routeFacts } from "./surface.ts";
 import { expectSuperset, today } from "./today.ts";
 import { typeFacts } from "./types.ts";
@@ -9,7 +9,7 @@ import { typeFacts } from "./types.ts";
 let read: string[] | undefined;
 const types = () => (read ??= typeFacts(today));
 
-describe("of every release, the working tree keeps", () => {
+describe("of the latest release, the working tree keeps", () => {
   it("the exported types, their members and the argument counts", () => {
     expectSuperset("types", types());
   });
@@ -19,13 +19,9 @@ describe("of every release, the working tree keeps", () => {
     const isRequired = new RegExp(
       `^quorate/(?:shell (?:${names})|portable (?:Server|Store|Runtime|Status)|state-machine StateMachine)\\.\\w+$`,
     );
-    for (const release of RELEASES) {
-      const before = pinned(release, "types");
-      const isNew = (it: string) =>
-        before.includes(it.replace(/\.\w+$/, "")) && !before.includes(it);
-      const added = types().filter((it) => isRequired.test(it) && isNew(it));
-      expect.soft(added.sort(), release).toEqual(knownBreaks(release, "mocks"));
-    }
+    const before = pinned("types");
+    const isNew = (it: string) => before.includes(it.replace(/\.\w+$/, "")) && !before.includes(it);
+    expect(types().filter((it) => isRequired.test(it) && isNew(it))).toEqual([]);
   });
 
   it("the HTTP routes, their parameters and their fields", async () => {

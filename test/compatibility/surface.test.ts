@@ -2,11 +2,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { VERSION } from "../../shell/version.ts";
-import { KNOWN_BREAKS, lostFacts, RELEASES, RELEASES_FOLDER, versionConflict } from "./releases.ts";
+import { lostFacts, RELEASES, RELEASES_FOLDER, versionConflict } from "./releases.ts";
 import { commandFacts, exportFacts, nameFacts } from "./surface.ts";
 import { expectSuperset, today } from "./today.ts";
 
-describe("of every release, the working tree keeps", () => {
+describe("of the latest release, the working tree keeps", () => {
   it("the exported values", async () => {
     expectSuperset("exports", await exportFacts(today));
   });
@@ -52,11 +52,5 @@ describe("the comparison with a release", () => {
 
   it("reports a lost name without its members", () => {
     expect(lostFacts(["a: object", "a.b", "a(1)", "ab"], [])).toEqual(["a", "ab"]);
-  });
-
-  it("reads every line of known-breaks.txt", () => {
-    const sections = "exports|types|mocks|commands|names|json|routes|stored";
-    const read = new RegExp(`^(${RELEASES.join("|")}) (${sections}) `);
-    expect(KNOWN_BREAKS.filter((line) => !read.test(line))).toEqual([]);
   });
 });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { quorate } from "../cli/run.ts";
 import { type Checkout, checkoutAt } from "./checkout.ts";
-import { knownBreaks, lostFacts, pinned, RELEASES } from "./releases.ts";
+import { lostFacts, pinned } from "./releases.ts";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -17,13 +17,8 @@ export const today: Checkout = {
   run: (args) => (startsItsScript(args) ? checkoutAt(root).run(args) : quorate(args)),
 };
 
-/** Expects `facts` to include those of every release, except for exactly the known breaks. */
+/** Expects `facts` to include those of the latest release. */
 export function expectSuperset(section: string, facts: readonly string[]): void {
-  expect(RELEASES).not.toEqual([]);
-  for (const release of RELEASES) {
-    const before = pinned(release, section);
-    expect(before).not.toEqual([]);
-    const hint = `${release} ${section} (+ a new break, - mended: delete it from known-breaks.txt)`;
-    expect.soft(lostFacts(before, facts), hint).toEqual(knownBreaks(release, section));
-  }
+  const hint = `to break these, delete them in interface/${section}.txt, and say so in the changelog`;
+  expect(lostFacts(pinned(section), facts), hint).toEqual([]);
 }

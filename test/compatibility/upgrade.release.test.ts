@@ -1,4 +1,4 @@
-/** A rolling upgrade under load from each release, which is built from git's history. */
+/** A rolling upgrade under load from the latest release, which is built from git's history. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,10 +8,9 @@ import { Load, request } from "../e2e/load.ts";
 import { ServerProcess, serve } from "../e2e/server-process.ts";
 import { cleanUp, freeAddress, newFolder } from "../service/in-process.ts";
 import { buildRelease } from "./clone.ts";
-import { BEFORE_SEGMENTS, BEFORE_THE_LEDGER, LATEST_RELEASE, RELEASES } from "./releases.ts";
+import { LATEST_RELEASE } from "./releases.ts";
 
 const IDS = ["n1", "n2", "n3"];
-const WITHOUT_IDENTITY = ["beb1454", "1d4cac2"];
 const running = new Map<string, ServerProcess>();
 
 afterEach(async () => {
@@ -56,9 +55,9 @@ function countInSession(urls: readonly string[]) {
   };
 }
 
-it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async (release) => {
+it("a cluster of the latest release is upgraded under load, and rolled back", async () => {
   const [root, folder] = [newFolder(), newFolder()];
-  buildRelease(release, root);
+  buildRelease(LATEST_RELEASE, root);
   const earlier = [join(root, "dist/cli/main.js")];
   const places = await Promise.all([...IDS, "n4"].map(freeAddress));
   const urls = places.map(({ client }) => client);
@@ -93,38 +92,27 @@ it.each(RELEASES)("a cluster of %s is upgraded under load, and has an id", async
   await Promise.all(IDS.map((id) => run(id, earlier)));
   const load = new Load(urls.slice(0, 3), 4, { staying: 3, restMs: 10 });
   await isWell(IDS);
-  const finishCounting = release === LATEST_RELEASE ? countInSession(urls.slice(0, 3)) : null;
+  const finishCounting = countInSession(urls.slice(0, 3));
   for (const id of IDS) {
-    if (WITHOUT_IDENTITY.includes(release))
-      expect((await statusOf("n1"))["clusterId"]).toBeUndefined();
     await run(id);
     await isWell(IDS);
   }
   for (const id of IDS) await until(async () => (await statusOf(id))["clusterId"]);
   const { clusterId } = await statusOf("n1");
 
-  const needsMigration = BEFORE_SEGMENTS.includes(release);
   const rollBack = async (id: string): Promise<void> => {
     await running.get(id)?.end(id === "n3" ? "SIGKILL" : "SIGTERM");
-    if (needsMigration) {
-      expect(await quorate(["migrate", join(folder, id), "--back"])).toMatchObject({ code: 0 });
-    }
     await run(id, earlier);
     await isWell(IDS);
   };
-  if (needsMigration) {
-    await run("n2", earlier);
-    expect(await running.get("n2")?.ended).toMatchObject({ code: 4 });
-    expect(running.get("n2")?.said.join()).toMatch(/its format is (?:3|259), not 1/);
-  }
   // A rollback of all servers makes the release lead on today's log.
-  const rolledBack = BEFORE_THE_LEDGER.includes(release) ? ["n2"] : ["n2", "n1", "n3"];
+  const rolledBack = ["n2", "n1", "n3"];
   for (const id of rolledBack) await rollBack(id);
   for (const id of rolledBack) {
     await run(id);
     await isWell(IDS);
   }
-  await finishCounting?.();
+  await finishCounting();
   await run("n3", undefined, "empty");
   await until(async () => (await statusOf("n3"))["trouble"]);
   await run("n4");

@@ -14,7 +14,7 @@ const TEXTS = ["first", "key\0value", "\uFEFFé😀", ""];
 
 /** Restarts a server with a log of format 1, with a journal, and with a logger that throws. */
 const EMBEDDED = `
-  import { fileJournal, migrateStorage, startServer } from "quorate/shell";
+  import { fileJournal, startServer } from "quorate/shell";
   const fail = () => { throw new Error("the log is full"); };
   async function serve(texts) {
     const server = await startServer({
@@ -36,7 +36,6 @@ const EMBEDDED = `
   }
   async function main([first, ...rest]) {
     await serve([first]);
-    migrateStorage("log", 1);
     await serve(rest);
     console.log(JSON.stringify(await serve([])));
   }

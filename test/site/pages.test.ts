@@ -10,7 +10,6 @@ import {
   undocumented,
 } from "../../docs/site/pages.ts";
 import { read } from "../tools/all-pages.ts";
-import { deadLinks } from "../tools/pages.ts";
 import { linkErrors } from "./links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -53,19 +52,6 @@ describe("links on the site", () => {
       "a/a.html: /b.html works in one folder only",
       "a/a.html loads https://cdn.org/a.js",
     ]);
-  });
-});
-
-describe("an old address", () => {
-  const moved: Readonly<Record<string, string>> = JSON.parse(read("docs/site/moved.json") ?? "");
-  const deadAmong = (addresses: readonly string[]) => {
-    const page = addresses.map((it) => `[a](${it})`).join("\n");
-    return deadLinks("links.md", (path) => (path === "links.md" ? page : read(path)));
-  };
-
-  it("is no longer in use, and leads to one that is", () => {
-    expect(deadAmong(Object.keys(moved))).toEqual(Object.keys(moved));
-    expect(deadAmong(Object.values(moved))).toEqual([]);
   });
 });
 

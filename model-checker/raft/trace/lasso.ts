@@ -25,10 +25,6 @@ export interface Lasso {
   readonly stem: readonly PlayedStep[];
   /** Empty for a deadlock. */
   readonly cycle: readonly PlayedStep[];
-  /** @deprecated Use `stem`. */
-  readonly once: readonly PlayedStep[];
-  /** @deprecated Use `cycle`. */
-  readonly forever: readonly PlayedStep[];
 }
 
 /** A lasso that starts in `world` once faults have stopped, or null. */
@@ -46,8 +42,7 @@ export function lassoFrom(world: World): Lasso | null {
     before = outcome.world;
     return step;
   };
-  const [stem, cycle] = [livelock.stem.map(play), livelock.cycle.map(play)];
-  return { stem, cycle, once: stem, forever: cycle };
+  return { stem: livelock.stem.map(play), cycle: livelock.cycle.map(play) };
 }
 
 /** The stem and the cycle in the schedule syntax. */

@@ -59,8 +59,6 @@ export interface Replayed {
   readonly explanation: Explanation | null;
   /** The lasso that follows, if the violation is one of liveness. */
   readonly lasso: Lasso | null;
-  /** @deprecated Use `lasso`. */
-  readonly endless: Lasso | null;
   /** For each goal of `withProperties`: the number of actions that first reach it, or null. */
   readonly goals?: readonly { readonly name: string; readonly reachedAfter: number | null }[];
   /** The invariants of `withProperties` that the run violates on its way to `violation`. */
@@ -121,7 +119,7 @@ export function replay(
   const run = steps.length === 0 ? [environmentStep(world)] : steps.map(({ outcome }) => outcome);
   const explanation = property === null ? null : explain(property, run, conformance);
   const lasso = property === FAIR_PROGRESS ? lassoFrom(world) : null;
-  const end = { violation: property, explanation, lasso, endless: lasso };
+  const end = { violation: property, explanation, lasso };
   const outcomes = [start, ...steps.map(({ outcome }) => outcome)];
   return { ok: true, steps, ...end, ...otherAnswers(trace, kernel.own ?? [], outcomes) };
 }

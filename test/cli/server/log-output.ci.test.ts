@@ -55,7 +55,7 @@ const OUTPUTS = {
 it.skipIf(!existsSync("/dev/full")).each([
   ["serve", "a closed pipe"],
   ["serve", "a pipe that nobody reads"],
-  ["serve --json", "a full disk"],
+  ["serve --log-format json", "a full disk"],
   ["cluster", "a closed pipe"],
   ["cluster", "a pipe that nobody reads"],
 ] as const)("%s serves and stops although its log is %s", async (name, output) => {

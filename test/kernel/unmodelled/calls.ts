@@ -158,23 +158,14 @@ export const CALLS: readonly Call[] = [
 
   call(kernel.logAfter, [2, 1]),
   callOn(kernel.appendEntries, log, [[command(6, 2)]], hasSameTerms),
-  callOn(
-    kernel.replaceSuffix,
-    log,
-    [[command(5, 2), command(6, 2)]],
-    (it) => it === log || hasSameTerms(it),
-  ),
   callOn(kernel.compactTo, log, [4]),
   callOn(kernel.truncateAfter, log, [4]),
   callOn(kernel.entriesBetween, log, [3, 4], (it, [from, to]) => from > to && it.length === 0),
   callOn(kernel.termAt, log, [4]),
   callOn(kernel.hasEntry, log, [4, 2], saysNo),
-  callOn(kernel.lastIndexOfTerm, log, [2], (index) => index === 0),
 
   // These only compare a number, so its neighbour among the integers has the same answer.
   callOn(kernel.isLogUpToDate, log, [4, 2], (_, [index, term]) => index >= 5 || term > 2),
-  callOn(kernel.hasMatchingPrevious, log, [4, 1], (_, [index]) => index < 2),
-  callOn(kernel.firstIndexOfTerm, log, [2], (index, [term]) => index === 6 && term > 2),
   callOn(
     kernel.configurationAt,
     state.configurations,
@@ -184,8 +175,6 @@ export const CALLS: readonly Call[] = [
 
   // No gap makes a quorum, a voter or a lease.
   call(kernel.isQuorum, [configuration, ["n1", "n3"]]),
-  call(kernel.isMajority, [configuration.voters, ["n1"]]),
-  call(kernel.quorumMatchIndex, [configuration, (id) => (id === "n1" ? 9 : 0)], (it) => !(it > 0)),
   call(kernel.isVoter, [configuration, "n4"]),
   call(kernel.isMember, [configuration, "n5"]),
   call(kernel.isJoint, [configuration]),

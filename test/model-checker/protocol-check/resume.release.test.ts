@@ -84,11 +84,7 @@ test("other bounds are refused", async () => {
   );
 });
 
-test("a checkpoint of version 1 resumes, and its result says what was not checked", async () => {
-  // Version 1 is version 2 without the two blocks of its header.
-  const first = (await kept(healthy)).slice(2);
-  for (const blocks of [first, await kept(healthy, first, 9000)]) {
-    const { verdict, gaps } = await resumed(healthy, blocks);
-    expect([verdict, gaps.join()]).toEqual(["exhausted", expect.stringContaining("earlier")]);
-  }
+test("a checkpoint without a header, as of the first releases, is refused", async () => {
+  const blocks = (await kept(healthy)).slice(2);
+  await expect(resumed(healthy, blocks)).rejects.toThrow("another release");
 });

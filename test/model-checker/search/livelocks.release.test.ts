@@ -132,7 +132,7 @@ describe("a cluster whose pre-votes block votes", () => {
     const start = initialWorld(bounds, await kernelWith(bug));
     expect(missingGoals(start)).toBeNull();
     const run = lassoFrom(start);
-    const forever = run?.forever ?? [];
+    const forever = run?.cycle ?? [];
     const statesIn = ({ processes }: World) =>
       processes.map((process) => (process.kind === "up" ? process.state : null));
     const before = statesIn(forever[0]?.before as World);

@@ -61,7 +61,6 @@ it("a blank server does not campaign, and stops rather than persist", () => {
     peerRegistry,
     durable,
     data: null,
-    isRecordHarmless: false,
     isChecked: true,
     log: () => {},
     wallClock: () => 0,

@@ -163,23 +163,6 @@ it("a request ends with its last caller", async () => {
   expect(ended).toHaveBeenCalledOnce();
 });
 
-it("a leader that refuses batches gets each command once, and in order", async () => {
-  const { all, hooks, taken } = pair();
-  const refusals: (() => void)[] = [];
-  const refusal: Asked = Effect.callback((it) => void refusals.push(() => it(Effect.succeed({}))));
-  hooks.ask = (asked, name) => (name === CALLS.batch ? refusal : asked);
-  const calls = [all("a", "b")];
-  await setImmediate();
-  calls.push(all("c"));
-  await setImmediate();
-  refusals[0]!();
-  calls.push(all("d"));
-  await setImmediate();
-  refusals[1]!();
-  expect((await Promise.all(calls)).flat()).toEqual([..."abcd"]);
-  expect([taken, refusals.length]).toEqual([[..."abcd"], 2]);
-});
-
 it("a response goes as JSON only if that gives the same as a clone", () => {
   const shared = {};
   const odd = [-0, NaN, [shared, shared], { a: undefined }, Object.assign(Array(1), { a: 1 })];

@@ -1,11 +1,11 @@
 /** A damaged directory gives up what is whole, and its backup says what may be missing. */
+
 import fs, { rmSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import {
   backupDirectory,
-  migrateStorage,
   readBackup,
   readStored,
   restoreDirectory,
@@ -15,6 +15,7 @@ import {
 import { newFolder } from "../../tools/folders.ts";
 import { FAST } from "../storage/directories.ts";
 import { flipped, imageOf } from "../storage/images.ts";
+import { giveFormat } from "../storage/old-formats.ts";
 
 const common = {
   timing: { electionTimeout: 50 },
@@ -66,7 +67,7 @@ const lose =
 it.each<[string, string, ...Harm[]]>([
   ["a bad record after the snapshot", "1234", flip("command 5")],
   ["a bad record before the snapshot", "123456", flip("command 2")],
-  ["a bad row of an earlier format", "1234", (it) => migrateStorage(it, 1), flip("command 5")],
+  ["a bad row of an earlier format", "1234", (it) => giveFormat(it, 1), flip("command 5")],
   ["no segments", "123", lose("segments")],
   ["no segments and no mark", "123", lose("segments", "mark")],
   ["only a snapshot", "123", lose("segments", "mark", "log.sqlite", "peers.json")],

@@ -1,4 +1,5 @@
 /** A start that fails changes no file, so it harms neither a running server nor a rollback. */
+
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { type AddressInfo, createServer } from "node:net";
@@ -11,7 +12,6 @@ import {
   fileJournal,
   inspectStorage,
   LocalNetwork,
-  migrateStorage,
   openStorage,
   Storage,
   sqliteMachine,
@@ -20,6 +20,7 @@ import {
 import { newFolder } from "../../tools/folders.ts";
 import { inMemory } from "../storage/directories.ts";
 import { imageOf } from "../storage/images.ts";
+import { giveFormat } from "../storage/old-formats.ts";
 
 const host = "127.0.0.1";
 const machine = {
@@ -38,7 +39,7 @@ async function busyPort(): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-async function directoryIn(format: 2 | 3): Promise<string> {
+async function directoryIn(format: 1 | 2 | 3): Promise<string> {
   const { directory } = inMemory();
   const server = await start(directory);
   await server.ready();
@@ -46,7 +47,7 @@ async function directoryIn(format: 2 | 3): Promise<string> {
   await server.takeSnapshot();
   await server.propose("count".padEnd(200_000));
   await server.stop();
-  migrateStorage(directory, format);
+  giveFormat(directory, format);
   return directory;
 }
 
@@ -156,8 +157,8 @@ it("a second start names the lock before the port", async () => {
   );
 });
 
-it("a conversion in either direction needs room before it begins, and a start logs it once", async () => {
-  const directory = await directoryIn(3);
+it("a conversion needs room before it begins, and a start logs it once", async () => {
+  const directory = await directoryIn(1);
   const statfs = vi.spyOn(fs, "statfsSync");
   const leave = (bavail: number) =>
     statfs.mockReturnValue({ blocks: 1e9, bavail, bsize: 1 } as never);
@@ -166,10 +167,6 @@ it("a conversion in either direction needs room before it begins, and a start lo
     statfs.mockRestore();
     syncBuiltinESMExports();
   });
-  leave(300_000);
-  expect(() => migrateStorage(directory, 1)).toThrow("to format 1: 1 MB are missing");
-  leave(500_000);
-  expect(migrateStorage(directory, 1)).toBe(3);
   leave(200_000);
   await expect(start(directory)).rejects.toThrow("to format 3: 1 MB are missing");
   leave(300_000);

@@ -17,13 +17,11 @@ import {
   startServer,
   Transport,
 } from "../../../shell/index.ts";
-import { askLeader } from "../../../shell/runtime/forwarding.ts";
-import type { AnswerPeer } from "../../../shell/transport/requests.ts";
+import { askLeader, LeaderCalls } from "../../../shell/runtime/forwarding.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { stub } from "../../service/api/host.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
-import { forwarding } from "./forwarding-stub.ts";
 import { owned, sum } from "./servers.ts";
 
 const RESPONSES: Readonly<Record<string, unknown>> = {
@@ -114,20 +112,13 @@ it("a transport that cannot forward is refused at the start", async () => {
   );
 });
 
-it("a leader proposes for members only", async () => {
-  let answer: AnswerPeer = () => Effect.never;
-  const proposed: string[] = [];
-  const propose = (command: string) =>
-    Effect.sync(() => ({ kind: "opened", client: proposed.push(command) }) as const);
-  const serve = (it: AnswerPeer): void => {
-    answer = it;
-  };
-  const peers = { ask: () => Effect.never, serve };
-  forwarding(stub({ propose }), peers);
-  await Effect.runPromise(answer("n9", { propose: "of a stranger" }));
-  await Effect.runPromise(answer("n1", { propose: 5 }));
-  await Effect.runPromise(answer("n1", { propose: "of a member" }));
-  expect(proposed).toEqual(["of a member"]);
+it("a leader answers the calls of members only", async () => {
+  const calls = new LeaderCalls(stub({}).status, undefined);
+  const taken: unknown[] = [];
+  calls.define("note", (it) => Effect.sync(() => taken.push(it)));
+  for (const peer of ["n9", "n1"])
+    await Effect.runPromise(calls.answer(peer, { "quorate.call": "note", argument: peer }));
+  expect(taken).toEqual(["n1"]);
 });
 
 it.each([

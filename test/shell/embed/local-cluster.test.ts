@@ -221,34 +221,3 @@ describe("route", () => {
     });
   });
 });
-
-describe("a leader waits to hear which release its members run", () => {
-  const timing = { electionTimeout: 600, heartbeatInterval: 100 };
-  const reportInterval = 200;
-
-  /** How long each of the first two writes takes, in fake time. */
-  async function durations(areReportsLost: boolean) {
-    const cluster = new LocalCluster({ ids, stateMachine: sum, logger: quiet, timing });
-    if (areReportsLost) cluster.network.route = ({ kind }) => (kind === "report" ? "drop" : 0);
-    const took: number[] = [];
-    await withCluster(cluster, async (leader) => {
-      for (const command of ["1", "2"]) {
-        const began = Date.now();
-        await leader.propose(command);
-        took.push(Date.now() - began);
-      }
-    });
-    return took;
-  }
-
-  test("not at all if they have said so", async () => {
-    expect(Math.max(...(await durations(false)))).toBeLessThan(timing.heartbeatInterval);
-  });
-
-  test("once, and for less than an election timeout, if they say nothing", async () => {
-    const [first, second] = await durations(true);
-    expect(first).toBeGreaterThan(reportInterval);
-    expect(first).toBeLessThan(timing.electionTimeout);
-    expect(second).toBeLessThan(timing.heartbeatInterval);
-  });
-});

@@ -24,7 +24,16 @@ function end(attempts: Attempt[], { change = ADD, ms = 20_000, deadline = Number
 function lags(more: (attempt: number) => Partial<Lag>): Attempt[] {
   return [1, 2, 3, 4, 5, 6, 7].map((at) => {
     const position = { lastIndex: 1000 * at, matchIndex: 1000 * at, takesSnapshot: false };
-    return { kind: "lagging", lag: { reason: "not-caught-up", ...position, ...more(at) } };
+    return {
+      kind: "lagging",
+      lag: {
+        reason: "not-caught-up",
+        appliedIndex: 0,
+        hasDiverged: false,
+        ...position,
+        ...more(at),
+      },
+    };
   });
 }
 

@@ -139,7 +139,6 @@ const SET_UPS: Record<string, Parts & { backUp?: typeof backUpOneServer }> = {
   "`dataDir` and `members`, or `sqliteStorage` and `tcpTransport`": {},
   "the same, restored from a backup": { backUp: backUpOneServer },
   "the same, begun by `importSqlite`": { backUp: importPlainDatabase },
-  "the same, with `ignoresUnknownCommands`": { options: { ignoresUnknownCommands: true } },
   "a `peerRegistry` without `identity`": { storage: "without identity" },
   "your own `Storage`": { storage: "own" },
   "your own `Transport`": { transport: "own" },
@@ -199,42 +198,22 @@ it("a cluster that has no id yet keeps its rules while a member is down", async 
   expect([...ids]).toEqual([expect.stringMatching(/^.{8,}$/)]);
 });
 
-it("a member of 0.2.0 that was down is named when it returns, and so is what it costs", async () => {
+it("a member of an unsupported release gets no entries, until it is upgraded", async () => {
   const parts: Parts = { transport: "own", olderMember: "n3" };
-  await using site = await siteOf(newFolder(), parts, machineOf);
+  await using site = await siteOf(newFolder(), parts, () => sum);
   const leader = await site.restart(["n1", "n2"]);
-  await leader.propose(openSession);
-  const before = offOn(leader);
-  await site.start("n3");
-  const isWarned = () =>
-    site.logged.some((it) => it.server === leader.id && it.event === "old-member");
-  await until(isWarned);
-  const { text } = site.logged.find((it) => it.event === "old-member")!;
-  expect(text).toContain(
-    "n3 runs a release before 0.3.0, which may apply commands that have failed",
-  );
-  const added = leader.status().protectionsOff!.filter((it) => !before.includes(it.protection));
-  const cause = "n3 runs a release before 0.3.0: upgrade n3";
-  const names = ["recorded-failures", "stack-margin", "strict-sql"];
-  expect(added).toMatchObject(names.map((protection) => ({ protection, cause })));
+  const old = await site.start("n3");
+  await until(() => leader.status().alarms !== undefined);
+  expect(leader.status().alarms).toEqual([expect.stringMatching(/ignores n3.*wrong-release/)]);
+  await leader.propose("1");
+  await site.running.get("n2")!.read();
+  expect(old.status().lastIndex).toBeLessThan(leader.status().lastIndex);
 
   await site.crash(["n3"]);
   delete parts.olderMember;
-  await site.start("n3");
-  await until(() => offOn(leader).length === before.length);
-});
-
-it("a follower lists what its leader's set-up lacks", async () => {
-  const parts: Parts = { options: { ignoresUnknownCommands: true } };
-  await using site = await siteOf(newFolder(), parts, () => sum);
-  const leader = await site.start("n1", ["n1"]);
-  delete parts.options;
-  const follower = await site.start("n2", []);
-  await leader.addMember("n2", site.members["n2"]!, { learner: true });
-  await follower.session().propose("1");
-  await follower.read();
-  const cause = expect.stringContaining("the leader n1");
-  expect(follower.status().protectionsOff).toMatchObject([{ protection: "stack-margin", cause }]);
+  const upgraded = await site.start("n3");
+  await upgraded.ready();
+  expect([await upgraded.read(), leader.status().alarms]).toEqual([1, undefined]);
 });
 
 it("a server that no other member can be compared with says so", async () => {

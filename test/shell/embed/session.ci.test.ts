@@ -33,10 +33,10 @@ type Asked = ReturnType<Ask>;
 const IDS = ["n1", "n2", "n3"];
 const lost = Effect.fail(new OutcomeUnknown({ message: "the answer was lost" }));
 
-/** Three servers. `hooks` change their requests and reports. */
+/** Three servers. `hooks` change their requests. */
 async function cluster<R>(machine: () => StateMachine<number, R>) {
   const network = new LocalNetwork();
-  const hooks = { ask: (asked: Asked): Asked => asked, earlier: "" };
+  const hooks = { ask: (asked: Asked): Asked => asked };
   const voters = { voters: IDS, outgoingVoters: [], learners: [] };
   const storages = new Map(IDS.map((id) => [id, memoryStorage(voters)]));
   const transport = (id: string) =>
@@ -44,12 +44,7 @@ async function cluster<R>(machine: () => StateMachine<number, R>) {
       Effect.map(Layer.build(network.transport(id)), (context) => {
         const [own, peers] = [Context.get(context, Transport), Context.get(context, PeerRequests)];
         const ask: Ask = (to, request) => hooks.ask(peers.ask(to, request));
-        const report: typeof own.report = (to, it) =>
-          own.report?.(to, hooks.earlier === id ? { ...it, ledgerFormat: 0 } : it);
-        return Context.add(Context.make(Transport, { ...own, report }), PeerRequests, {
-          ...peers,
-          ask,
-        });
+        return Context.add(Context.make(Transport, own), PeerRequests, { ...peers, ask });
       }),
     );
   const start = async (id: string): Promise<EmbeddedServer<number, R>> =>
@@ -256,21 +251,6 @@ it("a refusal after a lost answer leaves the outcome unknown", async () => {
   };
   await expect(follower.session().propose("1")).rejects.toThrow(OutcomeUnknown);
   await expect(follower.session().propose("1")).rejects.toThrow(/does not answer the call/);
-});
-
-it("no session begins while a member runs an earlier release", async () => {
-  const { hooks, leader, third } = await cluster(() => sum);
-  hooks.earlier = third.id;
-  const index = await leader.propose("0").then(() => leader.status().lastIndex);
-  const hasReported = () => leader.status().peers.every((it) => (it.appliedIndex ?? 0) >= index);
-  await vi.waitUntil(hasReported, 300_000);
-  const refused = leader.session().propose("1").catch(String);
-  expect(await leader.propose("1")).toBe(1);
-  exhaustPatience();
-  expect(await refused).toMatch(new RegExp(`^Refused.*upgrade ${third.id}`));
-  const waiting = leader.session().propose("1");
-  hooks.earlier = "";
-  expect(await waiting).toBe(2);
 });
 
 it("typed commands reach a database, beside plain ones, and a backup has them", async () => {

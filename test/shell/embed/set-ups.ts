@@ -63,7 +63,7 @@ function ownNetwork(parts: Parts) {
           ),
         ...(parts.transport === "own" && {
           report(to, whole) {
-            const { outcomes: _, ...older } = whole;
+            const older = { ...whole, release: "0.8.0" };
             const sent = parts.olderMember === id ? older : whole;
             deliver(to, sent, (it, report) => it.reported?.(id, report));
           },
@@ -75,7 +75,7 @@ function ownNetwork(parts: Parts) {
 export interface Parts {
   storage?: "directory" | "own" | "without identity";
   transport?: "tcp" | "own" | "without report";
-  /** Over the own transport, this member reports no outcomes, like release 0.2.0. */
+  /** Over the own transport, this member names a release that is too old. */
   olderMember?: string;
   options?: Partial<shell.ServerOptions<never, never>>;
 }
@@ -91,8 +91,8 @@ function storageOf({ storage }: Parts, id: string, folder: string, founding: Con
   const options = { directory: join(folder, "log"), cluster: "c", server: id, founding };
   if (storage !== "without identity") return shell.sqliteStorage(options);
   const withoutIdentity = Effect.map(shell.openStorage(options), (opened) => {
-    const { acquaintances: _, peerRegistry, ...rest } = opened;
-    const { identity: __, ...registry } = peerRegistry!;
+    const { peerRegistry, ...rest } = opened;
+    const { identity: _, ...registry } = peerRegistry!;
     return { ...rest, peerRegistry: registry };
   });
   return Layer.effect(shell.Storage, withoutIdentity);

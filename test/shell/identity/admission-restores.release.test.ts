@@ -47,7 +47,7 @@ function withVoters(self: Admission): Admission {
 function boot(id: string, directory: string, stored: StoredIdentity): Server {
   const data = { directory, run: directory, found: 1, writes: 1, earlier: [] };
   const joins = { bootstrapMembers: [], bootstrapHash: "", isAlone: false };
-  const self = admission.started({ id, data, stored, isRecordHarmless: false, ...joins });
+  const self = admission.started({ id, data, stored, hasIdentity: true, ...joins });
   return { self: directory === "restored" ? withVoters(self) : self, durable: stored, hadId: {} };
 }
 

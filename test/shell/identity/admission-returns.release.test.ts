@@ -30,7 +30,7 @@ function boot(id: string, { directory, writes, earlier, stored, joins }: Disk, s
   const data = { directory, writes, earlier, found: writes, run: directory };
   const founders = joins ? [] : FOUNDERS;
   const founding = { bootstrapMembers: founders, bootstrapHash: founders.join() };
-  const self = started({ id, data, stored, isAlone: false, isRecordHarmless: false, ...founding });
+  const self = started({ id, data, stored, isAlone: false, hasIdentity: true, ...founding });
   const configuration = { ...noConfiguration, voters: directory === "real/n3" ? FOUNDERS : [] };
   const ids = { outgoing: "n3", voter: "n3", latest: "n3" };
   return { self: { ...self, configuration }, ids, met: null, counted: {}, starts };

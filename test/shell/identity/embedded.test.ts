@@ -2,7 +2,6 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { DatabaseSync } from "node:sqlite";
 import { expect, it } from "vitest";
 import { initialDurable, kernelConfig, mayCampaign, recover } from "../../../kernel/index.ts";
 import { meet, started } from "../../../shell/identity/admission.ts";
@@ -67,8 +66,6 @@ it("a restore closes all sessions, and the machine's own counter continues above
   await expect(server.propose("1".repeat(41))).rejects.toMatchObject({ reason: "too-large" });
   // Earlier releases open only format 1, and would give the record to the machine.
   await server.stop();
-  using database = new DatabaseSync(join(folder, "new", "log.sqlite"));
-  expect(database.prepare("PRAGMA user_version").get()).toEqual({ user_version: 259 });
 });
 
 it("a leader without an id takes that of a member, and binds only who is there", () => {
@@ -81,7 +78,7 @@ it("a leader without an id takes that of a member, and binds only who is there",
       own: () => dataOf("n2"),
       wallClock: () => now,
     },
-    { id: "n2", bootstrapMembers: [], bootstrapHash: "", isAlone: false, isRecordHarmless: false },
+    { id: "n2", bootstrapMembers: [], bootstrapHash: "", isAlone: false, hasIdentity: true },
     null,
   );
   controller.configured({ ...bootstrap, voters: ["n1", "n2"] });
@@ -106,7 +103,7 @@ it("a bootstrap member added to a running cluster does not campaign with its own
       bootstrapMembers: voters,
       bootstrapHash: "three",
       isAlone: false,
-      isRecordHarmless: false,
+      hasIdentity: true,
     },
     null,
   );
@@ -127,7 +124,7 @@ it("one contradicting leader is refused, and a quorum of them quarantines", () =
       own: () => ({ directory: "d1", run: "r1", found: 5, writes: 5 }),
       wallClock: () => 0,
     },
-    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, isRecordHarmless: false },
+    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, hasIdentity: true },
     null,
   );
   controller.watch(() => {});
@@ -144,7 +141,7 @@ it("late credentials of a peer's last run raise no alarm, unlike those of a copy
       own: () => ({ directory: "d1", run: "r1", found: 5, writes: 5 }),
       wallClock: () => 0,
     },
-    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, isRecordHarmless: false },
+    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, hasIdentity: true },
     null,
   );
   controller.configured({ ...bootstrap, voters: ["n1", "n2", "n3"] });
@@ -168,22 +165,25 @@ it("a counter that is ahead of the clock still jumps", () => {
 it("a server refuses the identity file of a later release", async () => {
   await (await start("later")).stop();
   const path = join(folder, "later", "peers.json");
-  const text = readFileSync(path, "utf8").trim().slice(23).replace('"format":2', '"format":4');
+  const text = readFileSync(path, "utf8").trim().slice(23).replace('"format":3', '"format":4');
   writeFileSync(path, `${checksumOf(text)} ${text}\n`);
   await expect(start("later")).rejects.toThrow("peers.json: its format is 4, not 3");
 });
 
 it.each([
-  ["no record", { isLogged: false }, false, true],
-  ["a record", { isLogged: true }, false, false],
-  ["a record that its machine ignores", { isLogged: true }, true, true],
+  ["no record", { isLogged: false }, true, true],
+  ["a record", { isLogged: true }, true, false],
+  ["a record without an own identity", { isLogged: true }, false, true],
   ["a restore", { isLogged: true, backup: "b" }, true, false],
-])("after %s, an earlier release is admitted or not", (_, facts, isRecordHarmless, isAdmitted) => {
-  const { isLogged, ...origin } = facts;
-  const self = started({
-    ...{ id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, isRecordHarmless },
-    data: { directory: "d1", run: "r1", found: 5, writes: 5 },
-    stored: { peers: {}, cluster: { id: "c", incarnations: { n1: "d1" }, isLogged }, ...origin },
-  });
-  expect(meet(self, { id: "n2" }).refusal === null).toBe(isAdmitted);
-});
+])(
+  "after %s, a peer without an identity is admitted or not",
+  (_, facts, hasIdentity, isAdmitted) => {
+    const { isLogged, ...origin } = facts;
+    const self = started({
+      ...{ id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, hasIdentity },
+      data: { directory: "d1", run: "r1", found: 5, writes: 5 },
+      stored: { peers: {}, cluster: { id: "c", incarnations: { n1: "d1" }, isLogged }, ...origin },
+    });
+    expect(meet(self, { id: "n2" }).refusal === null).toBe(isAdmitted);
+  },
+);

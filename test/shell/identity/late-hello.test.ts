@@ -18,7 +18,7 @@ function founder(id: string, run: string) {
     bootstrapMembers: ["n1", "n2"],
     bootstrapHash: "both",
     isAlone: false,
-    isRecordHarmless: false,
+    hasIdentity: true,
   };
   const admission = new AdmissionController(host, start, null);
   return { admission, check: new PeerCheck({ admission }) };

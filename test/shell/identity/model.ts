@@ -159,7 +159,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
   const boot = (id: string, disk: Disk, runs: number) => {
     const { directory, writes, earlier, stored, joins, ghostLog } = disk;
     const self = code.started({
-      ...{ id: nameOf(id), stored, isAlone: false, isRecordHarmless: false },
+      ...{ id: nameOf(id), stored, isAlone: false, hasIdentity: true },
       data: { directory, run: `${id}#${runs}`, found: writes, writes, earlier },
       bootstrapMembers: joins ? [] : bootstrapMembers,
       bootstrapHash: joins ? "" : bootstrapMembers.join(),

@@ -9,12 +9,7 @@ import { backupServer, MachineFailed, Transport } from "../../../shell/index.ts"
 import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
 import { restored } from "../../../shell/replica/snapshot-contents.ts";
 import { readBackup } from "../../../shell/storage/backup.ts";
-import {
-  openSession,
-  type StateMachine,
-  sessionCommand,
-  withSessions,
-} from "../../../state-machine/index.ts";
+import { type StateMachine, withSessions } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
 import { cluster, rehearsedOpening, writeOf } from "../replica/cluster.ts";
@@ -362,36 +357,6 @@ it.each<[string, () => unknown]>([
   await Promise.allSettled(["1", "2", "0.5", "4"].map((it) => all.n1.propose(it)));
   await all.n2.read();
   expect(tills.map((it) => it.total)).toEqual([7, 7]);
-});
-
-it("a response with an undefined field fails beside 0.4.0, and its change stays", async () => {
-  const machine = () => {
-    const inner = bank();
-    const apply = (state: Accounts, command: string, index: number) => ({
-      state,
-      response: { sum: inner.apply(state, command, index).response, note: undefined },
-    });
-    return withSessions({ ...inner, apply }, { maxSessions: 1 });
-  };
-  const { all, start, network, errors } = await cluster([machine(), machine()]);
-  const heard = Promise.withResolvers<void>();
-  const asEarlier = Effect.map(Layer.build(network.transport("n2")), (context) => {
-    const own = Context.get(context, Transport);
-    const report: typeof own.report = (to, { dropsUndefined: _, ...rest }) => {
-      own.report?.(to, rest);
-      heard.resolve();
-    };
-    return Context.make(Transport, { ...own, report });
-  });
-  await start("n2", machine(), { transport: Layer.effectContext(asEarlier) } as object);
-  await heard.promise;
-  await all.n1.propose(openSession);
-  await expect(all.n1.propose(sessionCommand(1, 1, "open ann 5"))).rejects.toThrow("at .note");
-  await all.n1.crash();
-  await start("n2", machine());
-  await (await start("n1", machine())).ready();
-  const paid = await all.n1.propose(sessionCommand(1, 2, "pay ann 1"));
-  expect([paid, errors]).toEqual([{ kind: "answered", response: { sum: 6 } }, []]);
 });
 
 it("a machine's own fields take a snapshot when it is installed, and no late copy of it", async () => {

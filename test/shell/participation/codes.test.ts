@@ -179,12 +179,6 @@ function forwardedFailure(answer: Effect.Effect<unknown>) {
   return Effect.runPromise(Effect.flip(calls.define("any", () => Effect.void)(null)));
 }
 
-it("a failure from a leader of 0.4.0 has its code as a field", async () => {
-  const failure = { _tag: "OutcomeUnknown", message: "it has stopped [disk-error]" };
-  const error = await forwardedFailure(Effect.succeed({ [CALL]: { failure } }));
-  expect(error).toMatchObject(coded("disk-error"));
-});
-
 it("a follower does not get the code of its former leader's removal", async () => {
   const former = new LeaderCalls(stub({}).status, undefined);
   const detail = "n2 was removed [removed]";

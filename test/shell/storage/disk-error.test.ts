@@ -1,9 +1,9 @@
 /** A file whose write has failed may lose later writes too, so a start gives it up. */
+
 import { statSync } from "node:fs";
 import { expect, it } from "vitest";
 import { unlessThrows } from "../../../shell/interfaces/error-message.ts";
 import { databasePath } from "../../../shell/storage/database.ts";
-import { migrateStorage } from "../../../shell/storage/index.ts";
 import { markPath } from "../../../shell/storage/mark.ts";
 import { segmentPath } from "../../../shell/storage/segment-format.ts";
 import { type StorageOptions, Store } from "../../../shell/storage/store.ts";
@@ -11,6 +11,7 @@ import { append } from "./child.ts";
 import { inMemory } from "./directories.ts";
 import { FaultyDisk } from "./faulty-disk.ts";
 import { imageOf, startOn } from "./images.ts";
+import { giveFormat } from "./old-formats.ts";
 
 /** One run of a server, which writes the entry `index`. */
 async function run(options: StorageOptions, index: number, started = (): void => {}) {
@@ -76,6 +77,6 @@ it("the database gives back new blocks whose fsync has failed, and commits nothi
     statSync(databasePath(options.directory)).size > before["log.sqlite"]!.length;
   using disk = new FaultyDisk(options.directory);
   disk.fault = (call) => (call === "sync log.sqlite" && hasGrown() ? "EIO" : null);
-  expect(() => migrateStorage(options.directory, 1)).toThrow("EIO");
+  expect(() => giveFormat(options.directory, 1)).toThrow("EIO");
   expect(imageOf(options.directory)).toEqual(before);
 });

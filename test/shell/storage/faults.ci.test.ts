@@ -3,19 +3,20 @@
  * each: writes, new segments, compactions, restarts, a rollback and an upgrade. A start must find
  * every acknowledged write, and may find the one that was under way.
  */
+
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { expect, it } from "vitest";
 import { type Durable, durableAfter, initialDurable } from "../../../kernel/index.ts";
 import { randomIntegers } from "../../../lib/tables/random-numbers.ts";
 import { StorageError } from "../../../shell/interfaces/services.ts";
-import { migrateStorage } from "../../../shell/storage/index.ts";
 import { snapshotPath } from "../../../shell/storage/snapshot-file.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { FAST, inMemory, longWrites, newOptions } from "./directories.ts";
 import { FaultyDisk } from "./faulty-disk.ts";
 import { startOn } from "./images.ts";
+import { giveFormat } from "./old-formats.ts";
 
 type Step = "write" | "restart" | 1 | 2;
 const writes = (count: number): Step[] => Array(count).fill("write");
@@ -64,7 +65,7 @@ class Life {
     const store = this.#started();
     if (step !== "write") {
       this.#stop();
-      if (step !== "restart") migrateStorage(this.options.directory, step);
+      if (step !== "restart") giveFormat(this.options.directory, step);
       return;
     }
     const before = this.allowed[0] as Durable;
@@ -166,11 +167,10 @@ it("a conversion that finds the disk full leaves the directory as it was", async
   using disk = life.disk;
   await life.live();
   const { directory } = life.options;
-  migrateStorage(directory, 2);
+  giveFormat(directory, 2);
   disk.fault = (call) => (call.startsWith("write segments") ? "ENOSPC" : null);
   expect(() => Store.open(life.options)).toThrow(/segments: ENOSPC.*free some space/);
   expect(Object.keys(disk.afterPowerCut(() => true)).join()).not.toContain("segments/");
-  expect(migrateStorage(directory, 2)).toBe(2);
   life.cutPower(10);
 });
 

@@ -13,7 +13,6 @@ import { conformanceConfiguration } from "../../../shell/storage/conformance.ts"
 import {
   diskUsage,
   inspectStorage,
-  migrateStorage,
   readBackup,
   readStored,
   restoreBackup,
@@ -25,6 +24,7 @@ import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
 import { newOptions, using } from "./directories.ts";
 import { imageOf } from "./images.ts";
+import { giveFormat } from "./old-formats.ts";
 
 const entries: readonly Entry[] = [1, 2, 3, 4, 5].map((index) => {
   return { index, term: 2, payload: { kind: "command", command: `set ${index}` } };
@@ -71,7 +71,7 @@ describe("inspectStorage", () => {
   it.each([1, 2, 3] as const)("reads format %i, and changes nothing durable", async (format) => {
     const options = await stopped();
     const { directory } = options;
-    migrateStorage(directory, format);
+    giveFormat(directory, format);
     const before = contentOf(directory);
     const found = await inspectStorage(directory);
     expect(found).toMatchObject({
@@ -106,7 +106,7 @@ describe("inspectStorage", () => {
     [2, "UPDATE blocks SET body = x'00'", "blocks, index 3: the block's"],
   ] as const)("names the entry that is bad in format %i", async (format, sql, where) => {
     const options = await stopped();
-    migrateStorage(options.directory, format);
+    giveFormat(options.directory, format);
     change(options, sql);
     expect(await inspectStorage(options.directory)).toMatchObject({
       format,

@@ -5,19 +5,14 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { durableAfter, type Entry, initialDurable, type Payload } from "../../../kernel/index.ts";
-import {
-  inspectStorage,
-  migrateStorage,
-  readStored,
-  type StorageOptions,
-} from "../../../shell/storage/index.ts";
+import { inspectStorage, readStored, type StorageOptions } from "../../../shell/storage/index.ts";
 import { randomWrites } from "../../../shell/storage/random-writes.ts";
-import { listSegments } from "../../../shell/storage/segment-format.ts";
 import { Store } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
 import { inMemory, newOptions } from "./directories.ts";
 import { type Image, imageOf, putImage, startOn, zeroed } from "./images.ts";
+import { giveFormat } from "./old-formats.ts";
 
 const [DB, WAL] = ["log.sqlite", "log.sqlite-wal"];
 const [PAGE, FRAME] = [4096, 24 + 4096];
@@ -45,8 +40,8 @@ it.each([1, 2, 3])("random writes between migrations lose nothing: seed %i", asy
       expect(store.load()).toEqual(durable);
     }
     store.close();
-    migrateStorage(options.directory, ([1, 2, 3] as const)[round % 3]);
-    if (round % 4 === 0) migrateStorage(options.directory, 2);
+    giveFormat(options.directory, ([1, 2, 3] as const)[round % 3]);
+    if (round % 4 === 0) giveFormat(options.directory, 2);
   }
 });
 
@@ -63,7 +58,7 @@ it("a long log is split; any text comes back as it was", async () => {
   const entries = payloads.map((payload, at) => ({ index: at + 1, term: 1, payload }));
   expect((await written(options, entries)).entries).toEqual(entries);
   for (const format of [1, 3, 2] as const) {
-    migrateStorage(options.directory, format);
+    giveFormat(options.directory, format);
     expect((await readStored(options.directory)).durable.entries).toEqual(entries);
   }
   using database = new DatabaseSync(join(options.directory, DB));
@@ -71,25 +66,19 @@ it("a long log is split; any text comes back as it was", async () => {
   expect(rows.map((it) => it["last"])).toEqual([1024, 1031, 1032, 1033]);
 });
 
-it("a start converts an earlier format, and keeps the flag of identity records", async () => {
+it("a start converts an earlier format, with or without the flag of identity records", async () => {
   const options = inMemory();
-  const version = (): unknown => {
+  const version = (set = ""): unknown => {
     using database = new DatabaseSync(join(options.directory, DB));
-    return database.prepare("PRAGMA user_version").get()?.["user_version"];
+    return database.prepare(`PRAGMA user_version ${set}`).get()?.["user_version"];
   };
-  const store = Store.open(options);
-  await store.write(append(1));
-  store.peerRegistry.identity.lockOutEarlierReleases?.();
-  store.close();
-  expect(version()).toBe(259);
-  expect([migrateStorage(options.directory), version()]).toEqual([3, 259]);
-  expect([migrateStorage(options.directory, 2), version()]).toEqual([3, 258]);
-  expect([migrateStorage(options.directory, 1), version()]).toEqual([2, 257]);
-  expect(listSegments(options.directory)).toEqual([]);
+  await written(options, append(1).entries);
+  giveFormat(options.directory, 1);
+  version("= 257");
   expect(() => Store.open({ ...options, server: "n2" })).toThrow("it belongs to");
   expect(version()).toBe(257);
   Store.open(options).close();
-  expect(version()).toBe(259);
+  expect(version()).toBe(3);
   expect((await inspectStorage(options.directory)).writes).toBe(2);
 });
 
@@ -99,9 +88,9 @@ it("a long log is converted to several segments, none of which may be lost", asy
     return { index: at + 1, term: 1, payload: { kind: "command", command: `${at}`.padEnd(50) } };
   });
   await written(options, entries);
-  migrateStorage(options.directory, 2);
+  giveFormat(options.directory, 2);
   const { mark } = imageOf(options.directory);
-  migrateStorage(options.directory, 3);
+  giveFormat(options.directory, 3);
   const image = imageOf(options.directory);
   expect(image[DB]?.length).toBeLessThan(5 * PAGE);
   expect(startOn(image, options)).toMatchObject({ entries: { length: entries.length } });
@@ -121,7 +110,7 @@ it("a long log is converted to several segments, none of which may be lost", asy
 it("an old database beside later segments is refused, and they are kept", async () => {
   const options = inMemory();
   await written(options, append(1).entries);
-  migrateStorage(options.directory, 2);
+  giveFormat(options.directory, 2);
   const old = imageOf(options.directory)[DB] as Buffer;
   await written(options, append(1).entries);
   const mixed = { ...imageOf(options.directory), [DB]: old };
@@ -129,14 +118,13 @@ it("an old database beside later segments is refused, and they are kept", async 
   expect(imageOf(options.directory)).toEqual(mixed);
 });
 
-it("a migration refuses a running server, a directory without a log, and an unknown format", () => {
+it("a migration refuses a running server and a directory without a log", () => {
   const [options, empty] = [newOptions(), newFolder()];
   const store = Store.open(options);
   onTestFinished(() => store.close());
-  expect(() => migrateStorage(options.directory, 1)).toThrow(/in use|locked/);
-  expect(() => migrateStorage(empty)).toThrow(/there is no such file/);
+  expect(() => giveFormat(options.directory)).toThrow(/in use|locked/);
+  expect(() => giveFormat(empty)).toThrow(/there is no such file/);
   expect(existsSync(join(empty, DB))).toBe(false);
-  expect(() => migrateStorage(empty, 4 as never)).toThrow(RangeError);
 });
 
 /** What a crash may leave: a part of SQLite's WAL, or all of it and a part of its checkpoint. */
@@ -152,14 +140,13 @@ function* crashes(committed: Image, closed: Image): Generator<Image> {
 }
 
 it.each([
-  [3, 1],
-  [1, 2],
+  [1, 3],
   [2, 3],
 ] as const)("a crash in the commit from format %i to %i leaves the whole log", async (from, to) => {
   const options = inMemory();
   const entries = [1, 2, 3].flatMap((it) => append(it).entries);
   const durable = await written(options, entries);
-  migrateStorage(options.directory, from);
+  giveFormat(options.directory, from);
   let [committed, checkpointed]: [Image, Image] = [{}, {}];
   const { exec } = DatabaseSync.prototype;
   const spy = vi.spyOn(DatabaseSync.prototype, "exec");
@@ -170,7 +157,7 @@ it.each([
     exec.call(this, "PRAGMA wal_checkpoint(TRUNCATE)");
     checkpointed = imageOf(options.directory);
   });
-  migrateStorage(options.directory, to);
+  giveFormat(options.directory, to);
   spy.mockRestore();
   const [crashed, found] = [inMemory(), new Set<unknown>()];
   for (const image of crashes(committed, checkpointed)) {

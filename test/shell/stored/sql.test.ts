@@ -3,28 +3,20 @@ import { DatabaseSync } from "node:sqlite";
 import * as Schema from "effect/Schema";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { sqliteMachine, startServer } from "../../../shell/index.ts";
-import { Monitor } from "../../../shell/replica/monitor.ts";
+import { Recorder } from "../../../shell/replica/recorder.ts";
 import { hosts } from "./hosts.ts";
 
 const schema = "CREATE TABLE t (x)";
 const machineOf = (file: string) =>
   sqliteMachine({ file, schema, apply: (db, sql) => db.exec(sql) });
 
-it("the clock is refused while no member runs 0.2.0, and earlier commands replay", async () => {
-  const { heard } = Monitor.prototype;
-  const asEarlier = vi.spyOn(Monitor.prototype, "heard");
-  asEarlier.mockImplementation(function (this: unknown, peer) {
-    const found = heard.call(this, peer);
-    if (!found?.report) return found;
-    const { outcomes: _, ...report } = found.report;
-    return { ...found, report };
-  });
+it("the clock is refused from the first opening on, and earlier commands replay", async () => {
+  const asEarlier = vi.spyOn(Recorder.prototype, "whyNoOpenings", "get").mockReturnValue("none");
   onTestFinished(() => asEarlier.mockRestore());
   const shop = await hosts(machineOf);
   const ask = () => shop.all.n1.propose("SELECT date('now')").then(() => "allowed", String);
   const becomes = (text: string) => expect.poll(ask, { timeout: 300_000 }).toContain(text);
   await shop.found();
-  expect(await ask()).toContain("clock");
   await shop.start("n2");
   await shop.add("n2");
   await becomes("allowed");

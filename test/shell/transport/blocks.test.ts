@@ -1,13 +1,11 @@
 /** Entries travel as blocks between peers that both know them, and as JSON otherwise. */
 
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import fc from "fast-check";
-import { afterEach, expect, it, onTestFinished } from "vitest";
+import { afterEach, expect, it } from "vitest";
 import type { Entry, Message, Payload } from "../../../kernel/index.ts";
 import { decodeBlock, encodeBlock, piecesOfBlock } from "../../../shell/interfaces/entry-block.ts";
 import { encode, frameOf, messageInBlock } from "../../../shell/transport/codec.ts";
-import { FRAME, frame } from "../../../shell/transport/frames.ts";
+import { FRAME, frame, PREAMBLE } from "../../../shell/transport/frames.ts";
 import { until } from "../../tools/until.ts";
 import { closeAll, closed, heartbeat, hello, open, plain, raw, termsOf } from "./network.ts";
 
@@ -31,8 +29,8 @@ const entriesOf = (payloads: readonly Payload[]): Entry[] =>
 const append = (payloads = PAYLOADS): Message => ({ ...label, entries: entriesOf(payloads) });
 const HEARTBEAT = frame(FRAME.message, encode(heartbeat("n1", "n2", 9)));
 
-function wholeFrameOf(message: Message, readsBlocks: boolean): [number, Buffer] {
-  const [type, pieces] = frameOf(message, readsBlocks);
+function wholeFrameOf(message: Message): [number, Buffer] {
+  const [type, pieces] = frameOf(message);
   return [type, Buffer.concat(pieces)];
 }
 
@@ -40,7 +38,7 @@ it("any commands come back from a block, which is smaller than their JSON", () =
   const text = fc.oneof(fc.string({ unit: "binary" }), fc.string({ unit: "binary-ascii" }));
   const payload = fc.oneof(text.map(command), fc.constantFrom(...PAYLOADS));
   const property = fc.property(fc.array(payload, { minLength: 1 }), (payloads) => {
-    const [type, body] = wholeFrameOf(append(payloads), true);
+    const [type, body] = wholeFrameOf(append(payloads));
     expect([type, messageInBlock(body)]).toEqual([FRAME.block, append(payloads)]);
     expect(body.length).toBeLessThan(encode(append(payloads)).length);
   });
@@ -53,7 +51,7 @@ it.each<[string, Message]>([
   ["1,025 entries", append(Array(1025).fill(command("")))],
   ["a gap", { ...label, entries: entriesOf(PAYLOADS).toSpliced(1, 1) }],
 ])("a message with %s stays JSON", (_, message) => {
-  expect(wholeFrameOf(message, true)).toEqual([FRAME.message, encode(message)]);
+  expect(wholeFrameOf(message)).toEqual([FRAME.message, encode(message)]);
 });
 
 it("the bytes of the latest block are used again only for the very same entries", () => {
@@ -87,7 +85,7 @@ it("long commands are encoded once for all blocks, and their bytes never change"
 
 it("a block that is cut short or made longer is no block", () => {
   for (const payloads of [PAYLOADS, [command("abc"), command("de")]]) {
-    const [, body] = wholeFrameOf(append(payloads), true);
+    const [, body] = wholeFrameOf(append(payloads));
     for (let end = 0; end < body.length; end++) {
       expect(decodeBlock(body.subarray(0, end))).toBeNull();
     }
@@ -95,38 +93,13 @@ it("a block that is cut short or made longer is no block", () => {
   }
 });
 
-it("one leader sends blocks to a peer of this release, and JSON to an earlier one", async () => {
-  let later = Buffer.alloc(0);
-  const earlier = createServer((socket) =>
-    socket.once("data", () => {
-      socket.on("data", (it: Buffer) => (later = Buffer.concat([later, it])));
-      socket.on("error", () => {}).write(frame(FRAME.welcome));
-    }),
-  );
-  onTestFinished(() => void earlier.close());
-  await once(earlier.listen(0, "127.0.0.1"), "listening");
-  const [a, b] = [await open(plain("n1")), await open(plain("n2"))];
-  const ports = { n2: b.port, n3: (earlier.address() as AddressInfo).port };
-  a.transport.setPeers(new Map(Object.entries(ports).map(([id, it]) => [id, `127.0.0.1:${it}`])));
-  await until(() => a.counters()["outbound"] === 2);
-  const message = append();
-  const json = frame(FRAME.message, encode({ ...message, to: "n3" }));
-  for (const to of ["n2", "n3"]) a.transport.send({ ...message, to });
-  await until(() => b.received.length > 0 && later.length >= json.length);
-  expect([b.received, later]).toEqual([[{ kind: "message", message }], json]);
-  expect(a.counters()["bytes_sent"]).toBe(
-    json.length + frame(...wholeFrameOf(message, true)).length,
-  );
-});
-
-it("a dialler that did not offer blocks may send entries as JSON, but not as a block", async () => {
+it("a dialler of 0.1.0, which offers no blocks, is refused", async () => {
   const node = await open(plain("n2"));
-  const { socket } = await raw(node);
-  const frames = [false, true].map((it) => frame(...wholeFrameOf(append(), it)));
-  socket.write(Buffer.concat([hello("n1", "n2"), ...frames, HEARTBEAT]));
+  const { socket, answer } = await raw(node);
+  const old = encode({ cluster: plain("n2").cluster, from: "n1", to: "n2", purpose: "messages" });
+  socket.write(Buffer.concat([PREAMBLE, frame(FRAME.hello, old), HEARTBEAT]));
   await closed(socket);
-  expect(node.received).toEqual([{ kind: "message", message: append() }]);
-  expect(node.counters()["refused_frame_type"]).toBe(1);
+  expect([node.received, answer().toString()]).toEqual([[], expect.stringMatching(/upgrade/)]);
 });
 
 const block = (line: readonly unknown[], bodies: string | Buffer = ""): Buffer =>

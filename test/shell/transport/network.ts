@@ -154,7 +154,7 @@ export function termsOf(node: Node): readonly number[] {
 /** The hello of a correct dialling peer. */
 export function hello(from: ServerId, to: ServerId, change: Record<string, unknown> = {}): Buffer {
   const body = { cluster: CLUSTER, from, to, purpose: "messages", ...change };
-  return Buffer.concat([PREAMBLE, frame(FRAME.hello, encode(body))]);
+  return Buffer.concat([PREAMBLE, frame(FRAME.hello, encode({ blocks: true, ...body }))]);
 }
 
 /** A connection that says what a test wants, and everything that came back. */

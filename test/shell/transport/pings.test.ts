@@ -73,45 +73,15 @@ it("a frame that trickles for longer than the limit keeps its connection", async
   expect([links.length, a.counters()["silent"]]).toEqual([1, undefined]);
 });
 
-it.each([
-  { sender: "that pings", greeting: { pingMs: INTERVAL_MS }, down: ["n1"] },
-  { sender: "whose lease may lack a promise", greeting: {}, down: [] },
-])("the pre-vote of a release $sender hints $down as down", async ({ greeting, down }) => {
+it("a pre-vote hints its sender as down", async () => {
   const hinted: string[] = [];
   const node = await open(plain("n2"), { hint: (peer, isUp) => isUp || hinted.push(peer) });
   const { socket } = await raw(node);
   const candidate = { from: "n1", to: "n2", term: 7, lastLogIndex: 0, lastLogTerm: 0 };
-  socket.write(hello("n1", "n2", greeting));
+  socket.write(hello("n1", "n2"));
   socket.write(frame(FRAME.message, encode({ kind: "pre-vote-request", ...candidate })));
   await until(() => termsOf(node).includes(7));
-  expect(hinted).toEqual(down);
-});
-
-it("a peer of an earlier release gets no ping, and keeps its connection", async () => {
-  let later = "";
-  const peers = await listening((socket) =>
-    socket.once("data", () => {
-      socket.on("data", (it) => (later += it.toString("latin1"))).write(frame(FRAME.welcome));
-    }),
-  );
-  const node = await open(plain("n1"));
-  node.transport.setPeers(peers);
-  await until(() => node.counters()["outbound"] === 1);
-  vi.advanceTimersByTime(10 * STALL_MS);
-  node.transport.send(heartbeat("n1", "n2"));
-  await until(() => later !== "");
-  expect([later.charCodeAt(4), node.counters()["connects"]]).toEqual([FRAME.message, 1]);
-});
-
-it("a dialler of an earlier release gets no pong", async () => {
-  const node = await open(plain("n2"));
-  const { socket, answer } = await raw(node);
-  socket.write(hello("n1", "n2"));
-  await until(() => answer().length > 0);
-  vi.advanceTimersByTime(STALL_MS);
-  socket.end(frame(FRAME.message, Buffer.from(JSON.stringify(heartbeat("n1", "n2")))));
-  await once(socket, "close");
-  expect([termsOf(node), answer()]).toEqual([[1], frame(FRAME.welcome)]);
+  expect(hinted).toEqual(["n1"]);
 });
 
 it.each(["out", "back"] as const)("a connection that is cut %s is dialled again", async (cut) => {

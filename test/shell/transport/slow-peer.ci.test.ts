@@ -17,7 +17,7 @@ async function stalledPeer(): Promise<{ readonly port: number; readonly close: (
     socket.on("error", () => {});
     socket.once("data", () => {
       socket.pause();
-      socket.write(frame(FRAME.welcome));
+      socket.write(frame(FRAME.welcome, Buffer.from('{"blocks":true}')));
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

@@ -19,12 +19,8 @@ export const SESSION_DUTIES: readonly Duty[] = [
     ],
     full: [
       edit(
-        "keeps the earlier rule while a member is down",
-        [
-          "shell/replica/recorder.ts",
-          "if (report !== undefined) heard.set(id, report);",
-          "heard.set(id, report ?? null);",
-        ],
+        "keeps the earlier rule",
+        ["shell/replica/recorder.ts", "anyResponse: true }", "anyResponse: undefined }"],
         ["shell/embed/protections.ci.test.ts", "has no id yet"],
       ),
     ],
@@ -117,8 +113,8 @@ export const SESSION_DUTIES: readonly Duty[] = [
         "sends a batch again after a lost answer",
         [
           SENDER,
-          'error?._tag === "Refused" && error.reason === "malformed"',
-          'error?._tag === "OutcomeUnknown"',
+          "else for (const it of batch) tell(it, Exit.failCause(answer.cause));",
+          "else for (const it of batch) this.send(it, this.#parts.route());",
         ],
         SESSIONS_REPLAY,
       ),

@@ -42,7 +42,7 @@ export function settingsOf(id: ServerId, draw: Draw): KernelConfig {
     maxPendingReads: draw.of([1, 1, 2, 2, 16, 16, UNLIMITED]),
   };
   const { preVote, checkQuorum, leaseReads, pairReads, minimumElectionTimeout, ...limits } = drawn;
-  // A host of an earlier release builds its settings without the optional ones.
+  // A host may build its settings without the optional ones.
   const switches = {
     ...{ preVote, checkQuorum, leaseReads },
     ...((pairReads || draw.oneIn(2)) && { pairReads }),

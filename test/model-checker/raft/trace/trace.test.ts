@@ -171,7 +171,6 @@ describe("replay", () => {
       violation: null,
       explanation: null,
       lasso: null,
-      endless: null,
     });
   });
 
