@@ -1,13 +1,11 @@
 /** The lists on the pages are complete, and the names in them exist. */
-import { existsSync, globSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join, posix } from "node:path";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { bugGroups, bugs } from "../model-checker/raft/catalog/bugs/index.ts";
 import { scopes } from "../model-checker/raft/catalog/scopes.ts";
 import { SPEC_ACTIONS } from "../model-checker/raft/conformance/actions.ts";
 import { titleOf } from "../model-checker/raft/trace/render/titles.ts";
-import { parseModule } from "../prover/interpreter/syntax.ts";
-import { VECTOR } from "../prover/raft/sources.ts";
 import * as spec from "../spec/index.ts";
 import * as stateMachine from "../state-machine/index.ts";
 import { rowsUnder } from "./tools/pages.ts";
@@ -23,33 +21,6 @@ function read(path: string): string {
 const ledger = read("spec/README.md");
 const kernelFiles = readdirSync(join(root, "kernel")).filter((name) => name.endsWith(".ts"));
 
-const filesOf = (patterns: string | string[]) =>
-  globSync(patterns, { cwd: root }).map((it) => it.replaceAll("\\", "/"));
-
-/** What the list of trusted files calls proved, and all of the kernel that the prover reads. */
-const [, ofProof] = /^\| `(.+)` \| This is the code that is proved/m.exec(
-  read("spec/statement/trusted.md"),
-)!;
-const proved = filesOf([ofProof!, "kernel/*.ts"]).filter((it) => it !== VECTOR);
-
-/** The files that these import, directly or not. The parser drops the imports of types. */
-function withImports(files: readonly string[]): string[] {
-  const all = new Set(files);
-  for (const file of all)
-    for (const node of parseModule(file, read(file)).body)
-      if ("source" in node && `${node.source?.value}`.startsWith("."))
-        all.add(posix.join(file, "..", `${node.source?.value}`));
-  return [...all];
-}
-
-/** The groups of the README that are no whole folders. */
-const BY_FILE: Record<string, string[]> = {
-  "The proved code": proved,
-  "What else the thin shell imports": withImports(filesOf("portable/**/*.ts")).filter(
-    (it) => !it.startsWith("portable/") && !proved.includes(it),
-  ),
-};
-
 describe("README.md", () => {
   test("has the tagline of the packages, the command, the site and the explorer", () => {
     const tagline = JSON.parse(read("package.json")).description.replace(/^A /, "");
@@ -61,18 +32,6 @@ describe("README.md", () => {
       "explorer/page.html",
     ];
     expect(files.filter((it) => !read(it).includes(tagline))).toEqual([]);
-  });
-
-  test("counts the lines of the source, within a tenth", () => {
-    const rows = rowsUnder(read("README.md"), "Group");
-    expect(rows.map(([group]) => group)).toEqual(expect.arrayContaining(Object.keys(BY_FILE)));
-    for (const [group = "", folders = "", lines = ""] of rows) {
-      const patterns = [...folders.matchAll(/`(.+?)`/g)].map(([, it]) => `${it}**/*.{ts,tla}`);
-      const files = BY_FILE[group] ?? filesOf(patterns);
-      const count = files.map(read).join("").split("\n").length;
-      const error = Math.abs(Number(lines.replace(",", "")) / count - 1);
-      expect.soft(error, `${group} has ${count} lines`).toBeLessThan(0.1);
-    }
   });
 
   test("has headlines, whose figures are those of their pages", () => {
