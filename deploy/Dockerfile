@@ -9,8 +9,9 @@ RUN npm ci
 FROM node:24-slim
 COPY --from=build /quorate/package.json /opt/quorate/
 COPY --from=build /quorate/dist /opt/quorate/dist
-# `quorate/model-checker` imports it.
+# `quorate/model-checker` imports these.
 COPY --from=build /quorate/node_modules/@noble /opt/quorate/node_modules/@noble
+COPY --from=build /quorate/node_modules/@exodus /opt/quorate/node_modules/@exodus
 # `quorate audit` compares steps with the specification.
 COPY --from=build /quorate/tla /opt/quorate/tla
 # A new volume gets the owner of this directory.

@@ -51,7 +51,13 @@ const browserEntry: Plugin = {
   },
 };
 
-const LIBRARIES = ["preact", "@preact/signals", "@preact/signals-core", "@noble/hashes"];
+const LIBRARIES = [
+  "preact",
+  "@preact/signals",
+  "@preact/signals-core",
+  "@noble/hashes",
+  "@exodus/bytes",
+];
 
 /** Below the headline on the site. Whoever runs `quorate explore` has installed it already. */
 const siteIntro = (home: string): string => `<p class="install">

@@ -92,8 +92,7 @@ function readSource(file: string): string {
     return readText(file);
   } catch (error) {
     if (!(error instanceof TextError)) throw error;
-    const { reason, line, column } = error;
-    throw new TlaError(reason, { file, line, column, endLine: line, endColumn: column });
+    throw new TlaError(`cannot read ${file}: ${error.message}`, null);
   }
 }
 

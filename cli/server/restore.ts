@@ -3,6 +3,7 @@
 import { open, readFile } from "node:fs/promises";
 import * as Command from "effect/cli/Command";
 import type { Snapshot } from "../../kernel/index.ts";
+import { decoderFor, decodeText } from "../../lib/text/decode.ts";
 import { snapshotOfBackup } from "../../service/backup.ts";
 import { serviceMachine } from "../../service/machine.ts";
 import { messageOf } from "../../shell/interfaces/error-message.ts";
@@ -53,7 +54,7 @@ export async function restoreServiceBackup(
   const bytes = await readFile(file).catch((error) => Promise.reject(storageError(file, error)));
   let backup: Backup;
   try {
-    backup = snapshotOfBackup(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
+    backup = snapshotOfBackup(decodeText(bytes));
   } catch (error) {
     const what = `it is no whole response of GET /v1/backup: ${messageOf(error)}`;
     fail(file, what, "use another backup");
@@ -79,8 +80,7 @@ async function beginsAsJson(file: string): Promise<boolean> {
   try {
     await using handle = await open(file, "r");
     const { buffer } = await handle.read(Buffer.alloc(4), 0, 4, 0);
-    // The decoder drops a byte order mark, which some Windows programs add.
-    return new TextDecoder().decode(buffer).startsWith("{");
+    return decoderFor(buffer, { fatal: false }).decode(buffer).startsWith("{");
   } catch {
     return false;
   }

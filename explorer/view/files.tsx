@@ -1,4 +1,6 @@
 /** Opens runs from files, and saves the one that is shown. */
+
+import { decodeText } from "../../lib/text/decode.ts";
 import { runOf, scriptTextOf, svgTextOf, traceTextOf, whyNoTrace } from "../model/files.ts";
 import { notice } from "../model/history.ts";
 import { at, run, show } from "../model/store.ts";
@@ -6,7 +8,7 @@ import { at, run, show } from "../model/store.ts";
 async function read(file: File | undefined): Promise<void> {
   if (file === undefined) return;
   try {
-    const opened = runOf(await file.text());
+    const opened = runOf(decodeText(new Uint8Array(await file.arrayBuffer())));
     show({ run: opened, at: opened.frames.length - 1 });
     notice.value = opened.stopped === null ? null : `${file.name} stops early: ${opened.stopped}.`;
   } catch (error) {

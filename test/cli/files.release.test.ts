@@ -34,10 +34,17 @@ it.each([
   expect((await check(moduleWith(flat), CONFIG)).code).toBe(1);
 });
 
-it("a history in Latin-1 is refused with its position", async () => {
+it("a history in Latin-1 is refused with its name and the remedy", async () => {
   writeFileSync(file("latin"), '\n{:value "ö"}', "latin1");
   const ran = await quorate(["linearizability", file("latin"), "--model=register"]);
-  expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining("line 2, column 10") });
+  const message = `${file("latin")}: it is not valid text: save it as UTF-8`;
+  expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
+});
+
+it("a module in Latin-1 is refused with its name and the remedy", async () => {
+  const { code, stderr } = await check(Buffer.from(moduleWith('n = "ö"'), "latin1"), CONFIG);
+  expect(stderr).toContain("M.tla: it is not valid text: save it as UTF-8");
+  expect(code).toBe(2);
 });
 
 it("a queue of 50,000 items is decided in a heap of 300 MB", async () => {

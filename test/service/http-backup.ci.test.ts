@@ -3,13 +3,14 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { restoreServiceBackup } from "../../cli/server/restore.ts";
+import { ENCODINGS } from "../lib/text/encodings.ts";
 import { cleanUp, clientOf, freeAddress, newFolder, run } from "./in-process.ts";
 
 afterEach(cleanUp);
 
 const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
 
-async function restore(text: string, directory: string): Promise<void> {
+async function restore(text: string | Buffer, directory: string): Promise<void> {
   const file = join(newFolder(), "saved");
   writeFileSync(file, text);
   await restoreServiceBackup(file, {
@@ -28,7 +29,7 @@ async function response(): Promise<string> {
 
 it("a new cluster has the keys of a saved response, also one saved on Windows", async () => {
   const text = await response();
-  for (const saved of [text, `\ufeff${text.replaceAll("\n", "\r\n")}`]) {
+  for (const saved of [text, ...ENCODINGS.map(([, save]) => save(text))]) {
     const dataDir = newFolder();
     await restore(saved, dataDir);
     const next = await run("n1", { n1: await freeAddress() }, { dataDir, cluster: "next" });

@@ -69,7 +69,7 @@ function filesIn(directory: string, isBelow = false): readonly JournalFile[] {
 function isAppleDouble(name: string, path: string): boolean {
   if (!name.startsWith("._")) return false;
   const [first] = linesOf(path);
-  return first?.text?.includes('"server":"._') !== true;
+  return first?.text.includes('"server":"._') !== true;
 }
 
 function serverOf(encoded: string, path: string): string {

@@ -73,12 +73,12 @@ function withoutDetail(effect: Effect): unknown {
 
 /** Whether a last line without a line break is complete: then the break was removed. */
 export function isCompleteLine({ text }: RawLine): boolean {
-  return text === null || /"hash":"[0-9a-f]{32}"\}/.test(text);
+  return /"hash":"[0-9a-f]{32}"\}/.test(text);
 }
 
 /** The hash that a line claims, unchecked; null where it claims none. */
 export function claimedHash({ text }: RawLine): string | null {
-  return TAIL.exec(text?.slice(-TAIL_LENGTH) ?? "")?.[1] ?? null;
+  return TAIL.exec(text.slice(-TAIL_LENGTH))?.[1] ?? null;
 }
 
 /**
@@ -91,7 +91,7 @@ export function readLine(
   place: JournalPosition,
 ): { readonly record: Record; readonly hash: string } {
   const claimed = claimedHash(line);
-  if (line.text === null || claimed === null) {
+  if (claimed === null) {
     fail("Hash Chain", "this is no line of a journal: it was damaged or changed", place);
   }
   const body = line.text.slice(0, -TAIL_LENGTH);

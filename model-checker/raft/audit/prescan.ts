@@ -26,8 +26,8 @@ export function* prescan(
   const members = new Set(servers.keys());
   const headers: Header[] = [];
   for (const { text, number } of linesOfAll(servers)) {
-    if (text !== null && number === 1) headers.push(...headerOf(text));
-    if (text?.includes('"voters":')) for (const name of namesIn(text)) members.add(name);
+    if (number === 1) headers.push(...headerOf(text));
+    if (text.includes('"voters":')) for (const name of namesIn(text)) members.add(name);
     if (yield) break;
   }
   const [first] = headers;

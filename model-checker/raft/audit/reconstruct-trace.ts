@@ -122,9 +122,9 @@ function boundsOf(
   return { ...unlimited(cluster, 0), changes: [] };
 }
 
-function parseRecord(text: string | null): JournalEvent | null {
+function parseRecord(text: string): JournalEvent | null {
   try {
-    const { event, start } = JSON.parse(text ?? "null") ?? {};
+    const { event, start } = JSON.parse(text) ?? {};
     return event ?? (start ? { kind: "start", durable: start.durable } : null);
   } catch {
     return null;

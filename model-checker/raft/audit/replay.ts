@@ -180,7 +180,7 @@ export class ServerReplay {
   /** The step that a line holds, or held before it was damaged. */
   #stepAt({ file }: JournalFile, { number, text }: RawLine): number | null {
     if (number === 1) return file === 1 ? 0 : null;
-    return text?.startsWith('{"seal":') ? null : this.#runStep + 1;
+    return text.startsWith('{"seal":') ? null : this.#runStep + 1;
   }
 
   #take(file: JournalFile, line: RawLine): void {
@@ -352,7 +352,7 @@ function isEmpty({ currentTerm, votedFor, snapshot, entries }: Durable): boolean
 function linkOf(line: RawLine): string | null {
   if (claimedHash(line) === null) return null;
   try {
-    const header = JSON.parse(line.text ?? "") as Partial<Header>;
+    const header = JSON.parse(line.text) as Partial<Header>;
     return header.start?.previous?.hash ?? null;
   } catch {
     return null;

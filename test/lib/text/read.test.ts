@@ -1,4 +1,4 @@
-/** Text is decoded in its encoding, or refused with the position of the error. */
+/** Text is decoded in its encoding, or refused. */
 import { truncateSync, writeFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
@@ -19,16 +19,27 @@ it.each(ENCODINGS)("a file in %s is read as a whole and by lines", (_, save) => 
 
 it("a CRLF or a character may lie across two chunks", () => {
   const path = file("chunks.txt", `${"a".repeat(2 ** 20 - 1)}\r\n${"b".repeat(2 ** 20 - 2)}é\r\n`);
-  expect([...readLines(path)].map(({ text }) => text?.slice(-2))).toEqual(["aa", "bé"]);
+  expect([...readLines(path)].map(({ text }) => text.slice(-2))).toEqual(["aa", "bé"]);
 });
 
 it.each([
-  ["line 2, column 2: bytes that are not UTF-8", Buffer.from("a\r\nMüller", "latin1")],
-  ["line 1, column 3: bytes that are not UTF-8", Buffer.from("ab€").subarray(0, -1)],
-  ["line 2, column 1: bytes that are not UTF-16LE", Buffer.from("\uFEFF\n\uD800a", "utf16le")],
-  ["line 1, column 2: a zero byte", Buffer.from("ab", "utf16le")],
-])("a refusal says %s", (message, bytes) => {
-  expect(() => decodeText(bytes)).toThrow(message);
+  ["Latin-1", Buffer.from("a\r\nMüller", "latin1")],
+  ["UTF-8 that ends within a character", Buffer.from("ab€").subarray(0, -1)],
+  ["UTF-16 with a lone surrogate", Buffer.from("\uFEFF\n\uD800a", "utf16le")],
+  ["UTF-16 without a byte order mark", Buffer.from("ab", "utf16le")],
+])("%s is refused", (_, bytes) => {
+  expect(() => decodeText(bytes)).toThrow("save it as UTF-8");
+});
+
+it("an invalid byte marks only its own line, and so does a character that is cut off", () => {
+  const path = file("damaged.txt");
+  writeFileSync(path, Buffer.from("a\nb\xe2\nc\n\xe2\x82", "latin1"));
+  expect([...readLines(path)]).toEqual([
+    { text: "a", number: 1, isTorn: false },
+    { text: "b\uFFFD", number: 2, isTorn: false },
+    { text: "c", number: 3, isTorn: false },
+    { text: "\uFFFD", number: 4, isTorn: true },
+  ]);
 });
 
 it("a file or a stream beyond the limit is refused", async () => {
