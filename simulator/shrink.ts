@@ -1,4 +1,6 @@
 /** Shrinks a failing plan to the operations and faults that the failure needs. */
+
+import { counted } from "../lib/text/format.ts";
 import type { Plan } from "./plan.ts";
 
 /** The maximum number of candidates. */
@@ -16,8 +18,6 @@ export function sizeOf(
   { orders: operations, faults, deployments = [], incidents = [] }: Plan<string>,
   noun = "command",
 ): string {
-  const counted = (count: number, what: string): string =>
-    `${count} ${what}${count === 1 ? "" : "s"}`;
   const events = faults.length + deployments.length + incidents.length;
   return `${counted(operations.length, noun)} and ${counted(events, "fault")}`;
 }

@@ -1,5 +1,6 @@
 /** An audit's report as a self-contained HTML page. */
 
+import { escaped } from "../../lib/text/html.ts";
 import { duration } from "../common/progress.ts";
 import {
   ASSUMPTIONS_HEADING,
@@ -20,12 +21,6 @@ pre{white-space:pre-wrap;overflow-wrap:anywhere;background:#f5f5f5;padding:.8rem
 code{overflow-wrap:anywhere}td{vertical-align:top;padding:.15rem .6rem .15rem 0}
 td.n{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}
 @media(prefers-color-scheme:dark){body{color:#e6e6e6;background:#161616}pre{background:#242424}}`;
-
-/** Escapes HTML, since journals are untrusted. */
-export function escaped(text: string): string {
-  const names: Readonly<Record<string, string>> = { "&": "amp", "<": "lt", ">": "gt", '"': "quot" };
-  return text.replace(/[&<>"]/g, (it) => `&${names[it]};`);
-}
 
 /** The report as an HTML page, without scripts. */
 export function auditPage(run: AuditRun): string {

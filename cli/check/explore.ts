@@ -9,6 +9,7 @@ import * as Command from "effect/cli/Command";
 import * as Option from "effect/Option";
 import { linkTo } from "../../explorer/model/link.ts";
 import { OWN } from "../../explorer/protocols/own.ts";
+import { messageOf } from "../../lib/text/error-message.ts";
 import { isProtocolTrace } from "../../model-checker/protocol-check/trace-file.ts";
 import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
@@ -98,7 +99,7 @@ async function serve(page: string, port: number, modules: Modules | null): Promi
       });
       response.end(answer?.text);
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = messageOf(error);
       process.stderr.write(`${why}\n`);
       response.writeHead(500, { "content-type": "text/plain; charset=utf-8" }).end(why);
     }

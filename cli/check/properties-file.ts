@@ -1,6 +1,6 @@
 /** `--with FILE`: invariants and goals, loaded from a user's module. */
 
-import { messageOf } from "../../model-checker/protocol/outcome.ts";
+import { messageOf } from "../../lib/text/error-message.ts";
 import type { Kernel } from "../../model-checker/raft/model/kernel.ts";
 import { withProperties } from "../../model-checker/raft/model/own-properties.ts";
 import type { Invariant, Reachable } from "../../spec/index.ts";

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { messageOf } from "../../lib/text/error-message.ts";
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import { ProtocolError } from "../../model-checker/protocol/plain-data.ts";
 import type { ProtocolBounds } from "../../model-checker/protocol/protocol.ts";
@@ -43,7 +44,7 @@ export function locatedIn(file: string, error: unknown): Error {
   const isKnown = error instanceof UsageError || error instanceof ProtocolError;
   if (error instanceof Error && place === undefined && !isKnown) return error;
   const line = /:\d+(?=:\d+\)?$)/.exec(place ?? "")?.[0] ?? "";
-  const what = error instanceof Error ? error.message : String(error);
+  const what = messageOf(error);
   return new UsageError(`${file}${line}: ${what}`);
 }
 

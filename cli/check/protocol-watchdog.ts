@@ -1,7 +1,8 @@
 import type { ProtocolStatus } from "../../model-checker/protocol-check/options.ts";
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import type { ProgressHandle } from "../common/conclusion.ts";
-import { duration, progressLine, rounded } from "../common/progress.ts";
+import { duration, rounded } from "../common/progress.ts";
+import { progressLine } from "../common/progress-line.ts";
 import type { ProtocolOutcome, ProtocolRequest } from "./protocol-worker.ts";
 import { boxesLine } from "./unbounded-report.ts";
 import { callWithWatchdog } from "./watchdog.ts";

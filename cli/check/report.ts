@@ -13,8 +13,9 @@ import type { Screen } from "../../model-checker/raft/trace/render/sequence.ts";
 import { titleOf, titlesOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { PropertyResult } from "../../model-checker/search/verdict.ts";
 import { FAIR_PROGRESS } from "../../spec/index.ts";
+import { bytesText } from "../common/bytes.ts";
 import { type Judgement, judge } from "../common/judge.ts";
-import { duration, grouped, memory, rounded, statesText } from "../common/progress.ts";
+import { duration, grouped, rounded, statesText } from "../common/progress.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 import { blindIn, openGoalLines, restartCaveat, unevaluatedGaps } from "./questions-report.ts";
@@ -200,7 +201,7 @@ function figureLines(result: CheckResult): readonly string[] {
     ["time", `${duration(seconds)}, ${rate} distinct states a second`],
     ["kernel calls", grouped(kernelCalls)],
     ["one server", `${grouped(result.localStates)} states, ${transitions(result)}`],
-    ["peak memory", memory(result.peakMemoryBytes)],
+    ["peak memory", bytesText(result.peakMemoryBytes)],
     ["expected collisions", collisions],
     ["conformance", conformance(result)],
     ["progress", progress(result)],

@@ -93,7 +93,7 @@ function judgeAnswers(
       " or ",
     ),
   ];
-  const tested = `${grouped(runs)} random ${runs === 1 ? "run" : "runs"} ${misses.join(", and ")}`;
+  const tested = `${counted(runs, "random run")} ${misses.join(", and ")}`;
   const broken = answers.filter(({ own }) => own !== "goal").map((it) => titleOf(it.property));
   const unseen = unevaluatedGaps(options.kernel?.own ?? [], result.unevaluated);
   const soFar = [tested, ...unseen].join("; ");

@@ -2,8 +2,9 @@
 import type { CheckStatus } from "../../model-checker/search/verdict.ts";
 import type { UnboundedOutcome } from "../../model-checker/unbounded/decide.ts";
 import type { CertificateResult } from "../../model-checker/unbounded/run-verification.ts";
+import { bytesText } from "../common/bytes.ts";
 import { type Findings, type Judgement, judge } from "../common/judge.ts";
-import { duration, grouped, memory } from "../common/progress.ts";
+import { duration, grouped } from "../common/progress.ts";
 
 /** What the verdict of one kind of subject adds to the outcome. */
 interface Details extends Pick<Findings, "violation" | "gaps" | "hasBug" | "isOnlyTested"> {
@@ -51,7 +52,7 @@ export function unboundedFigures(outcome: UnboundedOutcome): string {
   const what = verdict === "verified" ? "The inductive invariant has" : "The search made";
   return (
     `${what} ${grouped(boxes)} abstract states, of ${grouped(localStates)} local states with ` +
-    `${grouped(localTransitions)} transitions: ${duration(seconds)}, ${memory(peakMemoryBytes)}.`
+    `${grouped(localTransitions)} transitions: ${duration(seconds)}, ${bytesText(peakMemoryBytes)}.`
   );
 }
 
@@ -61,6 +62,6 @@ export function certificateFigures({ boxes, steps, seconds, verdict }: Certifica
 }
 
 export function boxesLine({ distinct, queue, memoryBytes, seconds }: CheckStatus): string {
-  const cost = `${memory(memoryBytes)}  ${duration(seconds)}`;
+  const cost = `${bytesText(memoryBytes)}  ${duration(seconds)}`;
   return `${grouped(distinct)} abstract states  queue ${grouped(queue)}  ${cost}`;
 }

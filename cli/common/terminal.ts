@@ -1,5 +1,6 @@
 /** Terminal capabilities, colours, and safe printing. */
 
+import { styleText } from "node:util";
 import { printable } from "../../lib/text/printable.ts";
 import type { Screen, Tone } from "../../model-checker/raft/trace/render/sequence.ts";
 
@@ -21,30 +22,29 @@ export function screen(
 /** Text in bold and in a colour, or as it is. */
 export type Paint = (text: string, colour: "red" | "green" | "yellow") => string;
 
-const CODES = { red: 31, green: 32, yellow: 33 };
-
-/** The colours of terms 1, 2, ...: blue, yellow, green, magenta, cyan, then from the start. */
-const TERM_CODES = [34, 33, 32, 35, 36];
+/** The colours of terms 1, 2, ..., and then from the start. */
+const TERM_COLOURS = ["blue", "yellow", "green", "magenta", "cyan"] as const;
 
 /** Until this process colours something, a colour in its output comes from a user's text. */
 let usesColour = false;
 
-function coloured(text: string, code: string): string {
+function coloured(text: string, style: Parameters<typeof styleText>[0]): string {
   usesColour = true;
-  return `\u001b[${code}m${printable(text)}\u001b[0m`;
+  // The caller has already decided that its stream can show colours.
+  return styleText(style, printable(text), { validateStream: false });
 }
 
 /** Paints a chart: a colour for each term, red for what to look at. */
 function chartInk(text: string, tone: Tone): string {
   if (tone === 0) return text;
-  const ofTerm = typeof tone === "number" ? TERM_CODES[(tone - 1) % TERM_CODES.length] : 0;
-  const code = tone === "mark" ? "1;31" : tone === "dim" ? "2" : ofTerm;
-  return coloured(text, `${code}`);
+  if (tone === "mark") return coloured(text, ["bold", "red"]);
+  if (tone === "dim") return coloured(text, "dim");
+  return coloured(text, TERM_COLOURS[(tone - 1) % TERM_COLOURS.length] ?? []);
 }
 
 /** How to emphasise, where colours can be shown. */
 export function paint(canColor: boolean): Paint {
-  return (text, colour) => (canColor ? coloured(text, `1;${CODES[colour]}`) : text);
+  return (text, colour) => (canColor ? coloured(text, ["bold", colour]) : text);
 }
 
 /** Whether a line on standard error can be rewritten in place. */
@@ -57,9 +57,16 @@ export function rewrite(text: string): void {
   process.stderr.write(`\r\u001b[2K${text.slice(0, (process.stderr.columns || PLAIN_WIDTH) - 1)}`);
 }
 
-const ESCAPE = "\u001b";
+/** A pattern for `inner` between the codes that turn a style on and off. */
+const styled = (on: string, inner: string, off: string): string =>
+  `\u001b\\[${on}m${inner}\u001b\\[${off}m`;
+const PLAIN = "\\P{Cc}*";
+const IN_COLOUR = styled("3[1-6]", PLAIN, "39");
 /** A piece of a line as `paint` and `chartInk` colour it. */
-const PAINTED = new RegExp(`(${ESCAPE}\\[(?:2|(?:1;)?3[1-6])m\\P{Cc}*${ESCAPE}\\[0m)`, "u");
+const PAINTED = new RegExp(
+  `(${styled("1", IN_COLOUR, "22")}|${IN_COLOUR}|${styled("2", PLAIN, "22")})`,
+  "u",
+);
 
 /** Prints lines to standard output. Control characters are escaped, but for our colours. */
 export function printLines(lines: readonly string[]): void {

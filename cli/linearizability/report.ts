@@ -37,7 +37,7 @@ const MOST_OF_A_VALUE = 48;
 /** A count of objects: of keys, where they have names. */
 function objects({ named, outcome }: LinearizabilityRun, count = outcome.partitions): string {
   const isOne = outcome.partitions === 1 && named.model.partition === undefined;
-  return isOne ? "one object" : `${grouped(count)} ${count === 1 ? "object" : "objects"}`;
+  return isOne ? "one object" : counted(count, "object");
 }
 
 /** The line of an event, from its time. */
@@ -55,7 +55,7 @@ export function sentenceOf(run: LinearizabilityRun): string {
   const model = `model ${named.model.name}`;
   switch (outcome.verdict) {
     case "linearizable": {
-      const count = counted(operations.length, "operation").replace(/^\d+/, (n) => grouped(+n));
+      const count = counted(operations.length, "operation");
       return `Linearizable: ${count} on ${objects(run)}, ${model}`;
     }
     case "violated": {

@@ -12,8 +12,9 @@ import type { TlaLoop } from "../../tla-checker/exploration/temporal-check.ts";
 import type { TraceStep } from "../../tla-checker/exploration/trail.ts";
 import type { Span } from "../../tla-checker/syntax/tree.ts";
 import { RecordValue, show, type Value } from "../../tla-checker/values/index.ts";
+import { bytesText } from "../common/bytes.ts";
 import { type Findings, type Judgement, judge } from "../common/judge.ts";
-import { duration, grouped, memory, rounded } from "../common/progress.ts";
+import { duration, grouped, rounded } from "../common/progress.ts";
 import { tableLines } from "../common/table.ts";
 import type { Paint } from "../common/terminal.ts";
 import { formatValue } from "./format-value.ts";
@@ -255,7 +256,7 @@ function figureLines(result: TlaResult): readonly string[] {
     ["generated", `${grouped(generated)}, to depth ${depth}`],
     ["queue", grouped(queue)],
     ["time", `${duration(seconds)}, ${rate} distinct states a second`],
-    ["peak memory", memory(peakMemory())],
+    ["peak memory", bytesText(peakMemory())],
     ["expected collisions", expectedCollisions(distinct).toPrecision(2)],
   ];
   return tableLines(figures, { words: 2, isIndented: true });

@@ -20,7 +20,7 @@ import { TlaError } from "../../tla-checker/syntax/tree.ts";
 import { EvaluationError } from "../../tla-checker/values/index.ts";
 import type { Conclusion, ProgressHandle, Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
-import { progressLine } from "../common/progress.ts";
+import { progressLine } from "../common/progress-line.ts";
 import { quoted } from "../common/shell-quote.ts";
 import { loadWithin } from "./load-model.ts";
 import { errorLines } from "./module-error.ts";

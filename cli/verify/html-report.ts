@@ -1,7 +1,7 @@
 /** The report as one HTML page, without scripts or other files. */
 
 import { counted } from "../../lib/text/format.ts";
-import { escaped } from "../audit/html-report.ts";
+import { escaped } from "../../lib/text/html.ts";
 import { duration } from "../common/progress.ts";
 import { TERMS } from "../prove/theorem.ts";
 import { ownKernelSentence } from "./own-kernel.ts";

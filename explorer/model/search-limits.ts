@@ -1,4 +1,5 @@
 /** What the searches of Raft and of other protocols share: limits, progress and failure. */
+import { messageOf } from "../../lib/text/error-message.ts";
 
 export type Unfinished =
   | { readonly kind: "progress"; readonly distinct: number; readonly seconds: number }
@@ -20,6 +21,6 @@ export async function withinLimits<Result>(
   try {
     send(await search({ maxStates: 8_000_000, maxSeconds: 60, onProgress }));
   } catch (error) {
-    send({ kind: "failed", why: error instanceof Error ? error.message : String(error) });
+    send({ kind: "failed", why: messageOf(error) });
   }
 }

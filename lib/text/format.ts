@@ -1,8 +1,8 @@
 /** Plurals and line wrapping, for reports. */
 
-/** A count with its noun: 1 action, 2 actions. */
+/** A count with its noun: 1 action, 1,200 actions. */
 export function counted(value: number, one: string, many = `${one}s`): string {
-  return `${value} ${value === 1 ? one : many}`;
+  return `${value.toLocaleString("en-US")} ${value === 1 ? one : many}`;
 }
 
 /** Wraps `text` between words. Lines after the first are indented by `hang` more columns. */

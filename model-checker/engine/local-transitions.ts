@@ -1,5 +1,6 @@
 /** The local transition relation, memoised: equal arguments call the protocol once. */
 import type { Int32List } from "../../lib/tables/growable.ts";
+import { messageOf } from "../../lib/text/error-message.ts";
 import type {
   ByzantineMessage,
   ProtocolAction,
@@ -201,7 +202,7 @@ export class LocalTransitions {
     try {
       step = this.protocol.step(name, before, event);
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = messageOf(error);
       const change = auxiliary.changeOf(budget, name, []);
       const triggered = evaluator.ofThrown(THROWN + why);
       return this.add(action, {

@@ -1,6 +1,8 @@
 /** A check as one assertion, for any test runner. */
+
+import { counted } from "../../lib/text/format.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
-import { boundsText, counted } from "../protocol/format-bounds.ts";
+import { boundsText } from "../protocol/format-bounds.ts";
 import type { Protocol, ProtocolBounds } from "../protocol/protocol.ts";
 import { checkProtocol, type ProtocolResult } from "./check-protocol.ts";
 import type { ProtocolOptions } from "./options.ts";

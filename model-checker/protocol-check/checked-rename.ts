@@ -4,9 +4,9 @@
  * states count as one, and a violation can stay hidden.
  */
 
+import { messageOf } from "../../lib/text/error-message.ts";
 import { CRASHES, DUPLICATIONS } from "../engine/auxiliary-state.ts";
 import { textOf } from "../protocol/format-counterexample.ts";
-import { messageOf } from "../protocol/outcome.ts";
 import { RenameError } from "../protocol/plain-data.ts";
 import { type NamePermutation, renamed } from "../protocol/symmetry.ts";
 import { isObject } from "../protocol/values/packed.ts";

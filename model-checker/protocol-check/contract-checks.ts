@@ -5,8 +5,9 @@
  */
 
 import { randomIntegers } from "../../lib/tables/random-numbers.ts";
+import { messageOf } from "../../lib/text/error-message.ts";
 import { callText, placeOf } from "../protocol/format-counterexample.ts";
-import { messageOf, type Outcome, outcomeOf, resultOf } from "../protocol/outcome.ts";
+import { type Outcome, outcomeOf, resultOf } from "../protocol/outcome.ts";
 import {
   copyOf,
   IMPURE,

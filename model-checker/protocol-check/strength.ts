@@ -1,8 +1,9 @@
 /** Whether a check that has passed says "Verified" or "Tested". */
+
+import { counted } from "../../lib/text/format.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import type { FunctionCost } from "../merging/costs.ts";
 import { propertyTitle } from "../merging/noted-protocol.ts";
-import { counted } from "../protocol/format-bounds.ts";
 
 /** What to do if a search has merged more orders and permutations than can be tried. */
 export interface MergingOptions {

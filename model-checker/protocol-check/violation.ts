@@ -1,7 +1,9 @@
 /** A counterexample as a report, and as the error of a test. */
+
+import { counted } from "../../lib/text/format.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { explanationOf } from "../protocol/explained-properties.ts";
-import { boundsText, counted } from "../protocol/format-bounds.ts";
+import { boundsText } from "../protocol/format-bounds.ts";
 import { formatCounterexample, tellSteps, textOf } from "../protocol/format-counterexample.ts";
 import type { ProtocolBounds } from "../protocol/protocol.ts";
 import { protocolPicture } from "../protocol/protocol-chart.ts";

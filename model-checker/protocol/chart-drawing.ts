@@ -2,6 +2,8 @@
  * Draws a chart of messages as SVG elements: a column for each process, and time runs down. Raft
  * and a user's protocols share this drawing, and each adds its own words.
  */
+
+import { escaped } from "../../lib/text/html.ts";
 import { STYLE, toneOf } from "./chart-style.ts";
 
 /** How a lifeline looks: `role` decides its thickness, and `term` its colour. */
@@ -64,7 +66,7 @@ export function framed(
 ): string {
   const frame = { class: "paper", x: 0.5, y: 0.5, width: width - 1, height: height - 1, rx: 12 };
   const all = [
-    tag("title", {}, escaped(title)),
+    tag("title", {}, xmlText(title)),
     STYLE,
     tag("rect", frame),
     textAt(MARGIN, MARGIN + 10, title, "bad title"),
@@ -85,13 +87,12 @@ export function tag(name: string, attributes: Attributes, content = ""): string 
 }
 
 /** XML allows no control characters, which a user's value may contain. */
-function escaped(text: string): string {
-  const plain = text.replace(/\p{Cc}/gu, " ");
-  return plain.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+function xmlText(text: string): string {
+  return escaped(text.replace(/\p{Cc}/gu, " "));
 }
 
 export function textAt(x: number, y: number, text: string, style = ""): string {
-  return tag("text", { x, y, ...(style === "" ? {} : { class: style }) }, escaped(text));
+  return tag("text", { x, y, ...(style === "" ? {} : { class: style }) }, xmlText(text));
 }
 
 export function path(style: string, d: string): string {

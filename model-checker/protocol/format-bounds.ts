@@ -1,4 +1,6 @@
 /** The bounds of a check in words. A verdict holds for exactly what they say. */
+
+import { counted } from "../../lib/text/format.ts";
 import type { ProtocolBounds } from "./protocol.ts";
 import { losesMessages } from "./reference-model.ts";
 
@@ -27,8 +29,4 @@ function networkText(bounds: ProtocolBounds): string {
   }
   const order = bounds.network === "fifo" ? "FIFO" : "unordered";
   return `${order} network, ${isLossy ? "messages may be lost" : "no message is lost"}`;
-}
-
-export function counted(count: number, one: string, many = `${one}s`): string {
-  return `${count.toLocaleString("en-US")} ${count === 1 ? one : many}`;
 }

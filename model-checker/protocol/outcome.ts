@@ -14,13 +14,3 @@ export function resultOf<T>(outcome: Outcome<T>): T {
   if ("error" in outcome) throw outcome.error;
   return outcome.result;
 }
-
-export function messageOf(error: unknown): string {
-  if (error instanceof Error) return error.message;
-  try {
-    return String(error);
-  } catch {
-    // Such as `Object.create(null)`.
-    return "an object that cannot be printed";
-  }
-}

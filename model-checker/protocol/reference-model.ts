@@ -3,6 +3,7 @@
  * reductions. It is the oracle that the engine must agree with.
  */
 
+import { messageOf } from "../../lib/text/error-message.ts";
 import { encode, textOf } from "../search/canonical.ts";
 import type { Model } from "../search/reference-search.ts";
 import { evaluateProperties, type ProtocolState, type Visit } from "./evaluate-properties.ts";
@@ -296,7 +297,7 @@ function take<P, M, I, F, H, V>(
   try {
     step = protocol.step(name, before, event);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     return { state, violated: THROWN + why, reached: [] };
   }
   if (step === null) return null;

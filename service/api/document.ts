@@ -1,6 +1,7 @@
 /** The description of the API, for programs (OpenAPI 3.1) and as a page for people. */
 import * as JsonSchema from "effect/JsonSchema";
 import * as Schema from "effect/Schema";
+import { escaped } from "../../lib/text/html.ts";
 import { pageOf } from "./cluster-page.ts";
 import { curlOf, type Example, examples } from "./examples.ts";
 import { type Operation, operations, ProblemDetails } from "./operations.ts";
@@ -101,10 +102,6 @@ export const openApi = onDemand(() => {
     },
   } as const;
 });
-
-function escaped(text: string): string {
-  return text.replace(/[&<>"]/g, (it) => `&#${it.charCodeAt(0)};`);
-}
 
 /** Characters of an answer that still fits on a line. */
 const MAX_LINE = 90;

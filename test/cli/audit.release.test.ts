@@ -2,10 +2,11 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { auditPage, escaped } from "../../cli/audit/html-report.ts";
+import { auditPage } from "../../cli/audit/html-report.ts";
 import { auditSentence, exitCodeOf } from "../../cli/audit/report.ts";
 import { addressOf, parseAddress } from "../../explorer/model/address.ts";
 import { runOf } from "../../explorer/model/files.ts";
+import { escaped } from "../../lib/text/html.ts";
 import type { AuditReport } from "../../model-checker/raft/audit/report.ts";
 import { bugNamed } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../model-checker/raft/catalog/bugs/load.ts";

@@ -177,5 +177,5 @@ export function steady(report: string): string {
     .replaceAll(`revision ${KERNEL_REVISION}`, "revision CURRENT")
     .replaceAll(/\S+ distinct states a second/g, "RATE")
     .replaceAll(/\d+\.\d s|\d+ min \d+ s/g, "TIME")
-    .replaceAll(/\d+ MiB|[\d.]+ GiB/g, "MEMORY");
+    .replaceAll(/[\d.]+ [MG]iB/g, "MEMORY");
 }

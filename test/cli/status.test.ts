@@ -131,9 +131,9 @@ it("the size of the data is shown beside its limit, with advice if it is nearly 
   });
   const { code, stdout } = await quorate(["status", ...asking([n1])]);
   expect(stdout.split("\n").filter((it) => it.includes("of data"))).toEqual([
-    "n1 has 2.0 MiB of data, 200 % of its limit of 1.0 MiB: " +
+    "n1 has 2 MiB of data, 200 % of its limit of 1 MiB: " +
       "delete keys, or add memory and raise --max-data-bytes",
-    "n2 has 2.0 MiB of data, 25 % of its limit of 8.0 MiB",
+    "n2 has 2 MiB of data, 25 % of its limit of 8 MiB",
   ]);
   expect(code).toBe(0);
 });

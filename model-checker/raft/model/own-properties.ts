@@ -2,6 +2,8 @@
  * A user's invariants and goals. They travel with the kernel under test, so each check, replay and
  * random run that takes a kernel can evaluate them.
  */
+
+import { messageOf } from "../../../lib/text/error-message.ts";
 import {
   always,
   type CommittedHistory,
@@ -14,7 +16,6 @@ import {
   type Reason,
   situations,
 } from "../../../spec/index.ts";
-import { messageOf } from "../../protocol/outcome.ts";
 import {
   describeValue,
   frozen,

@@ -13,6 +13,7 @@ import {
   type PersistEffect,
   type SendEffect,
 } from "../../../kernel/index.ts";
+import { messageOf } from "../../../lib/text/error-message.ts";
 import {
   emptyHostRecord,
   type History,
@@ -125,7 +126,7 @@ export function stepProcess(
       carryOut(draft, { kind: "flush" });
     }
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     broken = why.replace("kernel invariant broken: ", "");
     // Such writes may outgrow the bound on logs or terms, which would cut the step off unseen.
     if (broken === ENDLESS_WRITES) draft.process = process;

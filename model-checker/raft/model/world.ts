@@ -9,6 +9,7 @@ import type {
   ServerId,
   SnapshotTransfer,
 } from "../../../kernel/index.ts";
+import { messageOf } from "../../../lib/text/error-message.ts";
 import {
   awaitedTransfers,
   isAmong,
@@ -230,7 +231,7 @@ function newServer(bounds: Bounds, kernel: Kernel, config: KernelConfig): Proces
     }
     return start(kernel, config, durable, kernel.own !== undefined).process;
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     const what = `the kernel's initialDurable and recover do not start a new server ${config.id}`;
     throw new ProtocolError(`${what}: ${why}`, { cause });
   }

@@ -1,4 +1,6 @@
 /** Explains the violation at the end of a run, for every kind of property. */
+
+import { messageOf } from "../../../lib/text/error-message.ts";
 import { always, endToEnd, FAIR_PROGRESS, PROGRESS, type Witness } from "../../../spec/index.ts";
 import {
   CONFORMANCE,
@@ -78,6 +80,6 @@ export function explain(
 
 /** The sentence for a property that throws: the state is malformed, or the property is wrong. */
 export function unreadableState(property: string, error: unknown): string {
-  const why = error instanceof Error ? error.message : String(error);
+  const why = messageOf(error);
   return `The property "${property}" throws on this state: ${why}.`;
 }

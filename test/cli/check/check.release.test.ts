@@ -81,7 +81,9 @@ describe("a check that ends", () => {
     const plain = await quorate(TINY);
     const painted = await quorate(TINY, { env: { FORCE_COLOR: "1" } });
     expect(plain.stdout).not.toContain("\u001b");
-    expect(painted.stdout.startsWith("\u001b[1;31mIncomplete\u001b[0m: ")).toBe(true);
+    expect(painted.stdout.startsWith("\u001b[1m\u001b[31mIncomplete\u001b[39m\u001b[22m: ")).toBe(
+      true,
+    );
     const both = await quorate(TINY, { env: { FORCE_COLOR: "1", NO_COLOR: "1" } });
     expect(both.stdout).not.toContain("\u001b");
   });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { detailLines, judgeCheck, reportLines } from "../../../cli/check/report.ts";
-import { duration, grouped, memory, progressLine, rounded } from "../../../cli/common/progress.ts";
+import { duration, grouped, rounded } from "../../../cli/common/progress.ts";
+import { progressLine } from "../../../cli/common/progress-line.ts";
 import type { CheckResult } from "../../../model-checker/raft/check/result.ts";
 import { defaultBounds } from "../../../model-checker/raft/model/bounds.ts";
 
@@ -155,11 +156,11 @@ describe("figures", () => {
   it.each([
     [0, "0"],
     [999.4, "999"],
-    [1000, "1.00k"],
-    [837_123, "837k"],
-    [999_600, "1.00M"],
+    [1000, "1K"],
+    [837_123, "837K"],
+    [999_600, "1M"],
     [2_345_678, "2.35M"],
-    [1_280_000_000, "1.28G"],
+    [1_280_000_000, "1.28B"],
   ])("round %d to %s", (count, text) => {
     expect(rounded(count)).toBe(text);
   });
@@ -174,18 +175,16 @@ describe("figures", () => {
     expect(duration(seconds)).toBe(text);
   });
 
-  it("group counts and give memory in binary units", () => {
+  it("group counts", () => {
     expect(grouped(51234567)).toBe("51,234,567");
-    expect(memory(200 * 2 ** 20)).toBe("200 MiB");
-    expect(memory(1.25 * 2 ** 30)).toBe("1.25 GiB");
   });
 
   it("make the line of progress", () => {
     const progress = { distinct: 1_200_000, generated: 5e6, depth: 17, queue: 300_000 };
     const line = progressLine({ ...progress, seconds: 2, memoryBytes: 2 ** 30 });
-    expect(line).toBe("1,200,000 states  depth 17  600k/s  queue 300k  1.00 GiB  2.0 s");
+    expect(line).toBe("1,200,000 states  depth 17  600K/s  queue 300K  1 GiB  2.0 s");
     expect(progressLine({ ...progress, seconds: 0, memoryBytes: 0 })).toContain("  0/s  ");
     const waiting = progressLine({ ...progress, prepared: 4000, seconds: 2, memoryBytes: 2 ** 30 });
-    expect(waiting).toBe("preparing: 4,000 local steps  1.00 GiB  2.0 s");
+    expect(waiting).toBe("preparing: 4,000 local steps  1 GiB  2.0 s");
   });
 });
