@@ -13,14 +13,16 @@ const [COMMAND_CHARS, BATCH, STARTS] = [100, 20, 9];
 
 async function measure(root: string, length: number): Promise<object> {
   const storage = (name: string): string => join(root, "shell/storage", name);
-  const { Store }: typeof import("../shell/storage/store.ts") = await import(storage("store.ts"));
+  const { DiskStore }: typeof import("../shell/storage/store.ts") = await import(
+    storage("store.ts")
+  );
   const { diskUsage }: typeof import("../shell/storage/inspect.ts") = await import(
     storage("inspect.ts")
   );
   using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
   const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
   const options = { directory: folder.path, cluster: "bench", server: "n1", founding };
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   const payload = { kind: "command", command: "x".repeat(COMMAND_CHARS) } as const;
   let [base, mostBytes] = [0, 0];
   // Five times the length is written, and the log ends at its longest.
@@ -45,7 +47,7 @@ async function measure(root: string, length: number): Promise<object> {
   store.close();
   const times = Array.from({ length: STARTS }, () => {
     const began = performance.now();
-    const again = Store.open(options);
+    const again = DiskStore.open(options);
     const found = again.load().entries.length;
     const ms = performance.now() - began;
     again.close();

@@ -2,7 +2,6 @@
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import { isMember, type ServerId } from "../kernel/index.ts";
-import type { PeerRequests } from "../shell/transport/index.ts";
 import { enter } from "./api/cluster-handlers.ts";
 import { askPeer } from "./api/forwarding.ts";
 import type { ApiContext, KeyValueServer } from "./api/handler.ts";
@@ -41,7 +40,7 @@ export function maintainAddressBook(
 export function announceAddress(
   server: ApiContext["server"],
   configured: ReadonlyMap<ServerId, Address>,
-  peers: typeof PeerRequests.Service,
+  peers: ApiContext["peers"],
 ): Effect.Effect<void> {
   const { id } = server;
   const own = configured.get(id);

@@ -6,23 +6,24 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type * as Scope from "effect/Scope";
-import type { ServerId } from "../kernel/index.ts";
-import { diskAndTcp } from "../shell/embed/options.ts";
+import { noConfiguration, type ServerId } from "../kernel/index.ts";
 import { stepDown } from "../shell/embed/step-down.ts";
 import { type Logger, logFunctionOf, processLogger } from "../shell/interfaces/log.ts";
 import type { Stopped } from "../shell/interfaces/server.ts";
 import {
   type JournalError,
-  Storage,
   type StorageError,
   TransportError,
 } from "../shell/interfaces/services.ts";
-import { checkStart } from "../shell/interfaces/starting.ts";
 import { type Timing, timingOf, validateTiming } from "../shell/interfaces/timers.ts";
 import { fileJournal } from "../shell/journal/journal.ts";
 import { makeInnerServer } from "../shell/runtime/make-server.ts";
+import type { Parts } from "../shell/runtime/parts.ts";
+import { absolutePath } from "../shell/storage/paths.ts";
+import { dataDirectory } from "../shell/storage/sqlite.ts";
 import { daily, warnOfExpiry } from "../shell/transport/certificates.ts";
-import { PeerRequests, type TlsOptions, TransportCertificates } from "../shell/transport/index.ts";
+import type { TlsOptions } from "../shell/transport/index.ts";
+import { tcpLink } from "../shell/transport/transport.ts";
 import { snapshotParts } from "../state-machine/index.ts";
 import { announceAddress, maintainAddressBook } from "./address-book.ts";
 import type { Token } from "./api/auth.ts";
@@ -139,15 +140,11 @@ export const runService = Effect.fnUntraced(function* (
   const logger = events.before(options.logger ?? processLogger);
   const log = logFunctionOf(id, logger);
   const dataLimit = maxDataBytes === undefined ? undefined : new DataLimit(maxDataBytes, log);
-  const context = yield* servicesOf(options);
+  const { store, link, context } = yield* partsOf(options);
   const run = Effect.gen(function* () {
-    const server = yield* startReplica(options, logger);
-    const storage = yield* Storage;
-    const registry = storage.peerRegistry;
-    const isRemoved = (it: ServerId): boolean => registry?.isRemoved(it) ?? false;
-    const peers = yield* PeerRequests;
-    yield* Effect.forkScoped(maintainAddressBook(server, members, isRemoved));
-    yield* Effect.forkScoped(announceAddress(server, members, peers));
+    const server = yield* startReplica(options, { store, link, isLocal: false }, logger);
+    yield* Effect.forkScoped(maintainAddressBook(server, members, store.peerRegistry.isRemoved));
+    yield* Effect.forkScoped(announceAddress(server, members, link));
     let certificates: ServiceCertificates = {
       peer: options.peerTls,
       client: options.api.tls ?? null,
@@ -166,20 +163,19 @@ export const runService = Effect.fnUntraced(function* (
       cluster,
       dataLimit,
       knownAddresses: members,
-      peers,
+      peers: link,
       events: () => events.latest,
       leases: options.leaseReads,
       handoverMs: 2 * timing.electionTimeout,
-      disk: () => storage.diskUsage?.() ?? null,
+      disk: () => store.diskUsage(),
       expiry,
     });
     yield* Effect.addFinalizer(() => stepDown(server, { forwardProposals: true, timing }));
-    const { ready } = yield* TransportCertificates;
     const replaceCertificates = Effect.fnUntraced(function* ({
       peer,
       client,
     }: ServiceCertificates) {
-      const usePeer = peer && (yield* named("peers", ready(peer)));
+      const usePeer = peer && (yield* named("peers", link.readyCertificates(peer)));
       const useClient = client && (yield* named("clients", api.readyCertificate(client)));
       // All of them are good, so all can be used.
       usePeer?.();
@@ -193,41 +189,49 @@ export const runService = Effect.fnUntraced(function* (
   return yield* Effect.provide(run, context);
 });
 
-/** The journal, the storage and the transport, if nothing foretells that the start fails. */
-const servicesOf = Effect.fnUntraced(function* (options: ServiceOptions) {
+/** The store, the link and the journal. It changes no file if anything foretells a failure. */
+const partsOf = Effect.fnUntraced(function* (options: ServiceOptions) {
   const { id, cluster, journalDir, peerListen: listen, peerTls: tls, insecure } = options;
-  const tcp = { id, cluster, listen, tls, ...(insecure && { insecure }) };
-  const voters = options.join ? [] : [...options.members.keys()];
-  const { storage, transport } = diskAndTcp(tcp, options.dataDir, voters);
-  const journal =
-    journalDir === null ? Layer.empty : fileJournal({ directory: journalDir, cluster, server: id });
+  const founding = { ...noConfiguration, voters: options.join ? [] : [...options.members.keys()] };
+  const directory = absolutePath(options.dataDir);
+  const storage = dataDirectory({ directory, cluster, server: id, founding });
   const timingError = validateTiming(timingOf(options.timing));
   if (timingError !== null) throw new RangeError(timingError);
-  yield* checkStart<JournalError | StorageError | TransportError>([journal, storage, transport]);
-  // Both at once, because the two may have been given one port.
-  yield* Effect.scoped(
-    Effect.andThen(checkApi(options.api), checkStart<TransportError>([transport])),
+  const context = yield* Layer.build(
+    journalDir === null ? Layer.empty : fileJournal({ directory: journalDir, cluster, server: id }),
   );
-  return yield* Layer.build(Layer.mergeAll(journal, storage, transport));
+  yield* storage.check;
+  const link = yield* tcpLink({ id, cluster, listen, tls, ...(insecure && { insecure }) });
+  yield* link.checkPort();
+  // Both at once, because the two may have been given one port.
+  yield* Effect.scoped(Effect.andThen(checkApi(options.api), link.checkPort()));
+  return { store: yield* storage.open, link, context };
 });
 
-/** Starts the Raft server. It also dials the book's addresses: 0.3.0 has stored no others. */
-const startReplica = Effect.fnUntraced(function* (options: ServiceOptions, logger: Logger) {
+/** Starts the Raft server. It also dials the book's addresses: older logs have stored no others. */
+const startReplica = Effect.fnUntraced(function* (
+  options: ServiceOptions,
+  parts: Parts,
+  logger: Logger,
+) {
   const { id, members, maxDataBytes } = options;
   let onApplied = (_: ClusterState<KeyValueState>): void => {};
   const stateMachine = serviceMachine(
     maxDataBytes === undefined ? undefined : sizedKeyValueMachine(),
   );
-  const server = yield* makeInnerServer({
-    id,
-    stateMachine,
-    digest: (state) => snapshotParts(stateMachine, state),
-    peers: peersOf(id, members),
-    kernel: { leaseReads: options.leaseReads },
-    ...(options.timing === undefined ? {} : { timing: options.timing }),
-    onApplied: (state) => onApplied(state),
-    logger,
-  });
+  const server = yield* makeInnerServer(
+    {
+      id,
+      stateMachine,
+      digest: (state) => snapshotParts(stateMachine, state),
+      peers: peersOf(id, members),
+      kernel: { leaseReads: options.leaseReads },
+      ...(options.timing === undefined ? {} : { timing: options.timing }),
+      onApplied: (state) => onApplied(state),
+      logger,
+    },
+    Effect.succeed(parts),
+  );
   let book: ReadonlyMap<ServerId, Address> | null = null;
   onApplied = ({ addresses }) => {
     if (addresses !== book) server.setPeers(peersOf(id, [...addresses, ...members]));

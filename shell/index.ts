@@ -27,25 +27,11 @@ export type {
 export { type OptionsWith, serverLayer, startServer } from "./embed/start-server.ts";
 export { transferLeadership } from "./embed/step-down.ts";
 export type { LeaderWork } from "./embed/while-leader.ts";
-export type {
-  ClusterIdentity,
-  Credentials,
-  Introduction,
-  MemberAddress,
-  PeerRefusal,
-  RunStart,
-  StoredIdentity,
-} from "./interfaces/identity.ts";
+export { Storage, Transport } from "./interfaces/handles.ts";
 export type { LogFields, LogFunction, Logger, LogLevel } from "./interfaces/log.ts";
-export type {
-  CheckpointReport,
-  Notice,
-  OutcomeReport,
-  ReplicaReport,
-} from "./interfaces/replica-report.ts";
 export * from "./interfaces/server.ts";
 export * from "./interfaces/services.ts";
-export type { SnapshotSource } from "./interfaces/snapshot-source.ts";
+export type { DiskUsage } from "./interfaces/store.ts";
 export { defaultTiming, type Timing } from "./interfaces/timers.ts";
 export { fileJournal } from "./journal/journal.ts";
 export type { JournalOptions } from "./journal/writer.ts";

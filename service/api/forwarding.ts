@@ -9,10 +9,10 @@ import * as Schema from "effect/Schema";
 import { Finite, String as Text, Unknown } from "effect/Schema";
 import { isMember } from "../../kernel/index.ts";
 import type { Route } from "../../shell/interfaces/internals.ts";
+import type { AnswerPeer } from "../../shell/interfaces/link.ts";
 import type { RequestError } from "../../shell/interfaces/server.ts";
 import { nameOf } from "../../shell/participation/names.ts";
 import { askLeader, leaderToAsk } from "../../shell/runtime/forwarding.ts";
-import type { AnswerPeer } from "../../shell/transport/index.ts";
 import { limited } from "./batch.ts";
 import type { ClientQuota } from "./client-quota.ts";
 import {

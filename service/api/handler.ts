@@ -3,13 +3,13 @@
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
 import type { InnerServer } from "../../shell/interfaces/internals.ts";
+import type { PeerRequests } from "../../shell/interfaces/link.ts";
 import {
   type Membership,
   type RequestError,
   removalText,
   type Server,
 } from "../../shell/interfaces/server.ts";
-import type { PeerRequests } from "../../shell/transport/index.ts";
 import type { Address, ClusterResponse, ClusterState } from "../machines/cluster.ts";
 import type { KeyValueResponse, KeyValueState } from "../machines/key-value.ts";
 import type { KeyValueLimits } from "../machines/key-value-command.ts";
@@ -35,7 +35,7 @@ export interface ApiContext extends Omit<MetricSources, "data"> {
   /** How long a request on keys waits for the next leader, in milliseconds. */
   readonly handoverMs: number;
   /** Asks other servers; null if this server forwards nothing. */
-  readonly peers: typeof PeerRequests.Service | null;
+  readonly peers: Pick<PeerRequests, "ask" | "serve"> | null;
   /** The recent log events of this server. */
   readonly events: () => readonly RecentEvent[];
   /** Succeeds if this server has every entry that was committed when it was asked. */

@@ -1,8 +1,8 @@
 /** What the service adds to the metrics of its server: requests, files and the process. */
 
+import type { DiskUsage } from "../../shell/interfaces/store.ts";
 import { Durations, Exposition } from "../../shell/metrics/exposition.ts";
 import { addResources } from "../../shell/metrics/server-metrics.ts";
-import type { DiskUsage } from "../../shell/storage/inspect.ts";
 import type { DataUsage } from "./data-limit.ts";
 
 interface Answered {

@@ -11,9 +11,9 @@ import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
 import { socketFields } from "../../shell/interfaces/error-fields.ts";
+import type { PeerRequests } from "../../shell/interfaces/link.ts";
 import type { Membership } from "../../shell/interfaces/server.ts";
 import { validatePem, validateReplacement } from "../../shell/transport/certificates.ts";
-import type { PeerRequests } from "../../shell/transport/index.ts";
 import { isLoopback } from "../../shell/transport/options.ts";
 import { holdPort, listen } from "../../shell/transport/transport.ts";
 import { keyValueLimits } from "../machines/key-value-command.ts";
@@ -95,7 +95,7 @@ export interface ApiOptions {
   /** The recent log events of this server. */
   readonly events?: ApiContext["events"];
   /** Asks other servers. Without it, only the leader takes writes. */
-  readonly peers?: typeof PeerRequests.Service;
+  readonly peers?: Pick<PeerRequests, "ask" | "serve">;
   /** Whether the kernel was configured with leaseReads. */
   readonly leases?: boolean;
   /**

@@ -17,16 +17,16 @@ import type {
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { SnapshotTrials } from "../../state-machine/snapshot-trials.ts";
 import type { AddressBook } from "../identity/address-book.ts";
-import type { AdmissionController } from "../identity/admission-controller.ts";
+import type { Admission } from "../interfaces/admission.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
-import type { MachineFailed, Protection, Refused } from "../interfaces/server.ts";
-import type { PeerRegistry, SnapshotFiles, StorageError } from "../interfaces/services.ts";
+import type { MachineFailed, ProtectionOff, Refused } from "../interfaces/server.ts";
+import type { StorageError } from "../interfaces/services.ts";
+import type { PeerRegistry, SnapshotFiles } from "../interfaces/store.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
-import type { Digested } from "../replica/checkpoints.ts";
-import type { MonitorHost } from "../replica/monitor.ts";
+import type { Digested, Digesting } from "../replica/checkpoints.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { ServerRequest } from "./requests.ts";
 import type { SnapshotPolicy } from "./snapshot-policy.ts";
@@ -79,8 +79,7 @@ export type MachineInput<S> =
     }
   /** The answer to `Pacing.nextSlice`. */
   | { readonly kind: "slice" }
-  /** A peer's replica reports; null if its transport has no `report`. */
-  | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport | null }
+  | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport }
   /** The digest that `Digesting.begin` has begun is made. */
   | { readonly kind: "digested"; readonly digested: Digested };
 
@@ -106,13 +105,14 @@ export type SnapshotInput =
 /** The driver's I/O. No call blocks: outcomes come back as inputs. */
 export interface DriverIo {
   readonly send: (message: Message) => void;
+  readonly report: (peer: ServerId, report: ReplicaReport) => void;
   readonly sendSnapshot: (message: InstallSnapshotRequest) => void;
   /** Whether the snapshot for `peer` is still being read, so that its transfer has not begun. */
-  readonly isReadingFor?: (peer: ServerId) => boolean;
+  readonly isReadingFor: (peer: ServerId) => boolean;
   /** Why the last snapshot for a peer did not arrive, or was refused there. */
-  readonly transferFailures?: ReadonlyMap<ServerId, string>;
-  /** As `Storage.lostFile`. */
-  readonly lostFile?: () => string | null;
+  readonly transferFailures: ReadonlyMap<ServerId, string>;
+  /** As `Store.lostFile`. */
+  readonly lostFile: () => string | null;
   readonly write: (write: PersistEffect, isLeader?: boolean) => void;
   /** `parts` are the snapshot's text at this moment, after `preamble`. They are made lazily. */
   readonly saveSnapshot: (
@@ -120,17 +120,14 @@ export interface DriverIo {
     parts: Iterable<string>,
     preamble: Uint8Array,
   ) => void;
-  readonly snapshotFiles?: SnapshotFiles | undefined;
-  /** Needed for a machine in memory that is not immutable. */
-  readonly readSnapshot?: (snapshot: Snapshot) => void;
-  /**
-   * Divides the applying of entries into slices of time. Without it, as in a simulation with
-   * virtual time, each batch applies all that it can.
-   */
-  readonly pacing?: Pacing;
-  readonly log?: LogFunction;
+  readonly snapshotFiles: SnapshotFiles;
+  /** For the rebuild of a machine in memory. */
+  readonly readSnapshot: (snapshot: Snapshot) => void;
+  /** Divides the applying of entries into slices of time. */
+  readonly pacing: Pacing;
+  readonly log: LogFunction;
   /** Keeps any server from starting on this storage until an operator has examined it. */
-  readonly quarantine?: (why: string) => void;
+  readonly quarantine: (why: string) => void;
 }
 
 export interface KernelCode {
@@ -169,21 +166,9 @@ export interface Pacing {
   readonly nextSlice: () => void;
 }
 
-/** What a replica needs to keep a ledger with the others. */
-export type Reporting<S> = Pick<MonitorHost<S>, "send" | "digesting">;
-
-/** For each protection, the reason why it is off; null or absent if it is on. */
-export type Causes = { readonly [P in Protection]?: string | null };
-
-/** What the options, the storage and the transport of a server decide at its start. */
-export interface SetUp {
-  readonly causes: Causes;
-  /** The options that have switched their protection off on purpose. */
-  readonly declined: readonly Protection[];
-  /** The protections that this program has no use for. They are neither listed nor logged. */
-  readonly unneeded: readonly Protection[];
-  /** Whether the program has passed its own function as `digest`. */
-  readonly hasDigest: boolean;
+export interface SwitchedOff extends Omit<ProtectionOff, "risk"> {
+  /** An option has asked for just this, so it is no cause for a warning. */
+  readonly isOnPurpose: boolean;
 }
 
 export interface DriverOptions<S, R> {
@@ -197,25 +182,27 @@ export interface DriverOptions<S, R> {
   readonly maxRequests: number;
   /** The limit on the calls of the `CallQueue`. Without it, they count towards `maxRequests`. */
   readonly maxQueued?: number;
-  /** The limit for the commands of clients, if it is below the kernel's. */
-  readonly maxCommandChars?: number;
+  /** The limit for the commands of clients. The kernel's also has room for records. */
+  readonly maxCommandChars: number;
   /** Why no message to a peer can carry `command`; null if one can. */
-  readonly oversizeReason?: (command: string) => string | null;
-  readonly peerRegistry?: PeerRegistry;
-  readonly admission?: AdmissionController;
-  readonly addresses?: AddressBook;
-  /** Without it, this server records no outcomes, and is not compared with others. */
-  readonly reporting?: Reporting<S>;
-  /** Without it, no protection is listed as off. */
-  readonly setUp?: SetUp;
+  readonly oversizeReason: (command: string) => string | null;
+  readonly peerRegistry: PeerRegistry;
+  readonly admission: Admission;
+  readonly addresses: AddressBook;
+  /** Null if the state is not compared with those of other servers. */
+  readonly digesting: Digesting<S> | null;
+  /** The protections that the options and the machine of the server switch off. */
+  readonly switchedOff: readonly SwitchedOff[];
   /** Without it, nothing tests what a snapshot of a machine in memory keeps. */
   readonly trials?: SnapshotTrials<S>;
   /** Called with the machine's state after entries were applied. */
   readonly onApplied: (state: S) => void;
   readonly onLeader?: OnLeader;
   /** Notified of each applied entry and each installed snapshot. */
-  readonly subscriptions?: Pick<Subscriptions<S, R>, "applied" | "installed" | "suspend" | "stop"> &
-    Partial<Pick<Subscriptions<S, R>, "isEmpty" | "reached">>;
+  readonly subscriptions: Pick<
+    Subscriptions<S, R>,
+    "applied" | "installed" | "suspend" | "stop" | "isEmpty" | "reached"
+  >;
   /** Replaces the kernel, so that simulations can run seeded bugs. */
   readonly code?: KernelCode;
 }

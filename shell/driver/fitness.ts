@@ -32,14 +32,11 @@ export class Fitness<S, R> {
     return lastHeard.silentMs(id, now) < options.timing.electionTimeout;
   }
 
-  /**
-   * Returns a function that says whether `id` has sent a message since this call, and also a report
-   * if it is a server that sends reports.
-   */
+  /** Returns a function that says whether `id` has sent a message and a report since this call. */
   listenTo(id: ServerId): () => boolean {
     const { lastHeard, now: since } = this.#shared;
     const hasReported = this.listenForReport(id);
-    return () => lastHeard.silentMs(id, since) < 0 && (!this.#reports(id) || hasReported());
+    return () => lastHeard.silentMs(id, since) < 0 && hasReported();
   }
 
   /** Returns a function that says whether `id` has sent a report since this call. */
@@ -48,9 +45,9 @@ export class Fitness<S, R> {
     return () => this.#monitor.heard(id) !== before;
   }
 
-  /** Why the member `id` cannot serve, by its last report; null if it can, or sends no reports. */
+  /** Why the member `id` cannot serve, by its last report; null if it can. */
   flawOf(id: ServerId): string | null {
-    if (id === this.#shared.options.config.id || !this.#reports(id)) return null;
+    if (id === this.#shared.options.config.id) return null;
     const { health = "sound", confirmed = 0 } = this.#monitor.heard(id)?.report ?? {};
     if (health !== "sound") return `the state machine of ${id} has stopped or diverged`;
     if (this.differs(id))
@@ -87,7 +84,7 @@ export class Fitness<S, R> {
   snapshotFailureOf(id: ServerId, matchIndex: LogIndex): string | null {
     const { state, io } = this.#shared;
     if (matchIndex >= baseIndex(state.log) || !this.answers(id)) return null;
-    return io.transferFailures?.get(id) ?? null;
+    return io.transferFailures.get(id) ?? null;
   }
 
   /**
@@ -104,9 +101,5 @@ export class Fitness<S, R> {
     // A learner may fall a few entries behind while it hashes its state, but that is not the cause.
     const isHashing = reason === "not-caught-up" && promoted.every((id) => !this.flawOf(id));
     return reason === undefined || isHashing ? flaw : null;
-  }
-
-  #reports(id: ServerId): boolean {
-    return this.#shared.options.reporting !== undefined && this.#monitor.heard(id)?.report !== null;
   }
 }

@@ -48,13 +48,6 @@ interface Caller {
   readonly answer: Answer<Snapshot>;
 }
 
-/**
- * If so many requests for an image, one at each heartbeat, come while no new snapshot can be taken,
- * the server makes an image that is ahead of its snapshot. That is the last resort, because 0.2.0
- * refuses such an image.
- */
-const STUCK_REQUESTS = 10;
-
 /** `ImageHealth` raises the alarms with these codes. */
 const OF_IMAGES: readonly (ErrorCode | undefined)[] = ["low-space", "damaged-data"];
 
@@ -75,7 +68,6 @@ export class Snapshots {
   #pending: (PendingSnapshot & { readonly imageBytes: number }) | null = null;
   #failed: FailedSnapshot | null = null;
   #isImageNeeded = false;
-  #imageRequests = 0;
   /** The callers that came since the machine was last usable. */
   readonly #newCallers: Answer<Snapshot>[] = [];
   /** In the order of their indexes. */
@@ -112,7 +104,6 @@ export class Snapshots {
   /** Does what is due. Call it in each batch in which the machine is fit for a snapshot. */
   consider(applied: LogIndex): void {
     if (applied > this.#host.state().commitIndex) return this.considerAhead();
-    this.#imageRequests = 0;
     if (this.#newCallers.length > 0) this.#admitCallers(applied);
     this.#act(applied);
   }
@@ -124,7 +115,7 @@ export class Snapshots {
    * gets an image of the machine's present state, which is ahead of that snapshot.
    */
   considerAhead(): void {
-    if (!this.#isImageNeeded || this.#imageRequests < STUCK_REQUESTS) return;
+    if (!this.#isImageNeeded) return;
     if (this.#pending === null) this.#save(baseIndex(this.#host.state().log), true);
     else if (this.#pending.isStored) this.#compact(this.#pending.index);
   }
@@ -143,7 +134,6 @@ export class Snapshots {
         const isCurrent = input.after === baseIndex(this.#host.state().log);
         if (!isCurrent || !this.#host.hears(input.peer)) return;
         this.#isImageNeeded = true;
-        this.#imageRequests++;
         return;
       }
       case "snapshot-saved":
@@ -191,7 +181,7 @@ export class Snapshots {
     for (;;) {
       const facts = this.#facts(applied);
       const action = decide(policy, facts);
-      if (action.kind !== "wait" && this.#host.snapshotFiles?.isGone?.()) return this.#keepLog();
+      if (action.kind !== "wait" && this.#host.snapshotFiles.isGone()) return this.#keepLog();
       switch (action.kind) {
         case "wait":
           return;
@@ -201,7 +191,7 @@ export class Snapshots {
           this.#compact(action.index);
           break;
         case "delete":
-          this.#host.snapshotFiles?.delete(action.index);
+          this.#host.snapshotFiles.delete(action.index);
           this.#files = facts.files.filter((index) => index !== action.index);
       }
     }
@@ -221,7 +211,7 @@ export class Snapshots {
     // A snapshot from a leader has overtaken the pending one, which is no longer needed.
     if (this.#pending?.isStored && this.#pending.index < base) this.#pending = null;
     if (role.kind !== "leader") this.#isImageNeeded = false;
-    this.#files ??= this.#host.snapshotFiles?.list() ?? [];
+    this.#files ??= this.#host.snapshotFiles.list();
     return {
       base,
       durableBase: this.#durableBase.lastIndex,

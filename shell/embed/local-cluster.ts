@@ -10,9 +10,8 @@ import type {
   ProposedCommand,
 } from "../../state-machine/command-forms.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
-import { UNNEEDED } from "../interfaces/internals.ts";
+import type { Storage } from "../interfaces/handles.ts";
 import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../interfaces/server.ts";
-import type { Storage } from "../interfaces/services.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
 import { memoryStorage } from "../storage/memory.ts";
 import { LocalNetwork } from "./local-network.ts";
@@ -96,10 +95,8 @@ export class LocalCluster<S, R, K extends CommandForm = undefined> {
     const peers = new Map([...this.storages.keys()].map((it) => [it, "here"]));
     peers.delete(id);
     const transport = Layer.merge(this.network.transport(id), this.clock);
-    // The cluster keeps each server's storage, so no server can return with an empty or old one.
-    const unneeded = { [UNNEEDED]: ["identity", "quarantine"] };
     const server = await startWithMachine<S, R, ProposedCommand<K>, AppliedCommand<K>>(
-      { ...serverOptions, ...unneeded, id, peers, storage, transport },
+      { ...serverOptions, id, peers, storage, transport },
       typeof stateMachine === "function" ? stateMachine(id) : stateMachine,
     );
     this.running.set(id, server);

@@ -1,13 +1,15 @@
 /** The network between the servers of one process, which a test can delay and cut. */
 
-import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../kernel/index.ts";
+import { messageOf } from "../interfaces/error-message.ts";
+import { Handle, Transport } from "../interfaces/handles.ts";
+import type { AnswerPeer, Link, Receiver } from "../interfaces/link.ts";
 import { OutcomeUnknown } from "../interfaces/server.ts";
-import { type Receiver, Transport, TransportError } from "../interfaces/services.ts";
+import { TransportError } from "../interfaces/services.ts";
+import { collected, type SnapshotSource } from "../interfaces/snapshot-source.ts";
 import { isCall } from "../transport/request-handler.ts";
-import { type AnswerPeer, PeerRequests } from "../transport/requests.ts";
 
 /** Something that one server sends to another. */
 export interface LocalMessage {
@@ -26,6 +28,8 @@ interface Listener {
   readonly receiver: Receiver;
   /** For each peer that waits for an answer, the function that breaks its connection. */
   readonly connections: Set<() => void>;
+  /** The peers that it does not admit. */
+  readonly refused: Set<ServerId>;
 }
 
 /** The errors of a request that gets no answer. */
@@ -35,8 +39,8 @@ interface Losses<E> {
 }
 
 /**
- * `Transport` between servers of one process, for tests. Messages arrive in a later turn of the
- * event loop, as the same objects that were sent.
+ * `Transport` between servers of one process, for tests, which goes with `memoryStorage`.
+ * Messages arrive in a later turn of the event loop.
  */
 export class LocalNetwork {
   /**
@@ -57,36 +61,42 @@ export class LocalNetwork {
    * The transport of server `id`. It reaches the peers of `setPeers`, whose addresses may be any
    * text. It cannot start while another server has this id.
    */
-  transport(id: ServerId): Layer.Layer<Transport | PeerRequests> {
-    return Layer.syncContext(() => {
-      let peers: ReadonlyMap<ServerId, string> = new Map();
-      const transport: Transport["Service"] = {
-        owner: { server: id },
-        start: (receiver) => this.attach(id, receiver),
-        setPeers: (addresses) => {
-          peers = new Map(addresses);
-        },
-        send: (message) => {
-          if (!peers.has(message.to)) return;
-          this.send(message, () =>
-            this.receiver(message.to)?.receive({ kind: "message", message }),
-          );
-        },
-        report: (to, report) => {
-          if (!peers.has(to)) return;
-          this.send({ from: id, to, kind: "report" }, () =>
-            this.receiver(to)?.reported?.(id, report),
-          );
-        },
-        sendSnapshot: (message, data) =>
-          Effect.suspend(() => this.sendSnapshot(peers.has(message.to), message, data)),
-      };
-      return Context.add(Context.make(Transport, transport), PeerRequests, {
-        ask: (to, request) => Effect.suspend(() => this.ask(id, to, peers.has(to), request)),
-        serve: (answer) => void this.requestHandlers.set(id, answer),
-        serveCalls: (answer) => void this.callHandlers.set(id, answer),
-      });
-    });
+  transport(id: ServerId): Layer.Layer<Transport> {
+    const source = { server: id, cluster: null, check: Effect.void };
+    return Layer.sync(Transport, () => new Handle({ ...source, link: this.linkOf(id) }));
+  }
+
+  private linkOf(id: ServerId): Link {
+    let peers: ReadonlyMap<ServerId, string> = new Map();
+    const reaches = (to: ServerId): boolean => peers.has(to) && !this.isRefused(id, to);
+    return {
+      maxMessageBytes: Number.POSITIVE_INFINITY,
+      dialsAddresses: false,
+      canonicalAddress: (address) => address,
+      start: (receiver) => this.attach(id, receiver),
+      setPeers: (addresses) => {
+        peers = new Map(addresses);
+      },
+      send: (message) => {
+        const { to } = message;
+        if (!reaches(to)) return;
+        this.send(message, () => this.receiver(id, to)?.receive({ kind: "message", message }));
+      },
+      report: (to, report) => {
+        if (!reaches(to)) return;
+        this.send({ from: id, to, kind: "report" }, () =>
+          this.receiver(id, to)?.reported(id, report),
+        );
+      },
+      sendSnapshot: (message, source) =>
+        Effect.suspend(() => this.sendSnapshot(reaches(message.to), message, source)),
+      ask: (to, request) => Effect.suspend(() => this.ask(id, to, reaches(to), request)),
+      serve: (answer) => void this.requestHandlers.set(id, answer),
+      serveCalls: (answer) => void this.callHandlers.set(id, answer),
+      drain: Effect.void,
+      counters: () => ({}),
+      expiry: () => null,
+    };
   }
 
   /** Cuts a server off from all others, in both directions. */
@@ -117,14 +127,34 @@ export class LocalNetwork {
     for (const arrive of arrivals) arrive();
   }
 
-  private receiver(id: ServerId): Receiver | undefined {
-    return this.listeners.get(id)?.receiver;
+  private receiver(from: ServerId, to: ServerId): Receiver | undefined {
+    return this.isRefused(from, to) ? undefined : this.listeners.get(to)?.receiver;
+  }
+
+  private isRefused(one: ServerId, other: ServerId): boolean {
+    const refuses = (id: ServerId, peer: ServerId): boolean =>
+      this.listeners.get(id)?.refused.has(peer) === true;
+    return refuses(one, other) || refuses(other, one);
+  }
+
+  /** A server that starts and each that runs show each other their credentials. */
+  private introduce(id: ServerId, own: Listener): void {
+    const meet = (host: Listener, hostId: ServerId, guest: Listener, guestId: ServerId): void => {
+      const credentials = guest.receiver.admission.credentials(hostId, true);
+      if (host.receiver.admission.meet(guestId, credentials) === null) host.refused.delete(guestId);
+      else host.refused.add(guestId);
+    };
+    for (const [peer, other] of this.listeners) {
+      meet(own, id, other, peer);
+      meet(other, peer, own, id);
+    }
   }
 
   /** Calls `arrive` at the receiver. A request or an answer has a `lose` for when it is lost. */
   private send(message: LocalMessage, arrive: () => void, lose?: () => void): void {
-    const { from, to } = message;
-    const ms = this.isCut(from, to) ? "drop" : this.route(message);
+    // `route` gets a copy, because the kernels of both servers keep parts of a message.
+    const { from, to, kind } = message;
+    const ms = this.isCut(from, to) ? "drop" : this.route({ from, to, kind });
     if (ms === "drop") return lose?.();
     if (!(ms >= 0 && Number.isFinite(ms))) {
       throw new RangeError(`network.route: expected milliseconds or "drop", got ${String(ms)}`);
@@ -136,15 +166,19 @@ export class LocalNetwork {
   private sendSnapshot(
     isKnown: boolean,
     message: InstallSnapshotRequest,
-    data: Uint8Array,
+    source: SnapshotSource,
   ): Effect.Effect<void, TransportError> {
-    const { to } = message;
+    const { from, to } = message;
     const unsent = () => new TransportError({ message: `snapshot to ${to}: it cannot be reached` });
     if (!isKnown) return Effect.fail(unsent());
-    return this.exchange(message, () => this.receiver(to)?.receiveSnapshot(message, data), {
-      unsent,
-      unanswered: unsent,
+    const bytes = Effect.tryPromise({
+      try: () => collected(source.read(0)),
+      catch: (error) => new TransportError({ message: messageOf(error) }),
     });
+    const losses = { unsent, unanswered: unsent };
+    return Effect.flatMap(bytes, (data) =>
+      this.exchange(message, () => this.receiver(from, to)?.receiveSnapshot(message, data), losses),
+    );
   }
 
   private ask(
@@ -200,7 +234,10 @@ export class LocalNetwork {
       if (this.listeners.has(id)) {
         return Effect.fail(new TransportError({ message: `another server has the name ${id}` }));
       }
-      return Effect.sync(() => void this.listeners.set(id, { receiver, connections }));
+      const listener = { receiver, connections, refused: new Set<ServerId>() };
+      this.introduce(id, listener);
+      this.listeners.set(id, listener);
+      return Effect.void;
     });
     const detach = Effect.sync(() => {
       this.listeners.delete(id);

@@ -1,15 +1,15 @@
 /** The options of an embedded server, in the general and the simple form. */
+
 import type * as Layer from "effect/Layer";
-import { kernelConfig, type ServerId } from "../../kernel/index.ts";
+import { kernelConfig, noConfiguration, type ServerId } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
+import type { Storage, Transport } from "../interfaces/handles.ts";
 import { logFunctionOf, warningLogger } from "../interfaces/log.ts";
 import type {
   Journal,
   JournalError,
-  Storage,
   StorageError,
-  Transport,
   TransportError,
 } from "../interfaces/services.ts";
 import { defaultTiming } from "../interfaces/timers.ts";
@@ -20,14 +20,14 @@ import {
   parseAddress,
   type TlsOptions,
   type TransportLimits,
-  type TransportOptions,
 } from "../transport/options.ts";
 import { tcpTransport } from "../transport/transport.ts";
 
 /** A server, and the services that it needs. */
 export interface StartOptions<S, R, M = StateMachine<S, R>> extends ServerOptions<S, R, M> {
-  /** A layer, which closes with the server; or a storage that outlives it, for a restart. */
+  /** `sqliteStorage`, or in a test `memoryStorage`, which outlives the server for a restart. */
   readonly storage: Layer.Layer<Storage, StorageError> | Storage["Service"];
+  /** `tcpTransport` for `sqliteStorage`, and that of a `LocalNetwork` for `memoryStorage`. */
   readonly transport: Layer.Layer<Transport, TransportError>;
   /** Records what the kernel does, for an audit. */
   readonly journal?: Layer.Layer<Journal, JournalError>;
@@ -97,25 +97,15 @@ export function generalOptions<S, R>(
   if (listen === null) throw new RangeError("listen: expected host:port, such as 0.0.0.0:9101");
   warnOfBadAddresses(options);
   const insecure = tls === null && { insecure: "loopback" as const };
-  const tcp = { id, cluster, listen, tls, limits, ...insecure };
+  const founding = { ...noConfiguration, voters: join ? [] : Object.keys(members) };
   return {
     ...rest,
     id,
     stateMachine: machine,
     peers: new Map(Object.entries(members)),
-    ...diskAndTcp(tcp, dataDir, join ? [] : Object.keys(members)),
+    storage: sqliteStorage({ directory: dataDir, cluster, server: id, founding }),
+    transport: tcpTransport({ id, cluster, listen, tls, limits, ...insecure }),
   };
-}
-
-/** The storage and the transport of a server. `voters` found the cluster, if it is new. */
-export function diskAndTcp(
-  tcp: TransportOptions,
-  directory: string,
-  voters: readonly ServerId[],
-): { storage: Layer.Layer<Storage, StorageError>; transport: ReturnType<typeof tcpTransport> } {
-  const founding = { voters, outgoingVoters: [], learners: [] };
-  const storage = sqliteStorage({ directory, cluster: tcp.cluster, server: tcp.id, founding });
-  return { storage, transport: tcpTransport(tcp) };
 }
 
 /** They are no errors, because `setPeers` may correct them. */

@@ -22,17 +22,11 @@ import type {
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import { Storage, type Transport } from "../interfaces/handles.ts";
 import type { RunningServer, Server } from "../interfaces/server.ts";
 import { Refused } from "../interfaces/server.ts";
+import type { StorageError, TransportError } from "../interfaces/services.ts";
 import {
-  Storage,
-  type StorageError,
-  type Transport,
-  type TransportError,
-} from "../interfaces/services.ts";
-import { checkStart } from "../interfaces/starting.ts";
-import {
-  assertValid,
   makeEmbeddedServer,
   type ServerOptions,
   type WithStoredMachine,
@@ -87,7 +81,7 @@ export async function startServer<R, V = null>(
   options: SimpleOptions<StoredMachine<R, V>> | WithStoredMachine<StartOptions<V, R>, R, V>,
 ): Promise<EmbeddedServer<V, R>>;
 /**
- * Starts a server on a directory and TCP, or with a storage and a transport of your choice.
+ * Starts a server on a directory and TCP, or with a `storage` and a `transport`.
  * @example
  * ```ts
  * import { startServer } from "quorate/shell";
@@ -175,6 +169,12 @@ async function startEncoding<S, R>(
   return { ...server, propose: encoding(server.propose), session: () => session };
 }
 
+function isLayer(
+  storage: StartOptions<never, never>["storage"],
+): storage is Layer.Layer<Storage, StorageError> {
+  return Layer.isLayer(storage);
+}
+
 /** `decode` makes the commands that subscribers get of the texts in the log. */
 async function start<S, R, A = string>(
   options: StartOptions<S, R>,
@@ -192,14 +192,11 @@ async function start<S, R, A = string>(
   const { storage, transport, journal } = options;
   assertNoEffect3({ storage, transport, journal });
   const services = Layer.mergeAll(
-    "load" in storage ? Layer.succeed(Storage, storage) : storage,
+    isLayer(storage) ? storage : Layer.succeed(Storage, storage),
     transport,
     journal ?? Layer.empty,
   );
   const started = Effect.gen(function* () {
-    assertValid(options);
-    // The check of the transport waits, so it comes last: the others fix their paths in this call.
-    yield* checkStart([storage, journal ?? Layer.empty, transport]);
     const context = yield* Layer.build(services);
     const run = makeEmbeddedServer(withProperties(options, { onLeader: leadership.onLeader }));
     return { server: yield* Effect.provide(run, context), context };

@@ -1,14 +1,12 @@
 /** Before a server stops, it ends its calls, and transfers leadership (thesis §3.10). */
 
 import * as Effect from "effect/Effect";
-import * as Option from "effect/Option";
 import type { ServerId } from "../../kernel/index.ts";
 import { successorsOf } from "../driver/health.ts";
 import type { InnerServer } from "../interfaces/internals.ts";
 import type { Server, Status } from "../interfaces/server.ts";
 import { timingOf } from "../interfaces/timers.ts";
 import type { ServerOptions } from "../runtime/make-server.ts";
-import { PeerRequests } from "../transport/requests.ts";
 
 const TRANSFER_TIMEOUT = "2 seconds";
 const SETTLE_TIMEOUT = "500 millis";
@@ -39,8 +37,7 @@ export const stepDown = Effect.fnUntraced(function* <S, R>(
   }
   // A transport that drains would dismiss the requests for them.
   yield* Effect.timeoutOption(server.inner.handedOut ?? Effect.void, DRAIN_TIMEOUT);
-  const drain = Option.getOrUndefined(yield* Effect.serviceOption(PeerRequests))?.drain;
-  if (drain !== undefined) yield* Effect.timeoutOption(drain, DRAIN_TIMEOUT);
+  yield* Effect.timeoutOption(server.inner.dismissPeers, DRAIN_TIMEOUT);
 });
 
 /** The voter that should lead next. Null if this server is not the leader or the only voter. */

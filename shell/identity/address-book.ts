@@ -4,11 +4,12 @@
  * elect no leader to correct it.
  */
 import { type Configuration, type Entry, isMember, type ServerId } from "../../kernel/index.ts";
+import type { Admission } from "../interfaces/admission.ts";
 import type { MemberAddress } from "../interfaces/identity.ts";
+import type { Link } from "../interfaces/link.ts";
 import type { Peers } from "../interfaces/server.ts";
-import type { PeerRegistry, Transport } from "../interfaces/services.ts";
+import type { PeerRegistry } from "../interfaces/store.ts";
 import { nameOf, withNames } from "../participation/names.ts";
-import type { AdmissionController } from "./admission-controller.ts";
 import { recordOf } from "./record.ts";
 
 /**
@@ -17,32 +18,33 @@ import { recordOf } from "./record.ts";
  */
 const MAX_TRIED = 3;
 
+type Dialler = Pick<Link, "setPeers" | "dialsAddresses">;
+
 export class AddressBook {
   readonly #id: ServerId;
-  readonly #transport: Transport["Service"];
-  readonly #admission: AdmissionController | undefined;
-  readonly #registry: PeerRegistry | undefined;
+  readonly #link: Dialler;
+  readonly #admission: Admission;
+  readonly #registry: PeerRegistry;
   readonly #replicated = new Map<ServerId, MemberAddress>();
   /** The replicated addresses of this run, latest first. */
   readonly #tried = new Map<ServerId, readonly string[]>();
   #configured: ReadonlyMap<ServerId, string>;
   #removed: readonly ServerId[];
 
-  /** Without `admission`, the replicated addresses are neither stored nor passed on. */
   constructor(
     { id, peers }: { readonly id: ServerId; readonly peers: ReadonlyMap<ServerId, string> },
-    transport: Transport["Service"],
-    admission: AdmissionController | undefined,
-    registry: PeerRegistry | undefined,
+    link: Dialler,
+    admission: Admission,
+    registry: PeerRegistry,
   ) {
     this.#id = id;
-    this.#transport = transport;
+    this.#link = link;
     this.#admission = admission;
     this.#registry = registry;
     this.#configured = new Map(peers);
-    this.#removed = registry?.removed() ?? [];
-    this.#merge(admission?.addresses ?? []);
-    if (admission) admission.book = this;
+    this.#removed = registry.removed();
+    this.#merge(admission.addresses);
+    admission.useBook(this);
   }
 
   replicated(id: ServerId): string | undefined {
@@ -79,8 +81,7 @@ export class AddressBook {
     const reliesOnLog = [...this.#replicated.keys()].some(
       (it) => !this.#configured.has(nameOf(it)) && !this.#removed.includes(it),
     );
-    const isStrict = reliesOnLog && this.#transport.canonicalAddress !== undefined;
-    return isStrict && this.addressOf(id) === undefined;
+    return reliesOnLog && this.#link.dialsAddresses && this.addressOf(id) === undefined;
   }
 
   /** Replaces the configured addresses, but keeps those of `members` that it is not given. */
@@ -110,7 +111,7 @@ export class AddressBook {
    * leader must stay reachable until it has handed over (thesis §4.2.2).
    */
   forgetRemoved(leaderId: ServerId | null): void {
-    const removed = this.#registry?.removed() ?? [];
+    const removed = this.#registry.removed();
     if (removed.length === this.#removed.length) return;
     if (leaderId === null || removed.includes(leaderId)) return;
     this.#removed = removed;
@@ -123,7 +124,7 @@ export class AddressBook {
    */
   publish(): void {
     const all = new Map(this.#configured);
-    const own = this.#admission?.ownId() ?? this.#id;
+    const own = this.#admission.ownId() ?? this.#id;
     for (const [id, tried] of this.#tried) {
       const configured = this.#configured.get(nameOf(id));
       // For this server's own address, the configured one wins over the one in the log.
@@ -133,12 +134,12 @@ export class AddressBook {
     }
     const gone = this.#replicated.size > 0 ? this.#removed : [];
     for (const id of gone) if (id !== this.#id) all.delete(id);
-    this.#transport.setPeers(all);
+    this.#link.setPeers(all);
   }
 
   learn(addresses: readonly MemberAddress[]): void {
     if (!this.#merge(addresses)) return;
-    this.#admission?.storeAddresses([...this.#replicated.values()]);
+    this.#admission.storeAddresses([...this.#replicated.values()]);
     this.publish();
   }
 

@@ -9,7 +9,7 @@ import {
 import type { Blank } from "./bootstrap.ts";
 
 /** The state of one server. Only `stored` and `data` outlive a restart. */
-export interface Admission {
+export interface AdmissionState {
   readonly id: ServerId;
   readonly data: DataIdentity;
   readonly stored: StoredIdentity;
@@ -20,8 +20,6 @@ export interface Admission {
    * `stored.excluded` lasts only until the server restarts or gets a new id.
    */
   readonly excluded: string | null;
-  /** Its storage keeps an identity. A server without one sees none of its peers either. */
-  readonly hasIdentity: boolean;
   /** The fingerprint of its bootstrap members; "" if there are none. */
   readonly bootstrapHash: string;
   /** The latest configuration of its kernel. */
@@ -59,18 +57,13 @@ export interface Admission {
 /** A peer, and the credentials that it has just presented. */
 export interface Peer extends Credentials {
   readonly id: ServerId;
-  /**
-   * The peer has accepted a connection from this server. One without an identity gives no other
-   * sign that it admits this server.
-   */
-  readonly hasWelcomed?: boolean;
   /** These credentials may be of a run that has ended, and whose successor was met already. */
   readonly mayBeLate?: boolean;
   /** Another run under the peer's name is connected and admitted, and has just spoken. */
   readonly hasTwin?: boolean;
 }
 
-export function hasNothingToLose({ data, stored }: Admission): boolean {
+export function hasNothingToLose({ data, stored }: AdmissionState): boolean {
   return !hasWritten(data) && stored.cluster === undefined;
 }
 
@@ -78,7 +71,7 @@ export function hasNothingToLose({ data, stored }: Admission): boolean {
  * Whether this server is blank and cannot use the id that its name has had, so that it waits for
  * the cluster to give it a new one.
  */
-export function awaitsId({ blank, excluded, stored }: Admission): boolean {
+export function awaitsId({ blank, excluded, stored }: AdmissionState): boolean {
   return blank !== null && excluded !== null && stored.excluded === undefined;
 }
 

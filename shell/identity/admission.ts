@@ -21,7 +21,7 @@ import {
 import { type Diagnosis, within } from "../participation/codes.ts";
 import { RESTORE, replaceAdvice, returnAdvice } from "../participation/messages.ts";
 import { idsOf, isLaterId, nameOf, numberOf } from "../participation/names.ts";
-import { type Admission, awaitsId, hasNothingToLose, type Peer } from "./admission-state.ts";
+import { type AdmissionState, awaitsId, hasNothingToLose, type Peer } from "./admission-state.ts";
 import { afterBootstrapStep } from "./bootstrap.ts";
 import { directoryOf, isUnknownVoter, votersToHear } from "./invitation.ts";
 import { haveForked, lastWritingRun, missingWrites } from "./lineage.ts";
@@ -54,7 +54,7 @@ const DURABLE = [
   "configuredFrom",
 ] as const;
 
-export interface Start extends Pick<Admission, "id" | "data" | "stored" | "hasIdentity"> {
+export interface Start extends Pick<AdmissionState, "id" | "data" | "stored"> {
   /**
    * The voters with which this server's directory was made, sorted. Empty if this server is not one
    * of them.
@@ -66,10 +66,15 @@ export interface Start extends Pick<Admission, "id" | "data" | "stored" | "hasId
   readonly isAlone: boolean;
 }
 
-export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: Start): Admission {
+export function started({
+  bootstrapMembers,
+  bootstrapHash,
+  isAlone,
+  ...start
+}: Start): AdmissionState {
   const { stored, data } = start;
   const { id = start.id } = stored;
-  const self: Admission = {
+  const self: AdmissionState = {
     ...start,
     id,
     bootstrapHash,
@@ -90,7 +95,7 @@ export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: 
     const blank = { bootstrapMembers, bootstrapHash, met: {} };
     return { ...self, ...afterBootstrapStep({ ...self, blank }, null) };
   }
-  // The directory has data but no cluster id, so a release from before identities wrote it. A
+  // The directory has data but no cluster id: it is from before identities, or was imported. A
   // server that is the only member can choose the id itself: nobody else has to agree.
   const cluster = { id: data.run, incarnations: { [id]: data.directory }, isLogged: false };
   return isAlone ? afterRecord(self, cluster) : self;
@@ -98,7 +103,7 @@ export function started({ bootstrapMembers, bootstrapHash, isAlone, ...start }: 
 
 /** The identity to present to `peer`, which has this role in the configuration. */
 export function introduction(
-  self: Admission,
+  self: AdmissionState,
   peer: ServerId,
   role: "voter" | "learner" | null,
 ): Introduction {
@@ -129,17 +134,17 @@ export function introduction(
 }
 
 interface Meeting {
-  readonly next: Admission;
+  readonly next: AdmissionState;
   readonly refusal: PeerRefusal | null;
 }
 
 /** The id that the sender of these credentials expects this server to have. */
-export function receiverOf({ id }: Admission, { identity }: Credentials): ServerId {
-  return identity?.receiver ?? nameOf(id);
+export function receiverOf({ id }: AdmissionState, { identity }: Credentials): ServerId {
+  return identity.receiver ?? nameOf(id);
 }
 
 /** The transition on a peer's credentials, and the refusal if the peer is not admitted. */
-export function meet(self: Admission, peer: Peer): Meeting {
+export function meet(self: AdmissionState, peer: Peer): Meeting {
   const id = receiverOf(self, peer);
   if (id === self.id) return meetAsItself(self, peer);
   if (self.blank === null || nameOf(id) !== self.id) return meetAsAnother(self, peer, id);
@@ -152,7 +157,7 @@ export function meet(self: Admission, peer: Peer): Meeting {
 }
 
 /** The peer expects this server to have the id `id`, which belongs to another data directory. */
-function meetAsAnother(self: Admission, peer: Peer, id: ServerId): Meeting {
+function meetAsAnother(self: AdmissionState, peer: Peer, id: ServerId): Meeting {
   const foreign = detectForeignPeer(self, peer);
   if (foreign !== null) return { next: self, refusal: refusalOf(foreign) };
   const what = `${peer.id} expects another data directory of ${self.id}`;
@@ -160,12 +165,12 @@ function meetAsAnother(self: Admission, peer: Peer, id: ServerId): Meeting {
   const own = `start ${self.id} with that directory; if it is lost, ${returnAdvice(self.id)}`;
   const message = `${what}: ${stray}; otherwise ${own}`;
   const isLater = nameOf(id) === nameOf(self.id) && numberOf(id) > numberOf(self.id);
-  const isReplaced = isLater && peer.identity?.isSuccessor && isCredible(self, peer);
+  const isReplaced = isLater && peer.identity.isSuccessor && isCredible(self, peer);
   const next = isReplaced ? afterReplacement(self, nameOf(message)) : self;
   return { next, refusal: refusalOf({ code: "wrong-directory", message }) };
 }
 
-function meetAsItself(before: Admission, peer: Peer): Meeting {
+function meetAsItself(before: AdmissionState, peer: Peer): Meeting {
   const heard = afterHearing(afterRebinding(noteCloneOfSelf(before, peer), peer), peer);
   const exclusion = exclusionOf(heard);
   if (exclusion !== null) {
@@ -176,10 +181,10 @@ function meetAsItself(before: Admission, peer: Peer): Meeting {
   const self = afterLearning(heard, peer);
   const lost = detectLoss(self, peer);
   if (lost !== null) return { next: self, refusal: refusalOf(lost, true) };
-  if (peer.data === undefined || self.blank !== null) return { next: self, refusal: null };
+  if (self.blank !== null) return { next: self, refusal: null };
   // The first vote of a restored voter may arrive before the credentials that show its first write.
   // So store its directory now, although `withMark` would skip it: see `invitation.ts`.
-  const isFirst = peer.identity?.founding === undefined && isUnknownVoter(self, peer.id);
+  const isFirst = peer.identity.founding === undefined && isUnknownVoter(self, peer.id);
   const stored = isFirst
     ? { ...self.stored, peers: { ...self.stored.peers, [peer.id]: peer.data } }
     : withMark(self.stored, peer.id, peer.data);
@@ -190,7 +195,7 @@ function meetAsItself(before: Admission, peer: Peer): Meeting {
  * Whether `next.stored` must be durable before the server goes on. A change that only raises
  * high-water marks may be stored later.
  */
-export function mustBeDurable(before: Admission, next: Admission): boolean {
+export function mustBeDurable(before: AdmissionState, next: AdmissionState): boolean {
   return (
     DURABLE.some((field) => next.stored[field] !== before.stored[field]) ||
     (next.blank === null) !== (before.blank === null) ||
@@ -208,10 +213,10 @@ function refusalOf({ message, code }: Diagnosis, isFinal = false): PeerRefusal {
  * so its own history is the one that the cluster has abandoned.
  */
 export function afterContradiction(
-  self: Admission,
+  self: AdmissionState,
   leader: ServerId,
   why: string,
-): { readonly next: Admission; readonly isOutvoted: boolean } {
+): { readonly next: AdmissionState; readonly isOutvoted: boolean } {
   const isKnown = valueFor(self.stored.contradictions, leader) !== undefined;
   const contradictions = { ...self.stored.contradictions, [leader]: why };
   const next = isKnown ? self : { ...self, stored: { ...self.stored, contradictions } };
@@ -219,7 +224,7 @@ export function afterContradiction(
 }
 
 /** Why this server refuses `peer` for a contradiction, and the ways out; null if it does not. */
-export function contradictionOf({ id, stored }: Admission, peer: ServerId): Diagnosis | null {
+export function contradictionOf({ id, stored }: AdmissionState, peer: ServerId): Diagnosis | null {
   const why = valueFor(stored.contradictions, peer);
   if (why === undefined) return null;
   const safely = `by a server with a new name, and keep the real ${peer} running until then`;
@@ -232,24 +237,13 @@ export function contradictionOf({ id, stored }: Admission, peer: ServerId): Diag
  * The state after an identity record of the log was applied. A server that has no cluster id yet
  * takes that of the record.
  */
-export function afterRecord(self: Admission, record: ClusterIdentity): Admission {
+export function afterRecord(self: AdmissionState, record: ClusterIdentity): AdmissionState {
   const cluster = mergedIdentity(self.stored.cluster, record);
   return cluster === self.stored.cluster ? self : { ...self, stored: { ...self.stored, cluster } };
 }
 
-/** The state after a peer that shows no identity has refused this server permanently. */
-export function afterFinalRefusal(self: Admission, why: string): Admission {
-  // Such a peer trusts the first directory that it sees under a name, which may be the wrong one.
-  // So its refusal excludes this server only if this server has no data.
-  return hasNothingToLose(self) ? { ...self, excluded: self.excluded ?? why } : self;
-}
-
 /** Why server `id` has lost data, if it now has `data`; null if nothing shows that. */
-export function detectDataLoss(
-  known: StoredIdentity,
-  id: ServerId,
-  data: DataIdentity,
-): Diagnosis | null {
+function detectDataLoss(known: StoredIdentity, id: ServerId, data: DataIdentity): Diagnosis | null {
   const mark = valueFor(known.peers, id);
   const incarnation = directoryOf(known, id);
   if (incarnation !== undefined && incarnation !== data.directory) return otherDirectory(id);
@@ -260,18 +254,20 @@ export function detectDataLoss(
 }
 
 /** `known` with the high-water mark of `id` raised. A directory without data leaves no mark. */
-export function withMark(known: StoredIdentity, id: ServerId, data: DataIdentity): StoredIdentity {
+function withMark(known: StoredIdentity, id: ServerId, data: DataIdentity): StoredIdentity {
   const mark = valueFor(known.peers, id);
   const isHigher = mark?.directory !== data.directory || data.writes > mark.writes;
   return isHigher && hasWritten(data) ? { ...known, peers: { ...known.peers, [id]: data } } : known;
 }
 
 /** Why this server does not participate, and the ways out; null if it does. */
-export function exclusionOf(self: Pick<Admission, "id" | "excluded" | "stored">): Diagnosis | null {
+export function exclusionOf(
+  self: Pick<AdmissionState, "id" | "excluded" | "stored">,
+): Diagnosis | null {
   const { id, excluded, stored } = self;
   if (excluded === null) return null;
-  // Most stored exclusions already say how to get out of them. Those of the first releases, which
-  // peers can lift, are recognised only by the lack of that advice, so it is added below.
+  // Most stored exclusions already say how to get out of them. Those in format 1 of
+  // `peers.json`, which peers can lift, are recognised only by the lack of that advice, so it is added below.
   if (excluded.includes(RESTORE))
     return { code: stored.accusers ? "old-copy" : "wrong-directory", message: excluded };
   const message = `${excluded}; if ${id} has its latest data, start all other voters; ${RESTORE}`;
@@ -282,13 +278,13 @@ export function exclusionOf(self: Pick<Admission, "id" | "excluded" | "stored">)
  * Whether to believe what `peer` says about this server. A known stray copy, or a peer that has
  * lost data itself, must not be able to make this server exclude itself.
  */
-function isCredible(self: Admission, peer: Peer): boolean {
+function isCredible(self: AdmissionState, peer: Peer): boolean {
   if (detectStray(self, peer) !== null) return false;
-  return peer.data === undefined || detectDataLoss(self.stored, peer.id, peer.data) === null;
+  return detectDataLoss(self.stored, peer.id, peer.data) === null;
 }
 
 /** The state after hearing what `peer` says about this server, which may exclude or readmit it. */
-function afterHearing(self: Admission, peer: Peer): Admission {
+function afterHearing(self: AdmissionState, peer: Peer): AdmissionState {
   const { id, data, stored } = self;
   if (self.excluded !== null && stored.excluded === undefined) return self;
   if (!isCredible(self, peer)) return self;
@@ -302,20 +298,20 @@ function afterHearing(self: Admission, peer: Peer): Admission {
   if (isBound || self.excluded !== null) return self;
   // A server with an empty directory may only have met a server of another cluster, and can do no
   // harm after a restart. So its exclusion is not stored, unless the peer has seen this directory.
-  const isPermanent = peer.identity?.seen?.directory === data.directory || !hasNothingToLose(self);
+  const isPermanent = peer.identity.seen?.directory === data.directory || !hasNothingToLose(self);
   const next = { ...self, excluded: mismatch.message };
   return isPermanent ? { ...next, stored: { ...stored, excluded: mismatch.message } } : next;
 }
 
 /** Why this server and a peer of its cluster cannot both be what they claim; null if they can. */
-function detectDispute(self: Admission, peer: Peer): Diagnosis | null {
+function detectDispute(self: AdmissionState, peer: Peer): Diagnosis | null {
   return detectStray(self, peer) ?? accusationOf(self, peer) ?? detectOwnMismatch(self, peer);
 }
 
 /** Why the peer must not participate, whichever history is the cluster's; null if it may. */
-function detectLoss({ stored }: Admission, { id, data, identity }: Peer): Diagnosis | null {
-  const lost = data === undefined ? null : detectDataLoss(stored, id, data);
-  if (lost !== null || !identity?.isExcluded) return lost;
+function detectLoss({ stored }: AdmissionState, { id, data, identity }: Peer): Diagnosis | null {
+  const lost = detectDataLoss(stored, id, data);
+  if (lost !== null || !identity.isExcluded) return lost;
   return { code: "refused-peer", message: `${id} takes no part: its status says why` };
 }
 
@@ -323,10 +319,10 @@ function detectLoss({ stored }: Admission, { id, data, identity }: Peer): Diagno
  * Why the peer is a stray copy; null if nothing shows that. A stray may have all the writes that
  * this server has seen of it, so `detectDataLoss` would let it pass.
  */
-function detectStray(self: Admission, peer: Peer): Diagnosis | null {
+function detectStray(self: AdmissionState, peer: Peer): Diagnosis | null {
   const { id, data, identity } = peer;
   const contradiction = contradictionOf(self, id);
-  if (contradiction !== null || data === undefined) return contradiction;
+  if (contradiction !== null) return contradiction;
   if (peer.hasTwin)
     return {
       code: "refused-peer",
@@ -336,7 +332,7 @@ function detectStray(self: Admission, peer: Peer): Diagnosis | null {
   if (mark === undefined || data.writes <= mark.writes) return null;
   if (lastWritingRun(data)?.run === lastWritingRun(mark)?.run) return null;
   const sawForkedPeers = marksOfOthers(self, id).some((own) =>
-    identity?.marks?.some((it) => haveForked(it, own)),
+    identity.marks?.some((it) => haveForked(it, own)),
   );
   if (!sawForkedPeers) return null;
   const advice = `stop the copy, and start the real ${id}; if there is none, ${replaceAdvice(id)}`;
@@ -344,16 +340,16 @@ function detectStray(self: Admission, peer: Peer): Diagnosis | null {
   return { code: "refused-peer", message };
 }
 
-function marksOfOthers(self: Admission, peer: ServerId): readonly DataIdentity[] {
+function marksOfOthers(self: AdmissionState, peer: ServerId): readonly DataIdentity[] {
   return otherMembers(self.configuration, self.id)
     .filter((id) => id !== peer)
     .flatMap((id) => valueFor(self.stored.peers, id) ?? []);
 }
 
 /** Why, by the peer's account, this server has the wrong directory; null if nothing shows that. */
-function detectOwnMismatch(self: Admission, peer: Peer): Diagnosis | null {
+function detectOwnMismatch(self: AdmissionState, peer: Peer): Diagnosis | null {
   const { id, data, stored, blank } = self;
-  const { cluster, seen, backup, founding: peerHash, isVoter } = peer.identity ?? {};
+  const { cluster, seen, backup, founding: peerHash, isVoter } = peer.identity;
   const isOwnCluster = hasNothingToLose(self)
     ? blank !== null || backup === stored.backup
     : cluster !== undefined && cluster.id === stored.cluster?.id;
@@ -363,9 +359,7 @@ function detectOwnMismatch(self: Admission, peer: Peer): Diagnosis | null {
   if (incarnation !== undefined && isOwnCluster) return otherDirectory(id);
   // If a running cluster counts this blank server as a voter, the server may have voted with a disk
   // that is now lost, and could vote twice in one term. Any other server can wait to be added.
-  const mayHaveVoted = peer.identity
-    ? peerHash === undefined && isVoter
-    : (peer.data?.found ?? 0) > 1;
+  const mayHaveVoted = peerHash === undefined && isVoter;
   if (!mayHaveVoted || blank?.bootstrapMembers.includes(nameOf(peer.id)) !== true) return null;
   const isNew = "if it was just added by force and never took part, start it empty and with join";
   const advice = `start it with its data directory; ${isNew}; if it has none, ${returnAdvice(id)}`;
@@ -374,15 +368,9 @@ function detectOwnMismatch(self: Admission, peer: Peer): Diagnosis | null {
 }
 
 /** Why the peer is not of this server's cluster; null if it is, or may come to be. */
-function detectForeignPeer(self: Admission, peer: Peer): Diagnosis | null {
+function detectForeignPeer(self: AdmissionState, peer: Peer): Diagnosis | null {
   const { id, stored, blank } = self;
   const { identity } = peer;
-  if (identity === undefined) {
-    if (!self.hasIdentity || (stored.backup === undefined && !stored.cluster?.isLogged))
-      return null;
-    const message = `the storage or the transport of ${peer.id} shows no identity, unlike ${id}`;
-    return { code: "settings-differ", message };
-  }
   if (blank !== null) {
     const differ =
       blank.bootstrapHash && identity.founding && blank.bootstrapHash !== identity.founding;
@@ -412,10 +400,10 @@ function detectForeignPeer(self: Admission, peer: Peer): Diagnosis | null {
 }
 
 /** Adopts the identity of the peer's cluster, if this server belongs to it. */
-function afterLearning(self: Admission, peer: Peer): Admission {
+function afterLearning(self: AdmissionState, peer: Peer): AdmissionState {
   const { stored, blank } = self;
   if (blank !== null) return { ...self, ...afterBootstrapStep({ ...self, blank }, peer) };
-  const { cluster, isPartial } = peer.identity ?? {};
+  const { cluster, isPartial } = peer.identity;
   if (cluster === undefined || isPartial) return self;
   const belongs =
     stored.cluster !== undefined ||

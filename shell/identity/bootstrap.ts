@@ -42,16 +42,14 @@ interface BootstrapPeer {
   readonly data?: DataIdentity;
   /**
    * - `blank`: it has the same bootstrap members. `promised`: it has also promised this run's id.
-   * - `unchecked`: it shows no identity, and so chooses no id.
+   * - `idless`: its cluster has no id, and was founded with this server's directory.
    */
-  readonly phase: "blank" | "promised" | "unchecked" | "none";
+  readonly phase: "blank" | "promised" | "idless" | "none";
   /**
    * The id of the peer's cluster, if the peer has bound this server's name to this server's new
    * directory: see `rebinding.ts`.
    */
   readonly reboundIn?: string;
-  /** The peer accepts this server as a bootstrap member of a cluster that has no id. */
-  readonly hasWelcomed: boolean;
 }
 
 interface Server {
@@ -63,7 +61,6 @@ interface Server {
 
 type Peer = Credentials & {
   readonly id: ServerId;
-  readonly hasWelcomed?: boolean;
   readonly mayBeLate?: boolean;
 };
 type Outcome = { readonly stored: StoredIdentity; readonly blank: Blank | null };
@@ -74,11 +71,11 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
   if (peer === null) return decided(self);
   if (blank.bootstrapMembers.length === 0) return joined(self, peer);
   if (!blank.bootstrapMembers.includes(nameOf(peer.id))) return { stored, blank };
-  const { cluster, isPartial, founding: peerHash, seen } = peer.identity ?? {};
+  const { cluster, isPartial, founding: peerHash, seen } = peer.identity;
   const isCoordinator = peer.id === blank.bootstrapMembers[0];
   if (cluster !== undefined && !isPartial) {
-    const names = (id: ServerId, data?: DataIdentity): boolean =>
-      valueFor(cluster.incarnations, id) === data?.directory;
+    const names = (id: ServerId, data: DataIdentity): boolean =>
+      valueFor(cluster.incarnations, id) === data.directory;
     const namesBoth = names(self.id, self.data) && names(peer.id, peer.data);
     if (namesBoth && valueFor(cluster.replaced, self.id)) return rebound(self, peer.id, cluster);
     // The log has bound this directory, which had no part in the bootstrap.
@@ -90,11 +87,11 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
     if (isValid && namesBoth) return { stored: { peers: stored.peers, cluster }, blank: null };
   }
   const known = valueFor(cluster?.incarnations, self.id) ?? seen?.directory;
-  if (peer.identity && peerHash === undefined && known === undefined) return late(self, peer);
+  if (peerHash === undefined && known === undefined) return late(self, peer);
   // Promise nothing on credentials that may be from a coordinator's run that has ended. That would
   // supersede the promise to its current run, and a superseded id is never promised again.
   const isAsked = isCoordinator && peerHash === blank.bootstrapHash && !peer.mayBeLate;
-  const asked = isAsked ? peer.data?.run : undefined;
+  const asked = isAsked ? peer.data.run : undefined;
   return decided({
     ...self,
     stored: asked === undefined ? stored : withPromise(stored, asked),
@@ -120,7 +117,7 @@ export function awaitedMembers(
 
 /**
  * The state after `peer` has gone. Its promise no longer counts, because it may come back with
- * another directory. A peer without an identity says who it is only once, so it is not forgotten.
+ * another directory.
  */
 export function afterDeparture(blank: Blank, peer: ServerId): Blank {
   const met = valueFor(blank.met, peer);
@@ -131,7 +128,7 @@ export function afterDeparture(blank: Blank, peer: ServerId): Blank {
 
 /** Joins `cluster` once all other bootstrap members have bound this directory in it. */
 function rebound({ id, stored, blank }: Server, peer: ServerId, cluster: ClusterIdentity): Outcome {
-  const member: BootstrapPeer = { phase: "none", hasWelcomed: false, reboundIn: cluster.id };
+  const member: BootstrapPeer = { phase: "none", reboundIn: cluster.id };
   const met: Blank["met"] = { ...blank.met, [peer]: member };
   const haveAll = blank.bootstrapMembers.every(
     (other) => other === id || valueFor(met, other)?.reboundIn === cluster.id,
@@ -156,27 +153,15 @@ function withPromise(stored: StoredIdentity, id: string): StoredIdentity {
   return { ...stored, promised: id, superseded: [...superseded, promised] };
 }
 
-function bootstrapPeerOf({ data: own, blank }: Server, peer: Peer): BootstrapPeer {
-  const { data, identity, hasWelcomed = false } = peer;
-  if (identity === undefined) {
-    // The peer shows no identity. Its hello and its welcome come on two connections, in
-    // either order, so keep what the other one has shown.
-    const before = valueFor(blank.met, peer.id);
-    if (hasWelcomed) return { phase: "none", ...before, hasWelcomed };
-    return { ...(data && { data }), phase: "unchecked", hasWelcomed: before?.hasWelcomed ?? false };
-  }
-  const known = data && { data };
-  if (identity.founding === blank.bootstrapHash) {
-    const phase = identity.promised === own.run ? "promised" : "blank";
-    return { ...known, phase, hasWelcomed: false };
-  }
+function bootstrapPeerOf({ data: own, blank }: Server, { data, identity }: Peer): BootstrapPeer {
+  if (identity.founding === blank.bootstrapHash)
+    return { data, phase: identity.promised === own.run ? "promised" : "blank" };
   const goesOnWithoutId = !identity.cluster && identity.seen?.directory === own.directory;
-  return { ...known, phase: goesOnWithoutId ? "unchecked" : "none", hasWelcomed: goesOnWithoutId };
+  return { data, phase: goesOnWithoutId ? "idless" : "none" };
 }
 
 function isReady(member: BootstrapPeer | undefined): boolean {
-  if (member === undefined || member.phase === "none") return false;
-  return member.phase !== "unchecked" || member.hasWelcomed;
+  return member !== undefined && member.phase !== "none";
 }
 
 /** Ends the bootstrap if all other bootstrap members have agreed. */
@@ -186,8 +171,8 @@ function decided({ id, data, stored, blank }: Server): Outcome {
   const areAllReady = others.every((other) => isReady(valueFor(blank.met, other)));
   if (blank.bootstrapMembers.length === 0 || !areAllReady) return { stored, blank };
   const all = met.flatMap(([name, it]) => (it.data ? [[name, it.data] as const] : []));
-  if (met.some(([, { phase }]) => phase === "unchecked")) {
-    // The cluster gets its id when all its servers show an identity.
+  if (met.some(([, { phase }]) => phase === "idless")) {
+    // The cluster gets its id from its leader, once all members run together.
     return { stored: { peers: { ...Object.fromEntries(all), ...stored.peers } }, blank: null };
   }
   const isDecided =
@@ -199,16 +184,12 @@ function decided({ id, data, stored, blank }: Server): Outcome {
 }
 
 function joined({ stored, blank }: Server, peer: Peer): Outcome {
-  const { identity, hasWelcomed } = peer;
-  // A peer without an identity does not say whether this server is a member. But it connects only
-  // to servers whose addresses it was given, so its own connection counts as an invitation.
-  const own = { peers: stored.peers, ...(blank.isTooLate && { isAdded: true }) };
-  if (identity === undefined) return hasWelcomed ? { stored, blank } : { stored: own, blank: null };
-  const { cluster, backup, founding: peerHash, isMember, isPartial } = identity;
+  const { cluster, backup, founding: peerHash, isMember, isPartial } = peer.identity;
   const invitation = invitationAfter(blank.invitation, peer);
   const waiting = { stored, blank: { ...blank, ...(invitation && { invitation }) } };
   if (peerHash !== undefined || !isMember || isPartial) return waiting;
   if (invitation && unheardVoters(invitation).length > 0) return waiting;
+  const own = { peers: stored.peers, ...(blank.isTooLate && { isAdded: true }) };
   const origin = { ...(cluster && { cluster }), ...(backup !== undefined && { backup }) };
   return { stored: { ...own, ...origin }, blank: null };
 }

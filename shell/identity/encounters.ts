@@ -35,11 +35,8 @@ const ALARM_MS = 10_000;
 
 export class Encounters {
   readonly #now: () => number;
-  /**
-   * The peers that were admitted at their last meeting, except blank ones. "unchecked" stands for a
-   * peer whose storage or transport presents no identity.
-   */
-  readonly #admitted = new Map<ServerId, Admitted | "unchecked">();
+  /** The peers that were admitted at their last meeting, except blank ones. */
+  readonly #admitted = new Map<ServerId, Admitted>();
   readonly #refused = new Map<ServerId, Refused>();
   readonly #metAt = new Map<ServerId, number>();
   /** When a server that waits for a new id last answered for each id. */
@@ -64,7 +61,7 @@ export class Encounters {
   /** Whether another run than that of `data` is connected under this name, and has just spoken. */
   hasTwin(id: ServerId, { data }: Credentials): boolean {
     const run = this.#connections.get(id)?.run;
-    return run !== undefined && run !== data?.run && this.present(id)?.data.run === run;
+    return run !== undefined && run !== data.run && this.present(id)?.data.run === run;
   }
 
   admit(id: ServerId, { data, identity }: Credentials): void {
@@ -73,9 +70,9 @@ export class Encounters {
     const refused = this.#refused.get(id);
     // Admitting the real server does not end the alarm about another run under its name, such as a
     // stray copy that goes on dialling.
-    if (refused?.run === data?.run || !this.#connections.has(id)) this.#refused.delete(id);
-    if (identity?.founding !== undefined) this.#admitted.delete(id);
-    else if (identity === undefined || data === undefined) this.#admitted.set(id, "unchecked");
+    if ((refused?.run ?? data.run) === data.run || !this.#connections.has(id))
+      this.#refused.delete(id);
+    if (identity.founding !== undefined) this.#admitted.delete(id);
     else {
       const { cluster, removedAt } = identity;
       const since = this.present(id)?.since ?? at;
@@ -86,7 +83,7 @@ export class Encounters {
   /** Notes that `id` was refused. Returns whether that begins an alarm. */
   refuse(id: ServerId, presented: Credentials, refusal: PeerRefusal): boolean {
     const before = this.#refused.get(id);
-    const run = presented.data?.run;
+    const run = presented.data.run;
     const hasTwin = this.hasTwin(id, presented);
     const hadAlarm = this.#isAlarm(before);
     const at = this.#now();
@@ -95,6 +92,15 @@ export class Encounters {
     this.#refused.set(id, { ...refusal, run, at, since, isCertain });
     if (!hasTwin) this.#admitted.delete(id);
     return isCertain && !hadAlarm;
+  }
+
+  /** As `refuse`, for a peer whose credentials are not read. */
+  refuseUnread(id: ServerId, refusal: PeerRefusal): boolean {
+    const hadAlarm = this.#isAlarm(this.#refused.get(id));
+    const at = this.#now();
+    this.#refused.set(id, { ...refusal, run: undefined, at, since: at, isCertain: true });
+    this.#admitted.delete(id);
+    return !hadAlarm;
   }
 
   noteVacancy(id: ServerId, isVacant: boolean): void {
@@ -109,15 +115,11 @@ export class Encounters {
   /** The admitted run of `id`, if it has just presented its credentials. */
   present(id: ServerId): Admitted | undefined {
     const found = this.#admitted.get(id);
-    return typeof found === "object" && this.#isRecent(found.at, MAX_AGE_MS) ? found : undefined;
+    return found !== undefined && this.#isRecent(found.at, MAX_AGE_MS) ? found : undefined;
   }
 
   isSilent(id: ServerId): boolean {
     return !this.#isRecent(this.#metAt.get(id) ?? 0, MAX_AGE_MS);
-  }
-
-  showsNoIdentity(id: ServerId): boolean {
-    return this.#admitted.get(id) === "unchecked";
   }
 
   /** Whether there is no dispute about `id`: it was admitted, or is known to have lost data. */
@@ -140,9 +142,8 @@ export class Encounters {
   }
 
   /** Why each peer was refused a moment ago. */
-  get alarms(): readonly (readonly [ServerId, string])[] {
-    const recent = [...this.#refused].filter(([, refused]) => this.#isAlarm(refused));
-    return recent.map(([id, { reason }]) => [id, reason]);
+  get alarms(): readonly (readonly [ServerId, PeerRefusal])[] {
+    return [...this.#refused].filter(([, refused]) => this.#isAlarm(refused));
   }
 
   forgetRefusals(): void {
@@ -156,7 +157,7 @@ export class Encounters {
   #hasTwinRunOn(id: ServerId, { data }: Credentials, since: number): boolean {
     const twin = this.present(id);
     if (twin === undefined || twin.at <= since) return false;
-    const mayHaveRestarted = data !== undefined && isPastOf(data, twin.data);
+    const mayHaveRestarted = isPastOf(data, twin.data);
     return !mayHaveRestarted || twin.at - Math.max(since, twin.since) >= LAST_BYTES_MS;
   }
 

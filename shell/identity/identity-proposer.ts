@@ -9,11 +9,18 @@ import {
   type State,
   type Term,
 } from "../../kernel/index.ts";
-import type { AdmissionController } from "./admission-controller.ts";
-import { recordCommand, recordOf } from "./record.ts";
+import type { IdentityRecords } from "../interfaces/admission.ts";
+import { type IdentityRecord, recordCommand, recordOf } from "./record.ts";
 
-export class IdentityProposer {
-  readonly #admission: AdmissionController;
+/** The members of `AdmissionController` that concern records. */
+interface RecordKeeper {
+  readonly clusterId: string | undefined;
+  applied(record: IdentityRecord): void;
+  due(isCaughtUp: boolean): IdentityRecord | null;
+}
+
+export class IdentityProposer implements IdentityRecords {
+  readonly #admission: RecordKeeper;
   /** The record that this leader has proposed last. One is in flight at a time. */
   #proposed: { readonly index: LogIndex; readonly term: Term; readonly id?: string | undefined } = {
     index: 0,
@@ -21,11 +28,10 @@ export class IdentityProposer {
   };
   #applied: { readonly index: LogIndex; readonly term: Term } = { index: 0, term: 0 };
 
-  constructor(admission: AdmissionController) {
+  constructor(admission: RecordKeeper) {
     this.#admission = admission;
   }
 
-  /** Called for each committed entry. Throws `StorageError`. */
   applied(entry: Entry): void {
     this.#applied = entry;
     const record = entry.payload.kind === "command" ? recordOf(entry.payload.command) : null;
@@ -35,13 +41,11 @@ export class IdentityProposer {
     if (record !== null && !isVoid) this.#admission.applied(record);
   }
 
-  /** The cluster's id, or the one that this server has proposed in `term`. */
   clusterIdIn(term: Term): string | undefined {
     const proposed = this.#proposed.term === term ? this.#proposed.id : undefined;
     return this.#admission.clusterId ?? proposed;
   }
 
-  /** Proposes the record that is due, if one is. `propose` says whether the kernel has taken it. */
   register(state: State, propose: (command: string) => boolean): void {
     const { role, currentTerm: term, log } = state;
     if (role.kind !== "leader" || role.transferTo !== null) return;
@@ -55,9 +59,8 @@ export class IdentityProposer {
   }
 
   /**
-   * Whether a change to these voters must wait, because a new voter's identity record is still due.
-   * The wait puts that record into the log before the entry that makes the server a voter, so a
-   * server that has this entry also knows the voter's directory.
+   * The wait puts a voter's record into the log before the entry that makes it a voter, so a server
+   * that has this entry also knows the voter's directory.
    */
   mustWait(state: State, voters: readonly ServerId[]): boolean {
     if (state.role.kind !== "leader") return false;

@@ -64,7 +64,7 @@ export function invitationAfter(
   before: Invitation | undefined,
   { id, data, identity }: Credentials & { readonly id: ServerId },
 ): Invitation | undefined {
-  if (data === undefined || identity === undefined || identity.isPartial) return before;
+  if (identity.isPartial) return before;
   const from = identity.mustHear ? id : before?.from;
   if (from === undefined) return undefined;
   const word = { directory: data.directory, mustHear: identity.mustHear ?? {} };

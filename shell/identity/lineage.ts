@@ -18,7 +18,7 @@ export function prunedRuns(runs: readonly RunStart[], found: number): readonly R
   return prunedRuns(runs.toSpliced(Math.max(idle, 0), 1), found);
 }
 
-/** The recorded runs, oldest first. Empty for an earlier release, which records no lineage. */
+/** The recorded runs, oldest first. Empty if the present run could not be recorded. */
 function runsOf({ earlier, run, found }: DataIdentity): readonly RunStart[] {
   return earlier === undefined ? [] : [...earlier, { run, found }];
 }

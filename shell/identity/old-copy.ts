@@ -12,7 +12,7 @@ import { isQuorum, isVoter, otherMembers, type ServerId } from "../../kernel/ind
 import { type DataIdentity, valueFor } from "../interfaces/identity.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import { replaceAdvice } from "../participation/messages.ts";
-import { type Admission, hasNothingToLose, type Peer, without } from "./admission-state.ts";
+import { type AdmissionState, hasNothingToLose, type Peer, without } from "./admission-state.ts";
 import { commonWrites, descendsFrom, haveForked, missingWrites } from "./lineage.ts";
 
 export function oldCopyText(id: ServerId, missing: number): string {
@@ -24,8 +24,8 @@ export function oldCopyAdvice(id: ServerId): string {
 }
 
 /** What `peer` accuses this server of, and the ways out; null if of nothing. */
-export function accusationOf({ id, data }: Admission, peer: Peer): Diagnosis | null {
-  const missing = missingWrites(peer.identity?.seen, data);
+export function accusationOf({ id, data }: AdmissionState, peer: Peer): Diagnosis | null {
+  const missing = missingWrites(peer.identity.seen, data);
   if (missing === 0) return null;
   const stray = `if ${peer.id} is a stray copy, stop it and start the real ${peer.id}`;
   const what = `${oldCopyText(id, missing)}, says ${peer.id}`;
@@ -36,9 +36,9 @@ export function accusationOf({ id, data }: Admission, peer: Peer): Diagnosis | n
  * The transition on what a credible peer of this cluster says about this server's data. The peer
  * may accuse this server, show an accuser to be a stray copy, or vouch for this server.
  */
-export function afterTestimony(self: Admission, peer: Peer): Admission {
+export function afterTestimony(self: AdmissionState, peer: Peer): AdmissionState {
   const { data, identity } = peer;
-  if (data === undefined || identity === undefined || self.strays.includes(data.run)) return self;
+  if (self.strays.includes(data.run)) return self;
   const why = accusationOf(self, peer)?.message ?? null;
   if (why === null) return afterVouching(dropAccusersThatAreClones(self, peer, data), peer);
   const accusers = { ...self.accusers, [peer.id]: data };
@@ -59,7 +59,7 @@ export function afterTestimony(self: Admission, peer: Peer): Admission {
  * neither any more. This server therefore excludes itself. The peer may be a stray copy, though, so
  * the server goes on if a quorum has seen it write in this run, or all other voters have vouched.
  */
-export function afterReplacement(self: Admission, why: string): Admission {
+export function afterReplacement(self: AdmissionState, why: string): AdmissionState {
   const { stored, data } = self;
   const isWitnessed = (stored.witnessed ?? 0) > data.found;
   if (self.excluded !== null || isWitnessed || haveAllVouched(self)) return self;
@@ -70,8 +70,8 @@ export function afterReplacement(self: Admission, why: string): Admission {
  * Notes that `peer` was accused under this server's name by a run that is not in this directory's
  * lineage. That run was a copy of this server, which its next credentials tell the peer.
  */
-export function noteCloneOfSelf(self: Admission, { id, identity }: Peer): Admission {
-  const run = identity?.accuser;
+export function noteCloneOfSelf(self: AdmissionState, { id, identity }: Peer): AdmissionState {
+  const run = identity.accuser;
   if (run === undefined || valueFor(self.disowned, id) === run) return self;
   const isOwn = [self.data, ...(self.data.earlier ?? [])].some((it) => it.run === run);
   return isOwn ? self : { ...self, disowned: { ...self.disowned, [id]: run } };
@@ -81,10 +81,10 @@ export function noteCloneOfSelf(self: Admission, { id, identity }: Peer): Admiss
  * Notes how many of this server's writes an admitted peer has seen, and raises `stored.witnessed`
  * to the highest count that a quorum has seen.
  */
-export function afterWitnessing(self: Admission, { id, identity }: Peer): Admission {
+export function afterWitnessing(self: AdmissionState, { id, identity }: Peer): AdmissionState {
   const { stored, data, configuration } = self;
   const { witnessed = 0 } = stored;
-  const seen = identity?.seen;
+  const seen = identity.seen;
   if (seen?.directory !== data.directory || seen.writes <= witnessed) return self;
   const all = Object.entries<number>({ ...self.witnesses, [id]: seen.writes });
   const seenBy = (writes: number): readonly ServerId[] =>
@@ -101,7 +101,7 @@ export function afterWitnessing(self: Admission, { id, identity }: Peer): Admiss
   };
 }
 
-function hasRunOnSinceFork({ data, stored }: Admission, mark: DataIdentity): boolean {
+function hasRunOnSinceFork({ data, stored }: AdmissionState, mark: DataIdentity): boolean {
   const wasCopiedInThisRun = mark.earlier?.some(({ run }) => run === data.run) === true;
   return wasCopiedInThisRun || (stored.witnessed ?? 0) > commonWrites(mark, data);
 }
@@ -114,7 +114,7 @@ function isRealOwner(accuser: DataIdentity, data: DataIdentity, { identity }: Pe
   if (accuser.directory !== data.directory || descendsFrom(data, accuser)) return false;
   // Delayed credentials from before the accuser's run would pass the test above too. So the peer
   // must disown that run by name, which those cannot do. A run without a lineage disowns none.
-  return data.earlier === undefined || identity?.disowns === accuser.run;
+  return data.earlier === undefined || identity.disowns === accuser.run;
 }
 
 /**
@@ -122,11 +122,15 @@ function isRealOwner(accuser: DataIdentity, data: DataIdentity, { identity }: Pe
  * the accuser's name, or it has seen the accuser's directory with another history of writes. If
  * this server was excluded because of its accusers and none is left, it takes part again.
  */
-function dropAccusersThatAreClones(self: Admission, peer: Peer, data: DataIdentity): Admission {
+function dropAccusersThatAreClones(
+  self: AdmissionState,
+  peer: Peer,
+  data: DataIdentity,
+): AdmissionState {
   const unmasked = Object.entries(self.accusers).filter(([id, accuser]) =>
     id === peer.id
       ? isRealOwner(accuser, data, peer)
-      : peer.identity?.marks?.some((mark) => haveForked(mark, accuser)),
+      : peer.identity.marks?.some((mark) => haveForked(mark, accuser)),
   );
   if (unmasked.length === 0) return self;
   const accusers = without(self.accusers, ...unmasked.map(([id]) => id));
@@ -141,10 +145,10 @@ function dropAccusersThatAreClones(self: Admission, peer: Peer, data: DataIdenti
  * Notes that `peer` vouches for this server: it calls the server a member, with this directory. An
  * exclusion that names no accuser ends when all other voters have vouched.
  */
-function afterVouching(self: Admission, peer: Peer): Admission {
+function afterVouching(self: AdmissionState, peer: Peer): AdmissionState {
   const { id, data, stored, configuration } = self;
   if (stored.excluded === undefined || stored.accusers || hasNothingToLose(self)) return self;
-  const { cluster, seen, isMember } = peer.identity ?? {};
+  const { cluster, seen, isMember } = peer.identity;
   const known = valueFor(cluster?.incarnations, id) ?? seen?.directory;
   if (known !== data.directory || !isMember) return self;
   const vouchers = [...new Set([...self.vouchers, peer.id])].toSorted();
@@ -152,12 +156,12 @@ function afterVouching(self: Admission, peer: Peer): Admission {
   return haveAllVouched(next) && isVoter(configuration, peer.id) ? readmitted(next) : next;
 }
 
-function haveAllVouched({ id, configuration, vouchers }: Admission): boolean {
+function haveAllVouched({ id, configuration, vouchers }: AdmissionState): boolean {
   const voters = otherMembers(configuration, id).filter((it) => isVoter(configuration, it));
   return voters.every((it) => vouchers.includes(it));
 }
 
-function readmitted(self: Admission): Admission {
+function readmitted(self: AdmissionState): AdmissionState {
   const { excluded, accusers, ...stored } = self.stored;
   return { ...self, stored, excluded: null };
 }

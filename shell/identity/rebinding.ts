@@ -9,13 +9,16 @@ import type { ServerId } from "../../kernel/index.ts";
 import { type ClusterIdentity, hasWritten, valueFor } from "../interfaces/identity.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import { replaceAdvice } from "../participation/messages.ts";
-import { type Admission, type Peer, without } from "./admission-state.ts";
+import { type AdmissionState, type Peer, without } from "./admission-state.ts";
 
 /** Whether `peer` will bind the name of this blank server anew, when it meets it. */
-export function mayBeRebound({ id, blank }: Admission, { data, identity, ...peer }: Peer): boolean {
-  if (blank?.bootstrapMembers.includes(peer.id) !== true || data?.earlier === undefined)
+export function mayBeRebound(
+  { id, blank }: AdmissionState,
+  { data, identity, ...peer }: Peer,
+): boolean {
+  if (blank?.bootstrapMembers.includes(peer.id) !== true || data.earlier === undefined)
     return false;
-  const { cluster, backup } = identity ?? {};
+  const { cluster, backup } = identity;
   return !hasWritten(data) && backup === undefined && isOpenTo(cluster, id);
 }
 
@@ -31,7 +34,7 @@ export function partlyRebound(id: ServerId): Diagnosis {
  * The transition of a server that already has its cluster. It may bind the name of `peer` to a new
  * directory, or take back such a binding that `peer` shows to have failed.
  */
-export function afterRebinding(self: Admission, peer: Peer): Admission {
+export function afterRebinding(self: AdmissionState, peer: Peer): AdmissionState {
   const { stored } = self;
   if (stored.cluster === undefined || self.excluded !== null) return self;
   const cluster = rebound(self, stored.cluster, peer) ?? reverted(self, stored.cluster, peer);
@@ -42,24 +45,32 @@ function isOpenTo(cluster: ClusterIdentity | undefined, id: ServerId): boolean {
   return cluster?.isLogged === false && valueFor(cluster.replaced, id) === undefined;
 }
 
-function rebound(self: Admission, cluster: ClusterIdentity, peer: Peer): ClusterIdentity | null {
+function rebound(
+  self: AdmissionState,
+  cluster: ClusterIdentity,
+  peer: Peer,
+): ClusterIdentity | null {
   const { id, data, identity } = peer;
   const knowsOfTerm =
     self.hasTerm || hasWritten(self.data) || Object.keys(self.stored.peers).length > 0;
-  const isFounder = self.bootstrapHash !== "" && identity?.founding === self.bootstrapHash;
+  const isFounder = self.bootstrapHash !== "" && identity.founding === self.bootstrapHash;
   // A peer whose run could not be recorded has no lineage, and is not bound anew.
-  if (knowsOfTerm || !isFounder || peer.hasTwin || data?.earlier === undefined) return null;
+  if (knowsOfTerm || !isFounder || peer.hasTwin || data.earlier === undefined) return null;
   const old = valueFor(cluster.incarnations, id);
   if (old === undefined || old === data.directory || !isOpenTo(cluster, id)) return null;
   const incarnations = { ...cluster.incarnations, [id]: data.directory };
   return { ...cluster, incarnations, replaced: { ...cluster.replaced, [id]: old } };
 }
 
-function reverted(self: Admission, cluster: ClusterIdentity, peer: Peer): ClusterIdentity | null {
+function reverted(
+  self: AdmissionState,
+  cluster: ClusterIdentity,
+  peer: Peer,
+): ClusterIdentity | null {
   const { data, identity } = peer;
   const { replaced, incarnations } = cluster;
-  if (replaced === undefined || identity?.cluster?.id !== cluster.id) return null;
-  if (data?.earlier === undefined || !hasWritten(data)) return null;
+  if (replaced === undefined || identity.cluster?.id !== cluster.id) return null;
+  if (data.earlier === undefined || !hasWritten(data)) return null;
   const failed = Object.entries(replaced).filter(([id]) => {
     const hasParticipated = id === self.id || valueFor(self.stored.peers, id) !== undefined;
     return id !== peer.id && !hasParticipated && !valueFor(identity.cluster?.replaced, id);

@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect";
+import { StorageError } from "./services.ts";
 
 /**
  * Runs `work`. An interruption aborts it and waits for its end, so nothing is written after a file
@@ -17,8 +18,11 @@ export function abortable<A, E>(
   });
 }
 
-/** Completes after the event loop has handled what is ready: I/O, timers, and sends. */
-export const nextTurn: Effect.Effect<void> = Effect.callback((resume) => {
-  const immediate = setImmediate(() => resume(Effect.void));
-  return Effect.sync(() => clearImmediate(immediate));
-});
+/** Runs `work` of a store, as `abortable` does. Any other error than a StorageError is a defect. */
+export function onStore<A>(
+  work: (signal: AbortSignal) => Promise<A>,
+): Effect.Effect<A, StorageError> {
+  return abortable(work, (error) =>
+    error instanceof StorageError ? Effect.fail(error) : Effect.die(error),
+  );
+}

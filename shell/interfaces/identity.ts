@@ -21,10 +21,8 @@ export interface DataIdentity {
   readonly found: number;
   /** The number of durable writes so far. It never falls. */
   readonly writes: number;
-  /** The runs on this directory just before this one, oldest first. Earlier releases have none. */
+  /** The runs just before this one, oldest first. Absent if this run could not be recorded. */
   readonly earlier?: readonly RunStart[];
-  /** This run can talk to a server whose name has returned. Only 0.10.0 still reads this. */
-  readonly takesLaterIds?: boolean;
 }
 
 /** What a cluster has agreed on, at its bootstrap or in its log. It only grows. */
@@ -120,10 +118,10 @@ export interface Introduction
   readonly removedAt?: LogIndex;
 }
 
-/** What a peer presents. Its own storage or transport may give it neither. */
+/** What a peer presents. */
 export interface Credentials {
-  readonly data?: DataIdentity;
-  readonly identity?: Introduction;
+  readonly data: DataIdentity;
+  readonly identity: Introduction;
 }
 
 export interface PeerRefusal {

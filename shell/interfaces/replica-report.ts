@@ -9,17 +9,13 @@ export interface ReplicaReport {
   readonly confirmed: LogIndex;
   /** `stopped`: it applies nothing. `diverged`: a quorum has another state. */
   readonly health: "sound" | "diverged" | "stopped";
-  /** The release of quorate that it runs: see `peer-release.ts`. */
-  readonly release?: string;
-  /** 0.10.0 sends this in the place of `release`. */
-  readonly anyResponse?: boolean;
   /** The version that its machine declares. */
-  readonly version?: number;
+  readonly version: number;
   /** It makes a snapshot that may block its event loop. */
   readonly mayPause?: boolean;
   /** Absent if it takes no digests. */
   readonly checkpoints?: CheckpointReport;
-  readonly outcomes?: OutcomeReport;
+  readonly outcomes: OutcomeReport;
 }
 
 /** Each command in (`after`, `upTo`] has succeeded, unless the log up to `needs` says no. */
@@ -32,8 +28,6 @@ export interface Notice {
 export interface OutcomeReport extends Notice {
   /** A hash of the text of its `apply`. */
   readonly source: string;
-  /** False if it may append no records: under its leadership each replica decides for itself. */
-  readonly canJudge: boolean;
   /** A leader sends such reports between the periodic ones. Only their notice counts. */
   readonly isBrief: boolean;
 }

@@ -17,7 +17,6 @@ import {
   type State,
   type Term,
 } from "../../kernel/index.ts";
-import { copyOf } from "./copies.ts";
 import { diagnosisFields } from "./error-fields.ts";
 
 /** Nothing happened: this server is not the leader. `leaderId` is, as far as it knows. */
@@ -111,18 +110,11 @@ export interface PeerStatus {
   readonly hasDiverged?: true;
 }
 
-/** A safeguard of the full server that a set-up or an option can switch off. */
-export type Protection =
-  | "identity"
-  | "quarantine"
-  | "recorded-failures"
-  | "state-comparison"
-  | "machine-version"
-  | "sessions-check"
-  | "any-response"
-  | "stack-margin"
-  | "strict-sql"
-  | "snapshot-check";
+/**
+ * A safeguard of the full server that can be off. An option or the state machine switches it off,
+ * but for `identity`, which is off until a cluster with older or imported data has its id.
+ */
+export type Protection = "identity" | "state-comparison" | "machine-version" | "snapshot-check";
 
 /** A protection that is off on a server. */
 export interface ProtectionOff {
@@ -300,7 +292,7 @@ export function statusOf(
     appliedIndex,
     lastIndex: lastIndex(log),
     snapshotIndex: baseIndex(log),
-    configuration: copyOf(configurationOf(state)),
+    configuration: structuredClone(configurationOf(state)),
     removedAt,
     peers: peers.map(({ id, matchIndex, mode }) => ({ id, matchIndex, mode })),
   };

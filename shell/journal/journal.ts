@@ -4,8 +4,9 @@ import { closeSync, fstatSync, openSync, readdirSync, readSync } from "node:fs";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
+import type * as Scope from "effect/Scope";
+import type { ServerId } from "../../kernel/index.ts";
 import { Journal, type JournalError } from "../interfaces/services.ts";
-import { withStartCheck } from "../interfaces/starting.ts";
 import { nameOf } from "../participation/names.ts";
 import { checkWritable, makeDirectory } from "../storage/files.ts";
 import { absoluteFromFirstUse, realDirectory } from "../storage/paths.ts";
@@ -19,37 +20,39 @@ import { type JournalOptions, JournalWriter, journalError } from "./writer.ts";
  */
 export function fileJournal(options: JournalOptions): Layer.Layer<Journal, JournalError> {
   const given = absoluteFromFirstUse(options.directory);
-  const attempt = <A>(work: () => A): Effect.Effect<A, JournalError> =>
-    Effect.try({
-      try: work,
-      catch: (error) => journalError(given(), error, "cannot-start"),
-    });
-  const check = attempt(() => checkWritable(given()));
-  const writerOf = (directory: string, server: string): JournalWriter =>
-    new JournalWriter({ ...options, directory, server }, previousRun(directory, server));
-  const open = attempt(() => {
-    makeDirectory(given());
-    const directory = realDirectory(given());
-    return { directory, writer: writerOf(directory, options.server) };
-  });
-  // Without a seal, an audit says that the last steps may be missing.
-  const close = ({ writer }: { writer: JournalWriter }): Effect.Effect<void> =>
-    Effect.ignore(Effect.try(() => writer.close()));
-  const layer = Layer.effect(
-    Journal,
-    Effect.map(Effect.acquireRelease(open, close), (run) => ({
+  const refusal = (error: unknown): JournalError => journalError(given(), error, "cannot-start");
+  const check = Effect.try({ try: () => checkWritable(given()), catch: refusal });
+  // Only a kernel's start makes the folder, so that a start which fails earlier leaves nothing.
+  const open = (id: ServerId): JournalWriter => {
+    // To an audit, each directory of a name is a server of its own.
+    const server = nameOf(id) === options.server ? id : options.server;
+    try {
+      makeDirectory(given());
+      const directory = realDirectory(given());
+      return new JournalWriter({ ...options, directory, server }, previousRun(directory, server));
+    } catch (error) {
+      throw refusal(error);
+    }
+  };
+  const journal = Effect.gen(function* (): Effect.fn.Return<
+    Journal["Service"],
+    JournalError,
+    Scope.Scope
+  > {
+    yield* check;
+    let writer: JournalWriter | undefined;
+    // Without a seal, an audit says that the last steps may be missing.
+    yield* Effect.addFinalizer(() => Effect.ignore(Effect.try(() => writer?.close())));
+    return {
       started: (config, durable, state) => {
-        // To an audit, each directory of a name is a server of its own.
-        const { id } = config;
-        if (id !== options.server && nameOf(id) === options.server)
-          run.writer = writerOf(run.directory, id);
-        run.writer.started(config, durable, state);
+        writer ??= open(config.id);
+        writer.started(config, durable, state);
       },
-      stepped: (event, state, effects) => run.writer.stepped(event, state, effects),
-      flush: () => run.writer.flush(),
-    })),
-  );
-  return withStartCheck(layer, check);
+      stepped: (event, state, effects) => writer?.stepped(event, state, effects),
+      flush: () => writer?.flush(),
+    };
+  });
+  return Layer.effect(Journal, journal);
 }
 
 const NAME = /^(.+)-(\d{6,})-(\d{4,})\.jsonl$/;

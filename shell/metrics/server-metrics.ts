@@ -1,8 +1,8 @@
 /** The metrics of a server: its status, its counters, and those of its transport. */
 import * as Effect from "effect/Effect";
 import type { Counters, Server, Status } from "../interfaces/server.ts";
+import type { DiskUsage } from "../interfaces/store.ts";
 import { tagOfMessage } from "../participation/codes.ts";
-import type { DiskUsage } from "../storage/inspect.ts";
 import { VERSION } from "../version.ts";
 import { type Durations, Exposition } from "./exposition.ts";
 import type { HeapUse } from "./heap-watch.ts";

@@ -25,8 +25,6 @@ import { rangeOf, type Verdicts } from "./verdicts.ts";
 export interface Leadership {
   readonly term: Term;
   readonly isOwn: boolean;
-  /** False if that leader is known to record no outcomes: its transport has no `report`. */
-  readonly canJudge: boolean;
   /** The last entry that a peer is known to have applied. */
   readonly appliedByPeers: LogIndex;
 }
@@ -76,11 +74,9 @@ export function standingOf(own: Knowledge, leadership: Leadership, place: Place)
   if (verdicts.failures[index] !== undefined) return "failed";
   if (rangeOf(verdicts, index) !== undefined) return "succeeded";
   if (index <= verdicts.closedUpTo) return "unjudged";
-  if (judgeIn(ledger, term) === undefined) {
-    if (term !== own.unknownTerm) return "unjudged";
-    if (isJudge(own, leadership) && index <= leadership.appliedByPeers) return "unjudged";
-  } else if (term === leadership.term) return "open";
-  return !leadership.canJudge && verdicts.term === leadership.term ? "unjudged" : "open";
+  if (judgeIn(ledger, term) !== undefined) return "open";
+  if (term !== own.unknownTerm) return "unjudged";
+  return isJudge(own, leadership) && index <= leadership.appliedByPeers ? "unjudged" : "open";
 }
 
 export function rulingOn(
@@ -104,8 +100,7 @@ export function rulingOn(
   // The command has exhausted the stack or memory here, which it need not do elsewhere. So halt if
   // another server is past it. A follower that expects a verdict does not go by its peers'
   // progress: they may have had a verdict with this failure that is still on its way here.
-  const expectsVerdict = undecided === "wait" && leadership.canJudge;
-  const passed = expectsVerdict ? 0 : leadership.appliedByPeers;
+  const passed = undecided === "wait" ? 0 : leadership.appliedByPeers;
   const isPassed = at.index <= Math.max(own.verdicts.closedUpTo, passed);
   return isPassed ? haltAt(own, step, "another server has applied that command") : undecided;
 }

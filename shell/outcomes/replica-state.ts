@@ -21,11 +21,6 @@ export interface ReplicaSettings extends SessionSettings {
   readonly kind: MachineKind;
   /** A hash of the text of `apply`. */
   readonly source: string;
-  /**
-   * A snapshot without a ledger may be of a term that has a judge, because releases up to 0.10.0
-   * could write snapshots without it.
-   */
-  readonly mayLackLedger?: boolean;
   /** A machine on disk promises that a command that throws leaves its stored index unchanged. */
   readonly storesOnlySuccesses?: boolean | undefined;
   /**
@@ -103,13 +98,12 @@ interface Resumed {
 }
 
 export function replicaStateAt<S, R>(
-  { mayLackLedger }: ReplicaSettings,
   at: Restored<S>,
   reruns: Reruns = noReruns(),
 ): ReplicaState<S, R> {
   const { index, term, ledger } = at;
-  // 0.2.0 drops the judge from the ledger of its snapshots.
-  const isUnknown = index > 0 && (ledger.term === term || (mayLackLedger && ledger.index === 0));
+  // Snapshot contents 1 have no ledger, and contents 2 may have one without its judge.
+  const isUnknown = index > 0 && (ledger.term === term || ledger.index === 0);
   return {
     verdicts: noVerdicts(index, term, judgeIn(ledger, term)),
     unknownTerm: isUnknown ? term : null,

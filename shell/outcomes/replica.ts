@@ -76,7 +76,7 @@ export class Replica<S, R> {
     this.#machine = machine;
     this.settings = settings;
     this.#sessions = sessionCheckAt(at, settings, log);
-    this.state = replicaStateAt(settings, at);
+    this.state = replicaStateAt(at);
   }
 
   /** The state after the last entry whose outcome is final. */
@@ -280,7 +280,7 @@ export class Replica<S, R> {
 
   /** Continues from an installed snapshot. That also ends a halt. */
   install(at: Restored<S>): void {
-    this.state = replicaStateAt(this.settings, at, this.state.reruns);
+    this.state = replicaStateAt(at, this.state.reruns);
     this.#sessions = sessionCheckAt(at, this.settings);
   }
 

@@ -89,12 +89,12 @@ export function* replaying<S, R>(
 ): Generator<void, (Restored<S> & Counts) | string> {
   const from = plan.begin();
   const replica = new Replica(plan.machine, plan.settings, from);
-  replica.state = replicaStateAt(plan.settings, from, reruns);
+  replica.state = replicaStateAt(from, reruns);
   const rest = entries.filter(({ index }) => index > from.index);
   for (const entry of rest) replica.committed(entry);
   // A replay has no leader to decide the commands that are still open, so its own results stand.
   replica.state.verdicts.closedUpTo = end;
-  const nobody = { term: 0, isOwn: false, canJudge: false, appliedByPeers: 0 };
+  const nobody = { term: 0, isOwn: false, appliedByPeers: 0 };
   const counts: Counts = { commands: 0, failures: [], recorded: 0 };
   const next = (): Entry | undefined => {
     const entry = rest[replica.next - from.index - 1];

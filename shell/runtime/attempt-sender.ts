@@ -13,7 +13,7 @@ import { nameOf } from "../participation/names.ts";
 import type { AttemptParts, AttemptTaker } from "./attempt-taker.ts";
 import { batchesOf, CALLS, isKept, type Reply, replyOf } from "./batch-format.ts";
 import type { Call, Ended } from "./call.ts";
-import { RETRY_MS } from "./forwarding.ts";
+import { leaderToAsk, RETRY_MS } from "./forwarding.ts";
 
 export interface Attempt<R> {
   readonly call: Call<R>;
@@ -41,8 +41,7 @@ export class AttemptSender<R> {
 
   /** `route` is the present one. If it names nobody to ask, this server proposes or refuses. */
   send(attempt: Attempt<R>, route: Route): void {
-    if (this.#outbox.length === 0 && this.#parts.calls.leaderToAsk(route) === null)
-      this.#takeHere(attempt);
+    if (this.#outbox.length === 0 && leaderToAsk(route) === null) this.#takeHere(attempt);
     else if (this.#outbox.push(attempt) === 1) setImmediate(this.#flushAsServer);
   }
 
@@ -51,11 +50,11 @@ export class AttemptSender<R> {
   }
 
   #flush(): void {
-    const { calls, route, maxMessageBytes } = this.#parts;
-    const leaderId = calls.leaderToAsk(route());
+    const { route, maxMessageBytes } = this.#parts;
+    const leaderId = leaderToAsk(route());
     const attempts = this.#outbox.splice(0).filter(({ call }) => call.isOpen);
     if (leaderId === null) for (const it of attempts) this.#takeHere(it);
-    else for (const it of batchesOf(attempts, maxMessageBytes())) this.#sendBatch(leaderId, it);
+    else for (const it of batchesOf(attempts, maxMessageBytes)) this.#sendBatch(leaderId, it);
   }
 
   #sendBatch(leaderId: ServerId, batch: readonly Attempt<R>[]): void {

@@ -27,7 +27,7 @@ export interface AttemptParts<R> extends Pick<Runtime<unknown, R>, "run" | "fork
   readonly calls: LeaderCalls;
   /** Without it, other members may send only commands of sessions. */
   readonly forwardProposals: boolean;
-  readonly maxMessageBytes: () => number;
+  readonly maxMessageBytes: number;
 }
 
 type OnReply<R> = (reply: Ended<Reply<R>>) => void;
@@ -87,7 +87,7 @@ export class AttemptTaker<R> {
 
   /** An answer that is too large for the transport would leave all its calls in doubt. */
   #fitted(replies: readonly Encoded[]): Encoded[] {
-    let room = roomOfAnswer(this.#parts.maxMessageBytes());
+    let room = roomOfAnswer(this.#parts.maxMessageBytes);
     return replies.map((reply) => {
       const bytes = bytesOf(reply);
       if (bytes > room && replies.length > 1) return { kept: this.#keep(reply) };

@@ -10,7 +10,7 @@ import { Call, type Ended, errorOf } from "./call.ts";
 import type { CallQueue } from "./call-queue.ts";
 import { pauseForHandover, readAcrossLeaderChange } from "./forwarding.ts";
 
-export interface ForwardingParts<R> extends Pick<AttemptParts<R>, "route" | "run" | "calls"> {
+export interface ForwardingParts<R> extends Pick<AttemptParts<R>, "route" | "run"> {
   readonly queue: CallQueue;
   readonly sender: AttemptSender<R>;
   /** Whether peers can be sent this command. */
@@ -18,15 +18,13 @@ export interface ForwardingParts<R> extends Pick<AttemptParts<R>, "route" | "run
 }
 
 /**
- * The same server, which forwards proposals. Throws RangeError if the transport does not provide
- * `PeerRequests`. A proposal or a read waits up to `handoverMs` for the next leader.
+ * The same server, which forwards proposals. A proposal or a read waits up to `handoverMs` for the next leader.
  */
 export function forwardingProposals<S, R>(
   server: InnerServer<S, R>,
-  { route, run, calls, queue, sender, fits }: ForwardingParts<R>,
+  { route, run, queue, sender, fits }: ForwardingParts<R>,
   handoverMs: number,
 ): InnerServer<S, R> {
-  calls.serveProposals();
   const submit = submitOf(server.propose);
 
   const attempt = (call: Call<R>, ms: number): void => {

@@ -16,7 +16,7 @@ function endOfRest(beganAt: number): number {
 }
 
 export class ImageWatch implements ImageHealth {
-  readonly #folder: string | undefined;
+  readonly #folder: string | null;
   /** If no attempt has renewed it `until` then, nobody needs the image any more. */
   #shortage: { readonly error: NoRoom; until: number } | null = null;
   #damage: Damaged | null = null;
@@ -29,8 +29,8 @@ export class ImageWatch implements ImageHealth {
   #storedBytes = 0;
   #nextLookAt = 0;
 
-  /** `folder` has the snapshots. It is undefined if no image there can be given up. */
-  constructor(folder: string | undefined) {
+  /** `folder` has the snapshots. It is null if no image there can be given up. */
+  constructor(folder: string | null) {
     this.#folder = folder;
   }
 
@@ -49,8 +49,7 @@ export class ImageWatch implements ImageHealth {
   /** Whether the log needs the room of an image of that size. */
   isInTheWay(bytes: number): boolean {
     return (
-      this.#folder !== undefined &&
-      freeBytes(this.#folder) < Math.min(bytes, reserveFor(bytes) * 0.75)
+      this.#folder !== null && freeBytes(this.#folder) < Math.min(bytes, reserveFor(bytes) * 0.75)
     );
   }
 
@@ -72,7 +71,7 @@ export class ImageWatch implements ImageHealth {
       const { error, until } = this.#shortage;
       if (now > until || freeBytes(error.folder) >= error.needed) this.#shortage = null;
     }
-    if (this.#storedBytes === 0 || this.#folder === undefined) return false;
+    if (this.#storedBytes === 0 || this.#folder === null) return false;
     return this.#shortage !== null || this.isInTheWay(this.#storedBytes);
   }
 

@@ -1,4 +1,4 @@
-/** A driver's I/O on a `Storage` and a `Transport`: what it sends and stores, and what arrives. */
+/** A driver's I/O on a store and a link: what it sends and stores, and what arrives. */
 
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
@@ -9,6 +9,7 @@ import {
   type InstallSnapshotRequest,
   type PersistEffect,
   type ServerId,
+  type Snapshot,
   transferOf,
 } from "../../kernel/index.ts";
 import { withDefaultSnapshot } from "../../state-machine/default-snapshot.ts";
@@ -16,31 +17,26 @@ import type { StateMachine, StoredMachine, TextMachineOptions } from "../../stat
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { DriverIo, Input, Restoring } from "../driver/driver-io.ts";
-import { copyOf, directWrites, needNoCopies } from "../interfaces/copies.ts";
-import { messageOf } from "../interfaces/error-message.ts";
+import { onStore } from "../interfaces/abortable.ts";
+import { messageOf, unlessThrows } from "../interfaces/error-message.ts";
+import type { Receiver } from "../interfaces/link.ts";
 import { type LogFunction, throttled } from "../interfaces/log.ts";
-import {
-  type Receiver,
-  type Storage,
-  StorageError,
-  type Transport,
-  TransportError,
-} from "../interfaces/services.ts";
+import { StorageError, TransportError } from "../interfaces/services.ts";
 import { chunksOfBytes, SnapshotEncoder, sourceOfBytes } from "../interfaces/snapshot-source.ts";
+import type { Store } from "../interfaces/store.ts";
 import type { SnapshotSize } from "../metrics/snapshot-size.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import { restored, restorerOf } from "../replica/snapshot-contents.ts";
-import { ownerName } from "../replica/stored-replica.ts";
+import type { Parts } from "./parts.ts";
 import type { Inbox, Runtime } from "./runtime.ts";
 import { type Opened, PeerReads, StoredHost } from "./stored-host.ts";
 
 /** Followers should write to their disks while the leader writes to its own (thesis §10.2.1). */
 const sendsDone: Promise<void> = Promise.resolve();
-const afterSends: Effect.Effect<void> = Effect.promise(() => sendsDone);
 
 function beginWrite<S, R>(
-  { whenStored, whenSettled, writes }: Runtime<S, R>,
-  storage: typeof Storage.Service,
+  { whenSettled, writes }: Runtime<S, R>,
+  store: Store,
   write: PersistEffect,
   isLeader = false,
 ): void {
@@ -49,69 +45,78 @@ function beginWrite<S, R>(
     writes.add((performance.now() - askedAt) / 1000);
     return { kind: "written" };
   };
-  const direct = directWrites.get(storage.write);
-  const stored = direct && (isLeader ? sendsDone.then(() => direct(write)) : direct(write));
-  if (stored) whenSettled(stored, written);
-  else whenStored(Effect.andThen(afterSends, storage.write(copyOf(write))), written);
+  whenSettled(isLeader ? sendsDone.then(() => store.write(write)) : store.write(write), written);
 }
 
-/** Each I/O operation runs in a fiber, but for a write to our own storage. */
+function beginSnapshot<S, R>(
+  runtime: Runtime<S, R>,
+  store: Store,
+  snapshot: Snapshot,
+  made: SnapshotEncoder,
+): void {
+  // If the machine gives no snapshot, the log stays and nothing is lost.
+  const saved = onStore((signal) => store.saveSnapshot(snapshot, made.chunks(), signal)).pipe(
+    Effect.catchCause((cause) => (made.failure === null ? Effect.failCause(cause) : Effect.void)),
+  );
+  runtime.whenStored(saved, () => {
+    const { failure, bytes } = made;
+    if (failure !== null) return { kind: "snapshot-impossible", failure };
+    runtime.snapshotSize.note(bytes);
+    return { kind: "snapshot-saved", snapshot, bytes };
+  });
+}
+
+/** Each I/O operation runs in a fiber, but for a write to the log. */
 export function driverIoOf<S, R>(
   runtime: Runtime<S, R>,
-  storage: typeof Storage.Service,
-  transport: typeof Transport.Service,
+  { store, link }: Parts,
   stored: StoredHost<S, R> | null,
   log: LogFunction,
 ): DriverIo {
-  const { driver, offer, fork, run, whenStored, fail } = runtime;
+  const { driver, offer, fork, whenStored, fail } = runtime;
   const logRarely = throttled(log);
   const reads = new PeerReads();
   const transferFailures = new Map<ServerId, string>();
   const sendWhole = (message: InstallSnapshotRequest): Effect.Effect<void, TransportError | null> =>
-    reads.track(message.to, storage.readSnapshot(message.snapshot)).pipe(
-      // An older snapshot may be deleted by now. The one that the log begins at must be good.
-      Effect.tapError((error) =>
-        driver().status.snapshotIndex === message.snapshot.lastIndex ? fail(error) : Effect.void,
-      ),
-      Effect.mapError(() => null),
-      Effect.flatMap((data) => transport.sendSnapshot(message, data)),
-    );
+    reads
+      .track(
+        message.to,
+        onStore(() => store.readSnapshot(message.snapshot)),
+      )
+      .pipe(
+        // An older snapshot may be deleted by now. The one that the log begins at must be good.
+        Effect.tapError((error) =>
+          driver().status.snapshotIndex === message.snapshot.lastIndex ? fail(error) : Effect.void,
+        ),
+        Effect.mapError(() => null),
+        Effect.flatMap((data) => link.sendSnapshot(message, sourceOfBytes(data))),
+      );
   return {
     log,
-    snapshotFiles: storage.snapshotFiles,
+    snapshotFiles: store.snapshotFiles,
     pacing: {
       stopwatch: () => performance.now(),
       nextSlice: () => void setImmediate(() => offer({ kind: "slice" })),
     },
     readSnapshot: (snapshot) => {
-      const read = Effect.catch(storage.readSnapshot(copyOf(snapshot)), Effect.succeed);
+      const read = Effect.catch(
+        onStore(() => store.readSnapshot(snapshot)),
+        Effect.succeed,
+      );
       whenStored(read, (result) => ({ kind: "snapshot-read", snapshot, result }));
     },
     transferFailures,
-    lostFile: () => storage.lostFile?.() ?? null,
+    lostFile: () => store.lostFile(),
     isReadingFor: (peer) => reads.has(peer),
-    quarantine: (why) => run(Effect.ignore(storage.quarantine?.(why) ?? Effect.void)),
-    send: (message) => transport.send(needNoCopies.has(transport.send) ? message : copyOf(message)),
-    write: (write, isLeader) => beginWrite(runtime, storage, write, isLeader),
-    saveSnapshot: (snapshot, parts, preamble) => {
-      const made = new SnapshotEncoder(parts, preamble);
-      // If the machine gives no snapshot, the log stays and nothing is lost.
-      const saved = storage
-        .saveSnapshot(copyOf(snapshot), made.chunks())
-        .pipe(
-          Effect.catchCause((cause) =>
-            made.failure === null ? Effect.failCause(cause) : Effect.void,
-          ),
-        );
-      whenStored(saved, () => {
-        const { failure, bytes } = made;
-        if (failure !== null) return { kind: "snapshot-impossible", failure };
-        runtime.snapshotSize.note(bytes);
-        return { kind: "snapshot-saved", snapshot, bytes };
-      });
-    },
+    // The server withdraws in any case.
+    quarantine: (why) => unlessThrows(() => store.quarantine(why)),
+    send: link.send,
+    report: link.report,
+    write: (write, isLeader) => beginWrite(runtime, store, write, isLeader),
+    saveSnapshot: (snapshot, parts, preamble) =>
+      beginSnapshot(runtime, store, snapshot, new SnapshotEncoder(parts, preamble)),
     sendSnapshot: (message) => {
-      const sent = stored?.send(transport, copyOf(message), reads) ?? sendWhole(copyOf(message));
+      const sent = stored?.send(link, message, reads) ?? sendWhole(message);
       const ended = (error: TransportError | null | "sent"): void => {
         const [{ to }, { lastIndex }] = [message, message.snapshot];
         if (error === "sent") {
@@ -138,14 +143,12 @@ export function driverIoOf<S, R>(
 
 /** Queues inbound messages. A snapshot is checked and stored before the kernel sees it. */
 export function receiverOf<S, R>(
-  storage: typeof Storage.Service,
-  transport: typeof Transport.Service,
+  store: Store,
   runtime: Runtime<S, R>,
   options: { readonly stateMachine: StateMachine<S, R>; readonly maxArrivals?: number },
   stored: StoredHost<S, R> | null,
   log: LogFunction,
-): Pick<Receiver, "receive" | "hint" | "receiveSnapshot" | "receiveSnapshotStream"> &
-  Required<Pick<Receiver, "reported">> {
+): Pick<Receiver, "receive" | "hint" | "reported" | "receiveSnapshot" | "receiveSnapshotStream"> {
   const { stateMachine: machine, maxArrivals = 10_000 } = options;
   const [driver, inbox] = [runtime.driver(), runtime.inbox];
   const { permissions } = driver;
@@ -176,7 +179,7 @@ export function receiverOf<S, R>(
     Effect.fnUntraced(function* (
       message: InstallSnapshotRequest,
       chunks: AsyncIterable<Uint8Array>,
-      bytes = 0,
+      bytes: number,
     ) {
       yield* admitted(message);
       const saved = stored
@@ -184,16 +187,11 @@ export function receiverOf<S, R>(
         .pipe(Effect.mapError((error) => unrestorable(message, error)));
       yield* handOver(driver, inbox, message, null, saved);
     });
-  const isOwn = needNoCopies.has(transport.start);
   return {
-    receive: (event) => arrives({ kind: "event", event: isOwn ? event : copyOf(event) }),
+    receive: (event) => arrives({ kind: "event", event }),
     hint: (peer, isUp) => void arrives({ kind: "hint", peer, isUp }),
-    reported: (from, report) => {
-      // That a peer sends no reports is said only once.
-      if (report === null) inbox.offer({ kind: "report", from, report });
-      else arrives({ kind: "report", from, report });
-    },
-    ...(receiveStream && { receiveSnapshotStream: receiveStream }),
+    reported: (from, report) => void arrives({ kind: "report", from, report }),
+    receiveSnapshotStream: receiveStream,
     receiveSnapshot: Effect.fnUntraced(function* (message, data) {
       if (receiveStream)
         return yield* receiveStream(message, sourceOfBytes(data).read(0), data.length);
@@ -202,10 +200,12 @@ export function receiverOf<S, R>(
       const refusal = (error: unknown): TransportError =>
         unrestorable(message, { code: "wrong-machine", message: messageOf(error) });
       const restore = yield* Effect.try({
-        try: () => restorerOf(machine, copyOf(message.snapshot), data),
+        try: () => restorerOf(machine, message.snapshot, data),
         catch: refusal,
       });
-      const saved = storage.saveSnapshot(message.snapshot, chunksOfBytes(data)).pipe(
+      const saved = onStore((signal) =>
+        store.saveSnapshot(message.snapshot, chunksOfBytes(data), signal),
+      ).pipe(
         Effect.as(data.length),
         Effect.mapError(({ message, code }) => new TransportError({ message, code })),
       );
@@ -223,12 +223,11 @@ export function receiverOf<S, R>(
 function handOver<S, R>(
   driver: Driver<S, R>,
   inbox: Inbox<Input<S, R>>,
-  given: InstallSnapshotRequest,
+  message: InstallSnapshotRequest,
   restoring: Restoring<S> | null,
   /** Stores the snapshot, and gives its size. */
   saved: Effect.Effect<number, TransportError>,
 ): Effect.Effect<number, TransportError> {
-  const message = copyOf(given);
   const { snapshot } = message;
   const inputOf = (exit: Exit.Exit<number, TransportError>): Input<S, R> =>
     Exit.isSuccess(exit)
@@ -253,33 +252,36 @@ export interface ServerMachine<S, R> {
   ) => Effect.Effect<Opened<S>, StorageError, Scope.Scope>;
 }
 
-/** Brings a server's machine to where its storage begins, whether it is in memory or on disk. */
+/** Brings a server's machine to where its store begins, whether it is in memory or on disk. */
 export function serverMachineOf<S, R>(
   id: ServerId,
   given: TextMachineOptions<S, R> | StoredMachine<R, S>,
-  storage: typeof Storage.Service,
+  store: Store,
   runtime: Runtime<S, R>,
 ): ServerMachine<S, R> {
   if (!isStoredMachine(given)) {
     const machine = withDefaultSnapshot(given);
-    const open = (durable: Durable) => restoring(storage, machine, durable, runtime.snapshotSize);
+    const open = (durable: Durable) => restoring(store, machine, durable, runtime.snapshotSize);
     return { machine, stored: null, open };
   }
-  const stored = new StoredHost(given as StoredMachine<R, S>, storage, runtime);
-  const owner = (): string =>
-    ownerName(id, storage.owner?.cluster, storage.peerRegistry?.own().directory);
-  return { machine: stored.replica.machine, stored, open: (...it) => stored.open(owner(), ...it) };
+  const stored = new StoredHost(given as StoredMachine<R, S>, store, runtime);
+  return {
+    machine: stored.replica.machine,
+    stored,
+    open: (...it) => stored.open(store.ownerName(id), ...it),
+  };
 }
 
 function restoring<S, R>(
-  storage: typeof Storage.Service,
+  store: Store,
   machine: StateMachine<S, R>,
   { snapshot }: Durable,
   size: SnapshotSize,
 ): Effect.Effect<Opened<S>, StorageError> {
   if (snapshot.lastIndex === 0) return Effect.succeed({ at: null, data: null, bytes: 0 });
-  const read = Effect.tap(storage.readSnapshot(snapshot), (data) =>
-    Effect.sync(() => size.note(data.length)),
+  const read = Effect.tap(
+    onStore(() => store.readSnapshot(snapshot)),
+    (data) => Effect.sync(() => size.note(data.length)),
   );
   return Effect.flatMap(read, (data) =>
     Effect.try({

@@ -3,8 +3,8 @@ import { type Configuration, isMember, type ServerId } from "../../kernel/index.
 import type { Driver } from "../driver/driver.ts";
 import { expectedName, isName, memberIds } from "../driver/request-batcher.ts";
 import type { AddressBook } from "../identity/address-book.ts";
+import type { Link } from "../interfaces/link.ts";
 import type { MemberOptions } from "../interfaces/server.ts";
-import type { Transport } from "../interfaces/services.ts";
 import { idsOf, isLaterId, nameOf, nextId, RESERVED_TEXT } from "../participation/names.ts";
 import type { CallQueue } from "./call-queue.ts";
 import type { Ask } from "./server-handle.ts";
@@ -24,7 +24,7 @@ export interface MembershipParts<S, R> {
   readonly ask: Ask<S, R>;
   readonly queue: CallQueue;
   readonly addresses: AddressBook;
-  readonly transport: Transport["Service"];
+  readonly link: Link;
   readonly electionTimeout: number;
   readonly now: () => number;
 }
@@ -32,9 +32,9 @@ export interface MembershipParts<S, R> {
 /** Credentials carry all names and addresses, several times a second. */
 const MAX_CHARS = 300;
 
-export function canonical(transport: Transport["Service"], address: unknown): string | null {
+export function canonical(link: Link, address: unknown): string | null {
   if (typeof address !== "string" || !isName(address) || address.length > MAX_CHARS) return null;
-  return transport.canonicalAddress ? transport.canonicalAddress(address) : address;
+  return link.canonicalAddress(address);
 }
 
 const NEEDS: Readonly<Record<Change["kind"], readonly ("old" | "id" | "address")[]>> = {
@@ -46,15 +46,12 @@ const NEEDS: Readonly<Record<Change["kind"], readonly ("old" | "id" | "address")
 };
 
 /** What is wrong with a change, whoever the members are; null if nothing is. */
-export function inputErrorOf<S, R>(
-  { transport }: MembershipParts<S, R>,
-  change: Change,
-): string | null {
+export function inputErrorOf<S, R>({ link }: MembershipParts<S, R>, change: Change): string | null {
   if (!Object.hasOwn(NEEDS, change.kind)) return `${change.kind} is no change of a member`;
   for (const field of ["old", "id", "address"] as const) {
     const value = change[field];
     if (value === undefined && !NEEDS[change.kind].includes(field)) continue;
-    if (field === "address" && canonical(transport, value) === null) {
+    if (field === "address" && canonical(link, value) === null) {
       const got = typeof value === "string" ? `, got "${value.slice(0, MAX_CHARS)}"` : "";
       return `the address of ${change.id}: expected a text such as "10.0.0.4:9101"${got}`;
     }
@@ -68,13 +65,12 @@ export function inputErrorOf<S, R>(
 }
 
 export function isAt<S, R>(
-  { addresses, transport }: MembershipParts<S, R>,
+  { addresses, link }: MembershipParts<S, R>,
   id: ServerId,
   address: string,
 ): boolean {
   const known = addresses.addressOf(id) ?? "";
-  const isSame = (it: string): boolean =>
-    canonical(transport, it) === canonical(transport, address);
+  const isSame = (it: string): boolean => canonical(link, it) === canonical(link, address);
   return known === address || known.split(",").some(isSame);
 }
 
@@ -94,7 +90,7 @@ export function withIds<S, R>(
   if (name === undefined) return { ...change, old };
   const ids = idsOf(name, all);
   const [first, latest] = [ids[0], ids.at(-1)];
-  const used = [...all, ...requests.members.removed, ...(admission?.boundIds ?? [])];
+  const used = [...all, ...requests.members.removed, ...admission.boundIds];
   const isReturn = change.old === name;
   if (idsOf(name, isReturn ? all : used).length === 0) return { ...change, old };
   // A member returns in its own role. Force could only hide that its new directory has failed.
@@ -107,17 +103,8 @@ export function withIds<S, R>(
   // The earlier directory may have come back before the later one could take its place.
   if (fitness.answers(first)) return { ...kept, id: first };
   if (fitness.answers(latest)) return kept;
-  const isLost = isAt(parts, latest, address) ? admission?.isVacant(latest) : isReturn && !isAdded;
+  const isLost = isAt(parts, latest, address) ? admission.isVacant(latest) : isReturn && !isAdded;
   return isLost ? renewed : kept;
-}
-
-/** Why the name of `id` cannot return now; null if it can. */
-function returnErrorOf<S, R>({ driver }: MembershipParts<S, R>, id: ServerId): string | null {
-  const { admission } = driver;
-  if (!admission?.takesLaterIds)
-    return `${id} was a member before: with this storage and transport, use another name`;
-  if (admission.clusterId !== undefined) return null;
-  return `${id} can return only once all members have run together: use another name`;
 }
 
 /** Why `members` cannot be changed in this way; null if they can be, or have been. */
@@ -126,7 +113,7 @@ export function conflictOf<S, R>(
   { kind, id, address, old, learner, isAdded, mayShareAddress }: Change,
   members: Configuration,
 ): string | null {
-  const { driver, addresses, transport } = parts;
+  const { driver, addresses, link } = parts;
   const { voters, learners } = members;
   const wasRemoved = (it: ServerId): boolean => driver.requests.members.wasRemoved(it);
   if (old !== undefined && !isMember(members, old)) {
@@ -143,12 +130,12 @@ export function conflictOf<S, R>(
   if (id === undefined) return null;
   const isReturn = kind === "replace" && old === undefined;
   const needsLaterId = isReturn || (isLaterId(id) && !isMember(members, id));
-  const error = needsLaterId ? returnErrorOf(parts, id) : null;
+  const error = needsLaterId ? driver.admission.whyNoReturn(id) : null;
   if (error !== null) return error;
   if (!isMember(members, id)) {
     if (kind === "promote" || kind === "move" || isAdded) return `${id} is not a member`;
     const own = driver.route.id;
-    if (transport.canonicalAddress && addresses.addressOf(own)?.endsWith(":0"))
+    if (link.dialsAddresses && addresses.addressOf(own)?.endsWith(":0"))
       return `${own} has port 0, so ${id} could not reach it: start ${own} with a fixed port`;
   }
   const twin = voters.find((it) => it !== id && nameOf(it) === nameOf(id));
@@ -163,6 +150,6 @@ export function conflictOf<S, R>(
   const other = memberIds(members).find(
     (it) => it !== old && nameOf(it) !== nameOf(id) && isAt(parts, it, address),
   );
-  const isTaken = other !== undefined && transport.canonicalAddress && !mayShareAddress;
+  const isTaken = other !== undefined && link.dialsAddresses && !mayShareAddress;
   return isTaken ? `${address} is the address of ${other}` : null;
 }

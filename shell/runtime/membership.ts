@@ -70,15 +70,15 @@ export function membershipOf<S, R>(parts: MembershipParts<S, R>, calls: LeaderCa
  * address only while it is connected, so after all had moved, none would find another.
  */
 export const announceMove = Effect.fnUntraced(function* <S, R>(
-  { driver, transport, electionTimeout }: MembershipParts<S, R>,
+  { driver, link, electionTimeout }: MembershipParts<S, R>,
   { moveMember }: Membership,
 ): Effect.fn.Return<void> {
-  const address = driver.admission?.movedTo;
+  const address = driver.admission.movedTo;
   if (address === undefined || /^(?:0\.0\.0\.0|\[::\]):/.test(address)) return;
-  if (canonical(transport, address) === null) return;
+  if (canonical(link, address) === null) return;
   const move = moveMember(nameOf(driver.route.id), address, { mayShareAddress: true });
   while (driver.status.removedAt === null) {
-    if (yield* Effect.isSuccess(move)) return driver.admission?.announced(address);
+    if (yield* Effect.isSuccess(move)) return driver.admission.announced(address);
     yield* Effect.sleep(electionTimeout);
   }
 });
@@ -262,7 +262,7 @@ const committedMembers = Effect.fnUntraced(function* <S, R>({
 
 /** Commits the address of `id`, and the configured ones of members that have no other yet. */
 function replicate<S, R>(
-  { driver, ask, addresses: book, transport }: MembershipParts<S, R>,
+  { driver, ask, addresses: book, link }: MembershipParts<S, R>,
   members: Configuration,
   id: ServerId,
   address: string,
@@ -270,7 +270,7 @@ function replicate<S, R>(
   const configured = memberIds(members)
     .filter((it) => book.replicated(it) === undefined)
     .map((it) => [it, book.addressOf(it) ?? ""] as const)
-    .filter(([, list]) => list.split(",").every((it) => canonical(transport, it) !== null));
+    .filter(([, list]) => list.split(",").every((it) => canonical(link, it) !== null));
   const addresses = Object.fromEntries([...configured, [id, address]]);
   const { clusterId } = driver.status;
   // Any record but one of the ledger would give a cluster without an id this one.

@@ -87,10 +87,6 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
     void fork(
       work.pipe(
         Effect.map((result) => offer(input(result))),
-        // The storage of a program in JavaScript may fail with another class.
-        Effect.catch((it) =>
-          fail(it instanceof StorageError ? it : new StorageError(diagnoseForeign(it))),
-        ),
         Effect.catchCause((cause) => fail(Cause.squash(cause))),
       ),
     );
@@ -109,11 +105,6 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   const parts = { driver, scope, inbox, failed, writes: new Durations(), snapshotSize };
   return { ...parts, offer, fork, run, whenStored, whenSettled, fail, shutDown };
 });
-
-/** It need not be an `Error`. */
-function diagnoseForeign(failure: { readonly message?: unknown } | undefined): Diagnosis {
-  return diagnose(failure instanceof Error ? failure : (failure?.message ?? failure));
-}
 
 /** Only unexpected errors get a stack trace. */
 function failureOf(error: unknown): Diagnosis {

@@ -46,7 +46,7 @@ export function serverOf<S, R>(
   { inbox, failed }: Pick<Runtime<S, R>, "inbox" | "failed">,
   subscriptions: Subscriptions<S, R>,
   stored: object | undefined,
-  drain: Effect.Effect<void>,
+  endings: Pick<Internals, "drain" | "dismissPeers">,
 ): InnerServer<S, R> {
   const { enqueue, ask } = requestsTo(driver, inbox);
   const inner: Internals<S, R> = {
@@ -63,7 +63,7 @@ export function serverOf<S, R>(
       }),
     checksRoundTrip: driver.checksRoundTrip,
     snapshotFailed: (error) => driver.snapshotFailed(error),
-    drain,
+    ...endings,
     settle: Effect.callback((resume) => {
       const done = (): void => resume(Effect.void);
       if (driver.hasStopped) done();

@@ -1,6 +1,6 @@
 /**
- * The I/O of a server whose machine is on disk. Snapshots stream between the machine, the storage
- * and the transport. They pass through memory only if one of the last two cannot stream.
+ * The I/O of a server whose machine is on disk. Snapshots stream between the machine, the store
+ * and the link.
  */
 
 import * as Cause from "effect/Cause";
@@ -10,23 +10,13 @@ import type * as Scope from "effect/Scope";
 import type { Durable, InstallSnapshotRequest, ServerId, Snapshot } from "../../kernel/index.ts";
 import type { StoredMachine } from "../../state-machine/index.ts";
 import type { MachineDisk } from "../driver/driver-io.ts";
-import { abortable } from "../interfaces/abortable.ts";
-import { copyOf } from "../interfaces/copies.ts";
+import { abortable, onStore } from "../interfaces/abortable.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import type { Link } from "../interfaces/link.ts";
 import { MachineFailed } from "../interfaces/server.ts";
-import {
-  type SnapshotStreams,
-  type Storage,
-  StorageError,
-  type Transport,
-  TransportError,
-} from "../interfaces/services.ts";
-import {
-  chunksOfBytes,
-  collected,
-  sourceOfBytes,
-  untilAborted,
-} from "../interfaces/snapshot-source.ts";
+import { StorageError, TransportError } from "../interfaces/services.ts";
+import { type SnapshotSource, untilAborted } from "../interfaces/snapshot-source.ts";
+import type { Store } from "../interfaces/store.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import type { Ledger } from "../outcomes/ledger.ts";
 import type { ImageInfo } from "../replica/snapshot-contents.ts";
@@ -47,19 +37,6 @@ function attempt<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A,
   return abortable(work, (error) => Effect.fail(new StorageError(diagnose(error))));
 }
 
-function streamsOf(storage: typeof Storage.Service): SnapshotStreams {
-  return (
-    storage.snapshotStreams ?? {
-      save: (snapshot, chunks) =>
-        Effect.flatMap(
-          attempt((signal) => collected(untilAborted(chunks, signal))),
-          (data) => storage.saveSnapshot(snapshot, chunksOfBytes(data)),
-        ),
-      open: (snapshot) => Effect.map(storage.readSnapshot(snapshot), sourceOfBytes),
-    }
-  );
-}
-
 /** Where a machine stands at the start, and bytes that stand for the snapshot, if there is one. */
 export interface Opened<S> {
   readonly at: Restored<S> | null;
@@ -71,8 +48,7 @@ export interface Opened<S> {
 export class StoredHost<V, R> {
   readonly replica: StoredReplica<V, R>;
   readonly #own: StoredMachine<R, V>;
-  readonly #storage: typeof Storage.Service;
-  readonly #streams: SnapshotStreams;
+  readonly #store: Store;
   readonly #runtime: Runtime<V, R>;
   /** Ends when the machine makes no snapshot. */
   #saving: Promise<void> = Promise.resolve();
@@ -81,15 +57,22 @@ export class StoredHost<V, R> {
   readonly #canSkipImage: boolean;
   readonly #images: ImageWatch;
 
-  constructor(own: StoredMachine<R, V>, storage: typeof Storage.Service, runtime: Runtime<V, R>) {
+  constructor(own: StoredMachine<R, V>, store: Store, runtime: Runtime<V, R>) {
     this.replica = new StoredReplica(own, () => runtime.driver().status);
     this.#own = own;
-    this.#storage = storage;
-    this.#streams = streamsOf(storage);
+    this.#store = store;
     this.#runtime = runtime;
-    // Only a storage that streams can replace a snapshot without an image.
-    this.#canSkipImage = own.sync !== undefined && storage.snapshotStreams !== undefined;
-    this.#images = new ImageWatch(this.#canSkipImage ? this.#streams.folder : undefined);
+    // A test may restart a server in memory with a new machine, which then needs an image.
+    this.#canSkipImage = own.sync !== undefined && store.snapshotsFolder !== null;
+    this.#images = new ImageWatch(this.#canSkipImage ? store.snapshotsFolder : null);
+  }
+
+  /** It can be read until the scope closes. */
+  #openSnapshot(snapshot: Snapshot): Effect.Effect<SnapshotSource, StorageError, Scope.Scope> {
+    return Effect.acquireRelease(
+      onStore(() => this.#store.openSnapshot(snapshot)),
+      (file) => Effect.promise(async () => file[Symbol.asyncDispose]()),
+    );
   }
 
   /** Opens the machine until the scope closes. */
@@ -99,7 +82,7 @@ export class StoredHost<V, R> {
     beforeInstall?: () => void,
   ): Effect.Effect<Opened<V>, StorageError, Scope.Scope> {
     const { snapshot } = durable;
-    const source = snapshot.lastIndex > 0 ? this.#streams.open(snapshot) : Effect.succeed(null);
+    const source = snapshot.lastIndex > 0 ? this.#openSnapshot(snapshot) : Effect.succeed(null);
     const resumed = Effect.flatMap(source, (it) =>
       attempt(async (signal) => {
         const base = it && (await this.replica.opened(untilAborted(it.read(0), signal)));
@@ -123,8 +106,8 @@ export class StoredHost<V, R> {
       canSkipImage: this.#canSkipImage,
       images: this.#images,
       view: () => this.replica.view,
-      save: (snapshot, at, isForPeer) => this.#save(copyOf(snapshot), at, isForPeer),
-      install: (snapshot) => this.#install(copyOf(snapshot)),
+      save: (snapshot, at, isForPeer) => this.#save(snapshot, at, isForPeer),
+      install: (snapshot) => this.#install(snapshot),
       storesOnlySuccesses: this.#own.storesOnlySuccesses === true,
     };
   }
@@ -148,7 +131,7 @@ export class StoredHost<V, R> {
           yield chunk;
         }
       };
-      return this.#streams.save(snapshot, whole()).pipe(
+      return onStore((signal) => this.#store.replaceSnapshot(snapshot, whole(), signal)).pipe(
         Effect.andThen(this.#isUnchecked(image) ? this.#check(snapshot) : Effect.void),
         Effect.map(() => {
           this.#images.stored(bytes);
@@ -160,10 +143,10 @@ export class StoredHost<V, R> {
 
   /** Once the kernel has accepted an image, a failed install stops the server. */
   #assertRoom(bytes: number, written: number): void {
-    const { folder } = this.#streams;
-    const folders = [folder, this.#own.installFolder?.()].filter((it) => it !== undefined);
+    const folder = this.#store.snapshotsFolder;
+    const folders = [folder, this.#own.installFolder?.()].flatMap((it) => it ?? []);
     try {
-      assertRoomInEach(folders, bytes, folder === undefined ? 0 : written);
+      assertRoomInEach(folders, bytes, folder === null ? 0 : written);
     } catch (error) {
       if (error instanceof NoRoom) this.#images.cannotReceive(error);
       throw error;
@@ -175,7 +158,7 @@ export class StoredHost<V, R> {
   }
 
   #check(snapshot: Snapshot): Effect.Effect<void, StorageError> {
-    const checked = Effect.flatMap(this.#streams.open(snapshot), (source) =>
+    const checked = Effect.flatMap(this.#openSnapshot(snapshot), (source) =>
       attempt(async (signal) => {
         const { rest } = await this.replica.opened(untilAborted(source.read(0), signal));
         await this.#own.checkImage?.(rest);
@@ -186,7 +169,7 @@ export class StoredHost<V, R> {
 
   /** Fails with null if there is no image yet. Then one is captured, and the kernel tries again. */
   send(
-    transport: typeof Transport.Service,
+    link: Link,
     message: InstallSnapshotRequest,
     reads: PeerReads,
   ): Effect.Effect<void, TransportError | null> {
@@ -203,7 +186,7 @@ export class StoredHost<V, R> {
     };
     const isDeleted = (): boolean => this.#lastMetadataOnly > message.snapshot.lastIndex;
     const sent = Effect.gen({ self: this }, function* () {
-      const stored = yield* reads.track(message.to, this.#streams.open(message.snapshot));
+      const stored = yield* reads.track(message.to, this.#openSnapshot(message.snapshot));
       const opened = attempt(() => this.replica.opened(stored.read(0)));
       const { image } = yield* reads.track(message.to, opened);
       if (!image.hasBytes) return yield* Effect.fail(null);
@@ -222,10 +205,7 @@ export class StoredHost<V, R> {
           throw error;
         }
       };
-      const source = { bytes: stored.bytes, read };
-      if (transport.streamSnapshot) return yield* transport.streamSnapshot(message, source);
-      const whole = attempt(() => collected(read(0)));
-      yield* transport.sendSnapshot(message, yield* reads.track(message.to, whole));
+      yield* link.sendSnapshot(message, { bytes: stored.bytes, read });
     });
     return Effect.mapError(Effect.scoped(sent), (error) => {
       // The refusal of a snapshot has only a text, so these words are part of the peer protocol.
@@ -266,7 +246,7 @@ export class StoredHost<V, R> {
     synced.catch(() => {});
     return Effect.flatMap(
       attempt(() => synced),
-      (mark) => this.#storage.saveSnapshot(snapshot, [mark]),
+      (mark) => onStore((signal) => this.#store.saveSnapshot(snapshot, [mark], signal)),
     );
   }
 
@@ -279,14 +259,14 @@ export class StoredHost<V, R> {
     this.#images.captureBegins();
     try {
       const ahead = index > snapshot.lastIndex ? { index, term, openAfter } : undefined;
-      return saveImage(this.replica.capture(ledger, ahead), snapshot, this.#streams, isForPeer);
+      return saveImage(this.replica.capture(ledger, ahead), snapshot, this.#store, isForPeer);
     } catch (error) {
       return Effect.succeed({ error });
     }
   }
 
   #install(snapshot: Snapshot): void {
-    const installed = Effect.flatMap(this.#streams.open(snapshot), (source) =>
+    const installed = Effect.flatMap(this.#openSnapshot(snapshot), (source) =>
       attempt(async (signal) => {
         await this.#saving;
         const opened = await this.replica.opened(untilAborted(source.read(0), signal));
@@ -306,11 +286,11 @@ type SavedImage = { readonly bytes: number } | { readonly error: unknown };
 function saveImage(
   image: AsyncIterableIterator<Uint8Array>,
   snapshot: Snapshot,
-  streams: SnapshotStreams,
+  store: Store,
   /** The server can do without the image, so not even an error of the storage stops it. */
   isOptional: boolean,
 ): Effect.Effect<SavedImage, StorageError> {
-  const { folder } = streams;
+  const folder = store.snapshotsFolder;
   let bytes = 0;
   let failed: SavedImage | undefined;
   let isShort = false;
@@ -324,7 +304,7 @@ function saveImage(
       if (done) return;
       bytes += value.length;
       isShort =
-        isOptional && folder !== undefined && freeBytes(folder) < reserveFor(bytes) + value.length;
+        isOptional && folder !== null && freeBytes(folder) < reserveFor(bytes) + value.length;
       if (isShort) throw new Error("the log needs the room");
       yield value;
     }
@@ -339,10 +319,12 @@ function saveImage(
     return { error: new NoRoom(where, needed, needed - freeBytes(where)) };
   };
   return Effect.gen(function* () {
-    const exit = yield* Effect.exit(streams.save(snapshot, chunks()));
+    const exit = yield* Effect.exit(
+      onStore((signal) => store.replaceSnapshot(snapshot, chunks(), signal)),
+    );
     if (Exit.isSuccess(exit)) return { bytes };
     if (failed !== undefined) return failed;
-    if (isShort && folder !== undefined)
+    if (isShort && folder !== null)
       return yield* Effect.promise((signal) => shortage(folder, signal));
     if (isOptional) return { error: Cause.squash(exit.cause) };
     return yield* Effect.failCause(exit.cause);

@@ -19,7 +19,7 @@ import {
   wholeOf,
   writeSnapshotFile,
 } from "./snapshot-file.ts";
-import { type StorageOptions, Store } from "./store.ts";
+import { DiskStore, type StorageOptions } from "./store.ts";
 
 /**
  * Writes a backup: a snapshot of `cluster` with the bytes `data`. Rejects with StorageError if
@@ -112,6 +112,6 @@ export async function restoreContents(
     chunksOf(data),
   );
   const first = { currentTerm: lastTerm, votedFor: null, snapshot, entries: [] };
-  Store.open({ ...options, directory: real }, first).close();
+  DiskStore.open({ ...options, directory: real }, first).close();
   return snapshot;
 }

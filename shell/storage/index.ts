@@ -1,21 +1,15 @@
-/** Durable storage of a server: in a directory, in memory, and the checks that any must pass. */
+/** Durable storage of a server: in a directory, or in memory for a test. */
 
 export { readBackup, restoreBackup, saveBackup } from "./backup.ts";
-export {
-  conformanceConfiguration,
-  type StorageCheck,
-  type StoragePlace,
-  storageChecks,
-} from "./conformance.ts";
 export type { DatabaseFormat } from "./database.ts";
 export {
-  type DiskUsage,
   diskUsage,
   type InspectedSnapshot,
   type Inspection,
   inspectStorage,
 } from "./inspect.ts";
-export * from "./memory.ts";
+export { memoryStorage } from "./memory.ts";
 export { migrateStorage } from "./migrate.ts";
 export { readStored, type Stored } from "./salvage.ts";
-export * from "./sqlite.ts";
+export { sqliteStorage } from "./sqlite.ts";
+export type { StorageOptions } from "./store.ts";

@@ -7,6 +7,7 @@ import type { DatabaseSync } from "node:sqlite";
 import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
 import { exclusionOf } from "../identity/admission.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
+import type { DiskUsage } from "../interfaces/store.ts";
 import { nameOf, withNames } from "../participation/names.ts";
 import {
   checkDatabase,
@@ -31,13 +32,6 @@ import {
 } from "./snapshot-file.ts";
 
 /** Bytes of files. */
-export interface DiskUsage {
-  /** The segments of the log, and the database. */
-  readonly log: number;
-  /** Snapshots, those included that are being written. */
-  readonly snapshots: number;
-}
-
 /**
  * The disk space that a server's directory uses; null if it cannot be read. The server may be
  * running.

@@ -15,12 +15,11 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import type { ServerId } from "../../kernel/index.ts";
-import { detectDataLoss, withMark } from "../identity/admission.ts";
 import { prunedRuns } from "../identity/lineage.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
-import type { IdentityStore, PeerRegistry } from "../interfaces/services.ts";
+import type { IdentityStore, PeerRegistry } from "../interfaces/store.ts";
 import { replaceAdvice } from "../participation/messages.ts";
 import { advise, fail, OTHER_RELEASE, withErrorContext } from "./errors.ts";
 import { openNew, replaceFile, syncPath } from "./files.ts";
@@ -35,7 +34,7 @@ interface Contents extends StoredIdentity {
   readonly directory: string;
   /** The servers whose removal from the cluster was committed. */
   readonly removed: readonly ServerId[];
-  /** The latest runs on this directory, oldest first, except those of earlier releases. */
+  /** The latest runs on this directory, oldest first. Files may lack it, or some runs. */
   readonly runs?: readonly RunStart[];
 }
 
@@ -135,11 +134,11 @@ export function openPeerRegistry(
   directory: string,
   writes: () => number,
   whenRecovered = (record: () => void): void => record(),
-): Required<PeerRegistry> & { readonly close: () => void } {
+): PeerRegistry & { readonly close: () => void } {
   const file = new IdentityFile(directory);
   const [run, found] = [randomUUID(), writes()];
   const earlier = prunedRuns(file.contents.runs ?? [], found);
-  // A run that could not be recorded has no lineage, like one of an earlier release.
+  // A run that could not be recorded has no lineage.
   let lineage: { readonly earlier: typeof earlier } | undefined;
   const recordRun = (): void => {
     file.write({ ...file.contents, runs: [...earlier, { run, found }] });
@@ -169,11 +168,6 @@ export function openPeerRegistry(
   return {
     identity,
     own: () => ({ directory: file.contents.directory, run, found, writes: writes(), ...lineage }),
-    meet: (peer, data) => {
-      const error = detectDataLoss(file.contents, peer, data)?.message ?? null;
-      if (error === null) change(withMark(file.contents, peer, data));
-      return error;
-    },
     removed,
     isRemoved: (id) => removed().includes(id),
     remove: (ids) => {

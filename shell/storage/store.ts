@@ -17,7 +17,9 @@ import {
 } from "../../kernel/index.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import type { LogFunction } from "../interfaces/log.ts";
-import { type SnapshotFiles, StorageError } from "../interfaces/services.ts";
+import { StorageError } from "../interfaces/services.ts";
+import type { DiskUsage, SnapshotFiles, Store } from "../interfaces/store.ts";
+import { ownerName } from "../replica/stored-replica.ts";
 import {
   checkDatabase,
   databasePath,
@@ -32,6 +34,7 @@ import {
 import { firstDataEntry } from "./empty-directory.ts";
 import { advise, diagnose, fail, REPLACE, storageError, withErrorContext } from "./errors.ts";
 import { makeDirectory, syncDirectoryAsync, syncPath } from "./files.ts";
+import { diskUsage } from "./inspect.ts";
 import {
   checkIdentity,
   checkMark,
@@ -139,14 +142,14 @@ function closeAll(opened: Closable[]): void {
  * All open stores of this process. Without this reference, garbage collection could close a
  * database and release its lock, and another server could start on the directory.
  */
-export const openStores: Set<Store> = new Set();
+export const openStores: Set<DiskStore> = new Set();
 
 interface Writers {
   readonly log: SegmentLog;
   readonly mark: Mark;
 }
 
-export class Store {
+export class DiskStore implements Store {
   /** Absolute, and without links. */
   readonly directory: string;
   readonly peerRegistry: ReturnType<typeof openPeerRegistry>;
@@ -166,8 +169,8 @@ export class Store {
    * Opens the store of `options`, or makes it in an empty directory: then it holds `first`.
    * Throws StorageError if it is in use, belongs to another server or cannot be trusted.
    */
-  static open(options: StorageOptions, first?: Durable): Store {
-    const store = Store.lock(options, first);
+  static open(options: StorageOptions, first?: Durable): DiskStore {
+    const store = DiskStore.lock(options, first);
     try {
       store.recover();
       return store;
@@ -178,7 +181,10 @@ export class Store {
   }
 
   /** As `open`, but a store that exists is only read, until `recover` or the first change. */
-  static lock(options: StorageOptions, first: Durable = initialDurable(options.founding)): Store {
+  static lock(
+    options: StorageOptions,
+    first: Durable = initialDurable(options.founding),
+  ): DiskStore {
     prepareDirectory(options.directory, first.snapshot.lastIndex > 0 ? ["snapshots"] : []);
     const directory = realDirectory(options.directory);
     const locked = lockDatabase(directory);
@@ -187,7 +193,7 @@ export class Store {
       withErrorContext(databasePath(directory), () =>
         prepareDatabase(locked, { ...options, directory }, first),
       );
-      return withErrorContext(directory, () => new Store(locked, directory, opened));
+      return withErrorContext(directory, () => new DiskStore(locked, directory, opened));
     } catch (error) {
       closeAll(opened);
       throw error;
@@ -213,6 +219,18 @@ export class Store {
     );
     opened.push(this.peerRegistry);
     openStores.add(this);
+  }
+
+  ownerName(server: ServerId): string {
+    return ownerName(server, this.#meta.cluster, this.peerRegistry.own().directory);
+  }
+
+  get snapshotsFolder(): string {
+    return snapshotsFolder(this.directory);
+  }
+
+  diskUsage(): DiskUsage | null {
+    return diskUsage(this.directory);
   }
 
   /** Converts and repairs the files, and makes durable what was read. Only the first call acts. */
@@ -391,10 +409,6 @@ export class Store {
     // The numbers of its descriptors may soon be those of other files.
     this.#poison ??= new StorageError({ message: `${this.directory}: the storage is closed` });
     closeAll(this.#opened);
-  }
-
-  get isClosed(): boolean {
-    return !openStores.has(this);
   }
 
   /** Runs `work` unless the store is poisoned. An error poisons it. */

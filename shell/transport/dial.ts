@@ -9,11 +9,11 @@ import type * as Scope from "effect/Scope";
 import type { ServerId } from "../../kernel/index.ts";
 import { TransportError } from "../interfaces/services.ts";
 import { isCode } from "../participation/codes.ts";
-import { TOO_OLD } from "../replica/peer-release.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, FrameReader, frame, PREAMBLE, readFrames } from "./frames.ts";
 import { parseAddress } from "./options.ts";
+import type { PeerCheck } from "./peer-check.ts";
 import { pingIntervalMs } from "./pings.ts";
 import {
   type Greeting,
@@ -22,7 +22,7 @@ import {
   type Purpose,
   RefusalSchema,
 } from "./schema.ts";
-import { type PeerCheck, type Settings, senderOf } from "./settings.ts";
+import { type OwnSettings, type Settings, senderOf } from "./settings.ts";
 
 /** The maximum size of a hello or a refusal. */
 export const MAX_HANDSHAKE_BYTES = 4_096;
@@ -75,14 +75,18 @@ export function dial(
   ).pipe(
     Effect.tap((socket) => {
       const ownAddress = settings.address === null ? {} : { address: settings.address };
-      const known = settings.peerCheck.greeting(peer);
-      const electionTimeout = settings.timeouts?.own;
-      const timing = electionTimeout === undefined ? {} : { electionTimeout };
       // A snapshot's transfer has time limits of its own.
       const pings = purpose === "snapshots" ? {} : { pingMs: pingIntervalMs(settings) };
-      const blocks = purpose === "messages" && { blocks: true };
-      const optional = { ...ownAddress, ...timing, ...known, ...pings, ...blocks };
-      const hello: Hello = { cluster, from: senderOf(settings), to: peer, purpose, ...optional };
+      const hello: Hello = {
+        cluster,
+        from: senderOf(settings),
+        to: peer,
+        purpose,
+        electionTimeout: settings.timeouts.own,
+        ...ownAddress,
+        ...pings,
+        ...settings.peerCheck.greeting(peer),
+      };
       const connected = settings.tls === null ? "connect" : "secureConnect";
       return Effect.map(greet(socket, connected, hello, fail, settings.peerCheck), onWelcome);
     }),
@@ -140,17 +144,16 @@ function greet(
         const welcome = body.length === 0 ? Result.succeed<Greeting>({}) : readWelcome(body);
         if (Result.isFailure(welcome))
           return finish(Effect.fail(fail("malformed", welcome.failure)));
-        if (hello.blocks && !welcome.success.blocks)
-          return finish(Effect.fail(fail("release", `it ${TOO_OLD}`, { code: "wrong-release" })));
-        const cause = peerCheck.welcomed(hello.to, welcome.success);
-        if (cause === null) return finish(Effect.succeed(welcome.success));
-        return finish(Effect.fail(fail("data", cause.reason, { code: cause.code })));
+        const error = errorOfWelcome(hello, welcome.success, peerCheck, fail);
+        return finish(error === null ? Effect.succeed(welcome.success) : Effect.fail(error));
       }
       const why = type === FRAME.refusal ? refusalReason(body) : `a frame of type ${type}`;
       const refusal = type === FRAME.refusal ? readRefusal(body) : null;
       if (refusal !== null && Result.isSuccess(refusal)) {
-        const final = refusal.success.isFinal ? `${hello.to} refuses this server: ${why}` : null;
-        peerCheck.refused(hello.to, refusal.success, final);
+        // Its credentials may show that this server must not participate.
+        const hasCredentials = refusal.success.identity !== undefined;
+        if (hasCredentials && peerCheck.checkRelease(hello.to, refusal.success) === null)
+          peerCheck.meet(hello.to, refusal.success, false);
         const { code } = refusal.success;
         if (isCode(code)) return finish(Effect.fail(fail("refused", why, { code })));
       }
@@ -181,8 +184,22 @@ function greet(
   });
 }
 
+function errorOfWelcome(
+  { to: peer, purpose }: Hello,
+  welcome: Greeting,
+  peerCheck: PeerCheck,
+  fail: Fail,
+): TransportError | null {
+  const tooOld = peerCheck.checkRelease(peer, welcome);
+  if (tooOld !== null) return fail("release", tooOld.reason, { code: tooOld.code });
+  if (purpose !== "messages" && !peerCheck.releases.isKnown(peer, welcome))
+    return fail("release", "it has not shown its release yet");
+  const refusal = peerCheck.meet(peer, welcome, false);
+  return refusal && fail("data", refusal.reason, { code: refusal.code });
+}
+
 /** Closes a connection that makes no progress although it has unsent bytes. */
-export function endIfStalled(socket: Socket, { limits, counts }: Settings): void {
+export function endIfStalled(socket: Socket, { limits, counts }: OwnSettings): void {
   socket.setTimeout(limits.stallMs);
   socket.on("timeout", () => {
     if (socket.writableLength === 0) return;

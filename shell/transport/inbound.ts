@@ -5,12 +5,11 @@ import { createServer as createTlsServer, TLSSocket } from "node:tls";
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 import { type Message, type ServerId, validateMessage } from "../../kernel/index.ts";
+import type { Receiver } from "../interfaces/link.ts";
 import { LogThrottle } from "../interfaces/log.ts";
 import type { OutcomeReport, ReplicaReport } from "../interfaces/replica-report.ts";
-import type { Receiver } from "../interfaces/services.ts";
 import type { ErrorCode } from "../participation/codes.ts";
 import { nameOf, numberOf } from "../participation/names.ts";
-import { TOO_OLD } from "../replica/peer-release.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decode, decoderOf, encode, messageInBlock } from "./codec.ts";
 import { ConnectionSlots } from "./connection-slots.ts";
@@ -44,7 +43,6 @@ export type ConnectionHandler = (
 type HelloRefusal = {
   readonly kind: string;
   readonly why: string;
-  readonly isFinal?: boolean;
   readonly code?: ErrorCode | undefined;
 };
 
@@ -189,12 +187,12 @@ export class Inbound {
       ? { kind: "malformed", why: hello.failure }
       : this.validateHello(hello.success, socket);
     if (Result.isFailure(hello) || refusal !== null) {
-      const { kind = "", why = "", isFinal, code } = refusal ?? {};
+      const { kind = "", why = "", code } = refusal ?? {};
       this.failed(kind, why, socket, code);
       // Only an authenticated peer learns what this server knows of it.
       const isProven = kind === "data" && Result.isSuccess(hello);
       const presented = isProven ? peerCheck.greeting(hello.success.from) : null;
-      refuse(socket, why, { code, ...(isFinal && { isFinal }), ...presented });
+      refuse(socket, why, { code, ...presented });
       return null;
     }
     const { from, purpose, pingMs } = hello.success;
@@ -209,22 +207,20 @@ export class Inbound {
       if (this.current.get(key) === socket) this.current.delete(key);
     });
     if (pingMs !== undefined) answerPings(socket, pingMs);
-    // 0.10.0 sends pings and blocks only after a welcome with these two fields.
-    const welcome = { ...peerCheck.greeting(from), pongs: true, blocks: true };
-    socket.write(frame(FRAME.welcome, encode(welcome)));
+    socket.write(frame(FRAME.welcome, encode(peerCheck.greeting(from))));
     this.settings.counts.add("accepts");
     return this.handlers[purpose](from, socket, reader, hello.success);
   }
 
   /** Checks the credentials that a peer sends between its messages. */
   private introduced(socket: Socket, body: Buffer): boolean {
-    const [peer = ""] = this.credentials.get(socket) ?? [];
+    const [peer = "", before] = this.credentials.get(socket) ?? [];
     const presented = readCredentials(body);
     if (Result.isFailure(presented)) {
       this.settings.counts.add("refused_malformed");
     } else {
-      this.credentials.set(socket, [peer, presented.success]);
-      const refusal = this.settings.peerCheck.greeted(peer, presented.success);
+      this.credentials.set(socket, [peer, { ...before, ...presented.success }]);
+      const refusal = this.settings.peerCheck.meet(peer, presented.success, true);
       if (refusal === null) return true;
       this.failed("data", refusal.reason, socket, refusal.code);
     }
@@ -244,13 +240,15 @@ export class Inbound {
       const why = validateIdentity(names, cluster, hello.from);
       if (why !== null) return { kind: "identity", why: `the certificate: ${why}` };
     }
-    if (hello.purpose === "messages" && !hello.blocks)
-      return { kind: "release", why: `${hello.from} ${TOO_OLD}`, code: "wrong-release" };
     const { peerCheck, timeouts } = this.settings;
-    const own = peerCheck.ownId(id) ?? hello.to;
+    const tooOld = peerCheck.checkRelease(hello.from, hello);
+    if (tooOld !== null) return { kind: "release", why: tooOld.reason, code: tooOld.code };
+    if (hello.purpose !== "messages" && !peerCheck.releases.isKnown(hello.from, hello))
+      return { kind: "release", why: `${hello.from} has not shown its release yet` };
+    const own = peerCheck.admission.ownId() ?? hello.to;
     // It is refused below, but may show that this server has the wrong directory.
     if (own !== hello.to && own !== (hello.identity?.receiver ?? id))
-      peerCheck.greeted(hello.from, hello);
+      peerCheck.meet(hello.from, hello, true);
     if (numberOf(own) < numberOf(hello.to)) {
       // Until its successor is promoted, this directory is a healthy voter.
       const advice = "if it does not serve, start it with its latest one";
@@ -259,14 +257,14 @@ export class Inbound {
     }
     if (own !== hello.to) return { kind: "receiver", why: `${id} has a later data directory now` };
     const { electionTimeout = Infinity } = hello;
-    if (timeouts !== null && electionTimeout < timeouts.least) {
+    if (electionTimeout < timeouts.least) {
       const found = `${hello.from} has an election timeout of ${electionTimeout} ms`;
       const why = `${found}, but lease reads of ${id} need ${timeouts.least} ms`;
       const advice = "start all servers with the same election timeout";
       return { kind: "timing", why: `${why}: ${advice}`, code: "settings-differ" };
     }
-    const refusal = peerCheck.greeted(hello.from, hello);
-    return refusal && { ...refusal, kind: "data", why: refusal.reason };
+    const refusal = peerCheck.meet(hello.from, hello, true);
+    return refusal && { kind: "data", why: refusal.reason, code: refusal.code };
   }
 }
 
@@ -288,15 +286,21 @@ export function messagesTo(
   filter: MessageFilter,
   receiver: Receiver,
 ): ConnectionHandler {
-  const { counts, limits } = settings;
+  const { counts, limits, peerCheck } = settings;
+  const { releases } = peerCheck;
   return (peer, socket, reader, hello) => {
     reader.maxBody = limits.maxFrameBytes;
-    if (hello.reports !== true) receiver.reported?.(peer, null);
     return (type, body) => {
+      if (!releases.isKnown(peer, hello)) {
+        if (type === FRAME.report) releases.reported(peer, hello, decode(body));
+        else counts.add("dropped_unknown_release");
+        if (peerCheck.checkRelease(peer, hello) !== null) socket.destroy();
+        if (!releases.isKnown(peer, hello)) return !socket.destroyed;
+      }
       if (type === FRAME.report) {
         const report = reportIn(body);
         if (report === null) counts.add("refused_malformed");
-        else receiver.reported?.(peer, report);
+        else receiver.reported(peer, report);
         return true;
       }
       const isBlock = type === FRAME.block;
@@ -312,7 +316,7 @@ export function messagesTo(
       else if (message.kind === "install-snapshot-request") counts.add("refused_bare_snapshot");
       else {
         // A PreVote from our leader shows that it has stepped down, whatever heartbeats follow.
-        if (message.kind === "pre-vote-request") receiver.hint?.(peer, false);
+        if (message.kind === "pre-vote-request") receiver.hint(peer, false);
         if (!receiver.receive({ kind: "message", message })) counts.add("dropped_no_room");
       }
       return true;
@@ -332,8 +336,8 @@ export function reportIn(body: Uint8Array): ReplicaReport | null {
 /** One comes with each commit, and the schema is too slow for that. Only its notice counts. */
 function briefReportOf({ after, upTo, needs }: OutcomeReport): ReplicaReport | null {
   if (![after, upTo, needs].every((it) => Number.isSafeInteger(it) && it >= 0)) return null;
-  const outcomes = { after, upTo, needs, source: "", canJudge: true, isBrief: true };
-  return { run: "", confirmed: upTo, health: "sound", outcomes };
+  const outcomes = { after, upTo, needs, source: "", isBrief: true };
+  return { run: "", version: 0, confirmed: upTo, health: "sound", outcomes };
 }
 
 /** Why a message was refused, as the name of a counter. */

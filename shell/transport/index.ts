@@ -8,6 +8,5 @@ export {
   type TransportLimits,
   type TransportOptions,
 } from "./options.ts";
-export { type AnswerPeer, PeerRequests } from "./requests.ts";
 export { type TransportCounters, TransportStatus } from "./settings.ts";
 export { type TcpServices, tcpTransport } from "./transport.ts";

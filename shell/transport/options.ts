@@ -4,7 +4,7 @@ import { FRAME_OVERHEAD } from "./frames.ts";
 
 /** Limits on the resources that peers can use. All are positive integers. */
 export interface TransportLimits {
-  /** Bytes of one message: 16 MiB. A server refuses a command that does not fit in one. */
+  /** Bytes of one message: 16 MiB, and at least 2,048. A command must fit in one. */
   readonly maxFrameBytes: number;
   /** Milliseconds until a connection must have authenticated: 5,000. */
   readonly handshakeMs: number;
@@ -47,6 +47,9 @@ export const defaultLimits: TransportLimits = {
   backoffMs: 50,
   maxBackoffMs: 2_000,
 };
+
+/** A message with one record of the server's own, such as the outcome of a command, fits in this. */
+const LEAST_MESSAGE_BYTES = 2048;
 
 /** The bytes of the largest message that can ever be sent. */
 export function maxMessageBytesOf({ maxFrameBytes, maxQueuedBytes }: TransportLimits): number {
@@ -100,7 +103,9 @@ export function validateOptions(options: TransportOptions): string | null {
       return `limits.${name}: ${value} is not a positive integer`;
     }
   }
-  return null;
+  if (maxMessageBytesOf({ ...defaultLimits, ...limits }) >= LEAST_MESSAGE_BYTES) return null;
+  const what = "maxFrameBytes and maxQueuedBytes leave no room for the server's own records";
+  return `limits: ${what}: a message needs at least ${LEAST_MESSAGE_BYTES} bytes`;
 }
 
 /** The parts of `host:port`; null if the text has another form. IPv6 hosts are in brackets. */
@@ -113,7 +118,7 @@ export function parseAddress(
   return port >= 1 && port <= 65_535 ? { host: match[1] ?? match[2] ?? "", port } : null;
 }
 
-/** As `Transport.canonicalAddress`. It resolves no name. */
+/** As `Link.canonicalAddress`. It resolves no name. */
 export function canonicalAddress(address: string): string | null {
   const { host = "", port } = parseAddress(address) ?? {};
   if (!/^[\w.:%-]{1,253}$/.test(host)) return null;

@@ -21,7 +21,7 @@ export function pingIntervalMs(settings: Settings): number {
 }
 
 /**
- * Pings `peer`, which has agreed to answer, and closes the connection if it does not. `heardAt` is
+ * Pings `peer`, and closes the connection if it does not answer. `heardAt` is
  * for one that awaits answers: it says when the peer last answered on another. A peer that is
  * silent on all may only be busy, and gets `stallMs`.
  */

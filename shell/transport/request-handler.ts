@@ -2,15 +2,12 @@
 import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import type * as Fiber from "effect/Fiber";
-import type { ServerId } from "../../kernel/index.ts";
+import type { AnswerPeer } from "../interfaces/link.ts";
 import { decode, encode } from "./codec.ts";
 import { endIfStalled } from "./dial.ts";
 import { FRAME, frame } from "./frames.ts";
 import { type ConnectionHandler, refusalFrame } from "./inbound.ts";
-import type { Settings } from "./settings.ts";
-
-/** Answers a request of `peer`, which is authenticated. Both are any JSON. */
-export type AnswerPeer = (peer: ServerId, request: unknown) => Effect.Effect<unknown>;
+import type { OwnSettings } from "./settings.ts";
 
 export type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>;
 
@@ -40,14 +37,14 @@ interface Connection {
 }
 
 export class RequestHandler {
-  readonly #settings: Settings;
+  readonly #settings: OwnSettings;
   readonly #connections = new Set<Connection>();
   #answer: AnswerPeer | null = null;
   #answerCall: AnswerPeer | null = null;
   /** Null until it drains. */
   #onDrained: (() => void) | null = null;
 
-  constructor(settings: Settings) {
+  constructor(settings: OwnSettings) {
     this.#settings = settings;
   }
 

@@ -3,7 +3,6 @@
  * has one answer. They have connections of their own, which are opened when they are needed.
  */
 import type { Socket } from "node:net";
-import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
 import { OutcomeUnknown } from "../interfaces/server.ts";
@@ -12,37 +11,8 @@ import { decode, encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FrameReader, frame, readFrames } from "./frames.ts";
 import { endIfSilent } from "./pings.ts";
-import { type AnswerPeer, NOT_SERVED, write } from "./request-handler.ts";
+import { NOT_SERVED, write } from "./request-handler.ts";
 import type { Settings } from "./settings.ts";
-
-export type { AnswerPeer };
-
-/** Asks other servers, and answers them. */
-export class PeerRequests extends Context.Service<
-  PeerRequests,
-  {
-    /**
-     * Sends `request` to `peer`, and returns the answer. Fails with `TransportError` if it was not
-     * sent or not taken, and with `OutcomeUnknown` if the connection broke before the answer came.
-     */
-    readonly ask: (
-      peer: ServerId,
-      request: unknown,
-    ) => Effect.Effect<unknown, TransportError | OutcomeUnknown>;
-    /** Answers the requests of others from now on. Before that, nobody may ask. */
-    readonly serve: (answer: AnswerPeer) => void;
-    /**
-     * As `serve`, for the server's own requests: objects with the field `quorate.call`. Without it,
-     * sessions and changes of members reach this server from others only with `forwardProposals`.
-     */
-    readonly serveCalls?: (answer: AnswerPeer) => void;
-    /**
-     * For a server that stops: takes no more requests. Ends when each peer has its answers, and
-     * knows that its other requests had no effect. A frozen peer holds that up.
-     */
-    readonly drain?: Effect.Effect<void>;
-  }
->()("quorate/shell/transport/requests/PeerRequests") {}
 
 /** The peer answers no such requests. So this one had no effect, whatever the tag says. */
 export class NotServed extends OutcomeUnknown {}

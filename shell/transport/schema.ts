@@ -79,14 +79,11 @@ export const CredentialsSchema = Schema.Struct({
   identity: credentials.identity.schema,
 });
 
-/**
- * What both ends of a connection present. `reports`: it takes reports of replicas.
- */
+/** What both ends of a connection present. `peer-release.ts` refuses a peer that lacks a field. */
 export const GreetingSchema = Schema.Struct({
   ...credentials,
+  release: Schema.optionalKey(Short),
   reports: Schema.optionalKey(Schema.Boolean),
-  /** On a connection for messages. 0.1.0 lacks it, and sends no report that shows its release. */
-  blocks: Schema.optionalKey(Schema.Boolean),
 });
 export type Greeting = typeof GreetingSchema.Type;
 
@@ -101,17 +98,16 @@ export const HelloSchema = Schema.Struct({
   purpose: PurposeSchema,
   address: Schema.optionalKey(Address),
   electionTimeout: Schema.optionalKey(Schema.Finite),
-  /** The dialler offers to send a ping at this interval. */
+  /** The dialler sends a ping at this interval. */
   pingMs: Schema.optionalKey(Schema.Finite),
   ...GreetingSchema.fields,
 });
 export type Hello = typeof HelloSchema.Type;
 
-/** Why a hello or a snapshot is refused. `isFinal` means that the sender has lost data. */
+/** Why a hello or a snapshot is refused. */
 export const RefusalSchema = Schema.Struct({
   reason: Schema.String,
   code: Schema.optionalKey(Schema.String),
-  isFinal: Schema.optionalKey(Schema.Boolean),
   ...GreetingSchema.fields,
 });
 
@@ -120,23 +116,18 @@ const Digests = Schema.Array(Schema.Tuple([Count, Short])).check(Schema.isMaxLen
 export const ReportSchema = Schema.Struct({
   run: Name,
   confirmed: Count,
-  release: Schema.optionalKey(Short),
-  version: Schema.optionalKey(Count),
-  anyResponse: Schema.optionalKey(Schema.Boolean),
+  version: Count,
   mayPause: Schema.optionalKey(Schema.Boolean),
   checkpoints: Schema.optionalKey(
     Schema.Struct({ scheme: Short, digests: Digests, wantsNext: Schema.Boolean }),
   ),
-  outcomes: Schema.optionalKey(
-    Schema.Struct({
-      after: Count,
-      upTo: Count,
-      needs: Count,
-      source: Short,
-      canJudge: Schema.Boolean,
-      isBrief: Schema.Boolean,
-    }),
-  ),
+  outcomes: Schema.Struct({
+    after: Count,
+    upTo: Count,
+    needs: Count,
+    source: Short,
+    isBrief: Schema.Boolean,
+  }),
   health: Schema.Literals(["sound", "diverged", "stopped"]),
 });
 
@@ -149,7 +140,7 @@ export const SnapshotHeaderSchema = Schema.Struct({
   message: Schema.Unknown,
   bytes: Count,
   sha256: Schema.String.check(Schema.isPattern(/^[0-9a-f]{64}$/)),
-  removed: Schema.optionalKey(Schema.Array(Name)),
+  removed: Schema.Array(Name),
 });
 /** The same once its message was checked. */
 export type SnapshotHeader = typeof SnapshotHeaderSchema.Type & {

@@ -7,9 +7,7 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Random from "effect/Random";
 import type { ServerId } from "../../kernel/index.ts";
-import type { Credentials, PeerRefusal } from "../interfaces/identity.ts";
-import type { LogFunction } from "../interfaces/log.ts";
-import type { ElectionTimeouts, PeerRegistry, Receiver } from "../interfaces/services.ts";
+import type { Receiver } from "../interfaces/link.ts";
 import { validateIdentity, validateReplacement } from "./certificates.ts";
 import {
   defaultLimits,
@@ -18,9 +16,10 @@ import {
   type TransportOptions,
   validateOptions,
 } from "./options.ts";
-import type { Greeting } from "./schema.ts";
+import type { PeerCheck } from "./peer-check.ts";
 
-export interface Settings {
+/** What a transport has before it starts. */
+export interface OwnSettings {
   readonly id: ServerId;
   readonly cluster: string;
   readonly limits: TransportLimits;
@@ -29,12 +28,12 @@ export interface Settings {
   /** For new connections. It changes when certificates are replaced. */
   tls: TlsSettings | null;
   readonly counts: Counts;
-  peerRegistry: PeerRegistry | null;
-  timeouts: ElectionTimeouts | null;
-  log: LogFunction;
-  peerCheck: PeerCheck;
   /** Where peers reach this server, `host:port`. It tells them. Null if it does not know. */
   address: string | null;
+}
+
+export interface Settings extends OwnSettings, Pick<Receiver, "peerRegistry" | "timeouts" | "log"> {
+  readonly peerCheck: PeerCheck;
 }
 
 /** Certificates, also in the form that is used to connect. */
@@ -43,7 +42,7 @@ export interface TlsSettings extends TlsOptions {
 }
 
 /** The settings for these options. Throws an Error that names what is wrong with them. */
-export function settingsOf(options: TransportOptions): Settings {
+export function settingsOf(options: TransportOptions): OwnSettings {
   const error = validateOptions(options);
   if (error !== null) throw new Error(error);
   const { id, cluster, tls } = options;
@@ -54,17 +53,13 @@ export function settingsOf(options: TransportOptions): Settings {
     givenLimits: { ...options.limits },
     tls: tls && tlsSettingsOf(tls, cluster, id),
     counts: new Counts(),
-    peerRegistry: null,
-    timeouts: null,
-    log: () => {},
-    peerCheck: new PeerCheck({}),
     address: null,
   };
 }
 
 /** The id under which this server speaks. */
 export function senderOf({ id, peerCheck }: Settings): ServerId {
-  return peerCheck.ownId(id) ?? id;
+  return peerCheck.admission.ownId() ?? id;
 }
 
 /** Prepares certificates for use. Throws an Error that names what is wrong with them. */
@@ -83,65 +78,6 @@ export function tlsSettingsOf(tls: TlsOptions, cluster: string, id: ServerId): T
 
 export function contextOptions({ ca, cert, key }: TlsOptions): SecureContextOptions {
   return { ca, cert, key, minVersion: "TLSv1.3" };
-}
-
-/** Asks the receiver's `admission`. A receiver without it only compares its peers' data. */
-export class PeerCheck {
-  private readonly receiver: Partial<Receiver>;
-  private readonly peerRegistry: Receiver["peerRegistry"];
-
-  constructor(receiver: Partial<Receiver>) {
-    this.receiver = receiver;
-    this.peerRegistry = receiver.peerRegistry;
-  }
-
-  /** As `PeerAdmission.ownId`. */
-  ownId(name: ServerId): ServerId | null {
-    const { admission } = this.receiver;
-    return admission?.ownId ? admission.ownId() : name;
-  }
-
-  greeting(peer: ServerId): Greeting {
-    const { admission, reported } = this.receiver;
-    const peerRegistry = this.peerRegistry;
-    const credentials =
-      admission?.credentials(peer, true) ?? (peerRegistry && { data: peerRegistry.own() });
-    return { ...credentials, ...(reported && { reports: true }) };
-  }
-
-  /** Takes a hello, or credentials that come later. */
-  greeted(peer: ServerId, { data, identity }: Credentials): PeerRefusal | null {
-    const { admission } = this.receiver;
-    const presented = { ...(data && { data }), ...(identity && { identity }) };
-    if (admission) return admission.meet(peer, presented, false, true);
-    const reason = data && this.peerRegistry?.meet(peer, data);
-    return reason ? { reason, isFinal: true } : null;
-  }
-
-  /** Takes a welcome. Returns why the connection must not be used, or null. */
-  welcomed(peer: ServerId, welcome: Credentials): PeerRefusal | null {
-    const { admission, welcomed } = this.receiver;
-    if (admission) return admission.meet(peer, welcome, true);
-    welcomed?.(peer);
-    return null;
-  }
-
-  /** Takes a refusal. Its credentials may show that this server must not participate. */
-  refused(peer: ServerId, presented: Credentials, finalReason: string | null): void {
-    const { admission } = this.receiver;
-    const onExcluded = this.receiver.onExcluded?.bind(this.receiver);
-    if (admission && presented.identity) admission.meet(peer, presented);
-    else if (finalReason !== null) (admission?.refusedPermanently ?? onExcluded)?.(finalReason);
-  }
-
-  admits(peer: ServerId, presented: Credentials): boolean {
-    return this.receiver.admission?.admits(peer, presented) ?? true;
-  }
-
-  /** The credentials to send between messages; null if there are none. */
-  credentials(peer: ServerId): Credentials | null {
-    return this.receiver.admission?.credentials(peer, false) ?? null;
-  }
 }
 
 /** The first new attempt finds out whether a leader has died, so it is part of each failover. */
@@ -163,7 +99,7 @@ export function backoff(
 /** The backoff of the connection that carries the kernel's messages. */
 export function backoffOfMessages(settings: Settings, failures: number): Effect.Effect<void> {
   const { limits, givenLimits: given, timeouts } = settings;
-  const timeout = timeouts?.own ?? Number.POSITIVE_INFINITY;
+  const timeout = timeouts.own;
   const backoffMs = given.backoffMs ?? Math.min(limits.backoffMs, FIRST_BACKOFF * timeout);
   const maxBackoffMs =
     given.maxBackoffMs ?? Math.min(limits.maxBackoffMs, Math.max(backoffMs, timeout));
@@ -171,8 +107,7 @@ export function backoffOfMessages(settings: Settings, failures: number): Effect.
 }
 
 /** How long a peer on a fast link may be silent. */
-export function silenceMs({ limits, givenLimits, timeouts }: Settings): number {
-  if (timeouts === null) return limits.stallMs;
+export function silenceMs({ givenLimits, timeouts }: Settings): number {
   return Math.max(givenLimits.stallMs ?? LEAST_SILENCE_MS, SILENT_TIMEOUTS * timeouts.own);
 }
 
@@ -193,8 +128,6 @@ export class TransportStatus extends Context.Service<
     readonly counters: Effect.Effect<TransportCounters>;
     /** Where it listens; null if it does not listen yet. */
     readonly address: Effect.Effect<AddressInfo | null>;
-    /** When its certificate or that of its authority expires, in milliseconds; null without TLS. */
-    readonly expiry?: () => number | null;
   }
 >()("quorate/shell/transport/status/TransportStatus") {}
 

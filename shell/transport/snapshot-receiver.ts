@@ -10,8 +10,9 @@ import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type { InstallSnapshotRequest, ServerId } from "../../kernel/index.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
+import type { Receiver } from "../interfaces/link.ts";
 import { LogThrottle } from "../interfaces/log.ts";
-import type { Receiver, TransportError } from "../interfaces/services.ts";
+import type { TransportError } from "../interfaces/services.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, frame } from "./frames.ts";
 import type { MessageFilter } from "./inbound.ts";
@@ -156,7 +157,7 @@ export class SnapshotReceiver {
         onSuccess: () => {
           counts.add("snapshots_received");
           // The receiver has taken the message, so the sender passed the non-member filter.
-          this.settings.peerRegistry?.remove(header.removed ?? []);
+          this.settings.peerRegistry.remove(header.removed);
           socket.end(frame(FRAME.snapshotStored), () => socket.destroy());
         },
         onFailure: ({ message }) => {

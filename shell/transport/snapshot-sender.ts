@@ -40,7 +40,7 @@ export const transferSnapshot = Effect.fnUntraced(function* (
   message: InstallSnapshotRequest,
   source: SnapshotSource,
 ): Effect.fn.Return<void, TransportError> {
-  const removed = settings.peerRegistry?.removed() ?? [];
+  const removed = settings.peerRegistry.removed();
   const header = { message, bytes: source.bytes, sha256: yield* sha256(source), removed };
   let farthest = 0;
   for (let stalled = 1; ; stalled++) {

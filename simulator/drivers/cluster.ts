@@ -3,6 +3,7 @@
  * when a message is delivered, lost or duplicated, when a write becomes durable, who crashes, and
  * how time passes. So the same schedule always gives the same run.
  */
+
 import { createHash } from "node:crypto";
 import type { Entry } from "../../kernel/index.ts";
 import {
@@ -21,16 +22,20 @@ import {
 } from "../../kernel/index.ts";
 import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import { Driver } from "../../shell/driver/driver.ts";
-import type { DriverIo, Input, Reporting } from "../../shell/driver/driver-io.ts";
+import type { DriverIo, Input } from "../../shell/driver/driver-io.ts";
 import type { SnapshotPolicy } from "../../shell/driver/snapshot-policy.ts";
 import type { ReplicaReport } from "../../shell/interfaces/replica-report.ts";
 import type { Journal } from "../../shell/interfaces/services.ts";
+import type { PeerRegistry } from "../../shell/interfaces/store.ts";
 import { defaultTiming, type Timing, timingOf, withTiming } from "../../shell/interfaces/timers.ts";
 import type { Restored } from "../../shell/outcomes/apply-entry.ts";
 import { ledgerRecordOf } from "../../shell/outcomes/ledger.ts";
 import type { Diagnosis } from "../../shell/participation/codes.ts";
+import type { Digesting } from "../../shell/replica/checkpoints.ts";
 import { restored } from "../../shell/replica/snapshot-contents.ts";
+import { withRoomForRecords } from "../../shell/runtime/message-sizes.ts";
 import { diagnose } from "../../shell/storage/errors.ts";
+import { memoryRegistry } from "../../shell/storage/memory.ts";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import { textOf } from "../../state-machine/text-of.ts";
@@ -38,6 +43,7 @@ import { versionOf } from "../../state-machine/version.ts";
 import { Agreement, type Finding } from "../agreement.ts";
 import { awaitedWrites } from "../awaited-writes.ts";
 import type { Bugs, DiskBugs, KernelCode } from "../system-under-test.ts";
+import { identityOf, instantIoOf, keyOf } from "./stand-ins.ts";
 import { type View, watchReplica } from "./watched-replica.ts";
 
 type Sent = { readonly barrier: number };
@@ -49,6 +55,9 @@ export interface Server<S, R> {
   /** What survives if the power fails. It is older than `durable` only if a disk has that bug. */
   synced: Durable;
   readonly snapshots: Map<string, Uint8Array>;
+  readonly peerRegistry: PeerRegistry;
+  /** The inputs that its driver has asked for, and gets right after its batch. */
+  readonly next: Input<S, R>[];
   driver: Driver<S, R> | null;
   /** The write in flight, and how many writes of the kernel it stands for. */
   writing: { readonly write: PersistEffect; readonly count: number } | null;
@@ -109,8 +118,6 @@ export interface ClusterOptions<S, R> {
   readonly machineOf: (id: ServerId) => StateMachine<S, R>;
   /** The release with which all servers begin. Its states may be of another type. */
   readonly earlierMachineOf?: ((id: ServerId) => StateMachine<S, R>) | undefined;
-  /** Replicas exchange reports, and leaders keep the ledger. */
-  readonly isReporting?: boolean;
   readonly show?: (state: S) => string;
   readonly servers: number;
   /** Servers that are no members at first. */
@@ -130,8 +137,6 @@ export interface ClusterOptions<S, R> {
 
 /** How many writes a disk without fsync acknowledges before they are really on the disk. */
 const CACHED_WRITES = 8;
-
-const keyOf = ({ lastIndex, lastTerm }: Snapshot): string => `${lastIndex}-${lastTerm}`;
 
 /** The schedule decides which commands are proposed, and a change in place is a violation. */
 function withoutCheck<S, R>(machine: StateMachine<S, R>): StateMachine<S, R> {
@@ -187,6 +192,8 @@ export class Cluster<S, R> {
         durable,
         synced: durable,
         snapshots: new Map(),
+        peerRegistry: memoryRegistry(id),
+        next: [],
         driver: null,
         writing: null,
         saving: null,
@@ -213,6 +220,7 @@ export class Cluster<S, R> {
     server.asked = server.done = 0;
     server.awaited = [];
     server.sends.clear();
+    server.next.length = 0;
     const { snapshot } = server.durable;
     const data = server.snapshots.get(keyOf(snapshot));
     if (snapshot.lastIndex > 0 && data === undefined) {
@@ -224,15 +232,20 @@ export class Cluster<S, R> {
     const timing = own?.timing
       ? timingOf(own.timing)
       : { ...defaultTiming, ...this.#options.timing };
+    const config = withTiming(kernelConfig(server.id, kernel), timing);
     const options = {
-      config: withTiming(kernelConfig(server.id, kernel), timing),
+      ...identityOf(server),
+      config: withRoomForRecords(config),
+      maxCommandChars: config.maxCommandChars,
+      oversizeReason: () => null,
+      digesting: this.#digestingOf(server),
+      switchedOff: [],
       machine: this.#machineOf(server),
       timing,
       snapshots: snapshots ?? { every: 4, trailing: 1, expansion: 0.1, maxLogChars: 1 << 26 },
       maxRequests: 100,
       onApplied: () => {},
       ...(code === undefined ? {} : { code }),
-      ...(this.#options.isReporting && { reporting: this.#reportingOf(server) }),
     };
     this.#guarded(server, () => {
       const state = data === undefined ? null : this.#restored(server, snapshot, data);
@@ -280,16 +293,13 @@ export class Cluster<S, R> {
     return at;
   }
 
-  #reportingOf(server: Server<S, R>): Reporting<S> {
+  #digestingOf(server: Server<S, R>): Digesting<S> {
     return {
-      send: (to, report) => this.reports.push({ from: server.id, to, report }),
-      digesting: {
-        scheme: () => "view",
-        isBinding: true,
-        begin: ({ index, state }) => {
-          const digest = createHash("sha256").update(this.viewOf(server, state).text).digest("hex");
-          server.digesting = { kind: "digested", digested: { index, digest, ms: 0 } };
-        },
+      scheme: () => "view",
+      isBinding: true,
+      begin: ({ index, state }) => {
+        const digest = createHash("sha256").update(this.viewOf(server, state).text).digest("hex");
+        server.digesting = { kind: "digested", digested: { index, digest, ms: 0 } };
       },
     };
   }
@@ -352,6 +362,8 @@ export class Cluster<S, R> {
   #hostOf(server: Server<S, R>): DriverIo {
     const { id } = server;
     return {
+      ...instantIoOf(server),
+      report: (to, report) => this.reports.push({ from: id, to, report }),
       send: (message) => {
         const sent = server.sends.get(message);
         server.sends.delete(message);
@@ -412,6 +424,7 @@ export class Cluster<S, R> {
     if (driver === null) return;
     server.handledAt = this.timeOf(server);
     this.#guarded(server, () => driver.handle(inputs, this.timeOf(server)));
+    if (server.next.length > 0) this.input(server, ...server.next.splice(0));
   }
 
   serverNamed(id: ServerId): Server<S, R> | undefined {

@@ -2,6 +2,7 @@
  * Runs a plan on bare drivers, without storage, transport or identity. That is fast, and it is what
  * the tokens of format 1 stand for.
  */
+
 import { createHash } from "node:crypto";
 import { configurationOf, type ServerId } from "../../kernel/index.ts";
 import type { Journal } from "../../shell/interfaces/services.ts";
@@ -40,11 +41,6 @@ class ObservedCluster<S> extends Cluster<Sessions<S>, SessionResponse<string>> {
   protected override stepped(server: Outer<S>, ...step: Journaled): void {
     this.onStep(server, step);
   }
-}
-
-/** Other machines need no ledger. Their runs are faster without it. */
-function isReporting<S, R>({ machine, upgradeFrom, mayThrow }: SystemUnderTest<S, R>): boolean {
-  return upgradeFrom !== undefined || mayThrow === true || versionOf(machine) > 0;
 }
 
 /** When the last thing happens that a plan has. */
@@ -89,7 +85,6 @@ export class DriverRun<S, R> {
     this.#cluster = new ObservedCluster({
       machineOf: () => this.#checker.machineForServer(),
       earlierMachineOf: upgradeFrom && (() => this.#checker.earlierMachineForServer()),
-      isReporting: isReporting(system),
       show: ({ machine }) => shown(machine),
       servers: plan.servers,
       joining: 1,
@@ -127,7 +122,7 @@ export class DriverRun<S, R> {
       const clients = new Set(planned.map(({ client }) => client));
       this.#clients = [...clients].sort((a, b) => a - b).map((at) => this.#client(at));
       const end = endOf(this.#plan);
-      while (!this.#isOver(end)) this.#advance(end);
+      while (!this.#isOver(end)) this.#advance();
     }
     if (this.#finding === null) this.#checker.end(this.#operations, machine);
     for (const { client, command } of this.#unanswered) {
@@ -203,16 +198,14 @@ export class DriverRun<S, R> {
   }
 
   /** Advances time to the next queued event or server timer, and runs it. */
-  #advance(end: number): void {
+  #advance(): void {
     const { now, next } = this.#events;
-    // An idle driver wants a call in each heartbeat interval. Only reports and timeouts need that.
-    const wakesIdle = isReporting(this.#system) || now > end + TIME_TO_RECOVER / 2;
     let [time, waking]: [number, Outer<S> | null] = [next, null];
     for (const server of this.#cluster.servers) {
       const { driver, clock } = server;
       if (driver === null || server.suspended) continue;
       const local = this.#cluster.timeOf(server);
-      const deadline = driver.nextDeadline(wakesIdle ? (server.handledAt ?? local) : local);
+      const deadline = driver.nextDeadline(server.handledAt ?? local);
       // Rounded up, so that the timer has run out by then.
       const wait = Math.max(1, Math.ceil((deadline - local) / clock.rate));
       if (now + wait < time) [time, waking] = [now + wait, server];

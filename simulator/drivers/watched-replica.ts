@@ -22,9 +22,7 @@ export interface Watch<S, R> {
   readonly onDiverged: (why: Diagnosis) => void;
 }
 
-export function watchReplica<S, R>(
-  watch: Watch<S, R>,
-): NonNullable<DriverOptions<S, R>["subscriptions"]> {
+export function watchReplica<S, R>(watch: Watch<S, R>): DriverOptions<S, R>["subscriptions"] {
   const { id: by, agreement, viewOf, onDiverged } = watch;
   let before = watch.start;
   return {
@@ -40,5 +38,7 @@ export function watchReplica<S, R>(
     },
     suspend: (why) => why && onDiverged(why),
     stop: () => {},
+    reached: () => {},
+    isEmpty: false,
   };
 }

@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { makePromiseClient } from "../../service/client/index.ts";
 import type { Service } from "../../service/service.ts";
-import type { AnswerPeer } from "../../shell/transport/index.ts";
+import type { AnswerPeer } from "../../shell/interfaces/link.ts";
 import { committing, type Hosted, host, stub } from "./api/host.ts";
 import { cleanUp, cluster, freeAddress, inOrder, onCleanUp, tokens } from "./in-process.ts";
 

@@ -11,6 +11,8 @@ import { afterEach, expect, test } from "vitest";
 import type { Message } from "../../kernel/index.ts";
 import type { Service } from "../../service/service.ts";
 import { LocalNetwork, sqliteStorage, startServer, Transport } from "../../shell/index.ts";
+import { Handle } from "../../shell/interfaces/handles.ts";
+import { asLocal } from "../shell/parts.ts";
 import { until } from "../tools/until.ts";
 import { cleanUp, clientOf, freeAddress, newFolder, runStoppable } from "./in-process.ts";
 
@@ -102,7 +104,7 @@ test("messages of a removed server and of a non-member are ignored", async () =>
   /** Sends whatever it likes under a name that the network takes for proven. */
   const forgerOf = async (id: string) => {
     const context = await Effect.runPromise(Layer.buildWithScope(network.transport(id), scope));
-    const transport = Context.get(context, Transport);
+    const transport = Handle.sourceOf(Context.get(context, Transport))!.link;
     transport.setPeers(new Map([["n1", "here"]]));
     return (term: number): void => {
       const entries = [{ index: 1, term, payload: { kind: "command", command: "forged" } }];
@@ -120,7 +122,9 @@ test("messages of a removed server and of a non-member are ignored", async () =>
         snapshot: String,
         restore: Number,
       },
-      storage: sqliteStorage({ directory, cluster: "c", server: "n1", founding: bootstrap }),
+      storage: asLocal(
+        sqliteStorage({ directory, cluster: "c", server: "n1", founding: bootstrap }),
+      ),
       transport: network.transport("n1"),
     });
     await until(() => server.status().role === "leader");

@@ -3,8 +3,8 @@ import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import { afterEach, expect, it } from "vitest";
 import { operations } from "../../../service/api/operations.ts";
+import type { AnswerPeer } from "../../../shell/interfaces/link.ts";
 import { NotLeader, OutcomeUnknown } from "../../../shell/interfaces/server.ts";
-import type { AnswerPeer, PeerRequests } from "../../../shell/transport/index.ts";
 import { committing, type Hosted, host, hostOwn, stub } from "./host.ts";
 
 const running: Hosted[] = [];
@@ -110,7 +110,7 @@ it("a follower forwards a batch once, and the leader's limit counts its commands
     asked++;
     return (answer as AnswerPeer)("n2", JSON.parse(JSON.stringify(request)));
   };
-  const peers = (serve: (it: AnswerPeer) => void) => ({ ask, serve }) as PeerRequests["Service"];
+  const peers = (serve: (it: AnswerPeer) => void) => ({ ask, serve });
   const serve = (it: AnswerPeer): void => {
     answer = it;
   };

@@ -11,10 +11,10 @@ import { type ApiOptions, type ServedApi, serveApi } from "../../../service/api/
 import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
 import { LocalNetwork } from "../../../shell/embed/local-network.ts";
+import { Storage } from "../../../shell/interfaces/handles.ts";
 import type { Internals } from "../../../shell/interfaces/internals.ts";
 import type { RequestError } from "../../../shell/interfaces/server.ts";
-import { Storage } from "../../../shell/interfaces/services.ts";
-import { makeInnerServer } from "../../../shell/runtime/make-server.ts";
+import { makeEmbeddedServer } from "../../../shell/runtime/make-server.ts";
 import { memoryStorage } from "../../../shell/storage/memory.ts";
 
 type ApiServer = ApiContext["server"];
@@ -48,7 +48,7 @@ export async function hostOwn(
   const storage = Layer.succeed(Storage, memoryStorage(bootstrap));
   const { promise: leads, resolve } = Promise.withResolvers<void>();
   const server = await Effect.runPromise(
-    makeInnerServer({
+    makeEmbeddedServer({
       id,
       stateMachine: clusterMachine(keyValueMachine(), { maxSessions: 100 }),
       peers: new Map([["n1", "here"]]),
@@ -111,6 +111,7 @@ export function stub({
     checksRoundTrip: false,
     snapshotFailed() {},
     drain: Effect.void,
+    dismissPeers: Effect.void,
     settle: Effect.void,
     onDemoted: () => {},
   };

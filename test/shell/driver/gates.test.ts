@@ -1,6 +1,6 @@
 /** A driver does nothing that its participation forbids. */
+
 import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
 import { expect, it, onTestFinished, vi } from "vitest";
 import {
   type Durable,
@@ -12,21 +12,28 @@ import {
 import { Driver } from "../../../shell/driver/driver.ts";
 import type { DriverOptions, Input } from "../../../shell/driver/driver-io.ts";
 import { setUpAdmission } from "../../../shell/identity/admission-setup.ts";
-import { type Receiver, sqliteStorage, startServer, Transport } from "../../../shell/index.ts";
+import { sqliteStorage, startServer, tcpTransport } from "../../../shell/index.ts";
+import type { Receiver } from "../../../shell/interfaces/link.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { sum } from "../embed/servers.ts";
+import { withLink } from "../parts.ts";
+import { plain } from "../transport/network.ts";
+import { standIns } from "./stand-ins.ts";
 
 function start(id: string, durable: Durable, more: Partial<DriverOptions<number, number>> = {}) {
+  const rest = standIns<number, number>(id, 0, durable.snapshot.lastIndex);
   const io = {
+    ...rest.io,
     send: vi.fn<(message: Message) => void>(),
     sendSnapshot: vi.fn(),
     write: vi.fn(),
     saveSnapshot: vi.fn(),
   };
   const options = {
+    ...rest.options,
     config: kernelConfig(id, { preVote: false }),
     machine: sum,
     timing: defaultTiming,
@@ -56,12 +63,11 @@ it("a blank server does not campaign, and stops rather than persist", () => {
   const durable = initialDurable({ ...noConfiguration, voters: ["n1", "n2"] });
   const peerRegistry = openPeerRegistry(newFolder(), () => 1);
   onTestFinished(peerRegistry.close);
-  const { controller } = setUpAdmission({
+  const controller = setUpAdmission({
     id: "n1",
     peerRegistry,
     durable,
     data: null,
-    isChecked: true,
     log: () => {},
     wallClock: () => 0,
     exclude: () => {},
@@ -91,13 +97,10 @@ it("a blank server takes no message from its transport", async () => {
     stateMachine: sum,
     peers: new Map(),
     storage: sqliteStorage({ directory: newFolder(), cluster: "c", server: "n1", founding }),
-    transport: Layer.succeed(Transport, {
-      introduces: true,
+    transport: withLink(tcpTransport(plain("n1", { cluster: "c" })), () => ({
       start: (receiver) => Effect.sync(() => resolve(receiver)),
       send: () => expect.unreachable("a blank server sends"),
-      sendSnapshot: () => Effect.void,
-      setPeers() {},
-    }),
+    })),
     logger: { info() {}, warn() {}, error() {} },
   });
   const candidate = start("n2", initialDurable(founding));

@@ -25,7 +25,6 @@ const settings: fc.Arbitrary<Setting> = fc.record({
   commandChars: fc.constantFrom(1, 50, 200),
   imageEntries: between(6, 60),
   canSkipImage: fc.boolean(),
-  hasSnapshotFiles: fc.boolean(),
   saveTicks: between(1, 4),
   link: fc.constantFrom(0, 0.1, 0.9, 1, 1.25, 2.5, 100),
   returnsAt: between(0, 300),
@@ -70,8 +69,7 @@ function property(decide: typeof nextSnapshotAction) {
     const tick = (): void => {
       world.tick();
       if (world.logEntries > logBound(setting, world)) throw new Error("the log is too long");
-      const maxFiles = setting.hasSnapshotFiles ? 2 : 3 + world.lost.interrupted;
-      if (world.files.size > maxFiles) throw new Error("there are too many files");
+      if (world.files.size > 2) throw new Error("there are too many files");
     };
     while (world.now < 600) {
       for (const { ticks, fault } of schedule) {

@@ -30,7 +30,6 @@ export interface Setting {
   /** The size of an image, in entries as they travel. */
   readonly imageEntries: number;
   readonly canSkipImage: boolean;
-  readonly hasSnapshotFiles: boolean;
   readonly saveTicks: number;
   /** The entries that the follower's link carries in a tick; 0 if the follower is dead. */
   readonly link: number;
@@ -109,7 +108,6 @@ export class World {
         this.#willFail = true;
         return;
       case "stray-snapshot":
-        if (!this.#setting.hasSnapshotFiles) return;
         this.#stray = this.now + 1_000_000;
         this.#snapshots.arriving(snapshotAt(this.#stray));
         this.files.set(this.#stray, this.imageBytes);
@@ -129,7 +127,7 @@ export class World {
   }
 
   #start(): Snapshots {
-    const { policy, canSkipImage, hasSnapshotFiles, saveTicks } = this.#setting;
+    const { policy, canSkipImage, saveTicks } = this.#setting;
     const save = ({ lastIndex: index }: Snapshot, isForPeer: boolean): void => {
       if (this.#saving !== null) throw new Error("two saves overlap");
       const bytes = canSkipImage && !isForPeer ? 0 : this.imageBytes;
@@ -138,9 +136,10 @@ export class World {
     const files = {
       list: () => [...this.files.keys()],
       delete: (index: number) => void this.files.delete(index),
+      isGone: () => false,
     };
     const host = {
-      snapshotFiles: hasSnapshotFiles ? files : undefined,
+      snapshotFiles: files,
       state: () => this.#state(),
       compact: (index: number) => {
         this.#log = compactTo(this.#log, index);

@@ -1,11 +1,10 @@
 /** Whom a running leader chooses, by what its followers report. */
-import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
+
 import { expect, it } from "vitest";
 import { successorOf } from "../../../shell/embed/step-down.ts";
-import { Transport } from "../../../shell/index.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
+import { withLink } from "../parts.ts";
 import { cluster } from "../replica/cluster.ts";
 
 /** The followers vote for n1 after its restart, though they never time out. */
@@ -52,16 +51,12 @@ it("a leader that has diverged tries its sound followers in turn", async () => {
   await all.n1.propose("1");
   await settled();
   const asked = new Set<string>();
-  const losingTransfers = Effect.map(Effect.service(Transport), (real) => ({
-    ...real,
-    send: ((message) => {
+  const transport = withLink(network.transport("n1"), (real) => ({
+    send(message) {
       if (message.kind === "timeout-now-request") asked.add(message.to);
       else real.send(message);
-    }) as typeof real.send,
+    },
   }));
-  const transport = Layer.effect(Transport, losingTransfers).pipe(
-    Layer.provide(network.transport("n1")),
-  );
   await start("n1", throwing, { transport } as object);
   await until(() => asked.size === 2);
   expect([...asked].sort()).toEqual(["n2", "n3"]);

@@ -4,17 +4,18 @@ import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
+import type { AnswerPeer, PeerRequests } from "../../../shell/interfaces/link.ts";
 import { OutcomeUnknown, Refused } from "../../../shell/interfaces/server.ts";
 import { TransportError } from "../../../shell/interfaces/services.ts";
 import { responseAnswer } from "../../../shell/runtime/answer-format.ts";
 import { CALLS } from "../../../shell/runtime/batch-format.ts";
 import { isExactAsJson } from "../../../shell/runtime/plain-response.ts";
-import { type AnswerPeer, CALL } from "../../../shell/transport/request-handler.ts";
-import { type PeerRequests, QueueFull } from "../../../shell/transport/requests.ts";
+import { CALL } from "../../../shell/transport/request-handler.ts";
+import { QueueFull } from "../../../shell/transport/requests.ts";
 import { stub } from "../../service/api/host.ts";
 import { commandsIn, forwarding } from "./forwarding-stub.ts";
 
-type Asked = ReturnType<PeerRequests["Service"]["ask"]>;
+type Asked = ReturnType<PeerRequests["ask"]>;
 
 const maxMessageBytes = 50_000;
 const fits = (it: unknown) => Buffer.byteLength(JSON.stringify(it)) <= maxMessageBytes;
@@ -34,7 +35,7 @@ function pair(responseTo = (command: string): unknown => command, delayOf = (_: 
   });
   const { inner } = forwarding(
     leader,
-    { ask: () => Effect.never, serve: (it) => (answer = it) },
+    { ask: () => Effect.never, serveCalls: (it) => (answer = it) },
     { maxMessageBytes },
   );
   const ask = (_: string, request: unknown) => {
@@ -43,7 +44,7 @@ function pair(responseTo = (command: string): unknown => command, delayOf = (_: 
     return hooks.ask(asked, Object(request)[CALL]);
   };
   const status = Effect.map(leader.status, (it) => ({ ...it, leaderId: "n2" }));
-  const follower = forwarding(stub({ status }), { ask, serve() {} }, { maxMessageBytes });
+  const follower = forwarding(stub({ status }), { ask, serveCalls() {} }, { maxMessageBytes });
   const call = (command: string, signal?: AbortSignal): Promise<unknown> =>
     Effect.runPromise(follower.propose(command), { signal }).catch((it) => it._tag ?? "aborted");
   const all = (...commands: string[]) => Promise.all(commands.map((it) => call(it)));

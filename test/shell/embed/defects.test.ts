@@ -1,10 +1,11 @@
-/** A `Storage` whose read of a snapshot ends in a defect, not in a `StorageError`. */
+/** A store whose read of a snapshot ends in a defect, not in a `StorageError`. */
+
 import { join } from "node:path";
-import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
 import { LocalNetwork, memoryStorage, sqliteMachine, startServer } from "../../../shell/index.ts";
 import { cleanUp, newFolder } from "../../service/in-process.ts";
 import { until } from "../../tools/until.ts";
+import { withStore } from "../parts.ts";
 import { owned, sum } from "./servers.ts";
 
 afterEach(cleanUp);
@@ -17,14 +18,16 @@ function servers(broken: string) {
     const voters = id === "n1" ? [id] : [];
     const sound = memoryStorage({ voters, outgoingVoters: [], learners: [] });
     let reads = 0;
-    const readSnapshot: typeof sound.readSnapshot = (snapshot) =>
-      id === broken && reads++ === 0
-        ? Effect.die(new Error("connection reset"))
-        : sound.readSnapshot(snapshot);
+    const checked = <A>(read: () => Promise<A>) =>
+      id === broken && reads++ === 0 ? Promise.reject(new Error("connection reset")) : read();
+    const storage = withStore(sound, (real) => ({
+      readSnapshot: (snapshot) => checked(() => real.readSnapshot(snapshot)),
+      openSnapshot: (snapshot) => checked(() => real.openSnapshot(snapshot)),
+    }));
     const options = {
       id,
       peers: new Map(["n1", "n2"].map((it) => [it, it])),
-      storage: { ...sound, readSnapshot },
+      storage,
       transport: network.transport(id),
       snapshots: { trailing: 0 },
       timing: { electionTimeout: 100 },

@@ -21,6 +21,7 @@ import {
   OutcomeUnknown,
   Refused,
   type Server,
+  type StartOptions,
   Stopped,
   Storage,
   StorageError,
@@ -28,11 +29,14 @@ import {
   sqliteStorage,
   startServer,
   TransportError,
+  tcpTransport,
 } from "../../../shell/index.ts";
 import { restored } from "../../../shell/replica/snapshot-contents.ts";
 import { SnapshotError, type StateMachine } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
+import { asLocal, storeOf, withStore } from "../parts.ts";
+import { plain } from "../transport/network.ts";
 
 /** Holds the commands in order. */
 const list: StateMachine<readonly string[], number> = {
@@ -54,7 +58,7 @@ afterEach(async () => {
 });
 
 function single(
-  storage = memoryStorage(alone),
+  storage: StartOptions<never, never>["storage"] = memoryStorage(alone),
   network = new LocalNetwork(),
   stateMachine: typeof list = list,
 ) {
@@ -148,7 +152,7 @@ describe("startServer", () => {
       server: "n1",
       founding: alone,
     });
-    const options = { id: "n1", peers: new Map(), stateMachine: list, storage };
+    const options = { id: "n1", peers: new Map(), stateMachine: list, storage: asLocal(storage) };
     const taken = startServer({ ...options, transport: network.transport("n1") });
     expect(await failureOf(taken)).toBeInstanceOf(TransportError);
     const free = new LocalNetwork().transport("n1");
@@ -163,7 +167,7 @@ describe("startServer", () => {
       founding: alone,
     });
     for (const turn of [1, 2]) {
-      const transport = new LocalNetwork().transport("n1");
+      const transport = tcpTransport(plain("n1"));
       const options = { id: "n1", peers: new Map(), stateMachine: list };
       const server = await startServer({ ...options, storage, transport });
       await until(() => server.status().role === "leader");
@@ -249,7 +253,7 @@ describe("startServer", () => {
     const snapshot = await taken;
     await server.stop();
     expect(madeAfter.at(-1)).toBeGreaterThan(10);
-    const data = await Effect.runPromise(storage.readSnapshot(snapshot));
+    const data = await storeOf(storage).readSnapshot(snapshot);
     const { length } = restored(stateMachine, snapshot, data).state;
     let included = 1;
     for await (const { index } of events) if (index <= snapshot.lastIndex) included++;
@@ -276,7 +280,7 @@ describe("startServer", () => {
     const server = await startServer({
       ...{ id: "n1", peers: new Map(), stateMachine },
       storage: sqliteStorage(storage),
-      transport: new LocalNetwork().transport("n1"),
+      transport: tcpTransport(plain("n1", { cluster: "c" })),
     });
     await until(() => server.status().role === "leader");
     await server.propose("a");
@@ -302,7 +306,7 @@ describe("startServer", () => {
     await until(() => server.status().role === "leader");
     for (const command of ["a", "b"]) {
       const index = await server.propose(command);
-      const { entries } = await Effect.runPromise(storage.load);
+      const { entries } = storeOf(storage).load();
       expect(entries[index - 1]).toMatchObject({ index, payload: { command } });
     }
   });
@@ -468,7 +472,7 @@ describe("startServer", () => {
 
   test("says why where the storage fails", async () => {
     const fault = new StorageError({ message: "the disk is full" });
-    const storage = { ...memoryStorage(alone), write: () => Effect.fail(fault) };
+    const storage = withStore(memoryStorage(alone), () => ({ write: () => Promise.reject(fault) }));
     const server = await single(storage);
     closing.push(server.stop);
     expect((await server.failed).message).toBe(

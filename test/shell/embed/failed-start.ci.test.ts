@@ -5,18 +5,9 @@ import { syncBuiltinESMExports } from "node:module";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { runService, type ServiceOptions } from "../../../service/service.ts";
-import {
-  fileJournal,
-  inspectStorage,
-  LocalNetwork,
-  openStorage,
-  Storage,
-  sqliteMachine,
-  startServer,
-} from "../../../shell/index.ts";
+import { fileJournal, inspectStorage, sqliteMachine, startServer } from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { inMemory } from "../storage/directories.ts";
 import { imageOf } from "../storage/images.ts";
@@ -103,33 +94,13 @@ it.each([2, 3] as const)("no mistake changes a directory of format %i", async (f
   }
 });
 
-it("a wrapped load is called, and converts the directory only for a start that succeeds", async () => {
-  const [directory, other] = [await directoryIn(2), await directoryIn(3)];
-  const open = (at: string) =>
-    openStorage({
-      directory: at,
-      cluster: "c",
-      server: "n1",
-      founding: { voters: ["n1"], outgoingVoters: [], learners: [] },
-    });
-  const readOther = vi.fn(() => Effect.scoped(Effect.flatMap(open(other), (it) => it.load)));
-  const wrapped = Effect.map(open(directory), (it) => ({
-    ...it,
-    load: Effect.tap(it.load, readOther),
-  }));
-  const startWith = (restore: (text: string) => number) =>
-    startServer({
-      id: "n1",
-      peers: new Map(),
-      stateMachine: { ...machine, restore },
-      storage: Layer.effect(Storage, wrapped),
-      transport: new LocalNetwork().transport("n1"),
-    });
-  await expect(startWith(() => expect.fail("not mine"))).rejects.toThrow("not mine");
+it("only a start that succeeds converts the directory", async () => {
+  const directory = await directoryIn(2);
+  const restore = () => expect.fail("not mine");
+  await expect(start(directory, { machine: { ...machine, restore } })).rejects.toThrow("not mine");
   expect(await inspectStorage(directory)).toMatchObject({ format: 2 });
-  await (await startWith(Number)).stop();
+  await (await start(directory)).stop();
   expect(await inspectStorage(directory)).toMatchObject({ format: 3 });
-  expect(readOther).toHaveBeenCalledTimes(2);
 });
 
 it("a directory that has lost its identity gets no new one from a start that fails", async () => {

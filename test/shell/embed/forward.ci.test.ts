@@ -2,21 +2,18 @@
 
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
-import * as Layer from "effect/Layer";
 import * as TestClock from "effect/testing/TestClock";
 import { expect, it, onTestFinished } from "vitest";
 import {
   LocalCluster,
-  LocalNetwork,
   MachineFailed,
-  memoryStorage,
   NotLeader,
   OutcomeUnknown,
   type PromiseServer,
   Refused,
   startServer,
-  Transport,
 } from "../../../shell/index.ts";
+import type { AnswerPeer } from "../../../shell/interfaces/link.ts";
 import { askLeader, LeaderCalls } from "../../../shell/runtime/forwarding.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { stub } from "../../service/api/host.ts";
@@ -100,24 +97,14 @@ it("servers of one process forward too, but not while they are cut off", async (
   await expect(follower.propose("2")).rejects.toThrow(NotLeader);
 });
 
-it("a transport that cannot forward is refused at the start", async () => {
-  const bare = Layer.provide(
-    Layer.effect(Transport, Transport),
-    new LocalNetwork().transport("n1"),
-  );
-  const storage = memoryStorage({ voters: ["n1"], outgoingVoters: [], learners: [] });
-  const options = { id: "n1", stateMachine: sum, peers: new Map(), storage, transport: bare };
-  await expect(startServer({ ...options, forwardProposals: true })).rejects.toThrow(
-    "forwardProposals: the transport does not provide PeerRequests",
-  );
-});
-
 it("a leader answers the calls of members only", async () => {
-  const calls = new LeaderCalls(stub({}).status, undefined);
+  const handlers: AnswerPeer[] = [];
+  const serveCalls = (it: AnswerPeer) => void handlers.push(it);
+  const calls = new LeaderCalls(stub({}).status, { ask: () => Effect.never, serveCalls });
   const taken: unknown[] = [];
   calls.define("note", (it) => Effect.sync(() => taken.push(it)));
   for (const peer of ["n9", "n1"])
-    await Effect.runPromise(calls.answer(peer, { "quorate.call": "note", argument: peer }));
+    await Effect.runPromise(handlers[0]!(peer, { "quorate.call": "note", argument: peer }));
   expect(taken).toEqual(["n1"]);
 });
 

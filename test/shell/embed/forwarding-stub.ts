@@ -1,16 +1,16 @@
 import * as Effect from "effect/Effect";
 import { type InnerServer, submitOf } from "../../../shell/interfaces/internals.ts";
+import type { PeerRequests } from "../../../shell/interfaces/link.ts";
 import { AttemptSender } from "../../../shell/runtime/attempt-sender.ts";
 import { type AttemptParts, AttemptTaker } from "../../../shell/runtime/attempt-taker.ts";
 import { CallQueue } from "../../../shell/runtime/call-queue.ts";
 import { forwardingProposals } from "../../../shell/runtime/forwarded-proposals.ts";
 import { LeaderCalls } from "../../../shell/runtime/forwarding.ts";
-import type { PeerRequests } from "../../../shell/transport/requests.ts";
 
 /** Gives a stub of a server the option `forwardProposals`. */
 export function forwarding<S, R>(
   server: InnerServer<S, R>,
-  peers: PeerRequests["Service"],
+  peers: Pick<PeerRequests, "ask" | "serveCalls">,
   { handoverMs = 0, maxMessageBytes = Infinity } = {},
 ): InnerServer<S, R> {
   const parts: AttemptParts<R> = {
@@ -20,7 +20,7 @@ export function forwarding<S, R>(
     run: Effect.runFork,
     fork: Effect.runFork,
     forwardProposals: true,
-    maxMessageBytes: () => maxMessageBytes,
+    maxMessageBytes,
   };
   const queue = new CallQueue({ queued: 0, isFull: false }, parts.route, 500);
   const taker = new AttemptTaker(parts);

@@ -12,12 +12,10 @@ import {
   LocalNetwork,
   makeServer,
   memoryStorage,
-  type Receiver,
   type StartOptions,
   Storage,
   sqliteMachine,
   startServer,
-  Transport,
 } from "../../../shell/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 
@@ -42,6 +40,10 @@ class Boundary {
   readonly #network = new LocalNetwork();
   readonly #inside = new Set<object>();
   readonly #outside = new Map<string, Set<object>>();
+
+  constructor() {
+    this.#network.route = this.#spy("route", () => 0);
+  }
 
   get ways(): string[] {
     return [...this.#outside.keys()];
@@ -73,11 +75,8 @@ class Boundary {
       kernel: { maxInFlight: 2 },
       logger: { info: log, warn: log, error: log },
       onLeader: this.#spy("onLeader", () => {}),
-      storage: this.#storage(memoryStorage(this.note("bootstrap", bootstrap))),
-      transport: Layer.effect(
-        Transport,
-        Effect.map(Effect.service(Transport), (it) => this.#transport(it)),
-      ).pipe(Layer.provide(this.#network.transport(id))),
+      storage: memoryStorage(this.note("bootstrap", bootstrap)),
+      transport: this.#network.transport(id),
       journal: Layer.succeed(Journal, {
         started: (config, _, state) => void collect([config, state], this.#inside),
         stepped: (_, state) => void collect(state, this.#inside),
@@ -85,32 +84,9 @@ class Boundary {
       }),
     } satisfies StartOptions<number, number>);
   }
-
-  #storage(storage: Storage["Service"]): Storage["Service"] {
-    return {
-      load: Effect.map(storage.load, (it) => this.note("load", it)),
-      write: this.#spy("write", storage.write),
-      saveSnapshot: this.#spy("saveSnapshot", storage.saveSnapshot),
-      readSnapshot: this.#spy("readSnapshot", storage.readSnapshot),
-    };
-  }
-
-  #transport(transport: Transport["Service"]): Transport["Service"] {
-    const watched = (receiver: Receiver): Receiver => ({
-      ...receiver,
-      receive: this.#spy("receive", receiver.receive),
-      receiveSnapshot: this.#spy("receiveSnapshot", receiver.receiveSnapshot),
-    });
-    return {
-      ...transport,
-      start: (receiver) => transport.start(watched(receiver)),
-      send: this.#spy("send", transport.send),
-      sendSnapshot: this.#spy("sendSnapshot", transport.sendSnapshot),
-    };
-  }
 }
 
-describe.concurrent("no object of the kernel's state reaches a program, its storage or its transport", () => {
+describe.concurrent("no object of the kernel's state reaches a program", () => {
   it.each(["in memory", "stored"])("with promises, and a machine that is %s", async (kind) => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
     const start = (options: StartOptions<number, number>) => {
@@ -138,7 +114,7 @@ describe.concurrent("no object of the kernel's state reaches a program, its stor
     await using restarted = await start(options);
     boundary.note("status", [a.status(), restarted.status()]);
 
-    expect(boundary.ways).toEqual(expect.arrayContaining(["receiveSnapshot", "logger"]));
+    expect(boundary.ways).toEqual(expect.arrayContaining(["route", "logger"]));
     expect(boundary.leaks).toEqual([]);
   });
 

@@ -1,11 +1,11 @@
-/** A write to our own storage has no fiber, whose interruption would wait for it. */
+/** A write to the log has no fiber, whose interruption would wait for it. */
+import { setImmediate } from "node:timers/promises";
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Scope from "effect/Scope";
 import { expect, it } from "vitest";
 import type { Driver } from "../../../shell/driver/driver.ts";
-import { nextTurn } from "../../../shell/interfaces/abortable.ts";
 import { StorageError } from "../../../shell/interfaces/services.ts";
 import { makeRuntime } from "../../../shell/runtime/runtime.ts";
 
@@ -30,7 +30,7 @@ it.each(["succeeded", "failed"])("a server ends only when its last write has %s"
   const { scope, write } = writing();
   const order: string[] = [];
   const closed = Effect.runPromise(Scope.close(scope, Exit.void)).then(() => order.push("closed"));
-  await Effect.runPromise(nextTurn);
+  await setImmediate();
   order.push("written");
   if (end === "succeeded") write.resolve();
   else write.reject(new StorageError({ message: "no room" }));

@@ -2,12 +2,13 @@
 
 import { expect, it } from "vitest";
 import type { KernelConfig } from "../../../kernel/index.ts";
-import { memoryStorage, startServer, tcpTransport } from "../../../shell/index.ts";
+import { sqliteStorage, startServer, tcpTransport } from "../../../shell/index.ts";
 import type { TransportLimits } from "../../../shell/transport/options.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { freePort } from "../../compatibility/checkout.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
-import { plain } from "../transport/network.ts";
+import { CLUSTER, plain } from "../transport/network.ts";
 import { owned } from "./servers.ts";
 
 const FRAME = 1 << 17;
@@ -34,7 +35,12 @@ async function pair(first: Settings, second: Settings = first) {
       await startServer({
         ...{ id, stateMachine: lengths, forwardProposals: true, ...rest },
         peers: new Map(Object.entries(ports).map(([it, port]) => [it, `127.0.0.1:${port}`])),
-        storage: memoryStorage({ voters: ["n1"], outgoingVoters: [], learners: [] }),
+        storage: sqliteStorage({
+          directory: newFolder(),
+          cluster: CLUSTER,
+          server: id,
+          founding: { voters: id === "n1" ? [id] : [], outgoingVoters: [], learners: [] },
+        }),
         transport: tcpTransport(
           plain(id, { listen: { host: "127.0.0.1", port: ports[id] }, limits }),
         ),
@@ -55,6 +61,21 @@ async function pair(first: Settings, second: Settings = first) {
 it("the default limits fit each other", async () => {
   const { said } = await pair({});
   expect(said.filter((it) => it.includes("lowers"))).toEqual([]);
+});
+
+it("limits that leave no room for a record are refused, and the least that are taken suffice", async () => {
+  await expect(pair({ limits: { maxFrameBytes: 2047 } })).rejects.toThrow("at least 2048 bytes");
+  const apply: typeof lengths.apply = (total, command, index) =>
+    command === "bad" ? expect.fail("\0".repeat(5000)) : lengths.apply(total, command, index);
+  const { leader, join } = await pair({
+    limits: { maxFrameBytes: 2048 },
+    stateMachine: { ...lengths, apply },
+  });
+  const learner = await join();
+  await learner.ready();
+  await expect(leader.propose("bad")).rejects.toMatchObject({ _tag: "MachineFailed" });
+  await learner.session().propose("good");
+  expect(await learner.read()).toBe(4);
 });
 
 it.each([{ maxFrameBytes: FRAME }, { maxQueuedBytes: FRAME }])(

@@ -1,4 +1,5 @@
 /** Messages and snapshots between servers of one process. */
+
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
@@ -6,7 +7,11 @@ import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import { describe, expect, test } from "vitest";
 import type { Message } from "../../../kernel/index.ts";
+import { LocalAdmission } from "../../../shell/identity/local-admission.ts";
 import { LocalNetwork, Transport, TransportError } from "../../../shell/index.ts";
+import { Handle } from "../../../shell/interfaces/handles.ts";
+import { sourceOfBytes } from "../../../shell/interfaces/snapshot-source.ts";
+import { memoryRegistry } from "../../../shell/storage/memory.ts";
 
 const failureOf = (promise: Promise<unknown>): Promise<unknown> =>
   promise.then(
@@ -31,9 +36,13 @@ describe("LocalNetwork", () => {
     let refusal: TransportError | null = null;
     const scope = Scope.makeUnsafe();
     const context = await Effect.runPromise(Layer.buildWithScope(network.transport(id), scope));
-    const transport = Context.get(context, Transport);
+    const transport = Handle.sourceOf(Context.get(context, Transport))!.link;
     transport.setPeers(new Map(["n1", "n2"].map((peer) => [peer, ""])));
+    const peerRegistry = memoryRegistry(id);
     const receiver = {
+      ...{ peerRegistry, log() {}, hint() {}, reported() {}, receiveSnapshotStream: null },
+      admission: new LocalAdmission(id, peerRegistry, () => {}),
+      timeouts: { own: 1000, least: 0 },
       receive: (arrival: unknown): boolean => arrived.push(arrival) > 0,
       receiveSnapshot: (_: unknown, data: Uint8Array) =>
         Effect.suspend(() => {
@@ -99,9 +108,11 @@ describe("LocalNetwork", () => {
   test("brings a snapshot to who is reached, and says whom it does not reach", async () => {
     const { network, n1, n2 } = await pair();
     const install = { ...message, kind: "install-snapshot-request" } as never;
-    const bytes = new Uint8Array([1, 2]);
+    const bytes = Buffer.of(1, 2);
     const bring = (to: string) =>
-      Effect.runPromise(n1.transport.sendSnapshot({ ...(install as Message), to } as never, bytes));
+      Effect.runPromise(
+        n1.transport.sendSnapshot({ ...(install as Message), to } as never, sourceOfBytes(bytes)),
+      );
     await bring("n2");
     expect(n2.snapshots).toEqual([bytes]);
     const fault = (to: string) =>

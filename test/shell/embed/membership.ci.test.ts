@@ -1,6 +1,5 @@
 /** The membership calls, on servers that speak TCP and are never told a later address. */
-import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
+
 import { describe, expect, it, vi } from "vitest";
 import {
   backupServer,
@@ -10,11 +9,11 @@ import {
   OutcomeUnknown,
   restoreDirectory,
   startServer,
-  Transport,
 } from "../../../shell/index.ts";
 import { readIdentityFile } from "../../../shell/storage/peer-registry.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
+import { scriptedTransport } from "../parts.ts";
 import { owned, sum } from "./servers.ts";
 
 type Server = EmbeddedServer<number, number>;
@@ -253,12 +252,7 @@ describe("a membership call", () => {
 
 it("`setPeers` keeps the members that it leaves out, and takes an object", async () => {
   const given: ReadonlyMap<string, string>[] = [];
-  const transport = Layer.succeed(Transport, {
-    start: () => Effect.void,
-    send: () => {},
-    sendSnapshot: () => Effect.void,
-    setPeers: (it) => void given.push(it),
-  });
+  const { transport } = scriptedTransport("n1", { setPeers: (it) => void given.push(it) });
   const storage = memoryStorage({ voters: ["n1", "n2"], outgoingVoters: [], learners: [] });
   const peers = new Map(Object.entries({ n2: "b", stranger: "s" }));
   const server = await startServer({ id: "n1", stateMachine: sum, peers, storage, transport });

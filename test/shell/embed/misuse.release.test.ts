@@ -2,7 +2,6 @@
 
 import { constants } from "node:buffer";
 import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
 import * as Schema from "effect/Schema";
 import { afterEach, describe, expect, test } from "vitest";
 import type { Configuration, Message } from "../../../kernel/index.ts";
@@ -10,18 +9,19 @@ import {
   LocalNetwork,
   MachineFailed,
   memoryStorage,
-  type Receiver,
   Refused,
+  type StartOptions,
   Stopped,
   sqliteStorage,
   startServer,
-  Transport,
   tcpTransport,
 } from "../../../shell/index.ts";
+import type { Receiver } from "../../../shell/interfaces/link.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
+import { asLocal, storeOf, withLink, withStore } from "../parts.ts";
 
 const get = (): never => {
   throw new Error("no message");
@@ -78,7 +78,11 @@ const failureOf = (promise: Promise<unknown>): Promise<unknown> =>
     (error: unknown) => error,
   );
 
-async function single(stateMachine = counter, more: object = {}, storage = memoryStorage(alone)) {
+async function single(
+  stateMachine = counter,
+  more: object = {},
+  storage: StartOptions<never, never>["storage"] = memoryStorage(alone),
+) {
   const transport = new LocalNetwork().transport("n1");
   const options = { id: "n1", peers: new Map(), stateMachine, storage, transport, ...more };
   const server = await startServer(options);
@@ -128,9 +132,7 @@ describe("a caller", () => {
     const logger = { info: () => Promise.reject(new Error("later")), warn: error, error };
     const server = await single(counter, { onApplied, logger });
     expect(await server.propose("a")).toBe(1);
-    // A server in memory also says which protections it lacks.
-    const [first] = warnings.filter((it) => !it.includes("runs without the protection"));
-    expect(first).toBe("n1 called onApplied, which threw: no room");
+    expect(warnings[0]).toBe("n1 called onApplied, which threw: no room");
     const later = await single(counter, { onApplied: async () => onApplied() });
     expect(await later.propose("a")).toBe(1);
   });
@@ -154,7 +156,7 @@ describe("a machine", () => {
     expect(await server.propose("a")).toBe(1);
     const failure = await failureOf(server.propose(command));
     expect(failure).toBeInstanceOf(MachineFailed);
-    const { entries } = await Effect.runPromise(storage.load);
+    const { entries } = storeOf(storage).load();
     const { index } = entries.find(({ payload }) => Object(payload).command === command)!;
     const expected = message.replace("entry N", `entry ${index}`);
     expect(failure).toMatchObject({ message: expect.stringContaining(expected) });
@@ -249,14 +251,13 @@ describe("names", () => {
     const storage = (server: string) =>
       sqliteStorage({ directory: newFolder(), cluster: "a", server, founding: alone });
     const base = { id: "n1", peers: new Map(), stateMachine: counter };
-    const local = new LocalNetwork().transport("n1");
-    expect(
-      await failureOf(startServer({ ...base, storage: storage("n2"), transport: local })),
-    ).toEqual(new RangeError("storage: it is of server n2, not of n1"));
     const transport = tcpTransport({
       ...{ id: "n1", cluster: "b", tls: null, insecure: "loopback" },
       listen: { host: "127.0.0.1", port: 0 },
     });
+    expect(await failureOf(startServer({ ...base, storage: storage("n2"), transport }))).toEqual(
+      new RangeError("storage: it is of server n2, not of n1"),
+    );
     expect(await failureOf(startServer({ ...base, storage: storage("n1"), transport }))).toEqual(
       new RangeError("transport: it is of cluster b, but the storage of a"),
     );
@@ -311,14 +312,14 @@ test("a leader whose writes hang lets another lead, and participates when they e
   const note = (_: string, { event }: { event: string }): void => void told.push(event);
   const servers = await Promise.all(
     three.map((id) => {
-      const inner = memoryStorage(bootstrap);
-      const write: typeof inner.write = (it) =>
-        Effect.andThen(
-          Effect.promise(async () => hung.get(id)),
-          inner.write(it),
-        );
+      const storage = withStore(memoryStorage(bootstrap), (real) => ({
+        async write(write) {
+          await hung.get(id);
+          return real.write(write);
+        },
+      }));
       return startServer({
-        ...{ id, stateMachine: counter, storage: { ...inner, write } },
+        ...{ id, stateMachine: counter, storage },
         peers: new Map(three.map((it) => [it, "here"])),
         transport: network.transport(id),
         logger: { info: () => {}, warn: note, error: note },
@@ -347,21 +348,19 @@ test("a server whose leader contradicts committed entries keeps them, and says s
   const place = newFolder();
   let receiver: Receiver | null = null;
   const sent: Message[] = [];
-  const transport = Layer.succeed(Transport, {
+  const transport = withLink(new LocalNetwork().transport("n1"), () => ({
     start: (it) =>
       Effect.sync(() => {
         receiver = it;
       }),
     send: (message) => void sent.push(message),
-    sendSnapshot: () => Effect.void,
-    setPeers: () => {},
-  });
+  }));
   const bootstrap = { ...alone, voters: three };
   const options = { directory: place, cluster: "c", server: "n1", founding: bootstrap };
   const start = () =>
     startServer({
       ...{ id: "n1", peers: new Map(), stateMachine: counter, transport },
-      storage: sqliteStorage(options),
+      storage: asLocal(sqliteStorage(options)),
       timing: { electionTimeout: 1e6 },
     });
   const server = await start();
@@ -406,9 +405,11 @@ test("a server keeps the log where a snapshot would be longer than any server co
   const drain = (chunks: Iterable<Uint8Array>): void => {
     for (const _ of chunks);
   };
-  const saveSnapshot: typeof storage.saveSnapshot = (snapshot, chunks) =>
-    isLong ? Effect.sync(() => drain(chunks)) : storage.saveSnapshot(snapshot, chunks);
-  const server = await single(stateMachine, {}, { ...storage, saveSnapshot });
+  const draining = withStore(storage, (real) => ({
+    saveSnapshot: async (snapshot, chunks, signal) =>
+      isLong ? drain(chunks) : real.saveSnapshot(snapshot, chunks, signal),
+  }));
+  const server = await single(stateMachine, {}, draining);
   await server.propose("a");
   const refused = await failureOf(server.takeSnapshot());
   expect(refused).toMatchObject({ _tag: "Refused", reason: "too-large" });

@@ -1,14 +1,16 @@
 /** Programs that propose faster than their cluster commits. */
+
 import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
-import * as Layer from "effect/Layer";
 import * as TestClock from "effect/testing/TestClock";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { memoryStorage, type Receiver, startServer, Transport } from "../../../shell/index.ts";
+import { memoryStorage, startServer } from "../../../shell/index.ts";
+import type { PeerRequests } from "../../../shell/interfaces/link.ts";
 import { askLeader } from "../../../shell/runtime/forwarding.ts";
-import { type PeerRequests, QueueFull } from "../../../shell/transport/requests.ts";
+import { QueueFull } from "../../../shell/transport/requests.ts";
 import { stub } from "../../service/api/host.ts";
+import { scriptedTransport } from "../parts.ts";
 import { cluster } from "../replica/cluster.ts";
 import { commandsIn, forwarding } from "./forwarding-stub.ts";
 import { owned, sum } from "./servers.ts";
@@ -40,17 +42,11 @@ it("proposals that wait behind a record are bounded as the uncommitted ones are"
 });
 
 it("requests and hints take none of the room for the messages of peers", async () => {
-  const receiver = Promise.withResolvers<Receiver>();
-  const transport = Layer.succeed(Transport, {
-    start: (given) => Effect.sync(() => receiver.resolve(given)),
-    sendSnapshot: () => Effect.void,
-    send() {},
-    setPeers() {},
-  });
+  const { transport, receiver } = scriptedTransport("n1");
   const storage = memoryStorage({ voters: ["n1", "n2"], outgoingVoters: [], learners: [] });
   const options = { id: "n1", stateMachine: sum, peers: new Map(), storage, transport };
   const server = owned(await startServer({ ...options, maxArrivals: 2 }));
-  const { receive, hint } = await receiver.promise;
+  const { receive, hint } = await receiver;
   const message = {
     kind: "request-vote-response",
     from: "n2",
@@ -60,7 +56,7 @@ it("requests and hints take none of the room for the messages of peers", async (
   } as const;
   for (let turn = 0; turn < 2; turn++) {
     const requests = Promise.allSettled(["1", "2", "3"].map((it) => server.propose(it)));
-    hint!("n2", false);
+    hint("n2", false);
     expect([1, 2, 3].map(() => receive({ kind: "message", message }))).toEqual([true, true, false]);
     await requests;
   }
@@ -68,8 +64,8 @@ it("requests and hints take none of the room for the messages of peers", async (
 
 const following = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2" }));
 
-function follower(ask: PeerRequests["Service"]["ask"]) {
-  return forwarding(stub({ status: following }), { ask, serve() {} });
+function follower(ask: PeerRequests["ask"]) {
+  return forwarding(stub({ status: following }), { ask, serveCalls() {} });
 }
 
 it.each([
@@ -108,7 +104,7 @@ it("forwarded requests share one poll, which outlives the first and ends with th
     polls++;
     return { ...it, leaderId };
   });
-  const frozen = { ask: () => Effect.never, serve() {} };
+  const frozen = { ask: () => Effect.never };
   const ask = Effect.forkChild(Effect.flip(askLeader(route, frozen, "n2", {})));
   const program = Effect.gen(function* () {
     const leaving = [yield* ask, yield* ask];

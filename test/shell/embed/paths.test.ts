@@ -1,10 +1,12 @@
 /** A path keeps its meaning when the working directory changes, or a link in it. */
+
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { generalOptions } from "../../../shell/embed/options.ts";
 import * as shell from "../../../shell/index.ts";
+import { Handle } from "../../../shell/interfaces/handles.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { FAST } from "../storage/directories.ts";
 import { owned, sum } from "./servers.ts";
@@ -88,14 +90,18 @@ it.each(Object.entries(DETOURS))(
 
 it("after a chdir, a storage measures its own files, and misses only those that are gone", () => {
   const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
-  const open = shell.openStorage({ directory: "data", cluster: "shop", server: "n1", founding });
+  const layer = shell.sqliteStorage({ directory: "data", cluster: "shop", server: "n1", founding });
+  const open = Effect.provide(
+    shell.Storage.use((it) => Handle.sourceOf(it)!.open),
+    layer,
+  );
   const use = Effect.map(open, (storage) => {
     process.chdir(at("b"));
-    expect(storage.lostFile?.()).toBeNull();
-    expect(storage.diskUsage?.()?.log).toBeGreaterThan(0);
-    expect(storage.snapshotStreams?.folder).toBe(at("a/data/snapshots"));
+    expect(storage.lostFile()).toBeNull();
+    expect(storage.diskUsage()?.log).toBeGreaterThan(0);
+    expect(storage.snapshotsFolder).toBe(at("a/data/snapshots"));
     rmSync(at("a/data"), { recursive: true });
-    expect(storage.lostFile?.()).toBe(at("a/data/log.sqlite"));
+    expect(storage.lostFile()).toBe(at("a/data/log.sqlite"));
   });
   return Effect.runPromise(Effect.scoped(use));
 });

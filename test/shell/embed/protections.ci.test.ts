@@ -1,12 +1,11 @@
 /**
- * The matrix of set-ups against protections. Each protection is tried, and must hold exactly if
- * `status()` does not list it as off. `QUORATE_REWRITE=1` renews the tables of the manual.
+ * Every set-up has every protection, also while a member is down. Each protection is tried.
+ * `QUORATE_REWRITE=1` renews the table of the manual.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import * as Effect from "effect/Effect";
-import { afterAll, describe, expect, it, vi } from "vitest";
+import { expect, it, vi } from "vitest";
 import { RISKS } from "../../../shell/driver/protections.ts";
 import * as shell from "../../../shell/index.ts";
 import { openSession, sessionCommand } from "../../../state-machine/index.ts";
@@ -14,15 +13,7 @@ import { ROOT } from "../../tools/all-pages.ts";
 import { inFolder, newFolder } from "../../tools/folders.ts";
 import { withTable } from "../../tools/pages.ts";
 import { readyCluster, sum } from "./servers.ts";
-import {
-  IDS,
-  openOwnStorage,
-  PAGE,
-  type Parts,
-  type Server,
-  type Site,
-  siteOf,
-} from "./set-ups.ts";
+import { IDS, PAGE, type Parts, type Server, type Site, siteOf } from "./set-ups.ts";
 
 const SCHEMA = "CREATE TABLE notes (text TEXT)";
 const until = (isTrue: () => unknown) => vi.waitUntil(isTrue, { timeout: 600_000, interval: 10 });
@@ -55,7 +46,7 @@ const machineOf = (id: string, folder: string) =>
 
 const offOn = (server: Server) => server.status().protectionsOff?.map((it) => it.protection) ?? [];
 
-/** Tries the protections that concern commands, and says of each whether it holds. */
+/** Tries the protections that concern commands, and expects each to hold. */
 async function probe(leader: Server, follower: Server) {
   const { client } = (await leader.propose(openSession)) as { client: number };
   let sequence = 0;
@@ -69,19 +60,13 @@ async function probe(leader: Server, follower: Server) {
 
   await send("mend");
   expect(await send(`throws-on ${leader.id}`)).toBe("failed");
-  const holds = {
-    "recorded-failures": (await notes()).length === 0,
-    "strict-sql": (await send("clock")) === "failed",
-    "any-response": (await send("date")) !== "failed",
-    "stack-margin": ((await send("note")) as { response: boolean }).response,
-    "state-comparison": false,
-  };
+  expect(await notes(), "a failure is recorded").toEqual([]);
+  expect(await send("clock"), "SQL is strict").toBe("failed");
+  expect(await send("date"), "a session takes any response").not.toBe("failed");
+  expect(await send("note"), "the stack has a margin").toMatchObject({ response: true });
   await send("differs");
-  const isAlarmed = () => leader.status().alarms?.some((it) => it.includes("states-differ"));
-  if (!offOn(leader).includes("state-comparison")) await until(isAlarmed);
-  holds["state-comparison"] = isAlarmed() === true || leader.counters()["digests"] !== undefined;
+  await until(() => leader.status().alarms?.some((it) => it.includes("states-differ")));
   await send("mend");
-  return holds;
 }
 
 /** Restarts the servers `ids`, and returns the protections that are off on them. */
@@ -90,13 +75,9 @@ async function measure(site: Site, ids: readonly string[]) {
   site.logged.length = 0;
   const leader = await site.restart(ids);
   const servers = [...site.running.values()];
-  const holds = await probe(leader, servers.find((it) => it !== leader)!);
+  await probe(leader, servers.find((it) => it !== leader)!);
   const off = offOn(leader);
-  for (const [protection, isOn] of Object.entries(holds))
-    expect(isOn, `${protection}, on ${ids}`).toBe(!off.includes(protection as shell.Protection));
-  if (ids.length === IDS.length && !off.includes("machine-version"))
-    await until(() => leader.status().machineVersion === 1);
-  if (off.includes("machine-version")) expect(leader.status().machineVersion).toBeUndefined();
+  if (ids.length === IDS.length) await until(() => leader.status().machineVersion === 1);
   for (const server of servers) {
     const warnings = () =>
       site.logged.filter((it) => it.server === server.id && it.event === "protection-off");
@@ -135,85 +116,47 @@ async function importPlainDatabase(file: string, folder: string) {
   await shell.importSqlite(file, { from });
 }
 
-const SET_UPS: Record<string, Parts & { backUp?: typeof backUpOneServer }> = {
-  "`dataDir` and `members`, or `sqliteStorage` and `tcpTransport`": {},
-  "the same, restored from a backup": { backUp: backUpOneServer },
-  "the same, begun by `importSqlite`": { backUp: importPlainDatabase },
-  "a `peerRegistry` without `identity`": { storage: "without identity" },
-  "your own `Storage`": { storage: "own" },
-  "your own `Transport`": { transport: "own" },
-  "your own `Storage` and `Transport`": { storage: "own", transport: "own" },
-  "your own `Transport`, without `report`": { transport: "without report" },
-};
-
-describe("the matrix of set-ups", () => {
-  const rows = new Map<string, string>();
-
-  it.concurrent.each(Object.entries(SET_UPS))("%s", (name, parts) =>
-    inFolder(async (root) => {
-      await using site = await siteOf(root, parts, machineOf);
-      const found: string[][] = [];
-      if (parts.backUp) {
-        const file = join(root, "backup");
-        await parts.backUp(file, root);
-        for (const id of IDS) {
-          const [dataDir, machine] = [join(root, id, "log"), machineOf(id, join(root, id))];
-          const { members } = site;
-          await shell.restoreDirectory(file, { id, cluster: "c", members, dataDir, machine });
-        }
-        found.push(await measure(site, ["n1", "n2"]));
+it.concurrent.each([
+  ["a new cluster", null],
+  ["a cluster that is restored from a backup", backUpOneServer],
+  ["a cluster that is begun by `importSqlite`", importPlainDatabase],
+])("%s has every protection", (_, backUp) =>
+  inFolder(async (root) => {
+    await using site = await siteOf(root, {}, machineOf);
+    if (backUp) {
+      const file = join(root, "backup");
+      await backUp(file, root);
+      for (const id of IDS) {
+        const [dataDir, machine] = [join(root, id, "log"), machineOf(id, join(root, id))];
+        const { members } = site;
+        await shell.restoreDirectory(file, { id, cluster: "c", members, dataDir, machine });
       }
-      const off = await measure(site, IDS);
-      found.push(await measure(site, ["n1", "n2"]));
-      for (const withAMemberDown of found) expect(withAMemberDown).toEqual(off);
-      expect(await keepsOutAnEmptyDisk(site)).toBe(!off.includes("identity"));
-      if (parts.backUp || Object.keys(parts).length === 0) expect(off).toEqual([]);
-      rows.set(name, off.map((it) => `\`${it}\``).join(", ") || "none");
-    }),
-  );
+      expect(await measure(site, ["n1", "n2"])).toEqual([]);
+    }
+    expect(await measure(site, IDS)).toEqual([]);
+    expect(await measure(site, ["n1", "n2"])).toEqual([]);
+    expect(await keepsOutAnEmptyDisk(site)).toBe(true);
+  }),
+);
 
-  afterAll(() => {
-    const names = Object.keys(SET_UPS);
-    if (rows.size < names.length) return;
-    const path = join(ROOT, PAGE);
-    const setUps = names.map((name) => [name, rows.get(name)!]);
-    const risks = Object.entries(RISKS).map(([name, risk]) => [`\`${name}\``, risk]);
-    let page = readFileSync(path, "utf8");
-    page = withTable(page, ["Set-up", "Protections that are off"], setUps);
-    page = withTable(page, ["Protection", "Without it"], risks);
-    if (process.env["QUORATE_REWRITE"]) writeFileSync(path, page);
-    expect(readFileSync(path, "utf8")).toBe(page);
-  });
+it("the manual lists the protections that can be off", () => {
+  const path = join(ROOT, PAGE);
+  const risks = Object.entries(RISKS).map(([name, risk]) => [`\`${name}\``, risk]);
+  const page = withTable(readFileSync(path, "utf8"), ["Protection", "Without it"], risks);
+  if (process.env["QUORATE_REWRITE"]) writeFileSync(path, page);
+  expect(readFileSync(path, "utf8")).toBe(page);
 });
 
 it("a cluster that has no id yet keeps its rules while a member is down", async () => {
-  const parts: Parts = { transport: "own" };
+  const parts: Parts = { isWithoutId: true };
   await using site = await siteOf(newFolder(), parts, machineOf);
   await site.restart(IDS);
-  parts.transport = "tcp";
+  parts.isWithoutId = false;
   expect(await measure(site, ["n1", "n2"])).toEqual(["identity"]);
   await site.start("n3");
   await until(() => [...site.running.values()].every((it) => offOn(it).length === 0));
   const ids = new Set([...site.running.values()].map((it) => it.status().clusterId));
   expect([...ids]).toEqual([expect.stringMatching(/^.{8,}$/)]);
-});
-
-it("a member of an unsupported release gets no entries, until it is upgraded", async () => {
-  const parts: Parts = { transport: "own", olderMember: "n3" };
-  await using site = await siteOf(newFolder(), parts, () => sum);
-  const leader = await site.restart(["n1", "n2"]);
-  const old = await site.start("n3");
-  await until(() => leader.status().alarms !== undefined);
-  expect(leader.status().alarms).toEqual([expect.stringMatching(/ignores n3.*wrong-release/)]);
-  await leader.propose("1");
-  await site.running.get("n2")!.read();
-  expect(old.status().lastIndex).toBeLessThan(leader.status().lastIndex);
-
-  await site.crash(["n3"]);
-  delete parts.olderMember;
-  const upgraded = await site.start("n3");
-  await upgraded.ready();
-  expect([await upgraded.read(), leader.status().alarms]).toEqual([1, undefined]);
 });
 
 it("a server that no other member can be compared with says so", async () => {
@@ -224,18 +167,6 @@ it("a server that no other member can be compared with says so", async () => {
   await site.start("n2", ["n1", "n2"]);
   await until(() => offOn(odd).length > 0);
   expect(offOn(odd)).toEqual(["state-comparison"]);
-});
-
-it("servers with a peerRegistry without identity have sessions, and add a member", async () => {
-  await using site = await siteOf(newFolder(), { storage: "without identity" }, () => sum);
-  const founder = await site.start("n1", ["n1"]);
-  expect(await founder.session().propose("1")).toBe(1);
-  for (const id of ["n2", "n3"]) {
-    const joiner = await site.start(id, []);
-    await founder.addMember(id, site.members[id]!);
-    expect(await joiner.session().propose("0")).toBe(1);
-  }
-  expect(await (await site.restart(["n1", "n2"])).session().propose("1")).toBe(2);
 });
 
 it("the default set-up is silent while it is founded, and while a server joins", async () => {
@@ -253,24 +184,11 @@ it("the servers of a LocalCluster list no protection as off", async () => {
 });
 
 it.each([
-  [{ digest: String }, "state-comparison", "`digest` has no effect, because the transport has no"],
   [{ digest: false }, "state-comparison", "`digest` is false"],
   [{ checkSnapshots: false }, "snapshot-check", "`checkSnapshots` is false"],
 ] as const)("the option %o is named as a cause", async (options, protection, cause) => {
-  await using site = await siteOf(newFolder(), { transport: "without report", options }, () => sum);
+  await using site = await siteOf(newFolder(), { options }, () => sum);
   const server = await site.start("n1", ["n1"]);
   const expected = { protection, cause: expect.stringContaining(cause) };
   expect(server.status().protectionsOff).toContainEqual(expect.objectContaining(expected));
-});
-
-describe("the manual's own storage", () => {
-  const load = (...given: Parameters<typeof openOwnStorage>) =>
-    Effect.runPromise(Effect.scoped(Effect.flatMap(openOwnStorage(...given), (it) => it.load)));
-
-  it("starts empty only when it is told that this is the first start", async () => {
-    const file = join(newFolder(), "raft.db");
-    for (const _ of "ab") await expect(load(file)).rejects.toThrow("is empty");
-    const first = await load(file, shell.conformanceConfiguration);
-    expect(await load(file)).toEqual(first);
-  });
 });

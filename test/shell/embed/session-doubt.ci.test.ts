@@ -2,23 +2,17 @@
  * A session must carry out what `retry-rule.ts` decides, and so keep its doubt. In each test here a
  * command has run at the leader, and the caller's server has not heard of that entry.
  */
-import * as Context from "effect/Context";
+
 import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
 import { expect, it } from "vitest";
-import {
-  LocalNetwork,
-  memoryStorage,
-  OutcomeUnknown,
-  PeerRequests,
-  startServer,
-  Transport,
-} from "../../../shell/index.ts";
+import { LocalNetwork, memoryStorage, OutcomeUnknown, startServer } from "../../../shell/index.ts";
+import type { PeerRequests } from "../../../shell/interfaces/link.ts";
 import { MAX_SESSIONS } from "../../../shell/outcomes/sessions.ts";
 import { until } from "../../tools/until.ts";
+import { withLink } from "../parts.ts";
 import { owned } from "./servers.ts";
 
-type Asked = ReturnType<PeerRequests["Service"]["ask"]>;
+type Asked = ReturnType<PeerRequests["ask"]>;
 
 const IDS = ["n1", "n2", "n3"];
 const lost = Effect.fail(new OutcomeUnknown({ message: "the answer was lost" }));
@@ -45,21 +39,15 @@ async function cluster() {
   const storages = new Map(IDS.map((id) => [id, memoryStorage(voters)]));
   const hears = ({ to }: { to: string }) => !hooks.isDeaf || to !== hooks.follower;
   const transport = (id: string) =>
-    Layer.effectContext(
-      Effect.map(Layer.build(network.transport(id)), (context) => {
-        const [own, peers] = [Context.get(context, Transport), Context.get(context, PeerRequests)];
-        const send: typeof own.send = (it) => (hears(it) ? own.send(it) : undefined);
-        const sendSnapshot: typeof own.sendSnapshot = (it, data) =>
-          Effect.andThen(
-            Effect.promise(() => until(() => hears(it))),
-            own.sendSnapshot(it, data),
-          );
-        const ask: typeof peers.ask = (to, it) =>
-          id === hooks.follower ? hooks.ask(peers.ask(to, it)) : peers.ask(to, it);
-        const changed = Context.make(Transport, { ...own, send, sendSnapshot });
-        return Context.add(changed, PeerRequests, { ...peers, ask });
-      }),
-    );
+    withLink(network.transport(id), (real) => ({
+      send: (it) => (hears(it) ? real.send(it) : undefined),
+      sendSnapshot: (it, source) =>
+        Effect.andThen(
+          Effect.promise(() => until(() => hears(it))),
+          real.sendSnapshot(it, source),
+        ),
+      ask: (to, it) => (id === hooks.follower ? hooks.ask(real.ask(to, it)) : real.ask(to, it)),
+    }));
   const start = async (id: string) =>
     owned(
       await startServer({

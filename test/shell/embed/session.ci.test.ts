@@ -1,9 +1,7 @@
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { queryObjects } from "node:v8";
-import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
 import * as Schema from "effect/Schema";
 import { expect, it, onTestFinished, vi } from "vitest";
 import {
@@ -14,20 +12,20 @@ import {
   memoryStorage,
   NotLeader,
   OutcomeUnknown,
-  PeerRequests,
   Refused,
   restoreDirectory,
   Stopped,
   sqliteMachine,
   startServer,
-  Transport,
 } from "../../../shell/index.ts";
+import type { PeerRequests } from "../../../shell/interfaces/link.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
+import { withLink } from "../parts.ts";
 import { owned, sum } from "./servers.ts";
 
-type Ask = PeerRequests["Service"]["ask"];
+type Ask = PeerRequests["ask"];
 type Asked = ReturnType<Ask>;
 
 const IDS = ["n1", "n2", "n3"];
@@ -40,13 +38,7 @@ async function cluster<R>(machine: () => StateMachine<number, R>) {
   const voters = { voters: IDS, outgoingVoters: [], learners: [] };
   const storages = new Map(IDS.map((id) => [id, memoryStorage(voters)]));
   const transport = (id: string) =>
-    Layer.effectContext(
-      Effect.map(Layer.build(network.transport(id)), (context) => {
-        const [own, peers] = [Context.get(context, Transport), Context.get(context, PeerRequests)];
-        const ask: Ask = (to, request) => hooks.ask(peers.ask(to, request));
-        return Context.add(Context.make(Transport, own), PeerRequests, { ...peers, ask });
-      }),
-    );
+    withLink(network.transport(id), (real) => ({ ask: (to, it) => hooks.ask(real.ask(to, it)) }));
   const start = async (id: string): Promise<EmbeddedServer<number, R>> =>
     owned(
       await startServer({

@@ -18,6 +18,7 @@ import {
   startServer,
 } from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
+import { withStore } from "../parts.ts";
 import { owned, readyCluster, sum } from "./servers.ts";
 
 const bootstrap = { voters: ["n1"], outgoingVoters: [], learners: [] };
@@ -101,8 +102,8 @@ it("`return` ends a subscriber that waits, and bad options throw", async () => {
 });
 
 it("a subscriber throws if the server stops by itself", async () => {
-  const write = () => Effect.fail(new StorageError({ message: "no disk" }));
-  const storage = { ...memoryStorage(bootstrap), write };
+  const write = () => Promise.reject(new StorageError({ message: "no disk" }));
+  const storage = withStore(memoryStorage(bootstrap), () => ({ write }));
   const transport = new LocalNetwork().transport("n1");
   const server = owned(await startServer({ ...alone, storage, transport }));
   await expect(allOf(server.subscribe())).rejects.toThrow(Stopped);

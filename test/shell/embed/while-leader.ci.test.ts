@@ -1,7 +1,6 @@
 /** `whileLeader` of an embedded server. */
 
 import { once } from "node:events";
-import * as Effect from "effect/Effect";
 import { expect, it, vi } from "vitest";
 import {
   type EmbeddedServer,
@@ -11,6 +10,7 @@ import {
   startServer,
 } from "../../../shell/index.ts";
 import { until } from "../../tools/until.ts";
+import { storeOf, withStore } from "../parts.ts";
 import { cluster as patientCluster } from "../replica/cluster.ts";
 import { owned, sum } from "./servers.ts";
 
@@ -20,15 +20,12 @@ async function alone(
 ) {
   const errors: string[] = [];
   const disk = { gate: Promise.resolve() };
-  const append: typeof storage.write = (...what) =>
-    Effect.andThen(
-      Effect.promise(() => disk.gate),
-      Effect.suspend(() => storage.write(...what)),
-    );
   const server = await startServer({
     ...{ id: "n1", stateMachine: sum, peers: new Map(), timing: { electionTimeout: 50 } },
     logger: { info() {}, warn() {}, error: (text) => void errors.push(text) },
-    storage: { ...storage, write: append },
+    storage: withStore(storage, (real) => ({
+      write: (it) => disk.gate.then(() => real.write(it)),
+    })),
     transport: new LocalNetwork().transport("n1"),
   });
   const hang = (): (() => void) => {
@@ -78,7 +75,7 @@ it("work does not run on a learner that leads", async () => {
     const own = id === "n1" ? entries : entries.slice(0, 1);
     const hard = { kind: "persist", currentTerm: 1, votedFor: null, snapshot: null } as const;
     const log = { replaceFrom: 1, entries: own, lastIndex: own.length, lastTerm: 1 };
-    await Effect.runPromise(storage.write({ ...hard, ...log }));
+    await storeOf(storage).write({ ...hard, ...log });
     const server = await startServer({
       ...{ id, storage, stateMachine: sum, transport: network.transport(id) },
       peers: new Map(ids.map((it) => [it, it])),

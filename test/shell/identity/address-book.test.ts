@@ -1,22 +1,22 @@
-import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { AddressBook } from "../../../shell/identity/address-book.ts";
+import { LocalAdmission } from "../../../shell/identity/local-admission.ts";
 import { recordCommand } from "../../../shell/identity/record.ts";
-import type { PeerRegistry } from "../../../shell/interfaces/services.ts";
+import { memoryRegistry } from "../../../shell/storage/memory.ts";
 
 it("a founder that was removed before the first replicated address is dialled no more", () => {
   let dialled: readonly string[] = [];
   const transport = {
-    start: () => Effect.void,
-    send: () => {},
-    sendSnapshot: () => Effect.void,
+    dialsAddresses: true,
     setPeers: (peers: ReadonlyMap<string, string>) => {
       dialled = [...peers.keys()];
     },
   };
   const peers = new Map(Object.entries({ n1: "a:1", n2: "b:1", n3: "c:1" }));
-  const registry = { removed: (): readonly string[] => ["n3"] } as PeerRegistry;
-  const book = new AddressBook({ id: "n1", peers }, transport, undefined, registry);
+  const registry = memoryRegistry("d1");
+  registry.remove(["n3"]);
+  const admission = new LocalAdmission("n1", registry, () => {});
+  const book = new AddressBook({ id: "n1", peers }, transport, admission, registry);
   const command = recordCommand({ id: "c", incarnations: {}, addresses: { n4: "c:1" } });
   book.applied({ index: 1, term: 1, payload: { kind: "command", command } });
   expect(dialled).toEqual(["n1", "n2", "n4"]);

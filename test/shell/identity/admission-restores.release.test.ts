@@ -11,7 +11,11 @@ import {
   type Protocol,
 } from "../../../model-checker/index.ts";
 import * as admission from "../../../shell/identity/admission.ts";
-import { type Admission, awaitsId, type Peer } from "../../../shell/identity/admission-state.ts";
+import {
+  type AdmissionState,
+  awaitsId,
+  type Peer,
+} from "../../../shell/identity/admission-state.ts";
 import type { Introduction, StoredIdentity } from "../../../shell/interfaces/identity.ts";
 import { sorted } from "./scenarios.ts";
 
@@ -19,7 +23,7 @@ const VOTERS = ["n1", "n2", "n3"];
 const SECOND_DISK = "no id takes part from a second disk";
 
 interface Server {
-  readonly self: Admission;
+  readonly self: AdmissionState;
   /** What a crash leaves of `self.stored`. */
   readonly durable: StoredIdentity;
   /** Whether each peer had a cluster id when it was last heard. Only a seeded bug keeps this. */
@@ -40,20 +44,20 @@ const RESTORED = {
   "one is restored, and loses its disk": ["n3"],
 };
 
-function withVoters(self: Admission): Admission {
+function withVoters(self: AdmissionState): AdmissionState {
   return { ...self, configuration: { ...noConfiguration, voters: VOTERS }, snapshotVoters: VOTERS };
 }
 
 function boot(id: string, directory: string, stored: StoredIdentity): Server {
   const data = { directory, run: directory, found: 1, writes: 1, earlier: [] };
   const joins = { bootstrapMembers: [], bootstrapHash: "", isAlone: false };
-  const self = admission.started({ id, data, stored, hasIdentity: true, ...joins });
+  const self = admission.started({ id, data, stored, ...joins });
   return { self: directory === "restored" ? withVoters(self) : self, durable: stored, hadId: {} };
 }
 
 const takesPart = ({ self }: Server) => self.blank === null && self.excluded === null;
 
-function recordOf({ id, data, stored }: Admission) {
+function recordOf({ id, data, stored }: AdmissionState) {
   const met = [...Object.entries(stored.peers), [id, data] as const];
   const incarnations = Object.fromEntries(met.map(([name, it]) => [name, it.directory]));
   return { id: "second", incarnations, isLogged: true };
@@ -76,7 +80,7 @@ function introductionOf(server: Server, to: string, { invites }: Code): Introduc
   return invites ? unconditional : whole;
 }
 
-function become(server: Server, next: Admission, code: Code): Server {
+function become(server: Server, next: AdmissionState, code: Code): Server {
   // No write is counted here, so these would only multiply the states.
   const { witnessed, ...stored } = next.stored;
   const durable = code.mustBeDurable(server.self, next) ? stored : server.durable;

@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import { noConfiguration } from "../../../kernel/index.ts";
 import { checkProtocol, type Protocol } from "../../../model-checker/index.ts";
 import { afterRecord, introduction, meet, started } from "../../../shell/identity/admission.ts";
-import type { Admission, Peer } from "../../../shell/identity/admission-state.ts";
+import type { AdmissionState, Peer } from "../../../shell/identity/admission-state.ts";
 import { nextId, numberOf } from "../../../shell/participation/names.ts";
 import { type Disk, emptyDisk, memberDisk } from "./model.ts";
 import { sorted } from "./scenarios.ts";
@@ -15,7 +15,7 @@ import { sorted } from "./scenarios.ts";
 const FOUNDERS = ["n1", "n2", "n3"];
 
 interface Server {
-  readonly self: Admission;
+  readonly self: AdmissionState;
   /** The ids of `n3` in its configuration. `outgoing` votes too, until a promotion commits. */
   readonly ids: Readonly<Record<"outgoing" | "voter" | "latest", string>>;
   /** The directory that it has last admitted as the learner. */
@@ -30,7 +30,7 @@ function boot(id: string, { directory, writes, earlier, stored, joins }: Disk, s
   const data = { directory, writes, earlier, found: writes, run: directory };
   const founders = joins ? [] : FOUNDERS;
   const founding = { bootstrapMembers: founders, bootstrapHash: founders.join() };
-  const self = started({ id, data, stored, isAlone: false, hasIdentity: true, ...founding });
+  const self = started({ id, data, stored, isAlone: false, ...founding });
   const configuration = { ...noConfiguration, voters: directory === "real/n3" ? FOUNDERS : [] };
   const ids = { outgoing: "n3", voter: "n3", latest: "n3" };
   return { self: { ...self, configuration }, ids, met: null, counted: {}, starts };

@@ -1,7 +1,7 @@
 /** Copies of disks, founders that lose theirs, and removed servers, beside a healthy cluster. */
 
 import { describe, expect, it } from "vitest";
-import type { StoredIdentity } from "../../../shell/index.ts";
+import type { StoredIdentity } from "../../../shell/interfaces/identity.ts";
 import { until } from "../../tools/until.ts";
 import { NO_ELECTION, Site, THREE } from "./hosts.ts";
 

@@ -1,4 +1,4 @@
-/** The identity of embedded servers: after a restore, and beside servers of earlier releases. */
+/** The identity of embedded servers: after a restore, and in a cluster that has no id yet. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -64,7 +64,6 @@ it("a restore closes all sessions, and the machine's own counter continues above
   const text = machine.snapshot(await server.read());
   expect(machine.snapshot(machine.restore(text))).toBe(text);
   await expect(server.propose("1".repeat(41))).rejects.toMatchObject({ reason: "too-large" });
-  // Earlier releases open only format 1, and would give the record to the machine.
   await server.stop();
 });
 
@@ -73,12 +72,12 @@ it("a leader without an id takes that of a member, and binds only who is there",
   const dataOf = (id: string) => ({ directory: `d-${id}`, run: `r-${id}`, found: 5, writes: 5 });
   const controller = new AdmissionController(
     {
-      ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
+      ...{ fail: () => {}, isRemoved: () => false, log: () => {}, exclude: () => {} },
       store: { read: () => ({ peers: {} }), write: () => {} },
       own: () => dataOf("n2"),
       wallClock: () => now,
     },
-    { id: "n2", bootstrapMembers: [], bootstrapHash: "", isAlone: false, hasIdentity: true },
+    { id: "n2", bootstrapMembers: [], bootstrapHash: "", isAlone: false },
     null,
   );
   controller.configured({ ...bootstrap, voters: ["n1", "n2"] });
@@ -93,7 +92,7 @@ it("a bootstrap member added to a running cluster does not campaign with its own
   const voters = ["n1", "n2", "n3"];
   const controller = new AdmissionController(
     {
-      ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
+      ...{ fail: () => {}, isRemoved: () => false, log: () => {}, exclude: () => {} },
       store: { read: () => ({ peers: {} }), write: () => {} },
       own: () => ({ directory: "d2", run: "r2", found: 1, writes: 1 }),
       wallClock: () => 0,
@@ -103,7 +102,6 @@ it("a bootstrap member added to a running cluster does not campaign with its own
       bootstrapMembers: voters,
       bootstrapHash: "three",
       isAlone: false,
-      hasIdentity: true,
     },
     null,
   );
@@ -119,15 +117,14 @@ it("a bootstrap member added to a running cluster does not campaign with its own
 it("one contradicting leader is refused, and a quorum of them quarantines", () => {
   const controller = new AdmissionController(
     {
-      ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
+      ...{ fail: () => {}, isRemoved: () => false, log: () => {}, exclude: () => {} },
       store: { read: () => ({ peers: {} }), write: () => {} },
       own: () => ({ directory: "d1", run: "r1", found: 5, writes: 5 }),
       wallClock: () => 0,
     },
-    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, hasIdentity: true },
+    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false },
     null,
   );
-  controller.watch(() => {});
   controller.configured({ ...bootstrap, voters: ["n1", "n2", "n3"] });
   const isEnough = ["n2", "n2", "n3"].map((id) => controller.refusesLeader(id, "it contradicts"));
   expect(isEnough).toEqual([true, true, false]);
@@ -136,12 +133,12 @@ it("one contradicting leader is refused, and a quorum of them quarantines", () =
 it("late credentials of a peer's last run raise no alarm, unlike those of a copy", () => {
   const controller = new AdmissionController(
     {
-      ...{ isChecked: true, isRemoved: () => false, log: () => {}, exclude: () => {} },
+      ...{ fail: () => {}, isRemoved: () => false, log: () => {}, exclude: () => {} },
       store: { read: () => ({ peers: {} }), write: () => {} },
       own: () => ({ directory: "d1", run: "r1", found: 5, writes: 5 }),
       wallClock: () => 0,
     },
-    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, hasIdentity: true },
+    { id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false },
     null,
   );
   controller.configured({ ...bootstrap, voters: ["n1", "n2", "n3"] });
@@ -170,20 +167,22 @@ it("a server refuses the identity file of a later release", async () => {
   await expect(start("later")).rejects.toThrow("peers.json: its format is 4, not 3");
 });
 
-it.each([
-  ["no record", { isLogged: false }, true, true],
-  ["a record", { isLogged: true }, true, false],
-  ["a record without an own identity", { isLogged: true }, false, true],
-  ["a restore", { isLogged: true, backup: "b" }, true, false],
-])(
-  "after %s, a peer without an identity is admitted or not",
-  (_, facts, hasIdentity, isAdmitted) => {
-    const { isLogged, ...origin } = facts;
-    const self = started({
-      ...{ id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false, hasIdentity },
-      data: { directory: "d1", run: "r1", found: 5, writes: 5 },
-      stored: { peers: {}, cluster: { id: "c", incarnations: { n1: "d1" }, isLogged }, ...origin },
-    });
-    expect(meet(self, { id: "n2" }).refusal === null).toBe(isAdmitted);
-  },
-);
+it("only a new run with fewer writes has an old copy", () => {
+  let self = started({
+    ...{ id: "n1", bootstrapMembers: [], bootstrapHash: "", isAlone: false },
+    data: { directory: "d1", run: "r1", found: 5, writes: 5 },
+    stored: { peers: {} },
+  });
+  const refusalOf = (change: object) => {
+    const data = { directory: "d", run: "1", found: 1, writes: 10, ...change };
+    const { next, refusal } = meet(self, { id: "n2", data, identity: { isMember: true } });
+    self = next;
+    return refusal?.reason;
+  };
+  expect(refusalOf({})).toBeUndefined();
+  // Its hello was on its way for long.
+  expect(refusalOf({ writes: 5 })).toBeUndefined();
+  expect(refusalOf({ run: "2", found: 11, writes: 12 })).toBeUndefined();
+  expect(refusalOf({ run: "3", found: 11, writes: 50 })).toContain("lacks 1 writes");
+  expect(refusalOf({ directory: "e", found: 99 })).toContain("another data");
+});

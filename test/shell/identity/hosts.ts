@@ -4,7 +4,6 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
 import { expect, onTestFinished } from "vitest";
 import type { Message } from "../../../kernel/index.ts";
 import { generalOptions } from "../../../shell/embed/options.ts";
@@ -15,17 +14,16 @@ import {
   inspectStorage,
   restoreDirectory,
   type ServerOptions,
-  Storage,
   type StorageError,
-  type StoredIdentity,
   startServer,
-  Transport,
 } from "../../../shell/index.ts";
 import { checksumOf } from "../../../shell/interfaces/checksum.ts";
+import type { StoredIdentity } from "../../../shell/interfaces/identity.ts";
 import { tagOfMessage } from "../../../shell/participation/codes.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
+import { withLink, withStore } from "../parts.ts";
 
 export const THREE = ["n1", "n2", "n3"];
 export const NO_ELECTION = { timing: { electionTimeout: 1e6, heartbeatInterval: 50 } };
@@ -103,26 +101,17 @@ export class Site {
         ...{ machine: sum, timing: { electionTimeout: 300 } },
         ...{ logger: { info: note, warn: note, error: note }, ...settings },
       });
-      const wrapped = Layer.effect(
-        Storage,
-        Storage.useSync((real) => ({
-          ...real,
-          write: (write) =>
-            Effect.andThen(
-              Effect.suspend(() => beforeWrite?.() ?? Effect.void),
-              real.write(write),
-            ),
-        })),
-      ).pipe(Layer.provide(storage as Layer.Layer<Storage, StorageError>));
-      const transport = Layer.effect(
-        Transport,
-        Transport.useSync((real) => ({
-          ...real,
-          send: (message) => {
-            if (!loses?.(message)) real.send(message);
-          },
-        })),
-      ).pipe(Layer.provideMerge(options.transport));
+      const wrapped = withStore(storage, (real) => ({
+        write: async (write) => {
+          if (beforeWrite) await Effect.runPromise(beforeWrite());
+          return real.write(write);
+        },
+      }));
+      const transport = withLink(options.transport, (real) => ({
+        send: (message) => {
+          if (!loses?.(message)) real.send(message);
+        },
+      }));
       const all = { ...options, storage: wrapped, transport };
       const journal = fileJournal({
         directory: this.path("journals"),

@@ -1,13 +1,13 @@
 /** The network may hold the hello of a coordinator's run until its next run has been met. */
 import { expect, it } from "vitest";
 import { AdmissionController } from "../../../shell/identity/admission-controller.ts";
-import { PeerCheck } from "../../../shell/transport/settings.ts";
+import { PeerCheck } from "../../../shell/transport/peer-check.ts";
 
 function founder(id: string, run: string) {
   const host = {
     own: () => ({ directory: `of ${id}`, run, found: 1, writes: 1 }),
     store: { read: () => ({ peers: {} }), write: () => {} },
-    isChecked: true,
+    fail: () => expect.fail("failed"),
     isRemoved: () => false,
     log: () => {},
     wallClock: () => 0,
@@ -18,10 +18,9 @@ function founder(id: string, run: string) {
     bootstrapMembers: ["n1", "n2"],
     bootstrapHash: "both",
     isAlone: false,
-    hasIdentity: true,
   };
   const admission = new AdmissionController(host, start, null);
-  return { admission, check: new PeerCheck({ admission }) };
+  return { admission, check: new PeerCheck(admission) };
 }
 
 it.each([0, 1, 2])("two founders get one id if it comes before step %i", (position) => {
@@ -29,11 +28,11 @@ it.each([0, 1, 2])("two founders get one id if it comes before step %i", (positi
   const n1 = founder("n1", "present");
   const n2 = founder("n2", "only");
   const steps = [
-    () => n2.check.welcomed("n1", n1.check.greeting("n2")),
-    () => n1.check.greeted("n2", n2.check.credentials("n1")!),
-    () => n2.check.greeted("n1", n1.check.credentials("n2")!),
+    () => n2.check.meet("n1", n1.check.greeting("n2"), false),
+    () => n1.check.meet("n2", n2.check.credentials("n1"), true),
+    () => n2.check.meet("n1", n1.check.credentials("n2"), true),
   ];
-  steps.splice(position, 0, () => n2.check.greeted("n1", late));
+  steps.splice(position, 0, () => n2.check.meet("n1", late, true));
   for (const step of steps) expect(step()).toBeNull();
   expect([n1.admission.clusterId, n2.admission.clusterId]).toEqual(["present", "present"]);
 });

@@ -7,7 +7,7 @@
  */
 import type { Protocol, Reaction } from "../../../model-checker/index.ts";
 import * as admission from "../../../shell/identity/admission.ts";
-import type { Admission } from "../../../shell/identity/admission-state.ts";
+import type { AdmissionState } from "../../../shell/identity/admission-state.ts";
 import type { Credentials, RunStart, StoredIdentity } from "../../../shell/interfaces/identity.ts";
 
 export type Code = Pick<typeof admission, "started" | "meet" | "introduction" | "afterRecord">;
@@ -26,7 +26,7 @@ export interface Disk {
 }
 
 export interface Server {
-  readonly self: Admission;
+  readonly self: AdmissionState;
   readonly joins: boolean;
   readonly ghostLog: string | null;
   /** The disk that was unmounted or copied last. */
@@ -138,7 +138,8 @@ const isCopy = (process: string): boolean => process.endsWith("'");
 const isBootstrapped = (log: string): boolean => log.includes("#");
 const hasReplaced = ({ self }: Server, other: Server): boolean =>
   self.stored.cluster?.replaced?.[other.self.id] === other.self.data.directory;
-const takesPart = ({ blank, excluded }: Admission): boolean => blank === null && excluded === null;
+const takesPart = ({ blank, excluded }: AdmissionState): boolean =>
+  blank === null && excluded === null;
 
 export type IdentityProtocol = Protocol<Server, Message, string, Fact, History>;
 
@@ -149,7 +150,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
 
   const mayChange = (id: string): boolean => id in scenario.mistakes || names.some(isCopy);
   /** Forgets what cannot matter within the scenario, which saves states. */
-  const abstracted = (self: Admission): Admission => {
+  const abstracted = (self: AdmissionState): AdmissionState => {
     if (isCounted(self.id) || names.some(isCopy)) return self;
     const { witnessed, ...stored } = self.stored;
     const peers = Object.entries(stored.peers).filter(([id]) => mayChange(id));
@@ -159,7 +160,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
   const boot = (id: string, disk: Disk, runs: number) => {
     const { directory, writes, earlier, stored, joins, ghostLog } = disk;
     const self = code.started({
-      ...{ id: nameOf(id), stored, isAlone: false, hasIdentity: true },
+      ...{ id: nameOf(id), stored, isAlone: false },
       data: { directory, run: `${id}#${runs}`, found: writes, writes, earlier },
       bootstrapMembers: joins ? [] : bootstrapMembers,
       bootstrapHash: joins ? "" : bootstrapMembers.join(),

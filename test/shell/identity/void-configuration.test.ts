@@ -35,8 +35,8 @@ function start(logged: readonly Configuration[], removed: readonly string[] = []
   onTestFinished(peerRegistry.close);
   peerRegistry.identity.write({ peers: {}, cluster, isAdded: true }, true);
   peerRegistry.remove(removed);
-  const { controller } = setUpAdmission({
-    ...{ id: "n2", peerRegistry, durable, data: null, isChecked: true },
+  const controller = setUpAdmission({
+    ...{ id: "n2", peerRegistry, durable, data: null },
     ...{ log: () => {}, wallClock: () => 0, exclude: () => {}, fail: () => {} },
   });
   let participation = fullParticipation;
@@ -97,7 +97,6 @@ it.each(["n1", "n3"])("a blank server is late if %s has bound it only by the log
     ...{ id: "n2", bootstrapMembers: three.voters, bootstrapHash: "three", isAlone: false },
     data: { directory: "d2", run: "r2", found: 1, writes: 1 },
     stored: { peers: {} },
-    hasIdentity: true,
   });
   const { next } = meet(self, {
     id,

@@ -2,11 +2,11 @@
  * Random bursts of commands on a machine that changes in place. Each response, read and snapshot
  * must show what a machine without faults would, while commands are held, fail or are revoked.
  */
-import * as Effect from "effect/Effect";
+import { setTimeout as sleep } from "node:timers/promises";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import type { Snapshot } from "../../../kernel/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
+import { storeOf } from "../parts.ts";
 import { cluster } from "../replica/cluster.ts";
 
 const sink = (): number => 1 + sink();
@@ -49,8 +49,9 @@ it.each([
     const { all, disks } = await cluster([list(), other(), list()], { onApplied: shown });
     // A rebuild then spans many batches of inputs.
     for (const disk of disks.values()) {
-      const { readSnapshot } = disk;
-      Object.assign(disk, { readSnapshot: (it: Snapshot) => Effect.delay(readSnapshot(it), 10) });
+      const store = storeOf(disk);
+      const read = store.readSnapshot.bind(store);
+      store.readSnapshot = (snapshot) => sleep(10).then(() => read(snapshot));
     }
     const expected: string[] = [];
     const property = fc.asyncProperty(bursts, fc.boolean(), async (commands, hasSnapshot) => {

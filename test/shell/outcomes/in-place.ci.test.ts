@@ -1,17 +1,16 @@
 /** A machine may change its state in place, as those of hashicorp/raft and dragonboat do. */
 
 import { join } from "node:path";
-import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
 import { describe, expect, it, vi } from "vitest";
-import { backupServer, MachineFailed, Transport } from "../../../shell/index.ts";
+import { backupServer, MachineFailed } from "../../../shell/index.ts";
 import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
 import { restored } from "../../../shell/replica/snapshot-contents.ts";
 import { readBackup } from "../../../shell/storage/backup.ts";
 import { type StateMachine, withSessions } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
+import { withLink, withStore } from "../parts.ts";
 import { cluster, rehearsedOpening, writeOf } from "../replica/cluster.ts";
 
 type Accounts = Map<string, number>;
@@ -88,8 +87,8 @@ describe("a change before a throw", () => {
       command: "open ann 1.5",
       message: "",
     });
-    await Effect.runPromise(
-      disks.get("n1")!.write(writeOf([rehearsedOpening, "open bob 1", failure, "pay ann 30"])),
+    await storeOf(disks.get("n1")!).write(
+      writeOf([rehearsedOpening, "open bob 1", failure, "pay ann 30"]),
     );
     await (await start("n1", bank())).ready();
     expect([Object.fromEntries(all.n1.stale()), errors]).toEqual([{ bob: 1, ann: 30 }, []]);
@@ -257,17 +256,17 @@ describe("while commands go on", () => {
 
   it("a snapshot has none of them", async () => {
     const { all, start, disks } = await cluster([large()]);
-    const disk = disks.get("n1")!;
-    const saveSnapshot: typeof disk.saveSnapshot = (snapshot, chunks) =>
-      Effect.gen(function* () {
+    const storage = withStore(disks.get("n1")!, (real) => ({
+      async saveSnapshot(snapshot, chunks, signal) {
         const taken = [];
         for (const chunk of chunks) {
           taken.push(chunk);
-          yield* Effect.promise(() => all.n1.propose(`pay ${LAST} 1`));
+          await all.n1.propose(`pay ${LAST} 1`);
         }
-        yield* disk.saveSnapshot(snapshot, taken);
-      });
-    await (await start("n1", large(), { storage: { ...disk, saveSnapshot } } as object)).ready();
+        await real.saveSnapshot(snapshot, taken, signal);
+      },
+    }));
+    await (await start("n1", large(), { storage } as object)).ready();
     await all.n1.takeSnapshot();
     const paid = await all.n1.propose(`pay ${LAST} 1`);
     expect(paid).toBeGreaterThan(3);
@@ -382,20 +381,18 @@ it("a machine's own fields take a snapshot when it is installed, and no late cop
   await all.n1.propose("1");
   await all.n1.takeSnapshot();
   const deliveries: Effect.Effect<void, unknown>[] = [];
-  const recording = Effect.map(Layer.build(network.transport("n3")), (context) => {
-    const own = Context.get(context, Transport);
-    const begin: typeof own.start = (receiver) =>
-      own.start({
+  const transport = withLink(network.transport("n3"), (real) => ({
+    start: (receiver) =>
+      real.start({
         ...receiver,
         receiveSnapshot: (...it) => {
           deliveries.push(receiver.receiveSnapshot(...it));
           return receiver.receiveSnapshot(...it);
         },
-      });
-    return Context.make(Transport, { ...own, start: begin });
-  });
+      }),
+  }));
   const late = till();
-  await start("n3", late, { transport: Layer.effectContext(recording) } as object);
+  await start("n3", late, { transport } as object);
   await all.n1.propose("2");
   await all.n3.ready();
   await all.n3.read();

@@ -46,12 +46,11 @@ function lead(log: Entry[], code: Code, slice: number, disk?: Restored<string>, 
   const settings = {
     kind: disk ? "stored" : "immutable",
     source: code,
-    mayLackLedger: false,
   } as const;
   const replica = new Replica(machine, settings, disk ?? beginningOf(machine));
   if (disk) resumeStored(replica.state, id, log);
   const term = log.at(-1)!.term + 1;
-  const leadership = { term, isOwn: true, canJudge: true, appliedByPeers: 0 };
+  const leadership = { term, isOwn: true, appliedByPeers: 0 };
   const released: Tried<string, null>[] = [];
   let commits = 0;
   const release = () => {

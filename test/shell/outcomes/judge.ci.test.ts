@@ -1,6 +1,5 @@
 /** When a leader reveals an outcome, and what it leaves to its successor. */
 
-import * as Effect from "effect/Effect";
 import { describe, expect, it, vi } from "vitest";
 import { MachineFailed, sqliteMachine } from "../../../shell/index.ts";
 import { ledgerRecordOf, verdictOf } from "../../../shell/outcomes/ledger.ts";
@@ -12,6 +11,7 @@ import {
 } from "../../../state-machine/index.ts";
 import { sourceOf } from "../../../state-machine/source.ts";
 import { until } from "../../tools/until.ts";
+import { storeOf } from "../parts.ts";
 import { cluster, writeOf } from "../replica/cluster.ts";
 import { wrongMargins } from "./stack-room.ts";
 
@@ -100,7 +100,7 @@ it("a paused leader finds room for its verdict", async () => {
 it("a success waits for its verdict only while members run different code", async () => {
   const { all, disks, start, logged } = await cluster([counter(), counter(), reworded()]);
   const committed = () =>
-    Effect.runSync(disks.get("n1")!.load).entries.slice(0, all.n1.status().commitIndex);
+    storeOf(disks.get("n1")!).load().entries.slice(0, all.n1.status().commitIndex);
   const isPrompt = () =>
     committed()
       .flatMap((it) => Object(ledgerRecordOf(it)).judge ?? [])
@@ -128,7 +128,9 @@ describe("a throw that a leader has left open", () => {
     await it.all.n1.propose("1");
     void told(it.all.n1.propose("bad"));
     await until(() =>
-      Effect.runSync(it.disks.get("n1")!.load).entries.some((entry) => verdictOf(entry)?.failure),
+      storeOf(it.disks.get("n1")!)
+        .load()
+        .entries.some((entry) => verdictOf(entry)?.failure),
     );
     for (const id of ids) await it.all[id].crash();
     return it;
@@ -214,8 +216,7 @@ describe("an exhausted stack", () => {
   it("in the log of an earlier release is recorded after the upgrade", async () => {
     const { all, disks, start, errors } = await cluster(ids.map(() => counter()));
     for (const id of ids) await all[id].crash();
-    for (const disk of disks.values())
-      await Effect.runPromise(disk.write(writeOf(["1", "9999999", "1"])));
+    for (const disk of disks.values()) await storeOf(disk).write(writeOf(["1", "9999999", "1"]));
     for (const id of ids) await start(id, counter());
     for (const id of ids) await all[id].ready();
     expect([ids.map((id) => all[id].stale()), errors]).toEqual([[2, 2, 2], []]);

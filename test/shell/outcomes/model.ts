@@ -392,7 +392,7 @@ class Actions {
 
   starts() {
     try {
-      this.#self.state = replicaStateAt(this.#settings(), this.#self.disk ?? this.#beginning());
+      this.#self.state = replicaStateAt(this.#self.disk ?? this.#beginning());
     } catch (error) {
       this.#self.state.contradiction = (error as Error).message;
     }
@@ -448,8 +448,8 @@ class Actions {
   }
 
   #leadership() {
-    const { term, leader, canJudge } = this.#world;
-    return { term, isOwn: leader === this.#on, canJudge, appliedByPeers: 0 };
+    const { term, leader } = this.#world;
+    return { term, isOwn: leader === this.#on, appliedByPeers: 0 };
   }
 
   #machine() {
@@ -460,7 +460,6 @@ class Actions {
     return {
       kind: this.#kind,
       source: CODES[this.#self.code].source,
-      mayLackLedger: false,
       storesOnlySuccesses: this.#kind === "stored",
     };
   }

@@ -1,12 +1,12 @@
 /** An outcome that a client was told never changes, whatever code runs later. */
 
-import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import { recordCommand } from "../../../shell/identity/record.ts";
 import { MachineFailed } from "../../../shell/index.ts";
 import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";
+import { storeOf } from "../parts.ts";
 import { cluster, rehearsedOpening as opening, writeOf } from "../replica/cluster.ts";
 
 type Bank = StateMachine<{ balance: number; paid: string[] }, string>;
@@ -79,7 +79,7 @@ describe("a failure stays one", () => {
   it("that an earlier release left, once the cluster has gone on from it", async () => {
     const { all, start, disks } = await cluster([buggy]);
     await all.n1.crash();
-    await Effect.runPromise(disks.get("n1")!.write(writeOf(["ann 80.0", "bob 70"])));
+    await storeOf(disks.get("n1")!).write(writeOf(["ann 80.0", "bob 70"]));
     await (await start("n1", buggy)).ready();
     await all.n1.propose("cy 1");
     await until(() => all.n1.status().snapshotIndex > 2);
@@ -92,7 +92,7 @@ describe("a failure stays one", () => {
   it("that an earlier release left, also if a restart came before its snapshot", async () => {
     const { all, start, disks } = await cluster([buggy]);
     await all.n1.crash();
-    await Effect.runPromise(disks.get("n1")!.write(writeOf(["ann 80.0", opening, "bob 70"])));
+    await storeOf(disks.get("n1")!).write(writeOf(["ann 80.0", opening, "bob 70"]));
     await (await start("n1", buggy)).ready();
     await until(() => all.n1.status().snapshotIndex > 2);
     expect((await all.n1.read()).paid).toEqual(["bob"]);
@@ -169,7 +169,7 @@ describe("a replica that cannot reproduce a success", () => {
       ledgerCommand("none", { kind: "checkpoint" }),
       "ann 1.0",
     ]);
-    for (const disk of disks.values()) await Effect.runPromise(disk.write(write));
+    for (const disk of disks.values()) await storeOf(disk).write(write);
     for (const id of ["n2", "n3"]) await start(id, greedy, { digest });
     await start("n1", fixed, { digest });
     await until(() => /n2, n3/.test(String(all.n1.status().alarms)));
@@ -193,7 +193,7 @@ describe("a replica that cannot reproduce a success", () => {
     const { all, start, disks } = await cluster([fixed]);
     await all.n1.crash();
     const command = recordCommand({ id: "none", incarnations: {}, ledger: { format: 2 } });
-    await Effect.runPromise(disks.get("n1")!.write(writeOf([command])));
+    await storeOf(disks.get("n1")!).write(writeOf([command]));
     await start("n1", fixed);
     await until(() => all.n1.status().trouble);
     expect(all.n1.status().trouble).toContain("entry 2 is a record of a later release");

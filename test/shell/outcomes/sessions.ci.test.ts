@@ -1,7 +1,7 @@
 /** Sessions that are added to a machine with data, or taken from it, lose nothing in silence. */
+
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import * as Effect from "effect/Effect";
 import { afterEach, describe, expect, it } from "vitest";
 import { sqliteMachine, startServer } from "../../../shell/index.ts";
 import { beginningOf } from "../../../shell/outcomes/apply-entry.ts";
@@ -15,6 +15,7 @@ import {
 import { cleanUp, newFolder } from "../../service/in-process.ts";
 import { until } from "../../tools/until.ts";
 import { owned } from "../embed/servers.ts";
+import { storeOf } from "../parts.ts";
 import { cluster, writeOf } from "../replica/cluster.ts";
 
 afterEach(cleanUp);
@@ -48,7 +49,7 @@ describe("a machine that has always had sessions", () => {
   ])("keeps the refusals in the log of an earlier release: %s, %s, %s", async (...commands) => {
     const { all, start, disks } = await cluster([wrapped]);
     await all.n1.crash();
-    await Effect.runPromise(disks.get("n1")!.write(writeOf(commands)));
+    await storeOf(disks.get("n1")!).write(writeOf(commands));
     await (await start("n1", wrapped)).ready();
     expect(await all.n1.read()).toMatchObject({ machine: 7 });
   });
@@ -62,7 +63,7 @@ it("a wrapper that unpacks its commands, or switches the check off, takes any ol
   for (const machine of [unpacking, { ...wrapped, hasSessions: null }]) {
     const { all, start, disks } = await cluster([plain]);
     await all.n1.crash();
-    await Effect.runPromise(disks.get("n1")!.write(writeOf([JSON.stringify(openSession)])));
+    await storeOf(disks.get("n1")!).write(writeOf([JSON.stringify(openSession)]));
     await (await start("n1", machine)).ready();
     expect(await all.n1.read()).toMatchObject({ opened: machine === unpacking ? 1 : 0 });
   }
@@ -77,7 +78,7 @@ describe("sessions that are added later", () => {
     const propose = () => server.propose(openSession).catch((it) => void errors.push(it._tag));
     while (!errors.includes("Stopped")) await Promise.all([propose(), setImmediate()]);
     expect(errors).not.toContain("OutcomeUnknown");
-    expect(JSON.stringify(Effect.runSync(disks.get("n1")!.load))).not.toContain(openSession);
+    expect(JSON.stringify(storeOf(disks.get("n1")!).load())).not.toContain(openSession);
   });
 
   it.each([["5"], ["throw", "5"], ["5", sessionCommand(1, 1, "1")]])(
@@ -94,7 +95,7 @@ describe("sessions that are added later", () => {
   it("stop a server with the log of an earlier release", async () => {
     const { all, start, disks } = await cluster([plain]);
     await all.n1.crash();
-    await Effect.runPromise(disks.get("n1")!.write(writeOf(["5"])));
+    await storeOf(disks.get("n1")!).write(writeOf(["5"]));
     await expect((await start("n1", wrapped)).ready()).rejects.toThrow(ADDED);
   });
 

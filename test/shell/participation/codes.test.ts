@@ -1,4 +1,5 @@
 /** A code names the cause of a problem, whatever words the message has. */
+
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as Context from "effect/Context";
@@ -18,15 +19,16 @@ import {
   restoreDirectory,
   type Server,
   Storage,
-  StorageError,
   serverLayer,
   sqliteMachine,
   startServer,
 } from "../../../shell/index.ts";
+import type { AnswerPeer } from "../../../shell/interfaces/link.ts";
 import { LeaderCalls } from "../../../shell/runtime/forwarding.ts";
 import { CALL } from "../../../shell/transport/request-handler.ts";
 import { stub } from "../../service/api/host.ts";
 import { newFolder } from "../../tools/folders.ts";
+import { withStore } from "../parts.ts";
 
 const counter = {
   initial: 0,
@@ -167,7 +169,11 @@ it("makeServer and serverLayer log a shutdown too", async () => {
 
 it.each(["ECONNRESET", 14])("the code %s of a storage's library is none of ours", async (code) => {
   const cause: Error = Object.assign(new Error("no database"), { code });
-  const storage = { ...newStorage(), load: Effect.fail(new StorageError(cause)) };
+  const storage = withStore(newStorage(), () => ({
+    load() {
+      throw cause;
+    },
+  }));
   const started = startServer({ ...alone, storage, transport: new LocalNetwork().transport("n1") });
   await expect(started).rejects.toMatchObject(coded("cannot-start"));
 });
@@ -175,16 +181,18 @@ it.each(["ECONNRESET", 14])("the code %s of a storage's library is none of ours"
 /** How a call fails at a follower whose leader gives `answer`. */
 function forwardedFailure(answer: Effect.Effect<unknown>) {
   const route = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2" }));
-  const calls = new LeaderCalls(route, { ask: () => answer, serve() {} });
+  const calls = new LeaderCalls(route, { ask: () => answer, serveCalls() {} });
   return Effect.runPromise(Effect.flip(calls.define("any", () => Effect.void)(null)));
 }
 
 it("a follower does not get the code of its former leader's removal", async () => {
-  const former = new LeaderCalls(stub({}).status, undefined);
+  const handlers: AnswerPeer[] = [];
+  const serveCalls = (it: AnswerPeer) => void handlers.push(it);
+  const former = new LeaderCalls(stub({}).status, { ask: () => Effect.never, serveCalls });
   const detail = "n2 was removed [removed]";
   former.define("any", () =>
     Effect.fail(new NotLeader({ leaderId: null, detail, code: "removed" })),
   );
-  const error = await forwardedFailure(former.answer("n1", { [CALL]: "any" }));
+  const error = await forwardedFailure(handlers[0]!("n1", { [CALL]: "any" }));
   expect(error).toEqual(new NotLeader({ leaderId: null }));
 });

@@ -1,7 +1,6 @@
 /** Embedded servers whose state machines differ, as during the upgrade of a program. */
 
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import * as Effect from "effect/Effect";
 import type { PersistEffect } from "../../../kernel/index.ts";
 import {
   LocalNetwork,
@@ -15,6 +14,7 @@ import { ledgerCommand, verdictOf } from "../../../shell/outcomes/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";
 import { owned } from "../embed/servers.ts";
+import { storeOf } from "../parts.ts";
 
 /**
  * A leader sends entries before it has stored them. If the only server that campaigns lost one in a
@@ -23,7 +23,7 @@ import { owned } from "../embed/servers.ts";
 function keepingItsLog<S, R>(server: PromiseServer<S, R>, disk: ReturnType<typeof memoryStorage>) {
   const hasUnstored = () => {
     const { role, lastIndex } = server.status();
-    const { entries, snapshot } = Effect.runSync(disk.load);
+    const { entries, snapshot } = storeOf(disk).load();
     return role === "leader" && lastIndex > snapshot.lastIndex + entries.length;
   };
   const crash = async () => {
@@ -92,7 +92,7 @@ export async function cluster<S, R>(
     settled: () =>
       until(() =>
         [...disks.values()].every((disk) => {
-          const { entries } = Effect.runSync(disk.load);
+          const { entries } = storeOf(disk).load();
           const last = entries.findLast((it) => commandOf(it) !== null)?.index ?? 0;
           return entries.some((it) => (verdictOf(it)?.upTo ?? -1) >= last);
         }),

@@ -2,12 +2,13 @@
  * A process with a storage of its own: `hold` keeps it open until it is killed; `fill` writes until
  * a write fails, and tells how that and every later call failed. Prints one line of JSON.
  */
+
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import * as Effect from "effect/Effect";
 import type { Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
-import type { Storage } from "../../../shell/interfaces/services.ts";
-import { openStorage, type StorageOptions } from "../../../shell/storage/index.ts";
+import type { StorageOptions } from "../../../shell/storage/index.ts";
+import { type Calls, openStorage } from "./in-effects.ts";
 
 /** What `fill` prints. */
 export interface Filled {
@@ -45,7 +46,7 @@ function waitWithoutReferences(): Promise<never> {
   return new Promise(() => setInterval(() => {}, 60_000));
 }
 
-function fill(storage: Storage["Service"]): Effect.Effect<Filled> {
+function fill(storage: Calls): Effect.Effect<Filled> {
   const message = (effect: Effect.Effect<unknown, { message: string }>): Effect.Effect<string> =>
     Effect.match(effect, { onFailure: (error) => error.message, onSuccess: () => "" });
   return Effect.gen(function* () {

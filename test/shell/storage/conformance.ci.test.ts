@@ -1,18 +1,15 @@
 /** The storages pass the conformance suite, and the suite fails faulty storages. */
+
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Durable, Snapshot } from "../../../kernel/index.ts";
-import type { Storage } from "../../../shell/interfaces/services.ts";
-import {
-  conformanceConfiguration,
-  type StoragePlace,
-  storageChecks,
-} from "../../../shell/storage/conformance.ts";
-import { memoryStorage, openStorage } from "../../../shell/storage/index.ts";
+import { MemoryStore } from "../../../shell/storage/memory.ts";
+import { conformanceConfiguration, type StoragePlace, storageChecks } from "./conformance.ts";
 import { newOptions } from "./directories.ts";
+import { type Calls, inEffects, openStorage } from "./in-effects.ts";
 
-function inMemory(change: (storage: Storage["Service"]) => Storage["Service"]): StoragePlace {
-  return { open: Effect.succeed(change(memoryStorage(conformanceConfiguration))) };
+function inMemory(change: (storage: Calls) => Calls): StoragePlace {
+  return { open: Effect.succeed(change(inEffects(new MemoryStore(conformanceConfiguration)))) };
 }
 
 describe("SQLite", () => {
@@ -23,7 +20,7 @@ describe("memory", () => {
   it.each(storageChecks(() => inMemory((it) => it)))("$name", ({ run }) => run());
 
   it("lets go of snapshots from before its log", async () => {
-    const storage = memoryStorage(conformanceConfiguration);
+    const storage = inEffects(new MemoryStore(conformanceConfiguration));
     const snapshots = [1, 2].map((lastIndex) => {
       return { lastIndex, lastTerm: 1, configuration: conformanceConfiguration };
     });
@@ -41,8 +38,7 @@ describe("memory", () => {
   });
 });
 
-type Service = Storage["Service"];
-const faulty: Readonly<Record<string, (storage: Service) => Service>> = {
+const faulty: Readonly<Record<string, (storage: Calls) => Calls>> = {
   "forgets the vote": (it) => ({
     ...it,
     write: (write) => it.write({ ...write, votedFor: null }),

@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import type { Durable, Entry, PersistEffect } from "../../../kernel/index.ts";
-import type { Storage } from "../../../shell/interfaces/services.ts";
-import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
-import { openStorage, type StorageOptions } from "../../../shell/storage/index.ts";
-import { randomWrites } from "../../../shell/storage/random-writes.ts";
+import type { StorageOptions } from "../../../shell/storage/index.ts";
 import { newFolder } from "../../tools/folders.ts";
+import { conformanceConfiguration } from "./conformance.ts";
+import { type Calls, openStorage } from "./in-effects.ts";
+import { randomWrites } from "./random-writes.ts";
 
 /** Where fsync takes no time, if there is such a place: for tests that start very often. */
 export const FAST = existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
@@ -43,7 +43,7 @@ export function longWrites(seed: number): (durable: Durable) => PersistEffect {
 /** Opens the storage, uses it, closes it. Rejects with what fails. */
 export function using<A, E>(
   options: StorageOptions,
-  use: (storage: Storage["Service"]) => Effect.Effect<A, E>,
+  use: (storage: Calls) => Effect.Effect<A, E>,
 ): Promise<A> {
   return Effect.runPromise(Effect.scoped(Effect.flatMap(openStorage(options), use)));
 }

@@ -6,7 +6,7 @@ import { unlessThrows } from "../../../shell/interfaces/error-message.ts";
 import { databasePath } from "../../../shell/storage/database.ts";
 import { markPath } from "../../../shell/storage/mark.ts";
 import { segmentPath } from "../../../shell/storage/segment-format.ts";
-import { type StorageOptions, Store } from "../../../shell/storage/store.ts";
+import { type StorageOptions, DiskStore } from "../../../shell/storage/store.ts";
 import { append } from "./child.ts";
 import { inMemory } from "./directories.ts";
 import { FaultyDisk } from "./faulty-disk.ts";
@@ -15,7 +15,7 @@ import { giveFormat } from "./old-formats.ts";
 
 /** One run of a server, which writes the entry `index`. */
 async function run(options: StorageOptions, index: number, started = (): void => {}) {
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   try {
     started();
     await store.write(append(index));
@@ -43,7 +43,7 @@ it.each(["sync", "write"])(
       await expect(run(options, 2, breakDisk)).rejects.toThrow("EIO");
       let calls = 0;
       disk.fault = (call) => (/segments|mark/.test(call) && calls++ === left ? "EIO" : null);
-      unlessThrows(() => Store.open(options).close());
+      unlessThrows(() => DiskStore.open(options).close());
       hasFailed = calls > left;
       disk.fault = () => null;
       const durable = await run(options, 2);
@@ -60,11 +60,11 @@ it("a start after a clean stop replaces the mark, keeps the segment, and needs n
   const inodes = () =>
     [segmentPath(options.directory, 1), markPath(options.directory)].map((it) => statSync(it).ino);
   const before = inodes();
-  Store.open(options).close();
+  DiskStore.open(options).close();
   expect(inodes().map((it, at) => it === before[at])).toEqual([true, false]);
   using disk = new FaultyDisk(options.directory);
   disk.fault = (call) => (call.startsWith("write") && call !== "write mark" ? "ENOSPC" : null);
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   expect(store.load()).toEqual(durable);
   store.close();
 });

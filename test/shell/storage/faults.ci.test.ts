@@ -11,7 +11,7 @@ import { type Durable, durableAfter, initialDurable } from "../../../kernel/inde
 import { randomIntegers } from "../../../lib/tables/random-numbers.ts";
 import { StorageError } from "../../../shell/interfaces/services.ts";
 import { snapshotPath } from "../../../shell/storage/snapshot-file.ts";
-import { Store } from "../../../shell/storage/store.ts";
+import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { FAST, inMemory, longWrites, newOptions } from "./directories.ts";
 import { FaultyDisk } from "./faulty-disk.ts";
@@ -31,7 +31,7 @@ class Life {
   readonly errors: Error[] = [];
   readonly #draw;
   readonly #below;
-  #store: Store | null = null;
+  #store: DiskStore | null = null;
 
   constructor(seed: number) {
     this.#draw = longWrites(seed);
@@ -51,9 +51,9 @@ class Life {
     this.#store = null;
   }
 
-  #started(): Store {
+  #started(): DiskStore {
     if (this.#store !== null) return this.#store;
-    this.#store = Store.open(this.options);
+    this.#store = DiskStore.open(this.options);
     const found = this.#store.load();
     // From now on the server may vouch for what it has found.
     expect(this.allowed).toContainEqual(found);
@@ -169,7 +169,7 @@ it("a conversion that finds the disk full leaves the directory as it was", async
   const { directory } = life.options;
   giveFormat(directory, 2);
   disk.fault = (call) => (call.startsWith("write segments") ? "ENOSPC" : null);
-  expect(() => Store.open(life.options)).toThrow(/segments: ENOSPC.*free some space/);
+  expect(() => DiskStore.open(life.options)).toThrow(/segments: ENOSPC.*free some space/);
   expect(Object.keys(disk.afterPowerCut(() => true)).join()).not.toContain("segments/");
   life.cutPower(10);
 });

@@ -13,7 +13,7 @@ import {
   segmentsFolder,
 } from "../../../shell/storage/segment-format.ts";
 import { snapshotPath } from "../../../shell/storage/snapshot-file.ts";
-import { Store } from "../../../shell/storage/store.ts";
+import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
 import { newOptions, using } from "./directories.ts";
@@ -109,7 +109,7 @@ it("a storage fsyncs its files and folders", async () => {
   const { directory } = options;
   const snapshot = { lastIndex: 1, lastTerm: 1, configuration: options.founding };
   await using(options, (it) => it.saveSnapshot(snapshot, [new Uint8Array(1)]));
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   const hasRecord = (path: string) => fs.existsSync(path) && fs.readFileSync(path).some(Boolean);
   for (let at = 1; !hasRecord(segmentPath(directory, 2)); at++) await store.write(append(at));
   store.close();

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Durable } from "../../../kernel/index.ts";
-import { type StorageOptions, Store } from "../../../shell/storage/store.ts";
+import { type StorageOptions, DiskStore } from "../../../shell/storage/store.ts";
 
 /** The files of a directory by their names below it. */
 export type Image = Readonly<Record<string, Buffer>>;
@@ -31,7 +31,7 @@ export function putImage(image: Image, directory: string): void {
 export function startOn(image: Image, options: StorageOptions): Durable | string {
   putImage(image, options.directory);
   try {
-    const store = Store.open(options);
+    const store = DiskStore.open(options);
     try {
       return store.load();
     } finally {

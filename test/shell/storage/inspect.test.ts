@@ -9,7 +9,6 @@ import { DatabaseSync } from "node:sqlite";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
-import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import {
   diskUsage,
   inspectStorage,
@@ -19,9 +18,10 @@ import {
   type StorageOptions,
   saveBackup,
 } from "../../../shell/storage/index.ts";
-import { Store } from "../../../shell/storage/store.ts";
+import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
+import { conformanceConfiguration } from "./conformance.ts";
 import { newOptions, using } from "./directories.ts";
 import { imageOf } from "./images.ts";
 import { giveFormat } from "./old-formats.ts";
@@ -216,7 +216,7 @@ it("the disk usage of a directory is the size of its files, whichever are there"
   const options = newOptions();
   const { directory } = options;
   expect(diskUsage(directory)).toEqual({ log: 0, snapshots: 0 });
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   for (let index = 1; index <= 50; index++) await store.write(append(index));
   store.close();
   const sizes = Object.entries(imageOf(directory)).filter(([name]) => /^(log|segments)/.test(name));

@@ -6,19 +6,19 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { durableAfter, type Entry, initialDurable, type Payload } from "../../../kernel/index.ts";
 import { inspectStorage, readStored, type StorageOptions } from "../../../shell/storage/index.ts";
-import { randomWrites } from "../../../shell/storage/random-writes.ts";
-import { Store } from "../../../shell/storage/store.ts";
+import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
 import { inMemory, newOptions } from "./directories.ts";
 import { type Image, imageOf, putImage, startOn, zeroed } from "./images.ts";
 import { giveFormat } from "./old-formats.ts";
+import { randomWrites } from "./random-writes.ts";
 
 const [DB, WAL] = ["log.sqlite", "log.sqlite-wal"];
 const [PAGE, FRAME] = [4096, 24 + 4096];
 
 async function written(options: StorageOptions, entries: readonly Entry[]) {
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   await store.write({ ...append(entries.length), replaceFrom: 1, entries });
   const durable = store.load();
   store.close();
@@ -29,7 +29,7 @@ it.each([1, 2, 3])("random writes between migrations lose nothing: seed %i", asy
   const [options, draw] = [inMemory(), randomWrites(seed)];
   let durable = initialDurable(options.founding);
   for (let round = 0; round < 12; round++) {
-    const store = Store.open(options);
+    const store = DiskStore.open(options);
     expect(store.load()).toEqual(durable);
     for (let count = 0; count < 15; count++) {
       const write = draw(durable);
@@ -75,9 +75,9 @@ it("a start converts an earlier format, with or without the flag of identity rec
   await written(options, append(1).entries);
   giveFormat(options.directory, 1);
   version("= 257");
-  expect(() => Store.open({ ...options, server: "n2" })).toThrow("it belongs to");
+  expect(() => DiskStore.open({ ...options, server: "n2" })).toThrow("it belongs to");
   expect(version()).toBe(257);
-  Store.open(options).close();
+  DiskStore.open(options).close();
   expect(version()).toBe(3);
   expect((await inspectStorage(options.directory)).writes).toBe(2);
 });
@@ -98,7 +98,7 @@ it("a long log is converted to several segments, none of which may be lost", asy
   expect(segments).toHaveLength(3);
   // Not even if a power cut has taken the mark back.
   const early = inMemory();
-  Store.open(early).close();
+  DiskStore.open(early).close();
   for (const name of segments) {
     const { [name]: _, ...rest } = image;
     for (const it of [mark, imageOf(early.directory)["mark"]]) {
@@ -120,7 +120,7 @@ it("an old database beside later segments is refused, and they are kept", async 
 
 it("a migration refuses a running server and a directory without a log", () => {
   const [options, empty] = [newOptions(), newFolder()];
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   onTestFinished(() => store.close());
   expect(() => giveFormat(options.directory)).toThrow(/in use|locked/);
   expect(() => giveFormat(empty)).toThrow(/there is no such file/);

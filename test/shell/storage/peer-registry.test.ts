@@ -11,23 +11,17 @@ test("a directory remembers the runs that wrote, however often it restarts witho
   expect([earlier?.length, earlier?.[0]]).toEqual([8, { run, found: 1 }]);
 });
 
-test("only a new run with fewer writes has an old copy, and a restart forgets nothing", () => {
+test("a restart forgets no mark and no removal", () => {
   const directory = newFolder();
   const first = openPeerRegistry(directory, () => 7);
   expect(first.own()).toMatchObject({ found: 7, writes: 7 });
   const data = { directory: "d", run: "1", found: 1, writes: 10 };
-  expect(first.meet("n2", data)).toBe(null);
-  // Its hello was on its way for long.
-  expect(first.meet("n2", { ...data, writes: 5 })).toBe(null);
-  expect(first.meet("n2", { ...data, run: "2", found: 11, writes: 12 })).toBe(null);
+  first.identity.write({ peers: { n2: data } }, true);
   first.remove(["n3"]);
 
   const second = openPeerRegistry(directory, () => 8);
   expect(second.own().directory).toBe(first.own().directory);
-  expect(second.meet("n2", { ...data, run: "3", found: 11, writes: 50 })).toContain(
-    "lacks 1 writes",
-  );
-  expect(second.meet("n2", { ...data, directory: "e", found: 99 })).toContain("another data");
+  expect(second.identity.read()).toEqual({ peers: { n2: data } });
   expect([second.isRemoved("n3"), second.isRemoved("n2")]).toEqual([true, false]);
   expect(second.removed()).toEqual(["n3"]);
 });

@@ -7,10 +7,10 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import * as Effect from "effect/Effect";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import type { StorageOptions } from "../../../shell/storage/index.ts";
-import { Store } from "../../../shell/storage/store.ts";
+import { DiskStore } from "../../../shell/storage/store.ts";
 import { append, compact, type Filled } from "./child.ts";
+import { conformanceConfiguration } from "./conformance.ts";
 import { newOptions, using } from "./directories.ts";
 
 const CHILD = fileURLToPath(new URL("child.ts", import.meta.url));
@@ -101,7 +101,7 @@ describe("a directory that is not this server's", () => {
     // Root may enter all: it becomes nobody for as long as the call takes.
     if (isRoot) process.seteuid?.(65_534);
     try {
-      expect(() => Store.open(options)).toThrow(refused);
+      expect(() => DiskStore.open(options)).toThrow(refused);
     } finally {
       if (isRoot) process.seteuid?.(0);
       chmodSync(options.directory, 0o700);

@@ -8,7 +8,7 @@ import { openToRead } from "../../../shell/storage/database.ts";
 import { diskUsage, inspectStorage, readStored } from "../../../shell/storage/index.ts";
 import { checkMark, loadLog } from "../../../shell/storage/load.ts";
 import { listSegments } from "../../../shell/storage/segment-format.ts";
-import { type StorageOptions, Store } from "../../../shell/storage/store.ts";
+import { type StorageOptions, DiskStore } from "../../../shell/storage/store.ts";
 import { suiteFolder } from "../../tools/folders.ts";
 import { append, compact } from "./child.ts";
 import { inMemory } from "./directories.ts";
@@ -25,7 +25,7 @@ function short(index: number, command = `set ${index}`): PersistEffect {
 
 /** Makes `writes`, and returns the files after that. */
 async function imageAfter(options: StorageOptions, writes: readonly PersistEffect[]) {
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   for (const write of writes) {
     if (write.snapshot) await store.saveSnapshot(write.snapshot, [], new AbortController().signal);
     await store.write(write);
@@ -37,7 +37,7 @@ async function imageAfter(options: StorageOptions, writes: readonly PersistEffec
 
 /** Appends entries after `index` until there are records in `segments` segments. */
 async function grown(options: StorageOptions, index: number, segments: number) {
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   const hasRecord = () => imageOf(options.directory)[nameOf(segments)]?.some(Boolean);
   for (let at = index + 1; !hasRecord(); at++) await store.write(append(at));
   const durable = store.load();
@@ -245,7 +245,7 @@ describe("a log of four segments", () => {
 
 it("the files stay proportional to the log since the snapshot", async () => {
   const options = inMemory();
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   const [kept, bytes] = [100, 2200];
   let most = 0;
   for (let index = 1; index <= 20 * kept; index++) {
@@ -285,7 +285,7 @@ function replace(
 
 it("a write that begins a segment does not fail at listing a directory", async () => {
   const options = inMemory();
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   onTestFinished(() => store.close());
   replace("readdirSync", () => expect.unreachable("EMFILE"));
   const second = join(options.directory, nameOf(2));
@@ -324,7 +324,7 @@ it("no zeros take the last room of a disk", async () => {
 it("a store that was closed while it made a segment does not harm the next one", async () => {
   const options = inMemory();
   for (let index = 1; index <= 60; index += 6) {
-    const store = Store.open(options);
+    const store = DiskStore.open(options);
     expect(store.load().entries).toHaveLength(index - 1);
     for (let at = index; at < index + 5; at++) await store.write(append(at));
     const last = store.write(append(index + 5));

@@ -1,10 +1,10 @@
 /** A server on durable storage: acknowledged writes survive a restart. */
+
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, it } from "vitest";
 import type { Server } from "../../../shell/interfaces/server.ts";
-import { Transport } from "../../../shell/interfaces/services.ts";
 import { makeServer } from "../../../shell/runtime/make-server.ts";
 import {
   inspectStorage,
@@ -14,7 +14,9 @@ import {
   saveBackup,
   sqliteStorage,
 } from "../../../shell/storage/index.ts";
+import { tcpTransport } from "../../../shell/transport/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
+import { plain } from "../transport/network.ts";
 import { newOptions, using } from "./directories.ts";
 
 type Words = readonly string[];
@@ -25,14 +27,6 @@ const machine: StateMachine<Words, number> = {
   snapshot: (words) => JSON.stringify(words),
   restore: (text) => JSON.parse(text) as Words,
 };
-
-/** A server that is its own cluster needs no network. */
-const alone = Layer.succeed(Transport, {
-  start: () => Effect.void,
-  send: () => {},
-  sendSnapshot: () => Effect.void,
-  setPeers: () => {},
-});
 
 /** Runs a server, and uses it once it leads: its first entry is applied then. */
 function serving<A, E>(
@@ -50,7 +44,10 @@ function serving<A, E>(
     yield* Deferred.await(leads);
     return yield* use(server);
   });
-  const services = Layer.merge(sqliteStorage(options), alone);
+  const services = Layer.merge(
+    sqliteStorage(options),
+    tcpTransport(plain(options.server, { cluster: options.cluster })),
+  );
   return Effect.runPromise(Effect.scoped(Effect.provide(program, services)));
 }
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { sizeOf } from "../../../shell/storage/files.ts";
-import { Store } from "../../../shell/storage/store.ts";
+import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
 import { newOptions } from "./directories.ts";
@@ -15,7 +15,7 @@ const MAIN = fileURLToPath(new URL("../../../cli/main.ts", import.meta.url));
 
 it.each(["stopped", "crashed"])("a %s server's full disk can be inspected", async (how) => {
   const [options, copy] = [newOptions(), newFolder()];
-  const store = Store.open(options);
+  const store = DiskStore.open(options);
   for (const index of [1, 2, 3]) await store.write(append(index));
   if (how === "stopped") store.close();
   cpSync(options.directory, copy, { recursive: true });

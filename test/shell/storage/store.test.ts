@@ -15,11 +15,11 @@ import {
   type Snapshot,
 } from "../../../kernel/index.ts";
 import { checksumOf } from "../../../shell/interfaces/checksum.ts";
-import { conformanceConfiguration } from "../../../shell/storage/conformance.ts";
 import { inspectStorage } from "../../../shell/storage/index.ts";
-import { Store } from "../../../shell/storage/store.ts";
+import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append, compact } from "./child.ts";
+import { conformanceConfiguration } from "./conformance.ts";
 import { FAST, longWrites, newOptions, using } from "./directories.ts";
 import { flipped } from "./images.ts";
 
@@ -47,7 +47,7 @@ it("writes come back as the contract of `persist` says", async () => {
   const property = fc.asyncProperty(steps, async (all) => {
     const options = { ...newOptionsIn(join(folder, `${run++}`)) };
     let expected = initialDurable(conformanceConfiguration);
-    let open = Store.open(options);
+    let open = DiskStore.open(options);
     try {
       expect(open.load()).toEqual(expected);
       for (const { seed, reopens } of all) {
@@ -58,7 +58,7 @@ it("writes come back as the contract of `persist` says", async () => {
         expected = durableAfter(expected, write);
         if (!reopens) continue;
         open.close();
-        open = Store.open(options);
+        open = DiskStore.open(options);
         expect(open.load()).toEqual(expected);
       }
       expect(open.load()).toEqual(expected);
@@ -199,7 +199,7 @@ it("a file whose header has no spaces, of an earlier version, is read", async ()
 });
 
 it("the durable state can be asked for at any time", async () => {
-  const open = Store.open(newOptions());
+  const open = DiskStore.open(newOptions());
   onTestFinished(() => open.close());
   expect(open.load()).toEqual(open.load());
   await open.write(append(1));
@@ -218,7 +218,7 @@ function replaceSync(sync: typeof fs.fdatasync): void {
 }
 
 it("a write completes only after its fsync", async () => {
-  const open = Store.open(newOptions());
+  const open = DiskStore.open(newOptions());
   onTestFinished(() => open.close());
   // The first write of a segment syncs the mark too.
   await open.write(append(1));
@@ -241,7 +241,7 @@ it("a write completes only after its fsync", async () => {
 });
 
 it("after a failed fsync nothing is written", async () => {
-  const open = Store.open(newOptions());
+  const open = DiskStore.open(newOptions());
   onTestFinished(() => open.close());
   const fault = Object.assign(new Error("EIO: i/o error, fdatasync"), { code: "EIO" });
   replaceSync(((_file, done) => done(fault)) as typeof fs.fdatasync);

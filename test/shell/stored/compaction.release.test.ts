@@ -1,19 +1,13 @@
 /** The life of a snapshot on real directories, for machines in memory and on disk. */
+
 import { cpSync } from "node:fs";
 import * as Effect from "effect/Effect";
-import * as Layer from "effect/Layer";
 import { describe, expect, it } from "vitest";
-import {
-  LocalNetwork,
-  memoryStorage,
-  type Receiver,
-  sqliteMachine,
-  startServer,
-  Transport,
-} from "../../../shell/index.ts";
+import { LocalNetwork, memoryStorage, sqliteMachine, startServer } from "../../../shell/index.ts";
 import { listSnapshots, snapshotPath } from "../../../shell/storage/snapshot-file.ts";
 import { until } from "../../tools/until.ts";
 import { owned, sum } from "../embed/servers.ts";
+import { scriptedTransport, storeOf } from "../parts.ts";
 import { hosts } from "./hosts.ts";
 
 const storedSum = (file: string) =>
@@ -81,13 +75,13 @@ describe.each([
 const alone = { voters: ["n1"], outgoingVoters: [], learners: ["n2"] };
 const inMemory = { id: "n1", peers: new Map<string, string>(), stateMachine: sum, timing };
 
-it("a failed snapshot is soon tried again, also on a storage that lists no files", async () => {
+it("a failed snapshot is soon tried again", async () => {
   let isBroken = true;
   const snapshot = (total: number): string => {
     if (isBroken && total > 0) throw new Error("not now");
     return String(total);
   };
-  const { snapshotFiles: _, ...storage } = memoryStorage(alone);
+  const storage = memoryStorage(alone);
   const server = owned(
     await startServer({
       ...inMemory,
@@ -107,15 +101,9 @@ it("a failed snapshot is soon tried again, also on a storage that lists no files
 
 it("a received snapshot that the kernel does not install is deleted", async () => {
   const storage = memoryStorage(alone);
-  const receiver = Promise.withResolvers<Receiver>();
-  const transport = Layer.succeed(Transport, {
-    start: (given) => Effect.sync(() => receiver.resolve(given)),
-    sendSnapshot: () => Effect.void,
-    send() {},
-    setPeers() {},
-  });
+  const { transport, receiver } = scriptedTransport("n2");
   const server = owned(await startServer({ ...inMemory, id: "n2", storage, transport }));
-  const { receiveSnapshot } = await receiver.promise;
+  const { receiveSnapshot } = await receiver;
   const receive = (term: number, lastIndex: number) => {
     const snapshot = { lastIndex, lastTerm: 1, configuration: alone };
     const message = {
@@ -128,8 +116,8 @@ it("a received snapshot that the kernel does not install is deleted", async () =
     return Effect.runPromise(receiveSnapshot(message, Buffer.from(`${lastIndex}`)));
   };
   await Promise.all([receive(2, 5), receive(1, 9), receive(1, 3)]);
-  await until(() => server.stale() === 5 && storage.snapshotFiles?.list().length === 1);
-  expect(storage.snapshotFiles?.list()).toEqual([5]);
+  await until(() => server.stale() === 5 && storeOf(storage).snapshotFiles.list().length === 1);
+  expect(storeOf(storage).snapshotFiles.list()).toEqual([5]);
 });
 
 it("a restarted leader gives an image to the follower without which it commits nothing", async () => {

@@ -9,6 +9,7 @@ import { ledgerRecordOf } from "../../../shell/outcomes/ledger.ts";
 import { openSession, sessionCommand } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
+import { storeOf } from "../parts.ts";
 import { cluster } from "../replica/cluster.ts";
 import { hosts } from "./hosts.ts";
 
@@ -106,9 +107,9 @@ it("a server with a success that its successor has overruled stops, and is quara
   await all.n1.propose("ann");
   const disk = disks.get("n1")!;
   await until(() =>
-    Effect.runSync(disk.load).entries.some(
-      (it) => Object(ledgerRecordOf(it)).judge?.isPrompt === false,
-    ),
+    storeOf(disk)
+      .load()
+      .entries.some((it) => Object(ledgerRecordOf(it)).judge?.isPrompt === false),
   );
   const told = all.n1.propose("bartholomew").catch((error) => error._tag);
   await until(() => isCutOff);

@@ -11,8 +11,13 @@ const machineOf = (file: string) =>
   sqliteMachine({ file, schema, apply: (db, sql) => db.exec(sql) });
 
 it("the clock is refused from the first opening on, and earlier commands replay", async () => {
-  const asEarlier = vi.spyOn(Recorder.prototype, "whyNoOpenings", "get").mockReturnValue("none");
-  onTestFinished(() => asEarlier.mockRestore());
+  // A leader that appends no records writes the log of a term without an opening.
+  const spies = [
+    vi.spyOn(Recorder.prototype, "admit").mockImplementation((proposals) => proposals.length),
+    vi.spyOn(Recorder.prototype, "tick").mockReturnValue(),
+  ];
+  const appendRecords = () => spies.map((it) => it.mockRestore());
+  onTestFinished(() => void appendRecords());
   const shop = await hosts(machineOf);
   const ask = () => shop.all.n1.propose("SELECT date('now')").then(() => "allowed", String);
   const becomes = (text: string) => expect.poll(ask, { timeout: 300_000 }).toContain(text);
@@ -21,7 +26,7 @@ it("the clock is refused from the first opening on, and earlier commands replay"
   await shop.add("n2");
   await becomes("allowed");
   await shop.all.n1.propose("INSERT INTO t VALUES (length(date('now')))");
-  asEarlier.mockRestore();
+  appendRecords();
   await becomes("clock");
   const joiner = await shop.start("n3");
   await shop.add("n2", "n3");

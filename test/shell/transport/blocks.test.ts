@@ -1,4 +1,4 @@
-/** Entries travel as blocks between peers that both know them, and as JSON otherwise. */
+/** Entries travel as blocks where they fit in one, and as JSON otherwise. */
 
 import fc from "fast-check";
 import { afterEach, expect, it } from "vitest";

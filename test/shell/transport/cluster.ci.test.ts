@@ -7,10 +7,9 @@ import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import { afterEach, describe, expect, it } from "vitest";
 import type { ServerId } from "../../../kernel/index.ts";
-import type { Server } from "../../../shell/interfaces/server.ts";
-import { Storage, Transport } from "../../../shell/interfaces/services.ts";
+import type { RunningServer } from "../../../shell/interfaces/server.ts";
 import { makeServer } from "../../../shell/runtime/make-server.ts";
-import { memoryStorage } from "../../../shell/storage/memory.ts";
+import { sqliteStorage } from "../../../shell/storage/index.ts";
 import {
   identityUri,
   type TransportOptions,
@@ -18,6 +17,7 @@ import {
   tcpTransport,
 } from "../../../shell/transport/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
+import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
 import { type Authority, makeAuthority } from "./certificates.ts";
 import { CLUSTER, plain } from "./network.ts";
@@ -35,10 +35,9 @@ const machine: StateMachine<readonly string[], number> = {
 /** One server of a test, which can be stopped and started again at the same address. */
 class Member {
   readonly id: ServerId;
-  readonly storage = memoryStorage({ voters: IDS, outgoingVoters: [], learners: [] });
+  readonly directory = newFolder();
   address = "";
-  server: Server<readonly string[], number> | null = null;
-  transport: typeof Transport.Service | null = null;
+  server: RunningServer<readonly string[], number> | null = null;
   status: typeof TransportStatus.Service | null = null;
   private scope: Scope.Closeable | null = null;
 
@@ -49,19 +48,22 @@ class Member {
   async start(options: TransportOptions): Promise<void> {
     const scope = Effect.runSync(Scope.make());
     this.scope = scope;
-    const context = await Effect.runPromise(Layer.buildWithScope(tcpTransport(options), scope));
+    const founding = { voters: IDS, outgoingVoters: [], learners: [] };
+    const storage = sqliteStorage({
+      directory: this.directory,
+      cluster: CLUSTER,
+      server: this.id,
+      founding,
+    });
+    const services = Layer.merge(storage, tcpTransport(options));
+    const context = await Effect.runPromise(Layer.buildWithScope(services, scope));
     const starting = makeServer({
       id: this.id,
       stateMachine: machine,
       peers: new Map(),
       snapshots: { every: 20, trailing: 2 },
-    }).pipe(
-      Effect.provideService(Storage, this.storage),
-      Effect.provide(context),
-      Scope.provide(scope),
-    );
+    }).pipe(Effect.provide(context), Scope.provide(scope));
     this.server = await Effect.runPromise(starting);
-    this.transport = Context.get(context, Transport);
     this.status = Context.get(context, TransportStatus);
     const bound = await Effect.runPromise(this.status.address);
     this.address = `127.0.0.1:${bound?.port}`;
@@ -83,7 +85,7 @@ afterEach(async () => {
 
 function meet(): void {
   const addresses = new Map([...members.values()].map((it) => [it.id, it.address]));
-  for (const it of members.values()) if (it.server !== null) it.transport?.setPeers(addresses);
+  for (const it of members.values()) it.server?.setPeers(addresses);
 }
 
 async function startAll(options: (id: ServerId) => Promise<TransportOptions>): Promise<void> {

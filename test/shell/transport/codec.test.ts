@@ -1,12 +1,16 @@
 /** The message codec: exact round trips, and the refusal of anything else. */
+
 import * as Result from "effect/Result";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Message, validateMessage } from "../../../kernel/index.ts";
+import { LocalAdmission } from "../../../shell/identity/local-admission.ts";
+import { memoryRegistry } from "../../../shell/storage/memory.ts";
 import { decode, decoderOf, encode } from "../../../shell/transport/codec.ts";
 import { MessageFilter } from "../../../shell/transport/inbound.ts";
+import { PeerCheck } from "../../../shell/transport/peer-check.ts";
 import { HelloSchema } from "../../../shell/transport/schema.ts";
-import { settingsOf } from "../../../shell/transport/settings.ts";
+import { type Settings, settingsOf } from "../../../shell/transport/settings.ts";
 import {
   message as build,
   cluster,
@@ -56,7 +60,9 @@ function changed(value: unknown, path: readonly string[], to: unknown): unknown 
 
 /** Decodes bytes from n2 as server n1 does. */
 function arrived(bytes: Uint8Array): Message | string {
-  return new MessageFilter(settingsOf(plain("n1"))).admit(decode(bytes), "n2");
+  const peerCheck = new PeerCheck(new LocalAdmission("n1", memoryRegistry("n1"), () => {}));
+  const settings = { ...settingsOf(plain("n1")), peerCheck } as Settings;
+  return new MessageFilter(settings).admit(decode(bytes), "n2");
 }
 
 describe("messages as bytes", () => {

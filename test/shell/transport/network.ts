@@ -8,22 +8,29 @@ import * as Exit from "effect/Exit";
 import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../../kernel/index.ts";
-import {
-  type ElectionTimeouts,
-  type Received,
-  Transport,
-  type TransportError,
-} from "../../../shell/interfaces/services.ts";
+import { LocalAdmission } from "../../../shell/identity/local-admission.ts";
+import type { PeerAdmission } from "../../../shell/interfaces/admission.ts";
+import { Handle, Transport } from "../../../shell/interfaces/handles.ts";
+import type {
+  ElectionTimeouts,
+  Link,
+  PeerRequests,
+  Received,
+} from "../../../shell/interfaces/link.ts";
+import type { ReplicaReport } from "../../../shell/interfaces/replica-report.ts";
+import type { TransportError } from "../../../shell/interfaces/services.ts";
+import { memoryRegistry } from "../../../shell/storage/memory.ts";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame, PREAMBLE } from "../../../shell/transport/frames.ts";
 import {
-  PeerRequests,
   TransportCertificates,
   type TransportOptions,
   TransportStatus,
   tcpTransport,
 } from "../../../shell/transport/index.ts";
+import { VERSION } from "../../../shell/version.ts";
 import { until } from "../../tools/until.ts";
+import { replacing } from "../parts.ts";
 
 /** What a node has received. */
 export interface Arrived {
@@ -35,13 +42,14 @@ export interface Arrived {
 export interface Node {
   readonly id: ServerId;
   readonly port: number;
-  readonly transport: typeof Transport.Service;
+  readonly transport: Link;
   readonly certificates: typeof TransportCertificates.Service;
-  readonly requests: typeof PeerRequests.Service;
+  readonly requests: PeerRequests;
   /** The node's log. */
   readonly told: string[];
   readonly received: Received[];
   readonly snapshots: Arrived[];
+  readonly reports: ReplicaReport[];
   readonly counters: () => Readonly<Record<string, number>>;
   readonly close: () => Promise<void>;
 }
@@ -68,6 +76,7 @@ export interface NodeOverrides {
   readonly store?: (arrived: Arrived) => Effect.Effect<void, TransportError>;
   readonly hint?: (peer: ServerId, isUp: boolean) => void;
   readonly timeouts?: ElectionTimeouts;
+  readonly admission?: Partial<PeerAdmission>;
 }
 
 /** No limit of time is to act, unless a test sets it: a busy machine may take any time. */
@@ -83,16 +92,22 @@ export async function open(
   const told: string[] = [];
   const received: Received[] = [];
   const snapshots: Arrived[] = [];
+  const reports: ReplicaReport[] = [];
   const { id } = options;
   const node = Effect.gen(function* () {
     const limits = { ...LONG_TIMEOUTS, ...options.limits };
     const context = yield* Layer.buildWithScope(tcpTransport({ ...options, limits }), scope);
-    const transport = Context.get(context, Transport);
+    const transport = Handle.sourceOf(Context.get(context, Transport))!.link;
     const status = Context.get(context, TransportStatus);
     const certificates = Context.get(context, TransportCertificates);
-    const requests = Context.get(context, PeerRequests);
+    const peerRegistry = memoryRegistry(id);
+    const admission = new LocalAdmission(id, peerRegistry, () => {});
     const receiver = {
-      ...(behaviour.timeouts && { timeouts: behaviour.timeouts }),
+      admission: replacing<PeerAdmission>(admission, behaviour.admission ?? {}),
+      peerRegistry,
+      timeouts: behaviour.timeouts ?? { own: limits.stallMs / 2, least: 0 },
+      reported: (_peer: ServerId, report: ReplicaReport) => void reports.push(report),
+      receiveSnapshotStream: null,
       hint: behaviour.hint ?? (() => {}),
       log: (_level: string, _event: string, text: string) => void told.push(text),
       receive: (arrival: Received) => {
@@ -114,10 +129,11 @@ export async function open(
       port: address?.port ?? 0,
       transport,
       certificates,
-      requests,
+      requests: transport,
       told,
       received,
       snapshots,
+      reports,
       counters: () => Effect.runSync(status.counters),
       close: () => Effect.runPromise(Scope.close(scope, Exit.void)),
     };
@@ -151,10 +167,15 @@ export function termsOf(node: Node): readonly number[] {
   return node.received.flatMap((it) => (it.kind === "message" ? [it.message.term] : []));
 }
 
+/** What a correct peer presents in its hello or its welcome. */
+export function greetingOf(id: ServerId) {
+  return { release: VERSION, data: memoryRegistry(id).own(), identity: { isMember: true } };
+}
+
 /** The hello of a correct dialling peer. */
 export function hello(from: ServerId, to: ServerId, change: Record<string, unknown> = {}): Buffer {
   const body = { cluster: CLUSTER, from, to, purpose: "messages", ...change };
-  return Buffer.concat([PREAMBLE, frame(FRAME.hello, encode({ blocks: true, ...body }))]);
+  return Buffer.concat([PREAMBLE, frame(FRAME.hello, encode({ ...greetingOf(from), ...body }))]);
 }
 
 /** A connection that says what a test wants, and everything that came back. */

@@ -25,7 +25,7 @@ function serverLedBy(leaderId: string | null) {
     },
   });
   const ask = vi.fn(() => Effect.delay(Effect.fail(new OutcomeUnknown({ message: "lost" })), 3000));
-  const server = forwarding(own, { ask, serve() {} }, { handoverMs: HANDOVER_MS });
+  const server = forwarding(own, { ask, serveCalls() {} }, { handoverMs: HANDOVER_MS });
   const told: string[] = [];
   let made = 0;
   const propose = (count: number) => {

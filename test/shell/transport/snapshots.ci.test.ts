@@ -7,6 +7,7 @@ import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import { afterEach, describe, expect, it } from "vitest";
 import { TransportError } from "../../../shell/interfaces/services.ts";
+import { sourceOfBytes } from "../../../shell/interfaces/snapshot-source.ts";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
 import { until } from "../../tools/until.ts";
@@ -33,7 +34,7 @@ afterEach(async () => {
 });
 
 const send = (from: Node, data: Uint8Array): Promise<void> =>
-  Effect.runPromise(from.transport.sendSnapshot(install("n1", "n2"), data));
+  Effect.runPromise(from.transport.sendSnapshot(install("n1", "n2"), sourceOfBytes(data)));
 
 function sha256(data: Uint8Array): string {
   return createHash("sha256").update(data).digest("hex");

@@ -7,6 +7,7 @@ import type { DriverIo, Input } from "../../../shell/driver/driver-io.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
 import type { HostEnvironment, HostOutcome, HostUnderTest } from "../../../simulator/index.ts";
+import { standIns } from "../../shell/driver/stand-ins.ts";
 
 type Answer = (commands: readonly string[]) => void;
 type Reply = (outcome: HostOutcome) => void;
@@ -218,6 +219,8 @@ export function driverHost(
     cancel = env.after(driver.nextDeadline(env.now()) - env.now(), () => handle({ kind: "wake" }));
   };
   const io: DriverIo = {
+    ...standIns(env.id, []).io,
+    pacing: { stopwatch: () => 0, nextSlice: () => env.after(0, () => handle({ kind: "slice" })) },
     send: (message) => env.send(message),
     sendSnapshot: (message) => {
       env.send(message, env.disk.read(fileOf(message.snapshot)));
@@ -240,6 +243,7 @@ export function driverHost(
   let served = restored?.state ?? [];
   const driver: Driver<List, null> = new Driver<List, null>(
     {
+      ...standIns<List, null>(env.id, served, restored?.index).options,
       config: kernel.kernelConfig(env.id),
       machine: {
         initial: [],

@@ -1,7 +1,8 @@
 /**
- * Checks that every `Storage` must pass, for any test runner. Each opens a new storage, closes it,
+ * Checks that the store on disk and its stand-in must both pass. Each opens a new storage, closes it,
  * and opens it again. A check that fails rejects with AssertionError or StorageError.
  */
+
 import { deepStrictEqual } from "node:assert";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
@@ -14,14 +15,15 @@ import {
   initialDurable,
   type PersistEffect,
   type Snapshot,
-} from "../../kernel/index.ts";
-import { type Storage, StorageError } from "../interfaces/services.ts";
+} from "../../../kernel/index.ts";
+import { StorageError } from "../../../shell/interfaces/services.ts";
+import type { Calls } from "./in-effects.ts";
 import { randomWrites } from "./random-writes.ts";
 
 /** The location of one server's storage, such as a directory. */
 export interface StoragePlace {
   /** Opens the storage there, until the scope closes. Never called while one is open. */
-  readonly open: Effect.Effect<Storage["Service"], StorageError, Scope.Scope>;
+  readonly open: Effect.Effect<Calls, StorageError, Scope.Scope>;
 }
 
 export interface StorageCheck {
@@ -37,8 +39,7 @@ export const conformanceConfiguration: Configuration = {
   learners: ["n4"],
 };
 
-type Service = Storage["Service"];
-type Use<A> = (storage: Service) => Effect.fn.Return<A, StorageError>;
+type Use<A> = (storage: Calls) => Effect.fn.Return<A, StorageError>;
 
 function using<A>(place: StoragePlace, use: Use<A>): Promise<A> {
   return Effect.runPromise(Effect.scoped(Effect.flatMap(place.open, Effect.fnUntraced(use))));

@@ -1,6 +1,6 @@
 /** Random writes from a seed, as a kernel might ask for them. */
-import type { Durable, Entry, PersistEffect, Snapshot } from "../../kernel/index.ts";
-import { randomIntegers } from "../../lib/tables/random-numbers.ts";
+import type { Durable, Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
+import { randomIntegers } from "../../../lib/tables/random-numbers.ts";
 
 /** The term of the entry at `index`, which the durable state must hold or begin after. */
 function termAt({ snapshot, entries }: Durable, index: number): number {

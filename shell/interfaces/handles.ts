@@ -1,0 +1,55 @@
+/**
+ * The services `Storage` and `Transport`. A program gets them from quorate, and passes them on
+ * without looking inside. It cannot bring its own, because the server's protections need both: an
+ * identity on the disk, and a network that shows it to the peers.
+ */
+import * as Context from "effect/Context";
+import type * as Effect from "effect/Effect";
+import type * as Scope from "effect/Scope";
+import type { ServerId } from "../../kernel/index.ts";
+import type { Link } from "./link.ts";
+import type { StorageError, TransportError } from "./services.ts";
+import type { Store } from "./store.ts";
+
+/** A store that is not open yet. */
+export interface StoreSource {
+  /** Null for a store in memory, which any server may use. */
+  readonly owner: { readonly cluster: string; readonly server: ServerId } | null;
+  /** Fails if another server uses the store. It changes no file. */
+  readonly check: Effect.Effect<void, StorageError>;
+  readonly open: Effect.Effect<Store, StorageError, Scope.Scope>;
+}
+
+/** A link that is not started yet. */
+export interface LinkSource {
+  readonly server: ServerId;
+  /** Null for a link within one process. */
+  readonly cluster: string | null;
+  /** Fails if the link could not listen. It leaves nothing behind. */
+  readonly check: Effect.Effect<void, TransportError>;
+  readonly link: Link;
+}
+
+/** Hides `T` from a program. A copy or a wrapper of a handle is no handle. */
+export class Handle<T> {
+  readonly #source: T;
+
+  constructor(source: T) {
+    this.#source = source;
+  }
+
+  /** What `handle` stands for; null if a program has made it. */
+  static sourceOf<T>(handle: Handle<T>): T | null {
+    return #source in Object(handle) ? handle.#source : null;
+  }
+}
+
+/** What survives a crash: `sqliteStorage`, or `memoryStorage` in a test. */
+export class Storage extends Context.Service<Storage, Handle<StoreSource>>()(
+  "quorate/shell/driver/services/Storage",
+) {}
+
+/** How servers reach each other: `tcpTransport`, or that of a `LocalNetwork` in a test. */
+export class Transport extends Context.Service<Transport, Handle<LinkSource>>()(
+  "quorate/shell/driver/services/Transport",
+) {}

@@ -1,0 +1,66 @@
+/** Looks into the handles of a storage and a transport, to watch them or to give them faults. */
+
+import * as Effect from "effect/Effect";
+import * as Layer from "effect/Layer";
+import { LocalNetwork } from "../../shell/embed/local-network.ts";
+import { Handle, Storage, Transport } from "../../shell/interfaces/handles.ts";
+import type { Link, Receiver } from "../../shell/interfaces/link.ts";
+import type { StorageError, TransportError } from "../../shell/interfaces/services.ts";
+import type { Store } from "../../shell/interfaces/store.ts";
+
+/** `real` with other members. The rest still run on `real`, which may have private fields. */
+export function replacing<T extends object>(real: T, members: Partial<T>): T {
+  return new Proxy(real, {
+    get(_, name) {
+      if (name in members) return Reflect.get(members, name);
+      const member = Reflect.get(real, name);
+      return typeof member === "function" ? member.bind(real) : member;
+    },
+  });
+}
+
+/** The store of a `memoryStorage`. */
+export const storeOf = (storage: Storage["Service"]): Store =>
+  Effect.runSync(Effect.scoped(Handle.sourceOf(storage)!.open));
+
+/** The same storage, with the members that `change` gives for its store. */
+export function withStore(
+  storage: Layer.Layer<Storage, StorageError> | Storage["Service"],
+  change: (real: Store) => Partial<Store>,
+): Layer.Layer<Storage, StorageError> {
+  const changed = Storage.useSync((handle) => {
+    const source = Handle.sourceOf(handle)!;
+    const open = Effect.map(source.open, (real) => replacing(real, change(real)));
+    return new Handle({ ...source, open });
+  });
+  const given = storage instanceof Handle ? Layer.succeed(Storage, storage) : storage;
+  return Layer.provide(Layer.effect(Storage, changed), given);
+}
+
+/** The same transport, with the members that `change` gives for its link. */
+export function withLink(
+  transport: Layer.Layer<Transport, TransportError>,
+  change: (real: Link) => Partial<Link>,
+): Layer.Layer<Transport, TransportError> {
+  const changed = Transport.useSync((handle) => {
+    const source = Handle.sourceOf(handle)!;
+    return new Handle({ ...source, link: replacing(source.link, change(source.link)) });
+  });
+  return Layer.provide(Layer.effect(Transport, changed), transport);
+}
+
+/** A data directory that goes with a `LocalNetwork`, which no program can have. */
+export function asLocal(
+  storage: Layer.Layer<Storage, StorageError>,
+): Layer.Layer<Storage, StorageError> {
+  const changed = Storage.useSync((it) => new Handle({ ...Handle.sourceOf(it)!, owner: null }));
+  return Layer.provide(Layer.effect(Storage, changed), storage);
+}
+
+/** A transport whose server sends nothing, and the receiver to which a test gives the messages. */
+export function scriptedTransport(id: string, members: Partial<Link> = {}) {
+  const { promise: receiver, resolve } = Promise.withResolvers<Receiver>();
+  const start = (given: Receiver) => Effect.sync(() => resolve(given));
+  const transport = withLink(new LocalNetwork().transport(id), () => ({ start, ...members }));
+  return { transport, receiver };
+}

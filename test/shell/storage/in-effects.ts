@@ -1,0 +1,35 @@
+/** The calls of a store as Effects, which a test can interrupt and run in a scope. */
+import * as Effect from "effect/Effect";
+import type { PersistEffect, Snapshot } from "../../../kernel/index.ts";
+import { onStore } from "../../../shell/interfaces/abortable.ts";
+import type { Store } from "../../../shell/interfaces/store.ts";
+import type { StorageOptions } from "../../../shell/storage/index.ts";
+import { absolutePath } from "../../../shell/storage/paths.ts";
+import { dataDirectory } from "../../../shell/storage/sqlite.ts";
+
+export function inEffects(store: Store) {
+  return {
+    peerRegistry: store.peerRegistry,
+    snapshotFiles: store.snapshotFiles,
+    /** As at the start of a server. */
+    load: onStore(async () => {
+      const durable = store.load();
+      store.recover(() => {});
+      return durable;
+    }),
+    write: (write: PersistEffect) => onStore(() => store.write(write)),
+    saveSnapshot: (snapshot: Snapshot, chunks: Iterable<Uint8Array>) =>
+      onStore((signal) => store.saveSnapshot(snapshot, chunks, signal)),
+    readSnapshot: (snapshot: Snapshot) => onStore(() => store.readSnapshot(snapshot)),
+    quarantine: (why: string) => onStore(async () => store.quarantine(why)),
+  };
+}
+
+export type Calls = ReturnType<typeof inEffects>;
+
+/** Opens a data directory until the scope closes. */
+export const openStorage = (options: StorageOptions) =>
+  Effect.map(
+    dataDirectory({ ...options, directory: absolutePath(options.directory) }).open,
+    inEffects,
+  );
