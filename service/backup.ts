@@ -20,7 +20,7 @@ const FORMAT = "quorate backup 1";
 
 interface Head {
   readonly format: string;
-  /** The first release did not write it. */
+  /** A stored backup may lack it. */
   readonly cluster?: string;
   readonly index: number;
   readonly term: number;

@@ -59,7 +59,7 @@ export function recordOf(command: string): IdentityRecord | null {
     const isWhole = Object.values(record.incarnations).every((it) => typeof it === "string");
     return isWhole && typeof record.id === "string" ? record : null;
   } catch {
-    // An earlier release let clients propose any text, so this is a client's command.
+    // A log without identity records may have a client's command that begins like one.
     return null;
   }
 }

@@ -4,7 +4,7 @@
  * safety assumes that all servers start with the same voters or with none, so the kernel of a late
  * founder starts with none. With void voters, two late founders could elect each other.
  *
- * Releases up to 0.2.0 kept that configuration, and could copy it into a snapshot.
+ * A stored directory may still have that configuration in its snapshot.
  */
 import {
   type Configuration,
@@ -63,9 +63,9 @@ export function withoutVoidConfiguration(durable: Durable, { isAdded }: StoredId
 }
 
 /**
- * The names that only a void configuration has. They never were members, but an earlier release
- * recorded them as removed. A void snapshot precedes the cluster's first change of members, so the
- * log after it names everyone who was ever a member.
+ * The names that only a void configuration has. They never were members, but `peers.json` may list
+ * them as removed. A void snapshot precedes the cluster's first change of members, so the log after
+ * it names everyone who was ever a member.
  */
 export function strangersIn(durable: Durable): readonly ServerId[] {
   const { configuration } = durable.snapshot;
@@ -87,9 +87,9 @@ export function isUnconfirmed(id: ServerId, durable: Durable, stored: StoredIden
 const RETRY_MS = 5000;
 
 /**
- * A snapshot that an earlier release left in the directory of a late founder, with no configuration
- * after it. Either its voters are void, or the cluster has since changed to just these voters. The
- * two directories look alike, so the server does not campaign until its peers or its log tell.
+ * A snapshot of a late founder that `configuredFrom` does not cover, with no configuration after
+ * it. Either its voters are void, or the cluster has since changed to just these voters. The two
+ * directories look alike, so the server does not campaign until its peers or its log tell.
  */
 export class UnconfirmedSnapshot {
   readonly #snapshot: Snapshot;
@@ -122,7 +122,7 @@ export class UnconfirmedSnapshot {
   }
 
   get message(): string {
-    const what = "does not campaign: an earlier release may have stored voters that never were";
+    const what = "does not campaign: its snapshot may have voters that never were";
     return `${what}; start ${[...this.#awaited].join(", ")}, so that they can tell; ${RESTORE}`;
   }
 

@@ -46,7 +46,7 @@ export interface Step<S, R> {
   readonly urgentFor?: readonly string[] | undefined;
   /** The command has failed for lack of stack or memory. */
   readonly isExhausted?: boolean;
-  /** The command has failed with a `StrictRefusal`: it breaks a rule that release 0.2.0 lacks. */
+  /** The command has failed with a `StrictRefusal`. */
   readonly isStrict?: boolean;
   readonly halt?: Halt;
 }

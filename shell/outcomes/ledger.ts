@@ -8,23 +8,17 @@ import type { ServerSessions } from "../../state-machine/server-sessions.ts";
 import { recordCommand, recordOf } from "../identity/record.ts";
 
 const FORMAT = 1;
-/**
- * The format of a verdict on a `StrictRefusal`. Release 0.2.0 has applied that command, so it must
- * stop, which it does at a format that it does not know.
- */
+/** The format of a verdict on a `StrictRefusal`. */
 const STRICT_FORMAT = 2;
-/**
- * The format of the record `sessions`. Earlier releases must stop at it, or they would give the
- * machine the later commands with their session headers.
- */
-export const SESSIONS_FORMAT = 3;
-/**
- * The version of the fields `judge` and `verdict`. They were added without a new `FORMAT`, at which
- * 0.2.0 would stop: it ignores both the fields and this number.
- */
+/** The format of the record `sessions`. */
+const SESSIONS_FORMAT = 3;
+/** The version of the fields `judge` and `verdict`. A record without them may lack it. */
 const REVISION = 2;
 
-/** What an opening says about its leader, who decides the outcomes of committed commands. */
+/**
+ * What an opening says about its leader, who decides the outcomes of committed commands. A stored
+ * opening may lack the optional fields: see `older-openings.ts`.
+ */
 export interface Judge {
   /** A hash of the source text of the leader's `apply`. */
   readonly source: string;
@@ -32,11 +26,11 @@ export interface Judge {
   readonly isPrompt: boolean;
   /** All replicas run these commands with the margin of `stack-margin.ts`. */
   readonly hasStackMargin?: boolean;
-  /** This leader refuses some SQL that 0.2.0 applies: see `strictness.ts`. */
+  /** This leader refuses SQL by the rules of `strictness.ts`. */
   readonly isStrict?: boolean | undefined;
-  /** Whether its machine has client sessions. Releases before 0.4.0 do not say. */
+  /** Whether its machine has client sessions. */
   readonly hasSessions?: boolean | undefined;
-  /** Those sessions accept any response: see `ResponseRule`. Absent before 0.9.0. */
+  /** Those sessions accept any response: see `ResponseRule`. */
   readonly anyResponse?: boolean | undefined;
 }
 
@@ -45,7 +39,7 @@ export interface Failure {
   readonly message: string;
   /** The command ran out of stack or memory, so no other replica can repeat how far it got. */
   readonly isExhausted: boolean;
-  /** The command has failed with a `StrictRefusal`: it breaks a rule that release 0.2.0 lacks. */
+  /** The command has failed with a `StrictRefusal`. */
   readonly isStrict?: boolean | undefined;
 }
 
@@ -75,11 +69,11 @@ export interface Opening {
   /** `by` is the leader, and `code` the version that the leader's own machine declares. */
   readonly by: ServerId;
   readonly code: number;
-  /** Only in logs of 0.2.0: the leader applied each command first, and appended only successes. */
+  /** Only read: the leader applied each command first, and appended only successes. */
   readonly isRehearsed: boolean;
-  /** Absent in logs of 0.2.0. */
+  /** If absent, nobody decides the commands of this term. */
   readonly judge?: Judge | undefined;
-  /** Every member can read a snapshot that begins with the ledger. */
+  /** From here on, snapshots begin with the ledger. */
   readonly isInSnapshots: boolean;
 }
 
@@ -96,7 +90,7 @@ export type LedgerRecord =
   | Opening
   /** Precedes the first command of a session. */
   | { readonly kind: "sessions" }
-  /** Only in logs of 0.2.0: stands in the place of a command at which the leader threw. */
+  /** Only read: in a rehearsed term, stands in the place of a command at which the leader threw. */
   | { readonly kind: "failure"; readonly command: string; readonly message: string }
   /**
    * With a `verdict`, this record only carries that verdict. Without one, each replica takes a
@@ -106,7 +100,7 @@ export type LedgerRecord =
       readonly kind: "checkpoint";
       readonly verdict?: Verdict;
       readonly range?: Range;
-      /** A promotion waits for the digests of these runs of servers. Absent before 0.8.0. */
+      /** A promotion waits for the digests of these runs of servers. */
       readonly urgentFor?: readonly string[];
     };
 
@@ -138,8 +132,8 @@ export function afterOpening(ledger: Ledger, opening: Opening, { index, term }: 
 }
 
 /**
- * Whether the leader of `term` ran release 0.2.0 and tried each command before appending it. Then
- * the next command of that term is known to be a success.
+ * Whether the leader of `term` tried each command before appending it. Then the next command of
+ * that term is known to be a success.
  */
 export function isRehearsedIn(ledger: Ledger, term: Term): boolean {
   return ledger.isRehearsed && ledger.term === term;

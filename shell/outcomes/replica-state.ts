@@ -6,6 +6,7 @@ import { innermostApply, sourceOf } from "../../state-machine/source.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import type { Restored, Step } from "./apply-entry.ts";
 import { judgeIn, verdictOf } from "./ledger.ts";
+import { unknownTermAt } from "./older-openings.ts";
 import type { Knowledge } from "./outcome-rule.ts";
 import { noReruns, type Reruns } from "./reruns.ts";
 import type { SessionSettings } from "./session-check.ts";
@@ -102,11 +103,9 @@ export function replicaStateAt<S, R>(
   reruns: Reruns = noReruns(),
 ): ReplicaState<S, R> {
   const { index, term, ledger } = at;
-  // Snapshot contents 1 have no ledger, and contents 2 may have one without its judge.
-  const isUnknown = index > 0 && (ledger.term === term || ledger.index === 0);
   return {
     verdicts: noVerdicts(index, term, judgeIn(ledger, term)),
-    unknownTerm: isUnknown ? term : null,
+    unknownTerm: unknownTermAt(at),
     at,
     held: [],
     judgedAfter: index,
@@ -148,7 +147,7 @@ export function resumeStored<S, R>(
   }
   state.resumed = { after, upTo: index, term, failed };
   // Only a server that led the last term of its log knows that it has judged these commands itself.
-  // Any other may have followed a leader of an earlier release, and decided for itself.
+  // Any other may have applied them in a term without a judge, and decided for itself.
   if (ledger.by !== id || log.at(-1)?.term !== term) return;
   state.succeededAfter = Math.max(after, ledger.index);
   if (isPrompt) state.judgedAfter = state.succeededAfter;

@@ -5,7 +5,7 @@
  */
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
-import { REFUSED_RESPONSE, type ResponseRule, withResponseRule } from "../../state-machine/json.ts";
+import { withResponseRule } from "../../state-machine/json.ts";
 import type { Notice } from "../interfaces/replica-report.ts";
 import type { ErrorCode } from "../participation/codes.ts";
 import {
@@ -18,7 +18,13 @@ import {
   type Restored,
   type Step,
 } from "./apply-entry.ts";
-import { isRehearsedIn, judgeIn, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
+import { judgeIn, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
+import {
+  afterRehearsedFailure,
+  responseRuleOfFailure,
+  responseRuleUnder,
+  strictnessUnder,
+} from "./older-openings.ts";
 import {
   isJudge,
   isPrompt,
@@ -42,7 +48,7 @@ import {
   sessionCheckAt,
   sessionHalt,
 } from "./session-check.ts";
-import { type Strictness, withStrictness } from "./strictness.ts";
+import { withStrictness } from "./strictness.ts";
 import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
 /**
@@ -177,11 +183,12 @@ export class Replica<S, R> {
     if (state.held.length > 0) this.#detachLastHeld();
     const standing = this.#standing(entry, leadership);
     const isKnownFailure = standing === "failed";
-    const rule = this.#responseRule(entry, standing);
+    const judge = judgeIn(before.ledger, entry.term);
+    const rule = responseRuleUnder(judge, standing);
     const apply = (): Step<S, R> => withResponseRule(rule, () => this.#apply(before, entry));
     const step = isKnownFailure
       ? this.#repeatFailure(before, entry)
-      : withStrictness(this.#strictness(entry, standing), apply);
+      : withStrictness(strictnessUnder(judge, standing), apply);
     if (step.isExhausted && !isFirstJudge && this.needsMargin(entry)) {
       state.reruns.wholeStack = [...state.reruns.wholeStack, entry.index];
       if (this.settings.kind === "in-place") this.#undo();
@@ -322,23 +329,6 @@ export class Replica<S, R> {
     return standingOf(this.state, leadership, { index, term, ledger: this.#tip.ledger });
   }
 
-  #strictness(entry: Entry, standing: Standing | null): Strictness {
-    if (!judgeIn(this.#tip.ledger, entry.term)?.isStrict) return "lax";
-    if (standing === "open") return "judging";
-    return standing === "succeeded" ? "settled" : "lax";
-  }
-
-  /**
-   * The opening of a term names the rule of its commands, so that a replay keeps that rule. In a
-   * term without a judge, nothing shows which release has written the command, and the earlier rule
-   * stays. But a command that is open or settled has a judge, whom a snapshot may have lost.
-   */
-  #responseRule({ term }: Entry, standing: Standing | null): ResponseRule {
-    const judge = judgeIn(this.#tip.ledger, term);
-    if (judge !== undefined) return judge.anyResponse ? "any" : "json";
-    return standing === "open" || standing === "succeeded" ? "any" : "json";
-  }
-
   /**
    * Whether `entry` may run while earlier entries are still held. A judge runs ahead like this so
    * that the verdicts on many commands share one commit.
@@ -359,16 +349,9 @@ export class Replica<S, R> {
   #apply(before: Restored<S>, entry: Entry): Step<S, R> {
     const step = applyEntry(this.#machine, before, entry);
     if (!step.outcome?.failure || this.settings.kind !== "in-place") return step;
-    const { ledger, term } = step.at;
-    if (!isRehearsedIn(ledger, term)) return step;
-    const { rehearsers } = this.state.reruns;
-    if (commandOf(entry) === null) {
-      rehearsers[ledger.by] ??= "skipped";
-      if (rehearsers[ledger.by] === "skipped") return step;
-      return { ...step, at: this.#rerun(step.at, step.outcome.command) };
-    }
-    this.state.needsRebuild = rehearsers[ledger.by] === "skipped";
-    if (this.state.needsRebuild) rehearsers[ledger.by] = "rerun";
+    const need = afterRehearsedFailure(this.state.reruns, step.at.ledger, entry);
+    if (need === "rerun") return { ...step, at: this.#rerun(step.at, step.outcome.command) };
+    if (need === "rebuild") this.state.needsRebuild = true;
     return step;
   }
 
@@ -379,11 +362,7 @@ export class Replica<S, R> {
     const command = commandOf(entry) as string;
     const { message, isExhausted, term } = state.verdicts.failures[at.index] as RecordedFailure;
     if (this.settings.kind !== "in-place" || isExhausted) return failedStep(at, command, message);
-    // If the leader failed the command for its response, use the same rule here. Otherwise the
-    // command would succeed now, and the rebuild would undo a change that the other replicas have
-    // kept.
-    const isRefused = message.includes(REFUSED_RESPONSE);
-    const rule = isRefused ? "exact-json" : this.#responseRule(entry, "failed");
+    const rule = responseRuleOfFailure(judgeIn(at.ledger, at.term), message);
     const after = withResponseRule(rule, () => this.#rerun(at, command));
     const mayBeRevoked = term > at.term && isPrompt(state, at);
     const hasItsText = at.ledger.judge?.source === this.settings.source;

@@ -25,11 +25,7 @@ export interface Reruns {
   unrepeated: readonly LogIndex[];
   /** The commands that overflowed the stack with its margin. They run with the whole stack. */
   wholeStack: readonly LogIndex[];
-  /**
-   * For each leader of release 0.2.0 whose `failure` records were met: whether to run the commands
-   * in them. No follower of that release did, so they are run only if a success of that leader
-   * cannot be reproduced otherwise.
-   */
+  /** For each leader whose `failure` records were met: see `afterRehearsedFailure`. */
   readonly rehearsers: Record<ServerId, "skipped" | "rerun">;
 }
 

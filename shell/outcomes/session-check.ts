@@ -4,8 +4,8 @@
  * older log would silently drop all its commands. Applying plain commands instead would be wrong
  * too: if the machine had sessions at the time, it has told the client of a refusal.
  *
- * A leader declares in its opening whether it has sessions. Earlier releases do not, so a plain
- * command of theirs is in doubt, unless the commands around it show that sessions were in use.
+ * A leader declares in its opening whether it has sessions. In a term without `judge.hasSessions`,
+ * a plain command is in doubt, unless the commands around it show that sessions were in use.
  */
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import { parseSessionCommand } from "../../state-machine/session-command.ts";

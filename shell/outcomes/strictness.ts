@@ -1,13 +1,13 @@
 /**
- * Later releases refuse some SQL that 0.2.0 applies. Those rules hold only after an opening with
- * `judge.isStrict`, so that an older log is replayed as it first ran. Only a judge refuses a
- * command by them, and its verdict keeps the other replicas from applying that command.
+ * The strict rules refuse more SQL whose result may differ between servers. They hold only after an
+ * opening with `judge.isStrict`, so that a log without one is replayed as it first ran. Only a
+ * judge refuses a command by them, and its verdict keeps the other replicas from applying it.
  */
 
-/** `lax`: as 0.2.0. `judging`: the rules may fail the command. `settled`: it has passed them. */
+/** `lax`: the rules do not hold. `judging`: they may fail the command. `settled`: it has passed them. */
 export type Strictness = "lax" | "judging" | "settled";
 
-/** The error by which the strict rules fail a command that 0.2.0 would apply. */
+/** The error by which the strict rules fail a command. */
 export class StrictRefusal extends Error {}
 
 /** This is no argument of `apply`, because a program's wrapper around its machine would drop it. */

@@ -45,7 +45,7 @@ export interface Verdicts {
   inherited: (Range & { readonly term: Term; readonly isKept?: true })[];
   /** The term of the last opening, if that has `judge.isStrict`: all members wait for verdicts. */
   strictTerm: Term | null;
-  /** A command up to here may have met a server that decides for itself, as one of 0.2.0 does. */
+  /** A command up to here may lack such an opening, so a server may have decided it for itself. */
   laxUpTo: LogIndex;
   waiting: readonly Notice[];
   /** The terms whose leaders have given their last verdict. */

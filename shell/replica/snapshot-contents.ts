@@ -1,8 +1,7 @@
 /**
  * The bytes of a snapshot. Version 1 is the machine's text in UTF-8. Version 2 has a line with the
- * ledger before it. That line begins with a byte that UTF-8 lacks, so no text is taken for it, and
- * earlier releases refuse it. Version 3 is the same with `ImageInfo.ahead`, and version 4
- * with sessions.
+ * ledger before it. That line begins with a byte that UTF-8 lacks, so no text is taken for it.
+ * Version 3 is the same with `ImageInfo.ahead`, and version 4 with sessions.
  */
 
 import type { LogIndex, Snapshot } from "../../kernel/index.ts";
@@ -14,7 +13,7 @@ import { emptyLedger, isLedger, type Ledger } from "../outcomes/ledger.ts";
 import { numbersOf, sessionsOf } from "../outcomes/sessions.ts";
 
 const MARK = 0xff;
-/** What becomes of the mark in a storage or a transport that keeps snapshots as text. */
+/** What has become of the mark in a snapshot that was once stored or sent as text. */
 const REPLACED = Buffer.from("\ufffdquorate-state/");
 const NEWLINE = 0x0a;
 

@@ -114,9 +114,10 @@ export class StoredReplica<V, R> {
         `${what}: give it the machine's files and the data directory that belong together`,
       );
     }
+    // A database that was written without the rules of `strictness.ts` may have a refused command.
     if (entries.map(verdictOf).some((it) => it?.upTo === index && it.failure?.isStrict)) {
       const what = `entry ${index} has succeeded here, but a later leader has recorded its failure`;
-      throw new CodedError("revoked-success", `${what}: 0.2.0 has applied it; replace this server`);
+      throw new CodedError("revoked-success", `${what}: its SQL is refused; replace this server`);
     }
     if (base !== null && index < base.image.lastCommand) {
       if (base.image.hasBytes) {

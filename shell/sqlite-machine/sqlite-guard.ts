@@ -134,7 +134,7 @@ export class SqliteGuard {
     // SQLite's recipe has it. In a transaction it does nothing.
     if (attempt.isMigration && isPragma(action, about, "foreign_keys")) return answer;
     const denial = refusalOf(action, about);
-    // In 0.2.0, a program's authorizer has replaced this one.
+    // Without the strict rules, a program's authorizer replaces this one.
     if (denial !== null && this.#authorizer === undefined) {
       attempt.denial ??= denial;
       return constants.SQLITE_DENY;

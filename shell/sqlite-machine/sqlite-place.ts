@@ -13,7 +13,7 @@ export function privateFile(path: string): string {
   return real;
 }
 
-/** 0.2.0 has made files that everybody can read. */
+/** An existing file may be readable by everybody. */
 function hideFromOthers(path: string): void {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined || stats.isDirectory() || (stats.mode & 0o007) === 0) return;

@@ -9,7 +9,7 @@ const STEADY_PRAGMAS =
   /^(user_version|application_id|defer_foreign_keys|(table|index|foreign_key)_\w+|\w+_check)$/i;
 /** Even without an argument, these depend on the server. */
 const UNSTEADY_PRAGMAS = /^(optimize|schema_version|database_list)$/i;
-/** So do these, which 0.2.0 allows. */
+/** So do these, which only the strict rules refuse. */
 const LOCAL_PRAGMAS =
   /^(cell_size_check|(page|freelist)_count|auto_vacuum|(function|module)_list|temp_store_\w+)$/i;
 const OWN_TABLES = /^quorate_(machine|sessions)$/i;
@@ -20,7 +20,7 @@ export function isPragma(action: number, [name]: About, wanted: string): boolean
   return action === constants.SQLITE_PRAGMA && name?.toLowerCase() === wanted;
 }
 
-/** The rules of 0.2.0. Old logs depend on them, so they must not change. */
+/** The rules for every command. Stored logs depend on them, so they must not change. */
 export function refusalOf(action: number, about: About): string | null {
   const [name, value, schema] = about;
   if (action === constants.SQLITE_TRANSACTION) return "begin or end a transaction";

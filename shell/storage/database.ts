@@ -22,12 +22,12 @@ import { sizeOf, writeAt } from "./files.ts";
 import type { MetaRow } from "./records.ts";
 
 /**
- * Where a log is. Earlier releases keep it in the database: format 1 has a row for each entry, and
- * format 2 a row for each write. Format 3 keeps it in segment files.
+ * Where a log is. Format 3 keeps it in segment files. Formats 1 and 2 keep it in the database: see
+ * `log-tables.ts`.
  */
 export type DatabaseFormat = 1 | 2 | 3;
 
-/** Releases up to 0.10.0 may add this flag to the format. */
+/** A stored format may have this flag added. It is ignored. */
 const HAS_IDENTITY_RECORDS = 256;
 /** "Quor": marks a database of this program. */
 const APPLICATION = 0x51756f72;

@@ -3,7 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import type { Snapshot } from "../../kernel/index.ts";
 import { databasePath, formatOf, loadMeta } from "./database.ts";
 import { type Advice, advise, fail, REPLACE, withErrorContext } from "./errors.ts";
-import { readTable } from "./log-tables.ts";
+import { loadTable } from "./log-tables.ts";
 import { readMark } from "./mark.ts";
 import { readIdentityFile } from "./peer-registry.ts";
 import type { FoundLog, Identity } from "./records.ts";
@@ -15,14 +15,7 @@ export function loadLog(database: DatabaseSync, directory: string): FoundLog {
   const path = databasePath(directory);
   return withErrorContext(path, () => {
     const [format, row] = [formatOf(database), loadMeta(database, directory)];
-    if (format === 3) return replaySegments(directory, row);
-    const { baseChecksum, lastChecksum, ...meta } = row;
-    let read: ReturnType<FoundLog["entries"]> | undefined;
-    const entries: FoundLog["entries"] = () => {
-      read ??= withErrorContext(path, () => readTable(database, format, row, path));
-      return read;
-    };
-    return { meta, end: path, entries };
+    return format === 3 ? replaySegments(directory, row) : loadTable(database, format, row, path);
   });
 }
 

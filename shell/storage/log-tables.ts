@@ -1,14 +1,14 @@
 /**
- * The log in the formats of earlier releases: a table of the database. They are only read, to
- * convert them. The checksums of the rows form a chain that
- * ends in the meta record, so an old or foreign row fits nowhere.
+ * The log in formats 1 and 2: a table of the database. It is only read, and `migrate.ts` converts
+ * it. The checksums of the rows form a chain that ends in the meta record, so an old or foreign row
+ * fits nowhere.
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { Entry, LogIndex, Payload } from "../../kernel/index.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { decodeBlock } from "../interfaces/entry-block.ts";
-import { fail, REPLACE } from "./errors.ts";
-import { type Meta, type MetaRow, ownerOf } from "./records.ts";
+import { fail, REPLACE, withErrorContext } from "./errors.ts";
+import { type FoundLog, type Meta, type MetaRow, ownerOf } from "./records.ts";
 
 interface Row {
   readonly entries: readonly Entry[];
@@ -76,11 +76,23 @@ const BLOCKS: LogTable = {
 
 const TABLES = { 1: ENTRIES, 2: BLOCKS } as const;
 
-/** The entries of the log. Throws at the first that is missing, changed or out of place. */
-export function readTable(...table: Parameters<typeof entriesOfTable>): readonly Entry[] {
-  return [...entriesOfTable(...table)];
+/** The log of a table. Its entries are read when they are first asked for. */
+export function loadTable(
+  database: DatabaseSync,
+  format: 1 | 2,
+  row: MetaRow,
+  path: string,
+): FoundLog {
+  const { baseChecksum, lastChecksum, ...meta } = row;
+  let read: readonly Entry[] | undefined;
+  const entries = (): readonly Entry[] => {
+    read ??= withErrorContext(path, () => [...entriesOfTable(database, format, row, path)]);
+    return read;
+  };
+  return { meta, end: path, entries };
 }
 
+/** Throws at the first entry that is missing, changed or out of place. */
 export function* entriesOfTable(
   database: DatabaseSync,
   format: 1 | 2,

@@ -28,7 +28,7 @@ import { removeSegments, writeSegments } from "./segment-log.ts";
  * crash during the conversion loses nothing.
  *
  * Throws StorageError if the server runs, the database is damaged, or the disk has too little room.
- * It reads the entries, and so finds damage in them, only if the log has an earlier format.
+ * It reads the entries, and so finds damage in them, only if the log has format 1 or 2.
  */
 export function migrateStorage(directory: string): DatabaseFormat {
   const path = databasePath(directory);
@@ -91,7 +91,7 @@ function toSegments(log: FoundLog, directory: string): MetaRow {
       replaySegments(directory, meta).entries();
       return meta;
     } catch (error) {
-      // Leave a full disk as it was found, so that the earlier release can go on.
+      // Leave a full disk as it was found, with the log in its table.
       removeSegments(directory);
       throw error;
     }

@@ -14,7 +14,6 @@ export interface Meta extends Identity {
   readonly sequence: number;
   readonly currentTerm: Term;
   readonly votedFor: ServerId | null;
-  /** Releases that do not know it keep it as it is. */
   readonly leasePromise?: number;
   readonly snapshot: Snapshot;
   readonly lastIndex: LogIndex;

@@ -1,5 +1,5 @@
 /**
- * Data directories and backups of earlier versions open with all that they hold. Those in `stored/`
+ * Data directories and backups in earlier formats open with all that they hold. Those in `stored/`
  * were written by `quorate serve` and `quorate backup`; the server was killed, not stopped.
  */
 import { cpSync } from "node:fs";

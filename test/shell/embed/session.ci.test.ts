@@ -237,7 +237,7 @@ it("only a call without an attempt in doubt says that nothing happened", async (
 it("a refusal after a lost answer leaves the outcome unknown", async () => {
   const { hooks, follower } = await cluster(() => sum);
   hooks.ask = () => {
-    // So answers a leader of an earlier release.
+    // So answers a leader that does not serve the call.
     hooks.ask = () => Effect.succeed({ code: "malformed" });
     return lost;
   };

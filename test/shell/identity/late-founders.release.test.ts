@@ -32,7 +32,7 @@ async function catchingUp(late: readonly string[], isJournaled = false): Promise
   return site;
 }
 
-/** Without `isAdded`, a server keeps its void voters, as 0.2.0 did. Stops all servers. */
+/** Without `isAdded`, a server keeps its void voters. Stops all servers. */
 async function storeVoidSnapshots(site: Site, late: readonly string[]): Promise<void> {
   await site.stop(late);
   for (const id of late) site.edit(id, ({ isAdded, ...rest }) => rest);
@@ -107,7 +107,7 @@ describe("late founders that have become voters, with just their bootstrap membe
     expect(await site.serves(LATE)).toBe(WRITES);
   });
 
-  it("do so on snapshots of 0.2.0 too, once one of them has met the founder", async () => {
+  it("do so on snapshots with void voters too, once one of them has met the founder", async () => {
     const site = await grown();
     for (const id of LATE) site.edit(id, ({ configuredFrom, ...rest }) => rest);
     await site.start(["n1"], NO_ELECTION);
@@ -122,7 +122,7 @@ describe("late founders that have become voters, with just their bootstrap membe
   });
 });
 
-describe("a snapshot of 0.2.0 with void voters", () => {
+describe("a stored snapshot with void voters", () => {
   it("elects nobody, and is replaced when the leader is back", async () => {
     const site = await catchingUp(LATE);
     await storeVoidSnapshots(site, LATE);

@@ -122,7 +122,7 @@ it("a real server that a stray copy accuses at its start: stop that, start the r
   expect(await site.serves()).toBe(total);
 });
 
-it("an exclusion that an earlier release has stored: start all other voters", async () => {
+it("a stored exclusion that names no accuser: start all other voters", async () => {
   const site = await Site.serving(THREE);
   const total = await site.serves();
   await site.stop();

@@ -79,7 +79,7 @@ describe("a change before a throw", () => {
     expect(Object.fromEntries(all.n1.stale())).toEqual({ bob: 1, ann: 30 });
   });
 
-  it("that has stopped a cluster of 0.2.0 is made good", async () => {
+  it("by the command of a `failure` record is made good", async () => {
     const { all, start, disks, errors } = await cluster([bank()]);
     await all.n1.crash();
     const failure = ledgerCommand("none", {

@@ -213,7 +213,7 @@ describe("an exhausted stack", () => {
     expect(wrongMargins(process.execPath)).toEqual([]);
   });
 
-  it("in the log of an earlier release is recorded after the upgrade", async () => {
+  it("in a log without an opening is recorded by the next leader", async () => {
     const { all, disks, start, errors } = await cluster(ids.map(() => counter()));
     for (const id of ids) await all[id].crash();
     for (const disk of disks.values()) await storeOf(disk).write(writeOf(["1", "9999999", "1"]));

@@ -76,7 +76,7 @@ describe("a failure stays one", () => {
     expect(statuses).toEqual(["rejected", "fulfilled", "rejected"]);
   });
 
-  it("that an earlier release left, once the cluster has gone on from it", async () => {
+  it("of a term without an opening, once the cluster has gone on from it", async () => {
     const { all, start, disks } = await cluster([buggy]);
     await all.n1.crash();
     await storeOf(disks.get("n1")!).write(writeOf(["ann 80.0", "bob 70"]));
@@ -89,7 +89,7 @@ describe("a failure stays one", () => {
     expect((await all.n1.read()).paid).toEqual(["bob", "cy"]);
   });
 
-  it("that an earlier release left, also if a restart came before its snapshot", async () => {
+  it("of a term without an opening, also if a restart came before its snapshot", async () => {
     const { all, start, disks } = await cluster([buggy]);
     await all.n1.crash();
     await storeOf(disks.get("n1")!).write(writeOf(["ann 80.0", opening, "bob 70"]));

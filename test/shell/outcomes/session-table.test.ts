@@ -30,7 +30,7 @@ it("an expired session takes only a command that began after its last one", () =
   expect(afterCommand(full, header(2, 2, 2), 9000)).toMatchObject({ expiredUpTo: 3 });
 });
 
-it("a snapshot has the whole table, in a version that earlier releases refuse", () => {
+it("a snapshot has the whole table, in contents of version 4", () => {
   const ledger = { ...emptyLedger, sessions: full };
   const bytes = preambleOf(ledger);
   expect(Buffer.from(bytes.subarray(1, 17)).toString()).toBe("quorate-state/4 ");

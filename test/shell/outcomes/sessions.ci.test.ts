@@ -46,7 +46,7 @@ describe("a machine that has always had sessions", () => {
   it.each([
     ["5", openSession, sessionCommand(1, 1, "7")],
     [openSession, "5", sessionCommand(1, 1, "7")],
-  ])("keeps the refusals in the log of an earlier release: %s, %s, %s", async (...commands) => {
+  ])("keeps the refusals in a log without an opening: %s, %s, %s", async (...commands) => {
     const { all, start, disks } = await cluster([wrapped]);
     await all.n1.crash();
     await storeOf(disks.get("n1")!).write(writeOf(commands));
@@ -92,7 +92,7 @@ describe("sessions that are added later", () => {
     },
   );
 
-  it("stop a server with the log of an earlier release", async () => {
+  it("stop a server whose log has no opening", async () => {
     const { all, start, disks } = await cluster([plain]);
     await all.n1.crash();
     await storeOf(disks.get("n1")!).write(writeOf(["5"]));

@@ -113,7 +113,7 @@ export async function cluster<S, R>(
   };
 }
 
-/** As a leader of 0.2.0 begins its term. */
+/** The opening of a rehearsed term, which has no judge. */
 export const rehearsedOpening = ledgerCommand("none", {
   kind: "opening",
   version: 0,

@@ -1,4 +1,4 @@
-/** The rules that 0.2.0 lacks: they leave healthy SQL and old logs alone. */
+/** The strict rules: they leave alone healthy SQL, and terms without `isStrict`. */
 import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
 import { expect, it } from "vitest";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";

@@ -1,4 +1,4 @@
-/** Writes a log as the releases before 0.4.0 did, for the tests of its conversion. */
+/** Writes a log in format 1 or 2, for the tests of its conversion. */
 import type { DatabaseSync } from "node:sqlite";
 import type { Entry, Payload } from "../../../kernel/index.ts";
 import { checksumOf } from "../../../shell/interfaces/checksum.ts";

@@ -185,7 +185,7 @@ it("a snapshot of many pieces comes back, and one that is cut or changed anywher
   await expect(read()).rejects.toThrow(/the header's checksum does not match/);
 });
 
-it("a file whose header has no spaces, of an earlier version, is read", async () => {
+it("a file whose header has no spaces is read", async () => {
   const options = newOptions();
   const at: Snapshot = { lastIndex: 2, lastTerm: 1, configuration: conformanceConfiguration };
   await saved(options, at);

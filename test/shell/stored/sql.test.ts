@@ -38,7 +38,7 @@ it("the clock is refused from the first opening on, and earlier commands replay"
   expect(await ask()).toContain("clock");
 });
 
-it("a file in which 0.2.0 has applied a refused command does not start", async () => {
+it("a file that has applied a refused command does not start", async () => {
   const shop = await hosts(machineOf);
   const server = await shop.found();
   const refusal = await server.propose("SELECT date('now')").catch(String);

@@ -93,7 +93,7 @@ it("a block that is cut short or made longer is no block", () => {
   }
 });
 
-it("a dialler of 0.1.0, which offers no blocks, is refused", async () => {
+it("a dialler that offers no blocks is refused", async () => {
   const node = await open(plain("n2"));
   const { socket, answer } = await raw(node);
   const old = encode({ cluster: plain("n2").cluster, from: "n1", to: "n2", purpose: "messages" });

@@ -28,7 +28,7 @@ const BOTH_WAYS = /stop all servers and upgrade them together, or first upgrade 
 const outcomes = { after: 0, upTo: 0, needs: 0, source: "s", isBrief: false };
 const REPORT = { run: "r", version: 0, confirmed: 0, health: "sound", outcomes } as const;
 
-/** The greeting of a run of n2 that names no release, as from 0.5.0 to 0.10.0. */
+/** The greeting of a run of n2 that names no release, like that of 0.10.0. */
 function unnamed(run = "first") {
   const { data, identity } = greetingOf("n2");
   return {

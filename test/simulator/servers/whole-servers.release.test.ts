@@ -81,7 +81,7 @@ it("a log may grow as large as the snapshot of the machine under test", () => {
   expect(simulate(large, { ...options, runs: 1, wholeServers: 1 }).runs).toBe(1);
 });
 
-it("a token of 0.3.0 replays, in which new code meets the open commands of the old", () => {
+it("a token of format 2 replays, in which new code meets the open commands of the old", () => {
   const replay =
     "2FclLCoAwDAXAu3T9BNNPEs8SsihVdFFEKr2_ONuxZVuTch" +
     "TJIBDMYRbaqO8VUCKDkhByZnfcs_d_53OOuh8BKgWUWKEc3f0D";
