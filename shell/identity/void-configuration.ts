@@ -128,15 +128,15 @@ export class UnconfirmedSnapshot {
 
   /**
    * Notes what an admitted peer says about the voters. One peer with the same `votersHash` confirms
-   * them. A peer that sends no hash may have the same void voters, so its word counts only if it
-   * leads, or if all other voters agree. They cannot all agree on void voters, which include the
-   * member that showed this server to be late.
+   * them. A peer that sends no hash may have the same void voters, so its word counts only if all
+   * other voters agree. They cannot all agree on void voters, which include the member that showed
+   * this server to be late.
    */
   met(peer: ServerId, { votersHash: hash, isVoter, founding }: Introduction): void {
     const agrees = hash === undefined ? isVoter : hash === votersHash(this.#snapshot.configuration);
     if (!agrees || founding !== undefined) return;
     this.#awaited.delete(peer);
-    this.#isConfirmed ||= hash !== undefined || peer === this.#leaderId || this.#awaited.size === 0;
+    this.#isConfirmed ||= hash !== undefined || this.#awaited.size === 0;
   }
 
   /**

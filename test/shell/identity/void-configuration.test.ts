@@ -71,7 +71,7 @@ const voter = { isVoter: true };
 it.each<[string, boolean, Record<string, Partial<Introduction>>, string | null]>([
   ["a peer that is sure of the same voters", true, { n3: { votersHash: votersHash(three) } }, null],
   ["all other voters", true, { n1: voter, n3: voter }, null],
-  ["a leader of 0.2.0 that has it as a voter", true, { n1: voter }, "n1"],
+  ["a leader, from before it was sure of its voters", false, { n1: voter }, "n1"],
   ["one peer that may have void voters too", false, { n3: voter }, null],
   ["a leader that has it as a learner", false, { n1: { isVoter: false }, n3: voter }, "n1"],
   [
