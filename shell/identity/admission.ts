@@ -266,8 +266,8 @@ export function exclusionOf(
 ): Diagnosis | null {
   const { id, excluded, stored } = self;
   if (excluded === null) return null;
-  // Most stored exclusions already say how to get out of them. Those in format 1 of
-  // `peers.json`, which peers can lift, are recognised only by the lack of that advice, so it is added below.
+  // Most stored exclusions say how to get out of them. The oldest, which peers can lift, are
+  // recognised only by the lack of that advice, so it is added below.
   if (excluded.includes(RESTORE))
     return { code: stored.accusers ? "old-copy" : "wrong-directory", message: excluded };
   const message = `${excluded}; if ${id} has its latest data, start all other voters; ${RESTORE}`;

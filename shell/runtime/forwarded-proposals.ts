@@ -18,7 +18,8 @@ export interface ForwardingParts<R> extends Pick<AttemptParts<R>, "route" | "run
 }
 
 /**
- * The same server, which forwards proposals. A proposal or a read waits up to `handoverMs` for the next leader.
+ * The same server, which forwards proposals. A proposal or a read waits up to `handoverMs` for
+ * the next leader.
  */
 export function forwardingProposals<S, R>(
   server: InnerServer<S, R>,

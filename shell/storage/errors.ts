@@ -45,6 +45,7 @@ const FAILING = advise("disk-error", `look at the disk and the system's log, ${T
 export const MAKE_ROOM: Diagnosis = advise("disk-error", `free some space on the disk, ${THEN}`);
 const FORBIDDEN = advise("disk-error", "make the directory readable and writable for this user");
 const NO_PATH = advise("wrong-directory", "check the path");
+const NO_DIRECTORY = advise("wrong-directory", "give a directory, and not a file");
 
 /** By SQLite's primary result code (`sqlite.org/rescode.html`), and by Node's code. */
 const ADVICE: Readonly<Record<number | string, Diagnosis>> = {
@@ -59,9 +60,9 @@ const ADVICE: Readonly<Record<number | string, Diagnosis>> = {
   EROFS: advise("disk-error", "make the file system writable"),
   ENOSPC: MAKE_ROOM,
   EDQUOT: MAKE_ROOM,
-  EEXIST: advise("wrong-directory", "give a directory, and not a file"),
+  EEXIST: NO_DIRECTORY,
   ENOENT: NO_PATH,
-  ENOTDIR: NO_PATH,
+  ENOTDIR: NO_DIRECTORY,
   ELOOP: NO_PATH,
   ENAMETOOLONG: NO_PATH,
 };

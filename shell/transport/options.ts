@@ -48,7 +48,7 @@ export const defaultLimits: TransportLimits = {
   maxBackoffMs: 2_000,
 };
 
-/** A message with one record of the server's own, such as the outcome of a command, fits in this. */
+/** Enough for a message with one record of the server's own, such as the outcome of a command. */
 const LEAST_MESSAGE_BYTES = 2048;
 
 /** The bytes of the largest message that can ever be sent. */

@@ -14,7 +14,8 @@ import type { Greeting } from "./schema.ts";
 /** Raise it with each release, to the release before. */
 export const OLDEST_PEER = "0.10.0";
 
-const BOTH_WAYS = `stop all servers and upgrade them together, or first upgrade each to ${OLDEST_PEER}`;
+const BOTH_WAYS =
+  "stop all servers and upgrade them together, " + `or first upgrade each to ${OLDEST_PEER}`;
 
 export class PeerReleases {
   /** What the reports of each peer's latest run have shown. */

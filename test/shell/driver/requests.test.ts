@@ -220,15 +220,15 @@ describe("a snapshot", () => {
     expect(machine(all)).toEqual([12, 12]);
   });
 
-  /** n1 leads, and has applied a few commands. */
+  /** n1 leads, and has applied its no-op, its opening and one command. */
   function applied() {
     const all = lone();
     all.lead();
-    for (const command of ["a", "b"]) all.ask((answer) => ({ kind: "propose", command, answer }));
+    all.ask((answer) => ({ kind: "propose", command: "a", answer }));
     all.store();
     const { term, lastIndex } = all.status();
     all.hear("append-entries-accepted", "n2", term, { matchIndex: lastIndex });
-    expect(machine(all)).toEqual([3, 2]);
+    expect(machine(all)).toEqual([3, 1]);
     const take = () => all.ask<Snapshot>((answer) => ({ kind: "take-snapshot", answer }));
     return { ...all, take, term };
   }

@@ -99,7 +99,7 @@ const bugs: readonly SeededBug[] = [
   {
     name: "each run waits anew to compact",
     mistakes: () => ({ lastAtStart: 0 }),
-    violation: "there are too many files",
+    violation: "the log is too long",
   },
   {
     name: "each run counts characters anew",

@@ -130,7 +130,7 @@ describe("a journal in files", () => {
     writeFileSync(at, "");
     const exit = await withJournal({ directory: at }, () => {});
     const output = Exit.isFailure(exit) && JSON.stringify(exit.cause);
-    expect(output).toContain(`the journal in ${at}: EEXIST`);
+    expect(output).toContain(`the journal in ${at}: ENOTDIR`);
     expect(output).toContain("; give a directory, and not a file");
   });
 

@@ -64,7 +64,8 @@ it("what was answered outlives the server, its compacted log, and its cluster", 
     }),
   );
   const { lastIndex, currentTerm, faults } = await inspectStorage(options.directory);
-  expect({ lastIndex, currentTerm, faults }).toEqual({ lastIndex: 4, currentTerm: 1, faults: [] });
+  // Three commands, the leader's first entry, and two records of the ledger.
+  expect({ lastIndex, currentTerm, faults }).toEqual({ lastIndex: 6, currentTerm: 1, faults: [] });
   const snapshot = await serving(options, (server) =>
     Effect.gen(function* () {
       expect(yield* server.read).toEqual(["a", "b", "c"]);

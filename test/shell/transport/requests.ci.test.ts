@@ -77,19 +77,19 @@ it("a request that was taken stays unknown if the server ends before it has drai
 });
 
 it("what is too large is not sent", async () => {
-  const limits = { maxFrameBytes: 1000 };
+  const limits = { maxFrameBytes: 4000 };
   const [a, b] = [await open(plain("n1", { limits })), await open(plain("n2"))];
   await connected(a, b);
-  const large = a.requests.ask("n2", "x".repeat(1000));
+  const large = a.requests.ask("n2", "x".repeat(4000));
   expect(await Effect.runPromise(Effect.flip(large))).toMatchObject({ _tag: "TransportError" });
 });
 
 it("an answer that is too large becomes null, and the connection stays", async () => {
-  const limits = { maxFrameBytes: 1000 };
+  const limits = { maxFrameBytes: 4000 };
   const [a, b] = [await open(plain("n1", { limits })), await open(plain("n2", { limits }))];
   await connected(a, b);
   b.requests.serve((_, length) => Effect.succeed("x".repeat(Number(length))));
-  const asked = [1000, 1].map((it) => Effect.runPromise(a.requests.ask("n2", it)));
+  const asked = [4000, 1].map((it) => Effect.runPromise(a.requests.ask("n2", it)));
   expect(await Promise.all(asked)).toEqual([null, "x"]);
 });
 

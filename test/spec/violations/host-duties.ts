@@ -105,8 +105,12 @@ export const HOST_DUTIES: readonly Duty[] = [
     quotes: ["changes no value that host/ has taken"],
     full: [
       edit(
-        "gives a storage the kernel's own entries",
-        ["shell/runtime/io.ts", "storage.write(copyOf(write))", "storage.write(write)"],
+        "gives a program the kernel's own list of voters",
+        [
+          "shell/interfaces/server.ts",
+          "structuredClone(configurationOf(state))",
+          "configurationOf(state)",
+        ],
         ["shell/embed/isolation.ci.test.ts"],
       ),
     ],
