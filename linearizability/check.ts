@@ -1,5 +1,6 @@
 /** The linearizability check. Partitions are checked independently (P-compositionality). */
 
+import { assertKnownMembers } from "./derived-models.ts";
 import { explain, type Failure } from "./explain.ts";
 import type { History, Model } from "./model.ts";
 import { queue } from "./models.ts";
@@ -100,7 +101,8 @@ function assertIntervals<Input, Output>(history: History<Input, Output>): void {
  * each at one moment between its invocation and its response, can have happened one after
  * another as the model says (Herlihy and Wing, 1990).
  * @throws RangeError for an operation that ends before it starts, or has no times.
- * @throws TypeError for a value that cannot be compared, or a change that cannot be undone.
+ * @throws TypeError for a value that cannot be compared, a change that cannot be undone, or an
+ * unknown member in a copy of a built-in model.
  * @example
  * ```ts
  * import { checkLinearizability, register } from "quorate/linearizability";
@@ -131,6 +133,7 @@ export function* linearizabilityInSlices<State, Input, Output>(
   history: History<Input, Output>,
   limits: CheckLimits = {},
 ): Generator<LinearizabilityProgress, LinearizabilityResult<State, Input, Output>, undefined> {
+  assertKnownMembers(model);
   assertIntervals(history);
   if (!Object.is(model, queue)) return yield* decideAll(onCopies(model), history, limits);
   // The states of `queue` are arrays for its users, and are shared only within the search.

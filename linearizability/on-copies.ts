@@ -1,12 +1,11 @@
 /** Lets a model's `step` change its state in place. The search returns to old states. */
+import { BUILT_IN } from "./derived-models.ts";
 import type { Model } from "./model.ts";
-import { casRegister, keyValue, lock, queue, register } from "./models.ts";
 import { StateCopy } from "./state-copy.ts";
 
 /** `model` with a `step` that leaves its state as it is. */
 export function onCopies<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
-  const builtIn = [register, casRegister, keyValue, queue, lock];
-  if (builtIn.some((it) => Object.is(it.step, model.step))) return model;
+  if (BUILT_IN.some((it) => Object.is(it.step, model.step))) return model;
   let previousRepeats = (): boolean => true;
   const step: Model<S, I, O>["step"] = (state, input, output) => {
     if (Object(state) !== state) return model.step(state, input, output);

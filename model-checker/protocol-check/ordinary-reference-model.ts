@@ -9,17 +9,22 @@ import { mapPayload, mapState } from "../protocol/values/map-values.ts";
 import { PackedProtocol } from "../protocol/values/packed-protocol.ts";
 import { explore, type Model } from "../search/reference-search.ts";
 import { CheckedProtocol } from "./checked-protocol.ts";
+import { validateProtocol } from "./validate-protocol.ts";
 
 /** `explore` throws if only later states show that a protocol needs copies. */
 const SAMPLED_STATES = 200;
 
-/** All behaviours of `protocol`; with `symmetry`, up to permutations within its symmetry sets. */
+/**
+ * All behaviours of `protocol`; with `symmetry`, up to permutations within its symmetry sets.
+ * @throws ProtocolError if the protocol or its bounds are invalid.
+ */
 export function referenceModel<P, M, I, F, H, V>(
   protocol: Protocol<P, M, I, F, H, V>,
   bounds: ProtocolBounds,
   symmetry = true,
 ): Model<Visit<P, M, H>, ProtocolAction<M, I>> {
   const given = protocol as unknown as AnyProtocol;
+  validateProtocol(given, bounds);
   if (!needsCopies(given, bounds)) return plainModel(protocol, bounds, symmetry);
   const { protocol: inner, pack, unpack } = new PackedProtocol(given);
   const model = plainModel(withCaughtAssertions(inner), bounds, symmetry);

@@ -5,6 +5,7 @@ import {
   formatCounterexample,
   type Protocol,
   type ProtocolBounds,
+  referenceModel,
 } from "../../../model-checker/index.ts";
 
 interface Counter {
@@ -33,6 +34,14 @@ function wrong(parts: object): Counting {
 it("the protocol without a mistake is verified", async () => {
   const found = await checkProtocol(right, { network: "unordered-duplicating" });
   expect(found).toMatchObject({ verdict: "exhausted", gaps: [], notes: [] });
+});
+
+it.each<[object, object, string]>([
+  [{ symmetric: [["a", "b"]] }, {}, "protocol: there is no symmetric"],
+  [{}, { faulty: ["a"] }, "bounds: there is no faulty"],
+  [{}, { network: "duplicating" }, "bounds.network: expected one of"],
+])("the reference model does not ignore %j or %j", (parts, bounds, message) => {
+  expect(() => referenceModel(wrong(parts), bounds)).toThrow(message);
 });
 
 describe("is refused, and says where", () => {
