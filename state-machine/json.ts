@@ -102,10 +102,10 @@ export function plainText(value: unknown, allowed: Allowance): string {
 export const REFUSED_RESPONSE = "the machine's response is not plain JSON";
 
 /**
- * Which results of `apply` a session accepts. Today it accepts `any`. Earlier releases throw after
+ * Which results of `apply` a session accepts: usually `any`. Under the other rules it throws after
  * `apply` has returned, so that a retry runs again: with `json` if the response is not plain JSON,
- * and before 0.5.0, with `exact-json`, also if it has an `undefined` field. A server keeps those
- * rules for the commands in old logs, and in a term without a judge.
+ * and with `exact-json` also if it has an `undefined` field. A log must replay to the same state,
+ * so a server keeps those two rules in each term whose opening record lacks `anyResponse`.
  */
 export type ResponseRule = "any" | "json" | "exact-json";
 

@@ -26,7 +26,7 @@ export const parsed = (from: Term): Value => command.any("parsed", [from]);
 
 /**
  * How sessions read a command, and what they keep of a result. The real `lacksState` throws for a
- * promise, and `keptResponse` under the rule of an earlier release. The assumption `results` in
+ * promise, and `keptResponse` under the JSON rule for responses. The assumption `results` in
  * `spec/statement/assumptions.ts` rules out both.
  */
 export function modelsOfData(run: Execution): Readonly<Record<string, Record<string, Callable>>> {

@@ -114,10 +114,10 @@ export const ASSUMPTIONS_WITH_HOST = {
     "this.",
   results:
     "For `withSessions`: the `apply` of the machine inside returns no promise. Its result may be " +
-    "anything else, except while a server keeps the rule of the releases before 0.9.0, as it " +
-    "does for their logs and beside a member that runs one. Then `apply` must return a state, " +
-    "and a response that is plain JSON. An async `apply` would break this: the session throws, " +
-    "and a retry runs again.",
+    "anything else, except where the full server keeps the JSON rule: in each term whose " +
+    "leader has not recorded that any response is allowed, as in a log from before 0.9.0. Then " +
+    "`apply` must return a state, and a response that is plain JSON. An async `apply` would " +
+    "break this: the session throws, and a retry runs again.",
   clients:
     "For `server.session()`: no two sessions draw the same number, which has 52 random bits. Two " +
     "clones of a virtual machine that draw the same random numbers would break this.",

@@ -141,7 +141,7 @@ export const EVENTS = {
    * Assumed (`actions`): each server applies each entry once and in order.
    * Assumed (`snapshots`): a server that starts from a snapshot has the same state as the others.
    * Assumed (`machine`): `apply` is deterministic, and does not throw.
-   * Assumed (`results`): `result` is no promise, and the rule of an earlier release is not in
+   * Assumed (`results`): `result` is no promise, and the JSON rule for responses is not in
    * force.
    */
   apply: (

@@ -14,17 +14,17 @@ export const SESSION_DUTIES: readonly Duty[] = [
   {
     of: "results",
     quotes: [
-      "except while a server keeps the rule",
-      "the rule of an earlier release is not in force",
+      "except where the full server keeps the JSON rule",
+      "the JSON rule for responses is not in force",
     ],
     full: [
       edit(
-        "keeps the earlier rule",
+        "keeps the JSON rule in a new term",
         ["shell/replica/recorder.ts", "anyResponse: true }", "anyResponse: undefined }"],
         ["shell/embed/protections.ci.test.ts", "has no id yet"],
       ),
     ],
-    portable: "It never uses the earlier rule: only the full server imports `withResponseRule`.",
+    portable: "It never uses the JSON rule: only the full server imports `withResponseRule`.",
   },
   {
     of: "clients",
