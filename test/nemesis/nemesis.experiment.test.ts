@@ -74,7 +74,7 @@ describe.skipIf(!isAble)("the nemesis", () => {
     expect(code).toBe(1);
   });
 
-  it("finds that 0.2.0 is unsafe for a machine that changes in place", () => {
+  it("finds that an early `apply` is unsafe for a machine that changes in place", () => {
     const flags = ["--in-place", "--plant", "early-apply", "--only", "kill -9 of all"];
     const { code, said: output } = attack("--minutes", "2", ...flags);
     expect(output).toMatch(/was acknowledged as|more than once|different states|stops, although/);

@@ -7,7 +7,7 @@ import { bundle, bundleEarlier, type Variant } from "./releases/bundle.ts";
 /** The command as it is built: it starts faster than from its sources. */
 export const MAIN = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url));
 
-/** Release 0.2.0, whose leader applies commands before they are committed. */
+/** A commit of quorate whose leader applies commands before they are committed. */
 const EARLY_APPLY = "9b768348";
 
 /** What Node.js is given for a server. */

@@ -43,7 +43,7 @@ const HELP = `npm run nemesis -- [--minutes N] [--seed S] [--releases] [--in-pla
   --plant BUG   no-sync: servers acknowledge what no disk has; lost-writes: clients take a write
                 for done that they never sent; stale-reads: clients ask for old values.
                 With --releases also failures-settled, failures-unrecorded and version-ignored.
-                With --in-place also early-apply: all servers run 0.2.0.
+                With --in-place also early-apply: a leader applies uncommitted commands.
                 With --embedded only blind-retries: clients repeat a plain proposal
   --json FILE   write the verdict and the figures to FILE
   --keep        keep journals and the history, also if all is well

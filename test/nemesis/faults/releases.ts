@@ -105,23 +105,13 @@ class Rollout {
     await this.roll([server], declaring - 1);
   }
 
-  /** A known break of 0.3.0: it stops at an open throw if the text of `apply` has changed. */
-  async prepareChangeOfMachine(): Promise<void> {
-    await this.rollQuorate(this.servers, "current");
-  }
-
-  /** For that reason too, all servers first get the same machine. */
-  async prepareRollbackOfQuorate(): Promise<void> {
-    await this.#finishUpgrade(Math.max(...this.servers.map(({ release }) => release)));
-  }
-
   /** A stopped replica may ask for its old release, and is then upgraded again. */
   async #finishUpgrade(release: number): Promise<void> {
     const behind = () => this.servers.filter((server) => server.release < release);
     while (behind().length > 0) await this.roll(behind(), release);
   }
 
-  /** An earlier release throws at more commands, so a crash before it may revoke a success. */
+  /** An earlier release of the machine throws at more commands, so a crash before it may revoke a success. */
   #mustStop(server: Server, release: number): boolean {
     return release < server.release;
   }
@@ -165,27 +155,20 @@ function releaseFault(name: string, act: Act): Fault {
   };
 }
 
-function machineFault(name: string, act: Act): Fault {
-  return releaseFault(name, async (rollout, random) => {
-    await rollout.prepareChangeOfMachine();
-    await act(rollout, random);
-  });
-}
-
 export const releaseFaults: readonly Fault[] = [
-  machineFault("a rolling upgrade", (rollout) => rollout.upgradeAll(rollout.next)),
-  machineFault("an upgrade stays unfinished during later faults", (rollout, random) =>
+  releaseFault("a rolling upgrade", (rollout) => rollout.upgradeAll(rollout.next)),
+  releaseFault("an upgrade stays unfinished during later faults", (rollout, random) =>
     rollout.roll(rollout.servers.slice(0, 1 + random.below(2)), rollout.next),
   ),
-  machineFault("an upgrade is rolled back", async (rollout, random) => {
+  releaseFault("an upgrade is rolled back", async (rollout, random) => {
     const upgraded = rollout.servers.slice(0, 1 + random.below(3));
     await rollout.roll(upgraded, rollout.next);
     await rollout.roll(upgraded, rollout.oldest);
   }),
-  machineFault("a server is rolled back below the version in force", (rollout, random) =>
+  releaseFault("a server is rolled back below the version in force", (rollout, random) =>
     rollout.rollBackTooFar(random.oneOf(rollout.servers)),
   ),
-  machineFault("all servers are upgraded at once, and rolled back at once", async (rollout) => {
+  releaseFault("all servers are upgraded at once, and rolled back at once", async (rollout) => {
     await rollout.allAtOnce(rollout.next);
     await rollout.allAtOnce(rollout.oldest);
   }),
@@ -195,13 +178,11 @@ export const releaseFaults: readonly Fault[] = [
 export const earlierFaults: readonly Fault[] = [
   releaseFault("quorate is upgraded", (rollout) => rollout.rollQuorate(rollout.servers, "current")),
   releaseFault("quorate is rolled back, and upgraded again", async (rollout, random) => {
-    await rollout.prepareRollbackOfQuorate();
     const earlier = rollout.servers.slice(0, 1 + random.below(3));
     await rollout.rollQuorate(earlier, "earlier");
     await rollout.rollQuorate(earlier, "current");
   }),
   releaseFault("servers crash, and start with the other quorate", async (rollout, random) => {
-    await rollout.prepareRollbackOfQuorate();
     await rollout.switchQuorate(rollout.servers.slice(0, 1 + random.below(3)));
   }),
 ];
