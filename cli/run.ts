@@ -70,7 +70,10 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
       () => import("./audit/audit.ts"),
     ],
     inspect: ["Check the data directory of a stopped server", () => import("./server/inspect.ts")],
-    migrate: ["Change the format of a stopped server's log", () => import("./server/migrate.ts")],
+    migrate: [
+      "Convert a stopped server's log to today's format",
+      () => import("./server/migrate.ts"),
+    ],
   },
 };
 const SUBCOMMANDS = new Map(Object.values(GROUPS).flatMap((group) => Object.entries(group)));

@@ -3,8 +3,8 @@
  * to refuse votes for the leader's minimum election timeout. The follower stores the promise before
  * it answers. So the lease rests on no setting of the follower, before or after a restart.
  *
- * Older servers refuse a message with a new field. So the request is one more name in the context,
- * which they only repeat. In no other context does a read of the leader's own follow another read.
+ * In the format of messages, the request has no field of its own: it is one more name in the
+ * context. In no other context does a read of the leader's own follow another read.
  * TLA+: IsPromised, HeartbeatFor, HandleHeartbeatRequest, MinimumElectionTimeout, Restart.
  */
 import type { HeartbeatRequest, ReadName } from "./messages.ts";

@@ -10,7 +10,7 @@ import { leaderRole } from "./state.ts";
 import { asLeader, ignore, type Transition, updateLeader } from "./transition.ts";
 import type { KernelConfig } from "./types.ts";
 
-/** Whether leases are on. They need `checkQuorum`: older followers refuse votes only with it. */
+/** Whether leases are on. They need `checkQuorum`: without a promise, only it refuses votes. */
 export function usesLeases({ leaseReads, checkQuorum }: KernelConfig): boolean {
   return leaseReads && checkQuorum;
 }

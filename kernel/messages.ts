@@ -14,10 +14,7 @@ interface Envelope {
 
 /** The additional fields of a response that refuses a vote. */
 interface Refusal {
-  /**
-   * The receiver is no member any more since this index. An older server refuses a message with
-   * this field, and so loses a refusal, which changes nothing.
-   */
+  /** The receiver is no member any more since this index. */
   readonly removedAt?: LogIndex;
 }
 

@@ -45,7 +45,7 @@ export function recover(config: KernelConfig, durable: Durable): StepResult<Stat
     configurations: configurationsAfter(configurationsOfSnapshot(snapshot), entries),
     leaderId: null,
     // Before the restart this server may have acknowledged a lease, which still binds it (§6.4.1).
-    // Leaders of older releases do not ask for a promise, and their hosts do not store one.
+    // A stored state may lack the promise although the server has acknowledged a lease.
     leaderContact: leasePromise !== undefined || usesLeases(config),
     role: { kind: "follower", reads: [] },
     ...promiseOf(durable),

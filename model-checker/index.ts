@@ -40,6 +40,5 @@ export * from "./raft/trace/schedule.ts";
 export * from "./raft/trace/trace.ts";
 export { type Checkpoint, CheckpointError } from "./search/checkpoint.ts";
 export * from "./search/reference-search.ts";
-export { explore } from "./search/reference-search.ts";
 export type * from "./search/verdict.ts";
 export * from "./with-linearizability.ts";

@@ -3,12 +3,12 @@
  *
  * JSON drops a field that is `undefined`. A server that restores such a text would then differ from
  * the others, in `Object.keys`, in a spread, and in the order of its keys once the field is set.
- * Yet the text must stay JSON: earlier releases parse it, and so does a `restore` that a program
- * adds later. So a list of these fields follows, written in the whitespace that JSON ignores.
+ * Yet the text must stay JSON, because a `restore` that a program adds later will parse it. So a
+ * list of these fields follows, written in the whitespace that JSON ignores.
  *
  * A state with a Map, a Date or another value of `json-kinds.ts` gets a last line, with one letter
  * for each object and array of the text. So none of the program's keys and texts needs an escape.
- * Earlier releases refuse this form, because it is not JSON.
+ * This form is not JSON, so `JSON.parse` refuses it and loses nothing in silence.
  *
  *   {"due":["tea",[86400000]]}
  *   quorate-values/1 -MD;

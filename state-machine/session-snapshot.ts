@@ -6,9 +6,9 @@
  *   {"maxSessions":2,"opened":3,"sessions":[[1,7,"ok"],[3,0,null]],"machine":"..."}
  *
  * Each session is [client, sequence number, response]. The least recently used one comes first.
- * After the restore of a backup, `"skipped":N` follows `opened`. Earlier releases refuse that form.
+ * After the restore of a backup, `"skipped":N` follows `opened`.
  * A session whose response was not stored is [client, sequence number]. With such a session,
- * `"format":2` follows the list, and releases before 0.9.0 refuse the snapshot.
+ * `"format":2` follows the list.
  */
 import { adviceOnSnapshots, withDefaultSnapshot } from "./default-snapshot.ts";
 import type { Json } from "./json.ts";

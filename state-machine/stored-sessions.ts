@@ -26,10 +26,7 @@ interface Counters {
 }
 
 const COUNTERS = 0;
-/**
- * Precedes the JSON of a session whose response was not stored. Releases before 0.9.0 throw at this
- * text. Without it, they would answer a retry with `undefined`.
- */
+/** Precedes the JSON of a session whose response was not stored. */
 const FORMAT_2 = "quorate-session/2 ";
 
 function textOf({ client, sequence, response }: Session): string {

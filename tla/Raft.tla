@@ -21,7 +21,7 @@ CONSTANTS
     Targets,              \* what operators may ask the members to be: [voters, learners]
     Requests,             \* what else is asked for: of {"snapshot", "transfer", "batch",
                           \*   "inquiry": whether a learner is still a member, without PreVote,
-                          \*   "promise": of followers, for a lease; older leaders ask for none;
+                          \*   "promise": of followers, for a lease; a leader may ask for none;
                           \*   "longer": for a promise that may be longer than the stored one;
                           \*   "overtake": heartbeat responses pass writes that only append;
                           \*   "pair": a follower's request for a read counts for its quorum}

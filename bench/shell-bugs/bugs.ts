@@ -1,6 +1,6 @@
 /**
  * Harmful edits of the shell. A language model wrote `blind.json` without sight of the simulator.
- * `put-back.json` has faults that earlier releases had. Those of `quiet.json` look like failures
+ * `put-back.json` has faults that the shell once had. Those of `quiet.json` look like failures
  * that a fault excuses, and each aims at one check. `sessions.json` breaks `server.session()`.
  */
 import { globSync, readFileSync } from "node:fs";

@@ -66,9 +66,7 @@ function digestOf(texts: readonly (string | Buffer)[]): string {
 function version(): string {
   const root = fileURLToPath(new URL(".", import.meta.resolve("quorate/package.json")));
   const isSource = import.meta.url.endsWith(".ts");
-  const checker = isSource
-    ? "{kernel,state-machine,spec,tables,model-checker}/**/*.ts"
-    : "dist/cli/*";
+  const checker = isSource ? "{kernel,state-machine,spec,lib,model-checker}/**/*.ts" : "dist/cli/*";
   const files = globSync([checker, "tla/*.tla"], { cwd: root }).sort();
   return digestOf(files.flatMap((file) => [file, readFileSync(root + file)]));
 }
@@ -97,8 +95,7 @@ export class CheckpointFile implements Checkpoint {
     this.source = openSync(file, "r");
     const magic = Buffer.alloc(MAGIC.length);
     readSync(this.source, magic, 0, magic.length, 0);
-    if (!magic.toString().startsWith(MAGIC.slice(0, -2)))
-      throw new CheckpointError(`${file} is not a checkpoint`);
+    if (magic.toString() !== MAGIC) throw new CheckpointError(`${file} is not a checkpoint`);
     this.at = magic.length;
     const saved: Partial<SearchParameters> = JSON.parse(this.block().toString());
     if (saved["version"] !== this.parameters["version"]) {

@@ -67,7 +67,7 @@ function cellsOf(
     `${snapshotIndex + 1}-${lastIndex}`,
     lag,
     disk === undefined ? "?" : bytesText(disk.log + disk.snapshots),
-    status.version ?? "?",
+    status.version,
     votes,
     url ?? "?",
   ];

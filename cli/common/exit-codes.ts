@@ -95,7 +95,7 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   restore: { 0: "the directory was made" },
   certs: { 0: "all certificates are there" },
   inspect: { 0: "the storage is good", 1: "the storage is damaged" },
-  migrate: { 0: "the log has that format" },
+  migrate: { 0: "the log has today's format" },
   audit: {
     ...INTERRUPTED,
     0: "the journals, and the history if given, are verified",

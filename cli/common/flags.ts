@@ -99,7 +99,7 @@ export function givenFlags(values: object): readonly string[] {
   return Object.entries(values).flatMap(([name, value]) => (isGiven(value) ? [flagOf(name)] : []));
 }
 
-/** How many cores a command may use. `formerName` is what that command once called the flag. */
-export function workersFlag(about: string, formerName: string): Flag.Flag<number | undefined> {
-  return countFlag("workers", about).pipe(Flag.withAlias(formerName));
+/** How many cores a command may use. That command also accepts the flag as `otherName`. */
+export function workersFlag(about: string, otherName: string): Flag.Flag<number | undefined> {
+  return countFlag("workers", about).pipe(Flag.withAlias(otherName));
 }

@@ -1,4 +1,4 @@
-/** `quorate migrate DIR`: changes the format of a stopped server's log. */
+/** `quorate migrate DIR`: converts a stopped server's log to today's format. */
 import * as Command from "effect/cli/Command";
 import { migrateStorage } from "../../shell/storage/index.ts";
 import { positional, switchFlag } from "../common/flags.ts";
@@ -7,6 +7,9 @@ import { jsonText } from "../common/json.ts";
 import { asUsageError } from "../common/storage-error.ts";
 import { printLines } from "../common/terminal.ts";
 
+/** The format that a start writes. */
+const FORMAT = 3;
+
 const parameters = {
   directory: positional("dir", "The server's data directory"),
   json: switchFlag("json", "Print the result as JSON"),
@@ -14,12 +17,14 @@ const parameters = {
 
 export const command = Command.make("migrate", parameters, ({ directory, json }) =>
   work(async () => {
-    const to = 3;
     const from = await Promise.resolve()
       .then(() => migrateStorage(directory))
       .catch(asUsageError);
-    const what = from === to ? `has format ${to} already` : `had format ${from}, and has ${to} now`;
-    if (json) printLines([jsonText({ from, to })]);
+    const what =
+      from === FORMAT
+        ? `has format ${FORMAT} already`
+        : `had format ${from}, and has ${FORMAT} now`;
+    if (json) printLines([jsonText({ from, to: FORMAT })]);
     else printLines([`the log in ${directory} ${what}`]);
   }),
 ).pipe(Command.withDescription("Convert the log of a stopped server as a start would"));

@@ -39,8 +39,11 @@ export function isProtocolTrace(text: string): boolean {
   return text.trimStart().startsWith("{") && text.includes(`"${FORMAT}"`);
 }
 
-/** A saved trace has the bounds as its program spelt them, and 0.10.0 knew other spellings. */
-function inTodaysWords(saved: unknown): unknown {
+/**
+ * The bounds of a saved trace. The format also allows `liars` for `byzantine`, and `again` and
+ * `once` for the two unordered networks.
+ */
+function parseBounds(saved: unknown): unknown {
   if (!isObject(saved)) return saved;
   const { liars, ...bounds }: Record<string, unknown> = saved;
   if (bounds["network"] === "again") bounds["network"] = "unordered-duplicating";
@@ -58,7 +61,7 @@ export function parseProtocolTrace(text: string): ProtocolTrace {
     const isAction = (it: unknown): boolean => isObject(it) && KINDS.includes(it["kind"]);
     const isWhole = typeof property === "string" && actions.every(isAction);
     if (isWhole && Number.isInteger(again) && again >= 0 && again <= actions.length)
-      return { ...trace, bounds: inTodaysWords(trace.bounds) };
+      return { ...trace, bounds: parseBounds(trace.bounds) };
     throw new Error("it is damaged");
   } catch (error) {
     throw new ProtocolError(`this is not the text of a saved trace: ${(error as Error).message}`);

@@ -24,7 +24,7 @@ interface GroupLimits {
   readonly afterSplit: number;
 }
 
-/** The largest groups of any check. Checkpoints and certificates have stored states under these. */
+/** The largest groups of any check. Certificates have stored states under these. */
 const WIDEST: GroupLimits = { most: 40_320, afterSplit: 720 };
 /**
  * A search hashes every local state and message under each permutation. Beyond these limits, that

@@ -93,8 +93,7 @@ function demandSameTypes(copy: Sources, file: string, callee: string): void {
   for (const name of reached) {
     const known = ours.find((it) => it.name === name);
     if (known === undefined || OUTPUTS.includes(known.name)) continue;
-    const text = textOf(ours, known.name);
-    if (text !== textOf(theirs, known.name))
+    if (textOf(ours, known.name) !== textOf(theirs, known.name))
       refuse(`a declaration of ${name} other than that of this package's ${known.path}`);
     for (const word of known.words) if (/^[A-Z]/.test(word)) reached.add(word);
   }

@@ -184,7 +184,7 @@ const settings: Fields<KernelConfig> = {
   maxCharsInFlight: limit,
   maxCommandChars: limit,
   maxUncommittedChars: limit,
-  // A host written for the first release omits this setting, and `recover` allows that.
+  // A host may omit this setting, and `recover` allows that.
   maxPendingReads: omissible(limit),
   leaseReads: boolean,
   pairReads: omissible(boolean),

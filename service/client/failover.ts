@@ -1,6 +1,6 @@
 /**
  * Tells a server that is frozen or cut off from one that is slow. No timeout can, so the client
- * asks `/ready`, which every release answers after a round with a quorum: a server is bypassed only
+ * asks `/ready`, which a server answers after a round with a quorum: a server is bypassed only
  * while another is in a better state. Times are in milliseconds.
  */
 import * as Clock from "effect/Clock";

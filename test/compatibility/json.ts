@@ -8,7 +8,6 @@ import {
   checkoutAt,
   clientFlags,
   freePort,
-  jsonLogFlags,
   memberAt,
   output,
   serve,
@@ -49,8 +48,7 @@ function fieldsOf(path: string, value: unknown): string[] {
 /** Runs a command, and notes its fields under `label`. */
 type Sample = (label: string, args: readonly string[], code?: number) => Promise<void>;
 
-/** `commands` are the checkout's `commandFacts`: an early release lacks some commands. */
-export async function jsonFacts(checkout: Checkout, commands: readonly string[]) {
+export async function jsonFacts(checkout: Checkout) {
   using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-"));
   const at = (name: string): string => join(folder.path, name);
   const facts: string[] = [];
@@ -58,7 +56,6 @@ export async function jsonFacts(checkout: Checkout, commands: readonly string[])
     const printed = await output(checkout, [...args, "--json"], code);
     facts.push(...fieldsOf(`${label} $`, JSON.parse(printed)));
   };
-  const has = (name: string): boolean => commands.some((it) => it.startsWith(`quorate ${name}`));
 
   await sample("scopes", ["scopes"]);
   await sample("check", [...checkWith(), "--conform"]);
@@ -76,25 +73,21 @@ export async function jsonFacts(checkout: Checkout, commands: readonly string[])
   const module = input("Counter.tla");
   await sample("tla check", ["tla", "check", module]);
   await sample("tla check", ["tla", "check", module, "--config", input("Wrong.cfg")], 1);
-  if (has("tla prove")) await sample("tla prove", ["tla", "prove", module, "--invariant=Wrong"], 1);
-  if (has("prove")) {
-    // It starts itself as its workers, so it needs a process of its own.
-    for (const args of REFUTATIONS) {
-      const printed = await output(checkoutAt(checkout.root), ["prove", ...args, "--json"], 1);
-      facts.push(...fieldsOf("prove $", JSON.parse(printed)));
-    }
+  await sample("tla prove", ["tla", "prove", module, "--invariant=Wrong"], 1);
+  // It starts itself as its workers, so it needs a process of its own.
+  for (const args of REFUTATIONS) {
+    const printed = await output(checkoutAt(checkout.root), ["prove", ...args, "--json"], 1);
+    facts.push(...fieldsOf("prove $", JSON.parse(printed)));
   }
-  if (has("check --bug")) {
-    await sample("check --bug", ["check", "--bug"]);
-    const protocol = join(checkout.root, "examples/protocols/two-phase-commit.ts");
-    await sample("check FILE", ["check", protocol]);
-  }
-  if (has("verify")) await sample("verify", ["verify", "--only=canaries/transfer-late"], 3);
+  await sample("check --bug", ["check", "--bug"]);
+  const protocol = join(checkout.root, "examples/protocols/two-phase-commit.ts");
+  await sample("check FILE", ["check", protocol]);
+  await sample("verify", ["verify", "--only=canaries/transfer-late"], 3);
   // The clusters of this seed are the smallest.
-  if (has("simulate")) await sample("simulate", ["simulate", "--seed=6", "--minutes=0.001"]);
-  if (has("certs")) await sample("certs", ["certs", at("certs"), "--members", memberAt("n1", 1)]);
+  await sample("simulate", ["simulate", "--seed=6", "--minutes=0.001"]);
+  await sample("certs", ["certs", at("certs"), "--members", memberAt("n1", 1)]);
   const events = await sampleService(checkout, sample, at);
-  if (has("migrate")) await sample("migrate", ["migrate", at("data/n1")]);
+  await sample("migrate", ["migrate", at("data/n1")]);
   return [...facts, ...events];
 }
 
@@ -152,20 +145,18 @@ async function sampleService(checkout: Checkout, sample: Sample, at: (name: stri
     "--members",
     memberAt("n1", port),
   ]);
-  const facts = eventFields("cluster", cluster.lines);
-  for (const flag of await jsonLogFlags(checkout)) {
-    const server = await serve(checkout, "n1", port, [
-      flag,
-      "--cluster=next",
-      "--data-dir",
-      at("next"),
-      "--members",
-      memberAt("n1", port),
-    ]);
-    await server.stop();
-    facts.push(`serve ${flag}`, ...eventFields(`serve ${flag}`, server.lines));
-  }
-  return facts;
+  const flag = "--log-format=json";
+  const server = await serve(checkout, "n1", port, [
+    flag,
+    "--cluster=next",
+    "--data-dir",
+    at("next"),
+    "--members",
+    memberAt("n1", port),
+  ]);
+  await server.stop();
+  const label = `serve ${flag}`;
+  return [...eventFields("cluster", cluster.lines), label, ...eventFields(label, server.lines)];
 }
 
 /** A leader shows what a peer has applied only after that peer's first report. */

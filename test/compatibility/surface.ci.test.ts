@@ -30,7 +30,7 @@ describe("of the latest release, the working tree keeps", () => {
 
   it("the JSON fields of every command that has --json", async () => {
     const commands = await commandFacts(today);
-    const facts = await jsonFacts(today, commands);
+    const facts = await jsonFacts(today);
     expectSuperset("json", facts);
     const withJson = commands.flatMap((it) => /^quorate (.* )--json:/.exec(it)?.[1] ?? []);
     const unsampled = withJson.filter((name) => !facts.some((it) => it.startsWith(name)));

@@ -1,4 +1,4 @@
-/** The public interface of a checkout as lists of facts. A later release may only add facts. */
+/** The public interface of a checkout as lists of facts. */
 import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -60,10 +60,9 @@ export async function nameFacts(checkout: Checkout): Promise<string[]> {
     const list: { name: string }[] = JSON.parse(await output(checkout, [...args, "--json"]));
     return list.map(({ name }) => `${what} ${name}`);
   };
-  const hasBugs = (await output(checkout, ["check", "--help"])).includes("--bug");
   return [
     ...(await names("scope", "scopes")),
-    ...(hasBugs ? await names("bug", "check", "--bug") : []),
+    ...(await names("bug", "check", "--bug")),
     ...Object.entries(defaultBounds).map(([name, value]) => `defaultBounds.${name}: ${value}`),
   ];
 }

@@ -234,7 +234,7 @@ it("the manual's embedded server gives Prometheus every metric that the alerts a
   ]);
 });
 
-it.each(["ci", "nightly"])("the workflow %s has the history of earlier releases", (name) => {
+it.each(["ci", "nightly"])("the workflow %s has the history of the pinned releases", (name) => {
   const { jobs } = parse(read(`../.github/workflows/${name}.yml`));
   for (const { steps } of Object.values<{ steps: unknown[] }>(jobs))
     expect(steps[0]).toMatchObject({ with: { "fetch-depth": 0 } });

@@ -12,7 +12,7 @@ import { run } from "./installed.ts";
 
 const TEXTS = ["first", "key\0value", "\uFEFFé😀", ""];
 
-/** Restarts a server with a log of format 1, with a journal, and with a logger that throws. */
+/** Restarts a server with a journal, and with a logger that throws. */
 const EMBEDDED = `
   import { fileJournal, startServer } from "quorate/shell";
   const fail = () => { throw new Error("the log is full"); };

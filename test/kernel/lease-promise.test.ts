@@ -86,7 +86,7 @@ describe("a promise", () => {
     expect(wire.tick(10).server("n2").durable).not.toHaveProperty("leasePromise");
   });
 
-  it("is asked for in a heartbeat without new fields, which an older follower only repeats", () => {
+  it("is asked for in a heartbeat without a field of its own, which a follower may just repeat", () => {
     const wire = new Wire(names(3), [], leases).tick(10);
     wire.feed("n1", { kind: "read", read: "r" });
     expect(wire.inFlight[0]?.message).toEqual({ ...request, leaderCommit: 1 });

@@ -38,11 +38,11 @@ describe("a setting", () => {
     expect(() => kernelConfig("")).toThrow('id: "" is not a name');
   });
 
-  it("may be unlimited, or missing where the first release did not have it", () => {
-    const { maxPendingReads: _, ...old } = kernelConfig("n1", {
+  it("may be unlimited, and `maxPendingReads` may be missing", () => {
+    const { maxPendingReads: _, ...partial } = kernelConfig("n1", {
       maxInFlight: Number.POSITIVE_INFINITY,
     });
-    expect(recover(old as KernelConfig, bootstrapped).state.role.kind).toBe("follower");
+    expect(recover(partial as KernelConfig, bootstrapped).state.role.kind).toBe("follower");
   });
 });
 

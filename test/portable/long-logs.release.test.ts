@@ -1,4 +1,4 @@
-/** A server starts on a log that no string can hold. Release 0.6.0 could write such a store. */
+/** A server starts on a log that no string can hold. Its format allows such a store. */
 import { constants } from "node:buffer";
 import { expect, it, onTestFinished } from "vitest";
 import { initialDurable, noConfiguration } from "../../kernel/index.ts";

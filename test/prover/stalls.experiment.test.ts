@@ -105,7 +105,6 @@ it.each<Edit>([
     "from + maxEntriesPerMessage - 1",
     "from + maxEntriesPerMessage",
   ],
-  // This makes the host/ of release 0.4.0.
   [
     "a learner's won pre-vote starts its next campaign",
     "host: takes event",

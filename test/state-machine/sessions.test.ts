@@ -371,7 +371,7 @@ describe("the machine inside", () => {
     // biome-ignore lint/suspicious/noSparseArray: a hole is what is refused.
     [[1, , 2], "at [1]: undefined"],
     [new Map(), "not a plain object"],
-  ])("under the rule of 0.8.0, the response %o fails its command", (response, fault) => {
+  ])("under the JSON rule of old logs, the response %o fails its command", (response, fault) => {
     const machine = withSessions(answering(response as Json), { maxSessions: 1 });
     const { state } = machine.apply(machine.initial, openSession, 1);
     const apply = () => withResponseRule("json", () => machine.apply(state, "session 1 1 x", 2));

@@ -1,6 +1,6 @@
 /**
  * The proof of a module, read from files: `M.tla`, the statement in `M.proof.json` if the names are
- * not the conventional ones, and `M.hints.json`. Processes can share its conditions.
+ * not the conventional ones, and `M.hints.json`.
  */
 
 import { existsSync } from "node:fs";
@@ -8,18 +8,10 @@ import { readText } from "../../lib/text/read.ts";
 import { type Modules, readModules } from "../load.ts";
 import { type Linked, linkOpen } from "../scopes/link.ts";
 import { type FindModule, TlaError } from "../syntax/tree.ts";
-import {
-  type AssumedStatement,
-  formulaNamed,
-  obligationsOf,
-  type Statement,
-} from "./conditions.ts";
+import { type AssumedStatement, formulaNamed, type Statement } from "./conditions.ts";
 import { type Formula, opened } from "./conjuncts.ts";
-import { type Hints, STEPS } from "./prove.ts";
-import type { Solver } from "./solver.ts";
+import type { Hints } from "./prove.ts";
 import { type GivenNames, statementOf } from "./statement.ts";
-import { checkPremises, type Premise } from "./vacuity.ts";
-import { Sorts } from "./vocabulary.ts";
 
 /** What `M.proof.json` holds. Flags of the command replace its fields. */
 export interface StatementNames extends Partial<GivenNames> {
@@ -125,14 +117,4 @@ function namesIn({ expression: e, scope }: Formula, root = scope): readonly stri
   const inner = opened({ expression: e, scope });
   if (inner.name === null || root.lookup(e.name) !== scope.lookup(e.name)) return [];
   return [inner.name, ...namesIn(inner, root)];
-}
-
-/** Runs only the vacuity checks, which `prove` skips when it decides a shard of the conditions. */
-export function premisesOf(
-  { linked, statement }: ModuleProof,
-  solver: Solver,
-  steps: number = STEPS,
-): Promise<readonly Premise[]> {
-  const obligations = obligationsOf(linked, statement, new Sorts());
-  return checkPremises(obligations, statement.init, solver, steps);
 }

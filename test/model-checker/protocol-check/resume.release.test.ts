@@ -84,7 +84,7 @@ test("other bounds are refused", async () => {
   );
 });
 
-test("a checkpoint without a header, as of the first releases, is refused", async () => {
+test("a checkpoint without a header is refused", async () => {
   const blocks = (await kept(healthy)).slice(2);
   await expect(resumed(healthy, blocks)).rejects.toThrow("another release");
 });

@@ -1,5 +1,5 @@
 /**
- * Journals that quorate wrote before its first release, in format version 1, stored as files:
+ * Journals in format version 1, stored as files:
  * `cluster` has three servers and one that joins, with crashes; `ignored` makes a kernel ignore
  * every kind of input that a correct cluster can give it. Where the kernel does something else
  * since, the digest of that step is renewed.
