@@ -111,7 +111,7 @@ class Rollout {
     while (behind().length > 0) await this.roll(behind(), release);
   }
 
-  /** An earlier release of the machine throws at more commands, so a crash before it may revoke a success. */
+  /** An earlier machine throws at more commands, so a crash before it may revoke a success. */
   #mustStop(server: Server, release: number): boolean {
     return release < server.release;
   }
