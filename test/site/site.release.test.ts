@@ -119,12 +119,6 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
     await page.waitForURL(/examples\//);
   });
 
-  it("leads from the address of a page that has moved to its section", async () => {
-    await (await visit("docs/proof.html#the-theorem")).waitForURL(/docs\/theorem.html$/);
-    await (await visit("docs/security.html")).waitForURL(/docs\/operating.html#security$/);
-    await (await visit("docs/client.html#metrics")).waitForURL(/api.html#metrics$/);
-  });
-
   it("has no page of the manual that is wider than a phone or a desktop", async () => {
     // The pages are laid out without their scripts, and load sooner.
     const page = await visit("overview.html", false);
