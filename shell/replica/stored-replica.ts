@@ -249,7 +249,7 @@ export class StoredReplica<V, R> {
         `\`open\` gave ${String(index)}: return the last index that was applied, or 0`,
       );
     }
-    if (isOwn(known)) {
+    if (isOwn(known) || isNameBeforeImport(known, owner)) {
       this.#lastCommand = index as LogIndex;
       opened.set(this.#own, this as StoredReplica<unknown, unknown>);
       return this.#lastCommand;
@@ -271,4 +271,19 @@ export function ownerName(server: string, cluster?: string, incarnation?: string
   const of = cluster === undefined ? "" : ` of cluster "${cluster}"`;
   const place = incarnation === undefined ? "" : ` (data directory ${incarnation})`;
   return `server "${server}"${of}${place}`;
+}
+
+const IMPORTED = "imported-";
+
+/** A new incarnation, for a data directory that `importStorage` writes. */
+export function importedIncarnation(): string {
+  return IMPORTED + randomUUID();
+}
+
+/**
+ * Whether the log of `owner` was imported, and had the name `known` before. A machine keeps its
+ * first owner, and a program's own storage had no data directory, and perhaps no cluster, to name.
+ */
+function isNameBeforeImport(known: string, owner: string): boolean {
+  return owner.includes(` (data directory ${IMPORTED}`) && owner.startsWith(`${known} `);
 }

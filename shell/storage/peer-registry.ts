@@ -122,6 +122,11 @@ class IdentityFile {
   }
 }
 
+/** Names the incarnation of a closed directory that no server has run on. */
+export function setIncarnation(directory: string, incarnation: string): void {
+  new IdentityFile(directory).write({ directory: incarnation, peers: {}, removed: [] });
+}
+
 function lineOf(contents: Contents): string {
   const text = JSON.stringify({ ...contents, format: FORMAT });
   return `${checksumOf(text)} ${text}\n`;
