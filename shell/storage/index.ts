@@ -8,6 +8,7 @@ export {
   storageChecks,
 } from "./conformance.ts";
 export type { DatabaseFormat } from "./database.ts";
+export { type ImportOptions, type ImportSource, importStorage } from "./import.ts";
 export {
   type DiskUsage,
   diskUsage,
