@@ -8,18 +8,20 @@ export const REPOSITORY = join(import.meta.dirname, "../..");
 export const git = (cwd: string, ...args: string[]): string =>
   execFileSync("git", args, { cwd, encoding: "utf8" }).trim();
 
-/** `root` must be an empty folder. */
-export function cloneAndBuild(
-  commit: string,
-  root: string,
-  output: "inherit" | "ignore" = "inherit",
-): void {
+type Output = "inherit" | "ignore";
+
+function cloneAndInstall(commit: string, root: string, output: Output): void {
   git(root, "clone", "--quiet", "--no-checkout", REPOSITORY, ".");
   git(root, "checkout", "--quiet", commit);
   execFileSync("npm", ["ci", "--ignore-scripts"], {
     cwd: root,
     stdio: ["ignore", output, "inherit"],
   });
+}
+
+/** `root` must be an empty folder. */
+export function cloneAndBuild(commit: string, root: string, output: Output = "inherit"): void {
+  cloneAndInstall(commit, root, output);
   execFileSync("npm", ["run", "build"], { cwd: root, stdio: ["ignore", output, "inherit"] });
 }
 
@@ -39,11 +41,16 @@ function lockedIn(lock: string): string[] {
   );
 }
 
-/** Like `cloneAndBuild`, but installs nothing if we still use each dependency that `commit` locks. */
-export function buildRelease(commit: string, root: string): void {
+/** Like `exportSources`, but installs the dependencies of `commit` if we no longer use them all. */
+export function exportRelease(commit: string, root: string): void {
   const installed = lockedIn(readFileSync(join(REPOSITORY, "package-lock.json"), "utf8"));
   const needed = lockedIn(git(REPOSITORY, "show", `${commit}:package-lock.json`));
-  if (needed.some((it) => !installed.includes(it))) return cloneAndBuild(commit, root);
-  exportSources(commit, root);
+  if (needed.every((it) => installed.includes(it))) exportSources(commit, root);
+  else cloneAndInstall(commit, root, "inherit");
+}
+
+/** Like `cloneAndBuild`, but installs only where `exportRelease` does. */
+export function buildRelease(commit: string, root: string): void {
+  exportRelease(commit, root);
   execFileSync("npm", ["run", "build"], { cwd: root, stdio: ["ignore", "inherit", "inherit"] });
 }

@@ -81,8 +81,8 @@ export function notesOptions(
   return alone(folder, machine as StateMachine<unknown, number>);
 }
 
-export function sessionOptions(shell: typeof Shell, folder: string) {
-  const table = tableOfNotes(folder, { version: 0 });
+export function sessionOptions(shell: typeof Shell, folder: string, code: Code = {}) {
+  const table = tableOfNotes(folder, { ...code, version: 0 });
   return alone(folder, shell.sqliteMachine({ ...table, sessions: { maxSessions: 10 } }));
 }
 

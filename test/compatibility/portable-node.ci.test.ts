@@ -1,44 +1,37 @@
-/** Portable servers of 0.9.0, on the store of its example, beside those of `quorate/portable/node`. */
+/** Servers of `quorate/portable/node` of the latest release work beside those of this tree. */
 import { join } from "node:path";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
 import type * as Portable from "../../portable/index.ts";
-import { startNodeServer, tlsLink } from "../../portable/node/index.ts";
+import type * as OnNode from "../../portable/node/index.ts";
 import { list, THREE } from "../portable/cluster.ts";
 import { commit } from "../portable/node/leaders.ts";
 import { secret } from "../portable/node/links.ts";
 import { newFolder, suiteFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 import { until } from "../tools/until.ts";
-import { exportSources } from "./clone.ts";
+import { exportRelease, REPOSITORY } from "./clone.ts";
+import { LATEST_RELEASE } from "./releases.ts";
 
-const earlier = suiteFolder();
-beforeAll(() => exportSources("2c3851c7", earlier));
+const roots = { "the latest release": suiteFolder(), "this tree": REPOSITORY };
+beforeAll(() => exportRelease(LATEST_RELEASE, roots["the latest release"]));
 
 type List = Portable.Server<string[], number>;
-type Kind = "0.9.0" | "this tree";
+type Kind = keyof typeof roots;
 
 async function starter() {
-  const { startServer }: typeof Portable = await import(join(earlier, "portable/index.ts"));
-  const { storeIn } = await import(join(earlier, "examples/reference-host/store.ts"));
   const [port, folder] = [await freePort(), newFolder()];
   const addressOf = (id: string) => `127.0.0.1:${port + THREE.indexOf(id)}`;
   return async (kind: Kind, id: string, create?: string[]): Promise<List> => {
+    const entry: typeof OnNode = await import(join(roots[kind], "portable/node/index.ts"));
     const names = { id, cluster: "test", onAlarm() {} };
     const options = { ...names, create, machine: list, snapshots: { every: 50 } };
-    const directory = join(folder, id);
-    if (kind === "this tree") return startNodeServer({ ...options, directory, secret, addressOf });
-    let server: List | undefined;
-    const receive = (text: string) => server?.receive(text);
-    const { send, close } = await tlsLink({ ...names, secret, addressOf, receive });
-    server = await startServer({ ...options, store: storeIn(directory), send });
-    const { stop } = server;
-    return { ...server, stop: () => stop().then(close) };
+    return entry.startNodeServer({ ...options, directory: join(folder, id), secret, addressOf });
   };
 }
 
 it.each<[Kind, Kind]>([
-  ["0.9.0", "this tree"],
-  ["this tree", "0.9.0"],
+  ["the latest release", "this tree"],
+  ["this tree", "the latest release"],
 ])("%s leads %s, sends it a snapshot and entries, and hands it its files", async (one, other) => {
   const start = await starter();
   const servers = [await start(one, "a", THREE), await start(one, "b", THREE)];

@@ -1,5 +1,5 @@
 /** The pinned releases, and the comparison with them. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export const RELEASES_FOLDER = join(import.meta.dirname, "releases");
@@ -28,6 +28,18 @@ function linesOf(file: string): string[] {
 
 export function fileOf(release: string, section: string): string {
   return join(RELEASES_FOLDER, release, `${section}.txt`);
+}
+
+/** An archive of the files that a release has stored. */
+export function archiveOf(release: string, name = "stored"): string {
+  return join(RELEASES_FOLDER, release, `${name}.json.gz`);
+}
+
+/** The releases that have the archive `name`. Throws if there is none, so no test passes idly. */
+export function releasesWith(name: string): string[] {
+  const found = RELEASES.filter((it) => existsSync(archiveOf(it, name)));
+  if (found.length === 0) throw new Error(`no release has the archive ${name}`);
+  return found;
 }
 
 /** The file with one section of the latest release's interface, such as `exports`. */

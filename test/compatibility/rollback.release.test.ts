@@ -7,7 +7,7 @@ import * as machines from "../../state-machine/index.ts";
 import { owned } from "../shell/embed/servers.ts";
 import { newFolder, suiteFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";
-import { exportSources, REPOSITORY } from "./clone.ts";
+import { exportRelease, REPOSITORY } from "./clone.ts";
 import { freeMembers } from "./embedded-fixtures.ts";
 import { LATEST_RELEASE } from "./releases.ts";
 
@@ -16,7 +16,7 @@ type Orders = Map<string, { readonly at: Date; runs: number }>;
 
 const IDS = ["n1", "n2", "n3"];
 const roots = { earlier: suiteFolder(), today: REPOSITORY };
-beforeAll(() => exportSources(LATEST_RELEASE, roots.earlier));
+beforeAll(() => exportRelease(LATEST_RELEASE, roots.earlier));
 
 /** It works in place, has the default snapshot, and counts how often each order has run. */
 const orders = () => ({

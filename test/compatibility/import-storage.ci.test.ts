@@ -1,0 +1,178 @@
+/** `importStorage` copies a whole store, or leaves nothing from which a server starts. */
+import fs, { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import { join } from "node:path";
+import * as Effect from "effect/Effect";
+import { type Durable, type Entry, initialDurable, noConfiguration } from "quorate/kernel";
+import { type ImportSource, importStorage, readStored, startServer } from "quorate/shell";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { owned } from "../shell/embed/servers.ts";
+import { newFolder } from "../tools/folders.ts";
+import { until } from "../tools/until.ts";
+import { freeMembers } from "./embedded-fixtures.ts";
+import { storeAt } from "./fixtures.ts";
+import { today } from "./today.ts";
+
+const ALONE = { ...noConfiguration, voters: ["n1"] };
+const THREE = { ...noConfiguration, voters: ["n1", "n2", "n3"] };
+const SNAPSHOT = Buffer.from("100");
+
+/** Entries of term 2, each of which adds 1. */
+function ones(from: number, count: number): Entry[] {
+  const payload = { kind: "command", command: "1" } as const;
+  return Array.from({ length: count }, (_, at) => ({ index: from + at, term: 2, payload }));
+}
+
+const STORED: Durable = {
+  currentTerm: 3,
+  votedFor: "n1",
+  leasePromise: 150,
+  snapshot: { lastIndex: 7, lastTerm: 2, configuration: ALONE },
+  entries: ones(8, 3),
+};
+
+function sourceOf(durable: Durable): ImportSource {
+  return { load: Effect.succeed(durable), readSnapshot: () => Effect.succeed(SNAPSHOT) };
+}
+
+async function durableIn(dataDir: string): Promise<Durable> {
+  using store = await storeAt(today, dataDir, "sum");
+  return store.load();
+}
+
+function optionsIn(dataDir = join(newFolder(), "data")) {
+  const machine = {
+    initial: 0,
+    apply: (sum: number, add: string) => ({ state: sum + Number(add), response: null }),
+    snapshot: String,
+    restore: Number,
+  };
+  const logger = { info() {}, warn() {}, error() {} };
+  return { id: "n1", cluster: "sum", members: { n1: "127.0.0.1:0" }, dataDir, machine, logger };
+}
+
+it.each<[string, Durable]>([
+  ["a vote, a lease promise, a snapshot and a log", STORED],
+  ["a snapshot and no log", { ...STORED, entries: [] }],
+  ["a log that needs many writes", { ...STORED, entries: ones(8, 20_000) }],
+  ["only a vote", { ...initialDurable(THREE), currentTerm: 1, votedFor: "n2" }],
+  ["no voters", { ...initialDurable(noConfiguration), currentTerm: 2, entries: ones(1, 2) }],
+])("a store with %s is copied, and counts as a member with data", async (_, durable) => {
+  const options = optionsIn();
+  await importStorage(sourceOf(durable), options);
+  expect(await durableIn(options.dataDir)).toEqual(durable);
+  const { data } = await readStored(options.dataDir);
+  expect(data && Buffer.from(data)).toEqual(durable.snapshot.lastIndex > 0 ? SNAPSHOT : null);
+  const server = owned(await startServer({ ...options, members: await freeMembers() }));
+  // A blank or a restored directory would get its id in another way.
+  const { clusterId, protectionsOff } = server.status();
+  if (durable.snapshot.configuration === ALONE) expect(clusterId).toBeDefined();
+  else expect(JSON.stringify(protectionsOff)).toContain("once all members have run together");
+});
+
+it("an Effect that opens the storage is closed again", async () => {
+  const close = vi.fn(() => Effect.void);
+  const options = optionsIn();
+  await importStorage(Effect.acquireRelease(Effect.succeed(sourceOf(STORED)), close), options);
+  expect(close).toHaveBeenCalledOnce();
+  await using server = await startServer(options);
+  await server.ready();
+  expect(await server.read()).toBe(103);
+});
+
+const failing = Effect.fail(new Error("the disk is gone"));
+const withIdentity = { ...sourceOf(STORED), peerRegistry: { identity: {} } };
+
+it.each<[string, Parameters<typeof importStorage>[0], string]>([
+  ["cannot be opened", failing, "the disk is gone"],
+  ["cannot be loaded", { ...sourceOf(STORED), load: failing }, "the disk is gone"],
+  ["has a gap in its log", sourceOf({ ...STORED, entries: ones(9, 1) }), "index is not 8"],
+  ["has lost its term", sourceOf({ ...STORED, currentTerm: 1 }), "a term after currentTerm"],
+  ["fails at its snapshot", { ...sourceOf(STORED), readSnapshot: () => failing }, "disk is gone"],
+  [
+    "gives no snapshot",
+    { ...sourceOf(STORED), readSnapshot: () => Effect.succeed(undefined as never) },
+    "it lacks the snapshot at 7",
+  ],
+  ["has never written", sourceOf(initialDurable(THREE)), "it is empty: check its path"],
+  ["has an identity", withIdentity, "give that directory to `startServer`"],
+])("a storage that %s is refused, and no directory is made", async (_, old, reason) => {
+  const options = optionsIn();
+  await expect(importStorage(old, options)).rejects.toMatchObject({
+    _tag: "StorageError",
+    message: expect.stringContaining(reason),
+  });
+  expect(existsSync(options.dataDir)).toBe(false);
+});
+
+it("a missing option is refused", async () => {
+  const options = { ...optionsIn(), cluster: undefined as never };
+  await expect(importStorage(sourceOf(STORED), options)).rejects.toThrow("cluster: expected");
+});
+
+it("a directory with a file, or with an earlier import, is refused and left as it is", async () => {
+  const [used, imported] = [optionsIn(), optionsIn()];
+  mkdirSync(used.dataDir);
+  writeFileSync(join(used.dataDir, "notes.txt"), "");
+  await importStorage(sourceOf(STORED), imported);
+  for (const options of [used, imported]) {
+    const before = readdirSync(options.dataDir);
+    const other = sourceOf({ ...STORED, entries: [] });
+    await expect(importStorage(other, options)).rejects.toThrow("it is not empty");
+    expect(readdirSync(options.dataDir)).toEqual(before);
+  }
+  expect(await durableIn(imported.dataDir)).toEqual(STORED);
+});
+
+it("a founder that has never taken part joins the imported members, as the refusal says", async () => {
+  const members = await freeMembers();
+  const durable = { ...STORED, snapshot: { ...STORED.snapshot, configuration: THREE } };
+  const all = THREE.voters.map((id) => ({ ...optionsIn(), id, members, join: id === "n3" }));
+  for (const options of all.slice(0, 2)) await importStorage(sourceOf(durable), options);
+  const servers = await Promise.all(all.map((it) => startServer(it).then(owned)));
+  await until(() => servers.every((it) => it.status().clusterId !== undefined));
+  for (const server of servers) {
+    await server.ready();
+    expect(await server.read()).toBe(103);
+  }
+});
+
+/** Copies `directory` before each rename and each synchronous fsync, as a kill would leave it. */
+function copiesOnTheWay(directory: string): string[] {
+  const [folder, copies] = [newFolder(), [] as string[]];
+  for (const name of ["renameSync", "fsyncSync", "rmdirSync"] as const) {
+    const real = fs[name] as (...args: unknown[]) => void;
+    vi.spyOn(fs, name).mockImplementation((...args: unknown[]) => {
+      copies.push(join(folder, String(copies.length)));
+      cpSync(directory, copies.at(-1)!, { recursive: true });
+      real(...args);
+    });
+  }
+  syncBuiltinESMExports();
+  onTestFinished(stopCopying);
+  return copies;
+}
+
+function stopCopying(): void {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+}
+
+it("after a crash at any step, a server refuses the directory, or has everything", async () => {
+  const options = optionsIn();
+  const copies = copiesOnTheWay(options.dataDir);
+  await importStorage(sourceOf(STORED), options);
+  stopCopying();
+  const hasFile = (copy: string): boolean =>
+    readdirSync(copy, { recursive: true, withFileTypes: true }).some((it) => it.isFile());
+  const outcomes = new Set<unknown>();
+  // Before its first file, the import has not begun.
+  for (const copy of copies.filter(hasFile)) {
+    const server = await startServer(optionsIn(copy)).then(owned, ({ code }) => {
+      outcomes.add(code);
+    });
+    await server?.ready();
+    if (server) outcomes.add(await server.read());
+  }
+  expect([...outcomes]).toEqual(["wrong-directory", 103]);
+});
