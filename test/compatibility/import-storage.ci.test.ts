@@ -1,7 +1,7 @@
 /** `importStorage` copies a whole store, or leaves nothing from which a server starts. */
 import fs, { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import * as Effect from "effect/Effect";
 import { type Durable, type Entry, initialDurable, noConfiguration } from "quorate/kernel";
 import { type ImportSource, importStorage, readStored, startServer } from "quorate/shell";
@@ -160,15 +160,15 @@ function stopCopying(): void {
 
 it("after a crash at any step, a server refuses the directory, or has everything", async () => {
   const options = optionsIn();
-  const copies = copiesOnTheWay(options.dataDir);
+  const copies = copiesOnTheWay(dirname(options.dataDir));
   await importStorage(sourceOf(STORED), options);
   stopCopying();
   const hasFile = (copy: string): boolean =>
     readdirSync(copy, { recursive: true, withFileTypes: true }).some((it) => it.isFile());
   const outcomes = new Set<unknown>();
-  // Before its first file, the import has not begun.
+  // Before its first file, in the directory or beside it, the import has not begun.
   for (const copy of copies.filter(hasFile)) {
-    const server = await startServer(optionsIn(copy)).then(owned, ({ code }) => {
+    const server = await startServer(optionsIn(join(copy, "data"))).then(owned, ({ code }) => {
       outcomes.add(code);
     });
     await server?.ready();
