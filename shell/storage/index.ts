@@ -2,6 +2,7 @@
 
 export { readBackup, restoreBackup, saveBackup } from "./backup.ts";
 export type { DatabaseFormat } from "./database.ts";
+export { type ImportOptions, type ImportSource, importStorage } from "./import.ts";
 export {
   diskUsage,
   type InspectedSnapshot,
