@@ -39,8 +39,11 @@ const CODES = {
   next: { throws: false, source: "next", version: 1 },
   /** It changes its state before it throws. */
   careless: { throws: true, source: "careless", version: 0 },
-  /** `buggy` on that release of quorate. */
-  "0.2.0": { throws: true, source: "buggy", version: 0 },
+  /**
+   * `buggy` on a server that knows no judge, and decides alone. Stored logs have its terms: without
+   * an opening, or with one that has no judge.
+   */
+  alone: { throws: true, source: "buggy", version: 0 },
 };
 type Code = keyof typeof CODES;
 
@@ -72,7 +75,6 @@ interface World {
   term: number;
   /** Null after the leader's restart. */
   leader: number | null;
-  canJudge: boolean;
   leaderCodes: Code[];
   /** The version of its opening; null before that. */
   opened: number | null;
@@ -94,8 +96,8 @@ export interface Scope {
   readonly modes: readonly ("prompt" | "deferred")[];
   /** The verdicts that a leader may append without being paused. */
   readonly occasions: readonly Occasion[];
-  /** A leader knows the releases of all members, so its opening may be strict. */
-  readonly hearsAll?: boolean;
+  /** An opening has `isStrict`, unless a server decides alone. */
+  readonly isStrict?: boolean;
   readonly left: World["left"];
   readonly always: readonly (keyof typeof PROPERTIES)[];
   readonly witnesses: readonly (keyof typeof WITNESSES)[];
@@ -187,7 +189,7 @@ const WITNESSES = {
     ),
   "a replica has rebuilt its state": ({ servers }: World) =>
     servers.some(({ state }) => state.reruns.guardedTerms.length > 0),
-  "0.2.0 leaves a failure unrecorded": ({ servers }: World) =>
+  "a failure stays unrecorded": ({ servers }: World) =>
     servers.some(({ state, snapshot }) => state.succeededAfter > (snapshot?.index ?? 0)),
   "the version rises between two commands": ({ past }: World) =>
     Object.values(past).some((it) => it.includes("aA")),
@@ -202,7 +204,7 @@ const textOf = (world: World) =>
 export function outcomes(scope: Scope): Protocol<string, never, Input> {
   const servers = scope.first.map((code) => ({ code, snapshot: null, disk: null }) as Server);
   const world: World = {
-    ...{ log: [], commit: 0, term: 0, leader: null, canJudge: true, opened: null, servers },
+    ...{ log: [], commit: 0, term: 0, leader: null, opened: null, servers },
     ...{ past: {}, leaderCodes: [], isContradicted: false, left: { ...scope.left } },
   };
   for (const on of servers.keys()) new Actions(scope, world, on).starts();
@@ -235,7 +237,8 @@ function inputsOf(scope: Scope, world: World, on: number): readonly Input[] {
     all: readonly Input["what"][] = [""],
   ) => (isEnabled ? all.map((what) => ({ kind, on, what })) : []);
   const survivors = Array.from({ length: log.length - commit + 1 }, (_, more) => commit + more);
-  const [isSound, isCurrent] = [troubleOf(self) === null, self.code !== "0.2.0"];
+  const [isSound, knowsJudge] = [troubleOf(self) === null, self.code !== "alone"];
+  const modes = knowsJudge ? scope.modes : ["opened", "unopened"];
   // The first no-op and the openings decide nothing, so they come with a later entry.
   const news = log
     .slice(Math.max(1, verdicts.index), leader === on ? log.length : commit)
@@ -243,11 +246,11 @@ function inputsOf(scope: Scope, world: World, on: number): readonly Input[] {
     .map(({ index }) => index);
   return [
     ...offered("isElected", left.terms > 0 && commit > 0, survivors),
-    ...offered("proposes", leader === on && isSound && left.commands !== "", scope.modes),
+    ...offered("proposes", leader === on && isSound && left.commands !== "", modes),
     ...offered("learns", true, news),
     ...offered("learnsWithSnapshot", left.snapshots > 0, news),
-    ...offered("records", leader === on && isCurrent && left.verdicts > 0, scope.occasions),
-    ...offered("hears", isCurrent && other.code !== "0.2.0" && other.state.lastCommand > at.index),
+    ...offered("records", leader === on && knowsJudge && left.verdicts > 0, scope.occasions),
+    ...offered("hears", knowsJudge && other.code !== "alone" && other.state.lastCommand > at.index),
     ...offered("takesSnapshot", isSound && held.length === 0 && at.index > 0 && left.snapshots > 0),
     ...offered("installs", leader === 1 - on && (other.snapshot?.index ?? 0) > verdicts.index),
     ...offered("restarts", left.restarts > 0 && commit > 0, scope.codes),
@@ -257,13 +260,13 @@ function inputsOf(scope: Scope, world: World, on: number): readonly Input[] {
 /** What the server `on` can do. Each method changes the world. */
 class Actions {
   readonly #kind: MachineKind;
-  readonly #hearsAll: boolean;
+  readonly #isStrict: boolean;
   readonly #world: World;
   readonly #on: number;
   readonly #self: Server;
 
-  constructor({ kind, hearsAll = false }: Scope, world: World, on: number) {
-    this.#hearsAll = hearsAll;
+  constructor({ kind, isStrict = false }: Scope, world: World, on: number) {
+    this.#isStrict = isStrict;
     this.#kind = kind;
     this.#world = world;
     this.#on = on;
@@ -277,13 +280,7 @@ class Actions {
 
   isElected(kept: number) {
     const world = this.#world;
-    const canJudge = this.#self.code !== "0.2.0";
-    Object.assign(world, {
-      log: world.log.slice(0, kept),
-      leader: this.#on,
-      opened: null,
-      canJudge,
-    });
+    Object.assign(world, { log: world.log.slice(0, kept), leader: this.#on, opened: null });
     world.leaderCodes.push(this.#self.code);
     world.term++;
     world.left.terms--;
@@ -295,16 +292,18 @@ class Actions {
     const command = world.left.commands[0]!;
     world.left.commands = world.left.commands.slice(1);
     const version = Math.min(...world.servers.map(({ code }) => CODES[code].version));
-    const isRehearsed = !world.canJudge && this.#kind !== "stored";
-    if (world.opened === null || world.opened < version) {
+    const isJudge = this.#self.code !== "alone";
+    const isRehearsed = !isJudge && this.#kind !== "stored";
+    if (mode !== "unopened" && (world.opened === null || world.opened < version)) {
       const { source } = this.#settings();
-      const isStrict = this.#hearsAll && world.servers.every((it) => it.code !== "0.2.0");
-      const judge = world.canJudge ? { source, isPrompt: mode === "prompt", isStrict } : undefined;
+      const isStrict = this.#isStrict && world.servers.every((it) => it.code !== "alone");
+      const judge = isJudge ? { source, isPrompt: mode === "prompt", isStrict } : undefined;
       const rules = { version, by: `n${this.#on}`, code: 0, isInSnapshots: true };
       this.#record({ kind: "opening", ...rules, isRehearsed, judge });
       world.opened = version;
     }
-    if (isRehearsed && command === "b") this.#record({ kind: "failure", command, message: "" });
+    const isReplaced = isRehearsed && world.opened !== null && command === "b";
+    if (isReplaced) this.#record({ kind: "failure", command, message: "" });
     else this.#append({ kind: "command", command });
   }
 
@@ -312,7 +311,7 @@ class Actions {
     const world = this.#world;
     world.commit = Math.max(world.commit, end);
     for (const entry of world.log.slice(this.#self.state.verdicts.index, end)) {
-      if (this.#self.code === "0.2.0") this.#self.state.verdicts.index++;
+      if (this.#self.code === "alone") this.#self.state.verdicts.index++;
       else this.#replica().committed(entry);
     }
   }
@@ -325,12 +324,12 @@ class Actions {
 
   runs() {
     while (this.#appliesCommand());
-    if (this.#self.code !== "0.2.0") this.records("paused");
+    if (this.#self.code !== "alone") this.records("paused");
   }
 
   /** Returns true when it has released a command and is not paused; false if it cannot go on. */
   #appliesCommand(): boolean {
-    if (this.#self.code === "0.2.0") return this.#appliesAsEarlierRelease();
+    if (this.#self.code === "alone") return this.#appliesAlone();
     const replica = this.#replica();
     const leadership = this.#leadership();
     for (;;) {
@@ -385,7 +384,7 @@ class Actions {
     const held = world.leader === this.#on ? world.log.length : this.#self.state.verdicts.index;
     if (world.leader === this.#on) world.leader = null;
     this.starts();
-    if (this.#kind !== "stored" || code === "0.2.0") return;
+    if (this.#kind !== "stored" || code === "alone") return;
     const log = world.log.slice(this.#self.snapshot?.index, held);
     resumeStored(this.#self.state, `n${this.#on}`, log);
   }
@@ -398,15 +397,16 @@ class Actions {
     }
   }
 
-  /** 0.2.0 applies whatever is committed, knows no judge, and stores the index of a failure. */
-  #appliesAsEarlierRelease() {
+  /** It applies whatever is committed, keeps no judge in its ledger, and stores the index of a failure. */
+  #appliesAlone() {
     const { state } = this.#self;
     for (const entry of this.#world.log.slice(state.at.index, state.verdicts.index)) {
       const step = applyEntry(this.#machine(), state.at, entry);
       state.at = { ...step.at, ledger: { ...step.at.ledger, judge: undefined } };
       if (step.outcome === undefined) continue;
       const isCommand = entry.payload.kind === "command" && entry.payload.command === "b";
-      if (isCommand && isRehearsedIn(step.at.ledger, entry.term)) state.halt = "0.2.0 stops";
+      if (isCommand && isRehearsedIn(step.at.ledger, entry.term))
+        state.halt = "a rehearsed command fails";
       this.#store(state.at);
       this.#reveal(step, false);
       return true;
