@@ -10,7 +10,7 @@ import { readBackup } from "../../../shell/storage/backup.ts";
 import { type StateMachine, withSessions } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
-import { withLink, withStore } from "../parts.ts";
+import { storeOf, withLink, withStore } from "../parts.ts";
 import { cluster, rehearsedOpening, writeOf } from "../replica/cluster.ts";
 
 type Accounts = Map<string, number>;

@@ -6,7 +6,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { Message } from "../../../kernel/index.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
 import { until } from "../../tools/until.ts";
-import { closeAll, open, plain } from "./network.ts";
+import { closeAll, greetingOf, open, plain } from "./network.ts";
 
 const sockets: Socket[] = [];
 
@@ -17,7 +17,7 @@ async function stalledPeer(): Promise<{ readonly port: number; readonly close: (
     socket.on("error", () => {});
     socket.once("data", () => {
       socket.pause();
-      socket.write(frame(FRAME.welcome, Buffer.from('{"blocks":true}')));
+      socket.write(frame(FRAME.welcome, Buffer.from(JSON.stringify(greetingOf("n2")))));
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -69,14 +69,14 @@ describe("a peer that reads nothing", () => {
     for (let i = 0; i < 400; i++) node.transport.send(LARGE);
     await until(() => node.received.length === 1);
     expect(node.received).toEqual([{ kind: "peer-unreachable", peer: "n2" }]);
-    expect(node.counters()["stalled"]).toBe(1);
+    expect(node.counters()["silent"]).toBe(1);
     await until(() => node.counters()["connects"] === 2);
     close();
   });
 
   it("a message longer than a frame may be is dropped at the sender", async () => {
     const { port, close } = await stalledPeer();
-    const node = await open(plain("n1", { limits: { maxFrameBytes: 1_000 } }));
+    const node = await open(plain("n1", { limits: { maxFrameBytes: 4_000 } }));
     node.transport.setPeers(new Map([["n2", `127.0.0.1:${port}`]]));
     await until(() => node.counters()["outbound"] === 1);
     node.transport.send(LARGE);

@@ -188,7 +188,7 @@ describe("a sender that does not keep to the protocol", () => {
   const data = randomBytes(1_000);
   const good = { message: install("n1", "n2"), bytes: data.length, sha256: sha256(data) };
   const header = (change: Record<string, unknown> = {}) =>
-    frame(FRAME.snapshotHeader, encode({ ...good, ...change }));
+    frame(FRAME.snapshotHeader, encode({ ...good, removed: [], ...change }));
   const chunk = (bytes: Uint8Array) => frame(FRAME.snapshotChunk, bytes);
   const corrupted = Buffer.from(data);
   corrupted[500] = (corrupted[500] ?? 0) ^ 1;
