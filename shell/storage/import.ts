@@ -19,7 +19,7 @@ import { makeDirectory, syncPath } from "./files.ts";
 import { absolutePath, realDirectory } from "./paths.ts";
 import { setIncarnation } from "./peer-registry.ts";
 import { partsOf } from "./records.ts";
-import { Store } from "./store.ts";
+import { DiskStore } from "./store.ts";
 
 /** The part of a program's own storage that `importStorage` calls. */
 export interface ImportSource {
@@ -124,7 +124,12 @@ async function write(directory: string, options: ImportOptions, contents: Conten
   const { durable, data } = contents;
   const { currentTerm, votedFor, snapshot } = durable;
   const founding = snapshot.configuration;
-  const store = Store.open({ directory, cluster: options.cluster, server: options.id, founding });
+  const store = DiskStore.open({
+    directory,
+    cluster: options.cluster,
+    server: options.id,
+    founding,
+  });
   try {
     if (data !== null) await store.saveSnapshot(snapshot, [data], new AbortController().signal);
     let { lastIndex, lastTerm } = snapshot;
