@@ -4,7 +4,10 @@
  * judge refuses a command by them, and its verdict keeps the other replicas from applying it.
  */
 
-/** `lax`: the rules do not hold. `judging`: they may fail the command. `settled`: it has passed them. */
+/**
+ * `lax`: the rules do not hold. `judging`: they may fail the command. `settled`: it has passed
+ * them.
+ */
 export type Strictness = "lax" | "judging" | "settled";
 
 /** The error by which the strict rules fail a command. */

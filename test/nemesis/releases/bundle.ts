@@ -32,8 +32,8 @@ export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
 /** Puts the service on the machine of `stored-machine.ts`, which has its own digests. */
 const ON_DISK: Edit = [
   "service/service.ts",
-  "    stateMachine,\n    digest: (state) => snapshotParts(stateMachine, state),",
-  `    stateMachine: require("../${MACHINES}/stored-machine.ts").storedMachine(options.dataDir),`,
+  "digest: (state) => snapshotParts(stateMachine, state),",
+  `...{ stateMachine: require("../${MACHINES}/stored-machine.ts").storedMachine(options.dataDir) },`,
 ];
 
 const FREQUENT_SNAPSHOTS: Edit = [

@@ -6,7 +6,7 @@ import { unlessThrows } from "../../../shell/interfaces/error-message.ts";
 import { databasePath } from "../../../shell/storage/database.ts";
 import { markPath } from "../../../shell/storage/mark.ts";
 import { segmentPath } from "../../../shell/storage/segment-format.ts";
-import { type StorageOptions, DiskStore } from "../../../shell/storage/store.ts";
+import { DiskStore, type StorageOptions } from "../../../shell/storage/store.ts";
 import { append } from "./child.ts";
 import { inMemory } from "./directories.ts";
 import { FaultyDisk } from "./faulty-disk.ts";

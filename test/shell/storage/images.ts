@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Durable } from "../../../kernel/index.ts";
-import { type StorageOptions, DiskStore } from "../../../shell/storage/store.ts";
+import { DiskStore, type StorageOptions } from "../../../shell/storage/store.ts";
 
 /** The files of a directory by their names below it. */
 export type Image = Readonly<Record<string, Buffer>>;

@@ -8,7 +8,7 @@ import { openToRead } from "../../../shell/storage/database.ts";
 import { diskUsage, inspectStorage, readStored } from "../../../shell/storage/index.ts";
 import { checkMark, loadLog } from "../../../shell/storage/load.ts";
 import { listSegments } from "../../../shell/storage/segment-format.ts";
-import { type StorageOptions, DiskStore } from "../../../shell/storage/store.ts";
+import { DiskStore, type StorageOptions } from "../../../shell/storage/store.ts";
 import { suiteFolder } from "../../tools/folders.ts";
 import { append, compact } from "./child.ts";
 import { inMemory } from "./directories.ts";
