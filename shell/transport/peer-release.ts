@@ -39,7 +39,7 @@ export class PeerReleases {
     return greeting.release !== undefined || this.#reportedBy(peer, greeting)?.isTooOld === false;
   }
 
-  /** Takes a report of a run that is not known yet. 0.9.0 passes too: its messages are the same. */
+  /** Takes a report of an unknown run. The release before 0.10.0 sends the same, and passes. */
   reported(peer: ServerId, { data }: Greeting, report: unknown): void {
     const { outcomes, anyResponse } = Object(report);
     if (data === undefined || report === undefined || outcomes?.isBrief) return;
