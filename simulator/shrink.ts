@@ -1,5 +1,4 @@
 /** Shrinks a failing plan to the operations and faults that the failure needs. */
-
 import { counted } from "../lib/text/format.ts";
 import type { Plan } from "./plan.ts";
 

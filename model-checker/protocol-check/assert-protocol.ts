@@ -1,5 +1,4 @@
 /** A check as one assertion, for any test runner. */
-
 import { counted } from "../../lib/text/format.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { boundsText } from "../protocol/format-bounds.ts";

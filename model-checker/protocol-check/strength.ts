@@ -1,5 +1,4 @@
 /** Whether a check that has passed says "Verified" or "Tested". */
-
 import { counted } from "../../lib/text/format.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import type { FunctionCost } from "../merging/costs.ts";

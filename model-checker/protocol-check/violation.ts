@@ -1,5 +1,4 @@
 /** A counterexample as a report, and as the error of a test. */
-
 import { counted } from "../../lib/text/format.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { explanationOf } from "../protocol/explained-properties.ts";

@@ -2,7 +2,6 @@
  * Draws a chart of messages as SVG elements: a column for each process, and time runs down. Raft
  * and a user's protocols share this drawing, and each adds its own words.
  */
-
 import { escaped } from "../../lib/text/html.ts";
 import { STYLE, toneOf } from "./chart-style.ts";
 

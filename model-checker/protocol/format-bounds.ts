@@ -1,5 +1,4 @@
 /** The bounds of a check in words. A verdict holds for exactly what they say. */
-
 import { counted } from "../../lib/text/format.ts";
 import type { ProtocolBounds } from "./protocol.ts";
 import { losesMessages } from "./reference-model.ts";

@@ -1,5 +1,4 @@
 /** The options of an embedded server, in the general and the simple form. */
-
 import type * as Layer from "effect/Layer";
 import { kernelConfig, noConfiguration, type ServerId } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";

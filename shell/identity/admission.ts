@@ -360,7 +360,10 @@ function detectOwnMismatch(self: AdmissionState, peer: Peer): Diagnosis | null {
   // If a running cluster counts this blank server as a voter, the server may have voted with a disk
   // that is now lost, and could vote twice in one term. Any other server can wait to be added.
   const mayHaveVoted = peerHash === undefined && isVoter;
-  if (!mayHaveVoted || blank?.bootstrapMembers.includes(nameOf(peer.id)) !== true) return null;
+  if (!mayHaveVoted || blank === null) return null;
+  // A cluster without an id cannot tell which voters have had a directory, so `join` is no excuse.
+  if (cluster === undefined && backup === undefined) return voterWithoutData(id);
+  if (!blank.bootstrapMembers.includes(nameOf(peer.id))) return null;
   const isNew = "if it was just added by force and never took part, start it empty and with join";
   const advice = `start it with its data directory; ${isNew}; if it has none, ${returnAdvice(id)}`;
   const message = `${peer.id} belongs to a cluster that ${id} has not founded: ${advice}`;
@@ -410,6 +413,15 @@ function afterLearning(self: AdmissionState, peer: Peer): AdmissionState {
     stored.backup !== undefined ||
     valueFor(cluster.incarnations, self.id) === self.data.directory;
   return belongs ? afterRecord(self, cluster) : self;
+}
+
+function voterWithoutData(id: ServerId): Diagnosis {
+  const what = `${id} is a voter, but its data directory is empty`;
+  const lost = `if it has none, remove ${id}, and add a server with another name`;
+  return {
+    code: "wrong-directory",
+    message: `${what}: start it with its data; ${lost}; ${RESTORE}`,
+  };
 }
 
 function otherDirectory(id: ServerId): Diagnosis {

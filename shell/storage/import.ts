@@ -44,6 +44,9 @@ interface Contents {
 }
 
 const SOURCE = "the storage to import";
+const WRAPPER =
+  "if it wraps `sqliteStorage`, give that directory to `startServer`, " +
+  "or restore a backup if the wrapper changes what is stored";
 
 /**
  * Copies the term, vote, snapshot and log of a stopped server into a new data directory. `old` is
@@ -74,6 +77,8 @@ export async function importStorage(
 
 function read(old: ImportSource): Effect.Effect<Contents, unknown> {
   return Effect.gen(function* () {
+    if (!Effect.isEffect(old?.load))
+      return yield* Effect.fail(new Error("expected the storage itself, and not a layer"));
     const durable = yield* old.load;
     const refusal = whyRefused(old, durable);
     if (refusal !== null) return yield* Effect.fail(new Error(refusal));
@@ -87,13 +92,12 @@ function read(old: ImportSource): Effect.Effect<Contents, unknown> {
 
 function whyRefused(old: ImportSource, durable: Durable): string | null {
   // Its cluster may have bound the server to that identity, and would keep a new directory out.
-  if (Object(old).peerRegistry?.identity !== undefined)
-    return "it has an identity: if it wraps `sqliteStorage`, give that directory to `startServer`";
+  if (Object(old).peerRegistry?.identity !== undefined) return `it has an identity: ${WRAPPER}`;
   const error = validateDurable(durable);
   if (error !== null) return `it is damaged (${error})`;
   if (durable.currentTerm > 0) return null;
   // A lost disk looks the same. Its import would pass for a member that remembers its votes.
-  const unused = "start it on an empty directory, with `join` if the others have data";
+  const unused = "remove it from the cluster, and add a server with another name";
   return `it is empty: check its path, or if the server has never taken part, ${unused}`;
 }
 

@@ -3,7 +3,6 @@
  * when a message is delivered, lost or duplicated, when a write becomes durable, who crashes, and
  * how time passes. So the same schedule always gives the same run.
  */
-
 import { createHash } from "node:crypto";
 import type { Entry } from "../../kernel/index.ts";
 import {

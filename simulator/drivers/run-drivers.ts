@@ -2,7 +2,6 @@
  * Runs a plan on bare drivers, without storage, transport or identity. That is fast, and it is what
  * the tokens of format 1 stand for.
  */
-
 import { createHash } from "node:crypto";
 import { configurationOf, type ServerId } from "../../kernel/index.ts";
 import type { Journal } from "../../shell/interfaces/services.ts";

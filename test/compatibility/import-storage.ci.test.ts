@@ -3,6 +3,7 @@ import fs, { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "n
 import { syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
 import * as Effect from "effect/Effect";
+import * as Layer from "effect/Layer";
 import { type Durable, type Entry, initialDurable, noConfiguration } from "quorate/kernel";
 import { type ImportSource, importStorage, readStored, startServer } from "quorate/shell";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -96,6 +97,7 @@ it.each<[string, Parameters<typeof importStorage>[0], string]>([
   ],
   ["has never written", sourceOf(initialDurable(THREE)), "it is empty: check its path"],
   ["has an identity", withIdentity, "give that directory to `startServer`"],
+  ["is a layer", Layer.empty as never, "not a layer"],
 ])("a storage that %s is refused, and no directory is made", async (_, old, reason) => {
   const options = optionsIn();
   await expect(importStorage(old, options)).rejects.toMatchObject({
@@ -124,17 +126,30 @@ it("a directory with a file, or with an earlier import, is refused and left as i
   expect(await durableIn(imported.dataDir)).toEqual(STORED);
 });
 
-it("a founder that has never taken part joins the imported members, as the refusal says", async () => {
+it.each([false, true])("a voter that was not imported stays out (join: %s)", async (join) => {
   const members = await freeMembers();
+  const optionsOf = (id: string) => ({ ...optionsIn(), id, members, join });
+  const [ahead, forgotten, behind] = [optionsOf("n1"), optionsOf("n2"), optionsOf("n3")];
+  // Only n1 and the lost store of n2 have the last entry.
   const durable = { ...STORED, snapshot: { ...STORED.snapshot, configuration: THREE } };
-  const all = THREE.voters.map((id) => ({ ...optionsIn(), id, members, join: id === "n3" }));
-  for (const options of all.slice(0, 2)) await importStorage(sourceOf(durable), options);
-  const servers = await Promise.all(all.map((it) => startServer(it).then(owned)));
-  await until(() => servers.every((it) => it.status().clusterId !== undefined));
-  for (const server of servers) {
-    await server.ready();
-    expect(await server.read()).toBe(103);
-  }
+  await importStorage(sourceOf(durable), ahead);
+  await importStorage(sourceOf({ ...durable, entries: ones(8, 2) }), behind);
+  const [n2, n3] = [owned(await startServer(forgotten)), owned(await startServer(behind))];
+  await until(() => n2.status().trouble?.includes("[wrong-directory]") || n2.status().term > 0);
+  expect(n2.status().trouble).toContain("remove n2, and add a server with another name");
+  const n1 = owned(await startServer(ahead));
+  await n3.ready();
+  expect(await n3.read()).toBe(103);
+
+  await n2.stop();
+  await n1.ready();
+  await n1.removeMember("n2");
+  const successor = { ...optionsOf("n4"), members: { n4: members.n2 }, join: true };
+  const n4 = owned(await startServer(successor));
+  await n1.addMember("n4", members.n2);
+  await until(() => [n1, n3, n4].every((it) => it.status().clusterId !== undefined));
+  await n4.ready();
+  expect(await n4.read()).toBe(103);
 });
 
 /** Copies `directory` before each rename and each synchronous fsync, as a kill would leave it. */

@@ -135,7 +135,7 @@ test("messages of a removed server and of a non-member are ignored", async () =>
   await first.changeMembers({ voters: ["n1"], learners: ["n2"] });
   await first.changeMembers({ voters: ["n1"], learners: [] });
   await expect(first.changeMembers({ voters: ["n1"], learners: ["n2"] })).rejects.toMatchObject({
-    message: expect.stringContaining("n2 was removed: addMember brings it back"),
+    message: expect.stringContaining("n2 was a member before"),
   });
   const [removed, stranger] = [await forgerOf("n2"), await forgerOf("n9")];
   const { term } = first.status();

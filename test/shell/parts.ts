@@ -1,5 +1,4 @@
 /** Looks into the handles of a storage and a transport, to watch them or to give them faults. */
-
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { LocalNetwork } from "../../shell/embed/local-network.ts";

@@ -2,7 +2,6 @@
  * A user's invariants and goals. They travel with the kernel under test, so each check, replay and
  * random run that takes a kernel can evaluate them.
  */
-
 import { messageOf } from "../../../lib/text/error-message.ts";
 import {
   always,

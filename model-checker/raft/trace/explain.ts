@@ -1,5 +1,4 @@
 /** Explains the violation at the end of a run, for every kind of property. */
-
 import { messageOf } from "../../../lib/text/error-message.ts";
 import { always, endToEnd, FAIR_PROGRESS, PROGRESS, type Witness } from "../../../spec/index.ts";
 import {

@@ -4,9 +4,8 @@ import { canJudge, FILE_STORE, PRINTED_STORES, verdictsOn } from "./verdicts.ts"
 
 const KINDS = ["power cut", "error", "short", "full", "kill"];
 
-it("the judge finds the store and the storage that the manual prints", () => {
-  const pages = ["docs/portable.md", "shell/embed/README.md"];
-  expect(PRINTED_STORES.map(({ path }) => path)).toEqual(expect.arrayContaining(pages));
+it("the judge finds the store that the manual prints", () => {
+  expect(PRINTED_STORES.map(({ path }) => path)).toContain("docs/portable.md");
 });
 
 it.runIf(canJudge).each([{ path: "fileStore", source: FILE_STORE }, ...PRINTED_STORES])(

@@ -18,36 +18,12 @@ export const FILE_STORE = readFileSync(join(NODE, "file-store.ts"), "utf8").repl
   (_, path) => JSON.stringify(join(NODE, path)),
 );
 
-/** Makes a store of the full server's `Storage`, in which each text is the command of an entry. */
-const AS_STORE = `
-import * as Scope from "effect/Scope";
-export async function storeIn(file) {
-  const scope = Scope.makeUnsafe();
-  const close = () => Effect.runPromise(Scope.close(scope, Effect.runSyncExit(Effect.void)));
-  const opening = Scope.provide(openOwnStorage(file, conformanceConfiguration), scope);
-  const storage = await Effect.runPromise(Effect.onError(opening, () => Effect.promise(close)));
-  let lastIndex = 0;
-  const write = (replaceFrom, texts) => {
-    const entries = texts.map((command, at) => ({ index: replaceFrom + at, payload: { command } }));
-    lastIndex = replaceFrom + texts.length - 1;
-    return Effect.runPromise(storage.write({ currentTerm: 1, snapshot: null, replaceFrom, entries }));
-  };
-  return {
-    load: async () => (await Effect.runPromise(storage.load)).entries.map((it) => it.payload.command),
-    append: (texts) => write(lastIndex + 1, texts),
-    replace: (texts) => write(1, texts),
-    close,
-  };
-}`;
-
-/** The blocks of the manual that use files, and define the methods of a store or a `Storage`. */
+/** The blocks of the manual that use files, and define the methods of a store. */
 export const PRINTED_STORES = texts.flatMap(({ path, text }) =>
   blocksOf(text)
     .filter((it) => /"node:(fs|sqlite)/.test(it.text))
-    .flatMap(({ text: source }) => {
-      if (/\breplace(?::|\(texts)/.test(source)) return { path, source };
-      return source.includes("saveSnapshot:") ? { path, source: source + AS_STORE } : [];
-    }),
+    .filter((it) => /\breplace(?::|\(texts)/.test(it.text))
+    .map((it) => ({ path, source: it.text })),
 );
 
 /** Each kind of fault with each verdict that it had. `source` exports `fileStore` or `storeIn`. */

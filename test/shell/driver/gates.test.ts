@@ -1,5 +1,4 @@
 /** A driver does nothing that its participation forbids. */
-
 import * as Effect from "effect/Effect";
 import { expect, it, onTestFinished, vi } from "vitest";
 import {

@@ -1,5 +1,4 @@
 /** Whom a running leader chooses, by what its followers report. */
-
 import { expect, it } from "vitest";
 import { successorOf } from "../../../shell/embed/step-down.ts";
 import { until } from "../../tools/until.ts";

@@ -1,5 +1,4 @@
 /** A damaged directory gives up what is whole, and its backup says what may be missing. */
-
 import fs, { rmSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";

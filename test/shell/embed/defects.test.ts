@@ -1,5 +1,4 @@
 /** A store whose read of a snapshot ends in a defect, not in a `StorageError`. */
-
 import { join } from "node:path";
 import { afterEach, expect, it } from "vitest";
 import { LocalNetwork, memoryStorage, sqliteMachine, startServer } from "../../../shell/index.ts";

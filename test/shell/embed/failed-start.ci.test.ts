@@ -1,5 +1,4 @@
 /** A start that fails changes no file, so it harms neither a running server nor a rollback. */
-
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { type AddressInfo, createServer } from "node:net";

@@ -1,5 +1,4 @@
 /** Messages and snapshots between servers of one process. */
-
 import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";

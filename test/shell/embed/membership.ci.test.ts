@@ -1,5 +1,4 @@
 /** The membership calls, on servers that speak TCP and are never told a later address. */
-
 import { describe, expect, it, vi } from "vitest";
 import {
   backupServer,

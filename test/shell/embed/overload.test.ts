@@ -1,5 +1,4 @@
 /** Programs that propose faster than their cluster commits. */
-
 import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";

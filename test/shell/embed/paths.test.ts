@@ -1,5 +1,4 @@
 /** A path keeps its meaning when the working directory changes, or a link in it. */
-
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";

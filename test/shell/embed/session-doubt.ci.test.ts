@@ -2,7 +2,6 @@
  * A session must carry out what `retry-rule.ts` decides, and so keep its doubt. In each test here a
  * command has run at the leader, and the caller's server has not heard of that entry.
  */
-
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { LocalNetwork, memoryStorage, OutcomeUnknown, startServer } from "../../../shell/index.ts";

@@ -1,5 +1,4 @@
 /** Clusters on data directories, whose options a test may change between two starts. */
-
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import * as shell from "../../../shell/index.ts";

@@ -1,5 +1,4 @@
 /** Sessions that are added to a machine with data, or taken from it, lose nothing in silence. */
-
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { afterEach, describe, expect, it } from "vitest";

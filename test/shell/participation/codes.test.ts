@@ -1,5 +1,4 @@
 /** A code names the cause of a problem, whatever words the message has. */
-
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as Context from "effect/Context";

@@ -2,7 +2,6 @@
  * A process with a storage of its own: `hold` keeps it open until it is killed; `fill` writes until
  * a write fails, and tells how that and every later call failed. Prints one line of JSON.
  */
-
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import * as Effect from "effect/Effect";

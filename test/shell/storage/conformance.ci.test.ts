@@ -1,5 +1,4 @@
 /** The storages pass the conformance suite, and the suite fails faulty storages. */
-
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Durable, Snapshot } from "../../../kernel/index.ts";

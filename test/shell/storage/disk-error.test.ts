@@ -1,5 +1,4 @@
 /** A file whose write has failed may lose later writes too, so a start gives it up. */
-
 import { statSync } from "node:fs";
 import { expect, it } from "vitest";
 import { unlessThrows } from "../../../shell/interfaces/error-message.ts";

@@ -3,7 +3,6 @@
  * each: writes, new segments, compactions, restarts, a rollback and an upgrade. A start must find
  * every acknowledged write, and may find the one that was under way.
  */
-
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { expect, it } from "vitest";

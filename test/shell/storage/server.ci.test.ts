@@ -1,5 +1,4 @@
 /** A server on durable storage: acknowledged writes survive a restart. */
-
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";

@@ -1,5 +1,4 @@
 /** The life of a snapshot on real directories, for machines in memory and on disk. */
-
 import { cpSync } from "node:fs";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";

@@ -1,5 +1,4 @@
 /** The message codec: exact round trips, and the refusal of anything else. */
-
 import * as Result from "effect/Result";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
