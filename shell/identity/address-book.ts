@@ -120,7 +120,8 @@ export class AddressBook {
 
   /**
    * Gives the transport the configured and the learnt addresses. Once the log has any addresses,
-   * those of removed servers are left out.
+   * those of removed servers are left out: a handshake tells them of their removal. A link that
+   * does not dial has no handshake, and must answer them.
    */
   publish(): void {
     const all = new Map(this.#configured);
@@ -132,7 +133,7 @@ export class AddressBook {
       else if (nameOf(id) !== this.#id)
         all.set(id, [...new Set([...tried, configured || []].flat().join().split(","))].join());
     }
-    const gone = this.#replicated.size > 0 ? this.#removed : [];
+    const gone = this.#replicated.size > 0 && this.#link.dialsAddresses ? this.#removed : [];
     for (const id of gone) if (id !== this.#id) all.delete(id);
     this.#link.setPeers(all);
   }

@@ -118,6 +118,8 @@ describe("a membership call", () => {
     const [last] = ["n1", "n2", "n3"].filter((id) => id !== old.id && id !== other.id);
     expect(await members()).toBe(`${last},n4 + `);
     await expect(old.removeMember("n4")).rejects.toMatchObject(refusal("was removed"));
+    const back = { voters: [last!, "n4"], learners: [old.id] };
+    await expect((await leader()).changeMembers(back)).rejects.toThrow("addMember brings it back");
   });
 
   it("waits for a server that starts late, and outlasts its leader", async () => {

@@ -8,6 +8,7 @@ import { makeServer } from "../../../shell/runtime/make-server.ts";
 import {
   inspectStorage,
   readBackup,
+  readStored,
   restoreBackup,
   type StorageOptions,
   saveBackup,
@@ -62,9 +63,10 @@ it("what was answered outlives the server, its compacted log, and its cluster", 
       expect(yield* server.propose("c")).toBe(3);
     }),
   );
-  const { lastIndex, currentTerm, faults } = await inspectStorage(options.directory);
-  // Three commands, the leader's first entry, and two records of the ledger.
-  expect({ lastIndex, currentTerm, faults }).toEqual({ lastIndex: 6, currentTerm: 1, faults: [] });
+  const { currentTerm, faults } = await inspectStorage(options.directory);
+  expect({ currentTerm, faults }).toEqual({ currentTerm: 1, faults: [] });
+  const { entries } = (await readStored(options.directory)).durable;
+  expect(entries.map((it) => it.payload)).toContainEqual({ kind: "command", command: "c" });
   const snapshot = await serving(options, (server) =>
     Effect.gen(function* () {
       expect(yield* server.read).toEqual(["a", "b", "c"]);

@@ -2,14 +2,13 @@
 
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
-import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { MachineFailed, type PromiseServer, sqliteMachine } from "../../../shell/index.ts";
 import { ledgerRecordOf } from "../../../shell/outcomes/ledger.ts";
 import { openSession, sessionCommand } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
-import { storeOf } from "../parts.ts";
+import { storeOf, withStore } from "../parts.ts";
 import { cluster } from "../replica/cluster.ts";
 import { hosts } from "./hosts.ts";
 
@@ -119,10 +118,7 @@ it("a server with a success that its successor has overruled stops, and is quara
     await start(id, strictAt(id), { timing: { electionTimeout: 100 } });
   await atLeader((it) => it.read());
   const reasons: string[] = [];
-  const storage = {
-    ...disk,
-    quarantine: (why: string) => Effect.sync(() => void reasons.push(why)),
-  };
+  const storage = withStore(disk, () => ({ quarantine: (why) => void reasons.push(why) }));
   await start("n1", strictAt("n1"), { storage } as object);
   network.reconnect("n1");
   await until(() => reasons.length > 0);
