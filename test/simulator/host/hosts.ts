@@ -4,9 +4,11 @@ import * as Effects from "effect/Effect";
 import * as kernel from "../../../kernel/index.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
 import type { DriverIo, Input } from "../../../shell/driver/driver-io.ts";
+import { isReserved } from "../../../shell/identity/record.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
-import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
+import { restored as restoredFrom } from "../../../shell/replica/snapshot-contents.ts";
 import type { HostEnvironment, HostOutcome, HostUnderTest } from "../../../simulator/index.ts";
+import type { StateMachine } from "../../../state-machine/index.ts";
 import { standIns } from "../../shell/driver/stand-ins.ts";
 
 type Answer = (commands: readonly string[]) => void;
@@ -200,7 +202,15 @@ export class PlantedHost implements HostUnderTest {
   }
 }
 
-type List = readonly string[];
+/** Commands, each with its index. */
+type List = readonly (readonly [number, string])[];
+
+const LIST: StateMachine<List, null> = {
+  initial: [],
+  apply: (list, command, index) => ({ state: [...list, [index, command]], response: null }),
+  snapshot: (list) => JSON.stringify(list),
+  restore: (text) => JSON.parse(text),
+};
 
 /** The driver of `quorate/shell` on the environment of the kit. */
 export function driverHost(
@@ -208,9 +218,25 @@ export function driverHost(
   shown: "served" | "stale" = "served",
 ): HostUnderTest {
   const fileOf = ({ lastIndex }: kernel.Snapshot) => `snapshot-${lastIndex}`;
+  // The kit takes the ledger's records for commands, although no machine sees them.
+  const records = new Map<number, string>();
+  const step: typeof env.step = (...args) => {
+    const result = env.step(...args);
+    const entries = result.effects.flatMap((it) => (it.kind === "apply" ? it.entries : []));
+    for (const { index, payload } of entries)
+      if (payload.kind === "command" && isReserved(payload.command))
+        records.set(index, payload.command);
+    return result;
+  };
+  const withRecords = (list: List, appliedIndex: number): string[] => {
+    const upTo = Math.max(list.at(-1)?.[0] ?? 0, appliedIndex);
+    const all = [...list, ...[...records].filter(([index]) => index <= upTo)];
+    return all.sort(([a], [b]) => a - b).map(([, command]) => command);
+  };
   const restoredOf = (it: kernel.Snapshot) => {
-    const state: List = JSON.parse(env.disk.read(fileOf(it)) ?? "");
-    return { index: it.lastIndex, term: it.lastTerm, state, ledger: emptyLedger };
+    const file = JSON.parse(env.disk.read(fileOf(it)) ?? "");
+    for (const [index, record] of file.records) records.set(index, record);
+    return restoredFrom(LIST, it, Buffer.from(file.contents, "base64"));
   };
   let cancel = () => {};
   const handle = (input: Input<List, null>): void => {
@@ -231,8 +257,9 @@ export function driverHost(
       const text = JSON.stringify(kernel.durableAfter(load(env), write));
       env.disk.write("state", text, () => handle({ kind: "written" }));
     },
-    saveSnapshot: (snapshot, parts) => {
-      const text = [...parts].join("");
+    saveSnapshot: (snapshot, parts, preamble) => {
+      const contents = Buffer.concat([preamble, Buffer.from([...parts].join(""))]);
+      const text = JSON.stringify({ records: [...records], contents: contents.toString("base64") });
       const saved = { kind: "snapshot-saved", snapshot, bytes: text.length } as const;
       env.disk.write(fileOf(snapshot), text, () => handle(saved));
     },
@@ -241,23 +268,20 @@ export function driverHost(
   const restored = durable.snapshot.lastIndex === 0 ? null : restoredOf(durable.snapshot);
   /** The state that reads and `onApplied` get. `stale()` gets `machineState`. */
   let served = restored?.state ?? [];
+  let servedIndex = restored?.index ?? 0;
   const driver: Driver<List, null> = new Driver<List, null>(
     {
       ...standIns<List, null>(env.id, served, restored?.index).options,
       config: kernel.kernelConfig(env.id),
-      machine: {
-        initial: [],
-        apply: (list, command) => ({ state: [...list, command], response: null }),
-        snapshot: (list) => JSON.stringify(list),
-        restore: (text) => JSON.parse(text),
-      },
+      machine: LIST,
       timing: defaultTiming,
       snapshots: { every: 4, trailing: 1, expansion: 0.1, maxLogChars: 1 << 26 },
       maxRequests: 100,
       onApplied: (state) => {
         served = state;
+        servedIndex = driver.status.appliedIndex;
       },
-      code: env,
+      code: { ...env, step },
     },
     io,
     null,
@@ -269,7 +293,7 @@ export function driverHost(
     (outcome: Effects.Effect<A, unknown>) =>
       Effects.runSync(Effects.match(outcome, { onSuccess: callback, onFailure: () => {} }));
   return {
-    commands: () => (shown === "stale" ? driver.machineState : served),
+    commands: () => withRecords(shown === "stale" ? driver.machineState : served, servedIndex),
     receive: (message, snapshot = "") => {
       if (message.kind !== "install-snapshot-request") {
         return handle({ kind: "event", event: { kind: "message", message } });
@@ -287,7 +311,9 @@ export function driverHost(
         kind: "request",
         request: { kind: "propose", command, answer: onSuccess(acknowledge) },
       }),
-    read: (answer) =>
-      handle({ kind: "request", request: { kind: "read", answer: onSuccess(answer) } }),
+    read: (answer) => {
+      const give = onSuccess((list: List) => answer(withRecords(list, driver.status.appliedIndex)));
+      handle({ kind: "request", request: { kind: "read", answer: give } });
+    },
   };
 }

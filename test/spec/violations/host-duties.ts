@@ -107,9 +107,9 @@ export const HOST_DUTIES: readonly Duty[] = [
       edit(
         "gives a program the kernel's own list of voters",
         [
-          "shell/interfaces/server.ts",
-          "structuredClone(configurationOf(state))",
-          "configurationOf(state)",
+          "shell/runtime/server-handle.ts",
+          "withNames(snapshot.configuration)",
+          "snapshot.configuration",
         ],
         ["shell/embed/isolation.ci.test.ts"],
       ),
