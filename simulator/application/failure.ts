@@ -10,7 +10,7 @@ import { type Application, runApplication } from "./run.ts";
 
 const REPEAT = "await fc.assert(applicationProperty(machine, test, OPTIONS))";
 /** Shrinking ends after so many events. A limit of real time would make reports differ. */
-const MAX_SHRINK_STEPS = 900_000;
+const MAX_SHRINK_STEPS = 1_200_000;
 const FEW_OPERATIONS = 6;
 const MORE_SEEDS = Array.from({ length: 16 }, (_, at) => 10 + at);
 /** The share of `timeToRecover` that the attempts of shrinking get. */

@@ -81,7 +81,7 @@ it("a voter that is only down keeps its directory, and no call succeeds for it",
   await expect(n1.replaceMember("n3", "n3", at(site, "n3"), soon)).rejects.toMatchObject(silent);
   await site.start(["n3"]);
   await bringBack(site, "n3");
-  expect(site.stored("n3")).toMatchObject({ format: 2 });
+  expect(Object.keys(site.stored("n3").cluster!.incarnations).sort()).toEqual(THREE);
 });
 
 it.each(["n3", "third"])("half way back, the server gets the disk %s", async (disk) => {
