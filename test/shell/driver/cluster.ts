@@ -1,9 +1,15 @@
 /** A simulated cluster of registers that tests schedule by hand, with its client history. */
+import { isDeepStrictEqual } from "node:util";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import { configurationOf } from "../../../kernel/index.ts";
-import type { Data } from "../../../linearizability/data.ts";
-import type { Operation, RegisterInput } from "../../../linearizability/index.ts";
+import {
+  checkLinearizability,
+  type Model,
+  type Operation,
+  type RegisterInput,
+} from "../../../linearizability/index.ts";
+import { unknown } from "../../../linearizability/model.ts";
 import type { Input } from "../../../shell/driver/driver-io.ts";
 import type { ServerRequest } from "../../../shell/driver/requests.ts";
 import type { RequestError } from "../../../shell/interfaces/server.ts";
@@ -28,6 +34,24 @@ export const registerMachine: StateMachine<Register, number> = {
   restore: (text) => JSON.parse(text) as Register,
 };
 
+/**
+ * The model of `registerMachine`, which takes writes only in the order of `log`. That allows no
+ * further history, and spares the search every other order of fifty open writes.
+ */
+function registerOver(log: readonly string[]): Model<Register, RegisterInput, Register | number> {
+  return {
+    name: "register",
+    initial: registerMachine.initial,
+    isReadOnly: ({ kind }) => kind === "read",
+    step: (state, input, output) => {
+      const gives = (answer: unknown) => output === unknown || isDeepStrictEqual(output, answer);
+      if (input.kind === "read") return gives(state) ? [state] : [];
+      const next = { value: log[state.taken] ?? null, taken: state.taken + 1 };
+      return input.value === next.value && gives(next.taken) ? [next] : [];
+    },
+  };
+}
+
 type Server = simulator.Server<Register, number>;
 
 export interface ClusterOptions
@@ -40,7 +64,7 @@ export class Cluster extends simulator.Cluster<Register, number> {
   readonly #isImpatient: boolean;
   /** Nothing reaches it, and nothing that it sends arrives. */
   isolated: string | null = null;
-  readonly history: Operation<RegisterInput, Data>[] = [];
+  readonly history: Operation<RegisterInput, Register | number>[] = [];
   /** Invocations, to order the history by. */
   #clock = 0;
   readonly outcomes = { success: 0, refused: 0, unknown: 0, installed: 0, compacted: 0 };
@@ -103,8 +127,7 @@ export class Cluster extends simulator.Cluster<Register, number> {
         return;
       }
       this.outcomes.success++;
-      const output = typeof exit.value === "number" ? null : exit.value.value;
-      this.history[at] = { ...operation, response: { at: this.#clock++, output } };
+      this.history[at] = { ...operation, response: { at: this.#clock++, output: exit.value } };
     };
     const ask: ServerRequest<Register, number> =
       what === "write"
@@ -124,9 +147,11 @@ export class Cluster extends simulator.Cluster<Register, number> {
     this.#unanswered.set(id, (this.#unanswered.get(id) ?? 0) + by);
   }
 
-  /** The client history, without operations that definitely failed. */
-  get observed(): readonly Operation<RegisterInput, Data>[] {
-    return this.history.filter((_, at) => !this.#forget.has(at));
+  /** The verdict on the client history, without operations that definitely failed. */
+  get verdict(): string {
+    const model = registerOver(this.agreement.steps.map((it) => it.command));
+    const observed = this.history.filter((_, at) => !this.#forget.has(at));
+    return checkLinearizability(model, observed).verdict;
   }
 
   #countFailure(exit: Exit.Failure<unknown, RequestError>): boolean {

@@ -1,7 +1,6 @@
 /** Real drivers under schedules that fast-check draws. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { checkLinearizability, register } from "../../../linearizability/index.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 
 type Move = readonly [kind: number, index: number];
@@ -129,7 +128,7 @@ function propertyOf(
     };
     expect(cluster.stabilize(last)).toBe(true);
     expectNoViolation(cluster);
-    expect(checkLinearizability(register, cluster.observed).verdict).toBe("linearizable");
+    expect(cluster.verdict).toBe("linearizable");
   });
 }
 
@@ -169,7 +168,7 @@ describe("drivers under schedules", () => {
     const timing = { leaseDuration: 5000 };
     const property = propertyOf({ servers: 3, kernel, timing }, () => {}, CUT_OFF);
     const found = fc.check(property, { numRuns: 300, seed: 7, endOnFailure: true });
-    expect(String(found.errorInstance)).toContain("linearizable");
+    expect(String(found.errorInstance)).toContain("expected 'violated'");
   });
 
   it("a host that does not wait for its writes is detected", () => {

@@ -1,6 +1,5 @@
 /** Reads under leases, on real drivers: without a round, for as long as nobody else can lead. */
 import { expect, it } from "vitest";
-import { checkLinearizability, register } from "../../../linearizability/index.ts";
 import { Cluster } from "./cluster.ts";
 
 /** A cluster whose leader has just had a read confirmed by a round; nothing is on its way. */
@@ -91,7 +90,7 @@ it("go on while the leader is cut off, and end before another can have been elec
   expect(last - started).toBeGreaterThan(200);
   expect(cluster.now - started).toBeGreaterThan(400);
   expect(cluster.findings).toEqual([]);
-  expect(checkLinearizability(register, cluster.observed).verdict).toBe("linearizable");
+  expect(cluster.verdict).toBe("linearizable");
 });
 
 it("end while the leader's machine is suspended, although its monotonic clock stands still", () => {
