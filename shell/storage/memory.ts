@@ -26,10 +26,7 @@ import { ownerName } from "../replica/stored-replica.ts";
 
 /** A storage for a test, which begins with `bootstrap`. It goes with a `LocalNetwork`. */
 export function memoryStorage(bootstrap: Configuration): Storage["Service"] {
-  return handleOf(new MemoryStore(bootstrap));
-}
-
-export function handleOf(store: Store): Storage["Service"] {
+  const store = new MemoryStore(bootstrap);
   return new Handle({ owner: null, check: Effect.void, open: Effect.succeed(store) });
 }
 

@@ -192,7 +192,7 @@ function errorOfWelcome(
 ): TransportError | null {
   const tooOld = peerCheck.checkRelease(peer, welcome);
   if (tooOld !== null) return fail("release", tooOld.reason, { code: tooOld.code });
-  if (purpose !== "messages" && !peerCheck.releases.isKnown(peer, welcome))
+  if (!peerCheck.releases.mayConnect(peer, welcome, purpose))
     return fail("release", "it has not shown its release yet");
   const refusal = peerCheck.meet(peer, welcome, false);
   return refusal && fail("data", refusal.reason, { code: refusal.code });

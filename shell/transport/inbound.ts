@@ -243,7 +243,7 @@ export class Inbound {
     const { peerCheck, timeouts } = this.settings;
     const tooOld = peerCheck.checkRelease(hello.from, hello);
     if (tooOld !== null) return { kind: "release", why: tooOld.reason, code: tooOld.code };
-    if (hello.purpose !== "messages" && !peerCheck.releases.isKnown(hello.from, hello))
+    if (!peerCheck.releases.mayConnect(hello.from, hello, hello.purpose))
       return { kind: "release", why: `${hello.from} has not shown its release yet` };
     const own = peerCheck.admission.ownId() ?? hello.to;
     // It is refused below, but may show that this server has the wrong directory.

@@ -9,7 +9,7 @@
 import type { ServerId } from "../../kernel/index.ts";
 import type { Credentials } from "../interfaces/identity.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
-import type { Greeting } from "./schema.ts";
+import type { Greeting, Purpose } from "./schema.ts";
 
 /** Raise it with each release, to the release before. */
 export const OLDEST_PEER = "0.10.0";
@@ -37,6 +37,11 @@ export class PeerReleases {
   /** Whether the run that has sent `greeting` has shown that it is recent enough. */
   isKnown(peer: ServerId, greeting: Greeting): boolean {
     return greeting.release !== undefined || this.#reportedBy(peer, greeting)?.isTooOld === false;
+  }
+
+  /** Until a run is known, only the connection for messages may open, which brings its report. */
+  mayConnect(peer: ServerId, greeting: Greeting, purpose: Purpose): boolean {
+    return purpose === "messages" || this.isKnown(peer, greeting);
   }
 
   /** Takes a report of an unknown run. The release before 0.10.0 sends the same, and passes. */
