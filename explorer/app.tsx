@@ -14,7 +14,7 @@ import {
 import { toggleIsolation, userActionsFor } from "./model/user-actions.ts";
 import { onDrop } from "./view/files.tsx";
 import { Inboxes } from "./view/inboxes.tsx";
-import { isForPage, timeKeys } from "./view/keys.ts";
+import { listenToKeys } from "./view/keys.ts";
 import { Logs } from "./view/logs.tsx";
 import { closeMenu, toggleMenu } from "./view/menu.tsx";
 import { SequenceChart } from "./view/sequence-chart.tsx";
@@ -23,7 +23,6 @@ import { Checks, Narration } from "./view/sidebar.tsx";
 import { TimeLine } from "./view/time-line.tsx";
 
 const KEYS: Readonly<Record<string, () => void>> = {
-  ...timeKeys(runHistory, play),
   Escape: closeMenu,
   m: () => toggleMenu(chosen.value),
   x: () => act(toggleIsolation(world.value, chosen.value)),
@@ -46,20 +45,6 @@ function handlerFor(key: string): (() => void) | undefined {
   return bound === undefined ? KEYS[key] : () => act(bound.action);
 }
 
-function onKey(event: KeyboardEvent): void {
-  const { key } = event;
-  if (key === "Escape") closeDropdowns(null);
-  if (event.ctrlKey || event.metaKey || event.altKey) {
-    const isUndo = key.toLowerCase() === "z" && !event.altKey;
-    if (isUndo) runHistory.undo(event.shiftKey);
-    return;
-  }
-  const handler = isForPage(event) ? handlerFor(key) : undefined;
-  if (handler === undefined) return;
-  event.preventDefault();
-  handler();
-}
-
 function closeDropdowns(except: Element | null): void {
   for (const dropdown of document.querySelectorAll(".dropdown[open]")) {
     if (!dropdown.contains(except)) dropdown.removeAttribute("open");
@@ -74,7 +59,8 @@ function closeOnOutsideClick({ target }: Event): void {
 
 /** Called before the first render: listeners in an effect would miss early keys and files. */
 export function listen(): void {
-  addEventListener("keydown", onKey);
+  listenToKeys(runHistory, play, handlerFor);
+  addEventListener("keydown", ({ key }) => key === "Escape" && closeDropdowns(null));
   addEventListener("pointerdown", closeOnOutsideClick);
   addEventListener("dragover", (event) => event.preventDefault());
   addEventListener("drop", onDrop);

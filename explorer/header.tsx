@@ -1,5 +1,4 @@
 /** The header: the choice of story and seeded bug, and the tools. */
-import { isPlaying } from "./model/autopilot.ts";
 import { clusterNamed } from "./model/cluster.ts";
 import { addressNow, isIntro, open, run } from "./model/store.ts";
 import { chapters } from "./model/stories.ts";
@@ -22,7 +21,6 @@ export function Header() {
           aria-label="Story"
           value={start}
           onChange={({ currentTarget: { value } }) => {
-            isPlaying.value = false;
             if (isProtocol(value)) location.hash = value;
             // Keep a bug that the user chose, but not the intro's.
             else open(value, isIntro.value ? null : bug);

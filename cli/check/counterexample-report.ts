@@ -118,14 +118,8 @@ export function counterexampleReport(
   details: readonly string[],
   { bug, canColor, verbose, traceFile, kernelFile, withFile }: Settings,
 ): readonly string[] {
-  const { property, own, schedule } = trace;
-  const subject = own && { property, own };
-  const link = linkTo({
-    ...subject,
-    bounds: trace.bounds,
-    ...(bug && { bug: bug.name }),
-    schedule,
-  });
+  const { property, own } = trace;
+  const link = linkTo({ ...trace, ...(bug && { bug: bug.name }) });
   const flags =
     (kernelFile === undefined ? "" : ` --kernel ${quoted(kernelFile.file)}`) +
     (withFile === undefined ? "" : ` --with ${quoted(withFile)}`);

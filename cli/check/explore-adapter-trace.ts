@@ -3,6 +3,7 @@
  * the library, so the protocol has one behaviour: the recorded steps, in order.
  */
 import { basename } from "node:path";
+import { withChecksum } from "../../explorer/model/checksum.ts";
 import { OWN } from "../../explorer/protocols/own.ts";
 import { actorOf } from "../../model-checker/raft/adapter/actions.ts";
 import { namesOf } from "../../model-checker/raft/adapter/bounds.ts";
@@ -62,6 +63,6 @@ export async function adapterTraceModule(
   const code = `const run = ${JSON.stringify(dataOf(trace))};${CODE}`;
   // Each state has one successor, which is choice 0.
   const choices = trace.run.steps.map(() => "0").join(".");
-  const address = choices === "" ? OWN : `${OWN}~${choices}@0`;
+  const address = choices === "" ? OWN : withChecksum(`${OWN}~${choices}@0`);
   return { url, address, textAt: async (path) => (path === url ? code : null) };
 }

@@ -7,13 +7,9 @@ import { gunzipSync } from "node:zlib";
 import * as Argument from "effect/cli/Argument";
 import * as Command from "effect/cli/Command";
 import * as Option from "effect/Option";
-import { linkTo } from "../../explorer/model/link.ts";
 import { OWN } from "../../explorer/protocols/own.ts";
 import { messageOf } from "../../lib/text/error-message.ts";
-import { isProtocolTrace } from "../../model-checker/protocol-check/trace-file.ts";
 import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
-import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
-import { parsePrefix } from "../../model-checker/raft/trace/prefix.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { positional, switchFlag, textFlag } from "../common/flags.ts";
@@ -45,25 +41,12 @@ async function pageText(): Promise<string> {
 }
 
 /** An address of the explorer: a URL fragment. */
-const LINK = /^[a-z0-9-]+([!@+~=&][^\s]*)?$/;
+const LINK = /^[a-z0-9-]+([!@+~=&:][^\s]*)?$/;
 
 /** The URL fragment for a file, or `run` itself if it is a fragment. */
-function linkFor(run: string): string {
+async function linkFor(run: string): Promise<string> {
   if (!existsSync(run) && LINK.test(run)) return run;
-  const text = readUserFile(run);
-  if (text.includes("\n----")) {
-    throw new UsageError(`${run} is a script: open it in the page, under File`);
-  }
-  if (isProtocolTrace(text)) {
-    throw new UsageError(
-      `${run} holds only the steps of a run. Name the file of its protocol too: ` +
-        `quorate explore FILE.ts --replay ${quoted(run)}`,
-    );
-  }
-  const prefix = parsePrefix(text);
-  if ("fault" in prefix) throw new UsageError(`${run}:${prefix.line}: ${prefix.fault}`);
-  const schedule = prefix.actions.map((action) => action.text);
-  return linkTo({ ...prefix, bounds: prefix.bounds ?? defaultBounds, schedule });
+  return (await import("./explore-trace.ts")).linkToTrace(run);
 }
 
 function portOf(text = "0"): number {
@@ -147,9 +130,11 @@ async function explore({ run: given, replay, noOpen, port, out }: Input): Promis
   const run = Option.getOrUndefined(given);
   const modules = await modulesOf(run, replay);
   if (modules === null) assertFreshBuild();
-  const link =
-    run === undefined ? "" : `#${modules === null ? linkFor(run) : (modules.address ?? OWN)}`;
-  const page = await pageText();
+  const link = modules === null ? run && (await linkFor(run)) : (modules.address ?? OWN);
+  // The page opens with this run if its URL names none.
+  const page = (await pageText()).replace('data-run=""', () => {
+    return `data-run="${encodeURIComponent(link ?? "")}"`;
+  });
   if (out !== undefined) {
     const what = modules?.address === undefined ? "a protocol of your own" : "an adapter's trace";
     if (modules !== null) throw new UsageError(`--out writes no page for ${what}`);
@@ -158,7 +143,8 @@ async function explore({ run: given, replay, noOpen, port, out }: Input): Promis
   }
   const own = modules === null ? page : page.replace('data-own=""', `data-own="${modules.url}"`);
   const server = await serve(own, wanted, modules);
-  const address = `http://localhost:${(server.address() as AddressInfo).port}/${link}`;
+  const fragment = link ? `#${link}` : "";
+  const address = `http://localhost:${(server.address() as AddressInfo).port}/${fragment}`;
   for (const signal of ["SIGINT", "SIGTERM"]) {
     process.once(signal, () => server.close().closeAllConnections());
   }

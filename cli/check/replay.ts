@@ -3,8 +3,7 @@
 import * as Command from "effect/cli/Command";
 import { counted } from "../../lib/text/format.ts";
 import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
-import { customScope } from "../../model-checker/raft/catalog/scopes/custom.ts";
-import { unlimited } from "../../model-checker/raft/trace/prefix.ts";
+import { parseRun } from "../../model-checker/raft/check/parse-run.ts";
 import { boundsPhrases } from "../../model-checker/raft/trace/render/bounds.ts";
 import { counterexampleLines } from "../../model-checker/raft/trace/render/counterexample.ts";
 import { pictureOf } from "../../model-checker/raft/trace/render/svg.ts";
@@ -15,14 +14,7 @@ import {
   type Replayed,
   replay,
 } from "../../model-checker/raft/trace/replay.ts";
-import {
-  isTrace,
-  parseSchedule,
-  parseTrace,
-  type Trace,
-  type TraceAction,
-  type TraceSyntaxError,
-} from "../../model-checker/raft/trace/trace.ts";
+import type { Trace } from "../../model-checker/raft/trace/trace.ts";
 import { assertFreshBuild } from "../common/build-record.ts";
 import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
@@ -51,23 +43,11 @@ interface Input {
   readonly adapter: Command.Command.Config.Infer<typeof connectionFlags>;
 }
 
-/** A bare list of actions runs on the cluster of `check --from`. */
-function readTrace(file: string, text: string): Trace {
-  const orThrow = <T extends object>(found: T | TraceSyntaxError): T => {
-    if ("fault" in found) throw new UsageError(`${file}:${found.line}: ${found.fault}`);
-    return found;
-  };
-  const actions = isTrace(text) ? [] : orThrow(parseSchedule(text));
-  return actions.length === 0 ? orThrow(parseTrace(text)) : traceWith(actions);
-}
-
-function traceWith(actions: readonly TraceAction[]): Trace {
-  const { bounds } = customScope;
-  const changes = actions.flatMap(({ text }) => {
-    const [kind, , target = ""] = text.split(/\s+/);
-    return kind === "configure" ? [target] : [];
-  });
-  return { property: null, bounds: { ...unlimited(bounds, 0), changes }, actions };
+/** @throws UsageError that names the line of a syntax error. */
+export function readTrace(file: string, text: string): Trace {
+  const trace = parseRun(text);
+  if ("fault" in trace) throw new UsageError(`${file}:${trace.line}: ${trace.fault}`);
+  return trace;
 }
 
 /** The outcome as data: `fault` where the trace does not replay exactly. */
@@ -128,7 +108,11 @@ function goalLines({ goals = [], violation }: Replayed): readonly string[] {
     );
 }
 
-function mismatchText(file: string, trace: Trace, { line, why, possible }: NotReplayed): string {
+export function mismatchText(
+  file: string,
+  trace: Trace,
+  { line, why, possible }: NotReplayed,
+): string {
   const instead = possible.map((action) => `\n  ${action}`).join("");
   const choices = possible.length === 0 ? "" : `\npossible here, within the bounds:${instead}`;
   const isOfRealKernel = trace.property === null || trace.bug !== undefined || trace.own;

@@ -1,6 +1,9 @@
 /** Serves a module of the user's, with all that it imports, to a page on this machine. */
-import { basename, resolve } from "node:path";
+import { realpathSync } from "node:fs";
+import { SourceMap, type SourceMapping } from "node:module";
+import { basename, dirname, resolve } from "node:path";
 import { build, type Plugin } from "esbuild";
+import { PLACES, type Places } from "../../explorer/protocols/own.ts";
 import { UsageError } from "../common/exit-codes.ts";
 
 /** The rest of the model checker needs Node. */
@@ -25,6 +28,19 @@ const forBrowsers: Plugin = {
   },
 };
 
+/** A browser applies no source map to the stack of an error, so the page needs this table. */
+function linesOf(source: string, code: string, map: SourceMap): Places["lines"] {
+  const lines = code.split("\n").map((text, line) => {
+    const places = [...text.matchAll(/\w+/g)].flatMap(({ index }) => {
+      const { originalSource = "", originalLine } = map.findEntry(line, index) as SourceMapping;
+      const isOfSource = [source, encodeURI(source)].includes(originalSource);
+      return isOfSource ? [[index + 1, originalLine + 1] as const] : [];
+    });
+    return [line + 1, places.filter(([, it], i) => it !== places[i - 1]?.[1])] as const;
+  });
+  return Object.fromEntries(lines.filter(([, places]) => places.length > 0));
+}
+
 /** `file` as one module, and nothing else of this machine. It is read as `user-modules.ts` does. */
 export class ServedModules {
   /** Where the page finds the file. */
@@ -32,7 +48,7 @@ export class ServedModules {
   private readonly file: string;
 
   private constructor(file: string) {
-    this.file = resolve(file);
+    this.file = file;
     this.url = `/modules/${encodeURIComponent(basename(file))}`;
   }
 
@@ -46,8 +62,12 @@ export class ServedModules {
   /** The module at `path` of an address, as the files are now; null for any other path. */
   async textAt(path: string): Promise<string | null> {
     if (path !== this.url) return null;
+    const source = realpathSync(this.file);
     const { outputFiles } = await build({
-      entryPoints: [this.file],
+      entryPoints: [source],
+      outfile: resolve(dirname(source), "quorate-served-module.js"),
+      sourcemap: "external",
+      sourcesContent: false,
       bundle: true,
       format: "esm",
       write: false,
@@ -56,6 +76,10 @@ export class ServedModules {
     }).catch((error: Error) => {
       throw new UsageError(`a browser cannot load ${this.file}: ${error.message}`);
     });
-    return outputFiles.map(({ text }) => text).join("");
+    const textOf = (end: string): string =>
+      outputFiles.find((output) => output.path.endsWith(end))?.text ?? "";
+    const [code, map] = [textOf(".js"), new SourceMap(JSON.parse(textOf(".js.map")))];
+    const places: Places = { file: this.file, lines: linesOf(basename(source), code, map) };
+    return `${code}${PLACES}${JSON.stringify(places)}\n`;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Playback. A story plays as written, and pauses at a violation. After its end, timers expire and
- * messages arrive by themselves, as the kernel's `reset-timer` effects direct. Only the user
- * injects faults.
+ * Playback. A run plays as written, and pauses at a violation and at its end. If playback begins at
+ * the end, timers expire and messages arrive by themselves, as the kernel's `reset-timer` effects
+ * direct. Only the user injects faults.
  */
 import { signal } from "@preact/signals";
 import type { Action } from "../../model-checker/raft/model/world.ts";
@@ -11,10 +11,10 @@ import {
   act,
   at,
   firstViolationAt,
-  forks,
   frame,
   go,
   isIntro,
+  isPlaying,
   narration,
   run,
   world,
@@ -37,7 +37,6 @@ export interface Timer {
   readonly length: number;
 }
 
-export const isPlaying = signal(false);
 /** When each server's election timer runs out. */
 export const timers = signal<Readonly<Record<string, Timer>>>({});
 
@@ -45,8 +44,9 @@ const heartbeats = new Map<string, number>();
 const arrivals = new Map<string, number>();
 let nextStep = 0;
 let seen = -1;
-/** `forks` when playback began. Playback pauses when the user branches off. */
-let forked = 0;
+/** Whether playback began at the end of the run. Any other playback stops there. */
+let isFree = false;
+let request = 0;
 
 const between = ([least, most]: readonly [number, number]): number =>
   least + Math.random() * (most - least);
@@ -65,9 +65,15 @@ export function play(): void {
   heartbeats.clear();
   arrivals.clear();
   seen = -1;
-  forked = forks.value;
+  isFree = at.value === run.value.frames.length - 1;
   nextStep = now + readingTime();
-  requestAnimationFrame(tick);
+  cancelAnimationFrame(request);
+  request = requestAnimationFrame(tick);
+}
+
+/** Plays the steps that the run has after the current one, and adds none. */
+export function playRest(): void {
+  if (!isPlaying.value && at.value < run.value.frames.length - 1) play();
 }
 
 /** How long a frame stays on screen: the time to read its new text. */
@@ -83,10 +89,11 @@ function readingTime(): number {
 }
 
 function tick(now: number): void {
-  if (forks.value !== forked) isPlaying.value = false;
-  if (!isPlaying.value) return;
   const before = at.value;
   const last = run.value.frames.length - 1;
+  // The user has gone to the end of what was playing, or has gone back from free play.
+  if (isFree !== (before === last)) isPlaying.value = false;
+  if (!isPlaying.value) return;
   if (before < last) {
     if (now >= nextStep) {
       go(before + 1);
@@ -97,9 +104,8 @@ function tick(now: number): void {
     const due = nextDue(now);
     if (due !== null) act(due);
   }
-  const isEnd = before < last && at.value === last;
-  if (isEnd || (at.value > before && hasNewViolation(at.value))) isPlaying.value = false;
-  requestAnimationFrame(tick);
+  if (at.value > before && hasNewViolation(at.value)) isPlaying.value = false;
+  request = requestAnimationFrame(tick);
 }
 
 /** Whether this frame has the first violation, or a new one of a core safety property. */

@@ -1,8 +1,10 @@
 /**
  * A claim is a result that the page cannot work out: a violation that an audit found in the
- * journals of real servers, or the result of a user's own invariant or goal.
+ * journals of real servers, a livelock, or the result of a user's own invariant or goal.
  */
+import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
 import type { Claim } from "../../model-checker/raft/trace/trace.ts";
+import { FAIR_PROGRESS } from "../../spec/index.ts";
 import type { Run, Violation } from "./run.ts";
 
 const OF_AUDIT = "An audit of the servers' journals found this. The kernel here is correct.";
@@ -25,7 +27,8 @@ function violationFor(claim: Claim, at: number): Violation {
   const places = { servers: [], indexes: [], steps: [at], details: [] };
   if (rule !== "invariant" && rule !== "goal") {
     const sentence = `${what[0]?.toUpperCase()}${what.slice(1)}.`;
-    return { name: rule, rule: OF_AUDIT, why: { ...places, sentence }, claim };
+    const about = rule === FAIR_PROGRESS ? ruleOf(rule) : OF_AUDIT;
+    return { name: rule, rule: about, why: { ...places, sentence }, claim };
   }
   const result = rule === "goal" ? "reached" : "violated";
   const sentence = `The run ends at step ${at}, where your ${rule} “${what}” is ${result}.`;

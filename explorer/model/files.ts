@@ -1,93 +1,94 @@
 /** Imports runs from traces, schedules and scripts, and exports them. */
 
 import { isProtocolTrace } from "../../model-checker/protocol-check/trace-file.ts";
+import { isAdapterTrace } from "../../model-checker/raft/adapter/trace-format.ts";
+import { parseRun } from "../../model-checker/raft/check/parse-run.ts";
+import { CONFORMANCE } from "../../model-checker/raft/conformance/contract.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { environmentStep } from "../../model-checker/raft/model/world.ts";
 import { pictureOf } from "../../model-checker/raft/trace/render/svg.ts";
+import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { scriptBounds, worldOfScript } from "../../model-checker/raft/trace/script.ts";
 import {
   boundLabel,
   boundNames,
   boundText,
-  type Claim,
   digestOfWorld,
   formatTrace,
-  isTrace,
-  parseSchedule,
-  parseTrace,
-  type TraceAction,
-  type TraceSyntaxError,
   traceOf,
 } from "../../model-checker/raft/trace/trace.ts";
+import { FAIR_PROGRESS } from "../../spec/index.ts";
 import { withClaim } from "./claim.ts";
 import { clusterName } from "./cluster.ts";
-import { claimOf } from "./link.ts";
-import { type Frame, initialRun, type Run, runLines, type Violation } from "./run.ts";
+import { kernelWith } from "./kernels.ts";
+import { claimOf, ranWithAssertions, withoutOwn } from "./link.ts";
+import {
+  type Frame,
+  initialRun,
+  type Run,
+  runLines,
+  type Violation,
+  withUserSteps,
+} from "./run.ts";
+import { conformanceOf } from "./specification.ts";
 import { readLines, storyNamed } from "./stories.ts";
 
-interface ParsedFile {
-  readonly start: string;
-  readonly bug: string | null;
-  readonly lines: ReturnType<typeof readLines>;
-  readonly claim?: Claim;
-}
-
 /**
- * Parses a trace, a script, or a bare schedule for three servers.
- * @throws RangeError that names the line of a syntax error.
+ * Parses a trace, a bare schedule or a script.
+ * @throws RangeError that says where it is malformed, or does not replay as it was saved.
  */
 export function runOf(text: string): Run {
   if (isProtocolTrace(text)) {
     throw new RangeError("it is a run of a protocol. Use quorate explore FILE.ts --replay TRACE");
   }
-  const { start, bug, lines, claim } = isTrace(text) ? ofTrace(text) : ofScript(text);
-  const fresh = initialRun(start, bug);
-  const run = { ...fresh, ...runLines(fresh.frames.slice(0, 1), lines), userFrom: 1 };
-  // A claim is about the last step, which a run that stops early has not reached.
-  if (claim === undefined || run.stopped !== null) return run;
-  return withClaim(run, run.frames.length - 1, claim);
-}
-
-function orThrow<T extends object>(parsed: T | TraceSyntaxError): T {
-  if ("fault" in parsed) throw new RangeError(`line ${parsed.line}: ${parsed.fault}`);
-  return parsed;
-}
-
-function linesOf(actions: readonly TraceAction[]): ParsedFile["lines"] {
-  return actions.map(({ text }) => ({ command: text, note: null }));
-}
-
-function ofTrace(text: string): ParsedFile {
-  const trace = orThrow(parseTrace(text));
-  const { bounds, bug = null, actions } = trace;
-  const claim = claimOf(trace);
-  return { start: clusterName(bounds), bug, lines: linesOf(actions), ...(claim && { claim }) };
-}
-
-function ofScript(text: string): ParsedFile {
-  if (!text.includes("\n----")) {
-    return { start: "3", bug: null, lines: linesOf(orThrow(parseSchedule(text))) };
+  if (isAdapterTrace(text)) {
+    throw new RangeError("it is a run of an adapter. Use quorate explore TRACE");
   }
+  const run = text.includes("\n----") ? ofScript(text) : ofTrace(text);
+  if (run.stopped !== null) throw new RangeError(run.stopped);
+  return run;
+}
+
+/** Refuses what `quorate replay` refuses. */
+function ofTrace(text: string): Run {
+  const trace = parseRun(text);
+  if ("fault" in trace) throw new RangeError(`line ${trace.line}: ${trace.fault}`);
+  const { bounds, bug = null, property, actions } = trace;
+  const hasAssertions = ranWithAssertions(trace);
+  const conformance = property === CONFORMANCE ? conformanceOf(bounds) : null;
+  const outcome = replay(withoutOwn(trace), kernelWith(bug, hasAssertions), conformance);
+  if (!outcome.ok) throw new RangeError(`line ${outcome.line}: does not replay: ${outcome.why}`);
+  const commands = actions.map((action) => action.text);
+  const run = withUserSteps(initialRun(clusterName(bounds), bug, hasAssertions), 1, commands);
+  const claim = claimOf(trace);
+  return claim === undefined ? run : withClaim(run, actions.length, claim);
+}
+
+function ofScript(text: string): Run {
   if (/^durable /m.test(text)) {
     throw new RangeError("a script that begins with stored logs can only be one of the stories");
   }
   const head = text.split("\n").filter((line) => line.startsWith("bound "));
   const { bounds } = worldOfScript(head.join("\n"));
-  return { start: clusterName(bounds), bug: null, lines: readLines(text) };
+  const lines = readLines(text);
+  if (lines.length === 0) throw new RangeError("it has no actions");
+  const fresh = initialRun(clusterName(bounds), null);
+  return { ...fresh, ...runLines(fresh.frames, lines) };
 }
 
 /**
  * The run up to `at`, or up to its first violation, where a trace must end. It is replayed within
  * the file's bounds, because these decide which states are equal.
  */
-function exportedFrames({ frames }: Run, at: number): readonly Frame[] {
+function exportedFrames({ frames, bug }: Run, at: number): readonly Frame[] {
   const [start, ...steps] = frames.slice(0, at + 1);
   if (start === undefined) throw new Error("a run has a start");
   const changes = steps.flatMap(({ action }) =>
     action?.kind === "configure" ? [action.target] : [],
   );
   const { world } = start.outcome;
-  const outcome = environmentStep({ ...world, bounds: { ...world.bounds, changes } });
+  const bounds = { ...world.bounds, changes };
+  const outcome = environmentStep({ ...world, kernel: kernelWith(bug), bounds });
   const lines = steps.map(({ text, note }) => ({ command: text, note }));
   const again = runLines([{ ...start, outcome }], lines).frames;
   const end = again.findIndex(({ broken }) => broken.length > 0);
@@ -104,6 +105,11 @@ export function whyNoTrace({ start }: Run): string | null {
   return startsEmpty ? null : "this story begins with stored logs, which a trace cannot hold";
 }
 
+/** Why a run cannot be a script, or null. */
+export function whyNoScript({ bug }: Run): string | null {
+  return bug === null ? null : "a script cannot name a seeded bug: save a trace";
+}
+
 function claimedAt({ frames }: Run, at: number): Violation | undefined {
   return frames[at]?.broken.find(({ claim }) => claim !== undefined);
 }
@@ -116,9 +122,10 @@ export function traceTextOf(run: Run, at: number): string {
   const schedule = happened.map(({ text }) => text);
   const digests = happened.map(({ outcome }) => digestOfWorld(outcome.world));
   const { name, own, claim } = claimedAt(run, happened.length) ?? {};
+  const isOfAudit = claim !== undefined && name !== FAIR_PROGRESS;
   const more = {
     ...(run.bug !== null && { bug: run.bug }),
-    ...(own && name ? { own, property: name } : claim && { claim }),
+    ...(own && name ? { own, property: name } : isOfAudit && { claim }),
   };
   return formatTrace(traceOf({ property, bounds: boundsOf(frames), schedule, ...more }, digests));
 }

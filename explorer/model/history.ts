@@ -7,9 +7,15 @@ export interface Cursor<Run> {
   readonly at: number;
 }
 
+/** The run of a link. */
+export interface Opened<Run> extends Cursor<Run> {
+  /** Why the run differs from the one that was shared, or null. */
+  readonly outdated: string | null;
+}
+
 const MAX_UNDO = 100;
 
-/** A problem with the URL or the file that was opened. */
+/** A problem with the URL or the file that was opened. It goes when the run changes. */
 export const notice = signal<string | null>(null);
 
 export class History<Run extends { readonly frames: readonly unknown[] }> {
@@ -19,6 +25,10 @@ export class History<Run extends { readonly frames: readonly unknown[] }> {
   readonly last = computed(() => this.run.value.frames.length - 1);
   /** How often the user has branched off a run that went on. */
   readonly forks = signal(0);
+  /** How often the run has changed. Work that began before a change must not replace the run. */
+  readonly changes = signal(0);
+  /** Any change of the run pauses playback, except for a step at its end. */
+  readonly isPlaying = signal(false);
   #undo: Cursor<Run>[] = [];
   #redo: Cursor<Run>[] = [];
 
@@ -38,9 +48,18 @@ export class History<Run extends { readonly frames: readonly unknown[] }> {
   /** Shows `next` without an undo entry. */
   replace(next: Cursor<Run>): void {
     batch(() => {
+      notice.value = null;
+      this.isPlaying.value = false;
+      this.changes.value += 1;
       this.run.value = next.run;
       this.go(next.at);
     });
+  }
+
+  /** Shows `next`, with nothing to undo. */
+  begin(next: Cursor<Run>): void {
+    [this.#undo, this.#redo] = [[], []];
+    this.replace(next);
   }
 
   readonly show = (next: Cursor<Run>): void => {
@@ -59,8 +78,13 @@ export class History<Run extends { readonly frames: readonly unknown[] }> {
   /** Steps to `frame`, which replaces all later frames. `changes` apply to the new run. */
   branch(frame: Run["frames"][number], changes?: Partial<Run>): void {
     const { run, at } = this.cursor;
-    if (at < this.last.value) this.forks.value += 1;
+    const isFork = at < this.last.value;
+    const goesOnPlaying = this.isPlaying.value && !isFork;
     const frames = [...run.frames.slice(0, at + 1), frame];
-    this.show({ run: { ...run, ...changes, frames }, at: at + 1 });
+    batch(() => {
+      if (isFork) this.forks.value += 1;
+      this.show({ run: { ...run, ...changes, frames }, at: at + 1 });
+      this.isPlaying.value = goesOnPlaying;
+    });
   }
 }

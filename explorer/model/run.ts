@@ -71,6 +71,7 @@ export interface Run {
   readonly start: string;
   /** The name of the bug in the kernel; null: the kernel as it is. */
   readonly bug: string | null;
+  readonly hasAssertions: boolean;
   readonly frames: readonly Frame[];
   /** The first frame that the user chose. */
   readonly userFrom: number;
@@ -84,8 +85,8 @@ export interface Run {
  * A story, or a cluster in its initial state.
  * @throws RangeError for an unknown story or bug.
  */
-export function initialRun(start: string, bug: string | null): Run {
-  const kernel = kernelWith(bug);
+export function initialRun(start: string, bug: string | null, hasAssertions = true): Run {
+  const kernel = kernelWith(bug, hasAssertions);
   const story = storyNamed(start);
   if (story !== null) {
     const began = story.startWith(kernel);
@@ -97,12 +98,21 @@ export function initialRun(start: string, bug: string | null): Run {
     const rest = story.lines.filter(({ isSetup }) => !isSetup);
     const { frames, stopped } = runLines(before.frames, rest);
     const opening = before.frames.length - 1;
-    return { start, bug, frames, userFrom: frames.length, opening, stopped };
+    return { start, bug, hasAssertions, frames, userFrom: frames.length, opening, stopped };
   }
   const bounds = clusterNamed(start);
   if (bounds === null) throw new RangeError(`there is no story "${start}"`);
-  const world = initialWorld(bounds, kernel);
-  return { start, bug, frames: [startOf(world)], userFrom: 1, opening: 0, stopped: null };
+  const frames = [startOf(initialWorld(bounds, kernel))];
+  return { start, bug, hasAssertions, frames, userFrom: 1, opening: 0, stopped: null };
+}
+
+/** `run` up to the frame before `userFrom`, and then `commands` as far as they can happen. */
+export function withUserSteps(run: Run, userFrom: number, commands: readonly string[]): Run {
+  if (userFrom > run.frames.length) {
+    return { ...run, stopped: run.stopped ?? `The story has no step ${userFrom - 1}` };
+  }
+  const lines = commands.map((command) => ({ command, note: null }));
+  return { ...run, ...runLines(run.frames.slice(0, userFrom), lines), userFrom };
 }
 
 function startOf(world: World): Frame {
@@ -170,32 +180,42 @@ export function newlyBroken(frame: Frame, before: Frame | undefined): readonly V
   return frame.broken.filter(({ name }) => !known.includes(name));
 }
 
-/** Runs the lines of a script, as far as they can happen. */
+/** Runs lines, as far as they can happen. */
 export function runLines(
   start: readonly Frame[],
   lines: readonly Line[],
 ): Pick<Run, "frames" | "stopped"> {
   const frames = [...start];
-  const world = (): World => (frames.at(-1) as Frame).outcome.world;
-  const add = (action: Action, note: string | null): void => {
-    const next = after(frames, action, note);
-    // Some scripts show that something is refused: then nothing happens.
-    if (!("refused" in next)) frames.push(next);
-  };
-  for (const { command, note } of lines) {
-    const [verb, ...names] = command.trim().split(/\s+/);
-    if (verb === "deliver-all") {
-      let first = note;
-      for (let next = nextDelivery(world(), names); next; next = nextDelivery(world(), names)) {
-        add({ kind: "deliver", message: next }, first);
-        first = null;
-      }
-      continue;
-    }
-    const action = parseAction(world(), command);
-    if ("fault" in action)
-      return { frames, stopped: `“${command}” cannot happen: ${action.fault}` };
-    add(action, note);
+  for (const line of lines) {
+    const why = addLine(frames, line);
+    if (why !== null) return { frames, stopped: `“${line.command}” cannot happen: ${why}` };
   }
   return { frames, stopped: null };
+}
+
+/** Appends the frames of a line to `frames`. Returns why it cannot happen, or null. */
+function addLine(frames: Frame[], { command, note, isOfScript, output }: Line): string | null {
+  const world = (): World => (frames.at(-1) as Frame).outcome.world;
+  const [verb, ...names] = command.trim().split(/\s+/);
+  if (isOfScript && verb === "deliver-all") {
+    let first = note;
+    for (let next = nextDelivery(world(), names); next; next = nextDelivery(world(), names)) {
+      const frame = after(frames, { kind: "deliver", message: next }, first);
+      if ("refused" in frame) return frame.refused;
+      frames.push(frame);
+      first = null;
+    }
+    return null;
+  }
+  const action = parseAction(world(), command);
+  if ("fault" in action) return action.fault;
+  const next = after(frames, action, note);
+  const changes = "refused" in next ? [`refused: ${next.refused}`] : next.changes;
+  if (output !== undefined && output !== (changes.join("\n") || "as expected")) {
+    return "it changes something else than the script says";
+  }
+  // Some scripts show that something is refused: then nothing happens.
+  if ("refused" in next) return isOfScript ? null : next.refused;
+  frames.push(next);
+  return null;
 }

@@ -1,10 +1,11 @@
 /** The page's side of a search: starts the worker, shows its progress, and plays its result. */
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
+import { highest } from "../../model-checker/raft/trace/server-status.ts";
 import { addressOf } from "./address.ts";
-import { isPlaying, play } from "./autopilot.ts";
+import { playRest } from "./autopilot.ts";
 import { type Frame, initialRun, runLines } from "./run.ts";
 import type { Report, SearchBounds, SearchRequest } from "./search.ts";
-import { at, run, show } from "./store.ts";
+import { at, isPlaying, run, runHistory, show, world } from "./store.ts";
 import { startSearchWorker } from "./worker.ts";
 
 export type SearchStatus = Report | { readonly kind: "stopped" };
@@ -17,7 +18,8 @@ export const report = signal<{
   readonly last: Frame;
   readonly within: SearchBounds | null;
 } | null>(null);
-export const searchBounds = signal<SearchBounds>({
+/** The bounds as the user has entered them. */
+export const wantedBounds = signal<SearchBounds>({
   terms: 1,
   proposals: 0,
   reads: 1,
@@ -25,7 +27,15 @@ export const searchBounds = signal<SearchBounds>({
   duplications: 0,
 });
 
+/** A search needs a term to look at, so it takes a new one if no server has had any. */
+export const leastTerms = computed(() => (highest(world.value.processes, "term") === 0 ? 1 : 0));
+export const searchBounds = computed<SearchBounds>(() => {
+  return { ...wantedBounds.value, terms: Math.max(leastTerms.value, wantedBounds.value.terms) };
+});
+
 let worker: Worker | null = null;
+// The result of a search replaces the run, so the search ends when the user changes that run.
+runHistory.changes.subscribe(stopSearch);
 
 /**
  * Searches from the current frame. A counterexample becomes the rest of the run. If `within` is
@@ -33,6 +43,7 @@ let worker: Worker | null = null;
  */
 export function startSearch(within: SearchBounds | null): void {
   stopSearch();
+  isPlaying.value = false;
   const [from, position] = [run.value, at.value];
   const request: SearchRequest = {
     address: addressOf({ run: from, at: position }),
@@ -58,7 +69,7 @@ export function startSearch(within: SearchBounds | null): void {
     setStatus({ ...data, property }, known.frames[start], rest.frames.at(-1));
     const userFrom = Math.min(known.userFrom, start + 1);
     show({ run: { ...known, ...rest, userFrom }, at: start });
-    if (!isPlaying.value) play();
+    playRest();
   });
 }
 

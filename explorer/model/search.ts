@@ -9,7 +9,7 @@ import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import type { World } from "../../model-checker/raft/model/world.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { formatAction } from "../../model-checker/raft/trace/schedule.ts";
-import { highest } from "../../model-checker/raft/trace/server-status.ts";
+import { highest, statusOf } from "../../model-checker/raft/trace/server-status.ts";
 import { traceOf } from "../../model-checker/raft/trace/trace.ts";
 import { parseAddress } from "./address.ts";
 import { clusterName } from "./cluster.ts";
@@ -88,8 +88,8 @@ type Limits = Omit<CheckOptions, "bounds">;
 export function search(request: SearchRequest, send: (report: Report) => void): Promise<void> {
   return withinLimits<Report>(send, (given) => {
     const { run, at } = parseAddress(request.address);
-    const limits = { ...given, kernel: kernelWith(run.bug) };
     const bounds = request.searchBounds;
+    const limits = { ...given, kernel: kernelWith(run.bug, bounds === null || run.hasAssertions) };
     return bounds === null ? searchBug(run.bug, limits) : searchFrom(run, at, bounds, limits);
   });
 }
@@ -117,7 +117,10 @@ async function searchFrom(
   const { world } = (run.frames[at] as Frame).outcome;
   // The search has no partitions: a message that is never delivered has the same effect.
   const schedule = world.network.partition === null ? past : [...past, "heal"];
-  const bounds = boundsFrom(world, searchBounds);
+  const tight = boundsFrom(world, searchBounds);
+  // A candidate that wins appends an entry too, and needs no new term for it.
+  const isElecting = world.processes.some((it) => statusOf(it).role === "candidate");
+  const bounds = { ...tight, log: Math.max(1, tight.log + (isElecting ? 1 : 0)) };
   const { actions } = traceOf({ property: null, bounds, schedule });
   const story = storyNamed(run.start);
   const options: CheckOptions = {

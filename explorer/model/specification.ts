@@ -10,8 +10,12 @@ import { unpacked } from "./packed.ts";
 
 let known: Specification | null = null;
 
-/** Replaces the function in `conformance/conformance.ts`, which reads files. */
-export async function loadConformance(bounds: Bounds): Promise<Conformance> {
+export function conformanceOf(bounds: Bounds): Conformance {
   known ??= unpacked(specification);
   return conformanceWithin(known, bounds);
+}
+
+/** Replaces the function in `conformance/conformance.ts`, which reads files. */
+export async function loadConformance(bounds: Bounds): Promise<Conformance> {
+  return conformanceOf(bounds);
 }

@@ -1,10 +1,10 @@
 /** The state of the Raft page. */
 import { computed, signal } from "@preact/signals";
-import type { Action } from "../../model-checker/raft/model/world.ts";
-import { addressOf, parseAddress } from "./address.ts";
+import type { Action, Refusal } from "../../model-checker/raft/model/world.ts";
+import { addressOf, parseLink } from "./address.ts";
 import { challengeIn } from "./challenges.ts";
 import { History, notice } from "./history.ts";
-import { after, type Frame, initialRun, type Run, type Violation } from "./run.ts";
+import { after, type Frame, initialRun, type Run, type Violation, withUserSteps } from "./run.ts";
 import { storyNamed } from "./stories.ts";
 
 /** The run that the page opens with: a seeded bug causes a stale read. */
@@ -18,7 +18,7 @@ export const INTRO = {
 
 const intro = initialRun(INTRO.start, INTRO.bug);
 export const runHistory = new History({ run: intro, at: intro.opening });
-export const { run, at, frame, forks, go, show } = runHistory;
+export const { run, at, frame, go, show, isPlaying } = runHistory;
 
 /** Why the last action was refused, until another frame is shown. */
 export const refusal = signal<string | null>(null);
@@ -87,31 +87,25 @@ export const violation = computed(() => {
   return violations.value.get(name) ?? null;
 });
 
-export function openAddress(address: string): void {
-  try {
-    const found = parseAddress(address);
-    runHistory.replace(found);
-    notice.value =
-      found.outdated === null
-        ? null
-        : `This no longer replays as it did when it was shared: ${found.outdated}.`;
-  } catch (error) {
-    notice.value = `This link cannot be opened: ${(error as Error).message}.`;
-  }
+/** @throws DamagedLink */
+export function openLink(link: string): void {
+  const { outdated, ...cursor } = parseLink(link);
+  runHistory.replace(cursor);
+  if (outdated === null) return;
+  notice.value = `This no longer replays as it did when it was shared: ${outdated}.`;
 }
 
 export function open(start: string, bug: string | null, position?: number): void {
-  notice.value = null;
   const run = initialRun(start, bug);
   show({ run, at: position ?? run.opening });
 }
 
 /** The same steps with another kernel or in another cluster, as far as they can happen. */
 export function runWith(change: Partial<Pick<Run, "start" | "bug">>, position = at.value): void {
-  notice.value = null;
-  const address = addressOf({ run: { ...run.value, ...change }, at: position });
-  // The digest may differ now.
-  show(parseAddress(address.replace(/=\w{4}/, "")));
+  const { start, bug, frames, userFrom } = { ...run.value, ...change };
+  const fresh = initialRun(start, bug);
+  const own = frames.slice(userFrom).map(({ text }) => text);
+  show({ run: own.length === 0 ? fresh : withUserSteps(fresh, userFrom, own), at: position });
 }
 
 export function choose(id: string): void {
@@ -119,12 +113,11 @@ export function choose(id: string): void {
 }
 
 /** Performs `action`. Later frames are dropped, unless the next one is this very action. */
-export function act(action: Action): void {
-  notice.value = null;
+export function act(action: Action | Refusal): void {
   const { frames, userFrom } = run.value;
   const index = at.value + 1;
-  const next = after(frames.slice(0, index), action);
+  const next = "refused" in action ? action : after(frames.slice(0, index), action);
   if ("refused" in next) refusal.value = next.refused;
-  else if (frames[index]?.text === next.text) show({ run: run.value, at: index });
+  else if (frames[index]?.text === next.text) go(index);
   else runHistory.branch(next, { userFrom: Math.min(userFrom, index), stopped: null });
 }

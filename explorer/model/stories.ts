@@ -14,6 +14,10 @@ export interface Line {
   readonly note: string | null;
   /** A step of the setup, before the story opens. */
   readonly isSetup?: boolean;
+  /** A script has more commands than a schedule, and goes on after an action that is refused. */
+  readonly isOfScript?: boolean;
+  /** What the script says that this action changes, if the action is alone in its block. */
+  readonly output?: string;
 }
 
 export interface Story {
@@ -143,7 +147,9 @@ export function readLines(text: string): readonly Line[] {
   let comments = "";
   for (const paragraph of text.split("\n\n")) {
     // The expected output follows the dashes.
-    const [input = ""] = `${paragraph}\n`.split("\n----\n");
+    const [input = "", rest = ""] = `${paragraph}\n`.split("\n----\n");
+    const isAlone = input.split("\n").filter((line) => /^[^#]/.test(line)).length === 1;
+    const output = rest.replace(/\s+$/gm, "");
     for (const line of input.split("\n")) {
       if (!isBlock(paragraph) || !isAction(line)) {
         comments += `${line}\n`;
@@ -152,7 +158,8 @@ export function readLines(text: string): readonly Line[] {
       const note = proseOf(comments).join("\n");
       const command = line.replace(/^quietly /, "");
       const isSetup = command !== line && lines.every((it) => it.isSetup);
-      lines.push({ command, note: note === "" ? null : note, isSetup });
+      const expected = isAlone && command === line && output !== "" && { output };
+      lines.push({ command, note: note || null, isSetup, isOfScript: true, ...expected });
       comments = "";
     }
     comments += "\n";

@@ -30,8 +30,13 @@ const KINDS: readonly (readonly [string, string])[] = [
 /** Characters that our URL fragments reserve, and that a command may contain. */
 const SPECIAL = /[^\w ,+|#-]|_/gu;
 
+/** The first character of `text`, by its code. */
+function escapedSign(text: string): string {
+  return `*${text.codePointAt(0)?.toString(16)}*`;
+}
+
 function escaped(text: string): string {
-  return text.replace(SPECIAL, (sign) => `*${sign.codePointAt(0)?.toString(16)}*`);
+  return text.replace(SPECIAL, escapedSign);
 }
 
 function unescaped(text: string): string {
@@ -49,29 +54,35 @@ export function decodeText(text: string): string {
   return unescaped(text.replaceAll("_", " "));
 }
 
-/** Encodes a line of a schedule. An action without a short form keeps its words. */
+/** How a short form begins. */
+const SHORT = /^[a-z]\d/;
+
+/** Encodes any line of a schedule. An action without a short form keeps its words. */
 export function encodeAction(text: string): string {
-  const [verb, first = "", second = "", reference = "", ...more] = escaped(text).split(" ");
-  const letter = VERBS.find(([name]) => name === verb)?.[1];
-  const [name, ordinal] = reference.split("#");
-  const kind = KINDS.find(([it]) => it === name)?.[1];
-  if (letter === undefined || (reference !== "" && kind === undefined) || more.length > 0) {
-    return encodeText(text);
-  }
-  if (reference === "") return `${letter}${first.slice(1)}${second}`;
+  const short = shortFormOf(text);
+  if (SHORT.test(short) && decodeAction(short) === text) return short;
+  const words = encodeText(text);
+  return SHORT.test(words) ? escapedSign(words) + words.slice(1) : words;
+}
+
+/** It may lose a part of `text`, so the caller must try to decode it. */
+function shortFormOf(text: string): string {
+  const [verb, first = "", second = "", reference] = escaped(text).split(" ");
+  const letter = VERBS.find(([name]) => name === verb)?.[1] ?? "";
+  if (reference === undefined) return `${letter}${first.slice(1)}${second}`;
+  const [name, ordinal = ""] = reference.split("#");
+  const kind = KINDS.find(([it]) => it === name)?.[1] ?? "";
   return `${letter}${first.slice(1)}${second.slice(1)}${kind}${ordinal === "1" ? "" : ordinal}`;
 }
 
+/** A text that `encodeAction` has not written may give a line that is no action. */
 export function decodeAction(short: string): string {
   const verb = VERBS.find(([, letter]) => letter === short[0])?.[0];
-  if (verb === undefined || !/^[a-z]\d/.test(short)) {
-    return decodeText(short);
+  if (verb === undefined || !SHORT.test(short)) return decodeText(short);
+  if (!["deliver", "duplicate", "drop"].includes(verb)) {
+    return unescaped(`${verb} n${short[1]}${short.length > 2 ? ` ${short.slice(2)}` : ""}`);
   }
-  const message = /^[dux](\d)(\d)([a-z])(\d*)$/.exec(short);
-  if (message !== null) {
-    const [, from, to, letter, ordinal] = message;
-    const kind = KINDS.find(([, it]) => it === letter)?.[0];
-    return `${verb} n${from} n${to} ${kind}#${ordinal || 1}`;
-  }
-  return unescaped(`${verb} n${short[1]}${short.length > 2 ? ` ${short.slice(2)}` : ""}`);
+  const [, from, to, letter, ordinal] = /^.(\d)(\d)([a-z])(\d*)$/.exec(short) ?? [];
+  const kind = KINDS.find(([, it]) => it === letter)?.[0];
+  return kind === undefined ? short : `${verb} n${from} n${to} ${kind}#${ordinal || 1}`;
 }

@@ -6,6 +6,7 @@ import {
   enabledActions,
   type PLAIN_ACTIONS,
   perform,
+  type Refusal,
   type ServerAction,
   type World,
 } from "../../model-checker/raft/model/world.ts";
@@ -16,7 +17,7 @@ export interface UserAction {
   readonly label: string;
   /** The key that does it to the chosen server. */
   readonly key: string | null;
-  readonly action: Action;
+  readonly action: Action | Refusal;
 }
 
 /** Actions on one server, in the order of the menu. */
@@ -94,25 +95,34 @@ export function primaryActions(world: World, id: ServerId): readonly UserAction[
 }
 
 /** Why the action would be refused or ignored, or null. */
-export function disabledReason(world: World, action: Action): string | null {
-  const outcome = perform(world, action);
+export function disabledReason(world: World, action: Action | Refusal): string | null {
+  const outcome = "refused" in action ? action : perform(world, action);
   if ("refused" in outcome) return outcome.refused;
   const { phrases, isIgnored } = summarizeStep(world, outcome);
   return isIgnored ? (phrases[0] ?? "").replace("ignores it: ", "") : null;
 }
 
-/** The servers outside the largest side of a partition. */
-export function isolatedServers({ network }: World): readonly ServerId[] {
-  const largest = network.partition?.toSorted((a, b) => b.length - a.length)[0];
-  return network.partition?.filter((group) => group !== largest).flat() ?? [];
+type Groups = readonly (readonly ServerId[])[];
+
+/** The sides of a partition from small to large. Of equal sides, the last counts as the largest. */
+function sidesOf({ network, configs }: World): Groups {
+  return (
+    network.partition?.toSorted((a, b) => a.length - b.length) ?? [configs.map(({ id }) => id)]
+  );
 }
 
-/** Moves a server across the partition, which heals if one side is then empty. */
-export function toggleIsolation(world: World, id: ServerId): Action {
-  const off = isolatedServers(world);
-  const next = off.includes(id) ? off.filter((it) => it !== id) : [...off, id];
-  const rest = world.configs.map((it) => it.id).filter((it) => !next.includes(it));
-  return next.length === 0 || rest.length === 0
-    ? { kind: "heal" }
-    : { kind: "partition", groups: [next, rest] };
+/** The servers outside the largest side of a partition. */
+export function isolatedServers(world: World): readonly ServerId[] {
+  return sidesOf(world).slice(0, -1).flat();
+}
+
+/** Cuts a server off from all others, or joins it to the largest side. No other server moves. */
+export function toggleIsolation(world: World, id: ServerId): Action | Refusal {
+  const sides = sidesOf(world).map((side) => side.filter((it) => it !== id));
+  const largest = sides.pop() ?? [];
+  const isOff = isolatedServers(world).includes(id);
+  if (largest.length === 0) return { refused: `${id} reaches nobody anyway`, outOfBounds: false };
+  const moved = isOff ? [[...largest, id].sort()] : [[id], largest];
+  const groups = [...sides.filter((side) => side.length > 0), ...moved];
+  return groups.length === 1 ? { kind: "heal" } : { kind: "partition", groups };
 }

@@ -2,47 +2,38 @@
 
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { explanationOf } from "../../model-checker/protocol/explained-properties.ts";
+import { boundsText } from "../../model-checker/protocol/format-bounds.ts";
 import { textOf } from "../../model-checker/protocol/format-counterexample.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
 import { contentOf, fieldsOf } from "../../model-checker/protocol/values/packed.ts";
 import { encode } from "../../model-checker/search/canonical.ts";
 import { HeaderTools } from "../view/header-tools.tsx";
-import { isForPage, timeKeys } from "../view/keys.ts";
 import { PlaybackControls } from "../view/playback-controls.tsx";
+import { ViolationBox } from "../view/violation-box.tsx";
 import { howItWorks, protocolGroups, protocolNamed } from "./catalog.ts";
 import { OWN } from "./own.ts";
-import { goalsOf, type Option } from "./run.ts";
+import { locatedMessage } from "./own-module.ts";
+import { type Frame, goalsOf, type Option, thrownAt } from "./run.ts";
 import { Steps, steps } from "./steps.tsx";
 import {
   addressNow,
   at,
   checkAll,
   choose,
+  enabled,
   frame,
   go,
   isPlaying,
-  last,
-  options,
   play,
+  playFound,
   report,
   run,
   stopCheck,
+  violated,
 } from "./store.ts";
 
 /** A longer list of Byzantine messages is folded. */
 const FEW = 4;
-
-const KEYS = timeKeys({ go, at, last }, play);
-
-export function listen(): void {
-  addEventListener("keydown", (event) => {
-    if (event.ctrlKey || event.metaKey || event.altKey || !isForPage(event)) return;
-    const handler = KEYS[event.key];
-    if (handler === undefined) return;
-    event.preventDefault();
-    handler();
-  });
-}
 
 /** The protocols, as options of a `select`. */
 export function ProtocolOptions() {
@@ -87,10 +78,11 @@ function ProtocolHeader() {
 export function ProtocolApp() {
   const { name, entry, frames, lasso } = run.value;
   const names = Object.keys(entry.protocol.processes);
-  const { violated, state } = frame.value.visit;
+  const first = frames.slice(0, at.value + 1).findIndex(({ visit }) => visit.violated !== null);
+  const { error } = enabled.value;
   return (
     <div
-      class={`page protocol ${violated === null && lasso === null ? "" : "is-broken"}`}
+      class={`page protocol ${first === -1 && lasso === null ? "" : "is-broken"}`}
       style={`--n:${names.length}`}
     >
       <ProtocolHeader />
@@ -100,20 +92,18 @@ export function ProtocolApp() {
       </main>
       <div class="sidebar">
         <aside class="narration" aria-live="polite">
-          {violated !== null && (
-            <section class="violation" role="alert">
-              <h2>Violated: {violated}</h2>
-              <p>
-                {explanationOf(entry.protocol.always[violated], contentOf(state.history)) ??
-                  "The last step led to a state in which this does not hold."}
-              </p>
-            </section>
+          {error !== undefined && (
+            <ViolationBox>
+              <h2>The protocol throws in this state</h2>
+              <p>{error}</p>
+            </ViolationBox>
           )}
+          {first !== -1 && <Violation key={first} position={first} />}
           {lasso !== null && (
-            <section class="violation" role="alert">
+            <ViolationBox>
               <h2>Violated: {lasso.property} (liveness)</h2>
               <p>{lassoText(lasso.again, frames.length - 1)}</p>
-            </section>
+            </ViolationBox>
           )}
           <CurrentStep />
           <section class="story is-opening">
@@ -136,6 +126,29 @@ export function ProtocolApp() {
         />
       </div>
     </div>
+  );
+}
+
+/** The first violation of the run, which is in the frame at `position`. */
+function Violation({ position }: { position: number }) {
+  const { entry, frames } = run.value;
+  const { violated: name, state } = (frames[position] as Frame).visit;
+  const thrown = thrownAt(run.value, position);
+  const why =
+    thrown === undefined
+      ? explanationOf(entry.protocol.always[name ?? ""], contentOf(state.history))
+      : locatedMessage(thrown);
+  const cause = position === 0 ? "The run begins in" : `Step ${position} led to`;
+  return (
+    <ViolationBox>
+      <h2>Violated: {name}</h2>
+      <p>{why ?? `${cause} a state in which this does not hold.`}</p>
+      {position !== at.value && (
+        <button type="button" onClick={() => go(position)}>
+          Go to step {position}, the violation
+        </button>
+      )}
+    </ViolationBox>
   );
 }
 
@@ -199,7 +212,7 @@ function Process({ name }: { name: string }) {
   const process = frame.value.visit.state.processes[name];
   const isByzantine = entry.bounds.byzantine?.includes(name) === true;
   const { action } = frame.value;
-  const own = options.value.filter((option) => isOf(name, option.action));
+  const own = enabled.value.options.filter((option) => isOf(name, option.action));
   const byzantine = own.filter(({ action, isIdle }) => action.kind === "lie" && !isIdle);
   const idle = own.filter(({ isIdle }) => isIdle);
   const rest = own.filter(({ action, isIdle }) => action.kind !== "lie" && !isIdle);
@@ -307,6 +320,11 @@ function Check() {
         {isRunning ? "Stop" : "Check every interleaving"}
       </button>
       <p role="status">{statusText()}</p>
+      {report.value?.kind === "found" && (
+        <button type="button" onClick={playFound}>
+          Show that run
+        </button>
+      )}
     </section>
   );
 }
@@ -333,22 +351,9 @@ function statusText(): string {
         status.untried === null
           ? `Every property holds in all ${states}.`
           : `Tested: no violation in ${states}. ${status.untried.join(". ")}.`;
-      return `${verdict} ${limits()}${caveats}`;
+      return `${verdict} Bounds: ${boundsText(run.value.entry.bounds)}.${caveats}`;
     }
   }
-}
-
-/** The bounds of the check. */
-function limits(): string {
-  const { bounds } = run.value.entry;
-  const { crashes = 0, duplications = 0, messages, inputs = {}, byzantine = [] } = bounds;
-  const room = messages === undefined ? {} : { "messages in flight": messages };
-  const merged = bounds.mergeEqual === true ? " Equal messages in flight count as one." : "";
-  const most = Object.entries({ crashes, "repeated messages": duplications, ...room, ...inputs })
-    .map(([name, count]) => `${name} ${count}`)
-    .join(", ");
-  const faulty = byzantine.length > 0 ? ` Byzantine: ${byzantine.join(", ")}.` : "";
-  return `At most: ${most}.${merged}${faulty}`;
 }
 
 /** The `always`, `eventually` and `sometimes` properties. */
@@ -360,7 +365,7 @@ function Properties() {
       <h2>Properties</h2>
       <ul class="properties">
         {Object.keys(protocol.always).map((name) => (
-          <li key={name} class={frame.value.visit.violated === name ? "is-broken" : ""}>
+          <li key={name} class={violated.value.includes(name) ? "is-broken" : ""}>
             {name}
           </li>
         ))}

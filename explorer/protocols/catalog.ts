@@ -16,6 +16,7 @@ import {
   type ProtocolTrace,
   parseProtocolTrace,
 } from "../../model-checker/protocol-check/trace-file.ts";
+import { validateProtocol } from "../../model-checker/protocol-check/validate-protocol.ts";
 import { OWN, SAVED_TRACE } from "./own.ts";
 
 export interface ProtocolEntry {
@@ -138,13 +139,13 @@ export function howItWorks(name: string): string | undefined {
   return protocolGroups.find(({ protocols }) => name in protocols)?.how;
 }
 
-/** Adds the protocol in a file that the command serves at `url`. */
-export async function loadOwn(url: string): Promise<void> {
+/** Adds the protocol that the module at `url` exports. */
+export async function loadOwn(url: string, title = OWN): Promise<void> {
   const { protocol, bounds = {}, recording, [SAVED_TRACE]: text } = await import(url);
   const saved = text === undefined ? undefined : parseProtocolTrace(text);
-  const title = url.slice(url.lastIndexOf("/") + 1);
   const about =
     saved === undefined ? (recording ?? "Your protocol. What can go wrong?") : "Your saved run.";
   const own = entry(title, about, protocol, saved?.bounds ?? bounds);
+  validateProtocol(own.protocol, own.bounds);
   all.set(OWN, { ...own, isRecording: recording !== undefined, ...(saved && { saved }) });
 }

@@ -1,17 +1,20 @@
-/** A run of a protocol, and its address: the run encoded as a URL fragment. */
+/** A run of a protocol, and the steps that can follow it. */
 
 import type { AnyProtocol } from "../../model-checker/engine/auxiliary-state.ts";
 import type { Visit } from "../../model-checker/protocol/evaluate-properties.ts";
 import { withOptionalDuplicates } from "../../model-checker/protocol/fair-network.ts";
+import {
+  type ProtocolSteps,
+  toldSteps,
+} from "../../model-checker/protocol/format-counterexample.ts";
 import type { ProtocolAction } from "../../model-checker/protocol/protocol.ts";
-import { referenceModel } from "../../model-checker/protocol/reference-model.ts";
+import { referenceModel, THROWN } from "../../model-checker/protocol/reference-model.ts";
 import { withCaughtAssertions } from "../../model-checker/protocol/throwing-properties.ts";
 import { PackedProtocol } from "../../model-checker/protocol/values/packed-protocol.ts";
 import { endlessFrom, stepFor } from "../../model-checker/protocol-check/replay-protocol.ts";
 import type { ProtocolTrace } from "../../model-checker/protocol-check/trace-file.ts";
 import { encode } from "../../model-checker/search/canonical.ts";
 import type { Model } from "../../model-checker/search/reference-search.ts";
-import type { Cursor } from "../model/history.ts";
 import { type ProtocolEntry, protocolNamed } from "./catalog.ts";
 import { OWN } from "./own.ts";
 
@@ -67,18 +70,60 @@ export function initialRun(name: string, options: ModelOptions = {}): ProtocolRu
   const { rename: _, ...packed } = isPlain
     ? entry.protocol
     : new PackedProtocol(entry.protocol, options.keepsKeyOrder).protocol;
-  const hasGoals = Object.keys(packed.eventually ?? {}).length > 0;
   const protocol = withCaughtAssertions(packed);
-  const [running, network] = options.consumesMessages
-    ? withOptionalDuplicates(protocol, entry.bounds)
-    : [protocol, entry.bounds];
-  const model = referenceModel(running, network, false, hasGoals);
+  const model = modelOf(protocol, entry, options);
   const [visit] = model.initial as [AnyVisit];
   const frames = [{ visit, action: null, choice: 0 }];
   return { ...options, name, entry, protocol, model, frames, lasso: null };
 }
 
-/** The enabled actions, in a stable order: addresses refer to them by index. */
+function modelOf(
+  protocol: AnyProtocol,
+  { bounds }: ProtocolEntry,
+  { consumesMessages }: ModelOptions,
+): ProtocolRun["model"] {
+  const hasGoals = Object.keys(protocol.eventually ?? {}).length > 0;
+  const [running, network] = consumesMessages
+    ? withOptionalDuplicates(protocol, bounds)
+    : [protocol, bounds];
+  return referenceModel(running, network, false, hasGoals);
+}
+
+/** All invariants that a frame violates. Its visit names only the first. */
+export function violatedAt(run: ProtocolRun, at: number): readonly string[] {
+  const { protocol, entry, frames } = run;
+  const [before, { visit, choice }] = [frames[at - 1], frames[at] as Frame];
+  if (visit.violated === null) return [];
+  return Object.entries(protocol.always).flatMap(([name, property]) => {
+    const model = modelOf({ ...protocol, always: { [name]: property } }, entry, run);
+    const alone = before ? [...model.steps(before.visit)][choice]?.[1] : model.initial[0];
+    return alone?.violated === name ? [name] : [];
+  });
+}
+
+export function takenIn(
+  frames: readonly Frame[],
+): ProtocolSteps<unknown, unknown, unknown, unknown> {
+  return frames.flatMap(({ action, visit: { state } }) => (action ? [{ action, state }] : []));
+}
+
+/** What the step into a frame throws, if it does. `toldSteps` takes each step again. */
+export function thrownAt({ protocol, frames }: ProtocolRun, at: number): unknown {
+  if (frames[at]?.visit.violated?.startsWith(THROWN) !== true) return undefined;
+  let thrown: unknown;
+  const step: AnyProtocol["step"] = (...question) => {
+    try {
+      return protocol.step(...question);
+    } catch (error) {
+      thrown = error;
+      return null;
+    }
+  };
+  toldSteps({ ...protocol, step }, takenIn(frames.slice(0, at + 1)));
+  return thrown;
+}
+
+/** The enabled actions, in a stable order: links of version 1 refer to them by index. */
 export function optionsAfter({ model }: ProtocolRun, { visit }: Frame): readonly Option[] {
   const before = encode(visit.state);
   return [...model.steps(visit)].map(([action, next], choice) => {
@@ -120,7 +165,7 @@ function followed(name: string, trace: ProtocolTrace, keepsKeyOrder: boolean): P
 }
 
 /** The lasso is checked, because the user may have fixed the protocol since it was found. */
-function withLasso(run: ProtocolRun, property = "", again = Number.NaN): ProtocolRun {
+export function withLasso(run: ProtocolRun, property = "", again = Number.NaN): ProtocolRun {
   const { protocol, entry, model, frames } = run;
   if (!goalsOf(run).includes(property) || !(again < frames.length)) return run;
   const visits = frames.map(({ visit }) => visit);
@@ -130,48 +175,4 @@ function withLasso(run: ProtocolRun, property = "", again = Number.NaN): Protoco
 
 export function goalsOf({ protocol }: ProtocolRun): readonly string[] {
   return Object.keys(protocol.eventually ?? {});
-}
-
-/**
- * `NAME!OPTIONS~CHOICE.CHOICE+GOAL.AGAIN@POSITION`, where all but the name may be absent. The
- * options are letters for `ModelOptions`, and a lasso follows `+`.
- */
-export function addressOf({ run, at }: Cursor<ProtocolRun>): string {
-  const { name, frames, lasso, consumesMessages, keepsKeyOrder } = run;
-  const options = `${consumesMessages ? "c" : ""}${keepsKeyOrder ? "k" : ""}`;
-  const choices = frames.slice(1).map(({ choice }) => choice.toString(36));
-  return [
-    name,
-    options === "" ? "" : `!${options}`,
-    choices.length === 0 ? "" : `~${choices.join(".")}`,
-    lasso === null ? "" : `+${goalsOf(run).indexOf(lasso.property)}.${lasso.again}`,
-    at === choices.length ? "" : `@${at}`,
-  ].join("");
-}
-
-const ADDRESS = /^([a-z0-9-]+)(?:!(c?k?))?(?:~([a-z0-9.]+))?(?:\+(\d+)\.(\d+))?(?:@(\d+))?$/;
-
-/**
- * Null if the address names no protocol.
- * @throws RangeError if a step is not enabled.
- */
-export function parseProtocolAddress(address: string): Cursor<ProtocolRun> | null {
-  const [, name = "", options = "", steps = "", goal, again, position] =
-    ADDRESS.exec(address) ?? [];
-  const run = initialRun(name, {
-    consumesMessages: options.includes("c"),
-    keepsKeyOrder: options.includes("k"),
-  });
-  if (run === undefined) return null;
-  const frames = [...run.frames];
-  for (const choice of steps === "" ? [] : steps.split(".")) {
-    const option = optionsAfter(run, frames.at(-1) as Frame)[Number.parseInt(choice, 36)];
-    if (option === undefined) throw new RangeError(`step ${frames.length} cannot happen`);
-    frames.push(option);
-  }
-  const last = frames.length - 1;
-  return {
-    run: withLasso({ ...run, frames }, goalsOf(run)[Number(goal)], Number(again)),
-    at: Math.min(last, Number(position ?? last)),
-  };
 }

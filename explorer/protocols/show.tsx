@@ -3,16 +3,19 @@ import { render } from "preact";
 import { actionText } from "../../model-checker/protocol/format-counterexample.ts";
 import type { ProtocolTrace } from "../../model-checker/protocol-check/trace-file.ts";
 import { notice } from "../model/history.ts";
-import { syncUrl, urlFragment } from "../view/url.ts";
-import { listen, ProtocolApp } from "./app.tsx";
-import { loadOwn, protocolNamed } from "./catalog.ts";
+import { listenToKeys } from "../view/keys.ts";
+import { followUrl, syncUrl } from "../view/url.ts";
+import { nameIn, parseProtocolAddress } from "./address.ts";
+import { ProtocolApp } from "./app.tsx";
+import { protocolNamed } from "./catalog.ts";
 import { OWN } from "./own.ts";
-import { parseProtocolAddress, replayed, violatedIn } from "./run.ts";
-import { addressNow, open, ownUrl, runHistory } from "./store.ts";
+import { fetchOwn, locatedMessage } from "./own-module.ts";
+import { replayed, violatedIn } from "./run.ts";
+import { addressNow, open, play, runHistory } from "./store.ts";
 
 /** Whether a URL fragment names such a protocol. */
-export function isProtocol(address: string): boolean {
-  const [name = ""] = address.split(/[!~+@]/);
+export function isProtocol(link: string): boolean {
+  const name = nameIn(link);
   return name === OWN || protocolNamed(name) !== undefined;
 }
 
@@ -28,29 +31,34 @@ function openSaved(trace: ProtocolTrace): void {
       : `Step ${at + 1} of the saved run can no longer happen: ${actionText(next)}.`;
 }
 
-function follow(): void {
-  const address = urlFragment();
-  notice.value = null;
-  if (!isProtocol(address)) location.reload();
-  try {
-    const found = parseProtocolAddress(address);
-    const saved = address === OWN ? found?.run.entry.saved : undefined;
-    if (saved !== undefined) openSaved(saved);
-    else if (found !== null) open(found);
-  } catch (error) {
-    notice.value = `This link cannot be opened: ${(error as Error).message}.`;
+/** @throws Error if this page cannot show the link. */
+function openLink(link: string): void {
+  const found = parseProtocolAddress(link);
+  if (found === null) {
+    throw new RangeError(
+      "This link is a run of your own protocol, which this page does not have. " +
+        "Run quorate explore FILE.ts, and put the part from # on after the address that it prints.",
+    );
   }
+  const { saved } = found.run.entry;
+  if (link === OWN && saved !== undefined) return openSaved(saved);
+  open(found);
+  notice.value = found.outdated;
 }
 
-export async function showProtocol(root: Element): Promise<void> {
-  if (ownUrl !== undefined) {
-    await loadOwn(ownUrl).catch((error: unknown) => {
-      alert(`${ownUrl} cannot be loaded: ${error}`);
+/** @throws Error that says why the link cannot be shown. */
+export async function showProtocol(root: Element, link: string): Promise<void> {
+  try {
+    // The examples work without the user's file.
+    await fetchOwn().catch((error: unknown) => {
+      if (nameIn(link) === OWN) throw error;
     });
+    openLink(link);
+  } catch (error) {
+    throw new Error(locatedMessage(error));
   }
-  follow();
-  addEventListener("hashchange", follow);
+  followUrl(openLink);
   syncUrl(addressNow, runHistory.forks);
-  listen();
+  listenToKeys(runHistory, play);
   render(<ProtocolApp />, root);
 }

@@ -4,18 +4,18 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { type Layout, ROW } from "../../model-checker/protocol/chart-drawing.ts";
 import { toldSteps } from "../../model-checker/protocol/format-counterexample.ts";
 import { chartElements, columnWidth } from "../../model-checker/protocol/protocol-chart.ts";
+import { useWidth } from "../view/width.ts";
+import { takenIn } from "./run.ts";
 import { at, go, run } from "./store.ts";
 
 /** All steps of the run, including later ones. */
-export const steps = computed(() => {
-  const { protocol, frames } = run.value;
-  const taken = frames.flatMap(({ action, visit: { state } }) =>
-    action ? [{ action, state }] : [],
-  );
-  return toldSteps(protocol, taken);
-});
+export const steps = computed(() => toldSteps(run.value.protocol, takenIn(run.value.frames)));
 
 export function Steps() {
+  return steps.value.length === 0 ? null : <ChartWithSteps />;
+}
+
+function ChartWithSteps() {
   const box = useRef<HTMLElement>(null);
   const names = Object.keys(run.value.protocol.processes);
   useLayoutEffect(() => {
@@ -26,13 +26,15 @@ export function Steps() {
     const [least, most] = [top + 3 * ROW - element.clientHeight, top - 3 * ROW];
     element.scrollTop = Math.max(least, Math.min(most, element.scrollTop));
   }, [at.value, steps.value]);
-  if (steps.value.length === 0) return null;
-  const gap = columnWidth(names);
+  // The words of the steps get at least half of the width.
+  const gap = Math.min(columnWidth(names), Math.floor(useWidth(box) / 2 / names.length));
   return (
     <section class="run" ref={box} style={`--row:${ROW}px;--gap:${gap}px`}>
       <div class="names" aria-hidden="true">
         {names.map((name) => (
-          <b key={name}>{name}</b>
+          <b key={name} title={name} class={gap < columnWidth(names) ? "is-tight" : ""}>
+            {name}
+          </b>
         ))}
       </div>
       <Chart names={names} gap={gap} />

@@ -1,15 +1,17 @@
 /** The state of the protocol page. */
-import { computed, signal } from "@preact/signals";
+import { computed, effect, signal } from "@preact/signals";
 import { type Cursor, History } from "../model/history.ts";
 import { startSearchWorker } from "../model/worker.ts";
+import { addressOf } from "./address.ts";
 import { OWN } from "./own.ts";
+import { locatedMessage, ownCopy } from "./own-module.ts";
 import {
-  addressOf,
   initialRun,
   type Option,
   optionsAfter,
   type ProtocolRun,
   replayed,
+  violatedAt,
 } from "./run.ts";
 import type { ProtocolReport, ProtocolSearchRequest } from "./search.ts";
 
@@ -19,14 +21,23 @@ export const runHistory = new History({
   run: initialRun("two-phase-commit") as ProtocolRun,
   at: 0,
 });
-export const { run, at, frame, last, go } = runHistory;
-export const options = computed(() => optionsAfter(run.value, frame.value));
+export const { run, at, frame, last, go, isPlaying } = runHistory;
+/** The enabled actions. There are none if the user's code throws, and then `error` says where. */
+export const enabled = computed<{ readonly options: readonly Option[]; readonly error?: string }>(
+  () => {
+    try {
+      return { options: optionsAfter(run.value, frame.value) };
+    } catch (error) {
+      return { options: [], error: locatedMessage(error) };
+    }
+  },
+);
+/** For each frame of the run, the invariants that it violates. */
+const violatedByFrame = computed(() => run.value.frames.map((_, i) => violatedAt(run.value, i)));
+/** The invariants that were violated up to the current frame. No later step makes up for that. */
+export const violated = computed(() => violatedByFrame.value.slice(0, at.value + 1).flat());
 /** The status of the last check of this protocol. */
 export const report = signal<ProtocolReport | null>(null);
-export const isPlaying = signal(false);
-
-/** Where the user's own protocol is served, or undefined. */
-export const ownUrl = globalThis.document?.documentElement.dataset["own"] || undefined;
 
 let player: ReturnType<typeof setInterval> | undefined;
 let worker: Worker | undefined;
@@ -36,8 +47,9 @@ export function addressNow(): string {
 }
 
 export function open(next: Cursor<ProtocolRun>): void {
-  if (next.run.name !== run.value.name) stopCheck();
-  runHistory.replace(next);
+  if (next.run.name === run.value.name) return runHistory.replace(next);
+  stopCheck();
+  runHistory.begin(next);
 }
 
 /** Takes a step. Later frames are dropped, unless the next one is this very step. */
@@ -52,25 +64,31 @@ export function play(): void {
   isPlaying.value = !isPlaying.value && at.value < last.value;
   if (!isPlaying.value) return;
   player = setInterval(() => {
-    go(at.value + 1);
-    if (at.value === last.value) play();
+    if (isPlaying.value) go(at.value + 1);
   }, STEP_MS);
 }
 
-/** Model-checks the protocol in a worker, and plays a counterexample. */
+effect(() => {
+  if (at.value === last.value) isPlaying.value = false;
+});
+
+/** Model-checks the protocol in a worker. Plays a counterexample, unless the run has changed. */
 export function checkAll(): void {
   stopCheck();
-  const { name } = run.value;
-  const own =
-    name === OWN && ownUrl !== undefined ? new URL(ownUrl, location.href).href : undefined;
-  const request: ProtocolSearchRequest = { name, own };
+  const [{ name }, changes] = [run.value, runHistory.changes.value];
+  const request: ProtocolSearchRequest = { name, own: name === OWN ? ownCopy : undefined };
   report.value = { kind: "progress", distinct: 0, seconds: 0 };
   worker = startSearchWorker<ProtocolReport>(request, (data) => {
     report.value = data;
-    if (data.kind !== "found") return;
-    open({ run: replayed(name, data), at: 0 });
-    if (!isPlaying.value) play();
+    if (runHistory.changes.value === changes) playFound();
   });
+}
+
+/** Plays the counterexample of the last check, if it has found one. */
+export function playFound(): void {
+  if (report.value?.kind !== "found") return;
+  runHistory.show({ run: replayed(run.value.name, report.value), at: 0 });
+  play();
 }
 
 /** Ends a running check, and clears the report. */

@@ -1,7 +1,14 @@
 /** Opens runs from files, and saves the one that is shown. */
 
 import { decodeText } from "../../lib/text/decode.ts";
-import { runOf, scriptTextOf, svgTextOf, traceTextOf, whyNoTrace } from "../model/files.ts";
+import {
+  runOf,
+  scriptTextOf,
+  svgTextOf,
+  traceTextOf,
+  whyNoScript,
+  whyNoTrace,
+} from "../model/files.ts";
 import { notice } from "../model/history.ts";
 import { at, run, show } from "../model/store.ts";
 
@@ -10,7 +17,6 @@ async function read(file: File | undefined): Promise<void> {
   try {
     const opened = runOf(decodeText(new Uint8Array(await file.arrayBuffer())));
     show({ run: opened, at: opened.frames.length - 1 });
-    notice.value = opened.stopped === null ? null : `${file.name} stops early: ${opened.stopped}.`;
   } catch (error) {
     notice.value = `${file.name} cannot be opened: ${(error as Error).message}.`;
   }
@@ -25,9 +31,9 @@ function save(name: string, text: string): void {
 }
 
 const FORMATS = [
-  [".trace", "a trace, for quorate replay", traceTextOf],
-  [".svg", "a picture", svgTextOf],
-  [".txt", "a script, for a test", scriptTextOf],
+  [".trace", "a trace, for quorate replay", traceTextOf, whyNoTrace],
+  [".svg", "a picture", svgTextOf, () => null],
+  [".txt", "a script, for a test", scriptTextOf, whyNoScript],
 ] as const;
 
 /** A file that is dropped anywhere on the page is opened. */
@@ -37,7 +43,6 @@ export function onDrop(event: DragEvent): void {
 }
 
 export function Files() {
-  const noTrace = whyNoTrace(run.value);
   return (
     <details class="dropdown files">
       <summary>File</summary>
@@ -55,8 +60,8 @@ export function Files() {
             />
           </label>
         </li>
-        {FORMATS.map(([end, label, textOf]) => {
-          const why = end === ".trace" ? noTrace : null;
+        {FORMATS.map(([end, label, textOf, whyNot]) => {
+          const why = whyNot(run.value);
           return (
             <li key={end}>
               <button

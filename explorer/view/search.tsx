@@ -3,11 +3,13 @@
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import type { SearchBounds } from "../model/search.ts";
 import {
+  leastTerms,
   report,
   type SearchStatus,
   searchBounds,
   startSearch,
   stopSearch,
+  wantedBounds,
 } from "../model/search-client.ts";
 import { firstViolationAt, run } from "../model/store.ts";
 
@@ -40,26 +42,31 @@ export function Search() {
       <details hidden={isBroken}>
         <summary>Bounds</summary>
         {LIMITS.map(([name, label]) => (
-          <label key={name}>
-            <input
-              type="number"
-              min="0"
-              max={MOST}
-              value={searchBounds.value[name]}
-              onChange={({ currentTarget }) => {
-                const value = Math.max(
-                  0,
-                  Math.min(MOST, Math.round(currentTarget.valueAsNumber || 0)),
-                );
-                currentTarget.value = String(value);
-                searchBounds.value = { ...searchBounds.value, [name]: value };
-              }}
-            />
-            {label}
-          </label>
+          <Bound key={name} name={name} label={label} />
         ))}
       </details>
     </section>
+  );
+}
+
+function Bound({ name, label }: { name: keyof SearchBounds; label: string }) {
+  const least = name === "terms" ? leastTerms.value : 0;
+  return (
+    <label>
+      <input
+        type="number"
+        min={least}
+        max={MOST}
+        value={searchBounds.value[name]}
+        onChange={({ currentTarget }) => {
+          const typed = Math.round(currentTarget.valueAsNumber || 0);
+          const value = Math.max(least, Math.min(MOST, typed));
+          currentTarget.value = String(value);
+          wantedBounds.value = { ...wantedBounds.value, [name]: value };
+        }}
+      />
+      {label}
+    </label>
   );
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { VNode } from "preact";
-import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
 import type { Process } from "../../model-checker/raft/model/process.ts";
 import { textOf } from "../../model-checker/search/canonical.ts";
 import { type Frame, newlyBroken } from "../model/run.ts";
@@ -12,6 +12,7 @@ import { at, go, hovered, run, world } from "../model/store.ts";
 import { inTerm, styleOf } from "./colour.ts";
 import { isOld } from "./inboxes.tsx";
 import { Title } from "./legend.tsx";
+import { useWidth } from "./width.ts";
 
 const ROW = 26;
 const FOOT = 26;
@@ -32,15 +33,7 @@ interface Layout {
 
 export function SequenceChart() {
   const box = useRef<HTMLDivElement>(null);
-  const [width, setWidth] = useState(600);
-  useLayoutEffect(() => {
-    const element = box.current;
-    if (element === null) return;
-    setWidth(element.clientWidth);
-    const observer = new ResizeObserver(() => setWidth(element.clientWidth));
-    observer.observe(element);
-    return () => observer.disconnect();
-  }, []);
+  const width = useWidth(box);
   const now = at.value;
   const { frames } = run.value;
   const first = Math.max(0, now - SHOWN);
@@ -268,8 +261,8 @@ function Arrow({
   isLost: boolean;
 }) {
   if (isLost) {
-    const [mx, my] = [(ax + bx) / 2, (ay + by) / 2];
-    return <path class="lost" d={`M ${ax} ${ay} L ${mx} ${my} m -4 -4 l 8 8 m 0 -8 l -8 8`} />;
+    const mx = (ax + bx) / 2;
+    return <path class="lost" d={`M ${ax} ${ay} L ${mx} ${by} m -4 -4 l 8 8 m 0 -8 l -8 8`} />;
   }
   return (
     <>

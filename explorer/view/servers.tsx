@@ -1,7 +1,7 @@
 import { configurationOf, isMember } from "../../kernel/index.ts";
 import type { Process } from "../../model-checker/raft/model/process.ts";
-import { isPlaying, timers } from "../model/autopilot.ts";
-import { act, choose, chosen, frame, refusal, world } from "../model/store.ts";
+import { timers } from "../model/autopilot.ts";
+import { act, choose, chosen, frame, isPlaying, refusal, world } from "../model/store.ts";
 import {
   isolatedServers,
   primaryActions,
@@ -163,8 +163,15 @@ function voteText(process: Process): string {
   if (members !== null && !isMember(members, process.id)) return "no member";
   if (members?.learners.includes(process.id)) return "learner, no vote";
   const role = process.kind === "up" ? process.state.role : null;
-  if (role !== null && "votesGranted" in role) {
-    return `${role.votesGranted.length} of ${world.value.processes.length} votes`;
+  if (members !== null && role !== null && "votesGranted" in role) {
+    // A joint configuration needs two majorities.
+    const counts = [members.voters, members.outgoingVoters]
+      .filter((voters) => voters.length > 0)
+      .map((voters) => {
+        const granted = voters.filter((id) => role.votesGranted.includes(id));
+        return `${granted.length} of ${voters.length}`;
+      });
+    return `${counts.join(" and ")} votes`;
   }
   const { votedFor } = process.kind === "up" ? process.state : process.durable;
   return votedFor === null

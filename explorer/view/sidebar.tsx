@@ -9,7 +9,7 @@ import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { actionSentence } from "../../model-checker/raft/trace/render/vocabulary.ts";
 import { always, PROGRESS } from "../../spec/index.ts";
 import { type Excerpt, excerpts, patches } from "../content.ts";
-import { isPlaying, play } from "../model/autopilot.ts";
+import { playRest } from "../model/autopilot.ts";
 import { type Challenge, challenges } from "../model/challenges.ts";
 import { ownIn } from "../model/claim.ts";
 import type { Rule } from "../model/rules.ts";
@@ -39,6 +39,7 @@ import { Cluster } from "./cluster.tsx";
 import { Legend } from "./legend.tsx";
 import { Search } from "./search.tsx";
 import { Share } from "./share.tsx";
+import { ViolationBox } from "./violation-box.tsx";
 
 export function Narration() {
   return (
@@ -123,14 +124,7 @@ function Challenges({ title, some = challenges }: { title: string; some?: readon
     <section class="after">
       <p>{title}</p>
       {some.map(({ bug, goal }) => (
-        <button
-          key={bug}
-          type="button"
-          onClick={() => {
-            isPlaying.value = false;
-            open("3", bug);
-          }}
-        >
+        <button key={bug} type="button" onClick={() => open("3", bug)}>
           {goal}
         </button>
       ))}
@@ -142,7 +136,7 @@ function Step() {
   const { action, changes, summary, outcome, rule } = frame.value;
   if (action === null) return null;
   // The reason says more than the rule, which did not apply.
-  const isIgnored = summary[0]?.startsWith("ignores it") === true;
+  const isIgnored = summary.some((phrase) => /^(ignores|rejects) it/.test(phrase));
   return (
     <section class="step">
       <h2>{actionSentence(action)}.</h2>
@@ -234,7 +228,7 @@ function Next() {
   const next = storyAfter(current);
   const watch = (id: string, lesson: string | null) => () => {
     open(id, lesson);
-    if (!isPlaying.value) play();
+    playRest();
   };
   return (
     <section class="after">
@@ -276,10 +270,10 @@ function ViolationAlert() {
     seenLessons.add(run.value.start);
     lastWithBug.value = { run: run.value, at: position };
     runWith({ bug: null }, position - 1);
-    if (!isPlaying.value) play();
+    playRest();
   };
   return (
-    <section class="violation" role="alert">
+    <ViolationBox key={`${position} ${name}`}>
       {isIntro.value && <p class="lead">{INTRO.result}</p>}
       {isDone && <p class="lead">{challenge.value?.done}</p>}
       <h2>
@@ -300,7 +294,7 @@ function ViolationAlert() {
         </button>
       )}
       {isDone && <Share address={addressNow} />}
-    </section>
+    </ViolationBox>
   );
 }
 

@@ -1,7 +1,7 @@
 /** The time line: leaders, violations, and the current frame. */
-import { isPlaying, play } from "../model/autopilot.ts";
+import { play } from "../model/autopilot.ts";
 import { type Frame, newlyBroken } from "../model/run.ts";
-import { at, go, run } from "../model/store.ts";
+import { at, go, isPlaying, run } from "../model/store.ts";
 import { styleOf } from "./colour.ts";
 import { PlaybackControls } from "./playback-controls.tsx";
 

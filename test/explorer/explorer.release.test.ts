@@ -14,14 +14,12 @@ import { packed, unpacked } from "../../explorer/model/packed.ts";
 import { rules } from "../../explorer/model/rules.ts";
 import { after, initialRun, type Run, runLines } from "../../explorer/model/run.ts";
 import { chapters } from "../../explorer/model/stories.ts";
-import { decodeAction, encodeAction } from "../../explorer/model/url-encoding.ts";
 import { bugs } from "../../model-checker/raft/catalog/bugs/index.ts";
 import { readSpecification } from "../../model-checker/raft/conformance/conformance.ts";
 import { defaultBounds } from "../../model-checker/raft/model/bounds.ts";
 import { enabledActions } from "../../model-checker/raft/model/world.ts";
 import { replay } from "../../model-checker/raft/trace/replay.ts";
 import { parseTrace } from "../../model-checker/raft/trace/trace.ts";
-import { anyText } from "../tools/any-text.ts";
 import { runScript } from "../tools/script.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -127,17 +125,6 @@ describe("a cluster", () => {
       expect(clusterName(clusterNamed(name) ?? defaultBounds)).toBe(name);
     }
   });
-
-  it("keeps what clients write, whatever it is", () => {
-    const letters = anyText({ minLength: 1 }).filter((text) => !/\s/.test(text));
-    fc.assert(
-      fc.property(letters, (command) => {
-        const text = `propose n1 ${command}`;
-        expect(encodeAction(text)).toMatch(/^[\w*,+|#-]+$/);
-        expect(decodeAction(encodeAction(text))).toBe(text);
-      }),
-    );
-  });
 });
 
 describe("a run saved as a file", () => {
@@ -174,6 +161,18 @@ describe("a run saved as a file", () => {
     const story = initialRun(name, null);
     const text = scriptTextOf(story, story.frames.length - 1);
     expect(runScript(text)).toBe(text);
+  });
+
+  it("opens as each script of the tests that begins with empty logs", () => {
+    const texts = names.map((name) => readFileSync(join(ROOT, `test/scripts/${name}.txt`), "utf8"));
+    for (const [i, text] of texts.entries()) {
+      if (/^durable /m.test(text)) continue;
+      expect(textsOf(runOf(text))).toEqual(textsOf(initialRun(names[i] ?? "", null)));
+    }
+  });
+
+  it("is refused as a script whose steps changed something else", () => {
+    expect(() => runOf(scriptTextOf(broken, 4))).toThrow("something else than the script says");
   });
 
   it("says which line is wrong", () => {
@@ -226,9 +225,7 @@ describe("an address", () => {
   it.each(["no-such-story", "3!no-such-bug", "0", "3z", "", "3~t1 %"])(
     "of nothing fails: %j",
     (text) => {
-      const isBroken = text.includes("%");
-      if (isBroken) expect(parseAddress(text).run.stopped).not.toBeNull();
-      else expect(() => parseAddress(text)).toThrow(RangeError);
+      expect(() => parseAddress(text)).toThrow(RangeError);
     },
   );
 });

@@ -33,8 +33,8 @@ describe.each([
     expect(svgTextOf(run, 1)).toContain(`more is ${result}`);
   });
 
-  it("claims nothing if its last step cannot happen", () => {
+  it("is refused if its last step cannot happen", () => {
     const schedule = ["timeout n1", "deliver n2 n3 request-vote#1"];
-    expect(sentencesOf(runOf(formatTrace({ ...found, schedule })))).toEqual([undefined, undefined]);
+    expect(() => runOf(formatTrace({ ...found, schedule }))).toThrow("does not replay");
   });
 });

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { adapterTraceModule } from "../../../cli/check/explore-adapter-trace.ts";
+import { parseProtocolAddress } from "../../../explorer/protocols/address.ts";
 import { loadOwn } from "../../../explorer/protocols/catalog.ts";
-import { parseProtocolAddress } from "../../../explorer/protocols/run.ts";
 import { file, moduleOf, quorateJson, refusalOf, refusalTable, reportOf } from "../run.ts";
 import { adapterReportOf, KERNEL, kernelWithBug } from "./adapter-commands.ts";
 
