@@ -7,7 +7,7 @@ import { CONFORMANCE } from "../../model-checker/raft/conformance/contract.ts";
 import type { Bounds } from "../../model-checker/raft/model/bounds.ts";
 import { environmentStep } from "../../model-checker/raft/model/world.ts";
 import { pictureOf } from "../../model-checker/raft/trace/render/svg.ts";
-import { replay } from "../../model-checker/raft/trace/replay.ts";
+import { notCovered, replay } from "../../model-checker/raft/trace/replay.ts";
 import { scriptBounds, worldOfScript } from "../../model-checker/raft/trace/script.ts";
 import {
   boundLabel,
@@ -33,11 +33,16 @@ import {
 import { conformanceOf } from "./specification.ts";
 import { readLines, storyNamed } from "./stories.ts";
 
+export interface SavedRun extends Run {
+  /** What its replay could not check, in sentences. */
+  readonly unchecked: readonly string[];
+}
+
 /**
  * Parses a trace, a bare schedule or a script.
  * @throws RangeError that says where it is malformed, or does not replay as it was saved.
  */
-export function runOf(text: string): Run {
+export function runOf(text: string): SavedRun {
   if (isProtocolTrace(text)) {
     throw new RangeError("it is a run of a protocol. Use quorate explore FILE.ts --replay TRACE");
   }
@@ -50,7 +55,7 @@ export function runOf(text: string): Run {
 }
 
 /** Refuses what `quorate replay` refuses. */
-function ofTrace(text: string): Run {
+function ofTrace(text: string): SavedRun {
   const trace = parseRun(text);
   if ("fault" in trace) throw new RangeError(`line ${trace.line}: ${trace.fault}`);
   const { bounds, bug = null, property, actions } = trace;
@@ -61,10 +66,11 @@ function ofTrace(text: string): Run {
   const commands = actions.map((action) => action.text);
   const run = withUserSteps(initialRun(clusterName(bounds), bug, hasAssertions), 1, commands);
   const claim = claimOf(trace);
-  return claim === undefined ? run : withClaim(run, actions.length, claim);
+  const claimed = claim === undefined ? run : withClaim(run, actions.length, claim);
+  return { ...claimed, unchecked: notCovered(trace, outcome.steps) };
 }
 
-function ofScript(text: string): Run {
+function ofScript(text: string): SavedRun {
   if (/^durable /m.test(text)) {
     throw new RangeError("a script that begins with stored logs can only be one of the stories");
   }
@@ -73,7 +79,7 @@ function ofScript(text: string): Run {
   const lines = readLines(text);
   if (lines.length === 0) throw new RangeError("it has no actions");
   const fresh = initialRun(clusterName(bounds), null);
-  return { ...fresh, ...runLines(fresh.frames, lines) };
+  return { ...fresh, ...runLines(fresh.frames, lines), unchecked: [] };
 }
 
 /**

@@ -17,6 +17,7 @@ async function read(file: File | undefined): Promise<void> {
   try {
     const opened = runOf(decodeText(new Uint8Array(await file.arrayBuffer())));
     show({ run: opened, at: opened.frames.length - 1 });
+    notice.value = opened.unchecked.join(" ") || null;
   } catch (error) {
     notice.value = `${file.name} cannot be opened: ${(error as Error).message}.`;
   }

@@ -5,6 +5,7 @@
 
 import type { VNode } from "preact";
 import { useMemo, useRef } from "preact/hooks";
+import { LOSS_GAP } from "../../model-checker/protocol/chart-drawing.ts";
 import type { Process } from "../../model-checker/raft/model/process.ts";
 import { textOf } from "../../model-checker/search/canonical.ts";
 import { type Frame, newlyBroken } from "../model/run.ts";
@@ -261,7 +262,7 @@ function Arrow({
   isLost: boolean;
 }) {
   if (isLost) {
-    const mx = (ax + bx) / 2;
+    const mx = bx - LOSS_GAP * direction;
     return <path class="lost" d={`M ${ax} ${ay} L ${mx} ${by} m -4 -4 l 8 8 m 0 -8 l -8 8`} />;
   }
   return (

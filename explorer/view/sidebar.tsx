@@ -7,7 +7,7 @@ import { CONFORMANCE } from "../../model-checker/raft/conformance/contract.ts";
 import { ruleOf } from "../../model-checker/raft/trace/render/counterexample.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { actionSentence } from "../../model-checker/raft/trace/render/vocabulary.ts";
-import { always, PROGRESS } from "../../spec/index.ts";
+import { always, FAIR_PROGRESS, PROGRESS } from "../../spec/index.ts";
 import { type Excerpt, excerpts, patches } from "../content.ts";
 import { playRest } from "../model/autopilot.ts";
 import { type Challenge, challenges } from "../model/challenges.ts";
@@ -373,11 +373,14 @@ function Bug() {
   if (name === null) return null;
   const bug = bugNamed(name);
   const changes = changesOf(bug);
+  // The trace of a livelock ends where its cycle begins.
+  const broken = run.value.frames.flatMap((frame) => frame.broken);
+  const isUnshown = broken.every((it) => it.name === FAIR_PROGRESS);
   return (
     <section class="bug">
       <h2>The bug: {bug.about}</h2>
       {bug.source !== undefined && <p>Similar to {bug.source}.</p>}
-      {run.value.frames.every(({ broken }) => broken.length === 0) && (
+      {isUnshown && (
         <button type="button" onClick={() => startSearch(null)}>
           Show me what it breaks
         </button>

@@ -152,15 +152,17 @@ const HALF: Readonly<Record<Look["role"], number>> = {
 
 /** How far a message of a process to itself bends away from its lifeline. */
 const BEND = 26;
+/** How far from the lifeline of its receiver a lost message ends. */
+export const LOSS_GAP = 16;
 
-/** From when a message was sent to when it arrived. A lost one gets half of the way across. */
+/** From when a message was sent to when it arrived. A lost one ends short of its receiver. */
 function arrowOf(flight: Arrow, { number, statuses }: DrawnRow, { x, y }: Layout): string {
   const { from, to, term, sentIn, isLost, isIgnored } = flight;
   const way = to > from ? 1 : -1;
   const [startX, startY] = [x(from) + way * 2, y(sentIn === 0 ? number : sentIn)];
   const [endX, endY] = [x(to) - way * (HALF[statuses[to]?.role ?? "down"] + 1), y(number)];
   const middleX = from === to ? endX + BEND : (startX + endX) / 2;
-  const [tipX, tipY] = isLost ? [middleX, endY] : [endX, endY];
+  const [tipX, tipY] = [isLost ? endX - way * LOSS_GAP : endX, endY];
   const head = isLost
     ? path("line", `M${tipX - 4} ${tipY - 4}l8 8m0-8l-8 8`)
     : path("fill", `M${tipX} ${tipY}l${-way * 9}-4v8z`);

@@ -32,7 +32,8 @@ const SLOW_SEARCH = `{
   };
 }`;
 
-const alertOf = (page: Page): Promise<string> => page.getByRole("alert").first().innerText();
+const alertOf = (page: Page): Promise<string | null> =>
+  page.getByRole("alert").first().textContent();
 const positionOf = (page: Page): Promise<string | null> => page.locator("output").textContent();
 
 async function press(page: Page, ...keys: readonly string[]): Promise<void> {
@@ -144,11 +145,14 @@ describe.skipIf(!hasChromium)("the explorer", () => {
         ["", "found nothing"],
       ] as const) {
         const path = file("damaged.trace", damaged);
-        expect(await refusalOf(["explore", path])).toBe(await refusalOf(["replay", path]));
+        const refusal = await refusalOf(["replay", path]);
+        expect(await refusalOf(["explore", path])).toBe(refusal.replace("replay", "explore"));
         await openFile(page, Buffer.from(damaged));
         await page.getByRole("alert").getByText(why).waitFor();
         expect(await positionOf(page)).toBe("1 / 1");
       }
+      await openFile(page, Buffer.from("timeout n2 = 000000000000"));
+      await page.getByRole("alert").getByText("The recorded states were not checked").waitFor();
       const whole = await visit(await written("run.html", file("run.trace")));
       expect(await alertOf(whole)).toContain("Violated: ");
     });
@@ -176,7 +180,7 @@ describe.skipIf(!hasChromium)("the explorer", () => {
         deliver n2 n1 request-vote-response
         timeout n2
         deliver n2 n1 request-vote`;
-      const stepOf = async (link: string) => (await visit(link)).locator(".step").innerText();
+      const stepOf = async (link: string) => (await visit(link)).locator(".step").textContent();
       const url = await served(file("end-to-end.trace", text));
       expect(await stepOf(url)).not.toContain("contradicts itself");
       expect(await stepOf(url.replace(/v2:\w+:(.*)!~/, "$1~"))).toContain("contradicts itself");
@@ -218,7 +222,7 @@ describe.skipIf(!hasChromium)("the explorer", () => {
       const why = await alertOf(page);
       await page.getByLabel("a", { exact: true }).getByText("manager: committed").click();
       await page.getByRole("button", { name: "the violation" }).waitFor();
-      expect(await alertOf(page)).toContain(why);
+      expect(await alertOf(page)).toBe(`${why}Go to step 9, the violation`);
       expect(await page.locator(".properties .is-broken").textContent()).toBe("all decide alike");
     });
 
@@ -228,7 +232,7 @@ describe.skipIf(!hasChromium)("the explorer", () => {
       await press(page, "t");
       expect(await page.locator(".vote").first().textContent()).toBe("1 of 2 votes");
       await press(page, "2", "s");
-      const step = await page.locator(".step").innerText();
+      const step = await page.locator(".step").textContent();
       expect(step).toContain("n2 rejects it");
       expect(step).not.toContain("The leader appends");
     });
@@ -328,7 +332,8 @@ describe.skipIf(!hasChromium)("the explorer", () => {
         await press(page, "t");
       }
       await click(page, "Check everything that can follow");
-      expect(await page.getByText(/every property|failed/).textContent()).toContain("new terms 0");
+      const status = page.locator(".search").getByText(/every property|failed/);
+      expect(await status.textContent()).toContain("new terms 0");
     });
   });
 });
