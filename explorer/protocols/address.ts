@@ -23,18 +23,20 @@ import {
 
 const DIGEST_LENGTH = 6;
 
-function shortDigest(value: unknown): string {
-  return digestOf(encode(value)).slice(0, DIGEST_LENGTH);
+/** `encode` sorts keys, which would make two different actions equal if their order counts. */
+function digestOfStep({ keepsKeyOrder }: ProtocolRun, { action }: Frame): string {
+  return digestOf(keepsKeyOrder ? JSON.stringify(action) : encode(action)).slice(0, DIGEST_LENGTH);
 }
 
 function digestOfEnd(run: ProtocolRun): string {
-  return shortDigest([run.frames.at(-1)?.visit.state, violatedIn(run)]);
+  const end = [run.frames.at(-1)?.visit.state, violatedIn(run)];
+  return digestOf(encode(end)).slice(0, DIGEST_LENGTH);
 }
 
 export function addressOf({ run, at }: Cursor<ProtocolRun>): string {
   const { name, frames, lasso, consumesMessages, keepsKeyOrder } = run;
   const options = `${consumesMessages ? "c" : ""}${keepsKeyOrder ? "k" : ""}`;
-  const steps = frames.slice(1).map(({ action }) => shortDigest(action));
+  const steps = frames.slice(1).map((frame) => digestOfStep(run, frame));
   const parts = [
     name,
     options === "" ? "" : `!${options}`,
@@ -91,8 +93,8 @@ export function parseProtocolAddress(link: string): Opened<ProtocolRun> | null {
 function withSteps(run: ProtocolRun, steps: readonly string[]): ProtocolRun {
   const frames = [...run.frames];
   for (const step of steps) {
-    const isMeant = ({ action, choice }: Option): boolean =>
-      step === (step.length === DIGEST_LENGTH ? shortDigest(action) : choice.toString(36));
+    const isMeant = (it: Option): boolean =>
+      step === (step.length === DIGEST_LENGTH ? digestOfStep(run, it) : it.choice.toString(36));
     const option = optionsAfter(run, frames.at(-1) as Frame).find(isMeant);
     if (option === undefined) break;
     frames.push(option);

@@ -6,9 +6,10 @@ import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import { ServedModules } from "../../cli/check/served-modules.ts";
 import { addressOf, parseProtocolAddress } from "../../explorer/protocols/address.ts";
+import { loadOwn } from "../../explorer/protocols/catalog.ts";
 import { replayed } from "../../explorer/protocols/run.ts";
 import { type ProtocolReport, searchProtocol } from "../../explorer/protocols/search.ts";
-import { refusalOf } from "../cli/run.ts";
+import { moduleOf, refusalOf } from "../cli/run.ts";
 import { suiteFolder } from "../tools/folders.ts";
 
 async function lastReport(name: string): Promise<ProtocolReport> {
@@ -36,6 +37,19 @@ describe("a protocol in the explorer", () => {
       expect(again?.run.frames.map(({ action }) => action)).toEqual([null, ...found.actions]);
     },
   );
+
+  it("tells inputs apart by the order of their keys, if the run does", async () => {
+    await loadOwn(
+      moduleOf(`export const protocol = {
+        processes: { a: 0 },
+        inputs: () => [{ x: 1, y: 1 }, { y: 1, x: 1 }],
+        step: (_name, _state, { input }) => ({ next: Object.keys(input)[0] }),
+        always: { fine: { over: "process", holds: () => true } },
+      };`),
+    );
+    const again = parseProtocolAddress(addressOf(parseProtocolAddress("own!k~1")!));
+    expect(again?.run.frames[1]?.visit.state.processes).toEqual({ a: "y" });
+  });
 
   it("finds no violation in a correct protocol", async () => {
     expect(await lastReport("two-phase-commit")).toMatchObject({ kind: "none", isAll: true });
