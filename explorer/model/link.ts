@@ -24,7 +24,8 @@ type Subject = Partial<Pick<Schedule, "property" | "own" | "claim">>;
 
 /**
  * What a trace says of its last step that the page cannot work out: the finding of an audit, a
- * livelock, or the result of a user's own property. For that, `rule` is its kind and `what` is its name.
+ * livelock, or the result of a user's own property. For that, `rule` is its kind and `what` is
+ * its name.
  */
 export function claimOf({ property, own, claim }: Subject): Claim | undefined {
   if (own !== undefined && property) return { rule: own, what: property };

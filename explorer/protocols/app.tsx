@@ -14,6 +14,7 @@ import { howItWorks, protocolGroups, protocolNamed } from "./catalog.ts";
 import { OWN } from "./own.ts";
 import { locatedMessage } from "./own-module.ts";
 import { type Frame, goalsOf, type Option, thrownAt } from "./run.ts";
+import type { ProtocolReport } from "./search.ts";
 import { Steps, steps } from "./steps.tsx";
 import {
   addressNow,
@@ -329,9 +330,10 @@ function Check() {
   );
 }
 
+const grouped = (count: number): string => count.toLocaleString("en");
+
 function statusText(): string {
   const status = report.value;
-  const grouped = (count: number): string => count.toLocaleString("en");
   switch (status?.kind) {
     case undefined:
       return "";
@@ -342,18 +344,19 @@ function statusText(): string {
       return `The shortest run: ${status.actions.length} steps violate "${status.property}".`;
     case "failed":
       return `The check failed: ${status.why}.`;
-    case "none": {
-      if (!status.isAll)
-        return `No violation in ${grouped(status.distinct)} states. There are more.`;
-      const caveats = status.caveats.map((lack) => ` But ${lack}.`).join("");
-      const states = `${grouped(status.distinct)} states`;
-      const verdict =
-        status.untried === null
-          ? `Every property holds in all ${states}.`
-          : `Tested: no violation in ${states}. ${status.untried.join(". ")}.`;
-      return `${verdict} Bounds: ${boundsText(run.value.entry.bounds)}.${caveats}`;
-    }
+    case "none":
+      return status.isAll
+        ? `${verdictOf(status)} Bounds: ${boundsText(run.value.entry.bounds)}.`
+        : `No violation in ${grouped(status.distinct)} states. There are more.`;
   }
+}
+
+/** The verdict of a search that has ended without a violation, as strong as the command's. */
+function verdictOf({ distinct, caveats, untried }: ProtocolReport & { kind: "none" }): string {
+  const states = `${grouped(distinct)} states`;
+  if (caveats.length > 0) return `Incomplete: ${caveats.join("; and ")}.`;
+  if (untried !== null) return `Tested: no violation in ${states}. ${untried.join(". ")}.`;
+  return `Every property holds in all ${states}.`;
 }
 
 /** The `always`, `eventually` and `sometimes` properties. */

@@ -3,7 +3,7 @@ import { messageOf } from "../../lib/text/error-message.ts";
 import { loadOwn } from "./catalog.ts";
 import { PLACES, type Places } from "./own.ts";
 
-/** The URL of the page's copy. A search must check the code that the page shows, not a later one. */
+/** The URL of the page's copy. A search must check the code that the page shows. */
 export let ownCopy: string | undefined;
 let places: Places | undefined;
 

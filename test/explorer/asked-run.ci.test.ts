@@ -203,6 +203,19 @@ describe.skipIf(!hasChromium)("the explorer", () => {
       expect(status).toContain("messages may be duplicated or lost; 0 crashes; place: 1");
     });
 
+    it("calls a check incomplete if the command does", async () => {
+      const source = `export const protocol = {
+        processes: { a: 0 },
+        inputs: () => ["go"],
+        step: () => ({ next: 1 }),
+        always: { fine: { over: "process", holds: (count) => count < 2 } },
+        sometimes: { two: { over: "process", holds: (count) => count === 2 } },
+      };`;
+      const page = await visit(await served(file("unreached.mjs", source)));
+      await click(page, CHECK);
+      expect(await page.getByText("Bounds:").textContent()).toMatch(/^Incomplete: .*two/);
+    });
+
     it("cuts off and reconnects only the server that the user names", async () => {
       const page = await visit("#3");
       const off = () => page.locator(".is-off .face").allTextContents();
