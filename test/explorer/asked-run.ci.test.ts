@@ -267,7 +267,7 @@ describe.skipIf(!hasChromium)("the explorer", () => {
       await page.getByText("The shortest run").waitFor();
       expect(await positionOf(page)).toBe("2 / 2");
       await click(page, "Show that run");
-      await page.getByLabel("Pause").waitFor();
+      await page.locator("output").getByText("/ 9").waitFor();
       await press(page, "Control+z");
       expect(await positionOf(page)).toBe("2 / 2");
       await press(page, "Control+z");
