@@ -62,13 +62,12 @@ export function withFaultNames(run: Run, { incidents = [] }: Plan): Run {
 }
 
 export class CoverageCounter {
-  readonly #wanted: readonly string[];
   readonly #counts: Counts = {};
   #runs = 0;
   #milliseconds = 0;
 
-  constructor(wanted: readonly string[]) {
-    this.#wanted = wanted;
+  get runs(): number {
+    return this.#runs;
   }
 
   count({ counts, milliseconds }: Run): void {
@@ -79,10 +78,11 @@ export class CoverageCounter {
     }
   }
 
-  get coverage(): Coverage {
+  /** `wanted` are the faults and situations that the runs should reach. */
+  coverageOf(wanted: readonly string[]): Coverage {
     const [runs, milliseconds, counts] = [this.#runs, this.#milliseconds, { ...this.#counts }];
     const reached = Object.keys(counts).sort();
-    const unreached = this.#wanted.filter((it) => !reached.includes(it)).sort();
+    const unreached = wanted.filter((it) => !reached.includes(it)).sort();
     const seconds = Math.round(milliseconds / 1000);
     const summary = [
       `${runs} ${runs === 1 ? "run" : "runs"}, with ${seconds} s of virtual time.`,

@@ -5,6 +5,7 @@
  *     await fc.assert(clusterProperty(machine, { commands: fc.constantFrom("up", "down") }));
  * @module quorate/simulator/fast-check
  */
+import { hash } from "node:crypto";
 import * as fc from "fast-check";
 import type {
   AppliedCommand,
@@ -51,6 +52,7 @@ import {
   type Plan,
   planOf,
   textsOf,
+  tokenOf,
 } from "./plan.ts";
 import { shrink, sizeOf } from "./shrink.ts";
 import { failsAlike, noteOnShrinking, notesOnRepeat } from "./shrunk-run.ts";
@@ -252,9 +254,8 @@ function propertyOf<S, R>(
   options: Omit<PlanOptions, "commands">,
 ): ClusterProperty {
   const isReplay = options.replay !== undefined;
-  const counter = new CoverageCounter(
-    isReplay ? [] : [...faultsOf(options), ...CLUSTER_SITUATIONS],
-  );
+  const wanted = isReplay ? [] : [...faultsOf(options), ...CLUSTER_SITUATIONS];
+  const counter = new CoverageCounter();
   /** For each shrunk draft, the first that failed. */
   const origins = new WeakMap<Plan, Plan>();
   const shrinks = (draft: Plan): readonly Plan[] => {
@@ -275,7 +276,7 @@ function propertyOf<S, R>(
     const repeat = "await fc.assert(clusterProperty(machine, OPTIONS))";
     throw new SimulationError(finding, run, plan, notes, repeat);
   });
-  return Object.assign(property, { coverage: () => counter.coverage });
+  return Object.assign(property, { coverage: () => counter.coverageOf(wanted) });
 }
 
 /** The faults that the runs may have. */
@@ -290,7 +291,11 @@ function byTime<T extends ClientOperation | Fault | Deployment>(
   return things.toSorted((a, b) => a.at - b.at);
 }
 
-/** The plan with a short text for reports of fast-check: the error tells the rest. */
+/**
+ * The plan with a short text for reports of fast-check: the error tells the rest. fast-check can
+ * skip a value whose text it has seen, so the text has a hash.
+ */
 function readable(plan: Plan): Plan {
-  return Object.defineProperty({ ...plan }, fc.toStringMethod, { value: () => sizeOf(plan) });
+  const value = (): string => `${sizeOf(plan)} (${hash("sha1", tokenOf(plan)).slice(0, 8)})`;
+  return Object.defineProperty({ ...plan }, fc.toStringMethod, { value });
 }

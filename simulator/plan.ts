@@ -188,10 +188,15 @@ function drawLeaseFault(seed: number, at: number, faults: readonly FaultKind[]):
  * Some upgrades and rollbacks, then a rolling upgrade, and some rollbacks that may come too late.
  * It also has a separate PRNG.
  */
-function drawDeployments(seed: number, servers: number, span: number): readonly Deployment[] {
+export function drawDeployments(
+  seed: number,
+  all: number,
+  span: number,
+  longestPause = 150,
+): readonly Deployment[] {
   const random = randomNumbers(seed ^ 0x27d4eb2f);
   const below = (end: number): number => Math.floor(random() * end);
-  const [roll, pause, all] = [START + below((span - START) / 2), below(150), servers + 1];
+  const [roll, pause] = [START + below((span - START) / 2), below(longestPause)];
   const trials = Array.from({ length: below(4) }, (): readonly Deployment[] => {
     const [at, server] = [below(roll), below(all)];
     return [
@@ -205,7 +210,7 @@ function drawDeployments(seed: number, servers: number, span: number): readonly 
   });
   const late = Array.from({ length: below(3) }, (): Deployment => {
     return {
-      at: roll + servers * pause + below(LONGEST_FAULT),
+      at: roll + (all - 1) * pause + below(LONGEST_FAULT),
       server: below(all),
       kind: "rollback",
     };
@@ -262,7 +267,7 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
   const all = [...drawn, ...together, ...drawLeaseFault(seed, burst, faults)].sort(
     (a, b) => a.at - b.at,
   );
-  const upgrade = settings.hasUpgrade && { deployments: drawDeployments(seed, servers, span) };
+  const upgrade = settings.hasUpgrade && { deployments: drawDeployments(seed, servers + 1, span) };
   const plan = { seed, servers, leases, orders: operations, faults: all, ...upgrade };
   if (settings.incidents === undefined) return plan;
   return { ...plan, incidents: drawIncidents(settings.incidents, span, seed) };

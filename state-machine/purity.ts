@@ -21,7 +21,7 @@ const GLOBAL: Readonly<Record<string, readonly string[]>> = {
 };
 /** Functions of modules of Node. Programs import them by name. */
 const BUILT_IN: Readonly<Record<string, readonly string[]>> = {
-  "node:crypto": ["randomBytes", "randomInt", "randomUUID"],
+  "node:crypto": ["randomBytes", "randomInt", "randomUUID", "randomUUIDv7"],
   "node:os": ["freemem", "hostname", "loadavg", "networkInterfaces", "uptime", "userInfo"],
 };
 

@@ -6,17 +6,26 @@ type RemoteFunction<F> = F extends (...given: infer Given) => infer Result
   ? (...given: Given) => Promise<Awaited<Result>>
   : never;
 
-/** A function, or the methods of an object, as another process calls them: over the network. */
+/** A function, or the methods of an object at any depth, as another process calls them. */
 export type Remote<T> = T extends (...given: never) => unknown
   ? RemoteFunction<T>
-  : { readonly [Name in keyof T]: RemoteFunction<T[Name]> };
+  : {
+      readonly [Name in keyof T]: T[Name] extends object
+        ? Remote<T[Name]>
+        : RemoteFunction<T[Name]>;
+    };
 
-/** Refuses a result such as `string | undefined`, since a check that only asserts has undefined. */
+/**
+ * Refuses a result such as `string | undefined`, since a check that only asserts has undefined. It
+ * also refuses a list, which is truthy even if it is empty.
+ */
 type Decisive<T> = [T] extends [ReturnType<() => void>]
   ? unknown
   : undefined extends T
     ? "a check must assert, or return a value that is never undefined"
-    : unknown;
+    : [T] extends [Iterable<unknown> & object]
+      ? "a check must not return a collection"
+      : unknown;
 
 /** The cluster of one run. Its servers take commands `C`, and apply them as `A`. */
 export interface SimulatedCluster<S, R, C = string, A = C extends string ? string : unknown> {
@@ -30,9 +39,14 @@ export interface SimulatedCluster<S, R, C = string, A = C extends string ? strin
    * The result is the function `connect`. It gives the handlers of the server `id`, or of a random
    * one. A call rejects with `Stopped` if that server is down, and with `OutcomeUnknown` if the
    * connection breaks.
+   *
+   * With `upgradeFrom`, the servers begin with that program, which runs today. They get `program`
+   * one at a time, while the clients work.
    */
   readonly start: <Handlers>(
     program: (server: EmbeddedServer<S, R, C, A>) => Handlers,
+    // biome-ignore lint/suspicious/noExplicitAny: the old release has types of its own
+    options?: { readonly upgradeFrom?: (server: EmbeddedServer<any, any, any, any>) => unknown },
   ) => Promise<(id?: ServerId) => Remote<Awaited<Handlers>>>;
   /**
    * Makes `service`, a function or an object with methods, a system outside the cluster, such as a

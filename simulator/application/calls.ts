@@ -1,16 +1,13 @@
 /** Calls from one simulated process to another: to a server's handlers, or to another system. */
-import { messageOf } from "../../shell/interfaces/error-message.ts";
 import { OutcomeUnknown, Stopped } from "../../shell/interfaces/server.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
-import { shown } from "../format.ts";
+import { isFailure, type Outcome } from "./answers.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { Recorder } from "./recorder.ts";
 import { ANSWER, type Context, contexts, type Process } from "./scheduler.ts";
 
 /** The connection to a server that is paused breaks within so many milliseconds. */
 const PATIENCE = 1500;
-
-export type Outcome = { readonly value: unknown } | { readonly error: unknown };
 
 /** A process that takes calls. */
 export interface Callee {
@@ -43,42 +40,9 @@ export function whenSettled(work: () => unknown, done: (outcome: Outcome) => voi
   );
 }
 
-export function outcomeText(outcome: Outcome, show: (value: unknown) => string = shown): string {
-  if ("value" in outcome) return outcome.value === undefined ? "done" : show(outcome.value);
-  const { error } = outcome;
-  return error instanceof Error ? `${error.name}: ${error.message}` : messageOf(error);
-}
-
-export function callText(name: string, given: readonly unknown[]): string {
-  const texts = given.map((it) => shown(it).replace(/AbortSignal \{[^}]*\}/, "AbortSignal"));
-  return `${name}(${texts.join(", ")})`;
-}
-
-/** An object that can be called, and whose every method can. `name` is null for the first. */
-export function stub<T>(call: (name: string | null, given: unknown[]) => Promise<unknown>): T {
-  // Data is copied, as a network would. Otherwise both ends could change the same object.
-  const method =
-    (name: string | null) =>
-    (...given: unknown[]) =>
-      call(name, given.map(copyOfResponse));
-  return new Proxy(method(null), {
-    // Without `then`, a stub is not mistaken for a promise.
-    get: (_, name) => (typeof name === "symbol" || name === "then" ? undefined : method(name)),
-  }) as T;
-}
-
-/** Calls the method `name` of `target`, or `target` itself. */
-export function invoke(target: unknown, name: string | null, given: readonly unknown[]): unknown {
-  const method: unknown = name === null ? target : Object(target)[name];
-  if (typeof method === "function") return method.apply(target, given);
-  throw new TypeError(name === null ? "it is no function" : `there is no method ${name}`);
-}
-
 export class Calls {
   /** The names of the processes that have called an external system. */
   readonly externalCallers: Set<string> = new Set();
-  /** What external systems have thrown. */
-  readonly externalErrors: WeakSet<object> = new WeakSet();
   /** The handlers that run, each by its process. Their callers may have stopped waiting. */
   readonly #handlers = new Set<{ readonly process: Process }>();
   readonly #network: SimulatedNetwork;
@@ -107,15 +71,17 @@ export class Calls {
     const wait = { due: scheduler.now };
     caller.waits.add(wait);
     return new Promise((resolve, reject) => {
-      const reply = (outcome: Outcome, note = ""): void => {
+      const reply = (outcome: Outcome, note = (): string => ""): void => {
+        const text = recorder.textOf(outcome);
         caller.waits.delete(wait);
         recorder.open.delete(line);
-        recorder.trace(`${line.text} -> ${outcomeText(outcome)}${note}`);
+        recorder.trace(() => `${line.text} -> ${text()}${note()}`);
+        if (server !== null) recorder.answered("calls", isFailure(outcome), text);
         caller.after(network.latency(chance), ANSWER, () =>
           "value" in outcome ? resolve(outcome.value) : reject(outcome.error),
         );
       };
-      const breakOff = (note: string): void => {
+      const breakOff = (note: () => string): void => {
         const message = `the connection to ${server} broke`;
         reply({ error: new OutcomeUnknown({ message }) }, note);
       };
@@ -124,13 +90,17 @@ export class Calls {
           return reply("value" in outcome ? { value: copyOfResponse(outcome.value) } : outcome);
         }
         recorder.reach("a client loses the answer to a call");
-        breakOff(` (the lost answer: ${outcomeText(outcome)})`);
+        const lost = recorder.textOf(outcome);
+        breakOff(() => ` (the lost answer: ${lost()})`);
       };
       const arrive = (): void => {
         const callee = call.callee();
         if (callee === null) return reply({ error: new Stopped({ message: `${server} is down` }) });
-        if (loses("request")) return breakOff(" (the request was lost)");
-        const onBreak = (): void => breakOff(callee.process.isAlive ? "" : " (it has crashed)");
+        if (loses("request")) return breakOff(() => " (the request was lost)");
+        const onBreak = (): void => {
+          const note = callee.process.isAlive ? "" : " (it has crashed)";
+          breakOff(() => note);
+        };
         this.#serve(callee, call, answer, onBreak);
         // Otherwise all clients would soon wait at a paused server, and none would replace it.
         scheduler.after(chance.below(PATIENCE), () => {
@@ -147,6 +117,14 @@ export class Calls {
     });
   }
 
+  /** A handler may refuse bad input with a TypeError of its own. */
+  #noticeError(error: unknown, server: string | null): void {
+    const recorder = this.#recorder;
+    if (server === null) recorder.externalErrors.add(Object(error));
+    if (!recorder.deliberate.has(Object(error)))
+      recorder.noticeMistake(error, `a handler of ${server} throws`);
+  }
+
   #serve(
     { process, connections }: Callee,
     { handle, server }: Call,
@@ -158,12 +136,11 @@ export class Calls {
     connections.add(onBreak);
     const done = (outcome: Outcome): void => {
       this.#handlers.delete(handler);
-      if ("error" in outcome && server === null) this.externalErrors.add(Object(outcome.error));
-      if ("error" in outcome && process.isAlive) this.#recorder.noticeAssertion(outcome.error);
+      if ("error" in outcome && process.isAlive) this.#noticeError(outcome.error, server);
       process.whenRunning(() => {
         if (connections.delete(onBreak)) answer(outcome);
       });
     };
-    process.whenRunning(() => process.run(() => whenSettled(handle, done)));
+    process.whenRunning(() => process.handle(() => whenSettled(handle, done)));
   }
 }

@@ -1,22 +1,98 @@
-/** What the result of a check of `eventually` means. */
-
-/** The expression that a function returns last, in a text without parentheses. */
-const RETURNED = /(?:=>|\breturn\b)\s*([^;{}]+?)[;\s}]*$/;
-const CALL = "\0";
-/** A variable, a field, an item, or a call of a method that searches a collection. */
-const LOOKUP = new RegExp(`(?:[\\w$\\]]|\\.(?:get|find|findLast|at|pop|shift)${CALL})$`);
-
 /**
- * Whether `check` has passed by returning `value`. Both `() => assert(isSent)` and
- * `() => mails.get(id)` may return undefined, and only their source text tells them apart.
+ * `eventually`. Both `() => assert(isSent)` and `() => mails.get(id)` may return undefined, which
+ * is a pass for the first and not for the second. So a check that has ever returned a value is a
+ * condition, in all runs.
  */
-export function hasPassed(check: () => unknown, value: unknown): boolean {
-  return value === undefined ? !returnsLookup(String(check)) : Boolean(value);
+
+import { getCallSites } from "node:util";
+import { sourceLocationOf } from "../../state-machine/source-location.ts";
+import { shown } from "../format.ts";
+import { currentContext } from "./calls.ts";
+import { endsInLookup } from "./lookups.ts";
+import type { Recorder } from "./recorder.ts";
+import { contexts } from "./scheduler.ts";
+import { sleep } from "./timers.ts";
+
+/** The longest wait between two attempts, in milliseconds. */
+export const MAX_POLL_INTERVAL = 500;
+/** Three of ours, the caller, and its caller: a helper may serve both kinds of checks. */
+const FRAMES = 5;
+
+type Check = () => unknown;
+
+/** Such as the result of `filter`, which is truthy even if it has found nothing. */
+function isAlwaysTruthy(value: unknown): boolean {
+  return (
+    typeof value === "function" || (typeof value === "object" && Symbol.iterator in Object(value))
+  );
 }
 
-function returnsLookup(source: string): boolean {
-  const flatter = source.replace(/\([^()]*\)/g, CALL);
-  if (flatter !== source) return returnsLookup(flatter);
-  const returned = RETURNED.exec(source)?.[1] ?? "";
-  return LOOKUP.test(returned) && !/\b(?:void|undefined)\b/.test(returned);
+export class Checks {
+  /** How many calls of `eventually` are open. */
+  open = 0;
+  /** The checks that have passed by returning undefined, by their keys. */
+  readonly silent: Map<string, Check[]> = new Map();
+  readonly #conditions: Set<string>;
+  readonly #recorder: Recorder;
+
+  constructor(conditions: Set<string>, recorder: Recorder) {
+    this.#conditions = conditions;
+    this.#recorder = recorder;
+  }
+
+  /** Repeats `check` until it passes, for at most so many milliseconds. */
+  async eventually(check: Check, milliseconds: number): Promise<void> {
+    const { process } = currentContext();
+    const giveUpAt = process.scheduler.now + milliseconds;
+    const places = getCallSites(FRAMES).map((it) => `${it.scriptName}:${it.lineNumber}`);
+    const key = `${places} ${check}`;
+    // Made here, so that its stack has the caller's line.
+    const unmet = new Error("eventually: the check has not passed");
+    this.open++;
+    try {
+      for (let wait = 10; ; wait = Math.min(2 * wait, MAX_POLL_INTERVAL)) {
+        try {
+          const value = await this.#attempt(key, check);
+          if (isAlwaysTruthy(value)) return this.#refuse(value, unmet);
+          if (value === undefined ? this.#passesSilently(key, check) : value) return;
+          unmet.message = `eventually: the check still returns ${shown(value)}`;
+        } catch (error) {
+          if (process.scheduler.now >= giveUpAt) throw error;
+        }
+        if (process.scheduler.now >= giveUpAt) throw unmet;
+        await sleep(process, wait);
+      }
+    } finally {
+      this.open--;
+    }
+  }
+
+  /** Asks the silent checks again. What a lookup has not found at once may have arrived by now. */
+  askAgain(): void {
+    for (const [key, checks] of this.silent) {
+      for (const check of checks) this.#attempt(key, check).catch(() => {});
+    }
+  }
+
+  async #attempt(key: string, check: Check): Promise<unknown> {
+    const value = await contexts.run({ ...currentContext(), role: "check" }, check);
+    if (value !== undefined) this.#conditions.add(key);
+    return value;
+  }
+
+  #passesSilently(key: string, check: Check): boolean {
+    if (this.#conditions.has(key) || endsInLookup(String(check))) return false;
+    const alike = this.silent.get(key) ?? [];
+    alike.push(check);
+    this.silent.set(key, alike);
+    return true;
+  }
+
+  /** The stack of `cause` has the check's line. */
+  #refuse(value: unknown, cause: Error): void {
+    const what = `a check of eventually returns ${shown(value)}, and all such values are truthy`;
+    const advice = "Return a condition, as with `some` or `every`, or assert and return nothing";
+    const details = [sourceLocationOf(cause).trim(), advice];
+    this.#recorder.find({ rule: "Your Test", what, details, cause });
+  }
 }

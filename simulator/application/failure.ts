@@ -4,9 +4,10 @@ import type { Finding } from "../agreement.ts";
 import { SimulationError } from "../failure.ts";
 import type { Line } from "../result.ts";
 import { shrinking, sizeOf } from "../shrink.ts";
+import { shapeOf } from "./answers.ts";
+import { NEEDS_SKEW, withTrueClocks } from "./clocks.ts";
 import type { ApplicationPlan } from "./plan.ts";
-import type { ApplicationRun } from "./recorder.ts";
-import { type Application, runApplication } from "./run.ts";
+import { type Application, type ApplicationRun, runApplication } from "./run.ts";
 
 const REPEAT = "await fc.assert(applicationProperty(machine, test, OPTIONS))";
 /** Shrinking ends after so many events. A limit of real time would make reports differ. */
@@ -24,6 +25,12 @@ const KEEP_INSIDE = "Make all that a run changes inside the test's function";
 export interface Failed {
   readonly plan: ApplicationPlan;
   readonly run: ApplicationRun & { readonly finding: Finding };
+}
+
+/** Null if the run has passed. */
+export function failedOf(plan: ApplicationPlan, run: ApplicationRun): Failed | null {
+  const { finding } = run;
+  return finding && { plan, run: { ...run, finding } };
 }
 
 export function errorOf({ plan, run }: Failed, notes: readonly string[] = []): SimulationError {
@@ -57,8 +64,14 @@ export async function shrunkError(
   if (last.lines.some(({ text }, at) => text !== best.run.lines[at]?.text)) {
     notes.push("A replay fails at the same time, but with other values, such as ids of a counter.");
   }
+  const trueClocks = withTrueClocks(best.plan);
+  if (trueClocks !== null && (await run(trueClocks)).finding === null) notes.push(NEEDS_SKEW);
+  const shown = ifAlike(best, best.plan, await runApplication(application, best.plan, "shown"));
   const [size, before] = [best, first].map(({ plan }) => sizeOf(plan, "operation"));
-  return errorOf(best, [...notes, `This run has ${size}. The first that failed had ${before}.`]);
+  return errorOf(shown ?? best, [
+    ...notes,
+    `This run has ${size}. The first that failed had ${before}.`,
+  ]);
 }
 
 /**
@@ -101,16 +114,14 @@ async function shrink(application: Application, first: Failed): Promise<Failed> 
 
 /** Null unless `run` fails as `first` did. */
 function ifAlike(first: Failed, plan: ApplicationPlan, run: ApplicationRun): Failed | null {
-  const { finding } = run;
-  if (finding === null || !isSameFailure(finding, first.run.finding)) return null;
-  return { plan, run: { ...run, finding } };
+  return run.finding && isSameFailure(run.finding, first.run.finding) ? failedOf(plan, run) : null;
 }
 
 /** A shorter run has other values in its message, so an error is known by its class and line. */
 function isSameFailure(one: Finding, other: Finding): boolean {
   const keyOf = ({ rule, what, cause }: Finding): string =>
     cause === undefined
-      ? `${rule} ${what.replace(/c?\d+(?:, c\d+)*/g, "")}`
+      ? `${rule} ${rule === "Your Upgrade" ? "" : what.replace(/c?\d+(?:, c\d+)*/g, "")}`
       : `${rule} ${Object(cause).name} ${sourceLocationOf(cause)}`;
   return keyOf(one) === keyOf(other);
 }
@@ -130,10 +141,10 @@ function differenceOf(first: ApplicationRun, again: ApplicationRun): string {
 /** Code that polls writes hundreds of lines, which would push the faults out of the report. */
 function withoutRepeats(lines: readonly Line[]): readonly Line[] {
   if (lines.length <= SHORT_TRACE) return lines;
-  const shapeOf = ({ text }: Line): string =>
-    text.replace(/(?<= calls server\.\w+\(\)).*|[\da-f-]{8,}|\d+/g, "");
+  const shapeOfLine = ({ text }: Line): string =>
+    shapeOf(text.replace(/(?<= calls server\.\w+\(\)).*/, ""));
   const isCall = ({ text }: Line): boolean => / -> |^\w+: /.test(text);
-  const shapes = Map.groupBy(lines.filter(isCall), shapeOf);
+  const shapes = Map.groupBy(lines.filter(isCall), shapeOfLine);
   const shown = new Map(lines.map((it) => [it, it]));
   for (const alike of [...shapes.values()].sort((a, b) => b.length - a.length)) {
     const [hidden, ...more] = alike.slice(ALIKE, -ALIKE);

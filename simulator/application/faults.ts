@@ -45,6 +45,7 @@ export class Faults {
   readonly #recorder: Recorder;
   readonly #servers: Servers;
   readonly #clients: readonly Process[];
+  readonly #clockJump: number;
   /** The faults that wait for a step. `name` is that of a server or a client. */
   readonly #aiming = new Set<(name: string, step: Step) => void>();
 
@@ -53,7 +54,9 @@ export class Faults {
     recorder: Recorder,
     servers: Servers,
     clients: readonly Process[],
+    clockJump: number,
   ) {
+    this.#clockJump = clockJump;
     this.#scheduler = scheduler;
     this.#recorder = recorder;
     this.#servers = servers;
@@ -105,6 +108,13 @@ export class Faults {
         return aim((id) => hold(this.#partition(id, below)));
       case "leader-change":
         return aim(() => hold(this.#transfer(below)));
+      case "clock-jump":
+        return below(4) === 0
+          ? this.#aim(USUAL_AIMS, clients, null, below, (it) => hold(this.#jump(it, below)))
+          : aim((id) => hold(this.#jump(id, below)));
+      case "clock-skew":
+        // It holds from the start of the run.
+        return hold(null);
       case "broken-connection":
       case "message-loss":
       case "message-delay":
@@ -220,6 +230,19 @@ export class Faults {
       ({ from, to }) => from === id || to === id,
     ];
     return this.#disturb({ kind: "partition", cuts }, [text, "that partition ends"]);
+  }
+
+  #jump(name: string, below: Below): Heal {
+    if (this.#clockJump === 0) return null;
+    const clock = this.#scheduler.clockOf(name);
+    const size = below(2) === 0 ? this.#clockJump : 1 + below(this.#clockJump);
+    const move = (by: number): void => {
+      clock.ahead += by;
+      this.#recorder.trace(`the clock of ${name} jumps ${by < 0 ? "back" : "ahead"} by ${size} ms`);
+    };
+    const by = below(2) === 0 ? size : -size;
+    move(by);
+    return () => move(-by);
   }
 
   #transfer(below: Below): Heal {

@@ -2,33 +2,35 @@
  * Replaces timers, clocks and chance, but only for the code of a simulated process. All other code,
  * such as a test runner or a test that runs at the same time, still gets the real ones.
  */
+
 import { syncBuiltinESMExports } from "node:module";
 import { type Interceptor, interceptGlobals } from "../../state-machine/purity.ts";
-import { type Context, contexts } from "./scheduler.ts";
-import { type Abortable, delayOf, sleep, Timer, ticks } from "./timers.ts";
-
-/** The time at which each run begins: 1 January 2030. */
-const EPOCH = 1_893_456_000_000;
+import type { Chance } from "./chance.ts";
+import { type Context, contexts, type Replacement } from "./scheduler.ts";
+import { CLOCKS, dateOf, replaceClockReaders } from "./time.ts";
+import { type Abortable, delayOf, Immediate, sleep, Timer } from "./timers.ts";
 
 type Callback = (...given: unknown[]) => void;
-/** `real` calls the function that is replaced, with the same arguments. */
-type Replacement = (context: Context, given: never, real: () => unknown) => unknown;
 
-function elapsed({ process: { scheduler } }: Context): number {
-  scheduler.poll("the clock");
-  return scheduler.now;
+/** A timer of a loop that lets no time pass never fires. */
+function started<T extends Timer>({ process }: Context, timer: T): T {
+  return process.scheduler.mayBegin() ? timer : timer.close();
 }
 
-function startTimer({ process }: Context, delay: number, act: () => void, repeats = false): Timer {
-  const mayBegin = process.scheduler.mayBegin();
-  const timer = new Timer(process, delay, act, repeats);
-  return mayBegin ? timer : timer.close();
+/** Node calls the callback with its timer as `this`. */
+function withArguments(act: Callback, given: readonly unknown[]): () => void {
+  return function (this: Timer): void {
+    act.apply(this, given as unknown[]);
+  };
 }
 
 function timer(repeats: boolean): Replacement {
   return (context, [act, delay, ...rest]: [Callback, unknown], real) =>
     typeof act === "function"
-      ? startTimer(context, delayOf(delay), () => act(...rest), repeats)
+      ? started(
+          context,
+          new Timer(context.process, delayOf(delay), withArguments(act, rest), repeats),
+        )
       : real();
 }
 
@@ -38,11 +40,24 @@ const clear: Replacement = ({ process }, [timer]: [unknown], real) =>
 const TIMERS: Readonly<Record<string, Replacement>> = {
   setTimeout: timer(false),
   setInterval: timer(true),
-  setImmediate: (context, [act, ...rest]: [Callback]) => startTimer(context, 0, () => act(...rest)),
+  setImmediate: (context, [act, ...rest]: [Callback], real) =>
+    typeof act === "function"
+      ? started(context, new Immediate(context.process, 0, withArguments(act, rest)))
+      : real(),
   clearTimeout: clear,
   clearInterval: clear,
-  clearImmediate: clear,
+  clearImmediate: (_, [timer]: [unknown], real) => {
+    if (timer instanceof Immediate) timer.close();
+    else if (!(timer instanceof Timer)) real();
+  },
 };
+
+/** The real function judges any other arguments. If it starts a timer, `real-io.ts` takes that. */
+function isUsual(delay: unknown = 1, options: unknown = {}): boolean {
+  if (typeof delay !== "number" || options?.constructor?.name !== "Object") return false;
+  const { signal, ref = true } = options as Abortable;
+  return typeof ref === "boolean" && (signal === undefined || signal instanceof AbortSignal);
+}
 
 /** Lets the real function check the arguments, and overwrites its result. */
 const fill: Replacement = ({ chance }, [, offset = 0, size]: number[], real) => {
@@ -54,65 +69,56 @@ const fill: Replacement = ({ chance }, [, offset = 0, size]: number[], real) => 
   return filled;
 };
 
-/** Returns `value`, or passes it to the callback that is the last of the arguments. */
-function answer({ process }: Context, given: readonly unknown[], value: unknown): unknown {
-  const callback = given.at(-1);
-  if (typeof callback !== "function") return value;
-  return void new Timer(process, 0, () => callback(null, value));
+/** Lets the real function check the arguments. Returns `draw()`, or passes it to the callback. */
+function drawn(draw: (chance: Chance, first: number, second: unknown) => unknown): Replacement {
+  return ({ process, chance }, given: [number, unknown], real) => {
+    const callback = given.at(-1);
+    const hasCallback = typeof callback === "function";
+    // `real` gets this list.
+    if (hasCallback) given[given.length - 1] = (): void => {};
+    real();
+    const value = draw(chance, ...given);
+    return hasCallback ? void new Immediate(process, 0, () => callback(null, value)) : value;
+  };
 }
 
-const randomUUID: Replacement = ({ chance }) => chance.uuid();
+const randomUUID: Replacement = ({ chance }, _, real) => real() && chance.uuid();
 
 /** By the owner of each function, as `interceptGlobals` names it. */
 const REPLACEMENTS: Readonly<Record<string, Readonly<Record<string, Replacement>>>> = {
   globalThis: TIMERS,
   "node:timers": TIMERS,
   "node:timers/promises": {
-    setTimeout: ({ process }, [delay, value, options]: [unknown, unknown, Abortable]) =>
-      sleep(process, delayOf(delay), value, options),
-    setImmediate: ({ process }, [value, options]: [unknown, Abortable]) =>
-      sleep(process, 0, value, options),
-    setInterval: ({ process }, [delay, value, options]: [unknown, unknown, Abortable]) =>
-      ticks(process, delayOf(delay), value, options),
+    setTimeout: ({ process }, [delay, value, options]: [unknown, unknown, Abortable], real) =>
+      isUsual(delay, options) ? sleep(process, delayOf(delay), value, options) : real(),
+    setImmediate: ({ process }, [value, options]: [unknown, Abortable], real) =>
+      isUsual(0, options) ? sleep(process, 0, value, options) : real(),
   },
   AbortSignal: {
-    timeout: (context, [delay]: [unknown]) => {
+    timeout: (context, [delay]: [unknown], real) => {
+      contexts.exit(real);
       const controller = new AbortController();
       const reason = "The operation was aborted due to timeout";
       const abort = (): void => controller.abort(new DOMException(reason, "TimeoutError"));
-      startTimer(context, delayOf(delay), abort).unref();
+      started(context, new Timer(context.process, delayOf(delay), abort)).unref();
       return controller.signal;
     },
   },
-  Date: { now: (context) => EPOCH + elapsed(context) },
-  performance: { now: elapsed },
-  process: {
-    uptime: (context) => elapsed(context) / 1000,
-    // A server paces its work by this, which would make a replay differ.
-    cpuUsage: ({ process }, _, real) => (process.isServer ? { user: 0, system: 0 } : real()),
-    hrtime: (context, [[seconds, nanoseconds] = [0, 0]]: [[number, number]?]) => {
-      const since = elapsed(context) * 1e6 - seconds * 1e9 - nanoseconds;
-      return [Math.floor(since / 1e9), since % 1e9];
-    },
-  },
-  "process.hrtime": { bigint: (context) => BigInt(elapsed(context)) * 1_000_000n },
+  ...CLOCKS,
   Math: { random: ({ chance }) => chance.random() },
   crypto: { randomUUID, getRandomValues: fill },
   "node:crypto": {
     randomUUID,
     randomFillSync: fill,
-    randomBytes: (context, given: [number]) =>
-      answer(context, given, context.chance.bytes(given[0])),
-    randomInt: (context, given: [number, unknown], real) => {
-      const [min, max] = typeof given[1] === "number" ? [given[0], given[1]] : [0, given[0]];
-      return min < max ? answer(context, given, min + context.chance.below(max - min)) : real();
+    randomUUIDv7: (context, _, real) => {
+      const time = dateOf(context, new Date(0)).getTime().toString(16).padStart(12, "0");
+      return real() && `${time.slice(0, 8)}-${time.slice(8)}-7${context.chance.uuid().slice(15)}`;
     },
+    randomBytes: drawn((chance, size) => chance.bytes(Math.trunc(size))),
+    randomInt: drawn((chance, first, second) =>
+      typeof second === "number" ? first + chance.below(second - first) : chance.below(first),
+    ),
   },
-};
-
-const dateOf = (context: Context, date: Date): Date => {
-  date.setTime(EPOCH + elapsed(context));
-  return date;
 };
 
 /** By the names that an `Interceptor` gets. */
@@ -131,30 +137,6 @@ const intercept: Interceptor = (name, real, _trap, given) => {
   return replacement ? replacement(context, given as never, real) : real();
 };
 
-/** Without a date, `Intl.DateTimeFormat` reads the clock past `Date.now`. Returns the undoing. */
-function replaceDateFormats(): () => void {
-  const { prototype } = Intl.DateTimeFormat;
-  const { format, formatToParts } = Object.getOwnPropertyDescriptors(prototype);
-  // The fake timers of a test runner have put a class of their own there.
-  if (format === undefined) return () => {};
-  const orNow = (date: unknown): unknown =>
-    date === undefined && contexts.getStore() ? Date.now() : date;
-  Object.defineProperties(prototype, {
-    format: {
-      get(): unknown {
-        const bound = format.get?.call(this) as (date: unknown) => string;
-        return (date: unknown) => bound(orNow(date));
-      },
-    },
-    formatToParts: {
-      value(date: unknown): unknown {
-        return formatToParts.value?.call(this, orNow(date) as Date);
-      },
-    },
-  });
-  return () => void Object.defineProperties(prototype, { format, formatToParts });
-}
-
 /** Runs may overlap. */
 let users = 0;
 let undos: readonly (() => void)[] = [];
@@ -163,7 +145,7 @@ let undos: readonly (() => void)[] = [];
 export function replaceGlobals(): () => void {
   if (users++ === 0) {
     const names = Object.entries(REPLACEMENTS).map(([owner, it]) => [owner, Object.keys(it)]);
-    undos = [interceptGlobals(Object.fromEntries(names), intercept), replaceDateFormats()];
+    undos = [interceptGlobals(Object.fromEntries(names), intercept), replaceClockReaders()];
     // Programs have imported functions of Node by name: this updates those bindings.
     syncBuiltinESMExports();
   }

@@ -3,7 +3,13 @@ import { randomIntegers } from "../../lib/tables/random-numbers.ts";
 import type { ServerOptions } from "../../shell/runtime/make-server.ts";
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { assertInteger } from "../options.ts";
-import type { ClientOperation, Fault, Plan } from "../plan.ts";
+import {
+  type ClientOperation,
+  type Deployment,
+  drawDeployments,
+  type Fault,
+  type Plan,
+} from "../plan.ts";
 
 /** The faults of `applicationProperty`, with their descriptions. */
 export const applicationFaultKinds = {
@@ -16,6 +22,9 @@ export const applicationFaultKinds = {
   "broken-connection": "half of the clients' calls lose their request or their answer",
   "message-loss": "three of ten messages between servers are lost",
   "message-delay": "messages and calls take up to 300 ms, so later ones overtake them",
+  "clock-skew": "the clocks of servers and clients differ, for the whole run",
+  "clock-jump": "the clock of a server or a client jumps ahead or back, and is corrected later",
+  rollback: "a server returns to the old release during a deployment",
 } as const;
 
 export type ApplicationFaultKind = keyof typeof applicationFaultKinds;
@@ -38,6 +47,15 @@ export interface ApplicationOptions<S = unknown> {
   readonly longestFault?: number;
   /** How long anything may take once the faults have ended: 60,000. */
   readonly timeToRecover?: number;
+  /** By how much two clocks differ at most: 500. With 0, they agree. */
+  readonly clockSkew?: number;
+  /** How far a clock jumps at most: 5,000. With 0, none does. */
+  readonly clockJump?: number;
+  /**
+   * The release of the machine that runs today, or a function that makes it. The servers begin with
+   * it, and get the new one while the clients work. Its state may be of another type.
+   */
+  readonly upgradeFrom?: object | undefined;
   /** Options of `startServer`, for all servers. */
   readonly serverOptions?: Omit<
     ServerOptions<S, unknown>,
@@ -47,7 +65,7 @@ export interface ApplicationOptions<S = unknown> {
   readonly replay?: string | undefined;
 }
 
-export type Settings = Required<Omit<ApplicationOptions, "replay">>;
+export type Settings = Required<Omit<ApplicationOptions, "replay" | "upgradeFrom">>;
 
 export const allApplicationFaults = Object.keys(
   applicationFaultKinds,
@@ -61,22 +79,34 @@ const DEFAULTS: Settings = {
   duration: 3000,
   longestFault: 20_000,
   timeToRecover: 60_000,
+  clockSkew: 500,
+  clockJump: 5000,
   serverOptions: {},
 };
 
 /** The options with their defaults. Throws RangeError for what makes no sense. */
 export function applicationSettingsOf(options: ApplicationOptions<never>): Settings {
-  assertKnownOptions("applicationProperty", options, { ...DEFAULTS, replay: true });
+  assertKnownOptions("applicationProperty", options, {
+    ...DEFAULTS,
+    replay: true,
+    upgradeFrom: true,
+  });
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
   const settings: Settings = { ...DEFAULTS, ...Object.fromEntries(given) };
   for (const [name, value] of Object.entries(DEFAULTS)) {
-    if (typeof value === "number") assertInteger(name, Reflect.get(settings, name), 1);
+    const least = name.startsWith("clock") ? 0 : 1;
+    if (typeof value === "number") assertInteger(name, Reflect.get(settings, name), least);
   }
   const { faults } = settings;
   if (!Array.isArray(faults)) throw new RangeError('faults: expected a list, such as ["crash"]');
   const unknown = faults.find((it) => !allApplicationFaults.includes(it));
-  if (unknown === undefined) return settings;
-  throw new RangeError(`faults: there is no ${unknown}; there are ${DEFAULTS.faults.join(", ")}`);
+  if (unknown !== undefined)
+    throw new RangeError(`faults: there is no ${unknown}; there are ${DEFAULTS.faults.join(", ")}`);
+  const sizes: Partial<Record<ApplicationFaultKind, number>> = {
+    "clock-skew": settings.clockSkew,
+    "clock-jump": settings.clockJump,
+  };
+  return { ...settings, faults: settings.faults.filter((it) => sizes[it] !== 0) };
 }
 
 /** How often a kind is drawn, if not once. These stop the user's code halfway through its work. */
@@ -87,6 +117,10 @@ const WEIGHTS: Partial<Record<ApplicationFaultKind, number>> = {
   partition: 4,
   "client-pause": 3,
   "broken-connection": 2,
+  // These come on top of the others.
+  "clock-skew": 0,
+  "clock-jump": 0,
+  rollback: 0,
 };
 /** The share of the faults that outlast a lease or a timeout, in percent. */
 const LONG_SHARES: Partial<Record<ApplicationFaultKind, number>> = {
@@ -127,17 +161,43 @@ function drawFaults(settings: Settings, below: (end: number) => number): Applica
   });
 }
 
+/** Each run has skew, and half of them have a jump or two. */
+function drawClockFaults({ faults, duration }: Settings, seed: number): ApplicationFault[] {
+  const below = randomIntegers(~seed);
+  const skew = { kind: "clock-skew", at: 0, lasts: 0, pick: below(1_000_000) } as const;
+  const jumps = Array.from({ length: below(4) - 1 }, (): ApplicationFault => {
+    const [at, lasts] = [below(duration), 1 + below(duration)];
+    return { kind: "clock-jump", at, lasts, pick: below(1_000_000) };
+  });
+  return [skew, ...jumps].filter(({ kind }) => faults.some((it) => it === kind));
+}
+
+function drawRollout({ servers, duration, faults }: Settings, seed: number): readonly Deployment[] {
+  const all = drawDeployments(seed, servers, duration, duration / servers);
+  const isWanted = ({ kind }: Deployment): boolean => kind === "upgrade" || faults.includes(kind);
+  return all.filter(isWanted);
+}
+
 /** The times of the plan count from the call of `runClients`. */
-export function drawApplicationPlan(settings: Settings, seed: number): ApplicationPlan {
+export function drawApplicationPlan(
+  settings: Settings,
+  seed: number,
+  deploys = false,
+): ApplicationPlan {
   const { servers, clients, length, duration } = settings;
   const below = randomIntegers(seed);
   const one = <T>(of: readonly T[]): T => of[below(of.length)] as T;
-  const faults = drawFaults(settings, below);
+  const faults = [...drawFaults(settings, below), ...drawClockFaults(settings, seed)];
+  const deployments = deploys ? drawRollout(settings, seed) : [];
+  const events = [
+    ...faults.filter(({ lasts }) => lasts > 0),
+    ...deployments.map(({ at }) => ({ at, lasts: Math.ceil(duration / servers) })),
+  ];
   const around = (at: number): number =>
     Math.max(0, at - BURST.before + below(BURST.before + BURST.after));
   const moment = (): number => {
-    if (faults.length === 0) return below(duration);
-    const { at, lasts } = one(faults);
+    if (events.length === 0) return below(duration);
+    const { at, lasts } = one(events);
     return one([around(at), around(at), at + below(lasts), around(at + lasts), below(duration)]);
   };
   // An operation's time and client choose its random numbers, so no two may have the same.
@@ -148,5 +208,6 @@ export function drawApplicationPlan(settings: Settings, seed: number): Applicati
   }
   const byTime = (a: { at: number }, b: { at: number }): number => a.at - b.at;
   const orders = [...operations.values()].sort(byTime);
-  return { seed, servers, leases: false, orders, faults: faults.sort(byTime) };
+  const plan = { seed, servers, leases: false, orders, faults: faults.sort(byTime) };
+  return deploys ? { ...plan, deployments } : plan;
 }

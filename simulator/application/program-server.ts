@@ -7,17 +7,10 @@ import type { CallOptions, EmbeddedServer } from "../../shell/embed/promise-serv
 import type { LeaderWork } from "../../shell/embed/while-leader.ts";
 import { OutcomeUnknown } from "../../shell/interfaces/server.ts";
 import { shown } from "../format.ts";
-import {
-  type Callee,
-  type Calls,
-  callText,
-  currentContext,
-  type Outcome,
-  outcomeText,
-  whenSettled,
-} from "./calls.ts";
+import { callText, type Outcome, outcomeText } from "./answers.ts";
+import { type Callee, type Calls, currentContext, whenSettled } from "./calls.ts";
 import type { Recorder } from "./recorder.ts";
-import { ANSWER, PROPOSAL, type Process } from "./scheduler.ts";
+import { ANSWER, contexts, PROPOSAL, type Process } from "./scheduler.ts";
 
 export type AnyServer = EmbeddedServer<unknown, unknown, unknown, unknown>;
 
@@ -32,6 +25,7 @@ interface Parts {
   readonly recorder: Recorder;
   /** The processes in which the work of `whileLeader` runs, once for each piece. */
   readonly working: Process[];
+  readonly onProposal: (command: unknown) => void;
 }
 
 /** The methods that return promises, except `propose`. */
@@ -40,8 +34,6 @@ const REQUESTS = [
   ...["addMember", "promoteMember", "removeMember", "replaceMember", "moveMember"],
 ] as const;
 
-/** JavaScript throws these for a mistake in the code, which no further attempt corrects. */
-const MISTAKES: readonly unknown[] = ["TypeError", "ReferenceError"];
 const MAX_STATE_CHARS = 160;
 
 /** The beginning of a state, which may be large and read often. */
@@ -67,12 +59,14 @@ export class ProgramServer {
   get handle(): AnyServer {
     const server = this.#server;
     const requests = REQUESTS.map((name) => {
-      const request = (...given: unknown[]): Promise<unknown> =>
-        this.#ask(
+      const request = (...given: unknown[]): Promise<unknown> => {
+        if (name === "read") this.#noteRead();
+        return this.#ask(
           name,
           () => Reflect.apply(Reflect.get(server, name), server, given),
           (outcome) => this.#trace(name, given, outcome),
         );
+      };
       return [name, request];
     });
     const session = { propose: this.#proposer(server.session().propose) };
@@ -101,7 +95,19 @@ export class ProgramServer {
     this.#parts.recorder.traceChange(call, `${call} -> ${outcomeText(outcome, excerptOf)}`);
   }
 
+  /** Whether the code that runs now works for a caller, and is no worker of this server. */
+  get #isCalled(): boolean {
+    const context = contexts.getStore();
+    return context?.role === "handler" || context?.process !== this.#life.process;
+  }
+
+  #noteRead(): void {
+    const { workload } = this.#parts.recorder;
+    workload.hasRead ||= workload.isOn && this.#isCalled;
+  }
+
   #stale(): unknown {
+    this.#noteRead();
     this.#life.process.scheduler.poll("a server's state");
     const value = this.#server.stale();
     const { appliedIndex } = this.#server.status();
@@ -142,8 +148,10 @@ export class ProgramServer {
   #proposer(propose: AnyServer["propose"]): AnyServer["propose"] {
     const { recorder } = this.#parts;
     const { process, connections } = this.#life;
-    return (command: unknown, options?: CallOptions) =>
-      this.#ask("propose", () => {
+    return (command: unknown, options?: CallOptions) => {
+      const work = this.#isCalled ? "handlers" : "workers";
+      return this.#ask("propose", () => {
+        this.#parts.onProposal(command);
         const line = { text: `${process.name} proposes ${shown(command)}` };
         const proposal = propose(command, options);
         recorder.open.add(line);
@@ -157,10 +165,12 @@ export class ProgramServer {
               recorder.reach("a proposal has an unknown outcome");
             const answer = process.isAlive ? outcomeText(outcome) : "no answer before the crash";
             recorder.trace(`${line.text} -> ${answer}`);
+            recorder.answered(work, "error" in outcome, () => answer);
           },
         );
         return proposal;
       });
+    };
   }
 
   #subscribe(events: ReturnType<AnyServer["subscribe"]>): typeof events {
@@ -175,7 +185,7 @@ export class ProgramServer {
   #guard(work: LeaderWork): LeaderWork {
     if (typeof work !== "function") return work;
     const { process } = this.#life;
-    const { calls, recorder, working } = this.#parts;
+    const { recorder, working } = this.#parts;
     return async (signal, term) => {
       if (!process.isAlive) return;
       const own = new AbortController();
@@ -188,10 +198,7 @@ export class ProgramServer {
       try {
         await process.run(() => work(own.signal, term));
       } catch (error) {
-        recorder.noticeAssertion(error);
-        // The fake of an external system may fail with a TypeError on purpose, as `fetch` does.
-        if (MISTAKES.includes(Object(error).name) && !calls.externalErrors.has(Object(error)))
-          recorder.threw(error, `the work of whileLeader at ${process.name} throws`);
+        recorder.noticeMistake(error, `the work of whileLeader at ${process.name} throws`);
         throw error;
       } finally {
         working.splice(working.indexOf(process), 1);

@@ -12,9 +12,8 @@ import type {
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { CoverageCounter, type Covered } from "../coverage.ts";
 import { planOf } from "../plan.ts";
-import { sizeOf } from "../shrink.ts";
 import type { SimulatedCluster } from "./api.ts";
-import { errorOf, shrunkError } from "./failure.ts";
+import { errorOf, failedOf, shrunkError } from "./failure.ts";
 import {
   type ApplicationOptions,
   type ApplicationPlan,
@@ -24,9 +23,10 @@ import {
 } from "./plan.ts";
 import { SITUATIONS } from "./recorder.ts";
 import { type Application, runApplication } from "./run.ts";
+import { SecondLook } from "./second-look.ts";
 
 /** Versions 4 and 5 of fast-check have different names for this type. */
-export type ApplicationProperty = ReturnType<typeof fc.asyncProperty<[ApplicationPlan]>> & Covered;
+export type ApplicationProperty = ReturnType<typeof fc.asyncProperty<[seed: number]>> & Covered;
 
 /**
  * The property that your application works while its servers crash, freeze and lose their network.
@@ -53,33 +53,52 @@ export function applicationProperty<S, R, K extends CommandForm = undefined>(
   test: (cluster: SimulatedCluster<S, R, ProposedCommand<K>, AppliedCommand<K>>) => unknown,
   options: ApplicationOptions<NoInfer<S>> = {},
 ): ApplicationProperty {
-  assertTestable(machine, test);
-  if (typeof machine !== "function") keepInitial(machine);
   const settings = applicationSettingsOf(options);
-  const application: Application = { machine, test: test as Application["test"], settings };
-  const { replay } = options;
-  const plans =
-    replay === undefined
-      ? fc.noBias(fc.integer()).map((seed) => drawApplicationPlan(settings, seed))
-      : fc.constant(planOf(replay, allApplicationFaults));
-  const counter = new CoverageCounter([...settings.faults, ...SITUATIONS]);
+  const { replay, upgradeFrom } = options;
+  for (const it of upgradeFrom === undefined ? [machine] : [machine, upgradeFrom]) {
+    assertTestable(it, test);
+    if (typeof it !== "function") keepInitial(it);
+  }
+  const application: Application = {
+    machine,
+    upgradeFrom,
+    test: test as Application["test"],
+    settings,
+    conditions: new Set(),
+  };
+  const replayed = replay === undefined ? null : planOf(replay, allApplicationFaults);
+  const counter = new CoverageCounter();
+  const secondLook = new SecondLook(application);
   let passed: ApplicationPlan | null = null;
-  const property = fc.asyncProperty(fc.noShrink(plans.map(readable)), async (plan) => {
+  let deploys = false;
+  const seeds = replayed === null ? fc.noBias(fc.integer()) : fc.constant(replayed.seed);
+  const property = fc.asyncProperty(fc.noShrink(seeds), async (seed) => {
     // If even the first run fails, this one can show later that runs leave something behind.
-    if (counter.coverage.runs === 0 && replay === undefined) {
-      const idle = { ...plan, orders: [], faults: [] };
-      if ((await runApplication(application, idle)).finding === null) passed = idle;
+    if (counter.runs === 0 && replayed === null) {
+      const idle = { ...drawApplicationPlan(settings, seed), orders: [], faults: [] };
+      const run = await runApplication(application, idle);
+      if (run.finding === null) passed = idle;
+      deploys = run.deploys;
     }
-    const run = await runApplication(application, plan);
-    const { finding } = run;
+    const conditions = application.conditions.size;
+    const plan = replayed ?? drawApplicationPlan(settings, seed, deploys);
+    const run = await runApplication(application, plan, replayed ? "shown" : "search");
+    if (fc.PreconditionFailure.isFailure(run.finding?.cause)) throw run.finding?.cause;
+    deploys ||= run.deploys;
     counter.count(run);
-    if (finding !== null) {
-      const failed = { plan, run: { ...run, finding } };
-      throw replay === undefined ? await shrunkError(application, failed, passed) : errorOf(failed);
-    }
+    const failed = failedOf(plan, run) ?? (await secondLook.atChecks(plan, run));
+    // A run that has passed on nothing is no witness.
+    if (application.conditions.size > conditions) passed = null;
+    if (failed) throw replayed ? errorOf(failed) : await shrunkError(application, failed, passed);
+    const idle = await secondLook.atWork(plan, run);
+    if (idle) throw errorOf(idle);
     passed = plan;
   });
-  return Object.assign(property, { coverage: () => counter.coverage });
+  const faults = (): readonly string[] =>
+    settings.faults.filter((it) => deploys || it !== "rollback");
+  return Object.assign(property, {
+    coverage: () => counter.coverageOf([...faults(), ...SITUATIONS]),
+  });
 }
 
 function assertTestable(machine: unknown, test: unknown): void {
@@ -99,10 +118,4 @@ function assertTestable(machine: unknown, test: unknown): void {
 function keepInitial(given: object): void {
   // What is no machine is refused at the start of a server.
   unlessThrows(() => takeInitial(textMachineOf(given).machine));
-}
-
-/** The plan with a short text for reports of fast-check: the error tells the rest. */
-function readable(plan: ApplicationPlan): ApplicationPlan {
-  const value = (): string => sizeOf(plan, "operation");
-  return Object.defineProperty({ ...plan }, fc.toStringMethod, { value });
 }

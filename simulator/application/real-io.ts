@@ -1,5 +1,6 @@
 /** Watches for what simulated code begins in the real world, past the replaced globals. */
 import { createHook } from "node:async_hooks";
+import { getCallSites } from "node:util";
 import { sourceLocationOf } from "../../state-machine/source-location.ts";
 import { contexts, type Process, type Scheduler } from "./scheduler.ts";
 import { Timer } from "./timers.ts";
@@ -19,25 +20,35 @@ const RESOURCES: readonly (readonly [RegExp, string])[] = [
 const MAX_FRAMES = 40;
 const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
-/** The fields of a real timer. Node has no public way to read them. */
-interface Timeout extends NodeJS.Timeout {
+/** The frames between the caller of a timer's function and our hook. */
+const OF_TIMERS = /^node:(?:internal\/)?(?:timers|async_hooks|util)|^$/;
+/** Node and a test runner have timers of their own, which outlive a run. */
+const KEEPS_REAL_TIME = /^node:|node_modules[/\\](?:@?vitest|@?jest)/;
+
+/** The fields of real timers. Node has no public way to read them. */
+interface RealTimeout extends NodeJS.Timeout {
   _idleTimeout: number;
   readonly _timerArgs?: readonly unknown[];
   readonly _repeat: number | null;
   readonly _destroyed: boolean;
 }
 
-/** Whether the callback is the `resolve` of a promise. A test runner's timeouts have others. */
-function isSleep({ _onTimeout, _repeat }: Timeout): boolean {
-  return (
-    _repeat === null && _onTimeout?.name === "" && String(_onTimeout).includes("[native code]")
-  );
+interface RealImmediate {
+  _onImmediate: ((...given: unknown[]) => void) | null;
+  readonly _argv?: readonly unknown[];
+}
+
+/** Whether the code under test has started the timer for which our hook is called. */
+function isUsers(): boolean {
+  const files = getCallSites(MAX_FRAMES).map(({ scriptName }) => scriptName);
+  const belowHook = files.slice(files.findIndex((it) => it.startsWith("node:")));
+  return !KEEPS_REAL_TIME.test(belowHook.find((it) => !OF_TIMERS.test(it)) ?? "");
 }
 
 export class RealIoWatch {
   /** The first real I/O, with its line. */
   found: string | null = null;
-  readonly #sleeps = new Set<Timeout>();
+  readonly #timeouts = new Set<RealTimeout>();
   readonly #hook: ReturnType<typeof createHook>;
 
   constructor(scheduler: Scheduler) {
@@ -45,8 +56,9 @@ export class RealIoWatch {
       if (type === "PROMISE" || type === Timer.TYPE) return;
       const process = contexts.getStore()?.process;
       if (process?.scheduler !== scheduler || process === scheduler.root) return;
-      const timeout = resource as Timeout;
-      if (type === "Timeout" && isSleep(timeout)) this.#adopt(timeout, process);
+      if (type === "Timeout" && isUsers()) this.#adopt(resource as RealTimeout, process);
+      else if (type === "Immediate" && isUsers())
+        adoptImmediate(resource as RealImmediate, process);
       else this.found ??= describe(type, init);
     };
     // Releases of Node without `trackPromises` call the hook for each promise, which is slower.
@@ -56,24 +68,40 @@ export class RealIoWatch {
 
   close(): void {
     this.#hook.disable();
-    for (const timeout of this.#sleeps) realClearTimeout(timeout);
+    for (const timeout of this.#timeouts) realClearTimeout(timeout);
   }
 
   /**
-   * Moves a sleep into virtual time. A module may have saved the real function at its import, as
-   * `promisify(setTimeout)` does, and under Jest every import of `node:timers/promises` does.
+   * Moves a timer into virtual time. A module may have saved the real function at its import, as
+   * `promisify(setTimeout)` does, and under Jest every import of `node:timers/promises` does. That
+   * module's `setInterval` and `scheduler` always come this way.
    */
-  #adopt(timeout: Timeout, process: Process): void {
-    const { _idleTimeout: milliseconds, _onTimeout: resolve, _timerArgs: given = [] } = timeout;
+  #adopt(timeout: RealTimeout, process: Process): void {
+    const { _idleTimeout: milliseconds, _timerArgs: given = [] } = timeout;
+    const repeats = timeout._repeat !== null;
+    const fire = (): void => {
+      if (timeout._destroyed) return void timer.close();
+      if (!timeout.hasRef()) timer.unref();
+      timeout._onTimeout(...given);
+    };
+    const timer = new Timer(process, Math.trunc(milliseconds), fire, repeats);
     // Node has not queued the timer yet.
     timeout._idleTimeout = LONGEST_TIMEOUT;
-    this.#sleeps.add(timeout);
-    new Timer(process, milliseconds, () => {
-      if (!timeout._destroyed) resolve(...given);
-      realClearTimeout(timeout);
-      this.#sleeps.delete(timeout);
-    });
+    timeout.refresh = () => timer.refresh() && timeout;
+    this.#timeouts.add(timeout);
   }
+}
+
+function adoptImmediate(immediate: RealImmediate, process: Process): void {
+  const { _onImmediate: act, _argv: given = [] } = immediate;
+  let hasRun = false;
+  // Node calls this in real time. Its `clearImmediate` sets it to null before that.
+  immediate._onImmediate = () => {
+    hasRun = true;
+  };
+  new Timer(process, 0, () => {
+    if (hasRun || immediate._onImmediate !== null) act?.apply(immediate, given as unknown[]);
+  });
 }
 
 /** Null for a resource that does no I/O. The line is that of the caller of `hook`. */

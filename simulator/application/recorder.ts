@@ -4,7 +4,10 @@ import { messageOf } from "../../shell/interfaces/error-message.ts";
 import { sourceLocationOf } from "../../state-machine/source-location.ts";
 import type { Finding } from "../agreement.ts";
 import type { Counts } from "../fault-injector.ts";
-import type { Line, Run } from "../result.ts";
+import type { Run } from "../result.ts";
+import { type Outcome, outcomeText, textWithBody } from "./answers.ts";
+import { MISTAKES } from "./thrown.ts";
+import { type Work, Workload } from "./workload.ts";
 
 /** What `coverage()` looks for, beside the faults. */
 export const SITUATIONS = [
@@ -18,12 +21,9 @@ export const SITUATIONS = [
   "a server catches up by a snapshot",
 ] as const;
 
-export interface ApplicationRun extends Run {
-  /** How many events it has taken. */
-  readonly steps: number;
-  /** The first real I/O of the code under test, with its line. */
-  readonly realIo: string | null;
-}
+const CAUGHT =
+  "This fails the run even if your code catches it. Refuse with an ordinary Error, " +
+  "and wait with `cluster.eventually`";
 
 /** Whether `error` is that of `node:assert`, Chai, Vitest or Jest. */
 function isAssertion(error: unknown): boolean {
@@ -35,18 +35,34 @@ export class Recorder {
   finding: Finding | null = null;
   /** The calls that have no answer yet, with a line for each. */
   readonly open: Set<{ readonly text: string }> = new Set();
+  readonly workload: Workload = new Workload();
+  /** The errors that a line of the user's has thrown with `throw`. */
+  readonly deliberate: WeakSet<object> = new WeakSet();
+  /** What external systems have thrown. A fake may fail with a TypeError, as `fetch` does. */
+  readonly externalErrors: WeakSet<object> = new WeakSet();
   readonly #now: () => number;
-  readonly #lines: Line[] = [];
+  readonly #showsBodies: boolean;
+  readonly #lines: { readonly at: number; readonly text: string | (() => string) }[] = [];
+  #suspect: { readonly error: unknown; readonly where: string } | null = null;
   readonly #lastTexts = new Map<string, string>();
   readonly #counts: Counts = {};
   /** Of messages and times. The texts of lines are left out: they may have ids from a counter. */
   readonly #hash = createHash("sha256");
 
-  constructor(now: () => number) {
+  /** To read the body of each `Response` is slow, so only the runs of reports do it. */
+  constructor(now: () => number, showsBodies: boolean) {
     this.#now = now;
+    this.#showsBodies = showsBodies;
   }
 
-  trace(text: string): void {
+  /** The text of an answer, which may not be complete until the run has ended. */
+  textOf(outcome: Outcome): () => string {
+    if (this.#showsBodies) return textWithBody(outcome);
+    const text = outcomeText(outcome);
+    return () => text;
+  }
+
+  trace(text: string | (() => string)): void {
     if (this.finding !== null) return;
     this.#lines.push({ at: this.#now(), text });
     this.witness("line");
@@ -69,12 +85,22 @@ export class Recorder {
     this.#counts[name] = (this.#counts[name] ?? 0) + 1;
   }
 
+  /** A call or a proposal has its answer. */
+  answered(work: Work, hasFailed: boolean, text: () => string): void {
+    this.count(
+      `${work === "calls" ? work : "proposals"} that ${hasFailed ? "failed" : "succeeded"}`,
+    );
+    this.workload.answered(work, hasFailed, text);
+  }
+
   reach(situation: (typeof SITUATIONS)[number]): void {
     this.count(situation);
   }
 
   /** The first finding ends the run. */
   find(finding: Finding): void {
+    if (this.#suspect?.error !== finding.cause) this.confirmSuspect();
+    this.#suspect = null;
     for (const { text } of this.open) this.trace(`${text} -> no answer yet`);
     this.finding ??= finding;
   }
@@ -85,7 +111,12 @@ export class Recorder {
     const place = sourceLocationOf(error).trim();
     const details = [...more, ...(place === "" ? [] : [place])];
     if (isAssertion(error)) {
-      return this.find({ rule: "Your Assertion", what: message, details, cause: error });
+      return this.find({
+        rule: "Your Assertion",
+        what: message,
+        details: [...details, ...advice],
+        cause: error,
+      });
     }
     const what = `${where} ${error instanceof Error ? `${error.name}: ` : ""}${message}`;
     this.find({ rule: "Your Code", what, details: [...details, ...advice], cause: error });
@@ -96,9 +127,22 @@ export class Recorder {
     this.find({ rule: "Progress", what: error.message, details, cause: error });
   }
 
-  /** A failed assertion ends the run, also if the caller would catch it and try again. */
-  noticeAssertion(error: unknown): void {
-    if (isAssertion(error)) this.threw(error, "");
+  /** A mistake ends the run, also if the caller would catch it and try again. */
+  noticeMistake(error: unknown, where: string): void {
+    const isMistake =
+      MISTAKES.includes(Object(error).name) && !this.externalErrors.has(Object(error));
+    if (isMistake || isAssertion(error)) this.threw(error, where);
+  }
+
+  /** A mistake is thrown. If it leaves the user's code in this event, that gives a better text. */
+  suspect(error: unknown, where: string): void {
+    this.#suspect ??= { error, where };
+  }
+
+  /** Called between two events. */
+  confirmSuspect(): void {
+    const suspect = this.#suspect;
+    if (suspect !== null) this.threw(suspect.error, suspect.where, CAUGHT);
   }
 
   result(): Run {
@@ -106,7 +150,10 @@ export class Recorder {
       finding: this.finding,
       hash: this.#hash.copy().digest("hex").slice(0, 16),
       counts: { ...this.#counts },
-      lines: [...this.#lines],
+      lines: this.#lines.map(({ at, text }) => ({
+        at,
+        text: typeof text === "string" ? text : text(),
+      })),
       milliseconds: this.#now(),
     };
   }

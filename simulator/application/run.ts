@@ -1,52 +1,76 @@
 /** One run of an application's test: its cluster, its clients, and the limits of its time. */
 import type { ServerId } from "../../kernel/index.ts";
-import { shown } from "../format.ts";
+import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { catchUncaught } from "../host/uncaught.ts";
+import type { Run } from "../result.ts";
+import { callText } from "./answers.ts";
 import type { Remote, SimulatedCluster } from "./api.ts";
-import { callText, currentContext, invoke, stub, whenSettled } from "./calls.ts";
-import { Chance } from "./chance.ts";
-import { hasPassed } from "./checks.ts";
+import { currentContext, whenSettled } from "./calls.ts";
+import { Checks, MAX_POLL_INTERVAL } from "./checks.ts";
+import { Clients } from "./clients.ts";
+import { skewClocks } from "./clocks.ts";
+import { compareStates } from "./equal-states.ts";
 import { Faults } from "./faults.ts";
 import { replaceGlobals } from "./globals.ts";
 import { LONG_LATENCY } from "./network.ts";
 import type { ApplicationPlan, Settings } from "./plan.ts";
-import type { AnyServer } from "./program-server.ts";
 import { RealIoWatch } from "./real-io.ts";
-import { type ApplicationRun, Recorder } from "./recorder.ts";
+import { Recorder } from "./recorder.ts";
+import type { Release } from "./release.ts";
+import { Rollout } from "./rollout.ts";
 import { contexts, type Process, Scheduler } from "./scheduler.ts";
 import { Servers } from "./servers.ts";
+import { invoke, type Path, stub } from "./stub.ts";
+import { renewPauses, watchThrows } from "./thrown.ts";
 import { sleep } from "./timers.ts";
+import type { Workload } from "./workload.ts";
 
 type AnyCluster = SimulatedCluster<unknown, unknown, unknown, unknown>;
 
 export interface Application {
   /** A machine, or a function that makes one. */
   readonly machine: object;
+  /** The same for the release that runs today, if the test deploys another machine. */
+  readonly upgradeFrom?: object | undefined;
   readonly test: (cluster: AnyCluster) => unknown;
   readonly settings: Settings;
+  /** The checks of `eventually` that have returned a value in some run, by their keys. */
+  readonly conditions: Set<string>;
 }
+
+export interface ApplicationRun extends Run {
+  /** How many events it has taken. */
+  readonly steps: number;
+  /** The first real I/O of the code under test, with its line. */
+  readonly realIo: string | null;
+  readonly workload: Workload;
+  /** The keys of the checks of `eventually` that have passed by returning undefined. */
+  readonly silentChecks: readonly string[];
+  /** Whether the test has named a release that runs today. */
+  readonly deploys: boolean;
+}
+
+/** A `shown` run reads the bodies of responses. A `patient` one asks its silent checks again. */
+export type Purpose = "search" | "shown" | "patient";
 
 /** A run that needs more events for one second of virtual time is in a busy loop. */
 const MAX_STEPS_PER_SECOND = 50_000;
 /** What a run may need beyond that, for a burst of work. */
 const SPARE_STEPS = 500_000;
-/** The longest wait between two attempts of `eventually`, in milliseconds. */
-const MAX_POLL_INTERVAL = 500;
 /** The share of `timeToRecover` for which work may go on that the test has left behind. */
 const LEFTOVER_SHARE = 1 / 6;
 
 const UNAWAITED_CHECK = "it returns before `await cluster.eventually(...)`";
-const FALSE_ADVICE = "If false is no failure here, let the operation return nothing";
-const CATCH_ADVICE = "Calls fail under faults. If a client may give up, let it catch the error";
 
 /** Runs `plan` until a violation is found or the test and its work have ended. */
 export async function runApplication(
   application: Application,
   plan: ApplicationPlan,
+  purpose: Purpose = "search",
 ): Promise<ApplicationRun> {
   const restoreGlobals = replaceGlobals();
   try {
-    return await new TestRun(application, plan).run();
+    return await new TestRun(application, plan, purpose).run();
   } finally {
     restoreGlobals();
   }
@@ -56,35 +80,42 @@ class TestRun {
   readonly #application: Application;
   readonly #plan: ApplicationPlan;
   readonly #scheduler: Scheduler;
-  readonly #recorder = new Recorder(() => this.#scheduler.now);
+  readonly #purpose: Purpose;
+  readonly #recorder: Recorder;
+  readonly #checks: Checks;
   readonly #servers: Servers;
   readonly #test: Process;
   readonly #external: Process;
-  readonly #clients: readonly Process[];
-  /** The clients that are in an operation. */
-  readonly #busy = new Set<string>();
+  readonly #clients: Clients;
+  #rollout: Rollout | null = null;
+  #deploys = false;
   #stage: "new" | "starting" | "started" | "faults" | "settling" | "settled" = "new";
   /** The time at which the test counts as hanging. */
   #deadline: number;
   #hasEnded = false;
-  /** How many calls of `eventually` are open. */
-  #checks = 0;
 
-  constructor(application: Application, plan: ApplicationPlan) {
-    const { machine, settings } = application;
+  constructor(application: Application, plan: ApplicationPlan, purpose: Purpose) {
+    const { settings } = application;
     const scheduler = new Scheduler(plan.seed, {
       onError: (error) => this.#recorder.threw(error, "nothing catches"),
       onEndlessLoop: (error) => this.#recorder.loopsForEver(error),
     });
     this.#application = application;
     this.#plan = plan;
+    this.#purpose = purpose;
     this.#scheduler = scheduler;
+    this.#recorder = new Recorder(() => scheduler.now, purpose === "shown");
+    this.#checks = new Checks(application.conditions, this.#recorder);
     this.#deadline = settings.timeToRecover;
     this.#test = scheduler.spawn("the test");
     this.#external = scheduler.spawn("an external system");
-    const count = plan.orders.reduce((most, it) => Math.max(most, it.client + 1), settings.clients);
-    this.#clients = Array.from({ length: count }, (_, at) => scheduler.spawn(`c${at + 1}`));
-    this.#servers = new Servers(machine, plan, settings, scheduler, this.#recorder);
+    this.#clients = new Clients(plan, settings.clients, scheduler, this.#recorder);
+    this.#servers = new Servers(plan, settings, scheduler, this.#recorder);
+    const skew = plan.faults.find(({ kind }) => kind === "clock-skew");
+    if (skew === undefined || settings.clockSkew === 0) return;
+    const names = [...this.#servers.ids, ...this.#clients.all.map(({ name }) => name)];
+    this.#recorder.count(skew.kind);
+    this.#recorder.trace(skewClocks(scheduler, names, settings.clockSkew, skew.pick));
   }
 
   async run(): Promise<ApplicationRun> {
@@ -95,23 +126,58 @@ class TestRun {
       if (process.isAlive) recorder.threw(error, `in the code of ${process.name}, nothing catches`);
       return true;
     });
+    const unwatch = watchThrows({
+      onMistake: (error) => {
+        const { process, role } = contexts.getStore() ?? {};
+        if (process?.scheduler !== scheduler || process === scheduler.root) return;
+        if (process.isAlive && role !== "check")
+          recorder.suspect(error, `the code of ${process.name} throws`);
+      },
+      onPurpose: (error) => recorder.deliberate.add(error),
+    });
     const watch = new RealIoWatch(scheduler);
     try {
       this.#test.run(() => this.#runTest());
       await scheduler.runUntil(() => this.#isOver());
-      const result = { ...recorder.result(), steps: scheduler.steps, realIo: watch.found };
+      const run = recorder.result();
+      const { steps } = scheduler;
+      if (this.#purpose === "patient") await this.#askChecksAgain();
       await this.#stop();
-      return result;
+      return {
+        ...run,
+        finding: run.finding ?? this.#rollout?.compareMachines() ?? null,
+        steps,
+        realIo: watch.found,
+        workload: recorder.workload,
+        silentChecks: [...this.#checks.silent.keys()],
+        deploys: this.#deploys,
+      };
     } finally {
       watch.close();
+      unwatch();
       release();
     }
+  }
+
+  /** The test's own processes, and not those of the servers. */
+  get #processes(): readonly Process[] {
+    return [this.#test, this.#external, ...this.#clients.all];
+  }
+
+  /** Gives the workers time, and then the checks. The run has its result already. */
+  async #askChecksAgain(): Promise<void> {
+    const scheduler = this.#scheduler;
+    const end = scheduler.now + this.#application.settings.timeToRecover * LEFTOVER_SHARE;
+    if (this.#checks.silent.size === 0) return;
+    await scheduler.runUntil(() => scheduler.now > end);
+    this.#test.run(() => this.#checks.askAgain());
+    await scheduler.runUntil(() => scheduler.now > end + MAX_POLL_INTERVAL);
   }
 
   #runTest(): void {
     const cluster: AnyCluster = {
       ids: this.#servers.ids,
-      start: (program) => this.#start(program),
+      start: (program, options) => this.#start(program, options),
       external: (service) => this.#externalOf(service),
       runClients: (operation) => this.#runClients(operation),
       eventually: (check) => this.#eventually(check),
@@ -137,7 +203,7 @@ class TestRun {
   async #awaitLeftovers(): Promise<void> {
     const scheduler = this.#scheduler;
     const { timeToRecover } = this.#application.settings;
-    const processes = [this.#test, this.#external, ...this.#clients];
+    const processes = this.#processes;
     const duesUntil = (end: number): readonly number[] =>
       processes.flatMap(({ waits }) => [...waits].map(({ due }) => due)).filter((it) => it <= end);
     const lastDue = Math.max(scheduler.now, ...duesUntil(scheduler.now + timeToRecover));
@@ -150,20 +216,24 @@ class TestRun {
       scheduler.now < giveUpAt &&
       (processes.some(isActive) || duesUntil(giveUpAt).length > 0)
     );
-    if (this.#checks > 0)
+    if (this.#checks.open > 0)
       this.#recorder.find({ rule: "Your Test", what: UNAWAITED_CHECK, details: [] });
+    const finding = await compareStates(() => this.#servers.holders, scheduler.root);
+    if (finding !== null) this.#recorder.find(finding);
     this.#hasEnded = true;
   }
 
   /** Why a test that has returned `value` has not passed; null if it has. */
   #whyUnfinished(value: unknown): string | null {
     if (this.#stage !== "settled") return "it returns before `await cluster.runClients(...)`";
-    if (this.#checks > 0) return UNAWAITED_CHECK;
+    if (this.#checks.open > 0) return UNAWAITED_CHECK;
     return value === false ? "it returns false" : null;
   }
 
   #isOver(): boolean {
     const { now, steps } = this.#scheduler;
+    this.#recorder.confirmSuspect();
+    renewPauses();
     const isSpinning = steps > SPARE_STEPS + (now / 1000) * MAX_STEPS_PER_SECOND;
     if (this.#hasEnded || this.#recorder.finding !== null) return true;
     if (now <= this.#deadline && !isSpinning) return false;
@@ -177,8 +247,8 @@ class TestRun {
   }
 
   #waitsFor(): string {
-    if (this.#busy.size > 0)
-      return `an operation of ${[...this.#busy].join(", ")} has not returned`;
+    const { busy } = this.#clients;
+    if (busy.size > 0) return `an operation of ${[...busy].join(", ")} has not returned`;
     if (this.#stage === "starting" || this.#stage === "settling")
       return "the servers are not ready";
     return "the test has not returned";
@@ -192,7 +262,7 @@ class TestRun {
 
   /** The servers hold real resources, such as an observer of the heap. */
   async #stop(): Promise<void> {
-    for (const process of [this.#test, this.#external, ...this.#clients]) process.kill();
+    for (const process of this.#processes) process.kill();
     let hasStopped = false;
     const giveUpAt = this.#scheduler.now + this.#application.settings.timeToRecover;
     void this.#scheduler.root.run(() => this.#servers.stop().then(() => (hasStopped = true)));
@@ -200,11 +270,24 @@ class TestRun {
     this.#scheduler.root.kill();
   }
 
-  async #start<T>(program: (server: AnyServer) => unknown): Promise<(id?: ServerId) => T> {
-    if (typeof program !== "function") throw new TypeError("start: expected a function");
+  async #start<T>(
+    program: Release["program"],
+    options: { readonly upgradeFrom?: Release["program"] } = {},
+  ): Promise<(id?: ServerId) => T> {
+    const { machine, upgradeFrom } = this.#application;
+    if (typeof options !== "object") throw new TypeError("start: expected { upgradeFrom }");
+    assertKnownOptions("start", options, { upgradeFrom: true });
+    const { upgradeFrom: oldProgram = program } = options;
+    if (typeof program !== "function" || typeof oldProgram !== "function")
+      throw new TypeError("start: expected a function");
     if (this.#stage !== "new") throw new Error("start: a run can call it only once");
     this.#stage = "starting";
-    await this.#servers.start(program);
+    const newest = { machine, program };
+    const old = { machine: upgradeFrom ?? machine, program: oldProgram };
+    this.#deploys = upgradeFrom !== undefined || options.upgradeFrom !== undefined;
+    if (this.#deploys && this.#plan.deployments !== undefined)
+      this.#rollout = new Rollout([old, newest], this.#servers, this.#scheduler, this.#recorder);
+    await this.#servers.start(this.#rollout === null ? newest : old, newest);
     this.#stage = "started";
     this.#extend();
     return (id = this.#servers.any()) => this.#servers.connect(id);
@@ -213,14 +296,19 @@ class TestRun {
   #externalOf<Service>(service: Service): Remote<Service> {
     const callee = { process: this.#external, connections: new Set<() => void>() };
     const own = (typeof service === "function" && service.name) || "external";
-    return stub((name, given) =>
+    const missing = (message: string): Error => {
+      const error = new TypeError(message);
+      this.#recorder.threw(error, "an external system throws");
+      return error;
+    };
+    const call = (path: Path, given: unknown[]): Promise<unknown> =>
       this.#servers.calls.make({
-        text: callText(name ?? own, given),
+        text: callText(path.join(".") || own, given),
         server: null,
         callee: () => callee,
-        handle: () => invoke(service, name, given),
-      }),
-    );
+        handle: () => invoke(service, path, given, missing),
+      });
+    return stub(() => service, call);
   }
 
   async #runClients(operation: (client: string) => unknown = () => {}): Promise<void> {
@@ -229,18 +317,25 @@ class TestRun {
       throw new Error("runClients: call it once in a run, after `await cluster.start(...)`");
     }
     this.#stage = "faults";
-    const { orders, faults } = this.#plan;
+    const { orders, faults, deployments = [] } = this.#plan;
     const end = Math.max(orders.at(-1)?.at ?? 0, ...faults.map(({ at, lasts }) => at + lasts));
+    const [recorder, clients] = [this.#recorder, this.#clients];
+    const { clockJump } = this.#application.settings;
     this.#extend(end);
-    const injector = new Faults(this.#scheduler, this.#recorder, this.#servers, this.#clients);
+    recorder.workload.isOn = true;
+    const injector = new Faults(this.#scheduler, recorder, this.#servers, clients.all, clockJump);
     const injected = Promise.all(faults.map((it) => injector.inject(it)));
-    const worked = this.#clients.map((client, at) => this.#runClient(client, at, operation, end));
+    const deployed = this.#rollout?.deploy(deployments);
+    const worked = clients.work(operation, end);
     await injected;
     this.#extend();
-    await Promise.all(worked);
+    await deployed;
+    this.#extend();
+    await worked;
     this.#stage = "settling";
     this.#extend();
     await this.#settle();
+    recorder.workload.isOn = false;
     this.#recorder.trace("the faults are over, and all servers have caught up");
     this.#stage = "settled";
     this.#extend();
@@ -257,72 +352,10 @@ class TestRun {
     await this.#servers.caughtUp();
   }
 
-  /** A client that is behind its plan works without a break, but begins nothing after `end`. */
-  async #runClient(
-    client: Process,
-    index: number,
-    operation: (client: string) => unknown,
-    end: number,
-  ): Promise<void> {
-    const scheduler = this.#scheduler;
-    const began = scheduler.now;
-    for (const { at } of this.#plan.orders.filter((it) => it.client === index)) {
-      if (scheduler.now > began + end) return;
-      // With its own random numbers, an operation stays the same while others are shrunk away.
-      const context = { process: client, chance: new Chance(`${client.name} ${at}`) };
-      await new Promise<void>((resolve) => {
-        const begin = (): void => {
-          this.#busy.add(client.name);
-          this.#recorder.count("operations");
-          contexts.run(context, () =>
-            whenSettled(
-              () => operation(client.name),
-              (outcome) => {
-                if ("error" in outcome) this.#clientThrew(client, outcome.error);
-                else if (outcome.value === false) this.#clientReturnedFalse(client);
-                resolve();
-              },
-            ),
-          );
-        };
-        scheduler.after(began + at - scheduler.now, () => client.whenRunning(begin));
-      });
-      this.#busy.delete(client.name);
-    }
-  }
-
-  #clientThrew({ name }: Process, error: unknown): void {
-    const advice = "_tag" in Object(error) ? [CATCH_ADVICE] : [];
-    this.#recorder.threw(error, `an operation of ${name} throws`, ...advice);
-  }
-
-  #clientReturnedFalse({ name }: Process): void {
-    const what = `an operation of ${name} returns false`;
-    this.#recorder.find({ rule: "Your Test", what, details: [FALSE_ADVICE] });
-  }
-
   async #eventually(check: () => unknown): Promise<void> {
     if (typeof check !== "function") throw new TypeError("eventually: expected a function");
-    const scheduler = this.#scheduler;
-    const giveUpAt = scheduler.now + this.#application.settings.timeToRecover;
-    // Made here, so that its stack has the caller's line.
-    const unmet = new Error("eventually: the check has not passed");
     this.#extend(2 * MAX_POLL_INTERVAL);
-    this.#checks++;
-    try {
-      for (let wait = 10; ; wait = Math.min(2 * wait, MAX_POLL_INTERVAL)) {
-        try {
-          const value = await check();
-          if (hasPassed(check, value)) return this.#extend();
-          unmet.message = `eventually: the check still returns ${shown(value)}`;
-          throw unmet;
-        } catch (error) {
-          if (scheduler.now >= giveUpAt) throw error;
-        }
-        await sleep(currentContext().process, wait);
-      }
-    } finally {
-      this.#checks--;
-    }
+    await this.#checks.eventually(check, this.#application.settings.timeToRecover);
+    this.#extend();
   }
 }

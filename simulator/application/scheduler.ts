@@ -22,9 +22,22 @@ const MAX_BEGUN = 20_000;
 export interface Context {
   readonly process: Process;
   readonly chance: Chance;
+  /** Whether the code serves a call, or is a check of `eventually`. */
+  readonly role?: "handler" | "check";
+}
+
+/** The clocks of a computer, which outlive its processes. Both fields are milliseconds. */
+export interface Clock {
+  /** By how much `Date` is ahead of the true time. */
+  ahead: number;
+  /** What `process.hrtime` shows when the run begins. */
+  uptime: number;
 }
 
 export const contexts: AsyncLocalStorage<Context> = new AsyncLocalStorage();
+
+/** Runs in the place of a function of Node. `real` calls that function with `given`. */
+export type Replacement = (context: Context, given: never, real: () => unknown) => unknown;
 
 export interface Observer {
   /** An event has thrown `error`. */
@@ -37,6 +50,7 @@ export class Scheduler {
   /** How many events have run: a measure of work that is the same on every computer. */
   steps = 0;
   readonly #queue = new EventQueue();
+  readonly #clocks = new Map<string, Clock>();
   readonly #seed: number;
   readonly #observer: Observer;
   #stepsAtThisTime = 0;
@@ -76,6 +90,13 @@ export class Scheduler {
     this.#observer.onEndlessLoop(error);
     if (this.#begun > MAX_BEGUN) throw error;
     return false;
+  }
+
+  /** The clock of all processes with this name. */
+  clockOf(name: string): Clock {
+    const clock = this.#clocks.get(name) ?? { ahead: 0, uptime: 0 };
+    this.#clocks.set(name, clock);
+    return clock;
   }
 
   /** `id` tells the random numbers of two processes with one name apart. */
@@ -143,6 +164,8 @@ export const PROPOSAL: Step = { text: "its proposal is answered" };
 export class Process {
   readonly scheduler: Scheduler;
   readonly name: string;
+  readonly clock: Clock;
+  readonly startedAt: number;
   isAlive = true;
   /** Whether its code is quorate's server, and not the user's. */
   isServer = false;
@@ -158,6 +181,8 @@ export class Process {
   constructor(scheduler: Scheduler, name: string, chance: Chance) {
     this.scheduler = scheduler;
     this.name = name;
+    this.clock = scheduler.clockOf(name);
+    this.startedAt = scheduler.now;
     this.#context = { process: this, chance };
   }
 
@@ -168,6 +193,11 @@ export class Process {
   /** Runs `act` now as code of this process, whatever its state. */
   run<T>(act: () => T): T {
     return contexts.run(this.#context, act);
+  }
+
+  /** As `run`, for the code that serves a call. */
+  handle<T>(act: () => T): T {
+    return contexts.run({ ...this.#context, role: "handler" }, act);
   }
 
   /** Calls `act` as soon as this process runs: at once, after its pause, or never. */

@@ -1,14 +1,20 @@
 /** The servers of an application's run: each starts, pauses and crashes with the user's code. */
+
 import type { ServerId } from "../../kernel/index.ts";
 import { LocalCluster } from "../../shell/embed/local-cluster.ts";
 import type { Logger } from "../../shell/interfaces/log.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
-import { Calls, callText, currentContext, invoke, stub } from "./calls.ts";
+import { snapshotParts } from "../../state-machine/index.ts";
+import { callText } from "./answers.ts";
+import { Calls, currentContext } from "./calls.ts";
+import type { Holder } from "./equal-states.ts";
 import { SimulatedNetwork } from "./network.ts";
 import type { ApplicationPlan, Settings } from "./plan.ts";
 import { type AnyServer, type Life, ProgramServer } from "./program-server.ts";
 import type { Recorder } from "./recorder.ts";
+import { machineOf, overText, type Release } from "./release.ts";
 import type { Process, Scheduler, Step } from "./scheduler.ts";
+import { invoke, type Path, stub } from "./stub.ts";
 import { sleep } from "./timers.ts";
 
 /** With this policy, which half of the runs have, a server that lags gets a snapshot. */
@@ -20,6 +26,8 @@ const POLL_INTERVAL = 10;
 
 interface Running extends Life {
   server?: AnyServer;
+  readonly release: Release;
+  readonly machine: object;
   /** What the user's program returns. Calls wait for it. */
   readonly handlers: PromiseWithResolvers<{ readonly target: unknown }>;
 }
@@ -28,6 +36,8 @@ interface Running extends Life {
 interface Slot {
   readonly id: ServerId;
   life: Running | null;
+  /** What it runs from its next start on. */
+  release?: Release;
   starts: number;
   /** How many faults keep it down. */
   crashes: number;
@@ -44,14 +54,18 @@ export class Servers {
   term = 0;
   /** As `Process.beforeStep`, for the user's code of all servers. */
   beforeStep: (id: ServerId, step: Step) => void = () => {};
+  onProposal: (command: unknown, release: Release) => void = () => {};
   readonly #scheduler: Scheduler;
   readonly #recorder: Recorder;
   readonly #slots: ReadonlyMap<ServerId, Slot>;
   readonly #working: Process[] = [];
-  #program: (server: AnyServer) => unknown = () => {};
+  readonly #digest: Settings["serverOptions"]["digest"];
+  /** The release that is tested. In a deployment, the servers begin with another. */
+  #newest: Release | undefined;
+  /** The handlers of the server that has started last. */
+  #someHandlers: unknown;
 
   constructor(
-    machine: object,
     plan: ApplicationPlan,
     { serverOptions }: Settings,
     scheduler: Scheduler,
@@ -59,6 +73,7 @@ export class Servers {
   ) {
     this.#scheduler = scheduler;
     this.#recorder = recorder;
+    this.#digest = serverOptions.digest;
     this.ids = Array.from({ length: plan.servers }, (_, at) => `n${at + 1}`);
     const slot = { life: null, starts: 0, crashes: 0, changes: Promise.resolve() };
     this.#slots = new Map(this.ids.map((id) => [id, { ...slot, id }]));
@@ -66,14 +81,17 @@ export class Servers {
       this.#slots.get(id)?.life?.serverProcess ?? scheduler.root;
     this.network = new SimulatedNetwork(plan.seed, recorder, processOf);
     this.calls = new Calls(this.network, recorder);
-    const logger: Logger = { info() {}, warn() {}, error: (text) => recorder.trace(text) };
+    const error: Logger["error"] = (text, { event }) => {
+      if (event !== "snapshot") recorder.trace(text);
+      else recorder.find({ rule: "Your State Machine", what: text, details: [] });
+    };
     this.local = new LocalCluster<unknown, unknown>({
       ...(plan.seed % 2 === 0 && { snapshots: FREQUENT_SNAPSHOTS }),
       ...serverOptions,
       ids: this.ids,
-      stateMachine: machine as never,
+      stateMachine: ((id: ServerId) => this.#slot(id).life?.machine) as never,
       network: this.network,
-      logger,
+      logger: { info() {}, warn() {}, error },
       onLeader: (leaderId, term) => this.#onLeader(leaderId, term),
     });
   }
@@ -94,10 +112,37 @@ export class Servers {
     await Promise.allSettled(running.map(({ id }) => this.ask(id, (server) => server.ready())));
   }
 
-  async start(program: (server: AnyServer) => unknown): Promise<void> {
-    this.#program = program;
-    for (const slot of this.#slots.values()) this.#change(slot, () => this.#boot(slot));
+  /** Resolves when the server is ready, or is down. */
+  async ready(id: ServerId): Promise<void> {
+    await this.#slot(id).changes;
+    await Promise.allSettled([this.ask(id, (server) => server.ready())]);
+  }
+
+  async start(first: Release, newest: Release): Promise<void> {
+    this.#newest = newest;
+    for (const slot of this.#slots.values()) {
+      slot.release = first;
+      this.#change(slot, () => this.#boot(slot));
+    }
     await this.caughtUp();
+  }
+
+  releaseOf(id: ServerId): Release | undefined {
+    return this.#slot(id).release;
+  }
+
+  install(id: ServerId, release: Release): void {
+    this.#slot(id).release = release;
+  }
+
+  /** The servers that run, to compare their states. */
+  get holders(): readonly Holder[] {
+    const running = this.#running.filter((it) => it.status().role !== "stopped");
+    return running.map((server) => {
+      const { machine } = overText((this.#slot(server.id).life as Running).machine);
+      const partsOf = this.#digest || ((state: unknown) => snapshotParts(machine, state));
+      return { server, textOf: (state) => [...partsOf(state)].join("") };
+    });
   }
 
   /** A copy of the state, which later commands do not change. */
@@ -133,15 +178,19 @@ export class Servers {
   /** The handlers of the server `id`, for another process. */
   connect<T>(id: ServerId): T {
     const slot = this.#slot(id);
-    return stub((name, given) => {
+    const call = (path: Path, given: unknown[]): Promise<unknown> => {
       let life: Running | null = null;
+      // During a deployment, a client may well ask for what its server does not have yet.
+      const missing = (message: string): Error =>
+        life?.release === this.#newest ? new TypeError(message) : new Error(message);
       return this.calls.make({
-        text: callText(name ?? "the handler", given),
+        text: callText(path.join(".") || "the handler", given),
         server: id,
         callee: () => (life = slot.life?.process.isAlive ? slot.life : null),
-        handle: async () => invoke((await life?.handlers.promise)?.target, name, given),
+        handle: async () => invoke((await life?.handlers.promise)?.target, path, given, missing),
       });
-    });
+    };
+    return stub(() => this.#someHandlers, call);
   }
 
   /** Returns the function that starts the server again, unless another crash keeps it down. */
@@ -191,14 +240,16 @@ export class Servers {
   }
 
   async #boot(slot: Slot): Promise<void> {
-    const { id } = slot;
-    if (slot.crashes > 0 || slot.life?.process.isAlive) return;
+    const { id, release } = slot;
+    if (release === undefined || slot.crashes > 0 || slot.life?.process.isAlive) return;
     const name = `${id} ${++slot.starts}`;
     const process = this.#scheduler.spawn(id, `program ${name}`);
     const serverProcess = this.#scheduler.spawn(id, `server ${name}`);
     serverProcess.isServer = true;
     const handlers: Running["handlers"] = Promise.withResolvers();
-    const life: Running = { process, serverProcess, connections: new Set(), handlers };
+    const machine = serverProcess.run(() => machineOf(release.machine, id));
+    const connections = new Set<() => void>();
+    const life: Running = { process, serverProcess, connections, handlers, release, machine };
     process.beforeStep = (step) => this.beforeStep(id, step);
     slot.life = life;
     const server = (await serverProcess.run(() => this.local.start(id))) as AnyServer;
@@ -208,11 +259,18 @@ export class Servers {
       if (code === undefined) return this.#scheduler.after(RESTART_DELAY, this.crash(id));
       this.#recorder.find({ rule: "Servers Run", what: `${id} stops: ${message}`, details: [] });
     });
-    const parts = { calls: this.calls, recorder: this.#recorder, working: this.#working };
+    const parts = {
+      calls: this.calls,
+      recorder: this.#recorder,
+      working: this.#working,
+      onProposal: (command: unknown): void => this.onProposal(command, release),
+    };
     const runProgram = async (): Promise<void> => {
       try {
         const { handle } = new ProgramServer(server, life, parts);
-        handlers.resolve({ target: await this.#program(handle) });
+        const target = await release.program(handle);
+        this.#someHandlers = target;
+        handlers.resolve({ target });
       } catch (error) {
         this.#recorder.threw(error, `the program of ${id} throws`);
       }

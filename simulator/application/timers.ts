@@ -10,23 +10,23 @@ let nextNumber = 2 ** 40;
 
 /** Node takes any other delay for 1 ms. */
 export function delayOf(given: unknown): number {
-  const milliseconds = Number(given);
+  const milliseconds = (given as number) * 1;
   return milliseconds >= 1 && milliseconds < 2 ** 31 ? Math.trunc(milliseconds) : 1;
 }
 
-/** What `setTimeout`, `setInterval` and `setImmediate` return. */
+/** What `setTimeout` and `setInterval` return. */
 export class Timer {
   /** Its type as an asynchronous resource. */
   static readonly TYPE = "VirtualTimer";
+  /** Null once it is cleared. A real `clearTimeout`, which a module may have saved, sets that. */
+  _onTimeout: (() => void) | null;
   readonly #process: Process;
   readonly #milliseconds: number;
   readonly #repeats: boolean;
-  readonly #act: () => void;
   /** Carries every `AsyncLocalStorage` to the callback, also those of the code under test. */
   readonly #scope = new AsyncResource(Timer.TYPE);
   #starts = 0;
   #firesAt = 0;
-  #isCleared = false;
   #hasRef = true;
   #number: number | undefined;
 
@@ -34,39 +34,39 @@ export class Timer {
     this.#process = process;
     this.#milliseconds = milliseconds;
     this.#repeats = repeats;
-    this.#act = act;
+    this._onTimeout = act;
     this.refresh();
   }
 
   /** Returns whether `timer` is a virtual one. */
   static clear(timer: unknown, scheduler: Scheduler): boolean {
     const found = typeof timer === "object" ? timer : numbered.get(scheduler)?.get(Number(timer));
-    if (found instanceof Timer) found.close();
+    if (found instanceof Timer && !(found instanceof Immediate)) found.close();
     return found instanceof Timer;
   }
 
   get due(): number {
-    return this.#hasRef ? this.#firesAt : Number.POSITIVE_INFINITY;
+    return this.#hasRef && this._onTimeout !== null ? this.#firesAt : Number.POSITIVE_INFINITY;
   }
 
   refresh(): this {
-    if (this.#isCleared) return this;
+    if (this._onTimeout === null) return this;
     this.#firesAt = this.#process.scheduler.now + this.#milliseconds;
     this.#process.waits.add(this);
     const start = ++this.#starts;
-    const isWanted = (): boolean => start === this.#starts && !this.#isCleared;
+    const isWanted = (): boolean => start === this.#starts && this._onTimeout !== null;
     const fire = (): void => {
       if (!isWanted()) return;
       if (this.#repeats) this.refresh();
       else this.#process.waits.delete(this);
-      this.#scope.runInAsyncScope(this.#act);
+      this.#scope.runInAsyncScope(this._onTimeout as () => void, this);
     };
     this.#process.after(this.#milliseconds, TIMER, fire, isWanted);
     return this;
   }
 
   close(): this {
-    this.#isCleared = true;
+    this._onTimeout = null;
     this.#process.waits.delete(this);
     return this;
   }
@@ -94,6 +94,15 @@ export class Timer {
     this.#number ??= nextNumber++;
     numbered.set(scheduler, (numbered.get(scheduler) ?? new Map()).set(this.#number, this));
     return this.#number;
+  }
+}
+
+/** What `setImmediate` returns. */
+export class Immediate extends Timer {
+  /** A real `clearImmediate`, which a module may have saved, reads this and then does nothing. */
+  get _destroyed(): boolean {
+    this.close();
+    return true;
   }
 }
 
@@ -129,17 +138,4 @@ export function sleep<T>(
         process.whenRunning(abort);
       });
   });
-}
-
-/** `setInterval` of `node:timers/promises`. */
-export async function* ticks<T>(
-  process: Process,
-  milliseconds: number,
-  value?: T,
-  options?: Abortable,
-): AsyncGenerator<T> {
-  const { scheduler } = process;
-  for (let due = scheduler.now + milliseconds; ; due += milliseconds) {
-    yield await sleep(process, Math.max(0, due - scheduler.now), value, options);
-  }
 }

@@ -1,5 +1,6 @@
 /** Keeps the errors of a host's jobs from ending the process, or from reaching a test runner. */
 import type { EventEmitter } from "node:events";
+import { runInThisContext } from "node:vm";
 
 export type Uncaught = "unhandledRejection" | "uncaughtException";
 
@@ -23,12 +24,13 @@ export function catchUncaught(catcher: Catcher): () => void {
 
 /** All other errors go where they would have gone. */
 function intercept(kind: Uncaught): () => void {
-  const emitter: EventEmitter = process;
+  // Jest gives a test a copy of `process`, which gets no events.
+  const emitter: EventEmitter = runInThisContext("process");
   const others = emitter.rawListeners(kind) as ((...details: unknown[]) => void)[];
   const listener = (error: unknown, origin: unknown): void => {
     if ([...catchers].some((catcher) => catcher(kind, error))) return;
     if (others.length === 0 && emitter.listenerCount(kind) === 1) throw error;
-    for (const other of others) other.call(process, error, origin);
+    for (const other of others) other.call(emitter, error, origin);
   };
   emitter.removeAllListeners(kind).on(kind, listener);
   return () => {
