@@ -6,14 +6,13 @@ type RemoteFunction<F> = F extends (...given: infer Given) => infer Result
   ? (...given: Given) => Promise<Awaited<Result>>
   : never;
 
+/** Data cannot be read from afar. A member of the type `any` counts as a method. */
+type RemoteMember<T> = unknown extends T ? RemoteFunction<T> : T extends object ? Remote<T> : never;
+
 /** A function, or the methods of an object at any depth, as another process calls them. */
 export type Remote<T> = T extends (...given: never) => unknown
   ? RemoteFunction<T>
-  : {
-      readonly [Name in keyof T]: T[Name] extends object
-        ? Remote<T[Name]>
-        : RemoteFunction<T[Name]>;
-    };
+  : { readonly [Name in keyof T]: RemoteMember<T[Name]> };
 
 /**
  * Refuses a result such as `string | undefined`, since a check that only asserts has undefined. It

@@ -1,7 +1,9 @@
 /** Calls from one simulated process to another: to a server's handlers, or to another system. */
+
 import { OutcomeUnknown, Stopped } from "../../shell/interfaces/server.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
 import { isFailure, type Outcome } from "./answers.ts";
+import { isMistake } from "./mistakes.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { Recorder } from "./recorder.ts";
 import { ANSWER, type Context, contexts, type Process } from "./scheduler.ts";
@@ -43,6 +45,8 @@ export function whenSettled(work: () => unknown, done: (outcome: Outcome) => voi
 export class Calls {
   /** The names of the processes that have called an external system. */
   readonly externalCallers: Set<string> = new Set();
+  /** What external systems have thrown. */
+  readonly externalErrors: WeakSet<object> = new WeakSet();
   /** The handlers that run, each by its process. Their callers may have stopped waiting. */
   readonly #handlers = new Set<{ readonly process: Process }>();
   readonly #network: SimulatedNetwork;
@@ -117,14 +121,6 @@ export class Calls {
     });
   }
 
-  /** A handler may refuse bad input with a TypeError of its own. */
-  #noticeError(error: unknown, server: string | null): void {
-    const recorder = this.#recorder;
-    if (server === null) recorder.externalErrors.add(Object(error));
-    if (!recorder.deliberate.has(Object(error)))
-      recorder.noticeMistake(error, `a handler of ${server} throws`);
-  }
-
   #serve(
     { process, connections }: Callee,
     { handle, server }: Call,
@@ -136,7 +132,9 @@ export class Calls {
     connections.add(onBreak);
     const done = (outcome: Outcome): void => {
       this.#handlers.delete(handler);
-      if ("error" in outcome && process.isAlive) this.#noticeError(outcome.error, server);
+      if ("error" in outcome && server === null) this.externalErrors.add(Object(outcome.error));
+      if ("error" in outcome && process.isAlive && isMistake(outcome.error))
+        this.#recorder.threw(outcome.error, `a handler of ${server ?? process.name} throws`);
       process.whenRunning(() => {
         if (connections.delete(onBreak)) answer(outcome);
       });

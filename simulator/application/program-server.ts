@@ -2,6 +2,7 @@
  * A server as the user's code gets it. A server that crashes rejects its open requests and aborts
  * its signals, but code that has crashed with it must not learn of that: it would run on.
  */
+
 import { inspect } from "node:util";
 import type { CallOptions, EmbeddedServer } from "../../shell/embed/promise-server.ts";
 import type { LeaderWork } from "../../shell/embed/while-leader.ts";
@@ -9,6 +10,7 @@ import { OutcomeUnknown } from "../../shell/interfaces/server.ts";
 import { shown } from "../format.ts";
 import { callText, type Outcome, outcomeText } from "./answers.ts";
 import { type Callee, type Calls, currentContext, whenSettled } from "./calls.ts";
+import { isMistake } from "./mistakes.ts";
 import type { Recorder } from "./recorder.ts";
 import { ANSWER, contexts, PROPOSAL, type Process } from "./scheduler.ts";
 
@@ -185,7 +187,7 @@ export class ProgramServer {
   #guard(work: LeaderWork): LeaderWork {
     if (typeof work !== "function") return work;
     const { process } = this.#life;
-    const { recorder, working } = this.#parts;
+    const { calls, recorder, working } = this.#parts;
     return async (signal, term) => {
       if (!process.isAlive) return;
       const own = new AbortController();
@@ -198,7 +200,11 @@ export class ProgramServer {
       try {
         await process.run(() => work(own.signal, term));
       } catch (error) {
-        recorder.noticeMistake(error, `the work of whileLeader at ${process.name} throws`);
+        // This work has no input to refuse. But a fake may fail with a TypeError, as `fetch` does.
+        const isOwnTypeError =
+          Object(error).name === "TypeError" && !calls.externalErrors.has(Object(error));
+        if (isOwnTypeError || isMistake(error))
+          recorder.threw(error, `the work of whileLeader at ${process.name} throws`);
         throw error;
       } finally {
         working.splice(working.indexOf(process), 1);

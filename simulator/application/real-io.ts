@@ -95,12 +95,12 @@ export class RealIoWatch {
 function adoptImmediate(immediate: RealImmediate, process: Process): void {
   const { _onImmediate: act, _argv: given = [] } = immediate;
   let hasRun = false;
-  // Node calls this in real time. Its `clearImmediate` sets it to null before that.
+  // Node calls this in real time. Its `clearImmediate` removes it.
   immediate._onImmediate = () => {
     hasRun = true;
   };
   new Timer(process, 0, () => {
-    if (hasRun || immediate._onImmediate !== null) act?.apply(immediate, given as unknown[]);
+    if (hasRun || immediate._onImmediate) act?.apply(immediate, given as unknown[]);
   });
 }
 

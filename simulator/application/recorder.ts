@@ -6,7 +6,7 @@ import type { Finding } from "../agreement.ts";
 import type { Counts } from "../fault-injector.ts";
 import type { Run } from "../result.ts";
 import { type Outcome, outcomeText, textWithBody } from "./answers.ts";
-import { MISTAKES } from "./thrown.ts";
+import { isAssertion } from "./mistakes.ts";
 import { type Work, Workload } from "./workload.ts";
 
 /** What `coverage()` looks for, beside the faults. */
@@ -25,21 +25,11 @@ const CAUGHT =
   "This fails the run even if your code catches it. Refuse with an ordinary Error, " +
   "and wait with `cluster.eventually`";
 
-/** Whether `error` is that of `node:assert`, Chai, Vitest or Jest. */
-function isAssertion(error: unknown): boolean {
-  const { name, matcherResult } = Object(error) as { name?: unknown; matcherResult?: unknown };
-  return String(name).endsWith("AssertionError") || matcherResult !== undefined;
-}
-
 export class Recorder {
   finding: Finding | null = null;
   /** The calls that have no answer yet, with a line for each. */
   readonly open: Set<{ readonly text: string }> = new Set();
   readonly workload: Workload = new Workload();
-  /** The errors that a line of the user's has thrown with `throw`. */
-  readonly deliberate: WeakSet<object> = new WeakSet();
-  /** What external systems have thrown. A fake may fail with a TypeError, as `fetch` does. */
-  readonly externalErrors: WeakSet<object> = new WeakSet();
   readonly #now: () => number;
   readonly #showsBodies: boolean;
   readonly #lines: { readonly at: number; readonly text: string | (() => string) }[] = [];
@@ -125,13 +115,6 @@ export class Recorder {
   loopsForEver(error: Error): void {
     const details = [sourceLocationOf(error).trim()].filter((it) => it !== "");
     this.find({ rule: "Progress", what: error.message, details, cause: error });
-  }
-
-  /** A mistake ends the run, also if the caller would catch it and try again. */
-  noticeMistake(error: unknown, where: string): void {
-    const isMistake =
-      MISTAKES.includes(Object(error).name) && !this.externalErrors.has(Object(error));
-    if (isMistake || isAssertion(error)) this.threw(error, where);
   }
 
   /** A mistake is thrown. If it leaves the user's code in this event, that gives a better text. */

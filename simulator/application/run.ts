@@ -126,14 +126,11 @@ class TestRun {
       if (process.isAlive) recorder.threw(error, `in the code of ${process.name}, nothing catches`);
       return true;
     });
-    const unwatch = watchThrows({
-      onMistake: (error) => {
-        const { process, role } = contexts.getStore() ?? {};
-        if (process?.scheduler !== scheduler || process === scheduler.root) return;
-        if (process.isAlive && role !== "check")
-          recorder.suspect(error, `the code of ${process.name} throws`);
-      },
-      onPurpose: (error) => recorder.deliberate.add(error),
+    const unwatch = watchThrows((error) => {
+      const { process, role } = contexts.getStore() ?? {};
+      if (process?.scheduler !== scheduler || process === scheduler.root) return;
+      if (process.isAlive && role !== "check")
+        recorder.suspect(error, `the code of ${process.name} throws`);
     });
     const watch = new RealIoWatch(scheduler);
     try {
@@ -296,17 +293,12 @@ class TestRun {
   #externalOf<Service>(service: Service): Remote<Service> {
     const callee = { process: this.#external, connections: new Set<() => void>() };
     const own = (typeof service === "function" && service.name) || "external";
-    const missing = (message: string): Error => {
-      const error = new TypeError(message);
-      this.#recorder.threw(error, "an external system throws");
-      return error;
-    };
     const call = (path: Path, given: unknown[]): Promise<unknown> =>
       this.#servers.calls.make({
         text: callText(path.join(".") || own, given),
         server: null,
         callee: () => callee,
-        handle: () => invoke(service, path, given, missing),
+        handle: () => invoke(service, path, given),
       });
     return stub(() => service, call);
   }

@@ -181,13 +181,12 @@ export class Servers {
     const call = (path: Path, given: unknown[]): Promise<unknown> => {
       let life: Running | null = null;
       // During a deployment, a client may well ask for what its server does not have yet.
-      const missing = (message: string): Error =>
-        life?.release === this.#newest ? new TypeError(message) : new Error(message);
+      const isOld = (): boolean => life?.release !== this.#newest;
       return this.calls.make({
         text: callText(path.join(".") || "the handler", given),
         server: id,
         callee: () => (life = slot.life?.process.isAlive ? slot.life : null),
-        handle: async () => invoke((await life?.handlers.promise)?.target, path, given, missing),
+        handle: async () => invoke((await life?.handlers.promise)?.target, path, given, isOld()),
       });
     };
     return stub(() => this.#someHandlers, call);

@@ -25,14 +25,17 @@ export function stub<T>(
   return new Proxy(method, { get }) as T;
 }
 
-/** Calls the method of `target`. If there is none, it throws the error of `missing`. */
+/** Calls the method of `target`. To call what it lacks is a mistake, unless it `mayLack` some. */
 export function invoke(
   target: unknown,
   path: Path,
   given: readonly unknown[],
-  missing: (message: string) => Error,
+  mayLack = false,
 ): unknown {
   const method = memberAt(target, path);
   if (typeof method === "function") return method.apply(memberAt(target, path.slice(0, -1)), given);
-  throw missing(path.length === 0 ? "it is no function" : `there is no method ${path.join(".")}`);
+  const name = path.join(".") || "it";
+  throw mayLack
+    ? new Error(`this release has no ${name}`)
+    : new TypeError(`${name} is not a function`);
 }

@@ -2,18 +2,12 @@
  * Sees a mistake at the line that throws it. Clients must catch errors, and a web framework turns
  * each into a response, so most mistakes reach no code of ours. Only the debugger of V8 sees them.
  */
+
 import { type Debugger, type Runtime, Session, url } from "node:inspector";
 import { runInThisContext } from "node:vm";
+import { isMistake } from "./mistakes.ts";
 
-export interface ThrowWatcher {
-  /** An assertion has failed, or JavaScript itself has refused a line of the user's. */
-  readonly onMistake: (error: unknown) => void;
-  /** The user's code has thrown a TypeError or a ReferenceError with `throw`. */
-  readonly onPurpose: (error: object) => void;
-}
-
-/** JavaScript throws these for a mistake in the code, which no further attempt corrects. */
-export const MISTAKES: readonly unknown[] = ["TypeError", "ReferenceError"];
+type ThrowWatcher = (mistake: unknown) => void;
 
 const ROOT = new URL("../..", import.meta.url).pathname.replace(/[^\w/]/g, ".");
 const ASSERTS = /^node:(?:internal\/)?assert|\/node_modules\/(?:chai|expect|vitest|@vitest)\//;
@@ -32,7 +26,7 @@ const UNDER_DEBUGGER =
 const watchers = new Set<ThrowWatcher>();
 let debug: ThrowDebugger | null | undefined;
 
-/** Tells `watcher` of what is thrown, until the returned function is called. */
+/** Tells `watcher` of each mistake, until the returned function is called. */
 export function watchThrows(watcher: ThrowWatcher): () => void {
   if (debug === undefined) {
     // The other debugger would stop at each of our pauses.
@@ -89,31 +83,19 @@ class ThrowDebugger {
   #paused({ data, callFrames }: Debugger.PausedEventDataType): void {
     if (++this.#pauses === MAX_PAUSES) this.pauseOn("none");
     const { className = "", objectId } = (data ?? {}) as Runtime.RemoteObject;
-    const [top] = callFrames;
-    if (objectId === undefined || top === undefined) return;
+    if (objectId === undefined) return;
     const files = callFrames.map(({ location }) => this.#scripts.get(location.scriptId) ?? "node:");
     const own = files.findIndex((it) => !LIBRARY.test(it));
     // The code that `assert.throws` calls is meant to throw.
     if (own >= 0 && files.slice(own).some((it) => ASSERTS.test(it))) return;
-    const isAssertion = className.endsWith("AssertionError");
-    if (!isAssertion && !(own === 0 && MISTAKES.includes(className))) return;
-    const error = this.#objectOf(objectId);
-    const isMistake = isAssertion || this.#isMadeAt(objectId, top.location);
-    for (const it of watchers) (isMistake ? it.onMistake : it.onPurpose)(error);
+    if (own !== 0 && !className.endsWith("AssertionError")) return;
+    const error = /(?:Type|Reference|Assertion)Error$/.test(className) && this.#objectOf(objectId);
+    if (isMistake(error)) for (const watcher of watchers) watcher(error);
   }
 
   #objectOf(objectId: string): object {
     const functionDeclaration = `function () { globalThis[Symbol.for("${HAND_OVER}")]?.(this); }`;
     this.#session.post("Runtime.callFunctionOn", { objectId, functionDeclaration });
     return this.#handedOver;
-  }
-
-  /** JavaScript makes its own errors where it throws them. `throw new` has two places. */
-  #isMadeAt(errorObjectId: string, { lineNumber, columnNumber }: Debugger.Location): boolean {
-    let made: Runtime.CallFrame | undefined;
-    this.#session.post("Runtime.getExceptionDetails", { errorObjectId }, (_, answer) => {
-      made = Object(answer).exceptionDetails?.stackTrace?.callFrames[0];
-    });
-    return made?.lineNumber === lineNumber && made.columnNumber === columnNumber;
   }
 }

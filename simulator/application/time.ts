@@ -99,7 +99,7 @@ export function replaceClockReaders(): () => void {
     replaceMember(Intl.DateTimeFormat, "format", format),
     replaceMember(Intl.DateTimeFormat, "formatToParts", format),
     replaceMember(Event, "timeStamp", timeStamp),
-    replaceMember(Performance, "timeOrigin", timeOrigin),
+    replaceMember(performance.constructor, "timeOrigin", timeOrigin),
   ];
   return () => {
     for (const undo of undos) undo();

@@ -18,8 +18,8 @@ export function delayOf(given: unknown): number {
 export class Timer {
   /** Its type as an asynchronous resource. */
   static readonly TYPE = "VirtualTimer";
-  /** Null once it is cleared. A real `clearTimeout`, which a module may have saved, sets that. */
-  _onTimeout: (() => void) | null;
+  /** Gone once it is cleared, also by a real `clearTimeout` that a module has saved. */
+  _onTimeout: (() => void) | undefined;
   readonly #process: Process;
   readonly #milliseconds: number;
   readonly #repeats: boolean;
@@ -46,15 +46,15 @@ export class Timer {
   }
 
   get due(): number {
-    return this.#hasRef && this._onTimeout !== null ? this.#firesAt : Number.POSITIVE_INFINITY;
+    return this.#hasRef && this._onTimeout ? this.#firesAt : Number.POSITIVE_INFINITY;
   }
 
   refresh(): this {
-    if (this._onTimeout === null) return this;
+    if (!this._onTimeout) return this;
     this.#firesAt = this.#process.scheduler.now + this.#milliseconds;
     this.#process.waits.add(this);
     const start = ++this.#starts;
-    const isWanted = (): boolean => start === this.#starts && this._onTimeout !== null;
+    const isWanted = (): boolean => start === this.#starts && Boolean(this._onTimeout);
     const fire = (): void => {
       if (!isWanted()) return;
       if (this.#repeats) this.refresh();
@@ -66,7 +66,7 @@ export class Timer {
   }
 
   close(): this {
-    this._onTimeout = null;
+    this._onTimeout = undefined;
     this.#process.waits.delete(this);
     return this;
   }
@@ -99,7 +99,9 @@ export class Timer {
 
 /** What `setImmediate` returns. */
 export class Immediate extends Timer {
-  /** A real `clearImmediate`, which a module may have saved, reads this and then does nothing. */
+  readonly _onImmediate = true;
+
+  /** A real `clearImmediate`, which a module may have saved, reads both and then does nothing. */
   get _destroyed(): boolean {
     this.close();
     return true;

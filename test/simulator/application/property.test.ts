@@ -1,4 +1,5 @@
 /** What `applicationProperty` does with the user's code, and what it reports. */
+
 import assert from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
 import crypto from "node:crypto";
@@ -8,41 +9,19 @@ import { promisify } from "node:util";
 import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { type EmbeddedServer, OutcomeUnknown, sqliteMachine } from "../../../shell/index.ts";
-import {
-  type ApplicationOptions,
-  applicationProperty,
-  type SimulatedCluster,
-} from "../../../simulator/fast-check.ts";
-import { SimulationError } from "../../../simulator/index.ts";
+import { applicationProperty, type SimulatedCluster } from "../../../simulator/fast-check.ts";
 import { sum } from "../../shell/embed/servers.ts";
+import {
+  CALM,
+  type Cluster,
+  failure,
+  idle,
+  passes,
+  SMALL,
+  type Test,
+  testOf,
+} from "./small-runs.ts";
 
-type Cluster = SimulatedCluster<number, number>;
-type Test = (cluster: Cluster) => unknown;
-
-/** Small runs, to keep these tests quick. */
-const SMALL = { length: 4, duration: 300, longestFault: 1000, timeToRecover: 3000 };
-const CALM = { faults: [], servers: 1 };
-
-async function passes(run: Test, options: ApplicationOptions, numRuns = 1) {
-  const property = applicationProperty(sum, run, { ...SMALL, ...options });
-  await fc.assert(property, { seed: 1, numRuns });
-  return property.coverage();
-}
-
-async function failure(run: Test, options: ApplicationOptions = CALM): Promise<SimulationError> {
-  const error = await passes(run, options, 20).catch((it) => it.cause);
-  expect(error).toBeInstanceOf(SimulationError);
-  return error;
-}
-
-/** A test whose servers run `program`, and whose clients run `operation`. */
-const testOf =
-  (program: (server: EmbeddedServer<number, number>) => unknown, operation?: () => unknown): Test =>
-  async (cluster) => {
-    await cluster.start(program);
-    await cluster.runClients(operation);
-  };
-const idle = () => {};
 /** A test that ends with `last`, which gets the cluster and a handler that takes two seconds. */
 const endingWith =
   (last: (cluster: Cluster, slow: () => Promise<unknown>) => unknown): Test =>
