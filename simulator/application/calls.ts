@@ -7,6 +7,7 @@ import { isMistake } from "./mistakes.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { Recorder } from "./recorder.ts";
 import { ANSWER, type Context, contexts, type Process } from "./scheduler.ts";
+import { rejectQuietly } from "./thrown.ts";
 
 /** The connection to a server that is paused breaks within so many milliseconds. */
 const PATIENCE = 1500;
@@ -82,7 +83,7 @@ export class Calls {
         recorder.trace(() => `${line.text} -> ${text()}${note()}`);
         if (server !== null) recorder.answered("calls", isFailure(outcome), text);
         caller.after(network.latency(chance), ANSWER, () =>
-          "value" in outcome ? resolve(outcome.value) : reject(outcome.error),
+          "value" in outcome ? resolve(outcome.value) : rejectQuietly(reject, outcome.error),
         );
       };
       const breakOff = (note: () => string): void => {

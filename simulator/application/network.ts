@@ -17,11 +17,21 @@ export type Disturbance =
   | { readonly kind: "message-loss" | "message-delay" | "broken-connection" }
   | { readonly kind: "partition"; readonly cuts: (message: LocalMessage) => boolean };
 
+/** The messages of one kind from one server to another. */
+interface Link {
+  readonly name: string;
+  readonly number: number;
+  /** With a generator for each link, a shrunk run keeps more of its timing. */
+  readonly chance: Chance;
+}
+
 export class SimulatedNetwork extends LocalNetwork {
   readonly disturbances: Set<Disturbance> = new Set();
   readonly #processOf: (id: ServerId) => Process;
   readonly #recorder: Recorder;
-  readonly #chances = new Map<string, Chance>();
+  /** By sender, receiver and kind. */
+  readonly #links: Record<string, Record<string, Record<string, Link>>> = {};
+  #linkCount = 0;
   readonly #seed: number;
 
   constructor(seed: number, recorder: Recorder, processOf: (id: ServerId) => Process) {
@@ -54,18 +64,25 @@ export class SimulatedNetwork extends LocalNetwork {
 
   #route(message: LocalMessage): number | "drop" {
     const { from, to, kind } = message;
-    const link = `${from} ${to} ${kind}`;
-    this.#recorder.witness(link);
+    const { name, number, chance } = this.#linkOf(message);
+    this.#recorder.witness(number);
     for (const it of this.disturbances) if ("cuts" in it && it.cuts(message)) return "drop";
-    // With a generator for each link, a shrunk run keeps more of its timing.
-    const chance = this.#chances.get(link) ?? new Chance(`${this.#seed} ${link}`);
-    this.#chances.set(link, chance);
     if (this.#has("message-loss") && chance.random() < MESSAGE_LOSS) return "drop";
     if (kind === "install-snapshot-request") {
       this.#recorder.reach("a server catches up by a snapshot");
-      this.#recorder.traceChange(link, `${from} sends a snapshot to ${to}`);
+      this.#recorder.traceChange(name, `${from} sends a snapshot to ${to}`);
     }
     return this.latency(chance);
+  }
+
+  #linkOf({ from, to, kind }: LocalMessage): Link {
+    const known = this.#links[from]?.[to]?.[kind];
+    if (known !== undefined) return known;
+    const name = `${from} ${to} ${kind}`;
+    const link = { name, number: ++this.#linkCount, chance: new Chance(`${this.#seed} ${name}`) };
+    const ofSender = this.#links[from] ?? {};
+    this.#links[from] = { ...ofSender, [to]: { ...ofSender[to], [kind]: link } };
+    return link;
   }
 
   #has(kind: Disturbance["kind"]): boolean {

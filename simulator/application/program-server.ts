@@ -13,6 +13,7 @@ import { type Callee, type Calls, currentContext, whenSettled } from "./calls.ts
 import { isMistake } from "./mistakes.ts";
 import type { Recorder } from "./recorder.ts";
 import { ANSWER, contexts, PROPOSAL, type Process } from "./scheduler.ts";
+import { rejectQuietly } from "./thrown.ts";
 
 export type AnyServer = EmbeddedServer<unknown, unknown, unknown, unknown>;
 
@@ -134,7 +135,7 @@ export class ProgramServer {
             // A refusal takes time, or a loop that retries at once would cost too many events.
             process.after("error" in outcome ? 1 : 0, ANSWER, () => {
               onAnswer?.(outcome);
-              if ("error" in outcome) reject(outcome.error);
+              if ("error" in outcome) rejectQuietly(reject, outcome.error);
               else resolve(outcome.value as T);
             });
           });

@@ -1,5 +1,5 @@
 /** What a run of an application has done and found. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { messageOf } from "../../shell/interfaces/error-message.ts";
 import { sourceLocationOf } from "../../state-machine/source-location.ts";
 import type { Finding } from "../agreement.ts";
@@ -36,8 +36,8 @@ export class Recorder {
   #suspect: { readonly error: unknown; readonly where: string } | null = null;
   readonly #lastTexts = new Map<string, string>();
   readonly #counts: Counts = {};
-  /** Of messages and times. The texts of lines are left out: they may have ids from a counter. */
-  readonly #hash = createHash("sha256");
+  /** For the hash: messages and times. The texts of lines may have ids from a counter. */
+  readonly #witnessed: number[] = [];
 
   /** To read the body of each `Response` is slow, so only the runs of reports do it. */
   constructor(now: () => number, showsBodies: boolean) {
@@ -55,7 +55,7 @@ export class Recorder {
   trace(text: string | (() => string)): void {
     if (this.finding !== null) return;
     this.#lines.push({ at: this.#now(), text });
-    this.witness("line");
+    this.witness(0);
   }
 
   /** For what code repeats: adds a line only if it differs from the last one of `topic`. */
@@ -66,9 +66,9 @@ export class Recorder {
     this.#lines.push({ at: this.#now(), text });
   }
 
-  /** Adds an event to the hash only. */
-  witness(text: string): void {
-    if (this.finding === null) this.#hash.update(`${this.#now()} ${text}\n`);
+  /** Adds an event of this kind to the hash only. */
+  witness(kind: number): void {
+    if (this.finding === null) this.#witnessed.push(this.#now(), kind);
   }
 
   count(name: string): void {
@@ -131,7 +131,7 @@ export class Recorder {
   result(): Run {
     return {
       finding: this.finding,
-      hash: this.#hash.copy().digest("hex").slice(0, 16),
+      hash: hash("sha256", Float64Array.from(this.#witnessed)).slice(0, 16),
       counts: { ...this.#counts },
       lines: this.#lines.map(({ at, text }) => ({
         at,

@@ -41,6 +41,13 @@ export function watchThrows(watcher: ThrowWatcher): () => void {
   };
 }
 
+/** Rejects a promise of the user's with an error that is known, without the cost of a pause. */
+export function rejectQuietly(reject: (error: unknown) => void, error: unknown): void {
+  debug?.skipPauses(true);
+  reject(error);
+  debug?.skipPauses(false);
+}
+
 /** Call this between two events. */
 export function renewPauses(): void {
   debug?.renew();
@@ -73,6 +80,10 @@ class ThrowDebugger {
 
   pauseOn(state: "all" | "none"): void {
     this.#session.post("Debugger.setPauseOnExceptions", { state });
+  }
+
+  skipPauses(skip: boolean): void {
+    this.#session.post("Debugger.setSkipAllPauses", { skip });
   }
 
   renew(): void {
