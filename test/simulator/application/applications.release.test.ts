@@ -44,7 +44,7 @@ it("200 seeds give the same messages at the same times under Vitest and node:tes
       for (const seed of Array.from({ length: 200 }, (_, at) => at)${order}) {
         const { machine, test } = Object.values(applications)[seed % 3];
         const plan = drawApplicationPlan(settings, seed + ${SEED} * 200);
-        const run = await runApplication({ machine, test: test(), settings }, plan);
+        const run = await runApplication({ machine, test: test(), settings, conditions: new Set() }, plan);
         console.log("seed", seed, run.hash, hash("sha1", JSON.stringify(run.lines)));
       }
     });`;
