@@ -38,11 +38,11 @@ interface RealImmediate {
   readonly _argv?: readonly unknown[];
 }
 
-/** Whether the code under test has started the timer for which our hook is called. */
-function isUsers(): boolean {
+/** The file that has started the timer for which our hook is called. */
+function starterOfTimer(): string {
   const files = getCallSites(MAX_FRAMES).map(({ scriptName }) => scriptName);
   const belowHook = files.slice(files.findIndex((it) => it.startsWith("node:")));
-  return !KEEPS_REAL_TIME.test(belowHook.find((it) => !OF_TIMERS.test(it)) ?? "");
+  return belowHook.find((it) => !OF_TIMERS.test(it)) ?? "";
 }
 
 export class RealIoWatch {
@@ -56,10 +56,12 @@ export class RealIoWatch {
       if (type === "PROMISE" || type === Timer.TYPE) return;
       const process = contexts.getStore()?.process;
       if (process?.scheduler !== scheduler || process === scheduler.root) return;
-      if (type === "Timeout" && isUsers()) this.#adopt(resource as RealTimeout, process);
-      else if (type === "Immediate" && isUsers())
-        adoptImmediate(resource as RealImmediate, process);
-      else this.found ??= describe(type, init);
+      const starter = type === "Timeout" || type === "Immediate" ? starterOfTimer() : null;
+      // That timer only renews the header `Date`.
+      if (starter === "node:internal/http") return;
+      if (starter === null || KEEPS_REAL_TIME.test(starter)) this.found ??= describe(type, init);
+      else if (type === "Timeout") this.#adopt(resource as RealTimeout, process);
+      else adoptImmediate(resource as RealImmediate, process);
     };
     // Releases of Node without `trackPromises` call the hook for each promise, which is slower.
     const callbacks = { init, trackPromises: false };
