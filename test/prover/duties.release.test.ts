@@ -37,6 +37,13 @@ it("refutes a leader that refuses every proposal as overloaded", async () => {
   expect(await brokenBy("overloaded", "propose to leader", sources)).toEqual(["commandIsAccepted"]);
 });
 
+it("refutes a leader that sends more characters than a message may have", async () => {
+  const sources = edited("kernel/replication.ts", "chars += charsOf", "chars = charsOf");
+  expect(await brokenBy("oversized", "heartbeat-response to leader", sources)).toEqual([
+    "batchKeepsItsChars",
+  ]);
+});
+
 it("refutes a voter that also sends a later term, which would depose every candidate", async () => {
   const find = "  answerCandidate(t, message.from, voteGranted);";
   const extra = `send(t, { kind: "heartbeat-response", ...envelope(t, message.from), term: message.term + 1, context: [] });`;

@@ -4,6 +4,7 @@
  */
 import type {
   Configurations,
+  Entry,
   LeaderRole,
   Peer,
   ReadName,
@@ -17,6 +18,7 @@ import type { Scene } from "../terms.ts";
 import { keepPace, wereHeard } from "../theorem.ts";
 import type { Deeds } from "./deeds.ts";
 import { agreeWith, flows } from "./flow.ts";
+import { charsIn } from "./messages.ts";
 import { isSnapshotOwed } from "./replication.ts";
 
 /** A loop after `round` rounds: see `prover/raft/hints.ts`. */
@@ -65,6 +67,13 @@ export const loops = {
   "forwardReadsAgain 1": ({ watch }: Scene, did: Deeds, loop: Loop<string>) => ({
     forwardIsDue: did.forwards || notYet(loop, (it) => it === watch.read.read),
   }),
+  "batchFrom 1": ({ config }: Scene, _: Deeds, { items, round, now }: Loop<[number, Entry]>) => {
+    const chars = charsIn(round, (k) => at(items, k)[1]);
+    return {
+      charsFit: !sumsAreExact() || round <= 1 || chars <= config.maxCharsPerMessage,
+      charsAreSummed: !sumsAreExact() || now[0] === chars,
+    };
+  },
   "onPropose 1": (_: Scene, _did: Deeds, { items, round, before, now }: Loop<string>) => {
     const charsFrom = (from: number): number => sum(from, items.length, (k) => at(items, k).length);
     const areDue = now[0] + charsFrom(round) === before[0] + charsFrom(0);

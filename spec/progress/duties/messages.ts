@@ -1,12 +1,12 @@
 /** Which messages are well-formed, so that a server must accept them, and which it may send. */
 
-import type { Effect, Message, ReadName, ServerId } from "../../../kernel/index.ts";
+import type { Effect, Entry, Message, ReadName, ServerId } from "../../../kernel/index.ts";
 import { requestIn } from "../../contract/leases.ts";
 import { waitingIn } from "../../contract/reads.ts";
 import { type Clauses, each, messageOf } from "../../contract/terms.ts";
 import { hasCounts } from "../../contract/values.ts";
 import { hasSoundChanges } from "../../contract/well-formed.ts";
-import { all, at } from "../../statement/logic.ts";
+import { all, at, sum, sumsAreExact } from "../../statement/logic.ts";
 import { isUpToDate } from "../../statement/progress/contenders.ts";
 import { isOfALeader } from "../../statement/progress/messages.ts";
 import { isStart, readsIn, type Scene, sent } from "../terms.ts";
@@ -32,6 +32,14 @@ export function hasSoundLists(m: Message): boolean {
     all(0, entries.length, (j) => all(0, j, (i) => at(entries, i).term <= at(entries, j).term)) &&
     hasSoundChanges(m)
   );
+}
+
+/** The characters of the commands in `count` entries, each of which `entryOf` gives by its place. */
+export function charsIn(count: number, entryOf: (position: number) => Entry): number {
+  return sum(0, count, (k) => {
+    const { payload } = entryOf(k);
+    return payload.kind === "command" ? payload.command.length : 0;
+  });
 }
 
 /** Whether the event calls for `out`. It does not say how many such messages may leave. */
@@ -71,6 +79,11 @@ export function effectDuties(scene: Scene, effect: Effect): Clauses {
     messageHasACause: out === null || hasACause(scene, out),
     batchKeepsItsLimit:
       out?.kind !== "append-entries-request" || out.entries.length <= config.maxEntriesPerMessage,
+    batchKeepsItsChars:
+      out?.kind !== "append-entries-request" ||
+      out.entries.length <= 1 ||
+      !sumsAreExact() ||
+      charsIn(out.entries.length, (k) => at(out.entries, k)) <= config.maxCharsPerMessage,
     preVoteWasAskedFor:
       out?.kind !== "pre-vote-response" ||
       !out.voteGranted ||

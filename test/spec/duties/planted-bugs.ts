@@ -55,6 +55,11 @@ const OF_REPLICATION: Bugs = {
     find: "from + maxEntriesPerMessage - 1",
     replace: "from + maxEntriesPerMessage",
   },
+  batchKeepsItsChars: {
+    name: "only-the-last-entry-counts-for-the-size-of-a-message",
+    find: "chars += charsOf(entry);",
+    replace: "chars = charsOf(entry);",
+  },
   refusalRedirects: {
     name: "refusal-names-no-leader",
     find: "read: null, leaderId, ...about",

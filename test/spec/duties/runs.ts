@@ -72,6 +72,11 @@ export const RUNS: Readonly<Record<string, (kernel: Kernel) => void>> = {
     cluster.give("b", { kind: "propose", command: "z" });
     cluster.run(3);
   },
+  "a batch has more characters than a message"(kernel) {
+    const cluster = led(kernel, { maxCharsPerMessage: 3 });
+    cluster.give("a", { kind: "propose-batch", commands: ["xx", "yy"] });
+    cluster.run(3);
+  },
   "a laggard gets a snapshot"(kernel) {
     const cluster = withLaggard(kernel);
     cluster.give("a", { kind: "snapshot-taken", lastIndex: 2 });
